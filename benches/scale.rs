@@ -51,7 +51,7 @@ async fn start(server: &ApiServer) -> Operator {
     chart::start_operator_with(server, &["--log=warn", "--leader-elect"], &[("POD_NAMESPACE", chart::NAME)]).await
 }
 
-/// Scrapes cost the operator CPU time, so they are `pause` milliseconds apart.
+/// Waits until a metric reaches `count`. Scrapes cost the operator CPU time, so they are `pause` milliseconds apart.
 async fn reach(operator: &Operator, metric: &str, count: usize, pause: u64) {
     harness::until(metric, TIMEOUT, async || {
         tokio::time::sleep(Duration::from_millis(pause)).await;

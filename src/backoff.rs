@@ -8,7 +8,7 @@ use backon::{BackoffBuilder, ExponentialBuilder};
 pub struct Backoff {
     pub first: Duration,
     pub longest: Duration,
-    /// The largest share of a delay that jitter takes off.
+    /// The largest fraction by which jitter shortens a delay.
     pub jitter: f64,
 }
 

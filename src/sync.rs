@@ -2,7 +2,7 @@
 
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
-/// The content of a lock, also after a panic elsewhere: each change to what is behind it is whole.
+/// Locks a mutex and ignores poisoning. That is safe because every update leaves the protected data consistent.
 pub fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }

@@ -24,7 +24,8 @@ const FIGURES: [Figure; 5] = [
     ("CPU seconds", |cost| cost.cpu_seconds),
 ];
 
-/// Prints medians side by side, and the median ratio of each one's time to that of only registering in the same round.
+/// Prints the medians side by side, and each variant's median time relative to the register-only loop of the same
+/// round.
 pub fn print_table(rounds: &[[Cost; 3]]) {
     println!("\n{:<26}{:>12}{:>12}{:>12}", "median", "operator", "register", "with status");
     let row = |name: &str, figure: &dyn Fn(&[Cost; 3], usize) -> f64| {

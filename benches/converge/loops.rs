@@ -14,7 +14,7 @@ use super::{SCHEMAS, Servers, clean_up, fill, harness, run_name, subject, text};
 
 const AT_ONCE: usize = 16;
 
-/// Only registers.
+/// The baseline that only registers each schema.
 pub(crate) async fn register(servers: &Servers) -> Cost {
     let (name, http) = (run_name("register"), harness::http());
     let bodies = bodies(&name);
@@ -38,7 +38,7 @@ pub(crate) async fn register_and_report(servers: &Servers) -> Cost {
     cost(seconds, 2.0, 1.0)
 }
 
-/// Built before the clock starts, like the operator's Schemas.
+/// The request bodies. They are built before the clock starts, like the operator's Schemas.
 fn bodies(name: &str) -> Vec<String> {
     (0..SCHEMAS).map(|number| json!({ "schema": text(name, number) }).to_string()).collect()
 }

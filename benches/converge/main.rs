@@ -166,7 +166,7 @@ fn text(namespace: &str, number: usize) -> String {
     json!({ "type": "record", "name": name, "namespace": namespace.replace('-', "_"), "fields": fields }).to_string()
 }
 
-/// The names of the Schemas that change from now on. Watches only metadata, to take little from the timed processors.
+/// The names of the Schemas that change from now on. Watches only metadata, to take little CPU from the measurement.
 async fn watch_changes(servers: &Servers, namespace: &str) -> impl Stream<Item = String> {
     let api: Api<PartialObjectMeta<Schema>> = Api::namespaced(servers.client.clone(), namespace);
     let list = api.list(&ListParams::default().limit(1)).await.expect("Schemas are listed");

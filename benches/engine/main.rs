@@ -41,7 +41,7 @@ fn main() {
 pub(crate) struct Case {
     pub name: &'static str,
     pub schema_type: SchemaType,
-    /// The unit depends on the case.
+    /// The size of the schemas. The unit depends on the case.
     pub size: usize,
     /// The old and the new text.
     pub texts: fn(usize) -> (String, String),

@@ -476,9 +476,9 @@ mod tests {
     use super::*;
 
     #[rstest]
-    #[case::refused(LevelVerdict::Incompatible, [Level::Full, Level::FullTransitive])]
-    #[case::taken(LevelVerdict::Compatible, [Level::Backward, Level::Forward])]
-    fn what_one_level_says_follows_for_others(#[case] known: LevelVerdict, #[case] others: [Level; 2]) {
+    #[case::incompatible(LevelVerdict::Incompatible, [Level::Full, Level::FullTransitive])]
+    #[case::compatible(LevelVerdict::Compatible, [Level::Backward, Level::Forward])]
+    fn verdict_at_one_level_determines_the_implied_levels(#[case] known: LevelVerdict, #[case] others: [Level; 2]) {
         let told = LevelVerdicts::from([LevelVerdict::Unknown; 7]).or(Level::Full, known);
         let known_levels = Level::ALL.into_iter().filter(|level| told.of(*level) == known && *level != Level::None);
         let expected = Level::ALL.into_iter().filter(|level| *level == Level::Full || others.contains(level));

@@ -129,7 +129,8 @@ fn short(text: &impl ToString) -> String {
     one_line(&text.to_string(), MAX_SHOWN)
 }
 
-/// The first field whose value is missing from a record that has gained another field.
+/// The first written field that is missing from the decoded record, if that record gained another field, as in a
+/// rename.
 fn lost(written: &Json, read: &Json) -> Option<String> {
     if let (Json::Array(written), Json::Array(read)) = (written, read) {
         return lost(written.first()?, read.first()?);

@@ -49,7 +49,7 @@ impl From<RegistryFailure> for CliError {
     }
 }
 
-/// The operator's messages name Secrets and spec fields; these name flags.
+/// The message for a registry error. It names command-line flags where the operator's names Secrets and spec fields.
 fn describe(failure: &RegistryFailure) -> String {
     match failure.reason {
         Reason::RegistryUnauthorized if !failure.is_of_subject => "the registry rejected the credentials, or needs some; check --username and --password-file, --token-file or --oauth2-token-url".to_owned(),

@@ -118,7 +118,7 @@ async fn read(session: &Session, name: &str) -> Result<Option<Exported>, Registr
     Ok(Some(Exported { subject, latest, settings: known }))
 }
 
-/// `versions` has the latest version of each exported subject.
+/// The resources for one subject. `versions` has the latest version of each exported subject.
 fn resources(one: &Exported, versions: &HashMap<&str, Version>, arguments: &ExportArguments) -> Vec<Value> {
     let Exported { subject, latest, settings } = one;
     let reference = |it: &StoredReference| match (subject.qualify(&it.subject), it.version) {

@@ -22,12 +22,12 @@ pub fn existing(path: &Path) -> Option<String> {
     path.symlink_metadata().ok().map(|_| read_text(path, 8).unwrap_or_default().replace("\r\n", "\n"))
 }
 
-/// Renders an HTML template into a file. It replaces only another page.
+/// Renders an HTML template into a file. Refuses to overwrite a file that is not such a page.
 pub fn write_page(path: &Path, template: &str, data: &impl serde::Serialize) -> Result<(), CliError> {
     if existing(path).is_some_and(|it| !it.is_empty() && !it.starts_with("<!doctype html>")) {
         return Err(CliError::file(path, "exists and is not a page of this program; name another file"));
     }
-    // The extension turns on escaping.
+    // The template's `.html` extension turns on escaping.
     let page = minijinja::Environment::new().render_named_str("page.html", template, data);
     write(path, &page.map_err(|error| CliError::file(path, error))?)
 }

@@ -50,9 +50,9 @@ pub fn run(arguments: &RunArguments) -> ExitCode {
 
 async fn operate(arguments: &RunArguments) -> Result<(), RunError> {
     let mut config = kube::Config::infer().await?;
-    // Each caller has its own timeout and retries.
+    // Turn off kube's retries, because each caller has its own timeout and retries.
     config.default_retry = false;
-    // Longer than a watch, and ends requests on a connection that silently died.
+    // The read timeout outlasts a watch, and ends requests on a connection that silently died.
     (config.read_timeout, config.reset_reader_on_write) =
         (Some(Duration::from_secs(u64::from(controller::WATCH_SECONDS) + 5)), true);
     config.proxy_url = api_server_proxy(&config.cluster_url);

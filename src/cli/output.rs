@@ -12,7 +12,7 @@ const WIDTH: usize = 120;
 #[derive(Clone, Copy, Debug)]
 pub struct Terminal {
     pub is_coloured: bool,
-    /// In columns.
+    /// The width in columns.
     pub width: usize,
 }
 
@@ -62,7 +62,7 @@ pub fn bounded(text: &str) -> String {
 
 /// Replaces control characters without changing byte offsets.
 pub fn without_controls(text: &str) -> String {
-    // The renderer handles ASCII controls. C1 controls have two bytes, like the replacement.
+    // The renderer handles ASCII controls. A C1 control is two bytes long in UTF-8, like its replacement.
     text.chars().map(|character| if is_upper_control(character) { '·' } else { character }).collect()
 }
 
@@ -107,10 +107,10 @@ mod tests {
     #[rstest]
     #[case::terminal(true, false, Some("xterm"), true)]
     #[case::pipe(false, false, Some("xterm"), false)]
-    #[case::refused(true, true, Some("xterm"), false)]
+    #[case::no_color_is_set(true, true, Some("xterm"), false)]
     #[case::a_terminal_without_colours(true, false, Some("dumb"), false)]
     #[case::a_terminal_without_name(true, false, None, true)]
-    fn colours_are_for_terminals(
+    fn colour_is_used_only_on_a_capable_terminal(
         #[case] is_terminal: bool,
         #[case] no_color: bool,
         #[case] terminal: Option<&str>,
@@ -125,19 +125,19 @@ mod tests {
     #[case(Some("10"), 60)]
     #[case(Some("100000"), 200)]
     #[case(Some("wide"), 120)]
-    fn widths_are_bounded(#[case] columns: Option<&str>, #[case] expected: usize) {
+    fn terminal_width_is_clamped(#[case] columns: Option<&str>, #[case] expected: usize) {
         assert_eq!(width(columns), expected);
     }
 
     #[test]
-    fn a_message_is_one_line_that_no_terminal_obeys() {
+    fn messages_are_truncated_and_lose_control_characters() {
         assert_eq!(bounded("a\n\u{1b}[31m\u{9b}b\u{202e}"), "a\u{fffd}\u{fffd}[31m\u{fffd}b\u{fffd}");
         let long = bounded(&"é".repeat(2_000));
         assert_eq!((long.chars().count(), long.ends_with("é…")), (1_000, true));
     }
 
     #[test]
-    fn a_text_for_display_keeps_its_places() {
+    fn replacing_control_characters_preserves_byte_offsets() {
         let text = "a\u{9b}31m\u{85}b";
         assert_eq!(without_controls(text), "a·31m·b");
         assert_eq!(without_controls(text).len(), text.len());

@@ -54,7 +54,7 @@ pub struct Queues {
     pub consumers: Queue,
 }
 
-/// The in-memory state of each object. None of it is needed after a restart.
+/// The in-memory state of each object. It is lost on restart.
 #[derive(Default)]
 pub struct States {
     pub registries: StateStore<RegistryState>,
@@ -92,7 +92,7 @@ impl Context {
         self.cluster.registries.get(&connection.registry).is_some_and(|registry| is_paused(&*registry))
     }
 
-    /// Whether the API server rejects our credentials. A failing watch retries more often than this expires.
+    /// Whether the API server rejected our credentials in the last 10 s. A failing watch retries more often than that.
     pub fn is_rejected(&self) -> bool {
         lock(&self.rejected_at).is_some_and(|it| it.elapsed().as_secs() < 10) || self.cluster.forbidden.is_everything()
     }
@@ -115,14 +115,15 @@ impl Context {
         self.enqueue_indexed(|index, kind| index.users(kind, registry));
         let consumers = self.env.index().users(ManagedKind::SchemaConsumer, registry);
         self.enqueue_consumers_and_producers(consumers);
-        // Its access rules decide whether the consumers of its Schemas may block, whichever resource those use.
+        // The registry's access rules also decide whether consumers that use other registry resources may block its
+        // Schemas.
         let index = self.env.index();
         self.queues.consumers.enqueue_all(
             index.schemas.of_registry(registry).flat_map(|it| index.consumers.subjects.of_subject(&it.subject)),
         );
     }
 
-    /// Enqueues consumers whose access may have changed, and the Schemas that they may hold or are counted by.
+    /// Enqueues consumers whose access may have changed, and the Schemas of their subjects.
     pub fn enqueue_consumers_and_producers(&self, consumers: Vec<ObjectKey>) {
         let index = self.env.index();
         let subjects: HashSet<_> =
@@ -140,8 +141,8 @@ impl Context {
         }
     }
 
-    /// Enqueues every resource that names one of these subjects. It ignores the registry, because the registry resource
-    /// that would tell may be gone.
+    /// Enqueues every resource that names one of these subjects, in any registry, because the registry resource may be
+    /// gone.
     pub fn enqueue_claimants(&self, subjects: impl IntoIterator<Item = String>) {
         for subject in subjects {
             self.enqueue_indexed(|index, kind| index.claims(kind).of_subject(&subject));

@@ -26,7 +26,7 @@ pub struct Elector {
     api: Api<Lease>,
     name: String,
     identity: String,
-    /// The lease as last read, and since when it has been so.
+    /// The lease as last read, and when it last changed.
     observed: Option<(Option<LeaseSpec>, Instant)>,
 }
 

@@ -42,7 +42,7 @@ pub fn operator(context: &Context) -> OperatorFigures {
     OperatorFigures { is_leader: context.is_leader(), resources, latencies, forbidden: cluster.forbidden.namespaces() }
 }
 
-/// The reason and the state.
+/// The `reason` and `state` labels of a resource.
 fn state<K>(object: &Guarded<K>, conditions: fn(&K) -> Option<&Vec<Condition>>) -> (String, &'static str) {
     let Ok(object) = &object.0 else { return (Reason::InvalidResource.to_string(), "stalled") };
     let conditions = conditions(object).map_or(&[][..], Vec::as_slice);

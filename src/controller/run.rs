@@ -26,7 +26,7 @@ use crate::registry::gate::WriteGate;
 use crate::sync::lock;
 use crate::telemetry::Metrics;
 
-/// The time for running reconciles at shutdown, if a standby is waiting.
+/// How long running reconciles get to finish at shutdown, if a standby is waiting.
 const HANDOVER: Duration = Duration::from_secs(1);
 
 /// The settings of the operator.
@@ -114,7 +114,7 @@ async fn lead(context: &Arc<Context>, readiness: &Readiness, elector: Option<&mu
 async fn hand_over(mut stop: watch::Receiver<bool>, context: &Context) {
     let _ = stop.wait_for(|stop| *stop).await;
     tokio::time::sleep(HANDOVER).await;
-    // An override restores its level first.
+    // Wait until every running override has restored its level.
     drop(context.env.lowered.write().await);
 }
 

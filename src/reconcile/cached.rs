@@ -99,7 +99,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_text_round_trips_in_less_than_a_kilobyte() {
+    fn cached_schema_text_is_compressed_and_round_trips() {
         for text in ["", "\"int\"", "\0AwA=", &"ü\n".repeat(2000)] {
             let schema = Schema::new("a", serde_json::from_value(serde_json::json!({"schema": text})).unwrap());
             let cached = CachedSchema::from(schema);

@@ -34,7 +34,7 @@ pub struct Env {
     pub resources: Arc<dyn Resources>,
     pub mode: RunMode,
     pub installation: Installation,
-    /// The resources of a dry run that have no status, and are assumed to have made their subject's current state.
+    /// In a dry run, the resources without a status. Each is assumed to have written its subject's current state.
     pub assumed_owners: std::collections::HashSet<(ManagedKind, ObjectKey)>,
     /// Whether a dry run's caller has already applied the access rules to each consumer's `enforcement`.
     pub trusts_enforcement: bool,
@@ -42,7 +42,7 @@ pub struct Env {
     pub(crate) index: Mutex<Index>,
     pub subject_locks: SubjectLocks,
     pub late_writes: LateWrites,
-    /// Held for reading while an override has lowered a level. Shutdown waits for it.
+    /// Read-locked while an override has lowered a level. Shutdown takes the write lock, and so waits for the restore.
     pub lowered: tokio::sync::RwLock<()>,
     /// Permits for parsing and comparing on blocking threads.
     pub parsers: Semaphore,
@@ -144,7 +144,8 @@ impl Env {
         RegistryId::new(self.address(registry), registry.spec.role, shared)
     }
 
-    /// Falls back to the cluster id in status, so that neither an outage nor a restart changes the address.
+    /// The address of a registry resource. Without a probe it uses the cluster id in status, so that neither an outage
+    /// nor a restart changes it.
     pub fn address(&self, registry: &SchemaRegistry) -> Address {
         let probed = self.connections.existing(registry).and_then(|connection| connection.reported());
         probed.map_or_else(|| Address::recorded(registry), |reported| Address::of(&registry.spec, reported))

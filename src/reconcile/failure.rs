@@ -33,7 +33,7 @@ impl RegistryFailure {
         RegistryFailure { reason, message, passes: is_transient, is_of_subject: false }
     }
 
-    /// Whether a resource with nothing pending must report it too.
+    /// Whether even a converged resource must report this error in its own status.
     pub(crate) fn affects_converged(&self) -> bool {
         self.is_of_subject || self.reason == Reason::RegistryIdentityChanged
     }

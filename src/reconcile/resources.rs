@@ -17,7 +17,7 @@ pub fn entries(config_map: ConfigMap) -> BTreeMap<String, Vec<u8>> {
     text.chain(config_map.binary_data.into_iter().flatten().map(|(key, value)| (key, value.0))).collect()
 }
 
-/// An object as watched: decoded, or what could be read of it.
+/// An object from a watch: either decoded, or its metadata and the decoding error.
 pub type Guarded<K> = DeserializeGuard<K>;
 
 #[derive(Debug, Default, PartialEq, Eq)]

@@ -14,7 +14,7 @@ pub const FAILURE_TRIES: u32 = 3;
 const AFTER_FAILURE: Backoff =
     Backoff { first: Duration::from_secs(1), longest: Duration::from_secs(600), jitter: 0.25 };
 
-/// The consecutive failures to write one value through one connection.
+/// Counts consecutive failures to write one value through one connection.
 #[derive(Debug)]
 pub struct Failures<T> {
     last: Option<Entry<T>>,
@@ -80,7 +80,7 @@ impl<T: PartialEq> Failures<T> {
     }
 }
 
-/// Capped so that resources converge within 30 s after any outage.
+/// The backoff while waiting. Capped so that resources converge within 30 s after any outage.
 pub(crate) const WHILE_WAITING: Backoff =
     Backoff { first: Duration::from_secs(1), longest: Duration::from_secs(20), jitter: 0.25 };
 
@@ -109,7 +109,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn each_failure_over_the_same_doubles_the_pause() {
+    fn each_failure_for_the_same_value_doubles_the_backoff() {
         let (mut failures, now) = (Failures::default(), Instant::now());
         let mut pauses = Vec::new();
         for times in 1..=12 {

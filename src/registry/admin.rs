@@ -37,7 +37,7 @@ impl std::fmt::Display for Scope<'_> {
     }
 }
 
-/// The two routes that store settings.
+/// The two endpoints that store settings: `/config` and `/mode`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Section {
     Config,
@@ -141,7 +141,7 @@ impl Client {
         written(&self.settings_request("DELETE", section, scope, "", None).await?)
     }
 
-    /// A permanent delete needs a soft delete first.
+    /// Deletes a subject. A permanent delete needs a soft delete first.
     pub(crate) async fn delete_subject(&self, subject: &Subject, permanent: bool) -> Result<Written, RegistryError> {
         let (path, query) =
             (format!("/subjects/{}", segment(subject.as_str())), if permanent { "permanent=true" } else { "" });

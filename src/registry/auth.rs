@@ -106,7 +106,7 @@ pub(super) struct Suspension {
 }
 
 impl Suspension {
-    /// Repeats the rejection while requests are suspended.
+    /// Returns the last rejection again while requests are suspended.
     pub fn check(&self, now: Instant) -> Result<(), RegistryError> {
         self.active.as_ref().filter(|(until, _)| now < *until).map_or(Ok(()), |(_, error)| Err(error.clone()))
     }
@@ -129,7 +129,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_suspension_doubles_up_to_ten_minutes() {
+    fn suspension_of_rejected_credentials_doubles_up_to_ten_minutes() {
         let (mut suspension, mut now) = (Suspension::default(), Instant::now());
         let error = RegistryError::Unauthorized { host: "registry:8081".into() };
         for seconds in [30, 60, 120, 240, 480, 600, 600] {

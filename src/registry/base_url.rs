@@ -14,22 +14,22 @@ pub struct BaseUrl(Url);
 /// An invalid base URL. Messages omit the URL, which may contain a password.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum BaseUrlError {
-    /// No URL at all, or one without a host.
+    /// The text is not a URL, or has no host.
     #[error("the registry's URL is invalid; expected a form like http://registry.kafka:8081")]
     NotAUrl,
-    /// Neither http nor https.
+    /// The scheme is neither http nor https.
     #[error("the registry's URL must begin with http:// or https://")]
     Scheme,
-    /// `user:password@`, which would end up in logs.
+    /// The URL contains `user:password@`, which would end up in logs.
     #[error("the registry's URL contains a user name or password; remove it and pass credentials separately")]
     UserInfo,
-    /// `?…`
+    /// The URL has a query.
     #[error("the registry's URL has a query; remove everything from the question mark on")]
     Query,
-    /// `#…`
+    /// The URL has a fragment.
     #[error("the registry's URL has a fragment; remove everything from the # on")]
     Fragment,
-    /// `/contexts/.name`: the registry then names every subject with its context, as `:.name:subject`.
+    /// The path contains `/contexts/.name`. The registry would then return every subject as `:.name:subject`.
     #[error("the registry's URL names a context; remove everything from /contexts/ on, and set spec.context instead")]
     Context,
 }
@@ -75,12 +75,12 @@ impl BaseUrl {
         &self.0
     }
 
-    /// The path prefix: empty, or `/` and more, without a slash at its end.
+    /// The path prefix without a trailing slash. May be empty.
     pub(super) fn path(&self) -> &str {
         self.0.path().trim_end_matches('/')
     }
 
-    /// The URL of a call: `path` begins with a slash and is encoded already; `query` is empty or without its `?`.
+    /// The URL of a request. `path` starts with a slash and is already encoded; `query` has no leading `?`.
     pub(super) fn call(&self, path: &str, query: &str) -> Url {
         self.at_root(&format!("{}{path}", self.path()), query)
     }
@@ -113,7 +113,7 @@ mod tests {
     #[rstest]
     #[case::plain("http://registry.kafka:8081", "http://registry.kafka:8081")]
     #[case::slash_at_the_end("http://registry.kafka:8081/", "http://registry.kafka:8081")]
-    #[case::default_port_is_said("http://registry.kafka", "http://registry.kafka:80")]
+    #[case::default_port_is_added("http://registry.kafka", "http://registry.kafka:80")]
     #[case::https_default_port("https://registry.kafka", "https://registry.kafka:443")]
     #[case::host_in_upper_case("HTTP://Registry.Kafka:8081", "http://registry.kafka:8081")]
     #[case::prefix_kept("http://r:8080/apis/ccompat/v7//", "http://r:8080/apis/ccompat/v7")]
@@ -137,11 +137,11 @@ mod tests {
     #[case::query("http://registry/?token=s3cret", BaseUrlError::Query)]
     #[case::fragment("http://registry/#s3cret", BaseUrlError::Fragment)]
     #[case::context("http://registry:8081/contexts/.s3cret", BaseUrlError::Context)]
-    #[case::context_amid("http://registry/prefix/contexts/.s3cret/v1/", BaseUrlError::Context)]
+    #[case::context_in_the_middle("http://registry/prefix/contexts/.s3cret/v1/", BaseUrlError::Context)]
     #[case::context_in_full("http://registry/contexts/:.s3cret:", BaseUrlError::Context)]
     #[case::context_encoded("http://registry/contexts/%3A.s3cret%3a", BaseUrlError::Context)]
     #[case::bad_port("http://me:s3cret@registry:99999", BaseUrlError::NotAUrl)]
-    fn what_is_no_base_url_is_rejected_without_repeating_a_secret(#[case] text: &str, #[case] error: BaseUrlError) {
+    fn invalid_base_url_is_rejected_without_echoing_secrets(#[case] text: &str, #[case] error: BaseUrlError) {
         assert_eq!(BaseUrl::parse(text), Err(error));
         assert!(!error.to_string().contains("s3cret"));
     }
@@ -151,7 +151,7 @@ mod tests {
     #[case::reserved("/ : + % # ? & ;", "%2F%20%3A%20%2B%20%25%20%23%20%3F%20%26%20%3B")]
     #[case::not_ascii("größe", "gr%C3%B6%C3%9Fe")]
     #[case::dots_inside("a/../b", "a%2F..%2Fb")]
-    fn a_name_is_one_segment(#[case] name: &str, #[case] encoded: &str) {
+    fn subject_is_encoded_as_one_path_segment(#[case] name: &str, #[case] encoded: &str) {
         assert_eq!(segment(name), encoded);
         let base = BaseUrl::parse("http://r:1/prefix").unwrap();
         let url = base.call(&format!("/subjects/{}/versions", segment(name)), "verbose=true");

@@ -104,7 +104,7 @@ mod tests {
     }
 
     #[test]
-    fn three_failures_in_a_row_open_it() {
+    fn three_consecutive_failures_open_the_breaker() {
         let now = Instant::now();
         let mut breaker = Breaker::new();
         breaker.on_failure(now, 0.0);
@@ -115,7 +115,7 @@ mod tests {
     }
 
     #[test]
-    fn a_success_between_failures_keeps_it_closed() {
+    fn success_between_failures_keeps_the_breaker_closed() {
         let now = Instant::now();
         let mut breaker = Breaker::new();
         for _ in 0..10 {
@@ -127,7 +127,7 @@ mod tests {
     }
 
     #[test]
-    fn after_a_second_one_trial_passes_and_no_second_one() {
+    fn open_breaker_allows_a_single_trial_after_one_second() {
         let now = Instant::now();
         let mut breaker = opened(now);
         assert!(!breaker.may_call(now + seconds(0.99)));
@@ -162,7 +162,7 @@ mod tests {
     }
 
     #[test]
-    fn calls_that_were_under_way_neither_lengthen_the_pause_nor_close_it() {
+    fn results_of_in_flight_requests_do_not_affect_an_open_breaker() {
         let now = Instant::now();
         let mut breaker = opened(now);
         for _ in 0..100 {
@@ -174,7 +174,7 @@ mod tests {
     }
 
     #[test]
-    fn a_trial_that_never_reports_is_given_up_after_a_minute() {
+    fn trial_without_a_result_expires_after_a_minute() {
         let now = Instant::now();
         let mut breaker = opened(now);
         assert!(breaker.may_call(now + seconds(1.0)));

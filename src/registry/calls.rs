@@ -174,7 +174,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_table_has_a_row_for_every_call_and_a_column_for_every_outcome() {
+    fn route_and_outcome_discriminants_match_their_counter_indexes() {
         for (at, route) in Route::ALL.into_iter().enumerate() {
             assert_eq!(route as usize, at, "{route}");
         }
@@ -184,7 +184,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_added_is_read_back() {
+    fn snapshot_counts_requests_by_route_and_outcome() {
         let counts = CallCounts::default();
         counts.add(Route::Register, Outcome::of(200));
         counts.add(Route::Register, Outcome::of(200));

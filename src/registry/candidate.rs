@@ -14,8 +14,8 @@ use crate::schema::Subject;
 const TYPE_NOT_KNOWN: &str = "Unrecognized field: schemaType";
 
 impl Client {
-    /// Always sends `schemaType`, because Apicurio guesses otherwise. Omits it only after the registry has rejected the
-    /// field.
+    /// Sends a candidate with its `schemaType`, because Apicurio guesses otherwise. Omits it only after the registry
+    /// has rejected the field.
     pub(super) async fn send_candidate(
         &self,
         route: Route,
@@ -42,7 +42,7 @@ impl Client {
         self.send_json(route, path, query, &CandidateBody::new(submission, placement, false)).await
     }
 
-    /// The name under which the registry finds a subject that `from` references. Only Confluent is known to look in
+    /// The subject name to send for a reference from `from`. Only Confluent is known to resolve an unqualified name in
     /// the context of `from`.
     fn spelling(&self, from: &Subject, referenced: &str) -> String {
         let is_understood = self.implementation() == Implementation::Confluent
@@ -50,7 +50,7 @@ impl Client {
         if is_understood { referenced.to_owned() } else { from.qualify(referenced) }
     }
 
-    /// Whether `:.context:` is just the start of a subject's name.
+    /// Whether the registry has no contexts, and treats `:.context:` as part of the subject's name.
     pub(super) fn lacks_contexts(&self) -> bool {
         self.features().contexts == Contexts::Absent
     }

@@ -159,7 +159,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn incompatible_without_a_word_is_incompatible() {
+    fn check_without_messages_is_still_incompatible() {
         for messages in [None, Some(Vec::new())] {
             let body = CheckBody { is_compatible: false, messages };
             assert!(matches!(verdict(body, Implementation::Redpanda), Check::Incompatible(_)));
@@ -167,7 +167,7 @@ mod tests {
     }
 
     #[test]
-    fn of_many_versions_the_newest_are_asked_about() {
+    fn only_the_newest_fifty_versions_are_checked_one_by_one() {
         let versions = |count: i64| (1..=count).map(|number| Version::new(number).unwrap()).collect::<Vec<_>>();
         assert_eq!(newest(&versions(2)), (vec!["/2".to_owned(), "/1".to_owned()], true));
         assert!(newest(&versions(50)).1);

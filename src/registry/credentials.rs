@@ -276,7 +276,11 @@ mod tests {
     #[case(json!({"headers": [{"name": "Host", "value": ""}]}), b"", "set by the operator")]
     #[case(json!({"headers": [{"name": "a", "value": ""}, {"name": "A", "value": ""}]}), b"", "listed twice")]
     #[case(oauth2(json!({"client_secret": "canary"})), b"canary", "parameter \"client_secret\" is derived")]
-    fn errors_name_the_cause_but_not_the_value(#[case] spec: Value, #[case] value: &[u8], #[case] expected: &str) {
+    fn credential_errors_name_the_cause_but_not_the_value(
+        #[case] spec: Value,
+        #[case] value: &[u8],
+        #[case] expected: &str,
+    ) {
         let message = built(spec, value).err().unwrap().to_string();
         assert!(message.contains(expected) && !message.contains("canary"), "{message}");
     }

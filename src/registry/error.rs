@@ -12,7 +12,7 @@ pub enum RegistryError {
     /// No response. A write was not sent.
     #[error("{cause} at {host}")]
     Unreachable {
-        /// `registry.kafka:8081`
+        /// The host and port, such as `registry.kafka:8081`.
         host: String,
         /// The kind of connection failure.
         cause: Cause,
@@ -286,7 +286,7 @@ fn unexpected(problem: &Problem, route: Route) -> String {
     }
 }
 
-/// Two routes also stand for the requests that have none of their own, such as a DELETE.
+/// Names a request in messages. `SetLevel` and `Versions` also stand for requests without a route, such as a DELETE.
 fn request(route: Route) -> String {
     match route {
         Route::SetLevel => "a write".to_owned(),
@@ -405,7 +405,7 @@ mod tests {
         false
     )]
     #[case::name_refused(subject_refused(), Reason::InvalidSubject, false, false)]
-    fn each_error_says_what_to_do_next(
+    fn each_error_maps_to_a_reason_and_to_retry_and_breaker_behaviour(
         #[case] error: RegistryError,
         #[case] reason: Reason,
         #[case] transient: bool,
@@ -415,8 +415,8 @@ mod tests {
     }
 
     #[rstest]
-    #[case::broken_off(Unknown::NoAnswer(Cause::Reset), Reason::RegistryUnavailable)]
-    fn a_lost_write_is_an_outage_to_the_others(#[case] why: Unknown, #[case] reason: Reason) {
+    #[case::connection_reset(Unknown::NoAnswer(Cause::Reset), Reason::RegistryUnavailable)]
+    fn unconfirmed_write_is_reported_to_other_resources_as_an_outage(#[case] why: Unknown, #[case] reason: Reason) {
         assert_eq!(unknown(why).about_registry().reason(), reason);
         assert_eq!(lost(504, None).about_registry().reason(), reason);
     }
@@ -424,7 +424,7 @@ mod tests {
     #[rstest]
     #[case::refused(unreachable(Cause::Refused), "connection refused at registry.kafka:8081")]
     #[case::no_leader(failing(50004), "registry.kafka:8081 returned a server error (500/50004): no leader")]
-    #[case::nothing_said(candidate_failed(), "registry.kafka:8081 returned HTTP 500 for this schema")]
+    #[case::no_message(candidate_failed(), "registry.kafka:8081 returned HTTP 500 for this schema")]
     #[case::lost_write(
         lost(500, Some(50002)),
         "registry.kafka:8081 did not confirm the write: status 500/50002: no store"
@@ -437,7 +437,7 @@ mod tests {
         subject_refused(),
         r#"registry.kafka:8081 rejects the subject name "a b" (Artifact ID 'a b' is invalid.); recreate this resource with another name"#
     )]
-    fn messages_name_the_host_and_what_is_wrong(#[case] error: RegistryError, #[case] message: &str) {
+    fn error_messages_name_the_host_and_the_problem(#[case] error: RegistryError, #[case] message: &str) {
         assert_eq!(error.to_string(), message);
     }
 }

@@ -6,7 +6,7 @@ use tokio::time::Instant;
 
 use crate::sync::lock;
 
-/// Starts closed. It compares clocks on every use, so a process that was suspended finds it closed.
+/// The deadline for writes. Starts closed. Each use checks the clock, so a process that was suspended finds it closed.
 #[derive(Clone, Debug, Default)]
 pub struct WriteGate(Arc<Mutex<Option<Instant>>>);
 

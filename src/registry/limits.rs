@@ -98,7 +98,7 @@ impl Tokens {
         Tokens { interval: burst / per_second.max(1), burst, full_at: None }
     }
 
-    /// How long until a token is there.
+    /// The time until a token is available.
     fn wait(&self, now: Instant) -> Duration {
         let empty_for = self.full_at.map_or(Duration::ZERO, |full_at| full_at.saturating_duration_since(now));
         (empty_for + self.interval).saturating_sub(self.burst)
@@ -155,7 +155,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_rate_is_halved_once_a_second_and_recovers() {
+    fn throttle_halves_the_rate_at_most_once_a_second_and_recovers() {
         let (mut throttle, start) = (Throttle { limit: 100, lowered: None }, Instant::now());
         let at = |seconds| start + Duration::from_secs(seconds);
         for (second, rate) in [(0, 50), (0, 50), (1, 25), (2, 13), (3, 7), (4, 5)] {
@@ -170,7 +170,7 @@ mod tests {
     #[rstest]
     #[case::one_a_second(1)]
     #[case::five_a_second(5)]
-    fn one_seconds_worth_at_once_then_one_an_interval(#[case] per_second: u32) {
+    fn bucket_allows_a_one_second_burst_then_one_token_per_interval(#[case] per_second: u32) {
         let now = Instant::now();
         let mut tokens = Tokens::new(per_second);
         for _ in 0..per_second {
@@ -198,12 +198,12 @@ mod tests {
     }
 
     #[test]
-    fn zero_a_second_is_one_a_second() {
+    fn rate_limit_of_zero_is_raised_to_one_per_second() {
         assert_eq!(Tokens::new(0).interval, Duration::from_secs(1));
     }
 
     #[tokio::test]
-    async fn a_registry_that_asks_for_rest_gets_it_for_a_minute_at_most() {
+    async fn retry_after_pauses_requests_for_at_most_a_minute() {
         let (bucket, now) = (Bucket::new(5), Instant::now());
         let later = |seconds| now + Duration::from_secs(seconds);
         assert_eq!(bucket.rest_left(now), Duration::ZERO);
@@ -221,7 +221,7 @@ mod tests {
     #[case(2, 1)]
     #[case(3, 2)]
     #[case(8, 4)]
-    fn drift_holds_at_most_half(#[case] max: usize, #[case] drift_at_most: usize) {
+    fn drift_checks_hold_at_most_half_of_the_permits(#[case] max: usize, #[case] drift_at_most: usize) {
         let permits = Permits::new(max);
         let mut held = Vec::new();
         while let Some(permit) = permits.acquire(Priority::Drift).now_or_never() {
@@ -238,7 +238,7 @@ mod tests {
     }
 
     #[test]
-    fn changes_may_hold_everything() {
+    fn changes_may_hold_all_permits() {
         let permits = Permits::new(4);
         let held: Vec<_> = (0..4).map(|_| permits.acquire(Priority::Change).now_or_never().unwrap()).collect();
         assert!(permits.acquire(Priority::Change).now_or_never().is_none());

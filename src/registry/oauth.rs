@@ -215,7 +215,7 @@ mod tests {
     #[rstest::rstest]
     #[case(r#"{"access_token": "a", "token_type": "Bearer", "expires_in": "3599"}"#, Some(3599))]
     #[case(r#"{"access_token": "a"}"#, None)]
-    fn a_nonstandard_response_is_accepted(#[case] body: &str, #[case] seconds: Option<u64>) {
+    fn nonstandard_token_response_is_accepted(#[case] body: &str, #[case] seconds: Option<u64>) {
         let token: oauth2::basic::BasicTokenResponse =
             serde_json::from_slice(&standardized(body.as_bytes()).unwrap()).unwrap();
         assert_eq!(token.expires_in(), seconds.map(Duration::from_secs));

@@ -14,13 +14,13 @@ use super::text::one_line;
 /// The prefix of Apicurio's Confluent-compatible API.
 const APICURIO_PREFIX: &str = "/apis/ccompat/";
 
-/// `GET /v1/metadata/version`, Confluent since 7.1.2, and Apicurio's system info.
+/// The response of `GET /v1/metadata/version` (Confluent since 7.1.2), and of Apicurio's system info endpoint.
 #[derive(Deserialize)]
 struct VersionBody {
     version: Option<String>,
 }
 
-/// `GET /v1/metadata/id`, Confluent since 5.4.
+/// The response of `GET /v1/metadata/id` (Confluent since 5.4).
 #[derive(Deserialize)]
 struct IdBody {
     scope: Scope,
@@ -39,7 +39,7 @@ struct Clusters {
     registry: Option<String>,
 }
 
-/// `GET /_health`. Karapace 5.0.0 has no version there, and older releases have no `status` object.
+/// The response of `GET /_health`. Karapace 5.0.0 has no version there, and older releases have no `status` object.
 #[derive(Default, Deserialize)]
 struct KarapaceHealth {
     karapace_version: Option<String>,
@@ -62,19 +62,19 @@ struct Identity {
     cluster_id: Option<String>,
 }
 
-/// The meaning of a server error on a detection route.
+/// How to treat a server error from a product detection endpoint.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Detection {
     /// The probe fails. A wrong product or a missing cluster id would change verdicts and ownership.
     Required,
-    /// The route is absent.
+    /// The endpoint is assumed not to exist.
     BestEffort,
 }
 
 impl Client {
     /// Detects the product and reads the global settings. Does not call [`learn`](Client::learn).
     ///
-    /// Fails if the settings cannot be read, or if a detection request fails in a way that may pass.
+    /// Fails if the settings cannot be read, or if a detection request gets a transient error.
     pub async fn probe(&self) -> Result<ServerInfo, RegistryError> {
         self.probe_with(Detection::Required).await
     }
@@ -203,7 +203,7 @@ impl Client {
     }
 }
 
-/// The response of a detection route, if it has a usable one. Fails if another attempt might get one.
+/// The response of a detection endpoint, if it is usable. Fails on an error that a retry might fix.
 pub(super) fn answered(
     reply: Result<Reply, RegistryError>,
     detection: Detection,

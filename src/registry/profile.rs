@@ -38,7 +38,7 @@ pub fn choose(implementation: Implementation, version: Option<&str>) -> Chosen {
     }
 }
 
-/// Each range starts at the first final release with a changed verdict.
+/// The profile for a Confluent release. Each range starts at the first final release with a changed verdict.
 fn confluent(release: Option<(u32, u32, u32)>) -> Chosen {
     let (profile, is_known) = match release {
         Some((7, 6, 0)) => (&CONFLUENT_7_9, false),
@@ -63,12 +63,16 @@ mod tests {
     #[case::with_a_suffix(Some("8.3.1-ccs"), &CONFLUENT_8_3, true)]
     #[case::long_term(Some("7.9.2"), &CONFLUENT_7_9, true)]
     #[case::older(Some("7.4.0"), &CONFLUENT_7_9, false)]
-    #[case::to_come(Some("8.5.0-0"), &CONFLUENT_NEXT, true)]
+    #[case::upcoming(Some("8.5.0-0"), &CONFLUENT_NEXT, true)]
     #[case::before_the_package_rule(Some("7.6.0"), &CONFLUENT_7_9, false)]
     #[case::future(Some("9.0.0"), &CONFLUENT_NEXT, false)]
     #[case::between(Some("8.2.0"), &CONFLUENT_8_3, false)]
     #[case::hidden(None, &CONFLUENT_8_3, false)]
-    fn confluent_by_release(#[case] version: Option<&str>, #[case] profile: &'static Profile, #[case] is_known: bool) {
+    fn confluent_profile_is_chosen_by_release(
+        #[case] version: Option<&str>,
+        #[case] profile: &'static Profile,
+        #[case] is_known: bool,
+    ) {
         assert_eq!(choose(Implementation::Confluent, version), Chosen { profile, is_known });
     }
 
@@ -78,12 +82,16 @@ mod tests {
     #[case::apicurio(Implementation::Apicurio, Some("3.3.3"), true)]
     #[case::older_apicurio(Implementation::Apicurio, Some("2.6.5.Final"), false)]
     #[case::hidden(Implementation::Apicurio, None, false)]
-    fn others_by_release(#[case] of: Implementation, #[case] version: Option<&str>, #[case] is_known: bool) {
+    fn other_profiles_are_trusted_only_for_measured_releases(
+        #[case] of: Implementation,
+        #[case] version: Option<&str>,
+        #[case] is_known: bool,
+    ) {
         assert_eq!(choose(of, version).is_known, is_known);
     }
 
     #[test]
-    fn a_registry_that_hides_who_it_is_decides_alone() {
+    fn engine_does_not_reject_for_an_unknown_registry_by_default() {
         let chosen = choose(Implementation::Unknown, None);
         assert!(!chosen.binds(VerdictChoice::Auto));
         assert!(chosen.binds(VerdictChoice::Both));

@@ -31,7 +31,8 @@ struct Use {
 }
 
 impl Client {
-    /// None if a read does not find the subject or its `latest` version, as on a node that replays its storage.
+    /// Finds the versions that reference a subject. None if a read misses the subject or its `latest` version, as on a
+    /// node that is still loading its storage.
     pub(crate) async fn referrers(
         &self,
         subject: &Subject,
@@ -51,7 +52,8 @@ impl Client {
                 200 => reply.list()?,
                 _ if reply.is_missing_route() => break,
                 404 => return Ok(None),
-                // Redpanda needs a registry-wide right for this route. Only Karapace would delete a referenced subject.
+                // Redpanda needs a registry-wide permission here. Skipping is safe: only Karapace deletes a referenced
+                // subject.
                 403 if self.implementation() != Implementation::Karapace => break,
                 _ => return Err(reply.error()),
             };

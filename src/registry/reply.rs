@@ -61,7 +61,7 @@ impl Reply {
             if looks_like_html(&self.text()) {
                 return self.unexpected(Problem::Html(self.status));
             }
-            // Without the value: serde_json quotes what it found.
+            // Do not use serde_json's message, because it quotes the body.
             let why = match error.classify() {
                 serde_json::error::Category::Data => "a field is missing or has the wrong type",
                 _ => "invalid JSON",
@@ -228,7 +228,7 @@ fn or_status(reply: &Reply, said: String) -> String {
     if said.is_empty() { format!("status {} without a message", reply.status) } else { said }
 }
 
-/// The strings in a value: Karapace answers a list of objects with `msg`, others a list of strings.
+/// Joins the strings in an error value. Karapace sends a list of objects with `msg`, others a list of strings.
 fn flatten_text(value: &Value) -> String {
     match value {
         Value::String(text) => text.clone(),
@@ -278,13 +278,17 @@ mod tests {
     )]
     #[case::empty("", None, "")]
     #[case::null_message(r#"{"error_code":500,"message":null}"#, Some(500), "")]
-    #[case::nothing_fits(r#"{"error_code":{},"message":{"a":1}}"#, None, "")]
-    fn error_bodies_of_all_kinds_are_read(#[case] body: &str, #[case] code: Option<i64>, #[case] message: &str) {
+    #[case::wrong_field_types(r#"{"error_code":{},"message":{"a":1}}"#, None, "")]
+    fn error_code_and_message_are_parsed_from_every_body_shape(
+        #[case] body: &str,
+        #[case] code: Option<i64>,
+        #[case] message: &str,
+    ) {
         let reply = reply(400, body);
         assert_eq!((reply.code(), reply.short_message().as_str()), (code, message));
     }
 
-    /// Otherwise the author of a SchemaRegistry could read any service in the cluster.
+    /// If bodies were quoted, the author of a SchemaRegistry could read any service in the cluster.
     #[rstest]
     #[case::plain_text("token=secret")]
     #[case::html("<html><body>secret</body></html>")]
@@ -292,7 +296,7 @@ mod tests {
     #[case::json_list("[\"secret\"]")]
     #[case::json_with_a_message(r#"{"kind":"Status","message":"secret","code":404}"#)]
     #[case::json_with_details(r#"{"title":"secret","detail":"secret"}"#)]
-    fn of_what_is_no_registrys_answer_nothing_is_repeated(#[case] body: &str) {
+    fn body_from_another_service_is_never_quoted(#[case] body: &str) {
         let reply = reply(400, body);
         assert_eq!(reply.message(), "");
         assert_eq!(reply.short_message(), "not a registry response (text/plain)");
@@ -308,7 +312,7 @@ mod tests {
     #[case::no_message(r#"{"error_code":42201}"#)]
     #[case::blank(r#"{"error_code":42201,"message":" "}"#)]
     #[case::web_page_as_a_message(r#"{"error_code":42201,"message":"<html>secret"}"#)]
-    fn who_says_nothing_is_reported_to(#[case] body: &str) {
+    fn error_without_a_message_falls_back_to_the_http_status(#[case] body: &str) {
         let reply = reply(413, body);
         assert_eq!((reply.summary().as_str(), reply.short_message().as_str()), ("status 413 without a message", ""));
         assert_eq!(reply.about_schema(), "status 413 without a message");
@@ -319,24 +323,24 @@ mod tests {
     #[case::with_parameters(Some("Application/JSON ; charset=x"), "Application/JSON")]
     #[case::none(None, "unknown content type")]
     #[case::a_sentence(Some("read this: secret"), "unknown content type")]
-    #[case::endless(
+    #[case::too_long(
         Some("a/bbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbb"),
         "unknown content type"
     )]
-    fn the_type_of_an_answer_is_named_if_it_is_one(#[case] sent: Option<&str>, #[case] summary: &str) {
+    fn content_type_is_quoted_only_if_well_formed(#[case] sent: Option<&str>, #[case] summary: &str) {
         let reply = Reply { content_type: sent.map(str::to_owned), ..reply(400, "x") };
         assert_eq!(reply.short_message(), format!("not a registry response ({summary})"));
     }
 
     #[rstest]
     #[case::apicurio(Route::Latest, 400, r#"{"error_code":0,"message":"Artifact ID 'a' is invalid."}"#, true)]
-    #[case::a_server_in_front(Route::GetLevel, 400, "<h1>Ambiguous URI path separator</h1>", true)]
+    #[case::reverse_proxy(Route::GetLevel, 400, "<h1>Ambiguous URI path separator</h1>", true)]
     #[case::too_long(Route::Register, 414, "", true)]
     #[case::confluent(Route::Register, 422, r#"{"error_code":42208,"message":"Invalid subject"}"#, true)]
-    #[case::a_body_may_be_what_is_wrong(Route::Register, 400, r#"{"error_code":400,"message":"m"}"#, false)]
+    #[case::bad_request_with_a_body(Route::Register, 400, r#"{"error_code":400,"message":"m"}"#, false)]
     #[case::invalid_version(Route::Version, 422, r#"{"error_code":42202,"message":"m"}"#, false)]
     #[case::not_found(Route::Latest, 404, r#"{"error_code":40401,"message":"m"}"#, false)]
-    fn a_rejected_name_is_told_from_a_rejected_request(
+    fn rejected_subject_name_is_distinguished_from_other_errors(
         #[case] route: Route,
         #[case] status: u16,
         #[case] body: &str,
@@ -353,7 +357,7 @@ mod tests {
     #[case::method(405, "\"Method Not Allowed\"", true)]
     #[case::subject_not_found(404, r#"{"error_code":40401,"message":""}"#, false)]
     #[case::refused(422, "", false)]
-    fn a_route_that_is_not_there_is_told_from_a_thing_that_is_not_there(
+    fn missing_endpoint_is_distinguished_from_a_missing_subject(
         #[case] status: u16,
         #[case] body: &str,
         #[case] missing: bool,
@@ -371,7 +375,11 @@ mod tests {
     #[case::redpanda_write_collision(503, r#"{"error_code":50301}"#, false)]
     #[case::too_many_requests(429, "", false)]
     #[case::refused(422, r#"{"error_code":42205}"#, false)]
-    fn some_failures_leave_open_whether_a_write_was_done(#[case] status: u16, #[case] body: &str, #[case] open: bool) {
+    fn write_outcome_is_unknown_after_store_and_gateway_errors(
+        #[case] status: u16,
+        #[case] body: &str,
+        #[case] open: bool,
+    ) {
         let error = reply(status, body).write_error();
         assert_eq!(matches!(error, RegistryError::OutcomeUnknown { .. }), open, "{error:?}");
     }

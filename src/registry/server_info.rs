@@ -39,7 +39,7 @@ pub struct ServerInfo {
 /// The features and quirks of a registry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Capabilities {
-    /// `POST /compatibility/…/versions`, against all versions that the level names, exists.
+    /// Whether `POST /compatibility/…/versions` exists, which checks against all versions that the level requires.
     pub check_all_versions: bool,
     /// The compatibility endpoint returns reasons. Apicurio's does not.
     pub check_gives_reasons: bool,
@@ -49,9 +49,9 @@ pub struct Capabilities {
     pub enforces_mode: bool,
     /// `GET /config/{subject}` answers NONE for a subject without a level of its own.
     pub unset_level_reads_none: bool,
-    /// A level that it does not know is answered with a plain 500.
+    /// Whether an unknown level gets a plain HTTP 500.
     pub unknown_level_is_500: bool,
-    /// A lookup, or a register, of a schema that cannot be parsed is answered with a plain 500.
+    /// Whether a lookup or register request with an unparsable schema gets a plain HTTP 500.
     pub invalid_schema_is_500: bool,
     /// A subject keeps the format of its first version at every level. Redpanda rejects another one; Apicurio stores
     /// it, and serves it as the first.
@@ -109,7 +109,7 @@ impl Capabilities {
             Implementation::Karapace => Capabilities {
                 check_all_versions: false,
                 enforces_mode: false,
-                // Since 6.2.0; before, a 403.
+                // Karapace does this since 6.2.0. Earlier releases return 403.
                 not_found_may_be_forbidden: true,
                 ..able
             },
@@ -188,7 +188,7 @@ mod tests {
     #[case::no_number("head", None)]
     #[case::empty("", None)]
     #[case::too_large("99999999999.1.1", None)]
-    fn releases_are_read_leniently(#[case] text: &str, #[case] release: Option<Release>) {
+    fn release_numbers_are_parsed_leniently(#[case] text: &str, #[case] release: Option<Release>) {
         assert_eq!(Release::parse(text), release);
     }
 
@@ -208,7 +208,7 @@ mod tests {
     #[case::karapace(Implementation::Karapace, Some("6.2.0"), false)]
     #[case::apicurio(Implementation::Apicurio, Some("3.3.3"), false)]
     #[case::unknown_might_append_a_version_instead(Implementation::Unknown, None, false)]
-    fn an_old_version_is_made_latest_only_where_that_is_known_to_work(
+    fn make_latest_is_enabled_only_for_releases_that_support_it(
         #[case] implementation: Implementation,
         #[case] version: Option<&str>,
         #[case] make_latest: bool,
@@ -217,12 +217,12 @@ mod tests {
     }
 
     #[rstest]
-    #[case::told_nothing(Implementation::Unknown, None, None, (Implementation::Confluent, Some("8.3.1"), Some("k/r")))]
-    #[case::told_no_release(Implementation::Confluent, None, None, (Implementation::Confluent, Some("8.3.1"), Some("k/r")))]
+    #[case::product_not_detected(Implementation::Unknown, None, None, (Implementation::Confluent, Some("8.3.1"), Some("k/r")))]
+    #[case::release_not_reported(Implementation::Confluent, None, None, (Implementation::Confluent, Some("8.3.1"), Some("k/r")))]
     #[case::upgraded(Implementation::Confluent, Some("8.4.0"), None, (Implementation::Confluent, Some("8.4.0"), Some("k/r")))]
-    #[case::another_one(Implementation::Karapace, Some("6.2.0"), None, (Implementation::Karapace, Some("6.2.0"), None))]
+    #[case::another_product(Implementation::Karapace, Some("6.2.0"), None, (Implementation::Karapace, Some("6.2.0"), None))]
     #[case::another_cluster(Implementation::Confluent, Some("8.3.1"), Some("k/s"), (Implementation::Confluent, Some("8.3.1"), Some("k/s")))]
-    fn what_a_later_probe_is_not_reported_stands(
+    fn incomplete_probe_keeps_facts_from_the_previous_probe(
         #[case] implementation: Implementation,
         #[case] version: Option<&str>,
         #[case] cluster_id: Option<&str>,

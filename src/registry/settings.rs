@@ -52,8 +52,8 @@ impl Client {
         Ok(own_level(own))
     }
 
-    /// The level for a subject without a config. In a context it has the context's level, which `global` does not
-    /// cover.
+    /// The level for a subject without a config. In a context, that is the context's level, which `global` does not
+    /// have.
     async fn inherited(&self, subject: &Subject, global: &GlobalSettings) -> Result<LevelInForce, RegistryError> {
         let must_ask = subject.context().is_some() || global.level.is_none();
         let level = if must_ask { self.effective_level(subject).await? } else { None };
@@ -83,7 +83,8 @@ impl Client {
         })
     }
 
-    /// Asks Apicurio's native API. None if that is not exposed.
+    /// Whether the subject has its own compatibility rule, according to Apicurio's native API. None if that is not
+    /// exposed.
     async fn has_apicurio_rule(&self, subject: &Subject) -> Result<Option<bool>, RegistryError> {
         let channel = self.channel()?;
         let group = channel.headers.get(GROUP_HEADER).and_then(|group| group.to_str().ok()).unwrap_or("default");
@@ -104,7 +105,8 @@ impl Client {
         self.config_of(subject, EFFECTIVE).await?.as_ref().map(level_in).transpose()
     }
 
-    /// None if nothing is set: 40408, or 40401 before Confluent 5.5.6 and for unknown subjects elsewhere.
+    /// Reads a subject's config. None if nothing is set: error 40408, or 40401 before Confluent 5.5.6 and for unknown
+    /// subjects elsewhere.
     async fn config_of(&self, subject: &Subject, query: &str) -> Result<Option<Reply>, RegistryError> {
         let reply =
             self.get_of(subject, Route::GetLevel, &format!("/config/{}", segment(subject.as_str())), query).await?;

@@ -43,9 +43,9 @@ pub struct Stored {
 pub struct StoredReference {
     /// The name that the referring schema uses.
     pub name: String,
-    /// The subject, in the registry's spelling. Without a context it is in the one of the referring version.
+    /// The subject, in the registry's spelling. An unqualified name is in the context of the referring version.
     pub subject: String,
-    /// Its version; none: the latest.
+    /// The referenced version. None means the latest.
     pub version: Option<Version>,
 }
 
@@ -61,7 +61,7 @@ pub enum Lookup {
 }
 
 impl Client {
-    /// The latest version of a subject; none if there is no such subject, or no version that is not deleted.
+    /// The latest live version of a subject. None if the subject does not exist or has no live version.
     pub async fn latest(&self, subject: &Subject) -> Result<Option<Stored>, RegistryError> {
         self.stored(Route::Latest, subject, "latest").await
     }
@@ -90,7 +90,7 @@ impl Client {
         reply.list()?.into_iter().map(|body| stored(&reply, body)).collect()
     }
 
-    /// A version of a subject; none if there is none.
+    /// One version of a subject. None if it does not exist.
     pub async fn version(&self, subject: &Subject, version: Version) -> Result<Option<Stored>, RegistryError> {
         self.stored(Route::Version, subject, &version.to_string()).await
     }
@@ -114,7 +114,8 @@ impl Client {
         if self.implementation() == Implementation::Apicurio && asked.as_str().ends_with(&body.subject) {
             body.subject = asked.as_str().to_owned();
         }
-        // Without contexts, an unqualified reference is not relative to the subject's prefix.
+        // A registry without contexts does not resolve a reference relative to the subject's prefix, so mark it as
+        // absolute.
         if self.lacks_contexts() && asked.context().is_some() {
             let unqualified = body.references.iter_mut().flatten().filter(|it| !it.subject.starts_with(":."));
             unqualified.for_each(|reference| reference.subject.insert_str(0, ":.:"));
@@ -122,7 +123,7 @@ impl Client {
         Ok(body)
     }
 
-    /// The text behind an id in the subject's context. It outlives a soft delete of the version.
+    /// The schema text for an id in the subject's context. It is still available after a soft delete.
     pub(crate) async fn text_by_id(&self, subject: &Subject, id: SchemaId) -> Result<Option<String>, RegistryError> {
         let query = subject.context().map(|context| format!("subject={}", segment(&format!(":.{context}:"))));
         let reply = self.get(Route::Version, &format!("/schemas/ids/{id}"), &query.unwrap_or_default()).await?;
@@ -292,15 +293,15 @@ mod tests {
 
     #[rstest]
     #[case::plain("orders", "orders", Described::Asked)]
-    #[case::default_context_told(":.:orders", "orders", Described::Asked)]
-    #[case::default_context_asked("orders", ":.:orders", Described::Asked)]
+    #[case::default_context_in_the_response(":.:orders", "orders", Described::Asked)]
+    #[case::default_context_in_the_request("orders", ":.:orders", Described::Asked)]
     #[case::in_a_context(":.ctx:orders", ":.ctx:orders", Described::Asked)]
     #[case::found_in_another_context(":.ctx:orders", "orders", Described::OtherContext)]
     #[case::name_with_a_colon(":.ctx:a:b", "a:b", Described::OtherContext)]
     #[case::alias("orders-v2", "orders", Described::Another)]
     #[case::alias_into_a_context(":.ctx:orders-v2", "orders", Described::Another)]
     #[case::alias_within_a_context(":.ctx:b", ":.ctx:a", Described::Another)]
-    fn an_answer_about_another_subject_is_told_from_one_in_another_context(
+    fn alias_is_distinguished_from_the_same_subject_in_another_context(
         #[case] answered: &str,
         #[case] asked: &str,
         #[case] expected: Described,

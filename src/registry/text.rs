@@ -48,11 +48,11 @@ mod tests {
     #[case::lines("a\r\n\tb\u{0}c\u{85}d\u{2028}e", "a b c d e")]
     #[case::only_blanks(" \n ", "")]
     #[case::escape_sequence("\u{1b}[31mred", "[31mred")]
-    #[case::hidden_and_turned("pass\u{200b}word \u{202e}gpj.exe", r"pass\u{200b}word \u{202e}gpj.exe")]
+    #[case::zero_width_and_bidi_characters("pass\u{200b}word \u{202e}gpj.exe", r"pass\u{200b}word \u{202e}gpj.exe")]
     #[case::html("\n<!DOCTYPE html><html>secret</html>", "")]
-    #[case::html_after_a_mark("\u{feff}<html>", "")]
+    #[case::html_after_a_byte_order_mark("\u{feff}<html>", "")]
     #[case::less_than("< 3 fields", "< 3 fields")]
-    fn becomes_one_clean_line(#[case] text: &str, #[case] line: &str) {
+    fn registry_text_is_sanitized_to_one_line(#[case] text: &str, #[case] line: &str) {
         assert_eq!(one_line(text), line);
     }
 
@@ -60,7 +60,7 @@ mod tests {
     #[case::at_the_bound(300, 300)]
     #[case::over_the_bound(301, 300)]
     #[case::far_over(1_000_000, 300)]
-    fn is_cut_by_characters_not_by_bytes(#[case] characters: usize, #[case] left: usize) {
+    fn registry_text_is_truncated_by_characters_not_bytes(#[case] characters: usize, #[case] left: usize) {
         let line = one_line(&"ü".repeat(characters));
         assert_eq!(line.chars().count(), left);
         assert_eq!(line.ends_with('…'), characters > 300);
@@ -88,7 +88,7 @@ mod tests {
     #[case::unknown_type("Invalid schema type XML", "Invalid schema type XML")]
     #[case::no_class_name("v1.2 Error: x", "v1.2 Error: x")]
     #[case::empty("", "")]
-    fn of_a_rejected_schema_the_cause_is_kept_and_the_schema_is_not(#[case] message: &str, #[case] cause: &str) {
+    fn parse_error_keeps_the_cause_and_omits_the_schema_text(#[case] message: &str, #[case] cause: &str) {
         assert_eq!(about_schema(message), cause);
     }
 }

@@ -372,8 +372,8 @@ fn header(headers: &HeaderMap, name: HeaderName) -> Option<&str> {
     headers.get(name)?.to_str().ok()
 }
 
-/// The host that a Location header points at; a relative one points at the same host. Only the host: the rest may
-/// hold a token.
+/// The host of a Location header, or `same` for a relative one. The rest of the URL is dropped, because it may hold a
+/// token.
 fn target_host(same: &str, location: &str) -> String {
     let target = Url::parse(location).ok().and_then(|url| url.host_str().map(str::to_owned));
     target.unwrap_or_else(|| same.to_owned())
@@ -391,8 +391,8 @@ mod tests {
     #[case::reset_of_the_limit(429, &[("x-ratelimit-reset", "9")], Some(9))]
     #[case::retry_after_that_is_a_date(429, &[("retry-after", "Fri, 31 Dec 1999 23:59:59 GMT"), ("x-ratelimit-reset", "9")], Some(9))]
     #[case::a_limit_that_is_not_reached(503, &[("x-ratelimit-reset", "9")], None)]
-    #[case::nothing_said(429, &[], None)]
-    fn a_registry_says_for_how_long_to_leave_it_alone(
+    #[case::no_headers(429, &[], None)]
+    fn retry_delay_is_read_from_the_response_headers(
         #[case] status: u16,
         #[case] said: &[(&'static str, &'static str)],
         #[case] seconds: Option<u64>,

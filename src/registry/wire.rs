@@ -39,7 +39,7 @@ impl<'a> CandidateBody<'a> {
     }
 }
 
-/// `PUT /config/{subject}`; the answer to a GET spells the same thing `compatibilityLevel`.
+/// The body of `PUT /config/{subject}`. A GET response calls the same field `compatibilityLevel`.
 #[derive(Serialize)]
 pub(super) struct SetLevelBody {
     pub compatibility: String,
@@ -71,26 +71,26 @@ pub(super) struct ReferenceBody {
     pub version: i64,
 }
 
-/// A version's metadata, as far as it decides what it is compared with.
+/// The part of a version's metadata that selects its compatibility group.
 #[derive(Deserialize)]
 pub(super) struct MetadataBody {
     pub properties: Option<BTreeMap<String, serde_json::Value>>,
 }
 
-/// The answer to a register. The version is not in it before Confluent 8.0, nor elsewhere.
+/// The response to a register request. Only Confluent 8.0 and later include the version.
 #[derive(Deserialize)]
 pub(super) struct RegisteredBody {
     pub id: i64,
 }
 
-/// The answer to a check.
+/// The response to a compatibility check.
 #[derive(Deserialize)]
 pub(super) struct CheckBody {
     pub is_compatible: bool,
     pub messages: Option<Vec<String>>,
 }
 
-/// The answer to `GET /config…`. 3.3.3 of Apicurio, and some before Confluent 4, say `compatibility`.
+/// The response to `GET /config…`. Apicurio 3.3.3 and some releases before Confluent 4 call the field `compatibility`.
 #[derive(Deserialize)]
 pub(super) struct LevelBody {
     #[serde(rename = "compatibilityLevel")]
@@ -98,7 +98,7 @@ pub(super) struct LevelBody {
     pub compatibility: Option<String>,
 }
 
-/// The answer to `GET /mode…`.
+/// The response to `GET /mode…`.
 #[derive(Deserialize)]
 pub(super) struct ModeBody {
     pub mode: String,
@@ -115,7 +115,7 @@ mod tests {
     #[case::append(Placement::Append, true, r#"{"schema":"\"int\"","schemaType":"AVRO"}"#)]
     #[case::make_latest(Placement::MakeLatest, true, r#"{"schema":"\"int\"","schemaType":"AVRO","version":-1}"#)]
     #[case::without_type(Placement::Append, false, r#"{"schema":"\"int\""}"#)]
-    fn bodies_hold_only_what_is_needed(#[case] placement: Placement, #[case] names_type: bool, #[case] body: &str) {
+    fn request_body_omits_unset_keys(#[case] placement: Placement, #[case] names_type: bool, #[case] body: &str) {
         let candidate = Candidate { schema_type: SchemaType::Avro, text: "\"int\"".into(), normalize: None };
         assert_eq!(serde_json::to_string(&CandidateBody::new(&candidate, placement, names_type)).unwrap(), body);
     }

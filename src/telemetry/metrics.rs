@@ -53,7 +53,7 @@ impl Disagreement {
     }
 }
 
-/// The only side that rejects a change.
+/// Which side rejects a change when the registry and the engine disagree.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RefusedBy {
     /// The operator's own check.
@@ -221,7 +221,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_was_counted_is_reported_with_its_labels() {
+    fn metrics_are_rendered_with_their_labels() {
         let metrics = Metrics::default();
         metrics.looked("Schema", Duration::from_millis(3), true);
         metrics.status_written("Schema");

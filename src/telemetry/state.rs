@@ -11,9 +11,9 @@ use prometheus_client::metrics::histogram::Histogram;
 #[derive(Default)]
 pub struct OperatorFigures {
     pub is_leader: bool,
-    /// By kind, reason and state.
+    /// The number of resources by kind, reason and state.
     pub resources: BTreeMap<(&'static str, String, &'static str), i64>,
-    /// With the namespace and name of the registry resource.
+    /// The request latency of each registry, with the namespace and name of its resource.
     pub latencies: Vec<(String, String, Histogram)>,
     /// The watched namespaces that cannot be listed.
     pub forbidden: BTreeSet<String>,

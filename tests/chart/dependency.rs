@@ -25,7 +25,7 @@ async fn rendered(values: serde_json::Value) -> String {
 }
 
 #[tokio::test]
-async fn values_of_the_parent_and_for_all_its_charts_are_taken() {
+async fn subchart_accepts_parent_and_global_values() {
     let values = json!({"global": {"region": "eu"}, "schema-registrar": {"image": {"repository": "own"}}});
     let documents = documents(&rendered(values).await);
     let image = format!("own:{}", env!("CARGO_PKG_VERSION"));
@@ -33,7 +33,7 @@ async fn values_of_the_parent_and_for_all_its_charts_are_taken() {
 }
 
 #[tokio::test]
-async fn the_parent_can_switch_it_on_and_off() {
+async fn parent_chart_can_enable_and_disable_the_subchart() {
     let on = rendered(json!({"schema-registrar": {"enabled": true}})).await;
     the("Deployment", &documents(&on));
     let off = rendered(json!({"schema-registrar": {"enabled": false}})).await;

@@ -60,7 +60,7 @@ const ALL: [&str; 5] = [
 
 /// A single test, because CRDs are cluster-scoped and belong to one release.
 #[tokio::test]
-async fn a_release_comes_changes_and_goes_and_the_resources_stay() {
+async fn crds_and_resources_survive_helm_upgrade_and_uninstall() {
     let chart = chart();
     let install = ["install", "demo", &chart, "--namespace", "registrar", "--create-namespace"];
 

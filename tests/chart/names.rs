@@ -16,26 +16,30 @@ async fn of_release(release: &str, namespace: &str, arguments: &[&str]) -> Vec<V
 
 #[rstest]
 #[case::release_and_chart("demo", &[], "demo-schema-registrar")]
-#[case::a_release_that_says_the_chart_already("schema-registrar-eu", &[], "schema-registrar-eu")]
-#[case::another_name_for_the_chart("demo", &["--set=nameOverride=registrar"], "demo-registrar")]
-#[case::another_name("demo", &["--set=fullnameOverride=owner"], "owner")]
-#[case::cut_without_a_hyphen_at_the_end(
+#[case::release_contains_the_chart_name("schema-registrar-eu", &[], "schema-registrar-eu")]
+#[case::name_override("demo", &["--set=nameOverride=registrar"], "demo-registrar")]
+#[case::fullname_override("demo", &["--set=fullnameOverride=owner"], "owner")]
+#[case::truncated_to_63_characters(
     "a-release-with-the-longest-name-that-helm-takes-of-53", &[], "a-release-with-the-longest-name-that-helm-takes-of-53-schema-re"
 )]
-#[case::cut_before_two_hyphens(
+#[case::truncated_without_two_trailing_hyphens(
     "demo", &["--set=fullnameOverride=a-name-whose-two-last-characters-of-those-that-are-kept-are-h--more"],
     "a-name-whose-two-last-characters-of-those-that-are-kept-are-h"
 )]
-#[case::a_release_that_yaml_takes_for_a_number("123", &[], "r123-schema-registrar")]
-#[case::a_release_that_yaml_takes_for_a_fraction("1e3", &[], "r1e3-schema-registrar")]
+#[case::release_looks_like_an_integer("123", &[], "r123-schema-registrar")]
+#[case::release_looks_like_a_float("1e3", &[], "r1e3-schema-registrar")]
 #[case::a_release_with_dots("v1.2", &[], "v1-2-schema-registrar")]
-#[case::words_that_yaml_takes_for_others("true", &["--set-string=fullnameOverride=null"], "null")]
-#[case::cut_before_a_hyphen(
+#[case::yaml_keywords("true", &["--set-string=fullnameOverride=null"], "null")]
+#[case::truncated_without_a_trailing_hyphen(
     "demo", &["--set=fullnameOverride=a-name-whose-sixty-third-character-is-a-hyphen-and-no-letter-1-is-cut"],
     "a-name-whose-sixty-third-character-is-a-hyphen-and-no-letter-1"
 )]
 #[tokio::test]
-async fn names_are(#[case] release: &str, #[case] arguments: &[&str], #[case] name: &str) {
+async fn object_names_derive_from_the_release_and_overrides(
+    #[case] release: &str,
+    #[case] arguments: &[&str],
+    #[case] name: &str,
+) {
     let documents = of_release(release, "kafka", arguments).await;
     for kind in ["Deployment", "Service", "ServiceAccount"] {
         assert_eq!(the(kind, &documents)["metadata"]["name"], name);
@@ -45,7 +49,9 @@ async fn names_are(#[case] release: &str, #[case] arguments: &[&str], #[case] na
 
 #[rstest]
 #[tokio::test]
-async fn labels_and_names_are_text(#[values("123", "1e3", "true", "1.2")] release: &str) {
+async fn labels_and_names_render_as_strings_even_if_they_look_like_numbers(
+    #[values("123", "1e3", "true", "1.2")] release: &str,
+) {
     let overrides = ["--set-string=nameOverride=12", "--set-string=priorityClassName=7"];
     let documents = of_release(release, "456", &overrides).await;
     for document in &documents {
@@ -79,7 +85,7 @@ async fn names_and_labels_are_never_too_long() {
 
 /// Cluster-scoped objects would otherwise collide.
 #[tokio::test]
-async fn releases_of_one_name_in_two_namespaces_share_nothing() {
+async fn same_release_name_in_two_namespaces_gets_distinct_cluster_roles() {
     let [here, there] = [of_release("demo", "here", &[]).await, of_release("demo", "there", &[]).await];
     for kind in ["ClusterRole", "ClusterRoleBinding"] {
         assert_ne!(the(kind, &here)["metadata"]["name"], the(kind, &there)["metadata"]["name"]);

@@ -29,20 +29,20 @@ async fn pod(change: impl FnOnce(&mut Value)) -> Output {
 }
 
 #[tokio::test]
-async fn the_pod_is_admitted() {
+async fn pod_is_admitted_under_the_restricted_pod_security_standard() {
     let admitted = pod(|_| ()).await;
     assert_eq!(admitted.stderr, "");
     admitted.ok();
 }
 
-/// Without these the test above would pass for any pod.
+/// Shows that the standard is enforced. Otherwise the test above would pass for any pod.
 #[rstest]
 #[case("/securityContext", "runAsNonRoot")]
 #[case("/securityContext", "seccompProfile")]
 #[case("/containers/0/securityContext", "allowPrivilegeEscalation")]
 #[case("/containers/0/securityContext", "capabilities")]
 #[tokio::test]
-async fn the_pod_needs(#[case] within: &str, #[case] setting: &str) {
+async fn pod_is_rejected_without_each_required_security_setting(#[case] within: &str, #[case] setting: &str) {
     let rejection = pod(|spec| {
         let context = spec.pointer_mut(within).and_then(Value::as_object_mut).unwrap();
         context.remove(setting).expect("the setting is there");

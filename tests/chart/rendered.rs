@@ -8,13 +8,13 @@ use serde_json::{Value, json};
 use crate::{chart, container, documents, harness, rendered, the};
 
 #[tokio::test]
-async fn helm_finds_nothing_to_fix() {
+async fn chart_passes_helm_lint() {
     let report = harness::helm_offline(&["lint", "--strict", "--quiet", &chart()]).await.ok();
     assert_eq!(report.trim(), "");
 }
 
 #[tokio::test]
-async fn chart_operator_and_image_are_of_one_version() {
+async fn chart_and_image_have_the_crate_version() {
     let about = documents(&harness::helm_offline(&["show", "chart", &chart()]).await.ok());
     assert_eq!(about[0]["version"], env!("CARGO_PKG_VERSION"));
     assert_eq!(about[0]["appVersion"], env!("CARGO_PKG_VERSION"));
@@ -23,7 +23,7 @@ async fn chart_operator_and_image_are_of_one_version() {
 }
 
 #[tokio::test]
-async fn nothing_is_installed_that_nobody_needs() {
+async fn default_values_render_only_the_expected_kinds() {
     let mut kinds: Vec<_> = rendered(&[]).await.iter().map(|it| it["kind"].as_str().unwrap().to_owned()).collect();
     kinds.sort();
     let definition = "CustomResourceDefinition";
@@ -36,7 +36,7 @@ async fn nothing_is_installed_that_nobody_needs() {
 }
 
 #[tokio::test]
-async fn definitions_are_those_of_the_types_and_stay_when_the_release_goes() {
+async fn chart_crds_match_the_rust_types_and_are_kept_on_uninstall() {
     let mut found: Vec<Value> =
         rendered(&[]).await.into_iter().filter(|it| it["kind"] == "CustomResourceDefinition").collect();
     found.sort_by_key(|definition| definition["metadata"]["name"].as_str().unwrap().to_owned());
@@ -49,7 +49,7 @@ async fn definitions_are_those_of_the_types_and_stay_when_the_release_goes() {
     }
 }
 
-/// The same value for 5 and 5.0.
+/// Converts every number to a float, so that 5 equals 5.0.
 fn as_numbers(value: Value) -> Value {
     match value {
         Value::Number(number) => json!(number.as_f64()),
@@ -60,7 +60,7 @@ fn as_numbers(value: Value) -> Value {
 }
 
 #[tokio::test]
-async fn the_role_has_exactly_what_the_operator_asks_for() {
+async fn cluster_role_has_exactly_the_expected_rules() {
     let documents = rendered(&[]).await;
     let rules = json!([
         {
@@ -98,7 +98,7 @@ async fn replicas_elect_a_leader_and_never_overlap_with_the_previous_release() {
 }
 
 #[tokio::test]
-async fn the_operator_understands_its_arguments() {
+async fn operator_accepts_the_arguments_that_the_chart_renders() {
     let documents = rendered(&[]).await;
     let arguments = container(&documents)["args"].as_array().unwrap().iter().map(|it| it.as_str().unwrap());
     let arguments: Vec<&str> = ["schema-registrar"].into_iter().chain(arguments).collect();
@@ -111,7 +111,7 @@ async fn the_operator_understands_its_arguments() {
 }
 
 #[tokio::test]
-async fn metrics_and_probes_find_the_operator() {
+async fn service_and_probes_target_the_metrics_port() {
     let documents = rendered(&[]).await;
     let container = container(&documents);
     assert_eq!(container["ports"], json!([{"name": "metrics", "containerPort": 8080}]));
@@ -129,7 +129,7 @@ async fn metrics_and_probes_find_the_operator() {
 }
 
 #[tokio::test]
-async fn the_root_file_system_is_read_only_and_the_pod_is_known_to_its_events() {
+async fn container_has_a_read_only_root_file_system_and_its_pod_name() {
     let documents = rendered(&[]).await;
     let container = container(&documents);
     assert_eq!(container["securityContext"]["readOnlyRootFilesystem"], true);

@@ -22,7 +22,7 @@ async fn with(values: &Value) -> Output {
 #[case::image(json!({"image": {"repository": "reg.example/own", "tag": "2"}}), "reg.example/own:2")]
 #[case::digest_outranks_tag(json!({"image": {"tag": "2", "digest": digest()}}), &format!("schema-registrar@{}", digest()))]
 #[tokio::test]
-async fn the_image_is(#[case] values: Value, #[case] image: &str) {
+async fn image_reference_is_built_from_repository_tag_and_digest(#[case] values: Value, #[case] image: &str) {
     let documents = documents(&with(&values).await.ok());
     assert_eq!(crate::container(&documents)["image"], image);
 }
@@ -66,7 +66,7 @@ const CONTAINER: &str = "/spec/template/spec/containers/0";
 #[case("Deployment", "/metadata/name", json!({"fullnameOverride": "own"}), json!("own"))]
 #[case("Deployment", "/metadata/name", json!({"nameOverride": "own"}), json!("demo-own"))]
 #[tokio::test]
-async fn a_value_is_found_where_it_belongs(
+async fn each_value_reaches_its_field_in_the_rendered_manifest(
     #[case] kind: &str,
     #[case] pointer: &str,
     #[case] values: Value,
@@ -77,7 +77,7 @@ async fn a_value_is_found_where_it_belongs(
 }
 
 #[tokio::test]
-async fn definitions_can_be_left_to_somebody_else() {
+async fn crds_can_be_disabled() {
     let documents = documents(&with(&json!({"crds": {"enabled": false}})).await.ok());
     assert!(documents.iter().all(|document| document["kind"] != "CustomResourceDefinition"));
     the("Deployment", &documents);
@@ -86,7 +86,7 @@ async fn definitions_can_be_left_to_somebody_else() {
 /// In Helm, null removes the default.
 #[rstest]
 #[tokio::test]
-async fn what_nothing_needs_may_be_null(
+async fn optional_values_may_be_null(
     #[values(
         "nameOverride",
         "fullnameOverride",
@@ -108,21 +108,21 @@ async fn what_nothing_needs_may_be_null(
 }
 
 #[rstest]
-#[case::a_slip_of_the_pen(json!({"imgae": {}}), "'imgae' not allowed")]
-#[case::a_slip_further_in(json!({"image": {"tga": "2"}}), "'tga' not allowed")]
-#[case::in_the_resources(json!({"resources": {"limit": {}}}), "'limit' not allowed")]
-#[case::what_only_other_charts_have(json!({"ingress": {}}), "'ingress' not allowed")]
+#[case::misspelt_key(json!({"imgae": {}}), "'imgae' not allowed")]
+#[case::misspelt_nested_key(json!({"image": {"tga": "2"}}), "'tga' not allowed")]
+#[case::misspelt_key_in_resources(json!({"resources": {"limit": {}}}), "'limit' not allowed")]
+#[case::key_of_other_charts(json!({"ingress": {}}), "'ingress' not allowed")]
 #[case::a_tag_that_yaml_makes_a_number(json!({"image": {"tag": 1.0}}), "got number, want string")]
 #[case::no_image(json!({"image": {"repository": ""}}), "/image/repository")]
 #[case::image_with_a_blank(json!({"image": {"repository": "own image"}}), "/image/repository")]
 #[case::image_with_a_tag_in_the_wrong_place(json!({"image": {"repository": "own:2"}}), "/image/repository")]
 #[case::image_in_upper_case(json!({"image": {"repository": "reg.example/Own"}}), "/image/repository")]
 #[case::no_image_at_all(json!({"image": null}), "missing property 'image'")]
-#[case::nothing_about_the_log(json!({"log": null}), "missing property 'log'")]
+#[case::log_is_null(json!({"log": null}), "missing property 'log'")]
 #[case::no_filter(json!({"log": {"filter": null}}), "missing property 'filter'")]
-#[case::nothing_about_the_service(json!({"service": null}), "missing property 'service'")]
+#[case::service_is_null(json!({"service": null}), "missing property 'service'")]
 #[case::no_port(json!({"service": {"port": null}}), "missing property 'port'")]
-#[case::nothing_about_definitions(json!({"crds": null}), "missing property 'crds'")]
+#[case::crds_is_null(json!({"crds": null}), "missing property 'crds'")]
 #[case::name_in_upper_case(json!({"nameOverride": "Own"}), "/nameOverride")]
 #[case::name_that_is_a_number(json!({"nameOverride": 123}), "got number, want null or string")]
 #[case::full_name_that_begins_with_a_digit(json!({"fullnameOverride": "1-own"}), "/fullnameOverride")]
@@ -134,16 +134,16 @@ async fn what_nothing_needs_may_be_null(
 #[case::no_such_format(json!({"log": {"format": "xml"}}), "/log/format")]
 #[case::no_such_port(json!({"service": {"port": 70000}}), "/service/port")]
 #[case::root(json!({"runAsUser": 0}), "/runAsUser")]
-#[case::a_word_for_a_switch(json!({"crds": {"enabled": "no"}}), "/crds/enabled")]
-#[case::a_label_that_is_no_text(json!({"podLabels": {"a": true}}), "/podLabels/a")]
+#[case::string_for_a_boolean(json!({"crds": {"enabled": "no"}}), "/crds/enabled")]
+#[case::label_that_is_not_a_string(json!({"podLabels": {"a": true}}), "/podLabels/a")]
 #[tokio::test]
-async fn refused_are(#[case] values: Value, #[case] why: &str) {
+async fn invalid_values_are_rejected(#[case] values: Value, #[case] why: &str) {
     let rejection = with(&values).await.rejected();
     assert!(rejection.contains(why), "{rejection}");
 }
 
 #[test]
-fn the_schema_and_the_defaults_name_the_same_values() {
+fn values_schema_and_default_values_have_the_same_keys() {
     let read = |name: &str| fs::read_to_string(Path::new(&chart()).join(name)).unwrap();
     let schema: Value = serde_json::from_str(&read("values.schema.json")).unwrap();
     let defaults: Value = serde_saphyr::from_str(&read("values.yaml")).unwrap();

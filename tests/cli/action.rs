@@ -13,8 +13,8 @@ const ARCHIVE: &str = "schema-registrar-1.2.3-linux-amd64.tar.gz";
 const INSTALLED: &str = "temp/schema-registrar/bin/schema-registrar";
 
 fn steps() -> Vec<Value> {
-    let action: Value = serde_saphyr::from_str(include_str!("../../action.yml")).unwrap();
-    action["runs"]["steps"].as_array().unwrap().clone()
+    let action: Value = serde_saphyr::from_str(include_str!("../../action.yml")).expect("the action is YAML");
+    action["runs"]["steps"].as_array().expect("it has steps").clone()
 }
 
 async fn bash(it: &Workspace, script: &str, variables: &[(&str, &str)]) -> Output {
@@ -45,7 +45,7 @@ async fn released(program: &str) -> Workspace {
         .replace("${{ matrix.arch }}", "amd64");
     assert!(workflow.contains(&format!("ARCHIVE: {ARCHIVE}")));
     let [pack, sum] =
-        ["tar ", "sha256sum "].map(|start| workflow.lines().find(|it| it.trim().starts_with(start)).unwrap());
+        ["tar ", "sha256sum "].map(|start| workflow.lines().find(|it| it.trim().starts_with(start)).expect(start));
     let script = format!(
         "mkdir -p temp {RELEASE}; touch LICENSE README.md; chmod +x schema-registrar; {pack}; cd {RELEASE}; {sum}"
     );
@@ -56,7 +56,7 @@ async fn released(program: &str) -> Workspace {
 /// Runs the first step. Returns its result and its outputs.
 async fn set_up(it: &Workspace, variables: &[(&str, &str)]) -> (Output, String) {
     it.write("output", "");
-    (bash(it, steps()[0]["run"].as_str().unwrap(), variables).await, it.read("output"))
+    (bash(it, steps()[0]["run"].as_str().expect("a script"), variables).await, it.read("output"))
 }
 
 #[tokio::test]
@@ -86,7 +86,11 @@ async fn a_download_that_does_not_match_its_checksum_fails_the_step(#[case] repl
 #[case::fork_without_releases(("ACTION_REPOSITORY", "fork/registrar"), "true", "cannot be downloaded")]
 #[case::binary_cannot_start(("RUNNER_OS", "Linux"), "false", "does not start")]
 #[tokio::test]
-async fn without_a_usable_release_it_builds(#[case] variable: (&str, &str), #[case] program: &str, #[case] why: &str) {
+async fn the_action_builds_from_source_without_a_usable_release(
+    #[case] variable: (&str, &str),
+    #[case] program: &str,
+    #[case] why: &str,
+) {
     let it = released(program).await;
     let (ran, outputs) = set_up(&it, &[variable]).await;
     assert!(ran.ok().contains(why));

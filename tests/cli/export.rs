@@ -38,7 +38,11 @@ async fn pages_are_read_until_one_adds_nothing() {
 #[case::at_the_cap(1000, None, "truncates its subject list")]
 #[case::completed_by_the_native_api(1000, Some(1200), "1200 subjects")]
 #[tokio::test]
-async fn apicurio_caps_its_list(#[case] listed: usize, #[case] artifacts: Option<usize>, #[case] part: &str) {
+async fn export_completes_or_reports_apicurios_truncated_subject_list(
+    #[case] listed: usize,
+    #[case] artifacts: Option<usize>,
+    #[case] part: &str,
+) {
     let fake = Fake::start(Flavour::Apicurio).await;
     fake.fail(SUBJECTS, usize::MAX, Fault::Reply(Answer::ok(json!(names(0..listed)))));
     let page = |range| {

@@ -39,7 +39,7 @@ async fn references_are_derived_and_only_generated_files_are_replaced() {
 }
 
 #[tokio::test]
-async fn the_example_generates() {
+async fn example_project_generates_its_resources() {
     Workspace::new()
         .expect(
             &format!("generate --config {}/examples/generate/registrar.yaml", crate::ROOT),

@@ -43,7 +43,10 @@ async fn subjects(it: &Workspace, path: &str) -> Value {
     ("b/src/main/avro/Event.avsc", &*record("B", GOOD)),
 ], &["Event.avsc", "b/src/main/avro/Event.avsc"])]
 #[tokio::test]
-async fn the_project_file_fits_the_layout(#[case] files: &[(&str, &str)], #[case] expected: &[&str]) {
+async fn init_infers_the_subjects_for_each_repository_layout(
+    #[case] files: &[(&str, &str)],
+    #[case] expected: &[&str],
+) {
     let it = committed(files);
     it.expect("init", 0, "schema-registrar generate").await;
     assert_eq!(subjects(&it, ".").await, json!(expected));
@@ -52,7 +55,7 @@ async fn the_project_file_fits_the_layout(#[case] files: &[(&str, &str)], #[case
 }
 
 #[tokio::test]
-async fn a_subject_no_longer_depends_on_the_path_argument_or_the_directory() {
+async fn after_init_a_subject_does_not_depend_on_the_path_argument_or_the_directory() {
     let it = committed(&[("schemas/Order.avsc", &avro(GOOD))]);
     it.expect("init", 0, "").await;
     it.remove("schemas/Order.avsc");
@@ -70,7 +73,7 @@ async fn an_existing_project_file_is_never_overwritten() {
 }
 
 #[tokio::test]
-async fn copies_stay_checked_and_build_output_is_left_out() {
+async fn init_keeps_copies_of_a_schema_and_excludes_build_output() {
     let text = avro(GOOD);
     let names =
         ["app/src/main/avro", "model/src/main/avro", "model/build/resources"].map(|it| format!("{it}/Order.avsc"));
@@ -80,7 +83,7 @@ async fn copies_stay_checked_and_build_output_is_left_out() {
 }
 
 #[tokio::test]
-async fn existing_resources_keep_their_subjects_and_their_directory() {
+async fn init_keeps_the_subjects_and_directory_of_existing_resources() {
     let it = committed(&[("s/x/Money.avsc", &record("Money", GOOD))]);
     it.expect("generate . -d deploy", 0, "").await;
     it.write("s/x/a-value.avsc", avro(GOOD));

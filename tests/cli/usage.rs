@@ -23,14 +23,14 @@ fn two_consumers() -> Workspace {
 }
 
 #[tokio::test]
-async fn the_table_is_the_one_in_the_guide() {
+async fn usage_table_matches_the_one_in_the_guide() {
     let guide =
         include_str!("../../docs/guides/consumers.md").split_once("$ schema-registrar usage orders-value\n").unwrap().1;
     assert_eq!(two_consumers().expect("usage orders-value", 0, "").await, guide.split_once("```").unwrap().0);
 }
 
 #[tokio::test]
-async fn the_json_names_the_readers_of_each_field() {
+async fn usage_json_lists_the_readers_of_each_field() {
     let table = two_consumers().report("usage orders-value").await;
     let fields = json!([
         {"path": "id", "type": "string", "readBy": ["default/invoicing", "default/shipping"], "unread": false},

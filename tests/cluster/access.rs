@@ -12,7 +12,7 @@ fn shared(fields: Value) -> Value {
 }
 
 #[tokio::test]
-async fn rules_decide_who_manages_a_subject_and_how() {
+async fn access_rules_limit_the_namespaces_subjects_and_values_of_a_cluster_registry() {
     let (world, url) = (World::start("cluster-access").await, shared_registry().await.url());
     world.restart_operator_with(&[], &[("POD_NAMESPACE", "platform")]).await;
     let (platform, shop, other) = tokio::join!(
@@ -36,7 +36,7 @@ async fn rules_decide_who_manages_a_subject_and_how() {
     grant(json!({"levels": ["FULL"]})).await;
     platform.kubectl("wait --for=condition=Ready rcregistry/main --timeout=90s").await;
 
-    // An older claim through a namespace's own connection neither writes nor owns.
+    // An older Schema that uses the namespace's own SchemaRegistry can neither write to the subject nor own it.
     other.connect(json!({"identity": "another"})).await;
     other.apply_schema("orders", WITH_CURRENCY, json!({"subject": "shop.orders"})).await;
     other.until_schema_is("orders", "False", "AccessDenied").await;

@@ -37,7 +37,7 @@ fn advice<'s>(it: &'s Snapshot, code: &str) -> Option<&'s Value> {
 }
 
 #[tokio::test]
-async fn a_rename_without_alias_is_advised_on_until_it_is_acknowledged() {
+async fn rename_without_an_alias_gets_advice_until_it_is_acknowledged() {
     let stage = Stage::new("advised").await;
     stage.apply(&stage.schema("orders", V1)).await;
     stage.until_schema_is("orders", "True", "InSync").await;
@@ -61,7 +61,7 @@ async fn a_rename_without_alias_is_advised_on_until_it_is_acknowledged() {
 }
 
 #[tokio::test]
-async fn a_subject_that_was_taken_over_is_compared_with_what_came_before() {
+async fn adopted_version_is_compared_with_its_predecessor() {
     let stage = Stage::new("looked-back").await;
     stage.registry.register(&stage.subject("orders"), "AVRO", V1).await.ok();
     stage.registry.register(&stage.subject("orders"), "AVRO", RENAMED).await.ok();
@@ -75,7 +75,7 @@ async fn a_subject_that_was_taken_over_is_compared_with_what_came_before() {
 }
 
 #[tokio::test]
-async fn a_level_that_the_history_breaks_is_set_and_the_versions_are_named() {
+async fn level_is_set_and_the_existing_versions_that_violate_it_are_reported() {
     let stage = Stage::new("history").await;
     let subject = stage.subject("orders");
     stage.registry.register(&subject, "AVRO", V1).await.ok();
@@ -85,7 +85,7 @@ async fn a_level_that_the_history_breaks_is_set_and_the_versions_are_named() {
     stage.apply(&stage.config("orders", "FULL")).await;
     let config = stage.until_config_is("orders", "True", "InSync").await;
     assert_eq!(config.text("/status/compatibility/level"), "FULL", "the level holds all the same");
-    let broken = config.object.pointer("/status/history/violations/0").expect("a violation is told");
+    let broken = config.object.pointer("/status/history/violations/0").expect("a violation is reported");
     assert_eq!((&broken["version"], &broken["against"]), (&json!(2), &json!(1)), "{config}");
     assert_eq!(broken["rule"], "TYPE_MISMATCH");
     assert!(config.message().contains("1 of 2 versions would not pass FULL"), "{config}");
@@ -93,7 +93,7 @@ async fn a_level_that_the_history_breaks_is_set_and_the_versions_are_named() {
 }
 
 #[tokio::test]
-async fn what_someone_else_added_is_named_before_it_is_dropped_and_kept_where_the_change_has_it() {
+async fn edit_is_blocked_until_it_includes_the_field_that_another_client_added() {
     let stage = Stage::new("kept").await;
     stage.watch_for_drift().await;
     stage.apply(&stage.schema("orders", V1)).await;

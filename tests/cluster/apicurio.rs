@@ -1,4 +1,4 @@
-//! Behaviour that only Apicurio provokes.
+//! Behaviour that occurs only with Apicurio.
 
 use std::time::Duration;
 
@@ -11,13 +11,13 @@ use crate::fixture::world::{TIMEOUT, shared_registry};
 use crate::harness::until;
 
 #[tokio::test]
-async fn a_change_that_the_registry_does_not_store_is_advice_and_not_tried_again() {
+async fn change_that_the_registry_ignores_gets_advice_and_is_not_retried() {
     let stage = Stage::new("ignored").await;
     stage.watch_for_drift().await;
     stage.apply(&stage.schema("orders", V1)).await;
     stage.until_schema_is("orders", "True", "InSync").await;
 
-    // This release treats a doc-only change as the same schema.
+    // This Apicurio release treats a doc-only change as the same schema.
     let documented = V1.replace(r#""name": "Order""#, r#""name": "Order", "doc": "one order""#);
     stage.apply(&stage.schema("orders", &documented)).await;
     let orders = stage.until_schema_is("orders", "True", "InSync").await;
@@ -39,9 +39,9 @@ async fn a_change_that_the_registry_does_not_store_is_advice_and_not_tried_again
     stage.end().await;
 }
 
-/// This release returns an error for any change to a draft 2020-12 JSON Schema.
+/// This Apicurio release returns an error for any change to a draft 2020-12 JSON Schema.
 #[tokio::test]
-async fn a_schema_that_the_registry_fails_over_is_tried_three_times_and_troubles_no_other() {
+async fn schema_that_causes_a_registry_error_stalls_after_three_tries_without_an_outage() {
     let stage = Stage::new("fails-over").await;
     let schema = |property: &str| {
         let draft = r#""$schema": "https://json-schema.org/draft/2020-12/schema""#;
@@ -72,7 +72,7 @@ async fn a_schema_that_the_registry_fails_over_is_tried_three_times_and_troubles
 
 /// With two URLs for a registry that reports no identity, both resources appear to own the level.
 #[tokio::test]
-async fn a_level_that_is_changed_back_again_and_again_is_left_to_a_person() {
+async fn subject_config_stalls_when_its_level_keeps_being_overwritten() {
     let stage = Stage::new("level-fight").await;
     stage.watch_for_drift().await;
     stage.apply(&stage.schema("orders", V1)).await;

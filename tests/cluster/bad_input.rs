@@ -15,7 +15,7 @@ const FINE: &str = r#"{"type": "record", "name": "Fine", "fields": [{"name": "id
 const JSON_SCHEMA: &str =
     r#"{"$schema": "http://json-schema.org/draft-07/schema#", "type": "object", "properties": {}}"#;
 
-/// The bound of spec.schema, in code points.
+/// The CRD's limit on `spec.schema`, in code points.
 const BOUND: usize = 524_288;
 
 /// Asserts that the message is one short line about this resource.
@@ -26,7 +26,7 @@ fn assert_clear(it: &Snapshot, about: &str) {
 }
 
 #[tokio::test]
-async fn a_text_that_is_no_schema_is_reported() {
+async fn invalid_schema_text_is_reported_in_one_clear_line() {
     let stage = Stage::new("bad-texts").await;
     let deep_protobuf = "syntax = \"proto3\"; ".to_owned() + &"message M {".repeat(40_000) + &"}".repeat(40_000);
     let deep_json = "[".repeat(100_000) + &"]".repeat(100_000);
@@ -81,7 +81,7 @@ async fn a_text_that_is_no_schema_is_reported() {
 
 /// Apicurio would auto-detect the type, then serve the text as Avro.
 #[tokio::test]
-async fn a_subject_of_avro_gets_no_version_that_is_none() {
+async fn json_schema_declared_as_avro_is_rejected_at_any_level() {
     let stage = Stage::new("forgotten-type").await;
     for level in ["NONE", "BACKWARD"] {
         let name = level.to_lowercase();
@@ -98,7 +98,7 @@ async fn a_subject_of_avro_gets_no_version_that_is_none() {
 }
 
 #[tokio::test]
-async fn a_text_at_the_bound_is_registered_and_one_above_it_is_rejected_at_admission() {
+async fn text_at_the_size_limit_is_registered_and_a_longer_one_is_rejected_at_admission() {
     let stage = Stage::new("long-texts").await;
     let filled = |length: usize| {
         let around = r#"{"type": "record", "name": "Long", "doc": "", "fields": []}"#;
@@ -115,7 +115,7 @@ async fn a_text_at_the_bound_is_registered_and_one_above_it_is_rejected_at_admis
 }
 
 #[tokio::test]
-async fn subjects_of_any_characters_are_told_apart() {
+async fn subject_names_with_special_characters_stay_distinct() {
     let stage = Stage::new("odd-subjects").await;
     let odd = [
         "a/b", "a:b", "a+b", "a%b", "a%2Fb", "a#b", "a?b", "a&b", "a;b", "a b", "a\\b", "a=b", "a\"b", "a<b>", "äöü",
@@ -142,7 +142,7 @@ async fn subjects_of_any_characters_are_told_apart() {
 }
 
 #[tokio::test]
-async fn a_subject_that_cannot_be_addressed_is_reported() {
+async fn invalid_subject_name_is_reported() {
     let stage = Stage::new("bad-subjects").await;
     let bad =
         [("dots", ".."), ("dot", "."), ("blank", "  "), ("line", "a\nb"), ("nul", "a\u{0}b"), ("reserved", "__GLOBAL")];
@@ -170,7 +170,7 @@ async fn a_subject_that_cannot_be_addressed_is_reported() {
 }
 
 #[tokio::test]
-async fn a_server_that_answers_like_no_registry_troubles_only_what_names_it() {
+async fn invalid_server_responses_affect_only_the_resources_that_use_that_server() {
     const HABITS: [(&str, Habit, &str); 8] = [
         ("page", Habit::Page, "RegistryError"),
         ("bad-gateway", Habit::BadGateway, "RegistryUnavailable"),
@@ -205,7 +205,7 @@ async fn a_server_that_answers_like_no_registry_troubles_only_what_names_it() {
 
 /// Uses a looser CRD, as another release might install.
 #[tokio::test]
-async fn an_object_that_does_not_decode_is_reported_and_the_rest_goes_on() {
+async fn undecodable_object_is_reported_and_others_still_reconcile() {
     let world = World::start("cluster-undecodable").await;
     let stage = Stage::bare(&world, "undecodable", &shared_registry().await.url()).await;
     stage.apply(&stage.default_registry()).await;

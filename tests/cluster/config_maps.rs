@@ -13,7 +13,7 @@ pub fn schema(stage: &Stage<'_>, name: &str) -> Value {
 }
 
 #[tokio::test]
-async fn the_text_follows_the_config_map() {
+async fn schema_follows_edits_of_its_config_map() {
     let stage = Stage::new("config-map").await;
     stage.apply(&schema(&stage, "orders")).await;
     stage.until_schema_is("orders", "False", "ConfigMapNotFound").await;

@@ -49,7 +49,7 @@ fn error(status: u16, code: i64) -> Answer {
 }
 
 #[tokio::test]
-async fn a_subject_that_only_a_web_page_is_answered_about_is_reported_of_where_the_others_are_not() {
+async fn html_response_for_one_subject_fails_its_schema_but_not_the_registry() {
     let (stage, fake) = stage("page", Flavour::Confluent).await;
     orders(&stage, A).await;
     let page = Answer::text(200, "text/html", "<!DOCTYPE html><html><body>Please log in</body></html>");
@@ -69,7 +69,7 @@ async fn a_subject_that_only_a_web_page_is_answered_about_is_reported_of_where_t
 }
 
 #[tokio::test]
-async fn a_write_that_was_done_without_an_answer_is_found_and_not_done_twice() {
+async fn applied_write_with_a_lost_response_is_read_back_and_not_repeated() {
     let (stage, fake) = stage("unknown-done", Flavour::Confluent).await;
     orders(&stage, A).await;
     let lost = [
@@ -91,7 +91,7 @@ async fn a_write_that_was_done_without_an_answer_is_found_and_not_done_twice() {
 }
 
 #[tokio::test]
-async fn a_write_that_was_not_done_is_done_after_ten_seconds_in_which_it_could_have_shown() {
+async fn lost_write_is_repeated_after_the_read_back_timeout() {
     let (stage, fake) = stage("unknown-lost", Flavour::Confluent).await;
     orders(&stage, A).await;
     fake.clear_log();
@@ -106,7 +106,7 @@ async fn a_write_that_was_not_done_is_done_after_ten_seconds_in_which_it_could_h
 
 /// Simulates a Kafka outage: reads are still served from memory.
 #[tokio::test]
-async fn a_registry_whose_store_takes_no_writes_is_reported_and_left_alone_more_and_more() {
+async fn failing_backend_store_is_reported_and_writes_are_retried_with_backoff() {
     let (stage, fake) = stage("no-store", Flavour::Confluent).await;
     orders(&stage, A).await;
     fake.clear_log();
@@ -154,7 +154,7 @@ async fn a_registry_whose_store_takes_no_writes_is_reported_and_left_alone_more_
 }
 
 #[tokio::test]
-async fn a_registry_whose_reads_lag_behind_its_writes_is_waited_for() {
+async fn write_is_not_repeated_while_registry_reads_lag() {
     let (stage, fake) = stage("lag", Flavour::Confluent).await;
     orders(&stage, A).await;
     fake.clear_log();
@@ -175,7 +175,7 @@ async fn a_registry_whose_reads_lag_behind_its_writes_is_waited_for() {
 }
 
 #[tokio::test]
-async fn a_refusal_tells_the_registrys_own_reasons() {
+async fn rejection_reports_the_rule_path_and_version_of_the_violation() {
     let (stage, _fake) = stage("reasons", Flavour::Confluent).await;
     orders(&stage, A).await;
     stage.apply(&stage.schema("orders", C)).await;
@@ -192,7 +192,7 @@ async fn a_refusal_tells_the_registrys_own_reasons() {
 }
 
 #[tokio::test]
-async fn a_registry_that_fails_over_one_schema_is_asked_three_times_and_serves_the_others() {
+async fn server_errors_for_one_schema_are_retried_and_do_not_affect_other_schemas() {
     let (stage, fake) = stage("fails-over-one", Flavour::Confluent).await;
     fake.fail(REGISTER, 3, Fault::Reply(error(500, 500)));
     stage.apply(&stage.schema("orders", A)).await;
@@ -209,7 +209,7 @@ async fn a_registry_that_fails_over_one_schema_is_asked_three_times_and_serves_t
 }
 
 #[tokio::test]
-async fn a_level_before_the_first_version_is_set_first_and_judges_it() {
+async fn schema_and_level_applied_together_converge_with_one_registration() {
     let (stage, fake) = stage("level-first", Flavour::Confluent).await;
     stage.kubectl_apply(&[stage.schema("orders", A), stage.config("orders", "FULL_TRANSITIVE")]).await;
     let first = stage.until_schema_is("orders", "True", "InSync").await;
@@ -220,7 +220,7 @@ async fn a_level_before_the_first_version_is_set_first_and_judges_it() {
 }
 
 #[tokio::test]
-async fn a_level_that_could_not_be_put_back_is_tried_again_and_not_counted() {
+async fn failed_restore_of_a_level_is_retried_and_does_not_count_towards_the_limit() {
     let (stage, fake) = stage("put-back", Flavour::Confluent).await;
     orders(&stage, A).await;
     stage.apply(&stage.config("orders", "FULL")).await;
@@ -246,7 +246,7 @@ async fn a_level_that_could_not_be_put_back_is_tried_again_and_not_counted() {
 
 /// Both resources are queued together; the level must be set first.
 #[tokio::test]
-async fn a_change_waits_for_its_level_when_a_registry_is_no_longer_only_observed() {
+async fn change_waits_for_its_level_after_switching_from_observe_to_full() {
     let (stage, fake) = stage("no-longer-observed", Flavour::Confluent).await;
     assert_eq!(fake.behind("PUT", "/config", json!({"compatibility": "NONE"})).status, 200);
     orders(&stage, A).await;
@@ -269,7 +269,7 @@ async fn a_change_waits_for_its_level_when_a_registry_is_no_longer_only_observed
 
 /// The next drift check is ten minutes away.
 #[tokio::test]
-async fn a_refusal_under_a_level_that_changed_for_all_names_that_level() {
+async fn rejection_names_the_new_global_level_before_the_next_drift_check() {
     let fake = Fake::start(Flavour::Confluent).await;
     let stage = Stage::bare(shared().await, "confluent-global-level", &fake.url()).await;
     stage.apply(&stage.default_registry()).await;
@@ -287,7 +287,7 @@ async fn a_refusal_under_a_level_that_changed_for_all_names_that_level() {
 
 /// Must not wait for the full check that runs on every sixth drift poll.
 #[tokio::test]
-async fn a_version_that_was_in_the_way_and_is_deleted_is_not_reported_of_after_the_next_drift_check() {
+async fn history_violation_clears_at_the_next_drift_check_after_its_version_is_deleted() {
     let (stage, fake) = stage("in-the-way", Flavour::Confluent).await;
     stage.patch("SchemaRegistry", "default", json!({"spec": {"driftCheckSeconds": 15}})).await;
     stage.until_registry_is("default", "True", "Connected").await;
@@ -298,7 +298,7 @@ async fn a_version_that_was_in_the_way_and_is_deleted_is_not_reported_of_after_t
     let broken = |it: &Snapshot| it.is("Ready") && it.object.pointer("/status/history/violations").is_some();
     stage.until("SubjectConfig", "orders", "broken", TIMEOUT, broken).await;
     let breaks = |it: &Snapshot| it.is("Ready") && it.state("Compatible") == "False";
-    let reported = stage.until("Schema", "orders", "told to break its new level", TIMEOUT, breaks).await;
+    let reported = stage.until("Schema", "orders", "reported to violate its new level", TIMEOUT, breaks).await;
     assert_eq!(reported.text("/status/compatibility/levels/FULL_TRANSITIVE"), "Incompatible", "{reported}");
 
     stage.vet().await;
@@ -311,7 +311,7 @@ async fn a_version_that_was_in_the_way_and_is_deleted_is_not_reported_of_after_t
 
 /// These reconciles have started but have not sent their writes.
 #[tokio::test]
-async fn who_waits_for_a_turn_is_not_written_once_the_registry_is_paused() {
+async fn queued_reconciles_do_not_write_after_the_registry_is_paused() {
     let (stage, fake) = stage("paused-queue", Flavour::Confluent).await;
     let mut registry = stage.default_registry();
     registry["spec"]["limits"] = json!({"maxInFlight": 1, "timeoutSeconds": 10, "requestsPerSecond": 1000});
@@ -348,7 +348,7 @@ async fn who_waits_for_a_turn_is_not_written_once_the_registry_is_paused() {
 }
 
 #[tokio::test]
-async fn a_registry_that_stops_between_two_changes_is_waited_for() {
+async fn change_during_an_outage_is_registered_when_the_registry_restarts() {
     let (stage, fake) = stage("stops", Flavour::Confluent).await;
     orders(&stage, A).await;
     fake.stop();
@@ -356,7 +356,7 @@ async fn a_registry_that_stops_between_two_changes_is_waited_for() {
     stage.apply(&stage.schema("orders", B)).await;
     let waiting = stage.until_schema_is("orders", "False", "RegistryUnavailable").await;
     assert!(waiting.is("Reconciling") && !waiting.is("Stalled"), "{waiting}");
-    assert_eq!(waiting.latest(), Some(1), "what was last read stays told");
+    assert_eq!(waiting.latest(), Some(1), "status keeps the last known version");
 
     fake.restart().await;
     let back = until("orders to be in sync within 30 s", Duration::from_secs(30), async || {

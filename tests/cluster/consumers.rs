@@ -1,4 +1,4 @@
-//! Consumers under faults, restarts, missing rights and the CRDs of earlier releases.
+//! Consumers under faults, restarts, missing permissions and the CRDs of earlier releases.
 
 use std::time::Duration;
 
@@ -35,7 +35,7 @@ async fn allow_listing(world: &World, has_consumers: bool) {
 }
 
 #[tokio::test]
-async fn without_the_crd_and_the_right_the_operator_works_as_released() {
+async fn operator_works_without_the_consumer_crd_and_permission() {
     let (world, fake) = start("consumers-released").await;
     let stage = connected(&world, "shop", &fake).await;
     world.kill_operator().await;
@@ -57,7 +57,7 @@ async fn without_the_crd_and_the_right_the_operator_works_as_released() {
     assert!(stage.registry.versions("shop.orders").await.is_empty());
     world.operator().await.ready(Duration::from_secs(1)).await;
 
-    // The CRD and the right arrive without a restart. The Schema's CRD still lacks the new status fields.
+    // The CRD and the permission are added without a restart. The Schema's CRD still lacks the new status fields.
     let crd = concat!(env!("CARGO_MANIFEST_DIR"), "/crds/schemaconsumers.schemaregistrar.dev.yaml");
     world.server.kubectl(&["apply", "--server-side", "-f", crd], "").await.ok();
     chart::definitions_are_served(&world.server).await;
@@ -95,7 +95,7 @@ async fn a_change_that_could_break_a_consumer_waits_while_consumers_cannot_be_li
 }
 
 #[tokio::test]
-async fn a_restart_neither_releases_a_change_nor_rewrites_a_status() {
+async fn restart_neither_unblocks_a_change_nor_rewrites_a_status() {
     let (world, fake) = start("consumers-restart").await;
     let stage = connected(&world, "shop", &fake).await;
     stage.register("orders", &order(ORIGINAL), 1).await;
@@ -241,7 +241,7 @@ async fn a_cluster_registry_grants_blocking_by_namespace_label() {
 }
 
 #[tokio::test]
-async fn a_consumer_that_is_deleted_and_created_again_keeps_holding_a_change_and_a_deletion() {
+async fn recreated_consumer_keeps_blocking_a_change_and_a_deletion() {
     let (stage, fake) = Stage::with_fake("consumers-replaced", Flavour::Confluent).await;
     fake.judge(engine(Flavour::Confluent));
     register_with_consumer(&stage, "Block").await;

@@ -28,7 +28,7 @@ async fn stage(world: &'static World, namespace: &str) -> Stage<'static> {
 }
 
 #[tokio::test]
-async fn killed_at_twenty_moments_it_makes_the_right_versions_and_no_other() {
+async fn each_edit_is_registered_exactly_once_across_twenty_random_kills() {
     const SCHEMAS: usize = 100;
     const KILLS: usize = 20;
     let (world, _turn) = world().await;
@@ -73,7 +73,7 @@ async fn killed_at_twenty_moments_it_makes_the_right_versions_and_no_other() {
 }
 
 #[tokio::test]
-async fn edited_while_it_was_down_it_goes_on_or_names_the_version_that_is_in_the_way() {
+async fn edit_after_a_crash_is_registered_or_reports_the_unrecorded_version_that_blocks_it() {
     const SCHEMAS: usize = 40;
     const ROUNDS: usize = 4;
     let (world, _turn) = world().await;

@@ -45,7 +45,7 @@ fn secret_reads(stage: &Stage<'_>) -> usize {
 }
 
 #[tokio::test]
-async fn basic_auth_over_tls_with_a_private_ca() {
+async fn basic_auth_works_over_tls_with_a_private_ca() {
     let pki = Pki::new();
     let writer = User { name: "canary-writer", password: "canary-password", role: Role::Developer };
     let reader = User { name: "canary-reader", role: Role::ReadOnly, ..writer };
@@ -76,7 +76,7 @@ async fn basic_auth_over_tls_with_a_private_ca() {
 }
 
 #[tokio::test]
-async fn a_bearer_token_over_mutual_tls() {
+async fn bearer_token_works_over_mutual_tls() {
     let (pki, issuer) = (Pki::new(), TokenIssuer::new());
     let security = Security { tls: Some(&pki), client_ca: Some(&pki), auth: Auth::Bearer(&issuer) };
     let (stage, _registry) = secured("auth-mutual", security).await;

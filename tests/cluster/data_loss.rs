@@ -28,7 +28,7 @@ async fn nothing_is_written_or_reported_lost_while_karapace_replays() {
 }
 
 #[tokio::test]
-async fn a_subject_that_went_backwards_is_confirmed_first() {
+async fn subject_that_briefly_disappears_is_read_again_before_any_write() {
     let (stage, fake) = Stage::with_fake("backwards", Flavour::Confluent).await;
     stage.registry.register("backwards.orders", "AVRO", V1).await.ok();
     stage.apply(&stage.schema("orders", WITH_COUPON)).await;
@@ -41,7 +41,7 @@ async fn a_subject_that_went_backwards_is_confirmed_first() {
 }
 
 #[tokio::test]
-async fn a_wiped_registry_gets_no_write_until_it_is_accepted() {
+async fn wiped_registry_gets_no_write_until_its_new_identity_is_accepted() {
     let registry = Registry::start_with("wiped", &[]).await;
     let stage = Stage::bare(shared().await, "wiped", &registry.url()).await;
     let other = Stage::bare(shared().await, "wiped-other", &registry.url()).await;
@@ -65,7 +65,7 @@ async fn a_wiped_registry_gets_no_write_until_it_is_accepted() {
 }
 
 #[tokio::test]
-async fn a_registry_restored_from_an_older_backup_is_detected_and_deleted_subjects_are_not() {
+async fn restore_from_an_older_backup_counts_as_data_loss_but_deleted_subjects_do_not() {
     let (stage, fake) = Stage::with_fake("older-backup", Flavour::Confluent).await;
     let other = Stage::bare(shared().await, "older-backup-other", &fake.url()).await;
     other.connect(json!({})).await;
@@ -90,7 +90,7 @@ async fn a_registry_restored_from_an_older_backup_is_detected_and_deleted_subjec
 }
 
 #[tokio::test]
-async fn a_restored_status_is_checked_immediately_and_justifies_no_revert() {
+async fn status_restored_from_a_backup_is_checked_immediately_and_causes_no_revert() {
     let (stage, fake) = Stage::with_fake("restored", Flavour::Confluent).await;
     stage.connect(json!({})).await;
     let status = stage.register("orders", V1, 1).await.object["status"].clone();
@@ -138,7 +138,7 @@ async fn a_rollback_that_an_old_confluent_ignores_is_sent_once() {
 
 /// Redpanda with ACLs answers 403 for an id that it does not have.
 #[tokio::test]
-async fn a_wipe_is_noticed_when_ids_cannot_be_read() {
+async fn wiped_registry_is_detected_even_if_schema_ids_cannot_be_read() {
     let fake = Fake::start(Flavour::Confluent).await;
     let stage = Stage::bare(shared().await, "forbidden-ids", &fake.url()).await;
     let empty = fake.backup();
@@ -160,7 +160,7 @@ async fn a_wipe_is_noticed_when_ids_cannot_be_read() {
 #[case::cluster_id(Flavour::Confluent, "GET /v1/metadata/id", "/status/identity", "fake-kafka/schema-registry")]
 #[case::product(Flavour::Karapace, "GET /_health", "/status/implementation/name", "Karapace")]
 #[tokio::test]
-async fn one_failed_probe_does_not_hide_what_a_registry_is(
+async fn product_and_cluster_id_are_detected_despite_one_failed_probe(
     #[case] flavour: Flavour,
     #[case] route: &str,
     #[case] field: &str,
@@ -177,7 +177,7 @@ async fn one_failed_probe_does_not_hide_what_a_registry_is(
 }
 
 #[tokio::test]
-async fn a_gateway_that_always_fails_detection_has_a_way_through() {
+async fn spec_implementation_works_around_a_gateway_that_breaks_detection() {
     let fake = Fake::start(Flavour::Confluent).await;
     let stage = Stage::bare(shared().await, "gateway", &fake.url()).await;
     fake.fail("GET /v1/metadata/version", usize::MAX, Fault::Reply(Answer::empty(503)));

@@ -29,7 +29,7 @@ async fn remains(stage: &Stage<'_>) -> (Vec<i64>, Option<String>) {
 }
 
 #[tokio::test]
-async fn a_later_deletion_does_not_use_the_deleted_credentials() {
+async fn deletion_policy_does_not_use_a_registry_resource_deleted_thirty_seconds_earlier() {
     let (stage, _fake) = with_policies("disconnected-later").await;
     stage.kubectl("delete rregistry/default secret/login").await;
     // The time between the deletions is the input under test.
@@ -46,7 +46,10 @@ async fn a_later_deletion_does_not_use_the_deleted_credentials() {
 #[case::registry_first("disconnected-first", "rregistry/default secret/login rschema/orders rsubject/payments")]
 #[case::registry_last("disconnected-last", "rschema/orders rsubject/payments rregistry/default secret/login")]
 #[tokio::test]
-async fn policies_run_when_everything_is_deleted_together(#[case] namespace: &str, #[case] resources: &str) {
+async fn deletion_policies_run_when_the_registry_resource_is_deleted_at_the_same_time(
+    #[case] namespace: &str,
+    #[case] resources: &str,
+) {
     let (stage, _fake) = with_policies(namespace).await;
 
     stage.kubectl(&format!("delete --wait=false {resources}")).await;

@@ -37,7 +37,7 @@ async fn delete_namespace(policy: &str, outage: &str) {
 }
 
 #[tokio::test]
-async fn a_namespace_is_deleted_within_a_minute() {
+async fn namespace_is_deleted_within_a_minute_under_any_policy_and_outage() {
     let cases = ["Retain", "SoftDelete", "HardDelete"]
         .map(|policy| ["up", "down", "hanging"].map(|outage| Box::pin(delete_namespace(policy, outage))));
     futures::future::join_all(cases.into_iter().flatten()).await;

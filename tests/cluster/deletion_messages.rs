@@ -13,7 +13,7 @@ use crate::harness::until;
 use crate::referrers::DELETE;
 
 #[tokio::test]
-async fn retain_is_not_advised_for_a_restore_that_it_does_not_skip() {
+async fn deletion_blocked_by_an_unrestored_override_does_not_suggest_retain() {
     const SET_LEVEL: &str = "PUT /config/{}";
     let (stage, fake) = Stage::with_fake("unrestored", Flavour::Confluent).await;
     let subject = stage.subject("orders");
@@ -40,7 +40,7 @@ async fn retain_is_not_advised_for_a_restore_that_it_does_not_skip() {
 }
 
 #[tokio::test]
-async fn a_delete_is_reported_and_logged_as_a_delete() {
+async fn failed_delete_is_not_reported_or_logged_as_a_config_write() {
     let (stage, fake) = Stage::with_fake("logged-delete", Flavour::Confluent).await;
     stage.apply_schema("orders", V1, json!({"deletionPolicy": "SoftDelete"})).await;
     stage.until_version("orders", 1).await;

@@ -34,7 +34,7 @@ async fn a_registrys_rejection_is_explained_and_not_posted_again() {
 }
 
 #[tokio::test]
-async fn observe_predicts_what_full_does() {
+async fn change_planned_in_observe_mode_is_registered_in_full_mode() {
     let stage = Stage::new("predicted").await;
     for revision in [0, 1] {
         stage.registry.register("predicted.orders", "AVRO", &record("Order", &[], revision)).await.ok();
@@ -49,7 +49,7 @@ async fn observe_predicts_what_full_does() {
 }
 
 #[tokio::test]
-async fn a_break_of_the_first_of_71_versions_is_named() {
+async fn violation_against_the_first_of_71_versions_is_reported() {
     let stage = Stage::new("long-history").await;
     for revision in 0..71 {
         stage.registry.register("long-history.orders", "AVRO", &record("Order", &[], revision)).await.ok();
@@ -63,7 +63,7 @@ async fn a_break_of_the_first_of_71_versions_is_named() {
 }
 
 #[tokio::test]
-async fn surprising_text_is_accepted_or_named() {
+async fn byte_order_mark_folded_text_new_draft_and_ignored_default_are_each_handled() {
     let stage = Stage::new("surprises").await;
     stage.register("bom", &format!("\u{feff}{V1}"), 1).await;
 
@@ -82,7 +82,7 @@ async fn surprising_text_is_accepted_or_named() {
 }
 
 #[tokio::test]
-async fn a_long_name_gets_events_and_each_write_is_logged() {
+async fn schema_with_a_253_character_name_gets_events_and_each_write_is_logged() {
     let (stage, name) = (Stage::new("long-name").await, "n".repeat(253));
     for (text, version) in [(V1, 1), (WITH_COUPON, 2)] {
         stage.apply_schema(&name, text, json!({"subject": "long-name.orders"})).await;

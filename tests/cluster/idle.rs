@@ -12,10 +12,10 @@ const SCHEMAS: usize = 200;
 const CONFIGS: usize = 20;
 
 /// One minute of drift checks at 5 s intervals. Every sixth reads more than the version list.
-const LOOKS: u64 = 12;
+const DRIFT_CHECKS: u64 = 12;
 
 #[tokio::test]
-async fn a_converged_fleet_is_quiet() {
+async fn converged_resources_cause_no_writes_and_no_events() {
     let (stage, registry) = tokio::join!(Stage::new("quiet"), shared_registry());
     stage.watch_for_drift().await;
     let names: Vec<String> = (0..SCHEMAS).map(|number| format!("fleet-{number:03}")).collect();
@@ -28,11 +28,11 @@ async fn a_converged_fleet_is_quiet() {
         stage.until_config_is_at_rest(name).await;
     }
     // Wait one more round, because the audit log lags the watch.
-    wait_for_looks(&stage, 1).await;
+    wait_for_drift_checks(&stage, 1).await;
     let (asked, sent) = (stage.world.asked_by_operator().len(), registry.requests().len());
     let (recorded, reported) = (stage.record.all().len(), stage.all_events().await.len());
 
-    wait_for_looks(&stage, LOOKS).await;
+    wait_for_drift_checks(&stage, DRIFT_CHECKS).await;
 
     let asked = stage.world.asked_by_operator().split_off(asked);
     let written: Vec<_> = asked.iter().filter(|entry| entry.namespace == stage.namespace && entry.is_write()).collect();
@@ -43,32 +43,32 @@ async fn a_converged_fleet_is_quiet() {
     let written: Vec<_> = of_fleet.iter().filter(|request| request.is_write()).collect();
     assert!(written.is_empty(), "{} writes to the registry, first {:?}", written.len(), written[0]);
     for name in &names {
-        let looks = of_fleet.iter().filter(|request| request.path.contains(&format!("/quiet.{name}/versions"))).count();
-        assert!(looks as u64 >= LOOKS / 2, "{name} was looked at {looks} times only");
+        let reads = of_fleet.iter().filter(|request| request.path.contains(&format!("/quiet.{name}/versions"))).count();
+        assert!(reads as u64 >= DRIFT_CHECKS / 2, "{name} was read only {reads} times");
     }
 
     assert_eq!(stage.record.all().len(), recorded, "an object changed");
     let events = stage.all_events().await;
-    assert_eq!(events.len(), reported, "something was told: {events:#?}");
+    assert_eq!(events.len(), reported, "new events: {events:#?}");
     stage.end().await;
 }
 
 /// Waits for an average of `rounds` more drift checks per subject.
-async fn wait_for_looks(stage: &Stage<'_>, rounds: u64) {
-    let before = looks(stage).await;
+async fn wait_for_drift_checks(stage: &Stage<'_>, rounds: u64) {
+    let before = drift_check_requests(stage).await;
     let wanted = rounds * SCHEMAS as u64;
     let limit = TIMEOUT + Duration::from_secs(10) * u32::try_from(rounds).expect("a few");
-    until(&format!("{wanted} looks at subjects"), limit, async || {
+    until(&format!("{wanted} reads of subjects"), limit, async || {
         // Poll slowly: the wait lasts a minute, and scraping metrics has a cost.
         tokio::time::sleep(Duration::from_secs(1)).await;
-        let made = looks(stage).await - before;
+        let made = drift_check_requests(stage).await - before;
         if made >= wanted { Ok(()) } else { Err(format!("{made} were made")) }
     })
     .await;
 }
 
 /// Counts the operator's requests for a version list or a latest version.
-async fn looks(stage: &Stage<'_>) -> u64 {
+async fn drift_check_requests(stage: &Stage<'_>) -> u64 {
     stage.world.calls(&stage.namespace, "GET", "/subjects/{subject}/versions").await
 }
 

@@ -23,12 +23,12 @@ enum Verdict {
 use Verdict::{Accepted, Rejected};
 
 pub struct Case {
-    /// What changes; part of the subjects' names.
+    /// A name for the change. It becomes part of the subjects' names.
     name: &'static str,
     schema_type: &'static str,
     old: String,
     new: String,
-    /// Under BACKWARD, FORWARD and FULL.
+    /// The expected verdicts under BACKWARD, FORWARD and FULL.
     expected: [Verdict; 3],
 }
 
@@ -100,7 +100,8 @@ fn json_cases() -> Vec<Case> {
     ]
 }
 
-/// Where Apicurio differs from Confluent: it is stricter under FORWARD and over types, and its releases differ under FULL.
+/// Protobuf cases for Apicurio. It is stricter than Confluent under FORWARD and about types, and its releases differ
+/// under FULL.
 fn protobuf_cases(release: Release) -> Vec<Case> {
     const ORDER: &str = "message Order { string id = 1; }";
     const WITH_NOTE: &str = "message Order { string id = 1; string note = 2; }";
@@ -142,14 +143,14 @@ fn field_tables() -> Vec<Case> {
 }
 
 #[tokio::test]
-async fn the_tables_of_the_field_hold_on_a_real_registry() {
+async fn textbook_compatibility_cases_hold_on_a_real_registry() {
     let stage = Stage::new("field-tables").await;
     follow(&stage, &field_tables()).await;
     stage.end().await;
 }
 
 #[tokio::test]
-async fn release_3_3_3_is_followed_under_every_level() {
+async fn verdicts_match_apicurio_3_3_3_under_every_level() {
     let stage = Stage::new("levels").await;
     // The Avro cases are part of the behaviour suite.
     follow(&stage, &other_cases(Release::V3_3_3)).await;
@@ -157,7 +158,7 @@ async fn release_3_3_3_is_followed_under_every_level() {
 }
 
 #[tokio::test]
-async fn release_3_0_9_is_followed_under_every_level() {
+async fn verdicts_match_apicurio_3_0_9_under_every_level() {
     let (world, registry) = tokio::join!(shared(), Registry::start("cluster-levels", Release::V3_0_9, Storage::Memory));
     let stage = Stage::bare(world, "levels-3-0-9", &registry.url()).await;
     stage.apply(&stage.default_registry()).await;
@@ -253,9 +254,9 @@ impl fmt::Display for Tried<'_> {
     }
 }
 
-/// Release 3.0.9 accepts NONE for a subject but keeps enforcing the global level.
+/// Apicurio 3.0.9 accepts NONE for a subject but keeps enforcing the global level.
 #[tokio::test]
-async fn a_level_that_the_registry_takes_and_does_not_hold_is_reported() {
+async fn level_that_the_registry_accepts_but_does_not_enforce_is_reported() {
     let (world, registry) =
         tokio::join!(shared(), Registry::start("cluster-not-held", Release::V3_0_9, Storage::Memory));
     registry.set_global_level("BACKWARD").await;

@@ -8,7 +8,7 @@ use crate::fixture::stage::Stage;
 use crate::fixture::world::{TIMEOUT, shared_registry};
 
 #[tokio::test]
-async fn a_missing_registry_is_waited_for_and_then_called_a_mistake() {
+async fn schema_waits_for_a_missing_registry_resource_and_then_stalls() {
     let stage = Stage::new("no-registry").await;
     let orders = stage.resource(
         "Schema",
@@ -28,7 +28,7 @@ async fn a_missing_registry_is_waited_for_and_then_called_a_mistake() {
 }
 
 #[tokio::test]
-async fn a_registry_that_is_only_observed_is_planned_for_and_never_written_to() {
+async fn observe_mode_reports_plans_and_never_writes() {
     let stage = Stage::new("observed").await;
     stage.registry.register(&stage.subject("orders"), "AVRO", V1).await.ok();
     stage.registry.register(&stage.subject("bills"), "AVRO", V1).await.ok();
@@ -65,7 +65,7 @@ async fn a_registry_that_is_only_observed_is_planned_for_and_never_written_to() 
 }
 
 #[tokio::test]
-async fn a_registry_that_is_paused_pauses_all_that_use_it() {
+async fn pausing_a_registry_resource_pauses_all_resources_that_use_it() {
     let stage = Stage::new("paused-registry").await;
     stage.apply(&stage.schema("orders", V1)).await;
     stage.until_schema_is("orders", "True", "InSync").await;
@@ -87,7 +87,7 @@ async fn a_registry_that_is_paused_pauses_all_that_use_it() {
 }
 
 #[tokio::test]
-async fn what_is_paused_is_left_alone() {
+async fn paused_schema_is_not_reconciled_until_it_is_resumed() {
     let stage = Stage::new("paused").await;
     stage.apply(&stage.schema("orders", V1)).await;
     stage.until_schema_is("orders", "True", "InSync").await;
@@ -102,7 +102,7 @@ async fn what_is_paused_is_left_alone() {
     assert_eq!(stage.registry.versions(&stage.subject("orders")).await, [1]);
     let after = stage.record.newest("Schema", "orders").unwrap();
     assert_eq!(after.generation(), 2, "{after}");
-    assert_eq!(after.object["status"], before.object["status"], "a paused resource is not looked at");
+    assert_eq!(after.object["status"], before.object["status"], "a paused resource is not reconciled");
 
     stage.patch("Schema", "orders", paused(json!(null))).await;
     let orders = stage.until_schema_is("orders", "True", "InSync").await;

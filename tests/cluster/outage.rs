@@ -50,7 +50,7 @@ async fn all_recover(stage: &Stage<'_>, names: &[String], number: i64) {
 }
 
 #[tokio::test]
-async fn a_registry_that_goes_and_comes_back_gets_each_change_once() {
+async fn each_change_is_registered_once_across_registry_restarts() {
     let (world, _turn) = world().await;
     let registry = Registry::start("cluster-outage-registry", Release::V3_3_3, Storage::File).await;
     let stage = stage(world, "registry-outage", &registry.url()).await;
@@ -71,7 +71,7 @@ async fn a_registry_that_goes_and_comes_back_gets_each_change_once() {
         };
         join(apply_all(&stage, &names, number), goes).await;
         stage.until_registry_is("default", "False", "RegistryUnavailable").await;
-        stays_cool_while_it_is_away(&stage).await;
+        assert_only_health_probes_are_sent(&stage).await;
 
         registry.restart().await;
         all_recover(&stage, &names, i64::try_from(number).unwrap()).await;
@@ -84,7 +84,7 @@ async fn a_registry_that_goes_and_comes_back_gets_each_change_once() {
 }
 
 /// Asserts that only health probes are sent.
-async fn stays_cool_while_it_is_away(stage: &Stage<'_>) {
+async fn assert_only_health_probes_are_sent(stage: &Stage<'_>) {
     // In-flight requests have finished by the first probe.
     wait_for_tries(stage, 1).await;
     let (calls, pings, cpu) = budget(stage).await;
@@ -128,7 +128,7 @@ async fn wait_for_registers(stage: &Stage<'_>, wanted: u64) {
 }
 
 #[tokio::test]
-async fn an_api_server_that_is_killed_and_comes_back_finds_the_operator_at_work() {
+async fn operator_recovers_from_an_api_server_outage_without_a_hot_loop() {
     let (world, _turn) = world().await;
     let stage = stage(world, "api-outage", &shared_registry().await.url()).await;
     stage.watch_for_drift().await;
@@ -166,7 +166,7 @@ async fn an_api_server_that_is_killed_and_comes_back_finds_the_operator_at_work(
 
     world.server.restart().await;
     let drifted = |it: &Snapshot| it.reason() == "Drifted" && it.latest() == Some(3);
-    stage.until("Schema", &names[0], "told as moved on by someone else", RECOVERY, drifted).await;
+    stage.until("Schema", &names[0], "reported as drifted", RECOVERY, drifted).await;
     // Edit again at once: the operator must not treat its own unreported versions as drift.
     apply_all(&stage, &names, 3).await;
     all_recover(&stage, &names, 3).await;
@@ -227,9 +227,9 @@ async fn a_black_holed_registry_does_not_slow_another_down() {
     healthy.end().await;
 }
 
-/// With the next drift check ten minutes away.
+/// The next drift check is ten minutes away.
 #[tokio::test]
-async fn an_outage_is_noticed_within_two_minutes_though_there_is_nothing_to_do() {
+async fn idle_operator_notices_a_registry_outage_within_two_minutes() {
     let fake = Fake::start(Flavour::Confluent).await;
     let stage = Stage::bare(shared().await, "outage-idle", &fake.url()).await;
     stage.apply(&stage.default_registry()).await;

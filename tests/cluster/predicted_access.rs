@@ -44,7 +44,7 @@ async fn an_override_of_another_namespaces_level_is_predicted_as_denied() {
 
 /// Without rules no namespace is admitted, so its labels need not be in the input.
 #[tokio::test]
-async fn a_cluster_registry_without_access_rules_is_predicted_to_admit_nobody() {
+async fn cluster_registry_without_access_rules_is_predicted_to_deny_every_namespace() {
     let (world, fake) = (World::start("predict-access").await, Fake::start(Flavour::Confluent).await);
     let stage = Stage::bare(&world, "predict-access", &fake.url()).await;
     let mut registry = stage.resource("ClusterSchemaRegistry", "main", json!({"urls": [fake.url()]}));

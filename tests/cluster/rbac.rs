@@ -15,7 +15,7 @@ const V1: &str = r#"{"type": "record", "name": "Order", "fields": [{"name": "id"
 const BROKEN: &str = r#"{"type": "record", "name": "Order", "fields": [{"name": "number", "type": "long"}]}"#;
 
 #[tokio::test]
-async fn every_right_of_the_chart_is_used_and_no_other_is_missed() {
+async fn chart_grants_exactly_the_permissions_that_the_operator_uses() {
     let world = World::start("cluster-rights").await;
     let stage = Stage::bare(&world, "rights", &shared_registry().await.url()).await;
     stage.apply_secret("key", json!({"key": "value"})).await;
@@ -33,7 +33,7 @@ async fn every_right_of_the_chart_is_used_and_no_other_is_missed() {
     }
     stage.patch("Schema", "orders", json!({"spec": {"deletionPolicy": "SoftDelete"}})).await;
     stage.patch("SubjectConfig", "orders", json!({"spec": {"deletionPolicy": "Reset"}})).await;
-    objects_change_while_they_are_looked_at(&stage).await;
+    provoke_status_conflicts(&stage).await;
 
     let granted = granted(&world).await;
     until("every right to be used", TIMEOUT, async || {
@@ -46,7 +46,7 @@ async fn every_right_of_the_chart_is_used_and_no_other_is_missed() {
 }
 
 /// Provokes status write conflicts, which make the operator read the live object.
-async fn objects_change_while_they_are_looked_at(stage: &Stage<'_>) {
+async fn provoke_status_conflicts(stage: &Stage<'_>) {
     let hole = BlackHole::open().await;
     let mut registry = stage.registry_resource("hole", &hole.url());
     registry["spec"]["limits"]["timeoutSeconds"] = json!(5);

@@ -12,7 +12,7 @@ const OBJECTS: usize = 6;
 const TIMES: usize = 50;
 
 #[tokio::test]
-async fn an_object_created_anew_never_shows_the_old_ones_status() {
+async fn recreated_object_never_shows_the_status_of_its_predecessor() {
     let seed = fastrand::u64(..);
     println!("seed {seed}");
     let stage = Stage::new("recreated").await;

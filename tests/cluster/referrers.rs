@@ -25,7 +25,7 @@ pub async fn reference_an_older_version(stage: &Stage<'_>, policy: &str) -> Stri
     referrer
 }
 
-/// Deletes the Schema. A mere failure would release it after ten minutes, so the block must be Stalled.
+/// Deletes the Schema, and asserts that it is Stalled. After a mere failure it would be released in ten minutes.
 pub async fn assert_blocks_without_a_delete(stage: &Stage<'_>, fake: &Fake) {
     stage.try_delete("Schema", "orders").await;
     assert_eq!(fake.count(DELETE), 0, "a referenced subject was deleted");
@@ -47,7 +47,7 @@ fn forbid(fake: &Fake, route: &str) {
     fake.fail(route, usize::MAX, Fault::Reply(Answer::error(403, 403, "Forbidden (missing required ACLs)")));
 }
 
-/// Redpanda requires a right on the whole registry for these routes. Like Confluent, it checks references itself.
+/// Redpanda requires a registry-wide permission for these routes. Like Confluent, it checks references itself.
 fn forbid_listing_referrers(fake: &Fake) {
     forbid(fake, "GET /subjects/{}/versions/{}/referencedby");
     forbid(fake, "GET /schemas/ids/{}/versions");
@@ -80,7 +80,7 @@ async fn a_referrer_whose_id_is_forbidden_blocks_the_deletion() {
 }
 
 #[tokio::test]
-async fn an_unreferenced_subject_is_deleted_without_the_right_to_list_referrers() {
+async fn unreferenced_subject_is_deleted_without_permission_to_list_referrers() {
     let (stage, fake) = Stage::with_fake("unlisted-none", Flavour::Confluent).await;
     stage.apply_schema("orders", V1, json!({"deletionPolicy": "SoftDelete"})).await;
     stage.until_version("orders", 1).await;
@@ -93,7 +93,7 @@ async fn an_unreferenced_subject_is_deleted_without_the_right_to_list_referrers(
 }
 
 #[tokio::test]
-async fn the_registry_protects_referrers_that_may_not_be_listed() {
+async fn registry_blocks_the_deletion_when_referrers_cannot_be_listed() {
     let (stage, fake) = Stage::with_fake("unlisted-referrer", Flavour::Confluent).await;
     let referrer = reference_an_older_version(&stage, "SoftDelete").await;
     forbid_listing_referrers(&fake);

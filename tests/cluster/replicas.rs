@@ -6,7 +6,7 @@ use crate::fixture::orders::{V1, WITH_COUPON};
 use crate::fixture::stage::Stage;
 
 #[tokio::test]
-async fn a_replica_is_awaited_and_never_written_to() {
+async fn schema_on_a_replica_waits_for_replication_and_never_writes() {
     let stage = Stage::new("replica").await;
     stage.connect(json!({"role": "Replica", "driftCheckSeconds": 5})).await;
     stage.until_registry_is("default", "True", "Connected").await;

@@ -1,4 +1,4 @@
-//! Status shows the effective level, or none, when the global one does not tell it.
+//! Status shows the effective level, or none, where the global level does not determine it.
 
 use std::time::Duration;
 
@@ -62,7 +62,7 @@ async fn a_read_only_replica_waits_for_a_level_instead_of_asking_to_lift_the_mod
     stage.end_without_vetting().await;
 }
 
-/// From 200 Schemas on, a restart verifies them by a listing, which has no levels.
+/// With 200 or more Schemas, a restart verifies them by a bulk read, which does not include levels.
 #[tokio::test]
 async fn levels_that_changed_during_a_restart_are_found_within_a_drift_interval() {
     const SCHEMAS: usize = 200;
@@ -77,7 +77,7 @@ async fn levels_that_changed_during_a_restart_are_found_within_a_drift_interval(
     stage.until_all_are_ready(SCHEMAS).await;
 
     world.kill_operator().await;
-    // So many that the periodic full reconciles cannot find all of them by chance.
+    // Change so many levels that the periodic full reconciles cannot find all of them by chance.
     let (declared, undeclared) = (&names[0], &names[1..30]);
     for name in undeclared.iter().chain([declared]) {
         stage.registry.set_level(&stage.subject(name), "NONE").await;

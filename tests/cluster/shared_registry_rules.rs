@@ -39,7 +39,7 @@ fn is_judged(it: &Snapshot) -> bool {
 }
 
 #[tokio::test]
-async fn every_listed_server_must_permit_a_request() {
+async fn access_rules_of_every_server_in_spec_urls_must_permit_a_request() {
     let (world, sandbox) = (World::start("two-urls").await, Fake::start(Flavour::Confluent).await);
     let (platform, team) = platform_and_team(&world, "two-urls").await;
     share(&platform, "sandbox", json!({"urls": [sandbox.url()], "access": [{"namespaceSelector": {}}]})).await;
@@ -55,7 +55,7 @@ async fn every_listed_server_must_permit_a_request() {
 }
 
 #[tokio::test]
-async fn another_spelling_of_the_same_registry_is_governed() {
+async fn access_rules_apply_to_another_url_or_group_spelling_of_the_same_registry() {
     let world = World::start("spelling").await;
     let (platform, team) = platform_and_team(&world, "spelling").await;
     let (url, ledger) = (team.registry.url(), platform.subject("ledger"));
@@ -76,7 +76,7 @@ async fn another_spelling_of_the_same_registry_is_governed() {
 
 /// Apicurio does not notice that a reference has changed.
 #[tokio::test]
-async fn a_governed_connection_takes_the_shared_verdict_setting() {
+async fn namespaced_registry_cannot_loosen_the_verdict_setting_of_a_cluster_registry() {
     let world = World::start("verdict").await;
     let (platform, team) = platform_and_team(&world, "verdict").await;
     team.connect(json!({"verdict": "Registry"})).await;

@@ -31,11 +31,7 @@ fn answer_stale(fake: &Fake, route: &str) {
 #[case::hard("stale-hard", "HardDelete", &[LATEST, VERSIONS, VERSIONS])]
 #[case::the_delete_itself("stale-delete", "SoftDelete", &[DELETE])]
 #[tokio::test]
-async fn a_stale_not_found_does_not_end_a_deletion(
-    #[case] namespace: &str,
-    #[case] policy: &str,
-    #[case] routes: &[&str],
-) {
+async fn deletion_continues_after_a_stale_404(#[case] namespace: &str, #[case] policy: &str, #[case] routes: &[&str]) {
     let (stage, fake) = on_karapace(namespace).await;
     stage.apply_schema("orders", V1, json!({"deletionPolicy": policy})).await;
     stage.until_version("orders", 1).await;
@@ -53,7 +49,7 @@ async fn a_stale_not_found_does_not_end_a_deletion(
 #[case::versions("stale-versions", VERSIONS)]
 #[case::referrers("stale-referrers", "GET /subjects/{}/versions/{}/referencedby")]
 #[tokio::test]
-async fn a_stale_not_found_does_not_hide_a_referrer(#[case] namespace: &str, #[case] route: &str) {
+async fn stale_404_does_not_hide_a_referrer_from_a_deletion(#[case] namespace: &str, #[case] route: &str) {
     let (stage, fake) = on_karapace(namespace).await;
     reference_an_older_version(&stage, "SoftDelete").await;
     answer_stale(&fake, route);
@@ -65,7 +61,7 @@ async fn a_stale_not_found_does_not_hide_a_referrer(#[case] namespace: &str, #[c
 }
 
 #[tokio::test]
-async fn a_stale_not_found_does_not_end_a_reset() {
+async fn config_reset_continues_after_a_stale_404() {
     let (stage, fake) = on_karapace("stale-reset").await;
     let subject = stage.subject("orders");
     stage.registry.register(&subject, "AVRO", V1).await.ok();
@@ -81,7 +77,7 @@ async fn a_stale_not_found_does_not_end_a_reset() {
 }
 
 #[tokio::test]
-async fn a_subject_that_stays_absent_releases_its_resource() {
+async fn finalizer_is_removed_when_the_subject_stays_absent() {
     let (stage, fake) = on_karapace("stale-absent").await;
     stage.apply_schema("orders", V1, json!({"deletionPolicy": "SoftDelete"})).await;
     stage.until_version("orders", 1).await;

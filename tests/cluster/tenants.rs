@@ -62,7 +62,7 @@ async fn a_wiped_environment_is_noticed_and_does_not_stop_the_other() {
 }
 
 #[tokio::test]
-async fn the_rules_of_one_environment_do_not_bind_the_other() {
+async fn access_rules_of_one_cloud_environment_do_not_apply_to_another() {
     let (world, fakes, url) = two_environments("environment-rules").await;
     let team = Stage::bare(&world, "team", &fakes[1].url()).await;
     team.kubectl_apply(&[team.resource("ClusterSchemaRegistry", "production", connection(&url, "0"))]).await;

@@ -18,7 +18,7 @@ const CONFIGS: usize = 10;
 const GRACE: Duration = Duration::from_secs(5);
 
 #[tokio::test]
-async fn nothing_is_written_on_what_goes_with_its_namespace() {
+async fn deleting_a_namespace_causes_no_status_writes_to_its_resources() {
     let stage = Stage::new("going").await;
     let names: Vec<String> = (0..SCHEMAS).map(|number| format!("going-{number:02}")).collect();
     join_all(names[..CONFIGS].iter().map(async |name| stage.apply(&stage.config(name, "FULL")).await)).await;

@@ -22,7 +22,7 @@ async fn crash_and_edit(stage: &Stage<'_>, fake: &Fake) {
 }
 
 #[tokio::test]
-async fn an_unrecorded_version_is_recognised_or_said_to_be_possibly_our_own() {
+async fn version_registered_before_a_crash_is_recognised_or_reported_as_possibly_own() {
     let world = World::start("own-write").await;
     for (namespace, was_reported) in [("reported", true), ("unreported", false)] {
         let fake = Fake::start(Flavour::Confluent).await;

@@ -128,7 +128,11 @@ const QUERY: &str = "a URL must not contain a query, fragment or whitespace; use
 #[case("SubjectConfig", json!({"compatibility": "backward"}), r#"spec.compatibility: Unsupported value: "backward""#)]
 #[case("SubjectConfig", json!({"compatibility": ""}), r#"spec.compatibility: Unsupported value: """#)]
 #[tokio::test]
-async fn a_value_is_accepted_or_rejected(#[case] kind: &str, #[case] fields: Value, #[case] expected: &str) {
+async fn field_values_are_validated_on_create_and_update(
+    #[case] kind: &str,
+    #[case] fields: Value,
+    #[case] expected: &str,
+) {
     assert_answer(create(kind, &spec(kind, &fields)).await, expected);
     assert_answer(change(kind, &least(kind), &spec(kind, &fields)).await, expected);
 }
@@ -158,7 +162,11 @@ async fn a_value_is_accepted_or_rejected(#[case] kind: &str, #[case] fields: Val
 #[case("SubjectConfig", json!({"registryRef": {"name": "-a"}}), NAME)]
 #[case("SubjectConfig", json!({"registryRef": {"name": ""}}), "spec.registryRef.name in body should be at least 1 chars long")]
 #[tokio::test]
-async fn a_lasting_value_is_accepted_or_rejected(#[case] kind: &str, #[case] fields: Value, #[case] expected: &str) {
+async fn immutable_field_values_are_validated_on_create(
+    #[case] kind: &str,
+    #[case] fields: Value,
+    #[case] expected: &str,
+) {
     assert_answer(create(kind, &spec(kind, &fields)).await, expected);
 }
 
@@ -167,7 +175,7 @@ async fn a_lasting_value_is_accepted_or_rejected(#[case] kind: &str, #[case] fie
 #[case("Schema", "exactly one of schema and schemaFrom")]
 #[case("SubjectConfig", TAKEN)]
 #[tokio::test]
-async fn a_spec_without_any_field_is(#[case] kind: &str, #[case] expected: &str) {
+async fn empty_spec_is_accepted_only_for_a_subject_config(#[case] kind: &str, #[case] expected: &str) {
     assert_answer(create(kind, &json!({})).await, expected);
 }
 

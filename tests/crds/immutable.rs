@@ -12,8 +12,8 @@ use crate::{TAKEN, assert_answer, change, spec};
 #[case::subject_added(json!({}), json!({"subject": "a"}), "subject is immutable")]
 #[case::subject_instead_of_null(json!({"subject": null}), json!({"subject": "a"}), "subject is immutable")]
 #[case::subject_the_same(json!({"subject": "a"}), json!({"subject": "a"}), TAKEN)]
-#[case::null_is_no_subject(json!({"subject": null}), json!({}), TAKEN)]
-#[case::no_subject_is_null(json!({}), json!({"subject": null}), TAKEN)]
+#[case::null_subject_removed(json!({"subject": null}), json!({}), TAKEN)]
+#[case::absent_subject_set_to_null(json!({}), json!({"subject": null}), TAKEN)]
 #[case::registry_changed(json!({"registryRef": {"name": "a"}}), json!({"registryRef": {"name": "b"}}), "registryRef is immutable")]
 #[case::registry_removed(json!({"registryRef": {"name": "a"}}), json!({}), "registryRef is immutable")]
 #[case::registry_set_to_null(json!({"registryRef": {"name": "a"}}), json!({"registryRef": null}), "registryRef is immutable")]
@@ -23,7 +23,7 @@ use crate::{TAKEN, assert_answer, change, spec};
 #[case::default_registry_named(json!({}), json!({"registryRef": {"kind": "SchemaRegistry", "name": "default"}}), TAKEN)]
 #[case::default_registry_no_longer_named(json!({"registryRef": {"name": "default"}}), json!({}), TAKEN)]
 #[tokio::test]
-async fn of_a_schema_and_of_a_subject_config(#[case] before: Value, #[case] after: Value, #[case] expected: &str) {
+async fn subject_and_registry_ref_are_immutable(#[case] before: Value, #[case] after: Value, #[case] expected: &str) {
     for kind in ["Schema", "SubjectConfig"] {
         let expected = match expected {
             "subject is immutable" => format!("{expected}; create another {kind} for another subject"),
@@ -35,7 +35,7 @@ async fn of_a_schema_and_of_a_subject_config(#[case] before: Value, #[case] afte
 }
 
 #[tokio::test]
-async fn all_else_of_a_schema_may_change() {
+async fn other_schema_fields_are_mutable() {
     let before = json!({"subject": "a", "registryRef": {"name": "r"}});
     let after = json!({
         "subject": "a", "registryRef": {"name": "r"}, "schema": "\"int\"", "schemaType": "JSON", "normalize": true,
@@ -45,7 +45,7 @@ async fn all_else_of_a_schema_may_change() {
 }
 
 #[tokio::test]
-async fn everything_of_a_registry_may_change() {
+async fn registry_connection_fields_are_mutable() {
     let after = json!({
         "urls": ["https://elsewhere"], "management": "Observe", "implementation": "Karapace", "driftCheckSeconds": 60,
         "limits": {"requestsPerSecond": 1, "maxInFlight": 1, "timeoutSeconds": 1},

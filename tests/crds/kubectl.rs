@@ -36,7 +36,7 @@ fn lines(table: &str) -> Vec<String> {
 }
 
 #[tokio::test]
-async fn a_schema_is_one_line() {
+async fn kubectl_get_prints_the_columns_of_a_schema() {
     let rejected = "refused: field currency is new and has no default";
     let status = json!({
         "observedGeneration": 1, "subject": "orders-value", "latestVersion": 3, "compatibility": {"level": "BACKWARD"},
@@ -53,7 +53,7 @@ async fn a_schema_is_one_line() {
 }
 
 #[tokio::test]
-async fn a_subject_config_is_one_line() {
+async fn kubectl_get_prints_the_columns_of_a_subject_config() {
     let status = json!({
         "observedGeneration": 1, "subject": "orders-value", "plan": "set FULL",
         "compatibility": {"level": "BACKWARD", "levelSource": "Global"},
@@ -69,7 +69,7 @@ async fn a_subject_config_is_one_line() {
 }
 
 #[tokio::test]
-async fn a_registry_is_one_line() {
+async fn kubectl_get_prints_the_columns_of_a_registry() {
     let status = json!({
         "observedGeneration": 1, "implementation": {"name": "Apicurio", "version": "3.3.3"}, "compatibility": "FULL",
         "conditions": conditions(&[("Ready", "True", "Connected", "connected")]),
@@ -84,7 +84,7 @@ async fn a_registry_is_one_line() {
 }
 
 #[tokio::test]
-async fn one_word_gets_everything() {
+async fn registrar_category_lists_all_namespaced_kinds() {
     for kind in ["SchemaRegistry", "Schema", "SubjectConfig", "SchemaConsumer"] {
         let mut object = resource(kind, &least(kind));
         object.metadata.name = Some("one-of-each".to_owned());
@@ -98,7 +98,7 @@ async fn one_word_gets_everything() {
 }
 
 #[tokio::test]
-async fn short_names_are_unlike_those_of_other_products() {
+async fn api_resources_lists_each_kind_with_its_short_name() {
     let table = kubectl(&["api-resources", "--api-group=schemaregistrar.dev", "--no-headers"]).await;
     let expected = [
         "clusterschemaregistries rcregistry schemaregistrar.dev/v1alpha1 false ClusterSchemaRegistry",
@@ -120,7 +120,7 @@ async fn short_names_are_unlike_those_of_other_products() {
 #[case("rschema.spec.registryRef", &["kind", "name"], "")]
 #[case("rsubject.spec", &["alias", "compatibility", "compatibilityGroup", "compatibilityPolicy", "defaultMetadata", "defaultRuleSet", "deletionPolicy", "mode", "normalize", "overrideMetadata", "overrideRuleSet", "registryRef", "subject", "validateFields", "validateRules"], "")]
 #[tokio::test]
-async fn explain_names_each_field_with_what_it_is(#[case] path: &str, #[case] fields: &[&str], #[case] required: &str) {
+async fn kubectl_explain_describes_each_field(#[case] path: &str, #[case] fields: &[&str], #[case] required: &str) {
     let page = kubectl(&["explain", path]).await;
     let (_, listed) = page.split_once("FIELDS:\n").expect("explain lists fields");
     let entries: Vec<&str> = listed.trim_end().split("\n\n").collect();
@@ -135,7 +135,7 @@ async fn explain_names_each_field_with_what_it_is(#[case] path: &str, #[case] fi
 }
 
 #[tokio::test]
-async fn explain_says_what_a_kind_is_for() {
+async fn kubectl_explain_describes_each_kind() {
     let about = |page: String| page.split_once("DESCRIPTION:\n").map(|(_, text)| lines(text)[0].clone());
     assert_eq!(
         about(kubectl(&["explain", "rschema"]).await).as_deref(),

@@ -25,26 +25,26 @@ async fn stored_length(name: &str) -> usize {
 }
 
 #[tokio::test]
-async fn the_longest_text_is_taken_by_server_side_apply() {
+async fn server_side_apply_accepts_a_schema_at_the_size_limit() {
     apply("longest", "x".repeat(MOST), &["--server-side"]).await.ok();
     assert_eq!(stored_length("longest").await, MOST);
 }
 
 /// Each character here is two bytes.
 #[tokio::test]
-async fn characters_are_counted_and_not_bytes() {
+async fn size_limit_counts_characters_not_bytes() {
     apply("longest-umlauts", "ü".repeat(MOST), &["--server-side"]).await.ok();
     assert_eq!(stored_length("longest-umlauts").await, MOST);
 }
 
 #[tokio::test]
-async fn one_character_more_is_rejected_at_once() {
+async fn schema_over_the_size_limit_is_rejected_on_create() {
     let rejection = apply("too-long", "x".repeat(MOST + 1), &["--server-side"]).await.rejected();
     assert!(rejection.contains("spec.schema: Too long: may not be more than 524288"), "{rejection}");
 }
 
 #[tokio::test]
-async fn the_longest_text_may_not_grow() {
+async fn schema_over_the_size_limit_is_rejected_on_update() {
     apply("grown", "x".repeat(MOST), &["--server-side"]).await.ok();
     let rejection = apply("grown", "x".repeat(MOST + 1), &["--server-side"]).await.rejected();
     assert!(rejection.contains("spec.schema: Too long"), "{rejection}");
@@ -52,7 +52,7 @@ async fn the_longest_text_may_not_grow() {
 
 /// The field's description documents this limit.
 #[tokio::test]
-async fn client_side_apply_takes_less() {
+async fn client_side_apply_is_limited_to_256_kib() {
     let rejection = apply("client-side", "x".repeat(MOST_FOR_CLIENT_SIDE_APPLY), &[]).await.rejected();
     assert!(rejection.contains("metadata.annotations: Too long"), "{rejection}");
     apply("client-side", "x".repeat(MOST_FOR_CLIENT_SIDE_APPLY - 1024), &[]).await.ok();

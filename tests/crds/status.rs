@@ -8,7 +8,7 @@ use crate::{TAKEN, answer, assert_answer, create, harness, least, resource, reso
 
 #[rstest]
 #[tokio::test]
-async fn a_fresh_resource_says_that_nothing_was_looked_at(
+async fn new_resource_has_observed_generation_minus_one_and_is_in_progress(
     #[values("SchemaRegistry", "Schema", "SubjectConfig", "SchemaConsumer")] kind: &str,
     #[values(None, Some(json!({"observedGeneration": 7, "conditions": []})), Some(Value::Null))] given: Option<Value>,
 ) {
@@ -24,7 +24,7 @@ async fn a_fresh_resource_says_that_nothing_was_looked_at(
 
 #[rstest]
 #[tokio::test]
-async fn a_change_of_the_resource_leaves_the_status_alone(
+async fn updating_a_resource_cannot_set_its_status(
     #[values("SchemaRegistry", "Schema", "SubjectConfig", "SchemaConsumer")] kind: &str,
 ) {
     let mut object = create(kind, &least(kind)).await.unwrap();
@@ -41,7 +41,7 @@ async fn report(kind: &str, status: &Value) -> Result<DynamicObject, String> {
 }
 
 #[tokio::test]
-async fn a_report_leaves_the_spec_alone() {
+async fn status_write_does_not_change_the_spec_or_generation() {
     let stored = report("Schema", &json!({"observedGeneration": 1})).await.unwrap();
     assert_eq!(stored.data["status"]["observedGeneration"], 1);
     assert_eq!(stored.data["spec"]["registryRef"]["name"], "default");
@@ -70,7 +70,7 @@ fn condition(fields: Value) -> Value {
 #[case(json!([condition(json!({"lastTransitionTime": "today"}))]), "conditions[0].lastTransitionTime in body must be of type date-time")]
 #[case(json!([{"type": "Ready"}]), "status.conditions[0].status: Required value")]
 #[tokio::test]
-async fn conditions_are_what_tools_expect(#[case] conditions: Value, #[case] expected: &str) {
+async fn conditions_are_validated_like_metav1_conditions(#[case] conditions: Value, #[case] expected: &str) {
     for kind in ["SchemaRegistry", "Schema", "SubjectConfig", "SchemaConsumer"] {
         assert_answer(report(kind, &json!({"conditions": conditions})).await, expected);
     }

@@ -43,7 +43,7 @@ fn smallest_schema() -> Value {
 #[case::null_is_dropped("Schema", json!({"subject": null, "normalize": null}), "/spec", smallest_schema())]
 #[case::null_is_dropped("SubjectConfig", json!({"subject": null, "compatibility": null}), "/spec", json!({"registryRef": default_registry()}))]
 #[tokio::test]
-async fn a_field_is_stored_as(
+async fn api_server_applies_defaults_and_drops_null_fields(
     #[case] kind: &str,
     #[case] fields: Value,
     #[case] pointer: &str,

@@ -16,7 +16,9 @@ async fn create(kind: &str, validate: &str) -> Output {
 
 #[rstest]
 #[tokio::test]
-async fn an_unknown_field_is(#[values("SchemaRegistry", "Schema", "SubjectConfig", "SchemaConsumer")] kind: &str) {
+async fn unknown_field_is_rejected_or_pruned_with_a_warning(
+    #[values("SchemaRegistry", "Schema", "SubjectConfig", "SchemaConsumer")] kind: &str,
+) {
     let refused_by_default = create(kind, "--validate=true").await.rejected();
     assert!(refused_by_default.contains(r#"unknown field "spec.compatability""#), "{refused_by_default}");
 

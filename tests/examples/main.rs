@@ -42,7 +42,7 @@ fn examples() -> Vec<(String, String)> {
 const DRY_RUN: [&str; 5] = ["apply", "--server-side", "--dry-run=server", "--validate=strict", "--filename=-"];
 
 #[test]
-fn each_example_says_in_two_lines_what_it_is_for() {
+fn each_example_starts_with_a_two_line_comment() {
     for (file, text) in examples() {
         let comments = text.lines().take_while(|line| line.starts_with("# ")).count();
         assert_eq!(comments, 2, "{file} opens with {comments} lines of comment");
@@ -50,7 +50,7 @@ fn each_example_says_in_two_lines_what_it_is_for() {
 }
 
 #[tokio::test]
-async fn each_example_fits_the_definitions() {
+async fn each_example_passes_crd_validation() {
     let platform = format!("--filename={}/examples/platform", root().display());
     server().await.kubectl(&[&DRY_RUN[..4], &[&platform]].concat(), "").await.ok();
     for (_, text) in examples() {
@@ -64,7 +64,7 @@ async fn each_example_fits_the_definitions() {
 }
 
 #[tokio::test]
-async fn each_block_of_yaml_in_the_docs_fits_the_definitions() {
+async fn each_manifest_in_the_docs_passes_crd_validation() {
     let all = docs::manifests();
     assert!(all.iter().any(|block| block.contains("kind: Schema\n")), "a first Schema is shown");
     for block in all {

@@ -62,7 +62,7 @@ async fn a_custom_resource_definition_is_served() {
 }
 
 #[tokio::test]
-async fn a_deleted_namespace_goes_away_with_what_is_in_it() {
+async fn deleting_a_namespace_deletes_its_contents() {
     let server = server().await;
     namespace(server, "short-lived").await;
     let client = server.client().await;
@@ -140,7 +140,7 @@ async fn a_killed_api_server_comes_back_with_its_data() {
 }
 
 #[tokio::test]
-async fn helm_knows_the_version_of_the_cluster() {
+async fn helm_and_kubectl_reach_the_cluster_and_have_the_expected_versions() {
     let version = harness::helm_offline(&["version", "--short"]).await.ok();
     assert!(version.starts_with("v4."), "{version}");
     server().await.helm(&["list", "--all-namespaces"]).await.ok();
@@ -151,7 +151,7 @@ async fn helm_knows_the_version_of_the_cluster() {
 }
 
 #[tokio::test]
-async fn kstatus_tells_the_three_states_apart() {
+async fn kstatus_distinguishes_in_progress_current_and_failed() {
     let object = |observed: i64, conditions: serde_json::Value| {
         json!({
             "apiVersion": "test.schemaregistrar.dev/v1", "kind": "Bed", "metadata": {"name": "one", "generation": 2},

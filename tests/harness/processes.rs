@@ -29,7 +29,7 @@ async fn wait_until_gone(pid: &str) {
 }
 
 #[tokio::test]
-async fn a_dropped_process_is_gone() {
+async fn dropping_a_process_kills_it() {
     let process = sleeper(&Scratch::new("harness-process"));
     let pid = process.pid().to_string();
     assert!(is_running(&pid));
@@ -55,7 +55,7 @@ async fn a_test_that_dies_leaves_nothing_running() {
 }
 
 #[tokio::test]
-async fn time_and_memory_of_a_process_are_known() {
+async fn cpu_time_and_peak_memory_of_a_process_are_measured() {
     let scratch = Scratch::new("harness-process");
     let mut command = Command::new("sh");
     command.args(["-c", "while :; do :; done"]);

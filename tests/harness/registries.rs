@@ -27,12 +27,12 @@ async fn get(registry: &Registry, path: &str) -> Value {
 }
 
 #[tokio::test]
-async fn release_3_3_3_survives_being_killed() {
+async fn apicurio_3_3_3_keeps_its_data_after_sigkill() {
     survives_being_killed(Release::V3_3_3).await;
 }
 
 #[tokio::test]
-async fn release_3_0_9_survives_being_killed() {
+async fn apicurio_3_0_9_keeps_its_data_after_sigkill() {
     survives_being_killed(Release::V3_0_9).await;
 }
 
@@ -74,7 +74,7 @@ async fn survives_being_killed(release: Release) {
 }
 
 #[tokio::test]
-async fn a_registry_in_memory_forgets_and_can_be_paused() {
+async fn in_memory_registry_can_be_paused_and_loses_its_data_on_restart() {
     let registry = Registry::start("harness-registry", Release::V3_3_3, Storage::Memory).await;
     register(&registry, "beds").await;
 

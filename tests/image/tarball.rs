@@ -69,7 +69,7 @@ async fn tar(scratch: &Scratch, arguments: &[&str]) -> String {
 }
 
 #[tokio::test]
-async fn the_settings_match_the_dockerfile() {
+async fn image_config_matches_the_dockerfile() {
     let Some(Image { config, .. }) = Image::build().await else { return };
     let expected = [
         format!("USER {}", config["User"].as_str().unwrap()),
@@ -98,7 +98,12 @@ async fn files_are_readable_by_any_user_and_writable_only_by_root() {
 #[case::missing_tag(BINARY, "example.com:5000/operator", "", "not a valid REPOSITORY:TAG")]
 #[case::empty_ca_bundle(BINARY, TAG, "/dev/null", "no certificates")]
 #[tokio::test]
-async fn bad_input_is_rejected(#[case] binary: &str, #[case] tag: &str, #[case] bundle: &str, #[case] message: &str) {
+async fn image_script_rejects_bad_input(
+    #[case] binary: &str,
+    #[case] tag: &str,
+    #[case] bundle: &str,
+    #[case] message: &str,
+) {
     let Some(()) = require_linux() else { return };
     let output = Scratch::new("image-rejected").join("image.tar");
     let error = pack(binary, tag, bundle, &output).await.rejected();

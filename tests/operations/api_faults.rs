@@ -15,7 +15,7 @@ use crate::harness::{self, Scratch, apiserver, chart, until};
 use crate::site::{Site, TIMEOUT};
 
 const HEALTHY: u16 = 200;
-/// Connections that it affects never recover.
+/// The mode in which the proxy never answers. Connections that it affects never recover.
 const BLACK_HOLE: u16 = 0;
 
 /// A kubeconfig for a proxy that listens here.
@@ -58,7 +58,7 @@ async fn forward(request: axum::extract::Request, client: kube::Client, mut mode
 #[case("unauthorized", 401)]
 #[case("silent", BLACK_HOLE)]
 #[tokio::test]
-async fn the_operator_survives_and_recovers(
+async fn operator_recovers_from_api_server_faults_without_a_hot_loop(
     #[case] name: &'static str,
     #[case] fault: u16,
     #[values(false, true)] elects: bool,
@@ -81,7 +81,7 @@ async fn the_operator_survives_and_recovers(
     mode.send_replace(fault);
     site.apply("a", "id:int n:int=0").await;
     requests.store(0, Ordering::Relaxed);
-    // Longer than the lease.
+    // The fault lasts longer than the lease.
     tokio::time::sleep(Duration::from_secs(15)).await;
     assert!(requests.load(Ordering::Relaxed) < 300, "{requests:?} requests in 15 s");
     if fault == 401 {

@@ -111,7 +111,7 @@ async fn argo_actions_pause_resume_and_reconcile() {
 }
 
 #[tokio::test]
-async fn the_scripts_pass_luacheck() {
+async fn argo_cd_scripts_pass_luacheck() {
     let Some(luacheck) = programs::on_path("luacheck") else { return programs::skip("luacheck is not installed") };
     let actions: Value = serde_saphyr::from_str(&argocd::customization("actions", "Schema")).unwrap();
     let health = json!(argocd::customization("health", "Schema"));

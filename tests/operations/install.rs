@@ -48,7 +48,7 @@ async fn a_restart_reads_in_bulk_and_still_finds_drift() {
 }
 
 #[tokio::test]
-async fn a_pod_without_a_lease_is_replaced_before_a_replica_is_added() {
+async fn upgrade_replaces_a_pod_without_leader_election_before_adding_a_replica() {
     let site = Site::new("upgrade", &["--set=replicaCount=1", "--server-side=false"]).await;
     let released = json!([{"op": "replace", "path": "/spec/template/spec/containers/0/args", "value": ["run"]}]);
     site.kubectl(&format!("patch deployment schema-registrar --type=json -p={released}"), "").await.ok();

@@ -21,7 +21,7 @@ async fn site_with(name: &'static str, second: &str) -> (Site, String) {
 }
 
 #[tokio::test]
-async fn a_deleted_namespace_is_reported_and_the_others_are_served() {
+async fn deleted_watched_namespace_is_reported_and_the_others_still_reconcile() {
     let (site, both) = site_with("remaining", "removed").await;
     site.kubectl("delete namespace removed --timeout=60s", "").await.ok();
 
@@ -35,7 +35,7 @@ async fn a_deleted_namespace_is_reported_and_the_others_are_served() {
 }
 
 #[tokio::test]
-async fn an_owner_that_cannot_be_listed_keeps_its_subject() {
+async fn owner_in_a_namespace_that_cannot_be_listed_keeps_its_subject() {
     let (site, both) = site_with("rival", "unlisted").await;
     let in_unlisted = async |line: &str, stdin: &str| site.kubectl(&format!("{line} -n unlisted"), stdin).await.ok();
     let spec = json!({"urls": [site.fake.url()]});
@@ -58,7 +58,7 @@ async fn an_owner_that_cannot_be_listed_keeps_its_subject() {
     assert_eq!(site.fake.backup().live("a").count(), 1);
 }
 
-/// Ends the list of the namespace `quick` between two pages of the other namespace's.
+/// Forwards a request, with delays that make the list of namespace `quick` finish between two pages of the other's.
 async fn forward_slowly(request: axum::extract::Request, client: kube::Client) -> axum::response::Response {
     let uri = request.uri().to_string();
     let is_list = uri.contains("/schemas?") && !uri.contains("watch=true");
@@ -71,7 +71,7 @@ async fn forward_slowly(request: axum::extract::Request, client: kube::Client) -
 }
 
 #[tokio::test]
-async fn a_namespace_that_is_listed_slowly_keeps_its_dependencies() {
+async fn slowly_listed_namespace_keeps_its_dependency_index_entries() {
     let (site, both) = site_with("slow", "quick").await;
     let set_text = async |fields| {
         let data = json!({"a.avsc": record("R", fields)});

@@ -75,7 +75,7 @@ impl Hooked {
 }
 
 #[tokio::test]
-async fn it_denies_warns_and_allows_during_an_outage() {
+async fn webhook_denies_invalid_input_warns_on_violations_and_allows_during_an_outage() {
     let it = Hooked::new("webhook", &[]).await;
     it.dry_run("", "id:int n:int", 0, "Warning: Incompatible: ").await;
     it.dry_run("", "id:strng", 1, "InvalidSchema").await;
@@ -95,7 +95,7 @@ async fn it_denies_warns_and_allows_during_an_outage() {
 }
 
 #[tokio::test]
-async fn it_denies_an_invalid_consumer_and_only_warns_about_breaks() {
+async fn webhook_denies_an_invalid_consumer_and_only_warns_about_breaks() {
     let it = Hooked::new("webhook-consumer", &["--webhook-deny-incompatible"]).await;
     let consumer = |text: &str| {
         manifest("reader", "subject: a\n  enforcement: Block", text).replace("kind: Schema", "kind: SchemaConsumer")
@@ -117,7 +117,7 @@ async fn it_denies_an_invalid_consumer_and_only_warns_about_breaks() {
 }
 
 #[tokio::test]
-async fn it_can_deny_violations_caps_bodies_and_reloads_its_certificate() {
+async fn webhook_can_deny_violations_limits_body_size_and_reloads_its_certificate() {
     let it = Hooked::new("webhook-deny", &["--webhook-deny-incompatible"]).await;
     it.dry_run("", "id:int n:int", 1, "replacesFingerprint").await;
     let post = async |pki: &Pki, size| {
@@ -138,7 +138,7 @@ async fn it_can_deny_violations_caps_bodies_and_reloads_its_certificate() {
 }
 
 #[tokio::test]
-async fn it_reports_an_override_that_the_operator_denies() {
+async fn webhook_reports_an_override_that_the_operator_would_deny() {
     let (name, platform) = ("webhook-override", "webhook-platform");
     let site = Hooked::install(name).await;
     site.kubectl(&format!("create namespace {platform}"), "").await.ok();
@@ -171,7 +171,7 @@ async fn it_reports_an_override_that_the_operator_denies() {
 }
 
 #[tokio::test]
-async fn a_rejected_schema_can_be_edited_where_the_verdict_does_not_depend_on_it() {
+async fn webhook_allows_policy_edits_to_a_rejected_schema() {
     let it = Hooked::new("webhook-retain", &["--webhook-deny-incompatible"]).await;
     let apply = async |field: &str, fields: &str| {
         it.site.kubectl("apply -f-", &manifest("a", field, &record("R", fields))).await
@@ -192,7 +192,7 @@ async fn a_rejected_schema_can_be_edited_where_the_verdict_does_not_depend_on_it
 
 /// Apicurio's check gives no reason, and for Protobuf the operator's findings are only an estimate.
 #[tokio::test]
-async fn a_rejection_without_a_reason_is_not_quoted() {
+async fn webhook_warning_omits_an_empty_registry_reason() {
     let mut site = Hooked::install("webhook-reason").await;
     site.fake = Fake::start(Flavour::Apicurio).await;
     site.fake.behind("PUT", "/config", json!({"compatibility": "BACKWARD"}));

@@ -51,7 +51,7 @@ fn is(schema: &Value, schema_type: &str) -> bool {
 }
 
 #[test]
-fn everything_has_a_type_that_the_walk_understands() {
+fn crds_use_only_types_and_keywords_that_offline_validation_supports() {
     let keys = "additionalProperties maxProperties default description enum format items maximum maxItems maxLength minimum minItems minLength pattern \
                 properties required title type x-kubernetes-list-map-keys x-kubernetes-list-type \
                 x-kubernetes-map-type x-kubernetes-validations";
@@ -66,7 +66,7 @@ fn everything_has_a_type_that_the_walk_understands() {
 }
 
 #[test]
-fn everything_is_described() {
+fn every_crd_field_has_a_description() {
     let mut bare = breaking(|schema| schema["description"].as_str().is_some_and(|text| text.ends_with('.')));
     // A list or map describes its elements.
     bare.retain(|path| !path.ends_with([']', '}']));
@@ -82,7 +82,7 @@ fn the_first_sentence_of_a_description_is_short() {
 }
 
 #[test]
-fn descriptions_are_paragraphs_and_no_markup() {
+fn descriptions_have_no_markup_or_hard_line_breaks() {
     let plain = |text: &str| !text.contains(['`', '*']) && !text.replace("\n\n", "").contains('\n');
     assert_eq!(breaking(|schema| schema["description"].as_str().is_none_or(plain)), [""; 0]);
 }
@@ -94,7 +94,7 @@ fn every_string_is_bounded() {
 }
 
 #[test]
-fn every_list_is_bounded_and_says_what_is_in_it() {
+fn every_list_has_max_items_and_an_item_schema() {
     let bounded = |schema: &Value| schema["maxItems"].is_u64() && schema["items"].is_object();
     assert_eq!(breaking(|schema| !is(schema, "array") || bounded(schema)), [""; 0]);
 }
@@ -124,7 +124,7 @@ fn every_integer_in_a_spec_has_bounds() {
 }
 
 #[test]
-fn a_default_is_reported_in_the_description() {
+fn every_default_is_mentioned_in_its_description() {
     let reported = |schema: &Value| {
         let description = schema["description"].as_str().unwrap_or_default().to_lowercase();
         description.contains("default")
@@ -135,7 +135,7 @@ fn a_default_is_reported_in_the_description() {
 }
 
 #[rstest]
-fn a_fresh_resource_is_not_taken_for_a_settled_one(
+fn status_defaults_to_observed_generation_minus_one(
     #[values("SchemaRegistry", "Schema", "SubjectConfig", "SchemaConsumer")] kind: &str,
 ) {
     let definition = definition(kind);
@@ -152,7 +152,11 @@ fn a_fresh_resource_is_not_taken_for_a_settled_one(
 #[case("Schema", "schemas", "rschema")]
 #[case("SubjectConfig", "subjectconfigs", "rsubject")]
 #[case("SchemaConsumer", "schemaconsumers", "rconsumer")]
-fn kinds_have_names_that_no_other_product_has(#[case] kind: &str, #[case] plural: &str, #[case] short_name: &str) {
+fn each_crd_has_the_expected_group_plural_and_short_name(
+    #[case] kind: &str,
+    #[case] plural: &str,
+    #[case] short_name: &str,
+) {
     let definition = definition(kind);
     assert_eq!(definition["metadata"]["name"], format!("{plural}.schemaregistrar.dev"));
     assert_eq!(definition["spec"]["group"], "schemaregistrar.dev");
@@ -170,7 +174,7 @@ fn kinds_have_names_that_no_other_product_has(#[case] kind: &str, #[case] plural
 #[case("Schema", "Ready Subject Type Latest Level Compatible Reason Age", "Registry Plan Message")]
 #[case("SubjectConfig", "Ready Subject Level In-Force Reason Age", "Registry Plan Message")]
 #[case("SchemaConsumer", "Ready Subject Versions Enforcement Holds Reason Age", "Registry Contact Message")]
-fn columns_are_what_a_person_looks_for(#[case] kind: &str, #[case] usual: &str, #[case] wide: &str) {
+fn each_crd_has_the_expected_printer_columns(#[case] kind: &str, #[case] usual: &str, #[case] wide: &str) {
     let definition = definition(kind);
     let columns = version(&definition)["additionalPrinterColumns"].as_array().unwrap();
     let of_priority = |priority: Value| {

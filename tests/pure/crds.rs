@@ -11,13 +11,13 @@ use schema_registrar::api::{crds, to_yaml};
 const NOTICE: &str = "# Generated from src/api by: UPDATE_CRDS=1 cargo test --test pure\n";
 
 #[test]
-fn the_definitions_are_what_the_types_generate() {
+fn crd_files_match_the_rust_types() {
     let files = definitions().into_iter().map(|(name, yaml)| (name, format!("{NOTICE}{yaml}")));
     the_folder_holds_exactly("crds", files.collect());
 }
 
 #[test]
-fn the_chart_has_the_same_definitions_as_templates() {
+fn chart_crd_templates_match_the_rust_types() {
     let files = definitions().into_iter().map(|(name, yaml)| (name, as_template(&yaml)));
     the_folder_holds_exactly("charts/schema-registrar/templates/crds", files.collect());
 }

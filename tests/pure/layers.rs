@@ -112,7 +112,7 @@ fn imports_point_down_the_layers() {
     let edges: Vec<_> =
         imports(&all).into_iter().flat_map(|(from, all)| all.into_iter().map(move |to| (from, to))).collect();
     assert!(edges.len() > 1_000, "only {} imports were found", edges.len());
-    // Everything in the root of `compat` is a released path.
+    // Everything in the root of `compat` is a re-export for released paths, which the crate itself must not use.
     let wrong: Vec<_> = edges.iter().filter(|(from, to)| layer(from) < layer(to) || *to == "compat").collect();
     assert!(wrong.is_empty(), "{wrong:?}");
 }

@@ -13,7 +13,7 @@ use crate::harness::{Registry, Release, Storage};
 use crate::support::*;
 
 const NONE: GlobalSettings = GlobalSettings { level: Some(Level::None), mode: Mode::Readwrite };
-/// Only invalid for a registry that checks against an earlier version: its parser does not know this draft.
+/// A JSON Schema draft that Apicurio's checker cannot parse. It fails only when compared with an earlier version.
 const DRAFT_2020: &str = r#"{"$schema":"https://json-schema.org/draft/2020-12/schema","type":"object"}"#;
 
 /// A client that has probed the registry.
@@ -27,22 +27,22 @@ async fn connect(registry: &Registry, timeout: Duration) -> Client {
 #[case::release_3_3_3(Release::V3_3_3)]
 #[case::release_3_0_9(Release::V3_0_9)]
 #[tokio::test]
-async fn the_calls_of_a_reconcile(#[case] release: Release) {
+async fn client_calls_work_against_real_apicurio(#[case] release: Release) {
     let registry = Registry::start("registry-calls", release, Storage::Memory).await;
     let client = connect(&registry, TIMEOUT).await;
-    it_is_recognised(&client, release).await;
-    a_subject_lives(&client).await;
-    schemas_are_refused(&client).await;
-    a_text_of_another_type_is_refused(&client).await;
-    levels_are_found_where_they_come_from(&client, release).await;
-    levels_set_at_the_same_moment_are_all_set(&client).await;
-    names_survive(&client).await;
-    names_are_refused(&client).await;
-    an_old_version_stays_old(&client).await;
-    outages_are_what_they_are(&registry).await;
+    assert_product_is_detected(&client, release).await;
+    assert_versions_are_registered_and_read(&client).await;
+    assert_bad_schemas_are_rejected(&client).await;
+    assert_mislabelled_text_is_rejected(&client).await;
+    assert_levels_report_their_source(&client, release).await;
+    assert_concurrent_level_writes_succeed_or_conflict(&client).await;
+    assert_special_names_round_trip(&client).await;
+    assert_bad_names_are_rejected(&client).await;
+    assert_old_version_is_not_made_latest(&client).await;
+    assert_outages_are_classified(&registry).await;
 }
 
-async fn it_is_recognised(client: &Client, release: Release) {
+async fn assert_product_is_detected(client: &Client, release: Release) {
     let facts = client.probe().await.expect("facts");
     assert_eq!(facts.implementation, Implementation::Apicurio);
     assert_eq!(facts.version, Some(release.to_string()));
@@ -53,7 +53,7 @@ async fn it_is_recognised(client: &Client, release: Release) {
     assert_eq!(client.mode(&subject("x")).await.expect("an answer"), Mode::Readwrite);
 }
 
-async fn a_subject_lives(client: &Client) {
+async fn assert_versions_are_registered_and_read(client: &Client) {
     let orders = subject("orders-value");
     assert_eq!(client.latest(&orders).await, Ok(None));
     assert_eq!(client.versions(&orders).await, Ok(vec![]));
@@ -99,10 +99,10 @@ async fn a_subject_lives(client: &Client) {
 }
 
 /// Apicurio auto-detects the schema type unless it is specified.
-async fn a_text_of_another_type_is_refused(client: &Client) {
+async fn assert_mislabelled_text_is_rejected(client: &Client) {
     let order = r#"{"$schema":"http://json-schema.org/draft-07/schema#","type":"object","properties":{}}"#;
     let proto = "syntax = \"proto3\"; message Order { int32 id = 1; }";
-    // Of a new subject, and of one that has a version and no level of its own.
+    // Try a new subject, and one that has a version but no level of its own.
     let known = subject("typed-value");
     client.register(&known, &avro(BARGE), Placement::Append).await.expect("an answer");
     for subject in [subject("untyped-value"), known] {
@@ -116,7 +116,7 @@ async fn a_text_of_another_type_is_refused(client: &Client) {
     }
 }
 
-async fn schemas_are_refused(client: &Client) {
+async fn assert_bad_schemas_are_rejected(client: &Client) {
     let orders = subject("orders-value");
     let undefined = avro(r#"{"type":"record","name":"A","fields":[{"name":"x","type":"Zed"}]}"#);
     for candidate in [&avro(BROKEN), &undefined, &protobuf("syntax = \"proto3\"; mess")] {
@@ -142,7 +142,7 @@ async fn schemas_are_refused(client: &Client) {
     assert!(matches!(answer, Ok(Register::Refused { .. })), "{answer:?}");
 }
 
-async fn levels_are_found_where_they_come_from(client: &Client, release: Release) {
+async fn assert_levels_report_their_source(client: &Client, release: Release) {
     let (orders, known, unknown) = (subject("orders-value"), subject("known"), subject("unknown"));
     client.register(&known, &avro(BARGE), Placement::Append).await.expect("an answer");
     let backward = GlobalSettings { level: Some(Level::Backward), mode: Mode::Readwrite };
@@ -182,7 +182,7 @@ async fn set_global(client: &Client, level: &str) {
     assert!(answer.status().is_success(), "{}", answer.status());
 }
 
-async fn levels_set_at_the_same_moment_are_all_set(client: &Client) {
+async fn assert_concurrent_level_writes_succeed_or_conflict(client: &Client) {
     let contested = subject("contested");
     client.register(&contested, &avro(BARGE), Placement::Append).await.expect("an answer");
     let set = futures::future::join_all((0..4).map(|_| client.set_level(&contested, Level::Full))).await;
@@ -193,7 +193,7 @@ async fn levels_set_at_the_same_moment_are_all_set(client: &Client) {
     assert_eq!(client.level(&contested, &NONE).await.expect("an answer").level, Level::Full);
 }
 
-async fn names_survive(client: &Client) {
+async fn assert_special_names_round_trip(client: &Client) {
     let names = [
         "a/b",
         "a:b",
@@ -230,7 +230,7 @@ async fn names_survive(client: &Client) {
 }
 
 /// A name that Apicurio rejects as an id is an input error, not a registry failure.
-async fn names_are_refused(client: &Client) {
+async fn assert_bad_names_are_rejected(client: &Client) {
     for name in ["x".repeat(1024), "a\u{2028}b".to_owned()] {
         let rejected = subject(&name);
         for read in [client.latest(&rejected).await.map(drop), client.versions(&rejected).await.map(drop)] {
@@ -240,7 +240,7 @@ async fn names_are_refused(client: &Client) {
     }
 }
 
-async fn an_old_version_stays_old(client: &Client) {
+async fn assert_old_version_is_not_made_latest(client: &Client) {
     let fixed = subject("fixed");
     for text in [BARGE, BARGE_TONS] {
         client.register(&fixed, &avro(text), Placement::Append).await.expect("an answer");
@@ -250,7 +250,7 @@ async fn an_old_version_stays_old(client: &Client) {
     assert_eq!(client.latest(&fixed).await.expect("an answer").expect("a version").version, version(2));
 }
 
-async fn outages_are_what_they_are(registry: &Registry) {
+async fn assert_outages_are_classified(registry: &Registry) {
     let client = connect(registry, Duration::from_secs(2)).await;
     let orders = subject("orders-value");
     registry.pause();

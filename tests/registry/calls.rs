@@ -44,7 +44,7 @@ async fn a_new_subject_is_registered_looked_up_and_read() {
 }
 
 #[tokio::test]
-async fn requests_hold_only_what_is_needed() {
+async fn requests_carry_only_the_needed_keys_and_headers() {
     let fake = Fake::start(Flavour::Confluent).await;
     let (client, orders) = (client(&fake), subject("orders-value"));
     client.register(&orders, &avro(BARGE), Placement::Append).await.expect("an answer");
@@ -70,9 +70,9 @@ async fn requests_hold_only_what_is_needed() {
     assert_eq!(header(0, "referer"), None);
 }
 
-/// Confluent before 5.5.
+/// Confluent before 5.5 rejects `schemaType`.
 #[tokio::test]
-async fn a_registry_without_types_is_sent_none_once_it_said_so() {
+async fn schema_type_is_omitted_after_the_registry_rejects_the_field() {
     let fake = Fake::start(Flavour::Confluent).await;
     let (client, orders) = (client(&fake), subject("orders-value"));
     let unknown = Answer::error(422, 422, "Unrecognized field: schemaType");
@@ -85,7 +85,7 @@ async fn a_registry_without_types_is_sent_none_once_it_said_so() {
 }
 
 #[tokio::test]
-async fn an_old_version_becomes_the_latest_again() {
+async fn make_latest_registers_an_old_version_as_the_latest_once() {
     let fake = Fake::start(Flavour::Confluent).await;
     let (client, orders) = (client(&fake), subject("orders-value"));
     history(&fake, "orders-value", &[BARGE, BARGE_TONS]);
@@ -100,7 +100,7 @@ async fn an_old_version_becomes_the_latest_again() {
 }
 
 #[tokio::test]
-async fn what_a_register_refuses() {
+async fn register_classifies_incompatible_invalid_oversized_and_read_only_rejections() {
     let fake = Fake::start(Flavour::Confluent).await;
     let (client, orders) = (client(&fake), subject("orders-value"));
     history(&fake, "orders-value", &[BARGE]);
@@ -141,7 +141,7 @@ async fn what_a_register_refuses() {
 }
 
 #[tokio::test]
-async fn other_answers_to_a_register() {
+async fn register_classifies_the_error_codes_of_other_registries() {
     let cases = [
         (409, 409, "old code", Register::Incompatible(Refusal { message: "old code".to_owned(), violations: vec![] })),
         (422, 422, "no", Register::Invalid { message: "no".to_owned() }),
@@ -171,7 +171,7 @@ async fn other_answers_to_a_register() {
 }
 
 #[tokio::test]
-async fn a_check_asks_about_all_versions_at_once() {
+async fn check_covers_all_versions_in_one_request() {
     let fake = Fake::start(Flavour::Confluent).await;
     let (client, orders) = (client(&fake), subject("orders-value"));
     let check = async |text: &str| client.check(&orders, &avro(text), Level::Backward).await.expect("an answer");
@@ -194,7 +194,7 @@ async fn a_check_asks_about_all_versions_at_once() {
 }
 
 #[tokio::test]
-async fn levels_come_from_the_subject_or_from_the_registry() {
+async fn effective_level_is_the_subjects_own_or_the_global_one() {
     let fake = Fake::start(Flavour::Confluent).await;
     let (client, orders) = (learned(&fake).await, subject("orders-value"));
     let inherited = LevelInForce { level: Level::Backward, source: LevelSource::Global, own: None };
@@ -219,7 +219,7 @@ async fn levels_come_from_the_subject_or_from_the_registry() {
 }
 
 #[tokio::test]
-async fn a_subject_in_a_context_has_the_level_that_the_registry_says() {
+async fn subject_in_a_context_inherits_the_level_of_that_context() {
     let fake = Fake::start(Flavour::Confluent).await;
     fake.behind("PUT", "/config/:.ctx:", json!({"compatibility": "FORWARD"}));
     let level = client(&fake).level(&subject(":.ctx:orders"), &GLOBAL).await;
@@ -227,7 +227,7 @@ async fn a_subject_in_a_context_has_the_level_that_the_registry_says() {
 }
 
 #[tokio::test]
-async fn a_level_that_nobody_tells_is_the_default_of_registries() {
+async fn unreadable_level_defaults_to_backward() {
     let fake = Fake::start(Flavour::Karapace).await;
     let hidden = GlobalSettings { level: None, ..GLOBAL };
     let level = client(&fake).level(&subject("orders-value"), &hidden).await;
@@ -235,7 +235,7 @@ async fn a_level_that_nobody_tells_is_the_default_of_registries() {
 }
 
 #[tokio::test]
-async fn answers_to_a_level() {
+async fn set_level_classifies_each_registry_response() {
     let fake = Fake::start(Flavour::Confluent).await;
     let (client, orders) = (client(&fake), subject("orders-value"));
     let set = async || client.set_level(&orders, Level::Full).await.expect("an answer");
@@ -257,7 +257,7 @@ async fn answers_to_a_level() {
 }
 
 #[tokio::test]
-async fn modes_come_from_the_subject_or_from_the_registry() {
+async fn effective_mode_is_the_subjects_own_or_the_global_one() {
     let fake = Fake::start(Flavour::Confluent).await;
     let (client, orders) = (client(&fake), subject("orders-value"));
     let mode = async || client.mode(&orders).await.expect("an answer");
@@ -273,7 +273,7 @@ async fn modes_come_from_the_subject_or_from_the_registry() {
 }
 
 #[tokio::test]
-async fn another_subject_of_the_same_name_is_not_ours() {
+async fn same_subject_name_in_another_context_counts_as_absent() {
     let fake = Fake::start(Flavour::Confluent).await;
     let (client, orders) = (client(&fake), subject("orders"));
     let leak = json!({"subject": ":.other:orders", "version": 4, "id": 7, "schemaType": "AVRO", "schema": BARGE});
@@ -294,7 +294,7 @@ async fn another_subject_of_the_same_name_is_not_ours() {
 }
 
 #[tokio::test]
-async fn calls_are_counted_without_names() {
+async fn requests_are_counted_by_route_and_outcome() {
     let fake = Fake::start(Flavour::Confluent).await;
     let (client, orders) = (hasty(&fake), subject("orders-value"));
     client.latest(&orders).await.expect("an answer");

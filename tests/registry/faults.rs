@@ -23,7 +23,7 @@ fn no_answer(fake: &Fake, cause: Cause) -> RegistryError {
 }
 
 #[tokio::test]
-async fn nobody_listens() {
+async fn refused_connection_is_unreachable_for_reads_and_writes() {
     let fake = Fake::start(Flavour::Confluent).await;
     let (client, orders) = (client(&fake), subject("orders"));
     fake.stop();
@@ -40,7 +40,7 @@ async fn nobody_listens() {
 }
 
 #[tokio::test]
-async fn no_tls_where_tls_is_asked_for() {
+async fn https_to_a_plain_http_server_is_a_permanent_tls_error() {
     let fake = Fake::start(Flavour::Confluent).await;
     let url = fake.url().replace("http://", "https://");
     let client = Client::new(config(&url, TIMEOUT)).expect("a client");
@@ -50,7 +50,7 @@ async fn no_tls_where_tls_is_asked_for() {
 }
 
 #[tokio::test]
-async fn a_read_that_is_never_answered() {
+async fn read_that_times_out_is_transient_and_not_retried() {
     let fake = Fake::start(Flavour::Confluent).await;
     let client = hasty(&fake);
     fake.fail(LATEST, 1, Fault::NeverAnswer);
@@ -61,7 +61,7 @@ async fn a_read_that_is_never_answered() {
 }
 
 #[tokio::test]
-async fn a_read_is_tried_again_where_that_may_help() {
+async fn read_is_retried_after_a_reset_or_gateway_error() {
     let faults = [
         Fault::Reset,
         Fault::Truncated,
@@ -87,7 +87,7 @@ async fn a_read_is_tried_again_where_that_may_help() {
 }
 
 #[tokio::test]
-async fn a_read_is_not_tried_again_where_that_cannot_help() {
+async fn read_is_not_retried_after_other_http_errors() {
     let fake = Fake::start(Flavour::Confluent).await;
     let (client, orders) = (client(&fake), subject("orders"));
     for status in [400, 401, 403, 405, 406, 409, 418, 422, 429, 500, 501] {
@@ -100,7 +100,7 @@ async fn a_read_is_not_tried_again_where_that_cannot_help() {
 
 /// Guards against duplicate writes: covers each way a registration can fail, applied or not.
 #[tokio::test]
-async fn a_write_whose_outcome_is_not_known_says_so_and_is_sent_once() {
+async fn unconfirmed_write_returns_outcome_unknown_and_is_sent_once() {
     let failed = |status, code, message: &str| Unknown::Failed { status, code, message: message.to_owned() };
     let no_registry = |media_type| format!("not a registry response ({media_type})");
     let cases = [
@@ -141,7 +141,7 @@ async fn a_write_whose_outcome_is_not_known_says_so_and_is_sent_once() {
 }
 
 #[tokio::test]
-async fn a_write_that_was_certainly_not_done_says_that() {
+async fn write_that_was_certainly_not_applied_returns_a_specific_error() {
     let fake = Fake::start(Flavour::Confluent).await;
     let (client, orders) = (client(&fake), subject("orders"));
     let failing =
@@ -174,7 +174,7 @@ async fn a_write_that_was_certainly_not_done_says_that() {
 }
 
 #[tokio::test]
-async fn the_outcome_of_a_level_may_be_unknown_too() {
+async fn unconfirmed_level_write_returns_outcome_unknown() {
     let fake = Fake::start(Flavour::Confluent).await;
     let (client, orders) = (hasty(&fake), subject("orders"));
     fake.fail("PUT /config/{}", 1, Fault::DoneReset);
@@ -189,7 +189,7 @@ async fn the_outcome_of_a_level_may_be_unknown_too() {
 }
 
 #[tokio::test]
-async fn answers_that_no_registry_gives() {
+async fn malformed_responses_are_unexpected_reply_errors() {
     let stored = |value| Answer::ok(value);
     let whole = json!({"subject": "orders", "version": 1, "id": 1, "schema": BARGE});
     let without = |key: &str| {
@@ -238,7 +238,7 @@ async fn answers_that_no_registry_gives() {
 }
 
 #[tokio::test]
-async fn extra_keys_and_odd_types_of_errors_do_no_harm() {
+async fn unknown_keys_and_unusual_error_bodies_are_tolerated() {
     let fake = Fake::start(Flavour::Confluent).await;
     let (client, orders) = (client(&fake), subject("orders"));
     let deep = format!("{}{}", "[".repeat(100_000), "]".repeat(100_000));
@@ -253,7 +253,7 @@ async fn extra_keys_and_odd_types_of_errors_do_no_harm() {
 }
 
 #[tokio::test]
-async fn an_endless_answer_is_read_up_to_the_cap() {
+async fn endless_response_fails_at_the_size_limit() {
     let fake = Fake::start(Flavour::Confluent).await;
     let mut config = config(&fake.url(), TIMEOUT);
     config.max_reply_bytes = 100_000;
@@ -283,7 +283,7 @@ async fn a_redirect_is_not_followed() {
 }
 
 #[tokio::test]
-async fn reads_that_lag_show_what_was() {
+async fn lagging_reads_return_the_state_before_the_write() {
     let fake = Fake::start(Flavour::Confluent).await;
     let (client, orders) = (client(&fake), subject("orders"));
     let answer = client.register(&orders, &avro(BARGE), Placement::Append).await;
@@ -295,7 +295,7 @@ async fn reads_that_lag_show_what_was() {
 }
 
 #[tokio::test]
-async fn a_registry_that_is_slow_is_waited_for() {
+async fn slow_response_within_the_timeout_succeeds() {
     let fake = Fake::start(Flavour::Confluent).await;
     fake.fail(LATEST, 1, Fault::Delay(Duration::from_millis(300)));
     assert_eq!(client(&fake).latest(&subject("orders")).await, Ok(None));

@@ -52,7 +52,7 @@ async fn a_registry_behind_a_gateway_that_hides_it_is_unknown_and_works() {
 }
 
 #[tokio::test]
-async fn odd_answers_to_the_probe_decide_nothing() {
+async fn malformed_probe_responses_leave_the_product_unknown() {
     let fake = Fake::start(Flavour::Confluent).await;
     fake.fail("GET /v1/metadata/version", 1, Fault::Reply(Answer::text(200, "text/html", "<html>")));
     fake.fail("GET /v1/metadata/id", 1, Fault::Endless);
@@ -62,7 +62,7 @@ async fn odd_answers_to_the_probe_decide_nothing() {
 }
 
 #[tokio::test]
-async fn rights_that_end_short_of_the_registry_as_a_whole_are_enough() {
+async fn probe_succeeds_without_permission_to_read_the_global_config() {
     let fake = Fake::start(Flavour::Karapace).await;
     let forbidden = || Fault::Reply(Answer::json(403, json!({"message": "Forbidden"})));
     fake.fail("GET /config", 1, forbidden());
@@ -75,7 +75,7 @@ async fn rights_that_end_short_of_the_registry_as_a_whole_are_enough() {
 }
 
 #[tokio::test]
-async fn a_server_that_is_no_registry_is_told_apart() {
+async fn probe_fails_for_a_server_with_another_api() {
     let fake = Fake::start(Flavour::Apicurio).await;
     let url = fake.url().replace("/apis/ccompat/v7", "/apis/registry/v3");
     let client = Client::new(config(&url, TIMEOUT)).expect("a client");
@@ -85,7 +85,7 @@ async fn a_server_that_is_no_registry_is_told_apart() {
 }
 
 #[tokio::test]
-async fn a_ping_tells_up_from_down_and_from_shut() {
+async fn ping_distinguishes_available_unavailable_and_unauthorized() {
     let fake = Fake::start(Flavour::Confluent).await;
     let client = client(&fake);
     assert_eq!(client.ping().await, Ok(()));
@@ -101,7 +101,7 @@ async fn a_ping_tells_up_from_down_and_from_shut() {
 }
 
 #[tokio::test]
-async fn karapace_is_asked_about_one_version_at_a_time() {
+async fn check_on_karapace_sends_one_request_per_version() {
     let fake = Fake::start(Flavour::Karapace).await;
     let (client, orders) = (client(&fake), subject("orders"));
     let check = async |text: &str, level| client.check(&orders, &avro(text), level).await.expect("an answer");
@@ -125,7 +125,7 @@ async fn karapace_is_asked_about_one_version_at_a_time() {
 }
 
 #[tokio::test]
-async fn a_registry_without_any_check_says_so() {
+async fn check_is_unavailable_without_a_compatibility_endpoint() {
     let fake = Fake::start(Flavour::Karapace).await;
     fake.fail("*", 2, Fault::Reply(Answer::empty(405)));
     let checked = client(&fake).check(&subject("orders"), &avro(BARGE), Level::Backward).await;
@@ -133,7 +133,7 @@ async fn a_registry_without_any_check_says_so() {
 }
 
 #[tokio::test]
-async fn a_check_that_knows_no_versions_where_there_are_some_is_about_rights() {
+async fn check_that_returns_404_for_an_existing_subject_is_forbidden() {
     let fake = Fake::start(Flavour::Confluent).await;
     history(&fake, "orders", &[BARGE]);
     fake.fail(CHECK_ALL, 1, Fault::Reply(rejected(404, 40401, "Subject 'orders' not found.")));
@@ -142,7 +142,7 @@ async fn a_check_that_knows_no_versions_where_there_are_some_is_about_rights() {
 }
 
 #[tokio::test]
-async fn karapace_has_no_modes_and_is_not_asked_once_that_is_known() {
+async fn mode_is_not_requested_from_karapace() {
     let fake = Fake::start(Flavour::Karapace).await;
     let (client, orders) = (learned(&fake).await, subject("orders"));
     assert_eq!(client.mode(&orders).await, Ok(Mode::Readwrite));
@@ -150,7 +150,7 @@ async fn karapace_has_no_modes_and_is_not_asked_once_that_is_known() {
 }
 
 #[tokio::test]
-async fn a_registry_whose_modes_are_missing_is_asked_once() {
+async fn missing_mode_endpoint_is_requested_only_once() {
     for answer in [Answer::empty(204), Answer::empty(404), Answer::empty(405)] {
         let fake = Fake::start(Flavour::Confluent).await;
         let client = client(&fake);
@@ -163,7 +163,7 @@ async fn a_registry_whose_modes_are_missing_is_asked_once() {
 }
 
 #[tokio::test]
-async fn karapace_registers_and_looks_up() {
+async fn register_and_lookup_work_on_karapace() {
     let fake = Fake::start(Flavour::Karapace).await;
     let (client, orders) = (learned(&fake).await, subject("orders"));
     let accepted = client.register(&orders, &avro(BARGE), Placement::Append).await;
@@ -186,7 +186,7 @@ async fn karapace_registers_and_looks_up() {
 }
 
 #[tokio::test]
-async fn a_crash_on_a_schema_means_invalid_only_where_that_is_known() {
+async fn http_500_on_lookup_means_invalid_schema_only_on_redpanda() {
     let fake = Fake::start(Flavour::Confluent).await;
     let (client, orders) = (client(&fake), subject("orders"));
     let crash = || Fault::Reply(Answer::text(500, "text/plain", "Internal Server Error"));
@@ -203,7 +203,7 @@ async fn a_crash_on_a_schema_means_invalid_only_where_that_is_known() {
 }
 
 #[tokio::test]
-async fn apicurio_says_none_where_nothing_is_set() {
+async fn unset_level_on_apicurio_is_distinguished_from_none() {
     let fake = Fake::start(Flavour::Apicurio).await;
     let (client, orders) = (learned(&fake).await, subject("orders"));
     let level = async |global: &GlobalSettings| client.level(&orders, global).await.expect("an answer");
@@ -229,7 +229,7 @@ async fn apicurio_says_none_where_nothing_is_set() {
 }
 
 #[tokio::test]
-async fn apicurio_gives_reasons_only_when_it_refuses() {
+async fn apicurio_gives_reasons_on_register_but_not_on_check() {
     let fake = Fake::start(Flavour::Apicurio).await;
     let (client, orders) = (learned(&fake).await, subject("orders"));
     history(&fake, "orders", &[BARGE]);
@@ -251,7 +251,7 @@ async fn apicurio_gives_reasons_only_when_it_refuses() {
 }
 
 #[tokio::test]
-async fn apicurio_lists_five_hundred_versions_and_the_latest_is_added() {
+async fn latest_version_is_added_to_the_truncated_version_list_of_apicurio() {
     let fake = Fake::start(Flavour::Apicurio).await;
     let client = client(&fake);
     for (name, count, listed, calls) in [("few", 3, 3, 1), ("page", 500, 500, 3), ("more", 503, 501, 3)] {
@@ -267,7 +267,7 @@ async fn apicurio_lists_five_hundred_versions_and_the_latest_is_added() {
 }
 
 #[tokio::test]
-async fn every_page_is_read_where_there_are_pages() {
+async fn every_page_of_a_version_list_is_read() {
     let fake = Fake::start(Flavour::Confluent).await;
     for (from, to) in [(1, 500), (501, 1000), (1001, 1203)] {
         fake.fail("GET /subjects/{}/versions", 1, Fault::Reply(Answer::ok((from..=to).collect())));
@@ -280,7 +280,7 @@ async fn every_page_is_read_where_there_are_pages() {
 }
 
 #[tokio::test]
-async fn a_list_that_never_ends_does() {
+async fn paging_stops_when_the_registry_repeats_a_page() {
     let fake = Fake::start(Flavour::Confluent).await;
     let client = client(&fake);
     // Returns the same 500 versions for any offset.

@@ -24,7 +24,7 @@ const LEVELS: [Level; 3] = [Level::Backward, Level::Forward, Level::Full];
 #[case::release_3_3_3(Release::V3_3_3)]
 #[case::release_3_0_9(Release::V3_0_9)]
 #[tokio::test]
-async fn changes_under_each_level(#[case] release: Release) {
+async fn real_registry_gives_the_expected_verdict_under_each_level(#[case] release: Release) {
     let registry = Registry::start("registry-levels", release, Storage::Memory).await;
     let client = Client::new(config(&registry.url(), TIMEOUT)).expect("a client");
     client.learn(&client.probe().await.expect("facts"));

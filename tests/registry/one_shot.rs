@@ -56,7 +56,7 @@ async fn every_manifest_gets_a_final_status_and_nothing_is_written() {
 }
 
 #[tokio::test]
-async fn two_manifests_for_one_subject_are_both_named() {
+async fn duplicate_subject_error_names_both_manifests() {
     let fake = Fake::start(Flavour::Confluent).await;
     let mut input = manifests(&fake);
     input.schemas.extend(["a", "b"].map(|name| resource(name, json!({"subject": "orders", "schema": BARGE}))));
@@ -109,7 +109,7 @@ async fn planned_break(level: &str, global: Value, config: Value) -> (String, St
 #[case::loosened("FULL", "NONE", "Incompatible")]
 #[case::tightened("NONE", "FULL", "RefusedByEngine")]
 #[tokio::test]
-async fn a_level_that_may_be_a_copy_does_not_let_a_break_pass(
+async fn dry_run_uses_the_stricter_level_if_the_subject_level_may_be_a_copy(
     #[case] now: &str,
     #[case] next: &str,
     #[case] expected: &str,
@@ -123,7 +123,7 @@ async fn a_level_that_may_be_a_copy_does_not_let_a_break_pass(
 #[case::stricter("NONE", "FULL", "Planned")]
 #[case::looser("FULL", "NONE", "Incompatible")]
 #[tokio::test]
-async fn the_level_of_a_paused_config_is_not_assumed(
+async fn dry_run_ignores_the_level_of_a_paused_subject_config(
     #[case] now: &str,
     #[case] declared: &str,
     #[case] expected: &str,

@@ -66,7 +66,7 @@ const PARTIAL: [(&str, usize); 12] = [
 #[case("ctx-", 50)]
 #[case("meta-", 50)]
 #[tokio::test]
-async fn the_fake_is_administered_as_confluent_was(#[case] family: &str, #[case] least: usize) {
+async fn fake_answers_config_mode_and_delete_requests_as_confluent_did(#[case] family: &str, #[case] least: usize) {
     let (mut scenarios, _) = load(Flavour::Confluent);
     scenarios.retain(|it| it.name.starts_with(family));
     let verdicts = Verdicts::collect(&scenarios);
@@ -87,7 +87,7 @@ async fn the_fake_is_administered_as_confluent_was(#[case] family: &str, #[case]
 
 /// The proof that a replay can fail.
 #[tokio::test]
-async fn an_altered_answer_is_noticed() {
+async fn replay_fails_if_a_recorded_response_is_altered() {
     let (mut scenarios, _) = load(Flavour::Confluent);
     scenarios.retain(|scenario| !scenario.has_references() && reason(Flavour::Confluent, scenario).is_none());
     let verdicts = Verdicts::collect(&scenarios);

@@ -12,13 +12,13 @@ use crate::support::*;
 const AT_LEAST: usize = 50;
 
 #[tokio::test]
-async fn what_confluent_said() {
+async fn recorded_confluent_rejections_parse_into_rules_paths_and_versions() {
     let (scenarios, _) = load(Flavour::Confluent);
     let fake = Fake::start(Flavour::Confluent).await;
     let client = client(&fake);
     let mut read = 0;
     for body in refusals(&scenarios) {
-        let rejection = heard(&fake, &client, &body).await;
+        let rejection = parsed_rejection(&fake, &client, &body).await;
         let text = body.to_string().replace("\\\"", "\"");
         let named = text.matches("{errorType:").count().min(100);
         let with_rule = rejection.violations.iter().filter(|violation| violation.rule.is_some()).count();
@@ -36,13 +36,13 @@ async fn what_confluent_said() {
 }
 
 #[tokio::test]
-async fn what_karapace_said() {
+async fn recorded_karapace_rejections_parse_into_one_violation_per_message() {
     let (scenarios, _) = load(Flavour::Karapace);
     let fake = Fake::start(Flavour::Karapace).await;
     let client = client(&fake);
     let mut read = 0;
     for body in refusals(&scenarios) {
-        let rejection = heard(&fake, &client, &body).await;
+        let rejection = parsed_rejection(&fake, &client, &body).await;
         let messages = body["messages"].as_array().map_or(0, Vec::len);
         assert_eq!(rejection.violations.len(), messages, "{body}\n{rejection:?}");
         assert!(rejection.violations.iter().all(|violation| !violation.message.is_empty()), "{rejection:?}");
@@ -66,7 +66,7 @@ fn refusals(scenarios: &[Scenario]) -> Vec<Value> {
 }
 
 /// The rejection as parsed by the client.
-async fn heard(fake: &Fake, client: &Client, body: &Value) -> Refusal {
+async fn parsed_rejection(fake: &Fake, client: &Client, body: &Value) -> Refusal {
     let (orders, candidate) = (subject("orders"), avro(BARGE));
     let status = if body["error_code"].is_null() { 200 } else { 409 };
     fake.heal();

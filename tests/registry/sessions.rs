@@ -42,7 +42,7 @@ async fn differences(flavour: Flavour, recording: &str) -> Vec<String> {
     wrong
 }
 
-/// Leaves out what a registry's hash tables decide: the order of a list, and which user of an id a read names.
+/// Removes what depends on a registry's hash order: the order of a list, and which subject is returned for an id.
 fn comparable(path: &str, mut response: Value) -> Value {
     match &mut response {
         Value::Array(items) if !path.starts_with("/subjects/") || path.contains("/referencedby") => {

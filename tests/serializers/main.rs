@@ -36,7 +36,7 @@ async fn script(name: &str) -> String {
 }
 
 #[tokio::test]
-async fn a_rename_loses_a_value_unless_a_consumer_holds_it() {
+async fn field_rename_loses_data_unless_a_blocking_consumer_prevents_it() {
     let Some((server, registry, _operator)) = start("serializers-rename").await else { return };
     registry.set_global_level("BACKWARD").await;
     let script = script("produce_and_consume.py").await;

@@ -22,7 +22,7 @@ pub const OLD: &str = "the old schema";
 /// The older schema is compared as the only version of a subject.
 const ONLY: Version = Version::FIRST;
 
-/// As many hints as differences are shown.
+/// The limit on hints. Equals the number of differences that are shown.
 const MAX_HINTS: usize = 50;
 
 /// The limit on text searched for source locations. Further findings have only a path.
@@ -49,11 +49,11 @@ pub struct Comparison {
     pub backward: Answer,
     /// Whether the old schema reads the new one's data.
     pub forward: Answer,
-    /// Under each level, in the order of [`Level::ALL`].
+    /// The verdict under each level, in the order of [`Level::ALL`].
     pub levels: [Answer; 7],
     /// The rollout order, if both directions could be compared.
     pub order: Option<UpgradeOrder>,
-    /// Deduplicated, BACKWARD first, in the registry's order.
+    /// The findings, deduplicated. BACKWARD comes first, in the registry's order.
     pub differences: Vec<Reported>,
     pub advice: Vec<(Advice, Option<Location>)>,
     /// Why a direction could not be compared.
@@ -119,7 +119,7 @@ fn missing_imports(source: &Source) -> Vec<String> {
 pub fn compare(old: &Source, new: &Source, terms: &Terms<'_>) -> Result<Comparison, ParseFailure> {
     let is_same_text = old.schema_type == new.schema_type && is_same(new.schema_type, &old.text, &new.text);
     let referred = changed_references(old, new);
-    // A registry gives the same schema the same id.
+    // Skip the advice on keys if the schema is unchanged, because it then keeps its id.
     let is_key = terms.is_key && !(is_same_text && referred.is_empty());
     let pair = Pair { old, new, terms: &Terms { is_key, ..*terms } };
     let assessment = pair.assess(terms.profile, MAX_HINTS)?;
@@ -201,7 +201,7 @@ impl Pair<'_> {
         if let Some(Past { schema: Err(error), .. }) = self.parse(ONLY, profile) {
             return Err(parse_failure(old, error));
         }
-        // A stored schema may have unresolved types, but their changes would go unnoticed.
+        // A stored schema may have unresolved types, but changes to them would go unnoticed, so fail instead.
         if !missing_imports(old).is_empty()
             && let Err(error @ Unreadable::Undefined(_)) =
                 formats::read(old.schema_type, &old.text, &old.references(), Reading::New, profile)
@@ -216,7 +216,7 @@ impl Pair<'_> {
         if self.old.schema_type != self.new.schema_type {
             return;
         }
-        // Breaking differences get the search budget first.
+        // Locating a difference is expensive, so breaking differences are located first.
         let mut wanted: Vec<&mut Reported> = reported.iter_mut().collect();
         wanted.sort_by_key(|one| !one.difference.breaks);
         wanted.truncate(MAX_SEARCHED_BYTES / (self.old.text.len() + self.new.text.len()).max(1));

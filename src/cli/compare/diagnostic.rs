@@ -96,7 +96,7 @@ impl Display {
 struct Excerpt<'t> {
     name: &'t str,
     text: &'t str,
-    /// From 1.
+    /// The line number, starting at 1.
     line: usize,
     /// The number of characters in the line before the excerpt.
     skipped: usize,
@@ -158,7 +158,7 @@ impl Excerpt<'_> {
     }
 }
 
-/// The span, no further than the end of its first line.
+/// Shortens a span to its first line and to `MAX_UNDERLINED` characters.
 fn clipped(text: &str, span: &Range<usize>) -> Range<usize> {
     let part = text.get(span.clone()).unwrap_or_default();
     let line = part.lines().next().unwrap_or_default().trim_end();

@@ -120,10 +120,10 @@ impl Report<'_> {
     }
 
     fn advice(&self, display: &Display) -> Vec<String> {
-        // The upgrade order is reported for this pair instead.
+        // Skip the upgrade-order advice, because the output has its own line for that.
         let remaining = self.comparison.advice.iter().filter(|(advice, _)| advice.code != Code::UpgradeOrder);
         let mut remaining: Vec<_> = remaining.collect();
-        // Few clients use the latest version automatically.
+        // LatestClients is only a note, because few clients use the latest version automatically.
         let is_note = |code: Code| code.is_standing() || code == Code::LatestClients;
         let grade = |code: Code| if is_note(code) { Grade::NOTE } else { Grade::WARNING };
         let mut parts = Vec::new();

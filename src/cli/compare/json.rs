@@ -79,7 +79,7 @@ pub fn render(comparison: &Comparison, old: &Source, new: &Source, terms: &Terms
         upgrade_order: comparison.order.map(UpgradeOrder::as_str),
         reason: comparison.reason.as_deref().map(bounded),
         differences: differences(comparison, old, new),
-        // The upgrade order is reported for this pair instead.
+        // Skip the upgrade-order advice, because the report has its own field for that.
         advice: comparison.advice.iter().filter(|(advice, _)| advice.code != Code::UpgradeOrder).map(known).collect(),
     };
     // Serializing strings and numbers cannot fail.

@@ -169,7 +169,7 @@ fn add_included(roots: &[PathBuf], sources: [&mut Source; 2]) -> Result<(), Box<
         Inventory::of_plain_files(&Disk::default(), &Scope::new(roots, None)?, Default::default())?.complete()?;
     let files: Vec<_> = inventory.plain_files().collect();
     let index = Index::new(&files, &[]);
-    // Relative references in OLD start from NEW's directory.
+    // Resolve the relative references of OLD from NEW's directory.
     let new = paths::absolute(Path::new(&sources[1].name));
     let name = files.iter().find(|it| it.path == new).map(|it| it.name.clone()).unwrap_or_default();
     for source in sources {

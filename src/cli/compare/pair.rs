@@ -172,15 +172,15 @@ mod tests {
     use crate::compat::model::profile::CONFLUENT_8_3;
 
     #[test]
-    fn a_missing_import_of_the_old_schema_is_named() {
+    fn batch_reason_names_a_missing_import_of_the_old_schema() {
         let old = r#"import "m.proto"; message A { optional Money a = 1; }"#;
         let line = serde_json::json!({"schemaType": "PROTOBUF", "old": old, "new": "message A {}"}).to_string();
         assert!(answer(line.as_bytes(), &CONFLUENT_8_3).reason.unwrap().contains("Money"));
     }
 
-    /// All old data has c, so a full `compare` finds no affected data.
+    /// All old data has property `c`, so a full `compare` finds that no data is affected.
     #[test]
-    fn no_loss_is_claimed_that_was_not_looked_into() {
+    fn batch_message_does_not_claim_data_loss_that_it_did_not_compute() {
         let old = r#"{"properties":{"b":{},"c":{}},"required":["c"]}"#;
         let new = r#"{"properties":{"b":{},"c":{}},"required":["c"],"dependencies":{"b":["c"]}}"#;
         let line = serde_json::json!({"schemaType": "JSON", "old": old, "new": new}).to_string();

@@ -34,14 +34,14 @@ pub struct Matrix {
 struct Row {
     number: i64,
     label: String,
-    /// The date and subject of its commit.
+    /// The date and subject line of the version's commit.
     description: String,
     cells: Vec<Cell>,
 }
 
 #[derive(Serialize)]
 struct Cell {
-    /// None if the pair cannot be compared.
+    /// Whether the row's version reads the column's. None if the pair cannot be compared.
     reads: Option<bool>,
     violations: Vec<String>,
     changes: Vec<String>,

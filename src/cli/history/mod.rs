@@ -76,7 +76,7 @@ struct Found {
     history: History,
     /// The date and commit subject of each, if they come from git.
     descriptions: Vec<String>,
-    /// The number of all versions.
+    /// The total number of versions, including those that are not loaded.
     total: usize,
     detected: &'static Profile,
 }

@@ -19,7 +19,7 @@ const NOT_SOURCES: [&str; 9] =
 
 const BUILD_FILES: [&str; 3] = ["pom.xml", "build.gradle", "build.gradle.kts"];
 
-/// With more files, a rule for each would hide the rest of the project file.
+/// The most files that get their own subject rule. More rules would make registrar.yaml hard to read.
 const MAX_PINNED: usize = 50;
 
 /// Paths are relative to the project's directory.

@@ -30,7 +30,7 @@ pub struct File {
 pub struct Existing {
     /// The files whose subject or text a hand-written Schema has.
     pub declared: HashSet<PathBuf>,
-    /// Where `generate` has written before, and the subjects that it gave the files.
+    /// The directory that `generate` has written to before, and the subjects that it gave the files.
     pub output: Option<PathBuf>,
     pub subjects: HashMap<PathBuf, String>,
 }

@@ -3,7 +3,7 @@
 use super::layout::Layout;
 use crate::cli::output::escape_json;
 
-/// A JSON string is YAML too, and keeps any file name from being read as syntax.
+/// Quotes text as a JSON string, which is valid YAML, so that no file name is read as syntax.
 fn quoted(text: &str) -> String {
     escape_json(&serde_json::Value::from(text).to_string())
 }

@@ -88,7 +88,7 @@ impl Catalog {
         let context = self.registry(resource).and_then(|it| context_of(&it.spec));
         let reported = resource.document.text("/status/subject");
         let name = match resource.schema() {
-            // It may be derived from a ConfigMap that was not read.
+            // Prefer the subject in status, because it may be derived from a ConfigMap that was not read.
             _ if resource.source.role == Role::Cluster && !reported.is_empty() => Ok(reported.to_owned()),
             Some(schema) if schema.spec.subject_naming.is_some() => {
                 schema_subject(schema, &self.text(resource, schema).unwrap_or_default(), context)
@@ -137,7 +137,7 @@ impl Catalog {
         })
     }
 
-    /// A reference to a subject uses the Schema for that subject in this set. Without one, it is left out.
+    /// A Schema with its references. A `subject` reference uses that subject's Schema in this set, or is left out.
     pub fn snapshot(&self, resource: &Rc<Resource>, schema: &Schema) -> Result<Snapshot, InputError> {
         let mut references = Vec::new();
         self.collect(resource, schema, &mut Vec::new(), &mut HashSet::new(), &mut references)?;
@@ -158,7 +158,7 @@ impl Catalog {
         seen: &mut HashSet<String>,
         all: &mut Vec<Named>,
     ) -> Result<(), InputError> {
-        // A consumer may have the name of a Schema that it references.
+        // Leave a consumer's name out of the cycle check, because it may equal that of a Schema that it references.
         path.push(if from.consumer().is_some() { String::new() } else { from.key.name.clone() });
         for reference in &schema.spec.references {
             let Some((target, inner)) = self.target(from, reference)?.and_then(|it| Some((it, it.schema()?))) else {
@@ -180,7 +180,7 @@ impl Catalog {
         Ok(())
     }
 
-    /// A Schema with the Schemas, ConfigMaps and registries that decide its snapshot.
+    /// A Schema and all the Schemas, ConfigMaps and registries that its snapshot depends on.
     pub fn closure(&self, resource: &Rc<Resource>) -> Vec<Rc<Resource>> {
         let (mut all, mut seen, mut at) = (vec![resource.clone()], HashSet::from([Rc::as_ptr(resource)]), 0);
         while let Some(next) = all.get(at).cloned() {

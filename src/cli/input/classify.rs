@@ -39,7 +39,7 @@ pub enum Content {
     Invalid(String),
     /// A kustomize patch of a Schema's text.
     Patch,
-    /// With the reason for skipping it.
+    /// Any other file, with the reason for skipping it.
     Other(String),
 }
 
@@ -48,7 +48,7 @@ pub enum Content {
 pub struct Hint {
     /// It was named on the command line, so it is never skipped as unrelated.
     pub is_named: bool,
-    /// From a rule of the project, or from a `$ref` to it.
+    /// The format, if a project rule or a `$ref` to the file gives it.
     pub schema_type: Option<SchemaType>,
 }
 
@@ -63,7 +63,7 @@ pub fn is_schema_name(path: &Path) -> bool {
     matches!(&*extension(path), "avsc" | "avdl" | "proto" | "jsonschema")
 }
 
-/// `name` is for messages. `bytes` may be cut off after the size limit.
+/// Classifies one file. `name` is for messages. `bytes` may be cut off after the size limit.
 pub fn classify(path: &Path, name: &str, bytes: &[u8], hint: Hint) -> Content {
     let extension = extension(path);
     let declared = hint.schema_type.or(match &*extension {
@@ -167,7 +167,7 @@ fn by_content(path: &Path, name: &str, text: &str, is_yaml: bool, is_named: bool
     }
 }
 
-/// The registry takes only JSON, so the text is converted.
+/// Classifies YAML that may be a JSON Schema. Converts it, because registries accept only JSON.
 fn yaml_schema(name: &str, text: &str, is_certain: bool) -> Content {
     // Unlike Kubernetes, JSON Schema tools read YAML 1.2, in which `NO` is a string.
     let documents = serde_saphyr::from_multiple_with_options(text, serde_saphyr::options! { strict_booleans: true });

@@ -1,6 +1,6 @@
 //! Relates the consumers of a catalog to its Schemas, as the operator would. No IO.
 //!
-//! Manifests may leave a question open, such as the labels of a namespace. A consumer then counts and may block, so that
+//! Manifests may lack information, such as the labels of a namespace. In doubt a consumer counts and may block, so that
 //! a check does not pass on a guess.
 
 use std::rc::Rc;
@@ -17,11 +17,11 @@ use crate::reconcile::index::access::{Labels, allows_blocking};
 use crate::reconcile::{InputError, ObjectKey, context_of};
 use crate::schema::{CanonicalForm, Reading};
 
-/// Why manifests do not give a consumer's schema.
+/// Why a consumer's schema cannot be determined from manifests.
 pub enum NoReader {
-    /// The operator has none either.
+    /// The consumer is invalid, and the operator would report that too.
     Invalid(Fault),
-    /// The operator may have it. Says what is missing, and where to get it.
+    /// The schema exists outside the manifests. The message says what is missing, and where to get it.
     Elsewhere(String),
 }
 
@@ -78,7 +78,7 @@ impl Catalog {
             && form(file).is_some_and(|own| readers().any(|it| form(it).as_ref() == Some(&own)))
     }
 
-    /// A consumer as its producer sees it.
+    /// The consumer with its effective enforcement towards the Schema `producer`.
     pub fn seen_by(&self, resource: &Resource, producer: Option<&Resource>, subject: &str) -> Option<Consumer> {
         let spec = &resource.consumer()?.spec;
         let may_block = match producer.filter(|it| !it.is_loose()) {

@@ -14,7 +14,7 @@ use crate::cli::error::CliError;
 
 const GROUP: &str = "schemaregistrar.dev";
 
-/// Files with our resources contain this, even if the group is misspelt behind it.
+/// Every file with this operator's resources contains this text, even if the rest of the API group is misspelt.
 pub const GROUP_STEM: &str = "schemaregistrar";
 
 pub const KINDS: [&str; 5] = ["Schema", "SubjectConfig", "SchemaConsumer", "SchemaRegistry", "ClusterSchemaRegistry"];
@@ -42,7 +42,7 @@ struct Origin {
     file: String,
     text: Rc<str>,
     lines_before: usize,
-    /// Built only if something is reported.
+    /// The positions of the document's keys. Built only when a location is reported.
     outline: OnceCell<Outline>,
 }
 
@@ -53,7 +53,7 @@ pub fn parse(file: &str, text: &str) -> Result<Vec<Document>, CliError> {
     let (mut all, mut start, mut lines_before, mut size) = (Vec::new(), 0, 0, (0, 0));
     for end in markers.chain([text.len()]) {
         let part = &text[std::mem::replace(&mut start, end)..end];
-        // The second attempt only corrects the line number in the error.
+        // On failure, parse again with blank lines in front, so that the error has the line number in the file.
         let values = values(part)
             .or_else(|_| values(&("\n".repeat(lines_before) + part)))
             .map_err(|why| CliError::file(file, why))?;
@@ -130,7 +130,7 @@ impl Document {
         Document { value, origin: Rc::new(origin), prefix: String::new(), schema_file: None }
     }
 
-    /// The same resource with other content. Positions in a plain file then count in the new text.
+    /// A copy with another value. Positions in a plain schema file then refer to the new text.
     pub fn with_value(&self, value: Value) -> Document {
         let text = || value["spec"]["schema"].as_str().unwrap_or_default().into();
         let schema_file = self

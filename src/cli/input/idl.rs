@@ -157,7 +157,8 @@ fn full_name(schema: &Value) -> String {
     [&schema["namespace"], &schema["name"]].into_iter().filter_map(Value::as_str).collect::<Vec<_>>().join(".")
 }
 
-/// The offset in IDL text of the innermost type or field that it declares. `nodes` lead from a compiled schema's root inwards.
+/// The offset in IDL text of the innermost of `nodes` that the text declares. `nodes` is a path from the root of the
+/// compiled schema.
 pub fn offset<'a>(text: &str, nodes: impl Iterator<Item = &'a Json<'a>>) -> usize {
     let (tokens, mut at) = (tokens(text), 0);
     for (node, name) in nodes.filter_map(|it| Some((it, it.get_text("name")?))) {

@@ -18,9 +18,9 @@ const MAX_URI: usize = 1_024;
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 pub enum Draft {
     Four,
-    /// Drafts 6 and 7.
+    /// JSON Schema drafts 6 and 7.
     Seven,
-    /// 2019-09 and 2020-12.
+    /// JSON Schema drafts 2019-09 and 2020-12.
     Modern,
 }
 
@@ -43,7 +43,7 @@ pub struct Link {
     pub has_fragment: bool,
     /// The `$id`s of the subschemas around it, outermost first.
     pub scopes: Vec<String>,
-    /// In bytes.
+    /// The byte offset of the `$ref` in the text.
     pub offset: usize,
 }
 

@@ -190,7 +190,7 @@ mod tests {
     }
 
     #[test]
-    fn a_part_of_a_block_is_found_in_the_file() {
+    fn span_in_a_literal_block_maps_to_the_manifest_file() {
         let file = format!(
             "kind: Other\n---\n{}",
             resource("  schemaType: JSON\n  schema: |\n    {\n\n      \"type\": \"é\"\n    }\n")
@@ -205,7 +205,7 @@ mod tests {
     }
 
     #[test]
-    fn a_text_in_quotes_has_no_lines_of_its_own() {
+    fn quoted_schema_has_no_line_mapping() {
         let Manifest { schema_type, schema, lines, .. } = read(&resource("  schema: '\"int\"'\n")).unwrap();
         assert_eq!((schema_type, &*schema, lines.is_none()), (SchemaType::Avro, "\"int\"", true));
     }
@@ -213,16 +213,16 @@ mod tests {
     #[rstest]
     #[case::another_kind("kind: ConfigMap\n".to_owned(), "contains no Schema; use a file with a resource of kind Schema, or a plain schema file")]
     #[case::no_text(resource("  subject: a\n"), "spec.schema is missing")]
-    #[case::no_block(
+    #[case::schema_is_not_a_string(
         resource("  schema: {\"type\": \"string\"}\n"),
         "spec.schema is not a string; write it as a block, after `schema: |`"
     )]
     #[case::two([resource("  schema: a\n"), resource("  schema: b\n")].join("---\n"), "contains 2 resources of kind Schema; use a file with only one")]
-    #[case::a_type_that_there_is_none_of(
+    #[case::unknown_schema_type(
         resource("  schemaType: XML\n  schema: a\n"),
         r#"unknown schemaType "XML"; expected AVRO, JSON or PROTOBUF"#
     )]
-    fn what_is_no_schema_is_reported(#[case] file: String, #[case] message: &str) {
+    fn manifest_without_exactly_one_valid_schema_is_an_error(#[case] file: String, #[case] message: &str) {
         assert_eq!(read(&file).unwrap_err().to_string(), message);
     }
 }

@@ -61,7 +61,7 @@ fn child_at<'a, 't>(json: &'a Json<'t>, offset: usize) -> Option<(String, &'a Js
 }
 
 impl Outline {
-    /// The position of the last step that exists.
+    /// The position of the node at a path, or of its deepest existing ancestor.
     pub fn position<'a>(&self, steps: impl Iterator<Item = &'a str>) -> Position {
         let (mut outline, mut position) = (self, Position { line: 1, column: 1 });
         for step in steps {

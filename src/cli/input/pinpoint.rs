@@ -109,7 +109,7 @@ pub fn in_reference(old: &Source, new: &Source, direction: Direction, difference
         let source = if place.side == Side::New { after } else { before };
         Some(Location::new(source, &Lines::of(source.file()), place.span.start))
     });
-    // No location is better than a guess between two files.
+    // Return a location only if it is unique, instead of guessing between two files.
     found.next().filter(|_| found.next().is_none())
 }
 

@@ -14,7 +14,7 @@ use crate::schema::protobuf;
 /// References by name, in the order for the registry.
 pub type References<'a> = Vec<(String, &'a Plain)>;
 
-/// The references of a file, and why they are not reliable.
+/// The references of a file, and the reason if they may be wrong.
 pub type Resolved<'a> = (References<'a>, Option<String>);
 
 pub struct Plain {
@@ -26,15 +26,15 @@ pub struct Plain {
     pub body: Rc<Body>,
 }
 
-/// What does not depend on where the file is.
+/// The content of a schema file, independent of its path.
 pub struct Body {
     pub schema_type: SchemaType,
     pub text: Rc<str>,
     pub original: Option<Original>,
     pub record: Option<String>,
-    /// Avro types.
+    /// The Avro types that it defines.
     pub defines: BTreeSet<String>,
-    /// Avro types, or Protobuf imports.
+    /// The Avro types or Protobuf imports that it uses.
     pub uses: BTreeSet<String>,
     pub links: Links,
 }

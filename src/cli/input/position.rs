@@ -5,9 +5,9 @@ use serde::Serialize;
 /// A position in a file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct Position {
-    /// From 1.
+    /// The line number, starting at 1.
     pub line: usize,
-    /// From 1, in characters.
+    /// The column in characters, starting at 1.
     pub column: usize,
 }
 
@@ -45,12 +45,12 @@ mod tests {
 
     #[rstest]
     #[case::first("abc", 0, (1, 1))]
-    #[case::behind_characters_of_several_bytes("aé€b", 6, (1, 4))]
+    #[case::after_multibyte_characters("aé€b", 6, (1, 4))]
     #[case::at_a_line_break("a\nb", 1, (1, 2))]
-    #[case::after_it("a\nb", 2, (2, 1))]
-    #[case::after_that_of_windows("a\r\nbc", 4, (2, 2))]
+    #[case::after_a_line_break("a\nb", 2, (2, 1))]
+    #[case::after_crlf("a\r\nbc", 4, (2, 2))]
     #[case::end("a\n", 2, (2, 1))]
-    fn places_are_counted_from_one(#[case] text: &str, #[case] at: usize, #[case] expected: (usize, usize)) {
+    fn lines_and_columns_start_at_one(#[case] text: &str, #[case] at: usize, #[case] expected: (usize, usize)) {
         let Position { line, column } = Lines::of(text).position(at);
         assert_eq!((line, column), expected);
     }

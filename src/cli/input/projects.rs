@@ -38,11 +38,11 @@ impl Scope {
 
 #[derive(Default)]
 pub struct Projects {
-    /// The deepest directory first.
+    /// All projects, deepest directory first.
     all: Vec<Rc<Project>>,
-    /// For a file that no project is above.
+    /// The settings for files that belong to no project.
     fallback: Rc<Project>,
-    /// Those that are read as a whole, because a path overlaps their sources.
+    /// The projects that are read in full, because a named path overlaps their sources.
     pub active: Vec<Rc<Project>>,
 }
 
@@ -58,7 +58,7 @@ fn load(tree: &dyn Tree, file: &Path) -> Result<Rc<Project>, CliError> {
 }
 
 impl Projects {
-    /// `listing` has the files below the scope's paths.
+    /// Finds the projects for a scope. `listing` has the files below the scope's paths.
     pub fn find(tree: &dyn Tree, scope: &Scope, listing: &Listing) -> Result<Projects, CliError> {
         let is_nested = |file: &Path| {
             let is_below = |it: &PathBuf| {

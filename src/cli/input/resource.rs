@@ -41,7 +41,7 @@ pub enum Role {
     Manifest,
     /// A plain file below a project's `include`.
     Included,
-    /// The same, but a nearer project owns it. It only serves references and `generate`.
+    /// Like `Included`, but a nearer project owns it. It is used only for references and by `generate`.
     Shadowed,
     /// A resource that `--cluster` has read. It is context for the others, and is not reported.
     Cluster,
@@ -49,14 +49,14 @@ pub enum Role {
     Generated,
     /// A plain file that no project includes.
     Loose,
-    /// The same, beside resources. Nothing says that it is meant for a registry, so only a break in it is an error.
+    /// Like `Loose`, but next to resources. It may not be meant for a registry, so only a breaking change is an error.
     Incidental,
 }
 
 pub enum Object {
     Schema(Box<Schema>),
     Config(Box<SubjectConfig>),
-    /// With its text and references in the form of a Schema, so that they are resolved in the same way.
+    /// A consumer, with its text and references copied into a Schema so that they are resolved in the same way.
     Consumer(Box<SchemaConsumer>, Box<Schema>),
     Registry(Box<SchemaRegistry>),
     ConfigMap(Box<ConfigMap>),
@@ -73,7 +73,7 @@ impl Source {
 }
 
 impl Resource {
-    /// None for a kind that does not affect schemas.
+    /// The resource for a manifest. None for a kind that does not affect schemas.
     pub fn of_manifest(document: Document, path: &Path) -> Option<Rc<Resource>> {
         let source = Source::new(path, Role::Manifest);
         (document.is_ours()

@@ -10,7 +10,7 @@ use super::catalog::Catalog;
 use super::resource::{Resource, Role};
 
 pub struct Set {
-    /// Its own resources, and those of other sets that they may need.
+    /// The set's own resources, and those from other sets that they may need.
     pub catalog: Rc<Catalog>,
     pub own: Vec<Rc<Resource>>,
 }
@@ -32,7 +32,7 @@ pub fn split(resources: &[Rc<Resource>]) -> Vec<Set> {
     let (mut of_manifests, mut of_files) = (HashSet::new(), HashSet::new());
     for ((role, _), members) in &groups {
         let own = claimed(members);
-        // A manifest for the subject of an included file is a conflict, which only one set can show.
+        // A manifest for the subject of an included file is a conflict. Both must be in one set to detect it.
         let joins = match role {
             Role::Manifest => true,
             Role::Included => own.is_disjoint(&of_files),

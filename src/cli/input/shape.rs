@@ -1,4 +1,4 @@
-//! Tells schemas from example messages and configuration, by the shape of their JSON.
+//! Distinguishes schemas from example messages and configuration, by the shape of their JSON.
 
 use std::sync::LazyLock;
 
@@ -11,7 +11,7 @@ use crate::schema::json_text::{Json, Value};
 const JSON_TYPES: [&str; 7] = ["object", "array", "string", "number", "integer", "boolean", "null"];
 const AVRO_PRIMITIVES: [&str; 8] = ["null", "boolean", "int", "long", "float", "double", "bytes", "string"];
 
-/// None for data. An invalid schema is still a schema, so that its error is reported.
+/// The schema format, or None for data. An invalid schema still counts, so that its error is reported.
 pub fn schema_type(json: &Json) -> Option<SchemaType> {
     if is_avro(json) {
         Some(SchemaType::Avro)
@@ -58,7 +58,7 @@ fn is_subschema(json: &Json) -> bool {
             .any(|key| json.get(key).is_some())
 }
 
-/// Tolerates one typo.
+/// Whether `type` names a JSON Schema type, allowing for one typo.
 fn has_type(json: &Json) -> bool {
     let is_type = |it: &Json| {
         it.as_text().is_some_and(|word| {
@@ -68,7 +68,7 @@ fn has_type(json: &Json) -> bool {
     json.get("type").is_some_and(|it| is_type(it) || it.as_list().is_some_and(|all| all.iter().any(is_type)))
 }
 
-/// Vendors' keywords may stand beside a keyword that decides what the schema accepts.
+/// Whether an object's keys look like JSON Schema. Vendor keywords are allowed next to `type`, `$ref` or `enum`.
 fn has_keywords(json: &Json) -> bool {
     let Value::Object(members) = &json.value else { return false };
     let known = members.iter().filter(|it| is_keyword(&it.key)).count();
@@ -140,7 +140,7 @@ mod tests {
         None
     )]
     #[case::list_of_messages(r#"[{"id": 1}]"#, None)]
-    fn schemas_are_told_from_data(#[case] text: &str, #[case] expected: Option<SchemaType>) {
+    fn schemas_are_distinguished_from_data_by_shape(#[case] text: &str, #[case] expected: Option<SchemaType>) {
         assert_eq!(schema_type(&Json::read(text).unwrap()), expected);
     }
 }

@@ -57,9 +57,9 @@ pub enum InputError {
     #[error("{file}: not UTF-8 at line {line}, column {column}; save it as UTF-8")]
     NotUtf8 {
         file: String,
-        /// From 1.
+        /// The line number, starting at 1.
         line: usize,
-        /// From 1, in characters.
+        /// The column in characters, starting at 1.
         column: usize,
     },
     #[error("{file}: larger than the limit of {mib} MiB")]
@@ -239,7 +239,7 @@ pub fn read_text(file: &Path, mib: u64) -> Result<String, InputError> {
     decode_text(shown(file), &bytes, mib)
 }
 
-/// Stops after `limit` bytes.
+/// Reads at most `limit` bytes of a file or of standard input.
 pub fn read_bytes(file: &Path, limit: u64) -> io::Result<Vec<u8>> {
     let mut bytes = Vec::new();
     if is_standard_input(file) {

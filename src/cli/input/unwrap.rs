@@ -5,14 +5,14 @@ use serde_json::Value;
 use super::manifest::{self, Declared, Manifest, ManifestError};
 use crate::api::SchemaType;
 
-/// An object with keys, but none of these or starting with `$`, would be a JSON Schema that accepts everything.
+/// JSON Schema keywords. A non-empty object without one of these or a `$` key would accept everything.
 const KEYWORDS: &str = "type properties required items enum const allOf anyOf oneOf not if then else definitions dependencies \
     additionalProperties additionalItems patternProperties propertyNames prefixItems contains uniqueItems pattern format \
     multipleOf minimum maximum exclusiveMinimum exclusiveMaximum minLength maxLength minItems maxItems minProperties \
     maxProperties minContains maxContains dependentRequired dependentSchemas unevaluatedItems unevaluatedProperties \
     contentEncoding contentMediaType";
 
-/// A schema may consist of these alone.
+/// Annotation keywords. A valid schema may consist of these alone.
 const ANNOTATIONS: [&str; 7] = ["title", "description", "default", "examples", "deprecated", "readOnly", "writeOnly"];
 
 /// The schema inside a file, and what to call it. None if the file is the schema itself.

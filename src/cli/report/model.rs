@@ -13,7 +13,7 @@ pub struct Report {
     pub files: Vec<FileEntry>,
     /// Assumptions behind the result.
     pub notes: Vec<String>,
-    /// `error`, `advice`, or codes.
+    /// The values of `--fail-on`: `error`, `advice`, or codes.
     pub fail_on: Vec<String>,
     pub is_verbose: bool,
 }
@@ -25,7 +25,7 @@ pub struct FileEntry {
     pub status: Status,
     /// Why it was skipped, or the file that stands for it.
     pub reason: Option<String>,
-    /// Those that concern the file as a whole.
+    /// The findings that concern the file as a whole.
     pub findings: Vec<Diagnostic>,
     /// Whether it has nothing to do with schemas.
     #[serde(skip)]
@@ -94,7 +94,7 @@ pub enum Action {
     #[default]
     Valid,
     Rejected,
-    /// No verdict was possible.
+    /// No verdict could be determined.
     Unknown,
     /// Only in the list of removed resources.
     Remove,

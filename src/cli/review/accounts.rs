@@ -1,4 +1,4 @@
-//! Gives every candidate file its outcome, so that none is left out without a word. No IO.
+//! Gives every candidate file an outcome, so that none is skipped silently. No IO.
 
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::path::Path;
@@ -14,7 +14,8 @@ use crate::cli::input::project::Project;
 use crate::cli::input::resource::Role;
 use crate::cli::report::model::{Action, Diagnostic, FileEntry, Severity, Status};
 
-/// `before` has the files without the change. `skipped` has the files that gave no resource a verdict, with the reason.
+/// The outcome of each file. `before` has the files without the change. `skipped` has the files whose resources got no
+/// verdict, with the reason.
 pub fn files(
     head: &Revision,
     before: Option<&Inventory>,
@@ -105,7 +106,7 @@ pub fn files(
     all.into_values().collect()
 }
 
-/// `old` is None without a base, and holds None if the base lacks the file.
+/// A file's status. `old` is None without a base, and Some(None) if the base lacks the file.
 fn status(actions: &[Action], old: Option<Option<&File>>, is_changed: bool) -> Status {
     let all_are = |action| !actions.is_empty() && actions.iter().all(|it| *it == action);
     match old {

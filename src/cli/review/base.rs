@@ -23,16 +23,16 @@ pub struct Base {
     label: String,
     /// The files that the paths select.
     pub tip: Revision,
-    /// The same at the merge base, if that is an earlier commit.
+    /// The same files at the merge base, if that is an earlier commit.
     pub fork: Option<Inventory>,
     loader: Loader,
     origin: Origin,
 }
 
 enum Origin {
-    /// With the directory of the working tree that it is a copy of.
+    /// A base directory, and the directory of the working tree that it is a copy of.
     Directory(Disk, Option<PathBuf>),
-    /// The hash is None before the first commit.
+    /// A git commit. The hash is None before the first commit.
     Git(Commit, Option<String>, Index),
     Cluster,
 }
@@ -40,15 +40,15 @@ enum Origin {
 /// What the base knows about a Schema.
 #[derive(Default)]
 pub struct Past {
-    /// Oldest first.
+    /// The earlier versions, oldest first.
     pub versions: Vec<Version>,
     /// Further candidates for the latest version, if the base declares the subject several times.
     pub rivals: Vec<Version>,
-    /// Its Schemas in the base. They may be invalid, or have another subject.
+    /// The Schemas in the base that this one continues. They may be invalid, or have another subject.
     pub predecessors: Vec<Placed>,
     /// The same subject in other files, which still declare it.
     pub others: Vec<Version>,
-    /// Why a Schema without versions cannot be called new.
+    /// Why a Schema without earlier versions may still not be new.
     pub doubt: Option<String>,
 }
 
@@ -123,7 +123,7 @@ impl Base {
         (!matches!(self.origin, Origin::Cluster)).then(|| self.fork.as_ref().unwrap_or(&self.tip.inventory))
     }
 
-    /// One for each Schema of `head`. Reads the rest of the base only for Schemas that the paths do not show.
+    /// The past of each Schema in `head`. Searches the whole base only for Schemas that are not under the named paths.
     pub fn pasts(&mut self, head: &Revision, disk: &Disk) -> Result<Vec<Past>, CliError> {
         let wanted: Vec<_> = head.schemas.iter().collect();
         let mut found = Pair { earlier: &self.tip, later: head, later_tree: None }.relatives(&wanted, |_| true);
@@ -144,7 +144,7 @@ impl Base {
         Ok(wanted.into_iter().zip(found).map(|(placed, it)| self.past(placed, it)).collect())
     }
 
-    /// Gives the Schemas that another base lacks their past in this one.
+    /// Fills in `pasts` from this base for the Schemas that the main base lacks.
     pub fn fill_in(mut self, head: &Revision, disk: &Disk, pasts: &mut [Past]) -> Result<(), CliError> {
         let mut own = self.pasts(head, disk)?;
         self.add_doubts(head, &mut own, false);
@@ -157,7 +157,7 @@ impl Base {
     }
 
     fn past(&self, placed: &Placed, Relatives { mut predecessors, mut others }: Relatives) -> Past {
-        // A rendered file stands for its source, which stays where it is.
+        // An uncommitted file may be rendered from a committed source, so treat that source as its predecessor.
         if predecessors.is_empty() && self.is_uncommitted(placed) {
             predecessors = paths::best(std::mem::take(&mut others), |it| it.has_same_registry(placed));
         }
@@ -231,7 +231,7 @@ impl Base {
         }))
     }
 
-    /// Marks the Schemas that only look new.
+    /// Marks the Schemas that look new only because the base is incomplete or unreliable.
     pub fn add_doubts(&self, head: &Revision, pasts: &mut [Past], allows_empty: bool) {
         for past in pasts.iter_mut() {
             let Some((old, doubt)) =

@@ -17,17 +17,17 @@ use crate::schema::Reading;
 /// The limit on the findings about consumers of one Schema.
 const MAX_LISTED: usize = 50;
 
-/// The verdicts that manifests allow.
+/// The consumer verdicts that can be reached from manifests alone.
 #[derive(Default)]
 pub struct Verdicts {
     pub affected: Vec<Affected>,
     /// The consumers whose schema only the operator knows, with the reason.
     unknown: Vec<(Consumer, String)>,
-    /// Whether the change could break those.
+    /// Whether the change could break the consumers in `unknown`.
     is_risky: bool,
 }
 
-/// `predecessor` is the Schema in the base.
+/// Checks a change against the subject's consumers. `predecessor` is the Schema in the base.
 pub fn judge(placed: &Placed, predecessor: Option<&Placed>, (old, new): (&Snapshot, &Snapshot)) -> Verdicts {
     let (Placed { catalog, resource, subject, .. }, mut verdicts) = (placed, Verdicts::default());
     let all: Vec<_> = catalog.consumers_of(resource, subject).collect();
@@ -54,8 +54,8 @@ pub fn judge(placed: &Placed, predecessor: Option<&Placed>, (old, new): (&Snapsh
     verdicts
 }
 
-/// The verdicts if the cluster shows that the base lacks the subject's latest version. Then no change is known to be safe for
-/// a consumer, unless it has no problem with the new text at all.
+/// The verdicts if the cluster shows that the base lacks the subject's latest version. A consumer is then known to be
+/// safe only if it has no problem with the new text at all.
 pub fn judge_without_latest(placed: &Placed, has_base: bool, new: &Snapshot) -> Option<Verdicts> {
     let Placed { catalog, resource, subject, .. } = placed;
     let all: Vec<_> = catalog.consumers_of(resource, subject).collect();
@@ -83,7 +83,7 @@ pub fn judge_without_latest(placed: &Placed, has_base: bool, new: &Snapshot) -> 
 }
 
 impl Details<'_> {
-    /// Adds a finding for each affected consumer. Returns whether one of them holds the change.
+    /// Adds a finding for each affected consumer. Returns whether one of them blocks the change.
     pub fn add_consumers(&mut self, all: &[Affected], is_overridden: bool) -> bool {
         let location = || in_text(self.catalog, self.resource, None);
         let known = self.resource.schema().map_or(&[][..], |it| &it.spec.acknowledge);

@@ -13,18 +13,18 @@ use crate::schema::json::uri;
 use crate::schema::json_text::Json;
 use crate::schema::{CanonicalForm, Reading, avro, comment_hides_definitions, is_plainly_another_type, json, protobuf};
 
-/// Registries have the Protobuf files below these built in.
+/// The import prefixes of the Protobuf files that registries have built in.
 const BUILT_IN: [&str; 3] = ["google/protobuf/", "google/type/", "confluent/"];
 
 pub struct Invalid {
     pub message: String,
-    /// In the schema's text.
+    /// The byte offset of the error in the schema's text.
     pub offset: Option<usize>,
     /// Whether it is only a `$ref` to a URL, which the registry may be able to fetch.
     pub is_remote: bool,
 }
 
-/// `is_complete` says that the snapshot has every reference. Otherwise only the syntax can be checked.
+/// Finds the first error. Unless `is_complete`, some references are missing and only the syntax is checked.
 pub fn find(snapshot: &Snapshot, profile: &Profile, is_complete: bool) -> Option<Invalid> {
     let (schema_type, text) = (snapshot.stored.schema_type, &*snapshot.stored.text);
     let invalid = |message: String, offset| Invalid { message, offset, is_remote: false };
@@ -93,7 +93,7 @@ fn missing_document(snapshot: &Snapshot) -> Option<Invalid> {
     let (name, links) = (uri::without_fragment(&name), Links::of(&Json::read(text).ok()?));
     let link = links.all.iter().find(|it| name.ends_with(it.document.trim_start_matches(['.', '/'])));
     let host = |url: &str| url.split('/').nth(2).map(str::to_owned);
-    // Among plain files, a relative `$ref` or one to the file's own host means another of the files.
+    // Among plain files, a `$ref` that is relative or names the file's own host refers to another local file.
     let is_foreign =
         link.is_none_or(|it| uri::is_absolute(&it.document)) && links.id.as_deref().and_then(host) != host(name);
     let is_plain = snapshot.resource.source.plain.is_some();

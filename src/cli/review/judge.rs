@@ -23,7 +23,7 @@ use crate::cli::report::model::{Action, Entry};
 
 pub struct Judge<'a> {
     head: &'a Revision,
-    /// With one past for each Schema of `head`.
+    /// The base revision, and the past of each Schema in `head`.
     base: Option<(&'a Revision, &'a [Past])>,
     terms: Terms,
     /// The index of each Schema in `head`.
@@ -42,7 +42,7 @@ impl<'a> Judge<'a> {
         self.base?.1.get(*self.positions.get(&Rc::as_ptr(resource))?)
     }
 
-    /// Also returns the notes for the report.
+    /// Checks all resources without a registry. Also returns the notes for the report.
     pub fn offline(&mut self) -> (Checked, Vec<String>) {
         let mut all: Checked = self.head.sets.iter().flat_map(|set| self.offline_set(set)).collect();
         let unchecked = self.review_consumers(&mut all);
@@ -79,7 +79,7 @@ impl<'a> Judge<'a> {
         unchecked
     }
 
-    /// The Schema of a consumer's subject, with its catalog. A resource counts before a plain file beside it.
+    /// The Schema of a consumer's subject, with its catalog. A resource takes precedence over a plain file beside it.
     fn producer(&self, consumer: &Resource, entry: &Entry) -> Option<(&'a Catalog, &'a Rc<Resource>)> {
         let (subject, main) = (entry.subject.as_ref()?, &*self.head.sets.first()?.catalog);
         let own = self.head.of_subject(subject).filter(|it| it.resource.source.role != Role::Incidental);
@@ -104,11 +104,11 @@ impl<'a> Judge<'a> {
         checked
     }
 
-    /// Also returns the notes for the report.
+    /// Checks all resources against a registry. Also returns the notes for the report.
     pub async fn live(&mut self, remote: &Remote) -> Result<(Checked, Vec<String>), CliError> {
         let (mut all, mut notes) = (Checked::new(), Vec::new());
         for set in self.head.sets.iter().filter(|it| it.own.iter().any(|it| it.is_reported())) {
-            // Nothing deploys these files, so the base says what has changed, and the registry only adds its rejections.
+            // These files are not deployed, so compare them with the base. The registry can only add rejections.
             if self.base.is_some() && set.own.iter().all(|it| it.source.role == Role::Incidental) {
                 let mut checked = self.offline_set(set);
                 if checked.iter().any(|it| matches!(it.1.action, Action::Create | Action::Update)) {
@@ -135,7 +135,7 @@ impl<'a> Judge<'a> {
         Ok((self.finish(all), notes))
     }
 
-    /// The base's revision of a set's Schemas, wherever they were, and the base's other resources.
+    /// A catalog of the base: the predecessors of a set's Schemas, and the base's resources of other kinds.
     fn earlier(&self, set: &Set) -> Option<Catalog> {
         let predecessors = set.catalog.resources.iter().filter_map(|it| self.past(it)?.predecessors.first());
         let main = self

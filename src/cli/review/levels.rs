@@ -3,7 +3,7 @@
 use super::revision::Placed;
 use crate::api::{ConfigDeletionPolicy, Level, SubjectConfigSpec};
 
-/// The SubjectConfigs of its registry, or else those that may be of it.
+/// The SubjectConfigs for a Schema's subject and registry. An unknown registry counts if the subject has one Schema.
 pub fn configs(placed: &Placed) -> Vec<&SubjectConfigSpec> {
     let Placed { catalog, resource, subject, .. } = placed;
     let is_only_schema = catalog.of_subject("Schema", subject).count() == 1;
@@ -18,7 +18,7 @@ fn declared(placed: &Placed) -> Vec<Level> {
     configs(placed).iter().filter_map(|it| it.compatibility).chain(own).collect()
 }
 
-/// Removing a declaration leaves its level in the registry.
+/// The level that stays in the registry after its declaration is removed.
 fn retained(old: &Placed) -> Option<Level> {
     match configs(old).first() {
         Some(it) => it.compatibility.filter(|_| it.deletion_policy != Some(ConfigDeletionPolicy::Reset)),
@@ -26,7 +26,7 @@ fn retained(old: &Placed) -> Option<Level> {
     }
 }
 
-/// A change must pass all of them. `flag` is `--level`.
+/// The levels that a change must pass. `flag` is `--level`.
 pub fn of(placed: &Placed, predecessor: Option<&Placed>, flag: Option<Level>) -> Vec<Level> {
     let declared = declared(placed);
     if !declared.is_empty() {

@@ -36,7 +36,8 @@ pub struct Version {
 }
 
 impl Version {
-    /// None for a text that no registry has accepted. References that its revision lacks are taken from `later`.
+    /// The version that a Schema declares. None if no registry would accept its text. References that its revision
+    /// lacks are taken from `later`.
     pub fn of(placed: &Placed, later: &Placed, label: &str) -> Option<Version> {
         let lent = || {
             let references = later.snapshot()?.references;
@@ -89,21 +90,21 @@ impl Loader {
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Depth {
-    /// The last version of the subject.
+    /// Load only the latest version of the subject.
     Latest,
-    /// All its versions.
+    /// Load all versions of the subject.
     Subject,
-    /// Also those that a plain file had under earlier subjects.
+    /// Also load the versions that a plain file had under earlier subjects.
     File,
 }
 
-/// One Schema on its way back.
+/// The state of following one Schema back through git history.
 pub struct Trail {
     /// The Schema in the earliest revision in which it was found.
     current: Placed,
     depth: Depth,
     position: Position,
-    /// Newest first.
+    /// The versions found so far, newest first.
     pub versions: Vec<Version>,
 }
 
@@ -118,7 +119,7 @@ enum Position {
 }
 
 impl Trail {
-    /// `found` is the Schema in the commit where the search starts.
+    /// Starts a trail. `found` is the Schema in the commit where the search starts.
     pub fn new(wanted: &Placed, found: Option<&Placed>, depth: Depth) -> Trail {
         let mut trail = Trail { current: wanted.clone(), depth, position: Position::Absent, versions: Vec::new() };
         found.into_iter().for_each(|it| trail.reach(it));
@@ -141,7 +142,7 @@ impl Trail {
         self.current = placed.clone();
     }
 
-    /// Until an earlier commit shows the same text, this one counts as its origin.
+    /// Attributes the oldest known version to this commit, until an earlier commit shows the same text.
     fn touch(&mut self, step: &Step) {
         if let (Position::Valid(_), Some(version)) = (&self.position, self.versions.last_mut()) {
             (version.label, version.description) = (format!("commit {}", step.commit), step.description.clone());
@@ -169,14 +170,14 @@ impl Trail {
     }
 }
 
-/// Which trails a change concerns.
+/// An index from changed files to the trails that they may affect.
 #[derive(Default)]
 struct Watch {
-    /// Also by each parent, which may be a link or a submodule.
+    /// Trails by file path and by each parent directory, which may be a link or a submodule.
     by_path: HashMap<PathBuf, Vec<usize>>,
     invalid: Vec<usize>,
     present: Vec<usize>,
-    /// The absent ones, by resource name, subject, file name and the last part of the subject.
+    /// The trails whose Schema is absent, by resource name, subject, file name and last part of the subject.
     by_word: HashMap<String, Vec<usize>>,
 }
 
@@ -200,7 +201,7 @@ impl Watch {
                     watch.invalid.push(at);
                 }
                 Position::Absent => {
-                    // Its file may only have been damaged for a while.
+                    // Watch its last path too, because the file may only have been invalid for a few commits.
                     watch.by_path.entry(current.path().to_owned()).or_default().push(at);
                     let (subject, own) =
                         (&current.subject, current.resource.document.text("/spec/subjectNaming/topic"));
@@ -226,7 +227,7 @@ impl Watch {
         self.present.is_empty() && self.invalid.is_empty() && self.by_word.is_empty()
     }
 
-    /// `parent` already has the files as they were before the change.
+    /// The trails that a change may affect. `parent` already has the files as they were before the change.
     fn concerned(&self, change: &Change, parent: &Commit, loader: &Loader) -> Vec<usize> {
         let (path, name) = (&change.path, paths::file_name(&change.path));
         let mut all = self.by_path.get(path).cloned().unwrap_or_default();
@@ -256,7 +257,7 @@ impl Watch {
 /// Fills in the versions of each trail. `commit` has the files of `hash`.
 pub fn follow(trails: &mut [Trail], mut commit: Commit, hash: &str, loader: &mut Loader) -> Result<(), CliError> {
     let (mut log, mut watch, top) = (Log::open(&commit.top, hash)?, Watch::of(trails), commit.top.clone());
-    // Follows one step behind. It is only loaded for a Schema that is not where it was.
+    // The child of `commit`. It is loaded only to find a Schema that has moved.
     let mut later_commit = commit.clone();
     while let Some(step) = log.step()?.filter(|_| !watch.is_empty()) {
         commit.undo(&step.changes);
@@ -299,7 +300,7 @@ pub fn follow(trails: &mut [Trail], mut commit: Commit, hash: &str, loader: &mut
     Ok(())
 }
 
-/// Leaves in `pending` the trails that have no predecessor here.
+/// Moves each pending trail to its predecessor in `pair.earlier`. Those without one stay in `pending`.
 fn search(trails: &mut [Trail], pending: &mut Vec<usize>, pair: &Pair<'_>) {
     let wanted: Vec<_> = pending
         .iter()

@@ -34,7 +34,8 @@ use crate::reconcile::settings::global;
 use crate::reconcile::settings::tracker::Tracker;
 use crate::schema::Version;
 
-/// Returns the notes for the report. `base` has the earlier revision of each resource.
+/// Checks resources against a registry, and returns the notes for the report. `base` has the earlier revision of each
+/// resource.
 pub async fn review(
     catalog: &Catalog,
     checked: &mut Checked,
@@ -42,7 +43,7 @@ pub async fn review(
     remote: &Remote,
 ) -> Result<Vec<String>, CliError> {
     let mut used: Vec<Address> = Vec::new();
-    // A consumer may reach its producer's registry through another URL.
+    // Ignore a consumer that has a producer, because it may reach the same registry through another URL.
     let selects_registry = |it: &&Rc<Resource>| {
         it.source.role != Role::Cluster && (it.consumer().is_none() || producer(catalog, it).is_none())
     };
@@ -114,14 +115,14 @@ async fn plan(input: Manifests, remote: &Remote, assumes_ownership: bool) -> Res
 fn manifests(catalog: &Catalog, checked: &Checked, remote: &Remote) -> Manifests {
     let (mut all, mut registries) = (Manifests::default(), BTreeMap::new());
     let valid = checked.iter().filter(|it| it.1.action == Action::Valid).map(|it| &it.0);
-    // A copy of a declared subject would only conflict with it.
+    // Skip a plain copy of a declared subject, because it would only conflict with the resource.
     let is_copy = |it: &Resource| {
         it.source.role == Role::Incidental
             && catalog.of_subject("Schema", it.document.text("/spec/subject")).count() > 1
     };
     for resource in valid.filter(|it| !is_copy(it)).chain(catalog.resources.iter().filter(|it| !it.document.is_ours()))
     {
-        // Without annotations: a paused resource is checked for when it is resumed.
+        // Drop the annotations, so that a paused resource is checked as if it were resumed.
         let metadata = metadata(&resource.key);
         match &resource.object {
             Object::Schema(it) => all.schemas.push(Schema { metadata, ..*it.clone() }),
@@ -175,7 +176,7 @@ async fn take_statuses(
     before.consumers.iter_mut().for_each(|it| it.spec.enforcement = Default::default());
     let specs: HashMap<_, _> = before.schemas.iter().map(|it| (key_of(it), &it.spec)).collect();
     input.unedited = input.schemas.iter().filter(|it| specs.get(&key_of(*it)) == Some(&&it.spec)).map(key_of).collect();
-    // This policy finds the text among older versions too.
+    // With this policy, the dry run also finds the text among older versions.
     before.schemas.iter_mut().for_each(|it| it.spec.drift_policy = DriftPolicy::Ignore);
     let Planned { schemas, consumers, .. } = plan(before, remote, true).await?;
     let mut of_consumers: HashMap<_, _> = consumers.into_iter().map(|it| (key_of(&it), it.status)).collect();
@@ -223,7 +224,7 @@ fn report(prediction: Prediction, details: &mut Details<'_>) {
     details.entry.action = action;
     details.add_consumers(&prediction.consumers, action != Action::Rejected);
     if let Some(mut advice) = prediction.advice {
-        // Status lists only the first few consumers.
+        // Drop the advice on consumers, because status lists only the first few.
         advice.retain(|it| !impact::CODES.contains(&it.code.as_str()));
         // The operator evaluates a first version only once it is registered.
         advice.extend((action == Action::Create).then(|| remote_advice(details.catalog, details.resource)).flatten());
@@ -250,7 +251,7 @@ fn report_consumer(prediction: &Prediction, catalog: &Catalog, resource: &Rc<Res
     if prediction.expected == Expected::Unknown {
         entry.action = Action::Unknown;
     }
-    // The subject's Schema may be in another repository.
+    // Drop SubjectNotManaged, because the subject's Schema may be in another repository.
     let advice = prediction.advice.iter().flatten().filter(|it| it.code != SUBJECT_NOT_MANAGED);
     readers::add_advice(catalog, resource, advice.cloned().collect(), entry);
 }

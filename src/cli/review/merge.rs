@@ -1,4 +1,4 @@
-//! The resources as they will be after a branch is merged into a base that has moved on.
+//! Computes the resources as they will be after a branch is merged into a base that has newer commits.
 
 use std::collections::{BTreeSet, HashMap};
 use std::rc::Rc;

@@ -135,7 +135,7 @@ struct Input {
     base: Option<Base>,
     /// The cluster, if the base is something else.
     deployed: Option<Base>,
-    /// How the input was read.
+    /// Notes on how the input was read.
     notes: Vec<String>,
 }
 
@@ -182,7 +182,7 @@ impl ReviewArguments {
             head.resources = merge::merge(&head.resources, &fork.resources, &tip.inventory.resources);
         }
         if let Some(cluster) = &cluster {
-            // A consumer that left the named paths may only have moved.
+            // A consumer that is no longer under the named paths may only have moved, so it does not count as removed.
             let before = base.iter().flat_map(|it| &it.tip.inventory.resources);
             let removed: Vec<_> = before.filter(|it| is_whole || it.consumer().is_none()).cloned().collect();
             cluster.complete(&mut head.resources, &removed);
@@ -191,7 +191,7 @@ impl ReviewArguments {
         Ok(Input { head: Revision::new(head, registry), base, deployed, notes })
     }
 
-    /// Says which of two settings applies.
+    /// Notes on which level applies where `--level` and registrar.yaml differ.
     fn level_notes(&self, head: &Revision) -> Vec<String> {
         let note = |project: &Rc<super::input::project::Project>| {
             let (flag, level) = self.level.zip(project.compatibility).filter(|it| it.0 != it.1)?;
@@ -218,7 +218,7 @@ fn assumption(base: Option<&Base>, checked: &Checked) -> Option<&'static str> {
     }
 }
 
-/// Applies `acknowledge` of the project file to the warnings that the operator does not know.
+/// Applies `acknowledge` from registrar.yaml to the warnings that only the command line reports.
 fn without_acknowledged(head: &Revision, resource: &Resource, mut entry: Entry) -> Entry {
     let project =
         resource.source.project.as_ref().unwrap_or_else(|| head.inventory.projects.nearest(&resource.source.path));

@@ -14,13 +14,13 @@ use crate::schema::{CanonicalForm, Fingerprint};
 /// The fingerprints of the new schema and of the one that it replaces.
 pub type Fingerprints = (String, String);
 
-/// None with references, whose version numbers are part of the operator's own fingerprint.
+/// The canonical form. None if there are references, because the operator's fingerprint includes their version numbers.
 fn form(of: &Snapshot) -> Option<CanonicalForm> {
     let form = CanonicalForm::read(of.stored.schema_type, &of.stored.text).ok()?;
     of.references.is_empty().then_some(form.with_contract(contract::declared(&of.resource.schema()?.spec)))
 }
 
-/// For the candidate and the latest version of a comparison.
+/// The content fingerprints of the candidate and the latest version of a comparison.
 fn by_content(work: &Work) -> Option<Fingerprints> {
     let hash = |schema_type, text, references: &[Named]| {
         Some(CanonicalForm::content_fingerprint(schema_type, text, &borrowed(references))?.as_str().to_owned())
@@ -33,7 +33,7 @@ fn by_content(work: &Work) -> Option<Fingerprints> {
     ))
 }
 
-/// The fingerprints that hold in every registry, if version numbers would be part of the usual ones.
+/// The content fingerprints, if either schema has references. Unlike the usual ones, they contain no version numbers.
 pub fn with_references(work: &Work) -> Option<Fingerprints> {
     let has_references =
         !work.references.is_empty() || !work.history.references(work.history.numbers().pop()?).is_empty();
@@ -53,7 +53,7 @@ pub fn permits(request: &Override, new: &Snapshot, old: &Snapshot, work: &Work) 
     Some(form(new)?.has_fingerprint(&request.fingerprint) && form(old)?.has_fingerprint(&request.replaces_fingerprint))
 }
 
-/// Says where the override belongs. None for generated files, which are not edited.
+/// Builds the override block and says where to put it. None for generated files, which are not edited.
 pub fn offer(resource: &Resource, subject: &str, (fingerprint, replaces_fingerprint): Fingerprints) -> Option<Offer> {
     let fields = format!(
         "fingerprint: {fingerprint:?}, replacesFingerprint: {replaces_fingerprint:?}, reason: \"WHY THIS IS SAFE\""

@@ -25,12 +25,12 @@ use crate::schema::Reading;
 /// What the registry is assumed to do.
 #[derive(Clone, Copy)]
 pub struct Terms {
-    /// `--level`.
+    /// The value of `--level`.
     pub level: Option<Level>,
     pub profile: &'static Profile,
 }
 
-/// One Schema. Without a base it has no past, and is only validated.
+/// One Schema to evaluate. Without a base it has no earlier versions, and is only validated.
 pub struct Case<'a> {
     placed: &'a Placed,
     schema: &'a Schema,
@@ -81,7 +81,7 @@ impl<'a> Case<'a> {
             .then(|| evaluation.violations.into_iter().next().map(|it| it.message))
     }
 
-    /// Whether the base has it under this subject, so that the registry has it too.
+    /// Whether the base declares the Schema under this subject, which implies that the registry has it.
     fn is_registered(&self) -> bool {
         let is_declared =
             self.predecessor().is_some_and(|it| !it.resource.is_loose() || self.placed.resource.is_loose());
@@ -191,7 +191,7 @@ impl<'a> Case<'a> {
         }
     }
 
-    /// Stops at the first candidate for the latest version that the change does not pass.
+    /// Evaluates against each possible latest version, and stops at the first that the change does not pass.
     fn evaluate_all(&self) -> (&'a [Version], Work, Evaluation) {
         let (mut versions, mut rivals) = (self.versions(), self.past.into_iter().flat_map(|it| &it.rivals));
         loop {
@@ -203,7 +203,7 @@ impl<'a> Case<'a> {
         }
     }
 
-    /// Stops at the first level that the change does not pass.
+    /// Evaluates at each level, and stops at the first that the change does not pass.
     fn evaluate(&self, versions: &[Version], mut levels: Vec<Level>) -> (Work, Evaluation) {
         let (Snapshot { stored, references, .. }, configs) = (self.snapshot.clone(), levels::configs(self.placed));
         let policy = configs.iter().find_map(|it| Policy::named(it.compatibility_policy.as_ref()?)).unwrap_or_default();

@@ -105,7 +105,7 @@ pub fn overrides_foreign_level(catalog: &Catalog, resource: &Resource, subject: 
         && configs.all(is_foreign)
 }
 
-/// Needs the registry resource and, if that has rules, the Namespace among the input.
+/// The error if access rules deny a resource. Needs the registry resource and, if that has rules, the Namespace.
 fn denied(catalog: &Catalog, resource: &Resource, subject: &Subject) -> Option<String> {
     let (spec, name, registry) = (&catalog.registry(resource)?.spec, &resource.key.namespace, resource.registry()?);
     if registry.is_cluster_scoped() && spec.access.as_ref().is_none_or(Vec::is_empty) {

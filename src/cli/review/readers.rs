@@ -78,8 +78,8 @@ pub fn check_enforcement(catalog: &Catalog, resource: &Resource, producer: &Reso
     }
 }
 
-/// Turns the errors of a consumer into warnings if this change does not edit it, or if its Schema reports the break.
-/// Whether a break fails the check is up to the consumer's enforcement.
+/// Downgrades a consumer's errors to warnings if the change does not edit it, or if its Schema reports the break. The
+/// consumer's enforcement then decides whether the check fails.
 pub fn excuse(all: &mut Checked, is_unchanged: impl Fn(&Resource) -> bool) {
     let broken: HashSet<_> = all.iter().flat_map(|it| &it.1.broken_consumers).map(|it| it.consumer.clone()).collect();
     for (resource, entry) in all.iter_mut().filter(|it| it.1.is_unready && it.1.action == Action::Rejected) {

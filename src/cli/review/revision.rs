@@ -29,7 +29,7 @@ pub struct Revision {
     by_subject: HashMap<String, Vec<usize>>,
 }
 
-/// A Schema with the resources around it.
+/// A Schema with its catalog and resolved subject.
 #[derive(Clone)]
 pub struct Placed {
     pub resource: Rc<Resource>,
@@ -42,9 +42,9 @@ pub struct Placed {
 /// The Schemas of an earlier revision that a Schema relates to.
 #[derive(Default)]
 pub struct Relatives {
-    /// Those that it continues. Several if that revision does not tell them apart, the most similar path first.
+    /// The Schemas that it continues, most similar path first. There are several if the match is ambiguous.
     pub predecessors: Vec<Placed>,
-    /// Those with the same subject that still exist beside it.
+    /// Other Schemas for the same subject that still exist.
     pub others: Vec<Placed>,
 }
 
@@ -57,7 +57,8 @@ impl Placed {
         self.catalog.snapshot(&self.resource, self.resource.schema()?).ok()
     }
 
-    /// Whether an earlier version is one of its own subject. The subject of a loose file depends on the named path.
+    /// Whether an earlier version belongs to this subject. The subject of a file outside a project depends on the named
+    /// path.
     pub fn has_subject_of(&self, old: &Snapshot) -> bool {
         let is_same_file =
             || old.resource.source.path == self.path() || old.resource.source.path.ends_with(&self.subject);
@@ -86,7 +87,7 @@ pub fn is_new_version(old: &Snapshot, new: &Snapshot) -> bool {
 }
 
 impl Revision {
-    /// `registry` keeps only the resources whose registryRef has this name.
+    /// Builds a revision. If `registry` is set, keeps only the resources whose registryRef has that name.
     pub fn new(mut inventory: Inventory, registry: Option<&str>) -> Revision {
         if let Some(name) = registry {
             select_registry(&mut inventory.resources, name);
@@ -160,7 +161,7 @@ pub fn select_registry(resources: &mut Vec<Rc<Resource>>, name: &str) {
 pub struct Pair<'a> {
     pub earlier: &'a Revision,
     pub later: &'a Revision,
-    /// Set if `earlier` covers more files than `later`, so that those have to be looked up.
+    /// The later revision's files. Set if `earlier` covers more files than `later`, so that the rest can be looked up.
     pub later_tree: Option<&'a dyn Tree>,
 }
 
@@ -180,7 +181,7 @@ impl<'a> Pair<'a> {
     }
 
     fn by_subject(&self, wanted: &Placed) -> Relatives {
-        // If the earlier output was stale, that is what was deployed, and what the regenerated one replaces.
+        // If the earlier generated file was stale, it is still what was deployed, so it is the predecessor.
         let is_replaced = |old: &&Placed| {
             old.resource.source.role == Role::Generated
                 && matches!(self.later.inventory.state(old.path()), Some(State::Covered(source)) if source == wanted.path())
@@ -208,7 +209,7 @@ impl<'a> Pair<'a> {
         Relatives { predecessors: gone, others }
     }
 
-    /// Whether an earlier Schema continues as another one than `wanted`.
+    /// Whether the earlier Schema `old` is continued by a Schema other than `wanted`.
     fn remains(&self, old: &Placed, wanted: &Placed) -> bool {
         let is_heir = |it: &Placed| {
             !Rc::ptr_eq(&it.resource, &wanted.resource)
@@ -256,9 +257,9 @@ impl<'a> Pair<'a> {
 struct Departed<'a> {
     placed: &'a Placed,
     plain: &'a Plain,
-    /// Whether a new file has its record name.
+    /// Whether a new file has the same record name.
     record_returns: bool,
-    /// Empty if a new file has its record name or its file name.
+    /// The identifiers in its text, for similarity matching. Empty if a new file has its record name or file name.
     words: BTreeSet<&'a str>,
 }
 
@@ -268,7 +269,7 @@ fn words(file: &Plain) -> BTreeSet<&str> {
     all.into_iter().filter(|word| !VOCABULARY.split_whitespace().any(|it| it == *word)).collect()
 }
 
-/// The file that a plain file was before: by its path, its record name, its file name, or most of its words.
+/// Finds a moved plain file's predecessor: by path, record name, file name or similar text.
 fn moved(wanted: &Placed, departed: &[Departed<'_>]) -> Vec<Placed> {
     let Some(new) = wanted.plain() else { return Vec::new() };
     let new_words = LazyCell::new(|| words(new));
@@ -287,7 +288,7 @@ fn moved(wanted: &Placed, departed: &[Departed<'_>]) -> Vec<Placed> {
             }
         };
         let similarity = if old.words.is_empty() { 0 } else { percent() };
-        // Different events often share most of their fields.
+        // Different events often share most of their fields, so another record name needs a higher similarity.
         let is_renamed = old.plain.body.record.as_ref().zip(new.body.record.as_ref()).is_some_and(|it| it.0 != it.1);
         let needed = match (
             is_renamed,

@@ -1,7 +1,7 @@
-//! Removes the entries that say nothing about what is deployed. No IO.
+//! Removes the report entries for files that are not deployed. No IO.
 //!
-//! A plain file that merely lies beside resources may be anything, such as a gRPC definition with foreign imports.
-//! Only a break in it, or an edit that makes it invalid, is an error.
+//! A plain file next to resources may be anything, such as a gRPC definition with external imports. Only a breaking
+//! change, or an edit that makes it invalid, is an error.
 
 use std::collections::HashMap;
 use std::path::PathBuf;
@@ -29,7 +29,7 @@ pub fn drop(
     for placed in head.schemas.iter().filter(|it| it.resource.source.role != Role::Incidental) {
         declared.entry(text(&placed.resource)).or_default().extend(latest(&placed.resource));
     }
-    // The resource gets the verdict, under its own level and override.
+    // Drop a plain copy of a resource's text: the resource gets the verdict, under its own level and override.
     let is_copy = |resource: &Rc<Resource>, entry: &Entry| {
         let mut others = declared.get(text(resource)).into_iter().flatten();
         others.any(|other| {
@@ -75,7 +75,8 @@ fn text(resource: &Resource) -> &str {
     resource.document.text("/spec/schema").trim()
 }
 
-/// An uneventful entry for outdated output beside its source, or for a resource that only the base's tip has.
+/// Whether an entry has nothing to report, and is for outdated generated output or for a resource that only the base
+/// has.
 fn is_redundant(head: &Revision, resource: &Resource, entry: &Entry) -> bool {
     let has_source = resource.source.role == Role::Generated
         && entry.subject.as_ref().is_some_and(|it| head.of_subject(it).count() > 1);

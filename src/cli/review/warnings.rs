@@ -21,7 +21,7 @@ pub fn of_schema(placed: &Placed, past: &Past, terms: Terms, entry: &mut Entry) 
     if let Some((old, new)) = levels::loosened(placed, predecessor, terms.level).filter(|_| !past.versions.is_empty())
         && let Some(case) = &*case
     {
-        // A level that another resource loosens is reported there, unless this Schema makes use of it.
+        // If another resource loosens the level, the warning goes there, unless this Schema also changes.
         let own = |it: &Placed| {
             (it.resource.schema().and_then(|it| it.spec.compatibility), it.project_level, levels::configs(it).len())
         };

@@ -148,7 +148,7 @@ impl UsageArguments {
     }
 }
 
-/// A typo in a consumer, also in its kind, would make its fields look unread.
+/// Rejects invalid consumers, because a typo, even in the kind, would make their fields look unread.
 fn validate_consumers(resources: &[Rc<Resource>]) -> Result<(), CliError> {
     let mut validator = Validator::new();
     let may_be_consumer = |it: &&Rc<Resource>| it.kind == "SchemaConsumer" || !KINDS.contains(&&*it.kind);
@@ -165,7 +165,7 @@ fn validate_consumers(resources: &[Rc<Resource>]) -> Result<(), CliError> {
     Ok(())
 }
 
-/// The Schema of the subject. One in the input counts before one in the cluster.
+/// The Schema of the subject. One in the input takes precedence over one in the cluster.
 fn producer<'a>(revision: &'a Revision, subject: &str) -> Result<Option<(&'a Catalog, &'a Rc<Resource>)>, CliError> {
     let main = &*revision.sets[0].catalog;
     let mut all: Vec<_> = revision.of_subject(subject).map(|it| (&*it.catalog, &it.resource)).collect();

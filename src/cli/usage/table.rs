@@ -41,7 +41,7 @@ pub struct Table {
 
 #[derive(Serialize)]
 struct ConsumerEntry {
-    /// `namespace/name`.
+    /// The consumer as `namespace/name`.
     consumer: String,
     contact: Option<String>,
     enforcement: Enforcement,
@@ -58,7 +58,7 @@ struct FieldEntry {
     #[serde(rename = "type")]
     type_name: String,
     read_by: Vec<String>,
-    /// None if no checked consumer reads it, but another one may.
+    /// Whether no consumer reads the field. None if no checked consumer does, but an unchecked one may.
     unread: Option<bool>,
 }
 

@@ -1,7 +1,7 @@
-//! Watches SchemaConsumers, also where their CRD or the right to list them is missing.
+//! Watches SchemaConsumers, even if their CRD or the permission to list them is missing.
 //!
-//! Without the CRD there are none, and the operator works as earlier releases did. With the CRD but without the right,
-//! there may be some, which the planner has to know.
+//! Without the CRD there are no consumers. With the CRD but without permission there may be some, and the planner is
+//! told so.
 
 use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex};
@@ -18,7 +18,7 @@ use crate::sync::lock;
 
 const DISCOVERY_TIMEOUT: Duration = Duration::from_secs(10);
 
-/// Between two lists while the CRD is missing, which may be for good.
+/// The delay between two lists while the CRD is missing, which may be permanent.
 const NOT_INSTALLED_PAUSE: Duration = Duration::from_secs(3);
 
 type Object = Guarded<CachedConsumer>;
@@ -64,12 +64,12 @@ impl Watch {
                 if self.state == State::NotInstalled {
                     tokio::time::sleep(NOT_INSTALLED_PAUSE).await;
                 }
-                // Authorization comes first, so a missing CRD gives 403 under the released ClusterRole.
+                // Authorization is checked first, so under an older ClusterRole a missing CRD gives 403 instead of 404.
                 let is_installed =
                     if status.code == 403 { is_installed(self.api.clone().into_client()).await } else { Some(false) };
                 self.unlisted(is_installed)
             }
-            // Only a new list shows which of the two is missing.
+            // Restart the watch: only a new list shows whether the CRD or the permission is missing.
             Err(Error::WatchStartFailed(kube::Error::Api(status)) | Error::WatchError(status))
                 if matches!(status.code, 403 | 404) =>
             {
@@ -82,7 +82,7 @@ impl Watch {
             }
             Ok(Event::InitDone) => {
                 self.state = State::Listed;
-                // The cache takes this event before a reconcile can run on this task.
+                // No race: the cache receives this event before a reconcile can run on this task.
                 lock(&self.hidden.0).remove(&self.namespace);
                 vec![Ok(Event::InitDone)]
             }
@@ -90,7 +90,8 @@ impl Watch {
         })
     }
 
-    /// `is_installed` is None if discovery failed, which counts as installed unless it is known otherwise.
+    /// Handles a failed list. `is_installed` is None if discovery failed; the CRD is then assumed to exist, unless it
+    /// was missing before.
     fn unlisted(&mut self, is_installed: Option<bool>) -> Vec<Result<Event<Object>, Error>> {
         let is_installed = is_installed.unwrap_or(self.state != State::NotInstalled);
         let before =
@@ -110,12 +111,12 @@ impl Watch {
                 "the SchemaConsumer CRD is not installed, so consumers are unavailable; install this release's CRDs"
             );
         }
-        // Consumers that were listed stay cached while they are only hidden.
+        // Consumers that were listed before stay cached while only the permission is missing.
         if before == State::Listed && is_installed { Vec::new() } else { vec![Ok(Event::Init), Ok(Event::InitDone)] }
     }
 }
 
-/// Every authenticated account may use discovery.
+/// Whether the SchemaConsumer CRD exists. Uses discovery, which every authenticated account may do.
 async fn is_installed(client: Client) -> Option<bool> {
     let version = SchemaConsumer::api_version(&());
     match tokio::time::timeout(DISCOVERY_TIMEOUT, client.list_api_group_resources(&version)).await.ok()? {

@@ -21,7 +21,7 @@ const GRACE: Duration = Duration::from_secs(10);
 #[derive(Debug)]
 pub struct Forbidden {
     watched: usize,
-    /// Namespace and kind.
+    /// The namespace and kind of each list that is denied.
     lists: Mutex<BTreeSet<(String, String)>>,
 }
 

@@ -220,7 +220,7 @@ mod tests {
     use crate::api::Schema;
 
     #[test]
-    fn everyone_who_waits_for_the_stores_is_woken() {
+    fn all_waiters_are_woken_when_the_stores_sync() {
         let (synced, is_synced) = watch::channel(false);
         let stores = Stores::<Schema>::new(Vec::new(), vec![is_synced]);
         let mut waiting: FuturesUnordered<_> = (0..3).map(|_| stores.synced()).collect();
@@ -231,7 +231,7 @@ mod tests {
     }
 
     #[test]
-    fn nobody_takes_a_watch_that_ended_for_a_filled_store() {
+    fn store_is_not_synced_if_its_watch_ends_first() {
         let (synced, is_synced) = watch::channel(false);
         let stores = Stores::<Schema>::new(Vec::new(), vec![is_synced]);
         drop(synced);

@@ -36,7 +36,7 @@ impl Sweep {
         Sweep { connection, context, ticks: 0, versions: HashMap::new() }
     }
 
-    /// The drift interval with up to 10% less.
+    /// The drift interval, shortened by up to 10% of jitter.
     pub fn interval(&self) -> Duration {
         self.connection.drift_check.mul_f64(0.9 + 0.1 * fastrand::f64())
     }
@@ -152,7 +152,7 @@ impl Sweep {
     async fn check_config(&self, key: ObjectKey) {
         let Some(object) = self.context.cluster.configs.get(&key) else { return };
         let Ok(config) = &object.0 else { return };
-        // A user who follows the advice in status should see the result at the next tick.
+        // Reconcile in full if there is advice, so that a user who follows it sees the result at the next tick.
         let has_settings = !declared(&config.spec).keys().all(|name| name == LEVEL)
             || config.status.as_ref().is_some_and(|it| it.inherited_settings.is_some() || !it.advice.is_empty());
         if !config_is_converged(config) || has_settings || has_history_findings(config) || self.is_due_in_full(&key) {
@@ -207,7 +207,7 @@ mod tests {
     #[case::an_older_version_is_gone(Some(vec![1, 2]), &[2], Some(2), true)]
     #[case::the_subject_is_gone(Some(vec![1]), &[], Some(1), true)]
     #[case::no_subject(None, &[], None, false)]
-    fn a_change_is_seen_until_it_is_reported(
+    fn drift_is_detected_until_status_reports_it(
         #[case] before: Option<Vec<i64>>,
         #[case] now: &[i64],
         #[case] reported: Option<i64>,

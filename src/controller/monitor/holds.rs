@@ -10,7 +10,7 @@ use crate::reconcile::connection::data_loss;
 
 pub(crate) const POLL_INTERVAL: Duration = Duration::from_secs(2);
 
-/// Confirms or lifts holds for as long as the connection exists.
+/// Rechecks a suspended connection, and confirms or lifts the suspension. Runs for as long as the connection exists.
 pub async fn monitor(connection: &Connection, context: &Context) {
     let registry = &connection.registry;
     loop {

@@ -104,7 +104,7 @@ async fn first_probe(connection: &Connection, context: &Context) {
                 let consumers = context.env.index().users(ManagedKind::SchemaConsumer, &connection.registry);
                 context.enqueue_consumers_and_producers(consumers);
             }
-            // Reconciles that started during the first attempt waited for it.
+            // Reconciles that started during the first attempt waited for it. Only later attempts need to enqueue them.
             if tries > 0 {
                 context.enqueue_dependents(&connection.registry);
             }
@@ -161,7 +161,7 @@ async fn recover(connection: &Connection, context: &Context) {
     context.enqueue_dependents(&connection.registry);
 }
 
-/// A new release re-evaluates rejected Schemas; a new identity re-evaluates ownership.
+/// Probes again. A new release re-evaluates rejected Schemas, and a new identity re-evaluates ownership.
 async fn probe_again(connection: &Connection, context: &Context) -> Result<()> {
     let (identity, before) = (context.env.registry_id(&connection.resource), connection.cached_server());
     let now = connection.probe().await?;

@@ -21,7 +21,7 @@ pub struct CredentialLoader<'a> {
     cluster: &'a Cluster,
     connection: &'a Connection,
     spec: &'a SchemaRegistrySpec,
-    /// The data behind the credentials in use.
+    /// The Secret and ConfigMap data from which the current credentials were built.
     loaded: Option<Objects>,
     started: Instant,
 }

@@ -58,7 +58,7 @@ pub fn rebuild_index(context: &Context, is_affected: impl Fn(&ObjectKey) -> bool
     }
 }
 
-/// Returns whether anything that a verdict depends on has changed.
+/// Updates a consumer's index entry. Returns whether anything that a verdict depends on has changed.
 fn index(context: &Context, consumer: &SchemaConsumer) -> bool {
     let claimant = context.env.consumer_claimant(consumer);
     let subjects = context.env.index().consumers.set(consumer, claimant);
@@ -74,7 +74,7 @@ fn remove(context: &Context, key: &ObjectKey) {
 
 /// Enqueues a subject's Schemas, unless a change of one consumer cannot affect their status.
 fn enqueue_producers(context: &Context, subject: &str) {
-    // Reconciles wait for the initial lists anyway.
+    // Nothing to do before the initial lists finish, because all reconciles wait for them.
     if !context.is_listed() {
         return;
     }
@@ -85,14 +85,15 @@ fn enqueue_producers(context: &Context, subject: &str) {
         (usize::try_from(status.consumers.as_ref().map_or(0, |it| it.count)) == Ok(count)).then_some(())
     };
     let schemas = env.index().schemas.of_subject(subject);
-    // A reconcile in progress has taken its state, and may be about to write an outdated status.
+    // Missing state means that a reconcile is running, and it may be about to write an outdated status.
     let is_due = |key: &ObjectKey| {
         !context.states.schemas.contains(key) || env.with_schema(key, |it| is_current(key, it)).flatten().is_none()
     };
     context.queues.schemas.enqueue_all(schemas.into_iter().filter(is_due));
 }
 
-/// Follows a Schema that changed, or that was deleted if `schema` is None. Call it while the Schema's claim is indexed.
+/// Enqueues the consumers of a Schema that changed, or was deleted if `schema` is None. Call it while the Schema's
+/// claim is still indexed.
 pub fn on_producer(context: &Context, key: &ObjectKey, schema: Option<&Schema>) {
     if !context.is_listed() {
         return;
@@ -110,7 +111,7 @@ pub fn on_producer(context: &Context, key: &ObjectKey, schema: Option<&Schema>) 
     context.queues.consumers.enqueue_all(others);
 }
 
-/// Follows the live versions that a Schema has just read, which its status does not show.
+/// Rechecks the consumers that lost a version, according to the live versions that a Schema has just read.
 pub fn on_versions(context: &Context, schema: &ObjectKey, live: &[Version]) {
     let latest = live.last().map(|it| it.number());
     let lost_version = |consumer: &SchemaConsumer, own: &SchemaConsumerStatus| {

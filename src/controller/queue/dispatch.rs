@@ -27,7 +27,8 @@ use crate::controller::context::Context;
 use crate::reconcile::{CachedSchema, Guarded, ObjectKey, key_of};
 use crate::sync::lock;
 
-/// Bounds the burst at start-up. Far above the width of a lane, so that slow registries do not use it up.
+/// Bounds the burst of reconciles at start-up. Far above the per-registry limit, so that slow registries do not use it
+/// up.
 const MAX_RUNNING: u16 = 1024;
 /// The retry delay after a reconcile panicked.
 const AFTER_PANIC: Duration = Duration::from_secs(60);
@@ -98,7 +99,8 @@ async fn controller<K: Kind>(context: Arc<Context>, input: Inputs<K>, mut stop: 
         K::on_event(&shared, event);
         let was_synced = matches!(event, Event::InitDone) && synced.send_replace(true);
         if was_synced {
-            // Their triggers fired before the store contained them. Schemas may have waited for a SubjectConfig that is gone.
+            // After a relist, triggers may have fired before the store had the objects. Schemas may also be waiting for
+            // a SubjectConfig that is gone.
             enqueue_unconverged::<K>(&shared);
             enqueue_unconverged::<CachedSchema>(&shared);
         }
@@ -132,11 +134,11 @@ async fn admit<K: Kind>(
     if !context.is_leader() || !synced(&context).await {
         return Ok(Action::await_change());
     }
-    // The other kinds of a namespace that has just come back may not be listed yet.
+    // If a namespace has only just become accessible again, its other kinds may not be listed yet.
     if context.cluster.forbidden.contains(&key_of(&*object).namespace) {
         return Ok(Action::requeue(WHILE_FORBIDDEN));
     }
-    // A finalizer's deadline must not wait behind a dead registry.
+    // Deletions bypass the lanes, so that a finalizer does not queue behind an unavailable registry.
     let lane = object.0.as_ref().ok().filter(|it| it.meta().deletion_timestamp.is_none()).and_then(K::lane);
     let lane = lane.and_then(|(registry, is_converged)| {
         // Wider than the registry's limit, so that status writes overlap with registry requests.

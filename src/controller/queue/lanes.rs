@@ -12,7 +12,7 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use crate::reconcile::ObjectKey;
 use crate::sync::lock;
 
-/// A permit that no reconcile has taken by then is released: its object was deleted.
+/// A reserved permit is released if no reconcile takes it within this time, because its object was deleted.
 const UNCLAIMED: Duration = Duration::from_secs(2);
 
 #[derive(Clone, PartialEq, Eq, Hash)]
@@ -34,7 +34,8 @@ struct State {
 }
 
 impl Lanes {
-    /// Returns a permit, or else calls `enqueue` once one is reserved. That returns false for a deleted object.
+    /// Returns a permit if one is free. Otherwise reserves the next one, and then calls `enqueue`, which returns false
+    /// for a deleted object.
     pub fn enter(
         &self,
         key: ObjectKey,

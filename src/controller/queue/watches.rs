@@ -74,7 +74,7 @@ fn remove_dependencies(context: &Context, key: &ObjectKey) {
     enqueue_referenced(context, used, &[]);
 }
 
-/// Enqueues the Schemas whose `brokenDependents` may change because a dependent with these `references` did.
+/// Enqueues the Schemas whose `brokenDependents` may be outdated after a change to a dependent with these `references`.
 fn enqueue_referenced(context: &Context, used: Vec<Dependency>, references: &[ReferenceStatus]) {
     let keys = used.into_iter().flat_map(|dependency| match dependency {
         Dependency::Schema(key) => vec![key],
@@ -154,7 +154,7 @@ fn registry_applied(context: &Context, registry: &Guarded<SchemaRegistry>) {
         rebuild_index(context, |it| *it == key);
         consumer_triggers::rebuild_index(context, |it| *it == key);
     }
-    // Reconciles wait for the initial lists anyway.
+    // Nothing to enqueue before the initial lists finish, because all reconciles wait for them.
     if before.as_ref() != Some(&stamp) && context.is_listed() {
         context.enqueue_dependents(&key);
         if key.is_cluster_scoped() {
@@ -185,8 +185,8 @@ fn registry_deleted(context: &Context, registry: &ObjectKey) {
     }
 }
 
-/// Indexes the resources of some registries again. Claims depend on `spec.context`, which may arrive after them, and the
-/// end of one namespace's list removes the entries of another that is not cached yet.
+/// Indexes the resources of some registries again. Needed because claims depend on `spec.context`, which may arrive
+/// later, and because finishing one namespace's list removes the entries of another that is not cached yet.
 fn rebuild_index(context: &Context, is_affected: impl Fn(&ObjectKey) -> bool) {
     let (cluster, env) = (&context.cluster, &context.env);
     for schema in cluster.schemas.all().iter().flat_map(|it| &it.0) {

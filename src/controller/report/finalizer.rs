@@ -87,7 +87,7 @@ pub async fn finalize<K: Finalized>(cached: &K, context: &Context, state: &mut O
     };
     let (subject, before) = object.reported().unwrap_or((&key.name, &[]));
     let result = match timeout(limit, object.clean_up(context, state)).await.unwrap_or_else(timed_out) {
-        // It would hit a resource that is recreated meanwhile.
+        // Keep the finalizer while a failed write may still arrive, because it would affect a recreated resource.
         Ok(Some(_)) if context.env.late_writes.is_expected(subject) && !is_terminating() => {
             Err(Obstacle::waiting("a request failed and may still arrive; waiting up to 30 s for that"))
         }

@@ -23,7 +23,7 @@ pub async fn write<K: status_write::Object, S: serde::Serialize + Clone>(
     match status_write::write(api, metadata, written.as_ref(), status, importance).await {
         Ok(Some(new)) => {
             context.metrics.status_written(&K::kind(&()));
-            // It is kept for every object, and a clone has no spare capacity.
+            // Store a clone, which has no spare capacity, because one status is kept for every object.
             *written = Some(new.clone());
             Ok(true)
         }
@@ -40,7 +40,7 @@ pub fn with_backoff(waits: &mut u32) -> Action {
     Action::requeue(backoff(*waits - 1, fastrand::f64()))
 }
 
-/// Ends a series of waits.
+/// Resets the backoff, and requeues after `delay` or on the next change.
 pub fn after(delay: Option<Duration>, waits: &mut u32) -> Action {
     *waits = 0;
     delay.map_or_else(Action::await_change, Action::requeue)

@@ -39,9 +39,9 @@ impl<K: Resource<DynamicType = ()> + Clone + DeserializeOwned + std::fmt::Debug>
 /// Whether a status must be written even if the spec has changed meanwhile.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Importance {
-    /// It only describes the observed spec, and can be dropped.
+    /// The status only describes the observed spec, so it can be dropped.
     Current,
-    /// It is the only record of a registry write.
+    /// The status is the only record of a registry write, so it must be written.
     ReportsWrite,
 }
 
@@ -201,7 +201,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_the_fields_that_an_older_crd_lacks_are_left_out() {
+    fn only_status_fields_missing_from_an_older_crd_are_removed() {
         let mut object = json!({"status": {"id": 1, "observedUid": "a", "override": {"consumers": [], "version": 2}}});
         let error = "failed to create typed patch object (/a; Kind=Schema): errors:\n  .status.observedUid: field not declared in schema\n  .status.override.consumers: field not declared in schema";
         assert!(remove_undeclared(&mut object, error));
@@ -210,7 +210,7 @@ mod tests {
     }
 
     #[test]
-    fn what_the_api_server_refuses_is_reported_in_one_line_with_what_to_do() {
+    fn rejected_status_write_gives_a_one_line_error_with_a_hint() {
         let refused = |code: u16, message: &str| {
             let status = Status { code, message: message.into(), ..Status::default() };
             StatusError::Api(kube::Error::Api(Box::new(status))).to_string()

@@ -1,4 +1,4 @@
-//! Tells the consumers of a subject what its Schema has done to them.
+//! Reports a Schema's effect on the consumers of its subject, in their status and in events.
 
 use futures::{StreamExt, stream};
 use kube::Resource;
@@ -14,7 +14,7 @@ use crate::reconcile::schema::{Blocked, Plan, Wait};
 
 const CONCURRENT_EVENTS: usize = 8;
 
-/// Updates the waiting change of the consumers that hold this Schema, or held it before.
+/// Updates `waitingChange` for the consumers that block this Schema's change, or blocked it before.
 pub fn record_holders(schema: &Schema, Outcome { observed, plan, .. }: &Outcome, context: &Context) {
     let holders = match (plan, &observed.spec.fingerprint) {
         // These leave the Schema's status as it is.
@@ -30,7 +30,7 @@ pub fn record_holders(schema: &Schema, Outcome { observed, plan, .. }: &Outcome,
     context.queues.consumers.enqueue_all(changed);
 }
 
-/// The version that `next` is the first status to record, if it follows another one of this Schema.
+/// The version that `next` newly records as last applied. None for the Schema's first one.
 pub fn new_version(before: &SchemaStatus, next: &SchemaStatus) -> Option<i64> {
     let (old, new) = (before.last_applied.as_ref()?.version, next.last_applied.as_ref()?.version);
     (new > old).then_some(new)

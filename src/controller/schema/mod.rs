@@ -54,7 +54,7 @@ async fn converge(schema: &Schema, context: &Arc<Context>, state: &mut ObjectSta
     }
     let action = report::report(schema, &mut outcome, context, state).await;
     match &outcome.observed.settings.restoring {
-        // A late write is undone within a second, even while the Schema is paused.
+        // Poll, so that a late override write is undone within a second, even while the Schema is paused.
         Some(failure) if failure.reason == Reason::AwaitingReadback => Action::requeue(finalizer::RETRY),
         Some(_) if outcome.plan == Plan::Paused => outcome::with_backoff(&mut state.waits),
         // The next reconcile removes the finalizer of a finished override.

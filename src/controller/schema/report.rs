@@ -51,7 +51,7 @@ pub async fn report(
         Err(retry) => return retry,
     }
     if transition.is_some() && matches!(plan, Plan::Refused(Refused::Incompatible { .. } | Refused::ByEngine)) {
-        // Only the engine's rule names, which are a bounded set.
+        // Use only the engine's rule names as metric labels, because they are a bounded set.
         let rule = observed.judged.iter().flat_map(|it| &it.violations).find_map(|it| it.rule.as_deref());
         context.metrics.rejected(rule.unwrap_or("UNKNOWN"));
     }

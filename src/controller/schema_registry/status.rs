@@ -119,7 +119,7 @@ mod tests {
     use crate::registry::{Capabilities, GlobalSettings, Implementation};
 
     #[test]
-    fn a_registry_that_names_an_endless_release_is_reported_all_the_same() {
+    fn overlong_registry_version_is_truncated_in_status() {
         let spec = serde_json::from_value(serde_json::json!({ "urls": ["http://registry:8081"] })).unwrap();
         let server = ServerInfo {
             implementation: Implementation::Confluent,

@@ -52,7 +52,8 @@ fn next_action(Outcome { before, observed, plan, .. }: &Outcome, waits: &mut u32
         (Plan::RegistryNotFound(missed_for), _) if *missed_for < MISSING_TIMEOUT => {
             Action::requeue(until_next_report(*missed_for))
         }
-        // One retry covers a first version that arrived before this status. After that the Schema's watch triggers.
+        // Retry once, in case the first version arrived before this status was written. After that, the Schema's watch
+        // triggers a reconcile.
         (Plan::Report(it), _) if it.reason == Reason::SubjectMissing && has_reason(&before.conditions, it.reason) => {
             outcome::after(None, waits)
         }

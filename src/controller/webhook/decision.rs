@@ -38,7 +38,7 @@ impl Request {
 }
 
 pub enum Decision {
-    /// With warnings.
+    /// Allow the request, with these warnings.
     Allow(Vec<String>),
     Deny(String),
 }
@@ -73,7 +73,7 @@ fn decide_config(object: &Value, env: &Env) -> Result<Vec<String>, Decision> {
     authorize(&config, &name, env).map(|_| Vec::new())
 }
 
-/// Denies only what no other resource of the same apply can correct.
+/// Decides on a SchemaConsumer. Denies only errors that no other resource of the same apply can fix.
 async fn decide_consumer(request: &Request, env: &Env) -> Result<Vec<String>, Decision> {
     let consumer = SchemaConsumer::deserialize(&request.object).map_err(deny)?;
     let (key, spec) = (key_of(&consumer), &consumer.spec);

@@ -35,7 +35,7 @@ struct Review {
 
 pub struct Webhook {
     pub listener: TcpListener,
-    /// Has tls.crt and tls.key.
+    /// The directory with tls.crt and tls.key.
     pub certificates: PathBuf,
     pub denies_incompatible: bool,
 }
@@ -132,7 +132,7 @@ mod tests {
 
     /// With force enabled, Flux deletes an object after 409 or 422.
     #[test]
-    fn a_denial_is_forbidden_and_not_invalid() {
+    fn a_denial_has_status_403_forbidden() {
         let status = json!({"code": 403, "reason": "Forbidden", "message": "why"});
         assert_eq!(response(Decision::Deny("why".into())), json!({"uid": "1", "allowed": false, "status": status}));
     }

@@ -9,14 +9,14 @@ use crate::schema::sanitize::{self, Limit};
 /// The maximum length of a condition's message, in bytes.
 const MAX_MESSAGE: usize = 1024;
 
-/// The content of Ready and the conditions derived from it.
+/// The inputs from which Ready and the other conditions are built.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Verdict {
     pub ready: Truth,
     pub progress: Progress,
     pub reason: Reason,
     pub message: String,
-    /// Compatible, for kinds that have it.
+    /// The Compatible condition, for kinds that have one.
     pub compatible: Option<(Truth, Reason, String)>,
     /// Whether another client registered a newer version.
     pub drifted: bool,
@@ -122,7 +122,7 @@ mod tests {
     }
 
     #[test]
-    fn a_status_that_stays_keeps_its_time_and_one_that_flips_does_not() {
+    fn transition_time_changes_only_when_the_condition_status_changes() {
         let first = conditions(&verdict(Truth::False, Progress::Stalled), &[], 1, &at(1));
         let second = conditions(&verdict(Truth::False, Progress::Reconciling), &first, 2, &at(2));
         assert_eq!(find_condition(&second, "Ready").unwrap().last_transition_time, at(1));
@@ -134,7 +134,7 @@ mod tests {
     }
 
     #[test]
-    fn a_message_is_one_bounded_line() {
+    fn one_line_removes_control_characters_and_truncates() {
         assert_eq!(one_line("a\n  b\u{7}\tc", 80), "a b c");
         assert_eq!(one_line("ä".repeat(10).as_str(), 9), "äää…");
     }

@@ -1,4 +1,4 @@
-//! What the deletion policies of both kinds share: who may carry one out, and for how long it is tried.
+//! Deletion logic shared by Schema and SubjectConfig: who may run a deletion policy, and for how long it is retried.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -11,26 +11,26 @@ use crate::reconcile::{Env, Managed, RegistryFailure, Session, Writer, key_of, r
 use crate::registry::Priority;
 use crate::schema::Subject;
 
-/// The time for resources that are deleted together to go. Short enough for a namespace to end within a minute.
+/// How long to wait for resources in the same deletion. Short enough for a namespace to terminate within a minute.
 const SHORT_WAIT: Duration = Duration::from_secs(20);
-/// The time for a registry to recover.
+/// How long to wait for a failing registry to recover.
 const LONG_WAIT: Duration = Duration::from_secs(600);
 
-/// A resource that is deleted within this time after its registry resource still uses that connection.
+/// A resource deleted within this time after its registry resource may still use that resource's connection.
 const DELETED_TOGETHER: Duration = Duration::from_secs(10);
 
 /// Why a deletion policy was not carried out.
 #[derive(Debug, thiserror::Error)]
 pub enum Obstacle {
-    /// The registry's content is not this resource's to delete.
+    /// The resource does not own the data in the registry, so that data is kept.
     #[error("{0}")]
     Keep(String),
-    /// Unlikely to change, unless other deletions are in progress.
+    /// The obstacle is unlikely to clear, unless other deletions are in progress.
     #[error("{0}")]
     Unable(String),
     #[error("{}", .0.message)]
     Failed(RegistryFailure),
-    /// The level that an override lowered is not restored yet. Unlike the others, `Retain` does not skip this.
+    /// An override lowered the level and has not restored it yet. This also delays `deletionPolicy: Retain`.
     #[error("{0}")]
     Restoring(String),
     /// A user has to act.
@@ -45,12 +45,12 @@ impl From<RegistryFailure> for Obstacle {
 }
 
 impl Obstacle {
-    /// A read or a request has to be confirmed.
+    /// The obstacle while a read or a write still has to be confirmed.
     pub fn waiting(message: &str) -> Obstacle {
         Obstacle::Failed(RegistryFailure::transient(Reason::AwaitingReadback, message.to_owned()))
     }
 
-    /// Whether to release the resource and leave the registry as it is.
+    /// Whether to give up: remove the finalizer and leave the registry unchanged.
     pub fn is_final(&self, waited: Duration, namespace_is_terminating: bool) -> bool {
         match self {
             Obstacle::Keep(_) => true,
@@ -62,8 +62,8 @@ impl Obstacle {
     }
 }
 
-/// Opens a session and locks the subject. `since` is when the deletion began; without it, the connection of a deleted
-/// registry resource is used for as long as it is kept.
+/// Opens a session and locks the subject. `since` is when the deletion began. If it is None, the connection of a
+/// deleted registry resource is used for as long as the pool keeps it.
 pub async fn open(
     env: &Arc<Env>,
     object: &impl Managed,
@@ -119,7 +119,7 @@ mod tests {
     #[case(Obstacle::Unable(String::new()), Some(20), Some(20))]
     #[case(RegistryFailure::transient(Reason::RegistryUnavailable, String::new()).into(), Some(600), Some(20))]
     #[case(Obstacle::Blocked(String::new()), None, Some(20))]
-    fn seconds_until_release(
+    fn finalizer_is_released_after_the_timeout_of_its_obstacle(
         #[case] obstacle: Obstacle,
         #[case] alone: Option<u64>,
         #[case] with_namespace: Option<u64>,

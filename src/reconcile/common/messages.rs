@@ -16,7 +16,7 @@ pub fn versions(versions: &[Version]) -> String {
     }
 }
 
-/// The same for a missing registry resource and a forbidden one, so that it does not reveal which exist.
+/// One message for both a missing and a forbidden registry resource, so that it does not reveal which ones exist.
 pub fn registry_not_found(name: &str) -> String {
     format!(
         "registry resource {name:?} does not exist or does not admit this namespace; create it, ask for access, or recreate this resource with the correct registryRef"
@@ -89,10 +89,10 @@ mod tests {
     use serde_json::{Value, json};
 
     #[rstest]
-    #[case::no_object(json!("http://me:s3cret@registry"), "expected struct")]
-    #[case::a_quote_within(json!({"urls": "s3\"s3cret\\"}), "string …, expected")]
-    #[case::no_word_that_is_allowed(json!({"urls": ["http://registry"], "management": "`s3cret`, \"s3cret"}), "expected ")]
-    fn no_value_of_an_object_is_repeated(#[case] spec: Value, #[case] kept: &str) {
+    #[case::string_instead_of_an_object(json!("http://me:s3cret@registry"), "expected struct")]
+    #[case::value_with_an_escaped_quote(json!({"urls": "s3\"s3cret\\"}), "string …, expected")]
+    #[case::unknown_enum_variant(json!({"urls": ["http://registry"], "management": "`s3cret`, \"s3cret"}), "expected ")]
+    fn serde_error_omits_field_values(#[case] spec: Value, #[case] kept: &str) {
         let error = serde_json::from_value::<SchemaRegistrySpec>(spec).unwrap_err().to_string();
         assert!(error.contains("s3cret"), "{error}");
         let previous = without_values(&error);
@@ -100,7 +100,7 @@ mod tests {
     }
 
     #[test]
-    fn names_of_fields_stay() {
+    fn serde_error_keeps_field_names() {
         assert_eq!(without_values("missing field `urls`"), "missing field `urls`");
         assert_eq!(without_values("invalid type: string \"cut"), "invalid type: string …");
     }

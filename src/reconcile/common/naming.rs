@@ -78,7 +78,7 @@ pub fn record_name(schema_type: SchemaType, text: &str) -> Option<String> {
 }
 
 fn in_context(name: String, context: Option<&str>) -> Result<String, NamingError> {
-    // An invalid name is reported when it is parsed.
+    // An invalid name is passed through; the error is reported later, when the subject is parsed.
     let (Some(context), Ok(subject)) = (context, Subject::parse(&name)) else { return Ok(name) };
     match subject.context() {
         Some(own) if own == context => Ok(name),
@@ -100,7 +100,11 @@ mod tests {
     #[case(SchemaType::Json, r#"{"title": "A b"}"#, Some("A b"))]
     #[case(SchemaType::Json, "{}", None)]
     #[case(SchemaType::Protobuf, "package p; enum E { X = 0; } message A { message B {} } message C {}", Some("p.A"))]
-    fn the_record_name(#[case] schema_type: SchemaType, #[case] text: &str, #[case] expected: Option<&str>) {
+    fn record_name_is_derived_from_the_schema_text(
+        #[case] schema_type: SchemaType,
+        #[case] text: &str,
+        #[case] expected: Option<&str>,
+    ) {
         assert_eq!(record_name(schema_type, text).as_deref(), expected);
     }
 

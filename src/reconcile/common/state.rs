@@ -1,5 +1,5 @@
-//! Per-object state between reconciles: caches, timers, and writes that the watch has not delivered yet. None of it is
-//! needed after a restart.
+//! Per-object state between reconciles: caches, timers, and status writes that the watch has not delivered yet. It is
+//! lost on restart.
 
 use std::collections::HashMap;
 use std::sync::Mutex;
@@ -81,7 +81,7 @@ impl<M: Default> StateStore<M> {
 }
 
 impl<M> ObjectState<M> {
-    /// The time since this process first saw the generation. None if it was already reported.
+    /// The time since this process first saw the generation. None if status had already observed it by then.
     pub fn generation_age(&mut self, generation: i64, reported: Option<i64>, now: Instant) -> Option<Duration> {
         if self.generation != Some(generation) {
             self.generation = Some(generation);
@@ -104,7 +104,7 @@ impl<M> ObjectState<M> {
     }
 }
 
-/// The window of the limits on reverts.
+/// The period over which reverts are counted for the revert limit.
 const REVERT_WINDOW: SignedDuration = SignedDuration::from_hours(1);
 
 /// The times within the last hour, oldest first.
@@ -152,7 +152,7 @@ mod tests {
     use crate::reconcile::timing::backoff;
 
     #[test]
-    fn waiting_grows_to_twenty_seconds() {
+    fn backoff_grows_to_twenty_seconds() {
         assert_eq!(backoff(0, 0.0), Duration::from_secs(1));
         assert_eq!(backoff(3, 0.0), Duration::from_secs(8));
         assert_eq!(backoff(99, 0.0), Duration::from_secs(20));
@@ -160,7 +160,7 @@ mod tests {
     }
 
     #[test]
-    fn a_generation_that_was_reported_before_has_no_age() {
+    fn generation_age_is_none_if_status_already_observed_the_generation() {
         let memories = StateStore::<()>::default();
         let key = ObjectKey { namespace: "a".into(), name: "b".into() };
         let mut state = memories.take(&key, &ObjectMeta::default());
@@ -171,7 +171,7 @@ mod tests {
     }
 
     #[test]
-    fn a_person_asks_once_with_each_value_of_the_annotation() {
+    fn each_new_annotation_value_requests_one_reconcile() {
         let memories = StateStore::<()>::default();
         let key = ObjectKey { namespace: "a".into(), name: "b".into() };
         let request = |value: Option<&str>| {
@@ -186,7 +186,7 @@ mod tests {
     }
 
     #[test]
-    fn an_object_of_the_same_name_is_another_object() {
+    fn recreated_object_starts_with_fresh_state() {
         let memories = StateStore::<u8>::default();
         let key = ObjectKey { namespace: "a".into(), name: "b".into() };
         let meta = |uid: &str| ObjectMeta { uid: Some(uid.into()), ..ObjectMeta::default() };
@@ -197,7 +197,7 @@ mod tests {
     }
 
     #[test]
-    fn nothing_is_kept_of_an_object_that_goes_during_a_look() {
+    fn state_is_dropped_if_the_object_is_deleted_during_a_reconcile() {
         let memories = StateStore::<u8>::default();
         let key = ObjectKey { namespace: "a".into(), name: "b".into() };
         let mut state = memories.take(&key, &ObjectMeta::default());
@@ -208,7 +208,7 @@ mod tests {
     }
 
     #[test]
-    fn a_list_forgets_what_it_does_not_hold() {
+    fn retain_drops_the_state_of_unlisted_objects() {
         let memories = StateStore::<u8>::default();
         let key = ObjectKey { namespace: "a".into(), name: "b".into() };
         let mut state = memories.take(&key, &ObjectMeta::default());

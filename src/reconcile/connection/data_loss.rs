@@ -18,12 +18,14 @@ pub const CONCLUSIVE: usize = 2;
 /// The number of versions that may fail to be read before the check gives up.
 const MAX_UNREADABLE: usize = 8;
 
-/// The accept-identity annotation of a registry resource. Versions recorded under another value do not count.
+/// The value of a registry resource's accept-identity annotation. Data-loss checks ignore versions that were recorded
+/// under another value.
 pub fn epoch(env: &Env, registry: &ObjectKey) -> Option<String> {
     env.resources.registry(registry)?.annotations().get(ACCEPT_IDENTITY_ANNOTATION).map(|value| one_line(value, 128))
 }
 
-/// Checks the highest ids recorded through any connection to the same storage. A restore from a backup loses those.
+/// Checks whether the registry still has the highest schema ids that Schemas recorded, through any connection to the
+/// same storage. Those are the ids that a restore from a backup loses.
 pub async fn gather(connection: &Connection, env: &Env) -> Result<Evidence> {
     let is_accepted = epoch(env, &connection.registry).is_some();
     let id = env.registry_id(&connection.resource);
@@ -118,7 +120,7 @@ pub async fn check_identity(connection: &Connection, env: &Env, threshold: usize
     }
 }
 
-/// Must pass before a write. Unlike a read, a write needs proof that the recorded versions are still there.
+/// The data-loss check before a write. Unlike a read, a write needs proof that the recorded versions still exist.
 pub async fn check_intact(connection: &Connection, env: &Env) -> Result<()> {
     if check_identity(connection, env, 1).await? != Evidence::Unreadable {
         return Ok(());

@@ -1,4 +1,4 @@
-//! A governed SchemaRegistry checks changes at least as strictly as the ClusterSchemaRegistries for its registry.
+//! Makes a SchemaRegistry check changes at least as strictly as any ClusterSchemaRegistry for the same registry.
 
 use std::sync::Arc;
 
@@ -7,7 +7,7 @@ use crate::api::{Reason, SchemaRegistry, VerdictChoice};
 use crate::reconcile::{Env, RegistryFailure, Result, key_of, registry_name};
 use crate::registry::{Implementation, ServerInfo};
 
-/// The product and the verdict setting by which changes through `registry` are checked. `server` is its own probe.
+/// The server info and `spec.verdict` that apply to changes through `registry`. `server` is what its own probe found.
 pub fn terms(
     env: &Env,
     registry: &SchemaRegistry,

@@ -5,15 +5,15 @@ use tokio::time::Instant;
 use crate::api::{ACCEPT_IDENTITY_ANNOTATION, Reason};
 use crate::reconcile::{ObjectKey, RegistryFailure};
 
-/// A node that lags catches up within this time.
+/// How long versions must stay missing to count as lost. A lagging node catches up within this time.
 const CONFIRMATION: std::time::Duration = std::time::Duration::from_secs(10);
 
 /// The result of checking the newest recorded versions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Evidence {
-    /// One of them still has its id.
+    /// At least one recorded version still has its id.
     Intact,
-    /// All that could be checked are lost. Zero if nothing is recorded.
+    /// Every version that could be checked is lost. The count is zero if no version is recorded.
     Lost(usize),
     /// Versions are recorded, but none could be read.
     Unreadable,
@@ -26,7 +26,7 @@ pub enum Hold {
     Loading,
     /// Recorded versions are missing, possibly only on a node that lags.
     Suspect { since: Instant, epoch: Option<String> },
-    /// They stayed missing. `epoch` is the accept-identity annotation at that time.
+    /// The recorded versions stayed missing. `epoch` is the accept-identity annotation at that time.
     IdentityChanged { epoch: Option<String> },
 }
 
@@ -60,7 +60,7 @@ impl Hold {
         RegistryFailure::of_registry(reason, message, reason == Reason::RegistryUnavailable)
     }
 
-    /// The hold after new evidence from a registry that is ready.
+    /// The next state after a data-loss check of a ready registry. None lifts the suspension.
     pub(crate) fn next(&self, evidence: Evidence, current_epoch: &Option<String>, now: Instant) -> Option<Hold> {
         match self {
             Hold::Loading => None,
@@ -80,7 +80,7 @@ mod tests {
     use std::time::Duration;
 
     #[test]
-    fn a_loss_is_confirmed_and_ends_only_by_recovery_or_acceptance() {
+    fn confirmed_data_loss_suspends_until_it_is_recovered_or_accepted() {
         let since = Instant::now();
         let (suspect, changed) = (Hold::Suspect { since, epoch: None }, Hold::IdentityChanged { epoch: None });
         for (hold, evidence, epoch, seconds, expected) in [

@@ -1,4 +1,4 @@
-//! The subjects that a write without an answer may still reach.
+//! Tracks subjects with a failed or timed-out write that the registry may still apply.
 
 use std::collections::HashMap;
 use std::sync::Mutex;
@@ -11,7 +11,7 @@ use crate::sync::lock;
 /// For how long a proxy or a registry may still apply a request after it has failed or timed out.
 const WINDOW: Duration = Duration::from_secs(30);
 
-/// By subject name alone, because a connection may be replaced meanwhile.
+/// Deadlines by subject name. The key omits the connection, which may be replaced before the write arrives.
 #[derive(Debug, Default)]
 pub struct LateWrites(Mutex<HashMap<String, Instant>>);
 
@@ -32,7 +32,7 @@ mod tests {
     use super::*;
 
     #[tokio::test(start_paused = true)]
-    async fn a_write_is_expected_for_thirty_seconds() {
+    async fn late_write_is_expected_for_thirty_seconds() {
         let late = LateWrites::default();
         late.expect("orders");
         tokio::time::advance(Duration::from_secs(29)).await;

@@ -66,15 +66,15 @@ pub struct Connection {
     pub status_changed: Notify,
     /// Notified when the cached global settings may be stale: after a 401 or an unexpected verdict.
     pub global_stale: Notify,
-    /// Notified when a user requests a reconcile: credentials are reloaded, and rejected ones are tried again.
+    /// Notified when a user requests a reconcile, to reload the credentials and retry rejected ones.
     pub reconnect: Notify,
     /// Referenced versions that were read recently.
     pub versions: VersionCache,
-    /// Recent reads of subjects, which their consumers share.
+    /// Recent reads of subjects, shared by the SchemaConsumers of each subject.
     pub views: SubjectViews,
     /// The result of one bulk read, and its time.
     pub listing: tokio::sync::OnceCell<(Instant, Listing)>,
-    /// Whether a drift check has begun. The bulk read must not answer the reconciles that it queues.
+    /// Whether a drift check has begun. From then on, reconciles read the registry instead of the cached `listing`.
     pub is_swept: std::sync::atomic::AtomicBool,
     /// The data-loss check that concurrent writes share.
     shared_check: Mutex<std::sync::Weak<SharedCheck>>,
@@ -263,8 +263,8 @@ impl Connection {
         self.failure().or_else(|| self.state().settings.clone())
     }
 
-    /// Reclassifies a subject error as registry-wide if the global config fails too, so that a broken gateway is
-    /// reported once.
+    /// Reports a subject's error as registry-wide if reading the global config fails too. A broken gateway is then
+    /// reported once, not on every resource.
     pub async fn classify(&self, failure: RegistryFailure) -> RegistryFailure {
         if failure.is_of_subject && self.reported_failure().is_none() {
             let of_all = self.global().await.err();
@@ -314,7 +314,8 @@ impl Connection {
         self.take_probe(result, is_hidden)
     }
 
-    /// Like [`probe`](Self::probe), for a command, which cannot wait. If detection keeps failing, the product is unknown.
+    /// Like [`probe`](Self::probe), but for the CLI, which cannot retry later. If detection fails twice, the product is
+    /// unknown.
     pub async fn probe_once(&self) -> Result<Arc<ServerInfo>> {
         let mut result = self.detect(Detection::Required).await;
         if is_server_error(&result) {
@@ -323,7 +324,7 @@ impl Connection {
         self.take_probe(result, false)
     }
 
-    /// `is_hidden` says that only the detection routes fail.
+    /// Records the result of a probe. `is_hidden` is true if only the product detection endpoints fail.
     fn take_probe(&self, result: Result<ServerInfo, RegistryError>, is_hidden: bool) -> Result<Arc<ServerInfo>> {
         self.record(&result);
         let server = match result {
@@ -477,7 +478,7 @@ mod tests {
     }
 
     #[test]
-    fn a_registry_that_refuses_its_readers_is_shown_though_its_breaker_is_closed() {
+    fn denied_read_is_reported_although_the_breaker_is_closed() {
         let connection = connection();
         connection.store_server(server());
         assert_eq!(connection.reported_failure(), None);
@@ -496,7 +497,7 @@ mod tests {
     }
 
     #[test]
-    fn a_registry_that_comes_up_after_its_first_probes_is_not_unavailable() {
+    fn successful_probe_closes_the_breaker() {
         let connection = connection();
         let down = RegistryError::Unreachable { host: "registry:8081".into(), cause: crate::registry::Cause::Refused };
         for _ in 0..3 {
@@ -510,7 +511,7 @@ mod tests {
     }
 
     #[test]
-    fn whoever_waits_for_a_first_probe_that_never_ends_is_reported_when_the_connection_ends() {
+    fn closing_a_connection_fails_callers_that_wait_for_the_first_probe() {
         let connection = connection();
         let waiting = connection.server();
         futures::pin_mut!(waiting);

@@ -40,13 +40,13 @@ impl Connection {
         all_versions() -> Vec<Stored>;
     }
 
-    /// Like [`track`](Self::track), for callers that distinguish errors.
+    /// Like [`track`](Self::track), but returns the client's error for callers that match on it.
     fn recorded<T>(&self, result: Result<T, RegistryError>) -> Result<T, RegistryError> {
         self.record(&result);
         result
     }
 
-    /// None if the account may not read it.
+    /// Like [`track`](Self::track), but turns HTTP 403 into None.
     fn permitted<T>(&self, result: Result<T, RegistryError>) -> Result<Option<T>> {
         match result {
             Err(RegistryError::Forbidden { .. }) => Ok(None),
@@ -58,7 +58,7 @@ impl Connection {
         self.recorded(self.client.ping().await)
     }
 
-    /// Makes no request for most products, so only errors are recorded.
+    /// Whether the registry is still loading its storage. Most products need no request, so only errors are recorded.
     pub async fn is_loading(&self) -> Result<bool> {
         self.client.is_loading().await.or_else(|error| self.track(Err(error)))
     }
@@ -85,7 +85,7 @@ impl Connection {
         self.client.latest_page(context_of(&self.resource.spec), offset, limit).await
     }
 
-    /// Whether a subject has versions of its own, which an alias has not.
+    /// Whether a subject has its own versions. An alias has none.
     pub async fn has_versions(&self, subject: &Subject) -> Result<bool> {
         match self.client.latest(subject).await {
             Err(RegistryError::AnotherSubject { .. }) => Ok(false),
@@ -93,7 +93,8 @@ impl Connection {
         }
     }
 
-    /// Redpanda with ACLs answers 403 for an unknown id.
+    /// The schema text for an id. HTTP 403 counts as not found, because Redpanda with ACLs returns it for an unknown
+    /// id.
     pub async fn text_by_id(&self, subject: &Subject, id: SchemaId) -> Result<Option<String>> {
         Ok(self.permitted(self.client.text_by_id(subject, id).await)?.flatten())
     }
@@ -115,7 +116,7 @@ impl Connection {
         self.track(async { self.of_context(self.client.global().await?, contexts).await }.await)
     }
 
-    /// A context does not inherit from the global scope.
+    /// Replaces the global settings with those of the connection's context, because a context does not inherit them.
     pub(super) async fn of_context(
         &self,
         global: GlobalSettings,

@@ -1,7 +1,7 @@
-//! Decides which registry a registry resource reaches. Pure; `Env::registry_id` collects its input.
+//! Decides which registry a registry resource points to. Pure; `Env::registry_id` collects its input.
 //!
-//! Ownership, access rules and data-loss checks all ask a [`RegistryId`]. Where the evidence is unclear, a shared
-//! registry's rules bind: only its owner can declare that a server has several tenants.
+//! Ownership, access rules and data-loss checks all compare [`RegistryId`]s. In doubt, a ClusterSchemaRegistry's rules
+//! apply: only its owner can declare that a server has several tenants.
 
 use std::collections::BTreeSet;
 
@@ -25,7 +25,7 @@ pub struct Reported {
     pub may_be_cloud: bool,
 }
 
-/// One registry resource's way to its registry.
+/// How one registry resource addresses its registry.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Address {
     /// Host, port and root path of each URL.
@@ -66,12 +66,12 @@ impl Address {
         }
     }
 
-    /// The address in a manifest.
+    /// The address according to the spec alone, before any probe.
     pub fn unprobed(spec: &SchemaRegistrySpec) -> Address {
         Address::of(spec, Reported::default())
     }
 
-    /// The address with the cluster id that the operator has recorded in status, if it has.
+    /// The address including the cluster id from status, if the operator has recorded one.
     pub fn recorded(registry: &SchemaRegistry) -> Address {
         let name = registry.status.as_ref().and_then(|status| status.identity.clone());
         let cluster_id = name.filter(|name| !name.contains("://") && registry.spec.identity.is_none());
@@ -83,7 +83,8 @@ impl Address {
         self.declared.as_ref().or(self.cluster_id.as_ref()).unwrap_or(&self.url)
     }
 
-    /// Names decide where both sides have one, or one was declared. Otherwise a common server does.
+    /// Whether both address one registry. Compares names if either declares an identity or both report a cluster id;
+    /// otherwise compares servers and tenants.
     pub fn is_same(&self, other: &Address) -> bool {
         let is_declared = self.declared.is_some() || other.declared.is_some();
         if is_declared || (self.cluster_id.is_some() && other.cluster_id.is_some()) {
@@ -105,7 +106,7 @@ impl Address {
         !self.servers.is_disjoint(&other.servers)
     }
 
-    /// Whether the rules of this ClusterSchemaRegistry bind a namespaced resource.
+    /// Whether this ClusterSchemaRegistry's rules apply to the namespaced registry resource at `own`.
     fn governs(&self, own: &Address) -> bool {
         if own.declared.as_deref() == Some(self.name()) {
             return true;
@@ -120,7 +121,7 @@ impl Address {
         self.is_apicurio && own.is_apicurio && differ(&self.group, &own.group)
     }
 
-    /// The owner has named an environment, or has named the tenant that its credentials select.
+    /// Whether `own` is another tenant of this server: it has another environment, or its own credentials and identity.
     fn declares_other_tenant(&self, own: &Address) -> bool {
         let has_own_account = self.has_credentials && own.has_credentials && differ(&self.declared, &own.declared);
         // On a server with one tenant, `identity` is only a name.
@@ -139,8 +140,8 @@ fn differ(one: &Option<String>, other: &Option<String>) -> bool {
     one.is_some() && other.is_some() && one != other
 }
 
-/// One spelling of a server. Ignores the scheme, the cluster's DNS suffix, Apicurio's API version, Confluent's context
-/// prefix, and whatever servers ignore in a path.
+/// Normalizes a URL for comparison. Drops the scheme, the cluster's DNS suffix, Apicurio's API version, Confluent's
+/// context prefix, empty path segments and path parameters.
 fn server(base: &BaseUrl) -> String {
     let url = base.url();
     let host = url.host_str().unwrap_or_default().trim_end_matches('.');
@@ -165,8 +166,8 @@ fn url_name(spec: &SchemaRegistrySpec) -> String {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RegistryId {
     own: Address,
-    /// The ClusterSchemaRegistries that govern it, by name. They replace `own` in comparisons, so that a governed
-    /// resource cannot choose its identity.
+    /// The ClusterSchemaRegistries whose rules apply to this resource, sorted by name. Their addresses replace `own` in
+    /// comparisons, so that a namespaced resource cannot choose its own identity.
     shared: Vec<(ObjectKey, Address)>,
     /// A replica may report its primary's cluster id.
     is_replica: bool,
@@ -184,20 +185,20 @@ impl RegistryId {
         self.shared.iter().map(|(_, address)| address).chain(self.shared.is_empty().then_some(&self.own))
     }
 
-    /// Whether both may reach the same subjects, so that each subject has one owner among their resources.
+    /// Whether both may reach the same subjects. If so, their resources compete for the ownership of a subject.
     pub fn is_same(&self, other: &RegistryId) -> bool {
         self.is_replica == other.is_replica
             && (!self.is_replica || self.own.shares_server(&other.own))
             && self.addresses().any(|own| other.addresses().any(|other| own.is_same(other)))
     }
 
-    /// Whether a version that one recorded must exist in the other. Unlike for ownership, an equal cluster id is not
-    /// enough: copies of one installation report the same, and the data of one would hide the loss of the other's.
+    /// Whether a version recorded through one must also exist in the other. An equal cluster id is not enough: copies
+    /// of one installation report the same id, and the data in one copy would hide a loss in the other.
     pub fn shares_storage(&self, other: &RegistryId) -> bool {
         self.is_same(other) && self.own.is_same_tenant(&other.own)
     }
 
-    /// The ClusterSchemaRegistries whose rules bind it.
+    /// The ClusterSchemaRegistries whose rules apply to this registry resource.
     pub fn governing(&self) -> impl Iterator<Item = &ObjectKey> {
         self.shared.iter().map(|(key, _)| key)
     }
@@ -206,8 +207,8 @@ impl RegistryId {
         !self.shared.is_empty()
     }
 
-    /// The first governing resource that denies a request. Every registry, and every listed server of it, must have
-    /// a resource that permits it.
+    /// The first ClusterSchemaRegistry that denies a request. For each registry and each server that this resource
+    /// lists, at least one ClusterSchemaRegistry must permit the request.
     pub fn denied_by(&self, permits: impl Fn(&ObjectKey) -> bool) -> Option<&ObjectKey> {
         let permitting: Vec<_> = self.shared.iter().filter(|(key, _)| permits(key)).map(|it| &it.1).collect();
         let is_covered = |address: &Address| {
@@ -218,7 +219,7 @@ impl RegistryId {
         self.shared.iter().find(|(key, address)| !permits(key) && !is_covered(address)).map(|(key, _)| key)
     }
 
-    /// The keys under which a subject is locked. Two ids that are the same have one in common.
+    /// The keys under which a subject is locked. Two ids of the same registry share at least one key.
     pub fn lock_keys(&self) -> BTreeSet<&str> {
         self.addresses().flat_map(|it| it.servers.iter().map(String::as_str).chain([it.name()])).collect()
     }

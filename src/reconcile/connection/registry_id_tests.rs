@@ -5,7 +5,7 @@ use super::*;
 
 const APICURIO: &str = "http://a:8080/apis/ccompat/v7";
 
-/// A spec, with the keys `clusterId`, `cloud` and `ignoresGroup` for what its registry reports.
+/// Builds an address from a spec. The extra keys `clusterId`, `cloud` and `ignoresGroup` stand for probe results.
 fn address(mut spec: Value) -> Address {
     spec.as_object_mut().unwrap().entry("urls").or_insert(json!(["http://a:8080"]));
     let reported = Reported {
@@ -60,15 +60,19 @@ fn with(mut spec: Value, key: &str, value: Value) -> Value {
 #[case::other_group(at(&[APICURIO]), group("shop"), false)]
 #[case::ignored_group(at(&[APICURIO]), with(group("shop"), "ignoresGroup", json!(true)), true)]
 #[case::group_on_another_product(json!({}), with(group("shop"), "urls", json!(["http://a:8080"])), true)]
-#[case::environment_of_the_tenant_alone(json!({}), environment("lsrc-b"), true)]
+#[case::only_the_namespaced_resource_names_an_environment(json!({}), environment("lsrc-b"), true)]
 #[case::no_environment(environment("lsrc-a"), json!({}), true)]
 #[case::same_environment(environment("lsrc-a"), environment("LSRC-A"), true)]
 #[case::other_environment(environment("lsrc-a"), environment("lsrc-b"), false)]
-#[case::account_of_the_tenant_alone(account(None), account(Some("b")), true)]
+#[case::only_the_namespaced_resource_names_an_identity(account(None), account(Some("b")), true)]
 #[case::no_account(account(Some("a")), json!({"identity": "b"}), true)]
 #[case::other_account_on_a_plain_server(with(account(Some("a")), "cloud", json!(false)), account(Some("b")), true)]
 #[case::other_account(account(Some("a")), account(Some("b")), false)]
-fn a_shared_registry_governs(#[case] shared: Value, #[case] own: Value, #[case] expected: bool) {
+fn cluster_registry_rules_apply_to_resources_for_the_same_tenant(
+    #[case] shared: Value,
+    #[case] own: Value,
+    #[case] expected: bool,
+) {
     assert_eq!(id(own, &[shared]).is_governed(), expected);
 }
 
@@ -80,13 +84,13 @@ fn a_shared_registry_governs(#[case] shared: Value, #[case] own: Value, #[case] 
 )]
 #[case::two_tenants(&[with(at(&["http://a"]), "identity", json!("x")), at(&["http://a"])], true)]
 #[case::two_resources_for_one_server(&[at(&["http://a"]), at(&["http://a"])], false)]
-fn every_registry_behind_the_urls_must_permit(#[case] shared: &[Value], #[case] is_denied: bool) {
+fn every_registry_behind_the_urls_must_permit_the_request(#[case] shared: &[Value], #[case] is_denied: bool) {
     let own = id(at(&["http://a", "http://b"]), shared);
     assert_eq!(own.denied_by(|key| key.name == "1").is_some(), is_denied);
     assert_eq!(own.denied_by(|_| true), None);
 }
 
-/// Expected: the same for ownership, and for data loss.
+/// `expected` holds the results of `is_same` and `shares_storage`.
 #[rstest]
 #[case::same_url(json!({}), json!({}), (true, true))]
 #[case::one_common_node(at(&["http://a", "http://b"]), at(&["http://b"]), (true, true))]
@@ -98,7 +102,11 @@ fn every_registry_behind_the_urls_must_permit(#[case] shared: &[Value], #[case] 
 #[case::default_group(at(&[APICURIO]), group("Default"), (true, true))]
 #[case::other_group(at(&[APICURIO]), group("shop"), (false, false))]
 #[case::replica(json!({"clusterId": "k"}), json!({"clusterId": "k", "role": "Replica"}), (false, false))]
-fn two_resources_reach_one_registry(#[case] one: Value, #[case] other: Value, #[case] expected: (bool, bool)) {
+fn registry_ids_are_compared_for_ownership_and_for_storage(
+    #[case] one: Value,
+    #[case] other: Value,
+    #[case] expected: (bool, bool),
+) {
     let (one, other) = (id(one, &[]), id(other, &[]));
     assert_eq!((one.is_same(&other), one.shares_storage(&other)), expected);
     assert_eq!((other.is_same(&one), other.shares_storage(&one)), expected);
@@ -106,7 +114,7 @@ fn two_resources_reach_one_registry(#[case] one: Value, #[case] other: Value, #[
 }
 
 #[test]
-fn a_resource_with_two_registries_competes_in_both() {
+fn resource_with_urls_of_two_registries_matches_both() {
     let shared = [at(&["http://a"]), at(&["http://b"])];
     let own = id(with(at(&["http://a", "http://b"]), "identity", json!("mine")), &shared);
     assert!(shared.iter().all(|spec| own.is_same(&id(spec.clone(), &[]))));

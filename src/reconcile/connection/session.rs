@@ -21,7 +21,7 @@ use crate::schema::Subject;
 pub struct Session {
     pub connection: Arc<Connection>,
     pub server: Arc<ServerInfo>,
-    /// The checks that a change must pass.
+    /// Whose verdict a change must pass: the registry's, the engine's or both.
     pub verdict: VerdictChoice,
     pub env: Arc<Env>,
     _permit: Permit,

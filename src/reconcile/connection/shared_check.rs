@@ -9,12 +9,12 @@ use tokio::time::Instant;
 
 use crate::reconcile::Result;
 
-/// As many as run at once by default, each of which could pass a check of its own just before a loss.
+/// Equals the default concurrency: that many writes could also pass separate checks just before a data loss.
 const MAX_USERS: usize = 16;
-/// Far less than a registry needs to restart.
+/// Much shorter than a registry restart, so that a shared result is still valid.
 const MAX_AGE: Duration = Duration::from_millis(500);
 
-/// It ends with the last reconcile that uses it, so a write that follows another never shares its check.
+/// A data-loss check and its result. It is dropped with its last user, so only overlapping writes share it.
 #[derive(Debug)]
 pub struct SharedCheck {
     started: Instant,
@@ -41,7 +41,7 @@ mod tests {
     use super::*;
 
     #[tokio::test(start_paused = true)]
-    async fn a_check_is_shared_by_at_most_sixteen_concurrent_writes_for_half_a_second() {
+    async fn data_loss_check_is_shared_by_at_most_sixteen_concurrent_writes_for_half_a_second() {
         let mut current = Weak::new();
         let all: Vec<_> = (0..17).map(|_| SharedCheck::join(&mut current)).collect();
         assert_eq!(all.iter().filter(|check| Arc::ptr_eq(check, &all[0])).count(), 16);

@@ -19,7 +19,7 @@ pub struct SubjectLocks(Mutex<HashMap<Key, Arc<tokio::sync::Mutex<()>>>>);
 pub struct SubjectGuard(#[expect(dead_code, reason = "held, not read")] Vec<OwnedMutexGuard<()>>);
 
 impl SubjectLocks {
-    /// Locks the subject under each key. Their order prevents deadlocks.
+    /// Locks the subject under each of the registry's keys, in sorted order to prevent deadlocks.
     pub async fn acquire(&self, registry: BTreeSet<&str>, subject: &Subject) -> SubjectGuard {
         let mut guards = Vec::new();
         for key in registry {
@@ -45,7 +45,7 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn a_subject_of_a_registry_is_looked_at_by_one_at_a_time() {
+    async fn lock_is_exclusive_per_registry_and_subject() {
         let subject_locks = SubjectLocks::default();
         let orders = Subject::parse("orders").unwrap();
         let first = subject_locks.acquire(["one"].into(), &orders).await;

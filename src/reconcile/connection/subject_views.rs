@@ -20,7 +20,7 @@ const OVERHEAD: usize = 1024;
 #[derive(Debug)]
 pub struct SubjectView {
     pub started: Instant,
-    /// Oldest first.
+    /// The live versions, oldest first.
     pub live: Vec<Version>,
     /// None until it is read. The inner value is None if the account may not read the level.
     pub level: Option<Option<Level>>,

@@ -1,7 +1,7 @@
-//! Every write to a registry.
+//! All writes to a registry.
 //!
-//! Opening a session also yields its one [`Writer`], which a reconcile hands only to its apply step. The code that
-//! observes gets the session, from which neither a writer nor the client can be reached.
+//! Opening a session also creates one [`Writer`], which a reconcile passes only to its apply step. The observe step
+//! gets only the session, which cannot write.
 
 use std::sync::Arc;
 
@@ -25,7 +25,7 @@ pub struct Writer {
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Guard {
     Required,
-    /// It undoes a temporary write of ours, which nothing may prevent.
+    /// No proof is needed: the write undoes a temporary write of the operator, and must not be blocked.
     Waived,
 }
 
@@ -54,7 +54,7 @@ impl Writer {
         check.result.get_or_init(|| data_loss::check_intact(connection, &self.env)).await.clone()
     }
 
-    /// The outer error means that nothing was sent.
+    /// Registers a schema. The outer error means that no request was sent.
     pub async fn register(
         &mut self,
         subject: &Subject,

@@ -20,7 +20,7 @@ use crate::schema::{Fingerprint, Subject};
 #[derive(Debug, Default)]
 pub struct ConsumerState {
     pub written: Option<Written<SchemaConsumerStatus>>,
-    /// Since when the verdict in status has been outdated. It stays until a new one is written.
+    /// When the verdict in status became outdated. Cleared once a new verdict is written.
     pub outdated_since: Option<Instant>,
     /// The connection that gave or confirmed the verdict.
     connection: Weak<Connection>,
@@ -118,12 +118,12 @@ async fn check(
     match read(consumer, (subject, text), before, &session, state.outdated_since).await {
         Ok(reading) => {
             state.connection = Arc::downgrade(&connection);
-            // It is cleared once the verdict is in status.
+            // `outdated_since` is cleared once the verdict is written to status.
             state.outdated_since.get_or_insert_with(Instant::now);
             Ok(Checked::Read(Box::new(reading)))
         }
         Err(fault) => {
-            // A retry must not be served by the read that has just failed to find something.
+            // The retry must read the registry again instead of reusing the cached read that has just failed.
             state.outdated_since = Some(Instant::now());
             Err(if let Fault::Registry(failure) = fault { connection.classify(failure).await.into() } else { fault })
         }

@@ -1,4 +1,4 @@
-//! Why a consumer cannot be checked. Such a consumer blocks nobody, unless the cause is transient.
+//! Why a consumer cannot be checked. Such a consumer blocks no change, unless the cause is transient.
 
 use crate::api::{Reason, SchemaType};
 use crate::reconcile::{InputError, RegistryFailure};

@@ -1,4 +1,4 @@
-//! Decides what a change does to the consumers of its subject, and words the result. Pure.
+//! Decides how a schema change affects the consumers of its subject, and builds the messages. Pure.
 
 use super::readability::{advice, field_name, parse_reader};
 use super::source::Source;
@@ -16,12 +16,12 @@ pub const CONSUMER_NOT_CHECKED: &str = "ConsumerNotChecked";
 
 pub const CODES: [&str; 3] = [BREAKS_CONSUMER, MAY_BREAK_CONSUMER, CONSUMER_NOT_CHECKED];
 
-/// A consumer as its producer sees it.
+/// The parts of a SchemaConsumer that the producing Schema needs.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Consumer {
     pub key: ObjectKey,
     pub contact: Option<String>,
-    /// After the access rules are applied.
+    /// The effective enforcement, after the access rules are applied.
     pub enforcement: Enforcement,
 }
 
@@ -39,7 +39,7 @@ pub enum Harm {
     MayBreak(Problem),
     /// The engine cannot parse the latest version or the change.
     Unsupported,
-    /// Only the reason is shown, because the details belong to another team.
+    /// The consumer could not be checked. Only the reason is kept, because the details belong to another team.
     NotChecked(Reason),
 }
 
@@ -60,7 +60,7 @@ impl<'a> Change<'a> {
         self.parsed.as_ref().is_some_and(|(latest, next)| breaks(latest, Some(latest), next).iter().any(is_break))
     }
 
-    /// None if the consumer is not affected.
+    /// Checks the change against one consumer. None if the consumer is not affected.
     pub fn judge(&self, consumer: Consumer, reader: Result<&Source, Reason>) -> Option<Affected> {
         let reader = reader.and_then(|it| parse_reader(it, Some(self.latest)).map_err(|fault| fault.reason()));
         let harm = match (reader, &self.parsed) {
@@ -86,7 +86,7 @@ pub fn sort(all: &mut [Affected]) {
 }
 
 impl Consumer {
-    /// `consumer "billing/invoicing" (#team-billing)`
+    /// The consumer's name in messages, such as `consumer "billing/invoicing" (#team-billing)`.
     pub fn name(&self) -> String {
         let contact = self.contact.as_ref().map(|it| format!(" ({})", one_line(it, 128))).unwrap_or_default();
         format!("consumer {:?}{contact}", self.key.qualified())
@@ -110,7 +110,8 @@ impl Affected {
         }
     }
 
-    /// What happens to the consumer, as a predicate. `version` names the new version.
+    /// What happens to the consumer, as the rest of a sentence that starts with its name. `version` names the new
+    /// version.
     pub fn describe(&self, version: &str) -> String {
         match &self.harm {
             Harm::Breaks(problem, others) => {
@@ -122,7 +123,7 @@ impl Affected {
         }
     }
 
-    /// The line for the producer. `is_registered` says that it is too late to keep the change back.
+    /// The message for the producer. `is_registered` is true if the change is already in the registry.
     pub fn message(&self, is_registered: bool) -> String {
         let remedy = match &self.harm {
             Harm::Breaks(..) if is_registered => "tell its team, or revert the change".to_owned(),

@@ -20,7 +20,7 @@ pub struct Observed {
     pub subject: Option<String>,
     /// None without a valid text.
     pub fingerprint: Option<Fingerprint>,
-    /// `spec.enforcement`.
+    /// The declared `spec.enforcement`.
     pub enforcement: Enforcement,
     pub owner: Option<Owner>,
     /// The time since the spec or its text was edited. None if that edit was reported before this process saw it.
@@ -31,14 +31,14 @@ pub struct Observed {
 /// The result of checking a consumer.
 #[derive(Clone, Debug)]
 pub enum Checked {
-    /// Names the paused object.
+    /// Reconciling is paused. The string names the paused object.
     Paused(String),
-    /// Nothing that the verdict in status depends on has changed.
+    /// The verdict in status is still valid, because none of its inputs changed.
     AsBefore,
     RegistryNotFound {
         missed_for: Duration,
     },
-    /// With the time for which the fault has lasted.
+    /// The fault, and how long it has lasted.
     Failed(Fault, Duration),
     Read(Box<Reading>),
 }

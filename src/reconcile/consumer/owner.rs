@@ -1,6 +1,6 @@
-//! What the Schema of a consumer's subject means for that consumer. Makes no request.
+//! Derives a consumer's state from the Schema that manages its subject. Makes no request.
 //!
-//! A converged Schema already watches its subject for drift, so its consumers follow its status instead of polling.
+//! A converged Schema already checks its subject for drift, so its consumers follow its status instead of polling.
 
 use super::readability::versions_in_data;
 use crate::api::{
@@ -19,9 +19,9 @@ pub struct Owner {
     pub enforcement: Enforcement,
     /// Whether a change is under way, which may make the consumer readable.
     pub is_changing: bool,
-    /// Whether it is converged, and has seen the subject as the consumer's status describes it.
+    /// Whether the Schema is converged, and its status agrees with the consumer's on the latest version and the level.
     pub confirms: bool,
-    /// The latest version that it has seen.
+    /// The latest version in the Schema's status.
     pub latest_version: Option<i64>,
     pub waiting_change: Option<WaitingChange>,
 }
@@ -75,7 +75,7 @@ pub fn has_seen_the_same(consumer: &SchemaConsumer, status: &SchemaConsumerStatu
         && (consumer.spec.oldest_version.is_some() || status.level == level)
 }
 
-/// Whether a consumer's result is for these live versions. An older one may have been deleted.
+/// Whether the consumer's status covers exactly the versions that it needs out of `live`. One may have been deleted.
 pub fn has_checked(consumer: &SchemaConsumer, status: &SchemaConsumerStatus, live: &[Version]) -> bool {
     versions_in_data(&consumer.spec, "", live, status.level).ok().map(versions) == status.checked_versions
 }

@@ -22,7 +22,7 @@ pub struct Writer {
     pub version: Version,
     /// Its name in messages.
     pub name: String,
-    /// The reason, if it could not be read.
+    /// The version's schema, or why it could not be read.
     pub source: Result<Source, String>,
 }
 
@@ -107,7 +107,7 @@ pub fn check(reader: &Source, writers: &[Writer]) -> Result<Readability, Fault> 
 }
 
 impl Readability {
-    /// Returns whether the problem is reported.
+    /// Adds a problem to the result. Returns false if it is ignored.
     fn add(&mut self, problem: &Problem, writer: &Writer, is_latest: bool) -> bool {
         let message = format!("this consumer {}", problem.describe(&writer.name, false));
         match problem.effect {

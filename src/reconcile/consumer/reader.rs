@@ -32,9 +32,9 @@ pub struct Reader {
 /// What to do about a new reference to a Schema that is being reconciled.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum IfPending {
-    /// The consumer's status keeps the version, so it has to be the one of the same apply.
+    /// Wait for that Schema. The consumer's status pins the version, so it must be the one from the same apply.
     Wait,
-    /// A producer must not ignore the consumer meanwhile.
+    /// Use that Schema's last applied version, so that a producer does not ignore the consumer in the meantime.
     UseLastApplied,
 }
 

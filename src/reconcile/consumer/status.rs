@@ -32,7 +32,7 @@ pub fn status(observed: &Observed, before: &SchemaConsumerStatus) -> Option<Sche
         }
         Checked::AsBefore => before.clone(),
         Checked::Read(reading) => SchemaConsumerStatus { fingerprint, ..of_reading(reading) },
-        // The versions that the application was built with outlast a fault, unless its text is known to have changed.
+        // Keep the referenced versions that the application was built with during a fault, unless its text has changed.
         _ if fingerprint.is_none() || fingerprint == before.fingerprint => SchemaConsumerStatus {
             fingerprint: before.fingerprint.clone(),
             references: before.references.clone(),
@@ -126,7 +126,7 @@ pub fn verdict(observed: &Observed, before: &SchemaConsumerStatus) -> Option<Ver
             let message = if is_stalled { registry_not_found } else { waiting_for_registry };
             not_ready(is_stalled, Reason::RegistryNotFound, message(&observed.registry_name))
         }
-        // The registry resource reports an outage.
+        // Keep the verdict during an outage, which the registry resource reports.
         Checked::Failed(Fault::Registry(failure), _) if has_verdict && !failure.affects_converged() => return None,
         Checked::Failed(fault, _) if has_verdict && fault.is_transient() && !matches!(fault, Fault::Registry(_)) => {
             return None;

@@ -15,7 +15,7 @@ use crate::schema::{SchemaId, Subject, Version};
 /// The subject as one consumer needs it.
 pub struct SubjectRead {
     pub latest: (Version, SchemaId),
-    /// Only if it selects the versions.
+    /// The subject's level, if it determines which versions the consumer must read.
     pub level: Option<Level>,
     /// The versions in the consumer's data, oldest first.
     pub writers: Vec<Writer>,
@@ -23,14 +23,14 @@ pub struct SubjectRead {
     pub reader: Option<Stored>,
 }
 
-/// `since` is the earliest time at which a shared read may have started.
+/// Reads the subject for one consumer. A cached read is reused only if it started at or after `since`.
 pub async fn read(
     spec: &SchemaConsumerSpec,
     subject: &Subject,
     session: &Session,
     since: Option<Instant>,
 ) -> Result<SubjectRead, Fault> {
-    // The lock also hides the level that an override lowers.
+    // While the lock is held, no override can have lowered the level temporarily.
     let (_lock, connection) = (session.lock(subject).await, &session.connection);
     let mut view = match connection.views.take(subject, since) {
         Some(view) => view,
@@ -43,7 +43,7 @@ pub async fn read(
     result
 }
 
-/// In a dry run, the view includes the version that its Schema would register.
+/// Starts a new read of the subject. In a dry run, it includes the version that the subject's Schema would register.
 async fn start(subject: &Subject, connection: &Connection) -> Result<SubjectView> {
     let (started, planned) = (Instant::now(), connection.versions.planned(subject));
     let mut live = connection.versions(subject).await?;
@@ -85,7 +85,7 @@ async fn complete(
     Ok(SubjectRead { latest, level, writers, reader })
 }
 
-/// None if the account may not read it.
+/// The subject's effective level. None if the account may not read it.
 async fn level(subject: &Subject, session: &Session) -> Result<Option<Level>> {
     match session.connection.level(subject, &session.server.global).await {
         Err(failure) if failure.reason == Reason::RegistryUnauthorized && failure.is_of_subject => Ok(None),

@@ -137,8 +137,8 @@ pub(crate) async fn plan_with(
     Ok(Planned { configs, schemas, consumers, predictions })
 }
 
-/// Repeats the Schemas that wait for another one. Adopting a version and following a reference take a pass each, so it
-/// stops after two passes without progress.
+/// Plans the Schemas in passes, retrying those that wait for another Schema. Adopting a version and following a
+/// reference take one pass each, so it stops after two passes without progress.
 async fn plan_schemas(
     schemas: &mut [Schema],
     objects: &MemoryStore,

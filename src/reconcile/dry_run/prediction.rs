@@ -81,7 +81,7 @@ impl Prediction {
         Prediction::of(Verdict::new(Truth::False, Progress::Reconciling, Reason::RegistryUnavailable, message), None)
     }
 
-    /// `status` is the one that the outcome leads to.
+    /// The prediction for a Schema. `status` is the status that `outcome` would produce.
     pub fn of_schema(outcome: &schema::drive::Outcome, status: Option<&SchemaStatus>) -> Prediction {
         let (Some(status), observed) = (status, &outcome.observed) else { return Prediction::unread() };
         let is_planned = matches!(outcome.plan, Plan::Planned(_));
@@ -114,7 +114,7 @@ impl Prediction {
         })
     }
 
-    /// `status` is the one that the observation leads to.
+    /// The prediction for a consumer. `status` is the status that `observed` would produce.
     pub fn of_consumer(observed: &consumer::observed::Observed, status: Option<&SchemaConsumerStatus>) -> Prediction {
         let Some((verdict, status)) = consumer::status::verdict(observed, &Default::default()).zip(status) else {
             return Prediction::unread();

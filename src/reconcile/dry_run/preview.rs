@@ -18,7 +18,7 @@ pub async fn preview(schema: &Schema, subject: &Subject, registry: &SchemaRegist
     let env = read_only(registry, live).await?;
     for key in live.consumers(subject.without_default_context(), &live.registry_id(registry)) {
         let Some(claim) = live.index().consumers.subjects.claimant(&key).cloned() else { continue };
-        // They are known to use the same registry, which only this resource has probed in the dry run.
+        // These consumers use the same registry. Point them at this registry resource, the only one that was probed.
         env.index().consumers.subjects.set(Claimant { registry: key_of(registry), ..claim });
     }
     for kind in [ManagedKind::Schema, ManagedKind::SubjectConfig] {

@@ -65,7 +65,7 @@ impl Texts {
     }
 }
 
-/// What selects the versions that a candidate is compared with, besides the current settings.
+/// The inputs, besides the current settings, that select which versions a candidate is compared with.
 #[derive(Clone, Copy, Default)]
 pub struct Selection<'a> {
     /// The candidate's metadata, which may name its compatibility group.
@@ -182,7 +182,8 @@ impl Resolved {
         self.stored.properties.get(property).cloned()
     }
 
-    /// Always with its own references. Apicurio uses the candidate's instead, and so misses breaking changes in them.
+    /// Parses the version with its own references. Apicurio uses the candidate's instead, and so misses breaking
+    /// changes in referenced schemas.
     fn read(&self, profile: &Profile) -> Result<Parsed, Unreadable> {
         formats::read(self.stored.schema_type, &self.stored.text, &borrowed(&self.references), Reading::Stored, profile)
     }
@@ -301,7 +302,7 @@ mod tests {
     }
 
     #[test]
-    fn versions_are_kept_while_the_history_goes_on() {
+    fn version_cache_is_cleared_when_the_latest_version_contradicts_it() {
         let mut texts = Texts::default();
         let mut kept = |latest: Stored| -> Vec<(i64, i64)> {
             texts.keep(&latest);
@@ -314,7 +315,7 @@ mod tests {
     }
 
     #[test]
-    fn only_versions_of_the_latest_ones_group_are_compared() {
+    fn only_versions_in_the_latest_compatibility_group_are_compared() {
         let resolved = |version: i64, major: Option<&str>| {
             let properties = major.map(|major| ("major".to_owned(), major.to_owned())).into_iter().collect();
             let stored = Stored { properties, ..stored(version, version) };

@@ -68,7 +68,7 @@ fn selects(selector: &NamespaceSelector, labels: &Labels) -> bool {
         })
 }
 
-/// A wildcard reaches into another context only if the pattern starts with one.
+/// Whether a rule's patterns match a subject. A wildcard matches in another context only if the pattern names one.
 fn covers(rule: &AccessRule, context: Option<&str>, subject: &str) -> bool {
     let relative = match context {
         Some(context) => subject.strip_prefix(&format!(":.{context}:")),
@@ -116,7 +116,7 @@ mod tests {
     #[case::not_allowed(json!({"resources": ["SchemaConsumer"]}), false)]
     #[case::other_subject(json!({"subjects": ["bank.*"], "resources": ["SchemaConsumer"], "allow": {"block": true}}), false)]
     #[case::other_namespace(json!({"namespaceSelector": {"matchLabels": {"team": "x"}}, "resources": ["SchemaConsumer"], "allow": {"block": true}}), false)]
-    fn blocking_needs_an_explicit_grant(#[case] mut rule: Value, #[case] expected: bool) {
+    fn consumer_may_block_only_if_an_access_rule_grants_it(#[case] mut rule: Value, #[case] expected: bool) {
         rule.as_object_mut().unwrap().entry("namespaceSelector").or_insert(json!({}));
         let labels = Labels::from([("team".into(), "billing".into())]);
         assert_eq!(allows_blocking(&[serde_json::from_value(rule).unwrap()], None, &labels, "shop.a"), expected);
@@ -146,7 +146,11 @@ mod tests {
     #[case::soft(json!({}), |it: &mut Request| it.deletion = AnyDeletionPolicy::SoftDelete, None)]
     #[case::hard(json!({}), |it: &mut Request| it.deletion = AnyDeletionPolicy::HardDelete, value("deletionPolicy: HardDelete"))]
     #[case::overrides(json!({}), |it: &mut Request| it.overrides = true, value("spec.override"))]
-    fn a_rule_decides(#[case] mut rule: Value, #[case] edit: fn(&mut Request), #[case] expected: Option<Denied>) {
+    fn access_rule_permits_or_denies_a_request(
+        #[case] mut rule: Value,
+        #[case] edit: fn(&mut Request),
+        #[case] expected: Option<Denied>,
+    ) {
         rule.as_object_mut().unwrap().entry("namespaceSelector").or_insert(json!({}));
         let mut request = Request { subjects: vec!["shop.a".into()], ..Request::default() };
         edit(&mut request);

@@ -20,7 +20,7 @@ pub trait Managed: kube::Resource<DynamicType = ()> {
 
     fn registry_ref(&self) -> &RegistryRef;
 
-    /// The permissions that it needs, besides its own subject.
+    /// The permissions that the resource needs, besides access to its own subject.
     fn request(&self, subject: &Subject) -> Request;
 }
 

@@ -13,7 +13,8 @@ impl Env {
         context_of(&self.resources.registry(&object.registry(reference))?.0.as_ref().ok()?.spec).map(str::to_owned)
     }
 
-    /// A Schema keeps the subject that it has registered. A name from a ConfigMap is unknown until it is reconciled.
+    /// A Schema's claim. Once registered, it keeps its subject. A subject derived from a ConfigMap is unknown until the
+    /// first reconcile.
     pub fn schema_claimant(&self, cached: &CachedSchema) -> Claimant {
         let schema: &Schema = cached;
         let (key, reference) = (key_of(schema), &schema.spec.registry_ref);
@@ -59,7 +60,7 @@ impl Env {
         Some(self.claimants(wanted, &claim.subject, &self.registry_id_at(&claim.registry)?))
     }
 
-    /// A resource without access is not in conflict; it is denied later.
+    /// Whether a resource owns its subject. One without access is never in conflict; it gets AccessDenied later.
     pub fn claim(&self, kind: ManagedKind, key: &ObjectKey) -> Claim {
         match self.rivals(kind, key, kind).as_deref() {
             Some([owner, others @ ..]) if others.contains(key) => Claim::Conflict { owner: name_for(owner, key) },
@@ -93,7 +94,7 @@ impl Env {
     }
 }
 
-/// A unique claim that is not a valid subject.
+/// A placeholder for an unknown subject name. It is unique and invalid, so it conflicts with no other claim.
 fn unnamed(key: &ObjectKey) -> String {
     format!("\0{}/{}", key.namespace, key.name)
 }

@@ -1,4 +1,4 @@
-//! The consumers of each subject, and the work that is due for them. Pure: fed by the watches.
+//! An index of the consumers of each subject, and of those that must be checked again. Pure: fed by the watches.
 
 use std::collections::HashMap;
 use std::hash::{DefaultHasher, Hash, Hasher};
@@ -11,26 +11,26 @@ use super::ownership::{Claimant, Ownership};
 use crate::api::{Enforcement, SchemaConsumer, WaitingChange, condition, find_condition};
 use crate::reconcile::{ObjectKey, key_of};
 
-/// The consumers that hold one Schema's change.
+/// The consumers that block one Schema's change.
 pub type Holders = HashMap<ObjectKey, WaitingChange>;
 
 #[derive(Default)]
 pub struct ConsumerIndex {
-    /// Consumers do not compete for a subject, so this only finds them.
+    /// Finds consumers by subject. Unlike Schemas, they do not compete for ownership.
     pub subjects: Ownership,
     /// The ConfigMaps, Schemas and subjects that consumers use.
     pub uses: Dependencies,
     stamps: HashMap<ObjectKey, u64>,
     /// When the last result of a consumer became outdated.
     outdated: HashMap<ObjectKey, Instant>,
-    /// By Schema. There is no entry before this process has reconciled a held Schema.
+    /// The blocking consumers by Schema. A blocked Schema has no entry until this process has reconciled it.
     holders: HashMap<ObjectKey, Holders>,
-    /// By subject: until when a deleted blocking consumer may still be created again.
+    /// By subject: the deadline for a deleted blocking consumer to be recreated.
     expected: HashMap<String, Instant>,
 }
 
 impl ConsumerIndex {
-    /// Adds or updates a consumer. Returns the subjects whose producers have to judge it again.
+    /// Adds or updates a consumer. Returns the subjects whose Schemas must check it again.
     pub fn set(&mut self, consumer: &SchemaConsumer, claimant: Claimant) -> Vec<String> {
         let (key, stamp) = (key_of(consumer), stamp(consumer));
         if self.stamps.get(&key) == Some(&stamp) && self.subjects.claimant(&key) == Some(&claimant) {
@@ -87,7 +87,7 @@ impl ConsumerIndex {
         self.outdated.remove(key)
     }
 
-    /// Records which consumers hold a Schema's change. Returns those for which that is news.
+    /// Records which consumers block a Schema's change. Returns the consumers whose entry changed.
     pub fn set_holders(&mut self, schema: &ObjectKey, now: Holders) -> Vec<ObjectKey> {
         let before = self.holders.remove(schema).unwrap_or_default();
         let changed = now.keys().chain(before.keys()).filter(|key| now.get(key) != before.get(key)).cloned().collect();
@@ -102,7 +102,8 @@ impl ConsumerIndex {
     }
 }
 
-/// Changes whenever a verdict on the consumer may change. Status stands in for its ConfigMap, references and versions.
+/// A hash that changes whenever the verdict on the consumer may change. Its status represents its ConfigMap, references
+/// and versions.
 pub fn stamp(consumer: &SchemaConsumer) -> u64 {
     let mut hasher = DefaultHasher::new();
     (&consumer.metadata.uid, consumer.metadata.generation).hash(&mut hasher);

@@ -66,7 +66,8 @@ impl Env {
         }
     }
 
-    /// Only rules that the consumer's team cannot write count: the producer's, and those of cluster-scoped resources.
+    /// Whether an access rule lets `namespace` block changes. Only rules that the consumer's team cannot edit count:
+    /// those of the producer's registry resource and of ClusterSchemaRegistries.
     fn grants_blocking(&self, registry: &SchemaRegistry, namespace: &str, subject: &str) -> bool {
         let Some(namespace) = self.resources.namespace(namespace) else { return false };
         let grants = |it: &SchemaRegistry| {

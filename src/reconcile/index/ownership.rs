@@ -115,10 +115,10 @@ impl Ownership {
     }
 }
 
-/// The name of an owner in another namespace.
+/// Replaces the owner's name in messages if the owner is in another namespace.
 pub const FOREIGN_OWNER: &str = "a resource in another namespace";
 
-/// Does not reveal names from another namespace.
+/// The owner's name as `reader` may see it. A name in another namespace is hidden.
 pub fn name_for(owner: &ObjectKey, reader: &ObjectKey) -> String {
     if owner.namespace == reader.namespace { owner.name.clone() } else { FOREIGN_OWNER.to_owned() }
 }
@@ -162,7 +162,7 @@ mod tests {
     }
 
     #[test]
-    fn the_oldest_owns_the_subject_and_the_next_takes_over() {
+    fn oldest_resource_owns_the_subject_until_it_is_removed() {
         let mut all = Ownership::default();
         assert_eq!(all.set(claimant("shop", "young", 20)), []);
         assert_eq!(all.set(claimant("shop", "old", 10)), [key("shop", "young")]);
@@ -173,7 +173,7 @@ mod tests {
     }
 
     #[test]
-    fn of_two_made_in_one_second_the_smaller_uid_owns() {
+    fn smaller_uid_wins_when_creation_times_are_equal() {
         let mut all = Ownership::default();
         all.set(claimant("shop", "b", 10));
         all.set(claimant("shop", "a", 10));
@@ -181,7 +181,7 @@ mod tests {
     }
 
     #[test]
-    fn another_namespace_is_not_named() {
+    fn conflict_hides_the_name_of_an_owner_in_another_namespace() {
         let mut all = Ownership::default();
         all.set(claimant("a", "mine", 10));
         all.set(claimant("b", "mine", 20));
@@ -190,7 +190,7 @@ mod tests {
     }
 
     #[test]
-    fn subjects_of_two_registries_do_not_meet() {
+    fn same_subject_in_two_registries_is_not_a_conflict() {
         let mut all = Ownership::default();
         all.set(claimant("a", "mine", 10));
         all.set(claimant("b", "mine", 20));
@@ -208,7 +208,7 @@ mod tests {
     }
 
     #[test]
-    fn a_list_forgets_what_it_does_not_hold() {
+    fn retain_drops_the_claims_of_unlisted_objects() {
         let mut all = Ownership::default();
         all.set(claimant("shop", "old", 10));
         all.set(claimant("shop", "young", 20));
@@ -217,7 +217,7 @@ mod tests {
     }
 
     #[test]
-    fn who_shares_a_name_may_gain_or_lose_it_when_two_registries_turn_out_to_be_one() {
+    fn contested_lists_resources_that_claim_the_same_subject_name() {
         let mut claims = Ownership::default();
         claims.set(claimant("a", "orders", 1));
         claims.set(Claimant { subject: "payments-value".into(), ..claimant("a", "payments", 1) });
@@ -227,7 +227,7 @@ mod tests {
     }
 
     #[test]
-    fn a_claim_that_did_not_change_wakes_nobody() {
+    fn unchanged_claim_requeues_no_other_resource() {
         let mut all = Ownership::default();
         all.set(claimant("shop", "old", 10));
         all.set(claimant("shop", "young", 20));

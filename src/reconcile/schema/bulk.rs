@@ -15,13 +15,13 @@ use crate::reconcile::{Claim, Env, key_of, subject_of};
 use crate::registry::{Implementation, RegistryError, Stored};
 use crate::schema::{CanonicalForm, Fingerprint, Subject};
 
-/// Fewer Schemas are reconciled in full within seconds anyway.
+/// Below this number of Schemas, a full reconcile of each takes only seconds, so no bulk read is made.
 const MIN_SCHEMAS: usize = 200;
 const PAGE: usize = 256;
 /// For how long a listing counts as current.
 const MAX_AGE: Duration = Duration::from_secs(30);
 
-/// Succeeds if the status is still true. A level changed on the subject itself is found by the first drift check.
+/// Returns Some if the bulk read confirms the status. A changed subject level is left to the first drift check.
 pub async fn verify(schema: &Schema, env: &Env) -> Option<()> {
     let (key, subject) = (key_of(schema), subject_of(schema)?);
     let status = verifiable_status(schema).filter(|_| env.paused_by(schema, &schema.spec.registry_ref).is_none())?;
@@ -221,7 +221,7 @@ mod tests {
     #[case::smaller_pages_for_large_schemas(MIN_SCHEMAS, 100, 64, (100, 4))]
     #[case::no_page_is_small_enough(MIN_SCHEMAS, 100, 1, (0, 4))]
     #[tokio::test]
-    async fn paging_adapts_to_the_registry(
+    async fn bulk_listing_adapts_to_the_number_and_size_of_schemas(
         #[case] schemas: usize,
         #[case] subjects: usize,
         #[case] largest: usize,

@@ -12,10 +12,10 @@ use crate::reconcile::{Env, ObjectState};
 use crate::registry::Stored;
 use crate::schema::{CanonicalForm, Subject, TextError, Version, is_plainly_another_type};
 
-/// A longer text is parsed on a blocking thread.
+/// The longest text, in bytes, that is parsed on the async thread. Longer ones use a blocking thread.
 const PARSE_IN_PLACE: usize = 16 * 1024;
 
-/// The form of the spec's text, without references.
+/// The canonical form of the spec's text, without references. Cached in `state`.
 pub async fn form_of(
     spec: &SchemaSpec,
     text: &str,
@@ -41,7 +41,7 @@ pub async fn form_of(
     form
 }
 
-/// The form of a text alone.
+/// The canonical form of a text, without references.
 pub async fn read_form(schema_type: SchemaType, text: &str, env: &Env) -> Result<CanonicalForm, TextError> {
     if text.len() <= PARSE_IN_PLACE {
         return CanonicalForm::read(schema_type, text);
@@ -49,7 +49,7 @@ pub async fn read_form(schema_type: SchemaType, text: &str, env: &Env) -> Result
     let _few_at_once = env.parsers.acquire().await;
     let owned = text.to_owned();
     let parsed = tokio::task::spawn_blocking(move || CanonicalForm::read(schema_type, &owned)).await;
-    // Repeats a panicked parse here, where the panic is logged with the object's name.
+    // If the parse panicked, repeat it on this task, where the panic is logged with the object's name.
     parsed.unwrap_or_else(|_| CanonicalForm::read(schema_type, text))
 }
 

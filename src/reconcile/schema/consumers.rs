@@ -27,7 +27,7 @@ const BATCH: usize = 32;
 /// The number of consumers whose ConfigMaps and references are read at once.
 const CONCURRENCY: usize = 8;
 
-/// The consumers of a Schema's subject, each with the stamp of its spec.
+/// The consumers of a Schema's subject, each with a hash that changes when its verdict may change.
 pub fn find(schema: &Schema, subject: &Subject, session: &Session) -> Vec<(Consumer, u64)> {
     let all = session.env.consumers(subject.without_default_context(), &session.registry_id());
     as_seen_by(schema, subject, session, all)
@@ -67,7 +67,7 @@ pub async fn of_candidate(
     }
 }
 
-/// Judges the latest version, which is the spec, against its predecessor. Makes no request while nothing has changed.
+/// Checks the latest version, which equals the spec, against its predecessor. Cached until an input changes.
 pub async fn of_latest(
     schema: &Schema,
     observed: &Observed,
@@ -145,7 +145,7 @@ pub async fn blocking(schema: &Schema, subject: &Subject, latest: Version, sessi
     Ok(valid)
 }
 
-/// None if the version or one of its references cannot be read.
+/// Loads a version with its references. None if any of them cannot be read.
 async fn version(session: &Session, subject: &Subject, version: Version, texts: &mut Texts) -> Result<Option<Source>> {
     let Some(stored) = history::stored(&session.connection, subject, version, texts).await? else { return Ok(None) };
     let references = references::resolve(&stored.subject, &stored.references, &session.connection, None).await?;
@@ -158,7 +158,7 @@ type Loaded = (Consumer, std::result::Result<Reader, Reason>);
 struct Loader<'a> {
     session: &'a Session,
     subject: &'a Subject,
-    /// The subject's versions, once a consumer has named one.
+    /// The subject's live versions. Read only once a consumer names a version number.
     live: Option<Vec<Version>>,
     /// The versions that consumers read with.
     registered: HashMap<i32, Stored>,
@@ -169,7 +169,8 @@ impl<'a> Loader<'a> {
         Loader { session, subject, live: None, registered: HashMap::new() }
     }
 
-    /// Fails if a blocking consumer cannot be read at the moment, because the change must not slip past it.
+    /// Loads a batch of consumers. Fails if a blocking one is temporarily unreadable, so that the change cannot bypass
+    /// it.
     async fn load(&mut self, batch: &[Consumer]) -> Result<Vec<Loaded>> {
         let unpack =
             |it: &Consumer| Some((it.clone(), self.session.env.resources.consumer(&it.key)?.0.as_ref().ok()?.unpack()));

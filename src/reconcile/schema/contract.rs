@@ -23,7 +23,7 @@ pub fn declared(spec: &SchemaSpec) -> Contract {
 /// One entry of a contract.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Entry {
-    /// `metadata` or `ruleSet`.
+    /// The top-level field: `metadata` or `ruleSet`.
     field: String,
     /// A key of that field, such as `tags` or `domainRules`.
     part: String,
@@ -32,7 +32,7 @@ pub struct Entry {
 }
 
 impl Entry {
-    /// Its name in `status.declaredEntries`.
+    /// A short hash that identifies the entry in `status.declaredEntries`.
     fn digest(&self) -> String {
         let path = format!("{}.{}.{}", self.field, self.part, self.name);
         Sha256::digest(path).iter().take(4).map(|byte| format!("{byte:02x}")).collect()
@@ -55,7 +55,7 @@ impl Entry {
         self.value["type"].as_str().filter(|_| self.is_rule())
     }
 
-    /// Its name in messages. Omits the value of a property, which may be sensitive.
+    /// The entry's name in messages. Omits the value of a property, which may be sensitive.
     pub fn describe(&self) -> String {
         let name = &self.name;
         match self.part.as_str() {
@@ -128,7 +128,7 @@ pub struct Difference {
     pub missing: Vec<Entry>,
     /// Stored with another value, or a rule in another position. Each has the stored value.
     pub changed: Vec<Entry>,
-    /// Stored in a declared part, and explained by neither the spec nor the current settings.
+    /// Stored in a part that the spec declares, but set by neither the spec nor the current settings.
     pub extra: Vec<Entry>,
 }
 
@@ -138,7 +138,7 @@ impl Difference {
         let (ours, mut theirs) = (entries(declared), entries(stored));
         let is_declared = |field: &Value, part| field.get(part).is_some() || *field == json!({});
         theirs.retain(|entry| declared.get(&entry.field).is_some_and(|field| is_declared(field, entry.part.clone())));
-        // An override replaces the declared value, so that value says nothing about a version.
+        // Skip entries that an `override…` setting replaces: their declared value never reaches a version.
         let compared: Vec<_> = ours.iter().filter(|entry| entry.find_in(&overrides).is_none()).collect();
         let mut difference = Difference::default();
         let mut previous: Option<(&str, usize)> = None;
@@ -173,7 +173,8 @@ impl Difference {
         self.entries().all(|entry| !entry.is_accepted_by(contracts))
     }
 
-    /// Drops the extra entries that a setting names, because it may have had that value earlier.
+    /// Drops the extra entries whose name is in a setting, because an earlier value of that setting may have added
+    /// them.
     pub fn ignore_outdated_settings(&mut self, settings: &Settings) {
         let named = [configured(settings, "default"), configured(settings, "override")].concat();
         self.extra.retain(|entry| entry.find_in(&named).is_none());
@@ -193,7 +194,7 @@ impl Difference {
         Difference { missing, changed: new(&self.changed), extra: new(&self.extra) }
     }
 
-    /// The way from the declared contract to the stored one.
+    /// The changes that turn the declared contract into the stored one.
     pub fn changes(&self) -> Changes {
         let described = |all: &[Entry]| all.iter().map(Entry::describe).collect();
         Changes { added: described(&self.extra), removed: described(&self.missing), changed: described(&self.changed) }
@@ -209,20 +210,21 @@ impl Difference {
     }
 }
 
-/// `status.declaredEntries`.
+/// The value of `status.declaredEntries` for a declared contract.
 pub fn record(declared: &Contract) -> Option<String> {
     (!declared.is_empty()).then(|| entries(declared).iter().map(Entry::digest).collect::<Vec<_>>().join(" "))
 }
 
-/// Those of `undeclared` that the applied version had too, and that its spec, of this `record`, did not declare.
+/// Keeps the `undeclared` entries that the applied version also had without its spec declaring them. `record` is that
+/// spec's `status.declaredEntries`.
 pub fn inherited(mut undeclared: Vec<Entry>, applied: &Contract, record: &str) -> Vec<Entry> {
     let applied = entries(applied);
     undeclared.retain(|entry| entry.find_in(&applied).is_some() && !record.contains(&entry.digest()));
     undeclared
 }
 
-/// The entries of `stored` that the spec neither declares nor clears. A setting that names a property or rule supplies
-/// it instead.
+/// The entries of `stored` that the spec neither declares nor clears. Omits properties and rules that a setting
+/// supplies.
 pub fn undeclared(declared: &Contract, stored: &Contract, settings: &Settings) -> Vec<Entry> {
     let mut difference = Difference::of(declared, stored, settings);
     let tags: Vec<_> = difference.extra.extract_if(.., |entry| entry.part == "tags").collect();
@@ -232,7 +234,7 @@ pub fn undeclared(declared: &Contract, stored: &Contract, settings: &Settings) -
     all
 }
 
-/// Whether the spec says that there are no such entries at all.
+/// Whether the spec explicitly empties the part that contains this entry.
 pub fn is_cleared(declared: &Contract, entry: &Entry) -> bool {
     declared.get(&entry.field).is_some_and(|field| normalized(&field[&entry.part]).is_null())
 }

@@ -50,20 +50,20 @@ fn marked(difference: &Difference) -> String {
     json!({"ruleSet": {"encodingRules": [encrypt(json!({"encrypt.kms.key.id": "arn:k", "encrypt.kek.name": "o"}))]}}),
     "~e"
 )]
-fn only_declared_parts_are_compared(#[case] declared: Value, #[case] expected: &str) {
+fn only_declared_parts_of_a_contract_are_compared(#[case] declared: Value, #[case] expected: &str) {
     let defaults = json!({"defaultMetadata": {"properties": {"team": "x"}, "tags": {"id": ["B"]}}});
     assert_eq!(marked(&Difference::of(&contract(declared), &stored(), &settings(defaults))), expected);
 }
 
 #[test]
-fn an_overridden_value_is_not_compared() {
+fn property_set_by_override_metadata_is_not_compared() {
     let declared = contract(json!({"metadata": {"properties": {"a": "2", "team": "x"}}}));
     let overrides = settings(json!({"overrideMetadata": {"properties": {"a": "3"}}}));
     assert!(Difference::of(&declared, &stored(), &overrides).is_empty());
 }
 
 #[test]
-fn an_earlier_value_of_a_default_can_be_ignored() {
+fn property_from_an_earlier_default_metadata_value_can_be_ignored() {
     let declared = contract(json!({"metadata": {"properties": {"a": "1"}}}));
     let defaults = settings(json!({"defaultMetadata": {"properties": {"team": "y"}}}));
     let mut difference = Difference::of(&declared, &stored(), &defaults);
@@ -73,7 +73,7 @@ fn an_earlier_value_of_a_default_can_be_ignored() {
 }
 
 #[test]
-fn an_edit_undoes_only_what_another_client_changed() {
+fn difference_since_a_base_contains_only_external_changes() {
     let base = contract(json!({"metadata": {"properties": {"a": "0", "gone": "1", "team": "x"}}}));
     let declared = json!({"metadata": {"properties": {"a": "0", "gone": "1", "new": "1"}, "tags": {"k": ["K"]}}});
     let difference = Difference::of(&contract(declared), &stored(), &Settings::new());

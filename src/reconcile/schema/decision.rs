@@ -27,7 +27,7 @@ pub enum Plan {
     Normalize,
     /// Record the level in `status.override`, which must precede [`Plan::Override`].
     RecordOverride,
-    /// Record the consumers that `spec.override` passes, which must precede the write.
+    /// Record in status which blocking consumers `spec.override` bypasses. This must precede the write.
     RecordConsumers,
     /// Register an incompatible change under `spec.override`.
     Override(Change),
@@ -75,11 +75,11 @@ pub enum Wait {
     /// The registry resource does not exist yet.
     RegistryNotFound,
     RegistryAway(RegistryFailure),
-    /// A write of the level, or its read-back.
+    /// Writing the level failed, or the write has not been read back.
     Level(RegistryFailure),
-    /// A ConfigMap or a reference.
+    /// A ConfigMap or a reference is not available yet.
     Input(InputError),
-    /// Confirmation that the subject has lost its latest version.
+    /// The latest version seems to have disappeared; further reads must confirm that.
     Confirmation,
     /// The replica does not have the version yet.
     Replication,
@@ -184,12 +184,12 @@ pub enum RevertHindrance {
 }
 
 impl Plan {
-    /// Whether it asks for a step instead of being a result.
+    /// Whether the plan is a step to run, as opposed to a final result.
     pub(crate) fn is_step(&self) -> bool {
         matches!(self, Plan::Act(_) | Plan::SetLevel(_) | Plan::Normalize | Plan::Override(_)) || self.is_record()
     }
 
-    /// Whether its step is a status write, which ends the reconcile.
+    /// Whether the step is a status write, which ends the reconcile.
     pub(crate) fn is_record(&self) -> bool {
         matches!(self, Plan::RecordOverride | Plan::RecordConsumers)
     }

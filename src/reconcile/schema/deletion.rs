@@ -24,15 +24,15 @@ struct Observed {
     is_hard: bool,
     /// Whether the subject has live versions.
     is_live: bool,
-    /// The latest version or, for a hard delete, else the highest soft-deleted one.
+    /// The latest live version. For a hard delete without one, the highest soft-deleted version.
     version: Option<i64>,
     /// Whether that version is the one that the resource applied.
     is_applied: bool,
-    /// None if the reads contradict each other.
+    /// The schemas that reference the subject. None if the reads contradict each other.
     referrers: Option<Referrers>,
     /// The consumers with `enforcement: Block` that read or reference the subject.
     consumers: Vec<Consumer>,
-    /// Whether such a consumer was deleted so recently that it may be created again.
+    /// Whether a blocking consumer was deleted so recently that it may still be recreated.
     awaits_replacement: bool,
     /// Whether there may be consumers that the operator is not allowed to list.
     hides_consumers: bool,
@@ -47,7 +47,7 @@ enum Plan {
     Deleted,
     AlreadyDeleted,
     Write(Delete),
-    /// A node that replays its storage does not return the subject either.
+    /// Read again later, because a node that is still loading its storage also reports the subject as missing.
     ConfirmAbsence,
     Foreign(i64),
     Referenced,
@@ -259,7 +259,7 @@ mod tests {
         Plan::Write(Delete::Permanent)
     )]
     #[case::hidden_consumers_of_a_deleted_subject(Observed { hides_consumers: true, ..absent(10, false, None) }, Plan::AlreadyDeleted)]
-    fn the_first_matching_guard_decides(#[case] observed: Observed, #[case] expected: Plan) {
+    fn deletion_is_planned_by_the_first_matching_guard(#[case] observed: Observed, #[case] expected: Plan) {
         assert_eq!(plan(&observed), expected);
     }
 }

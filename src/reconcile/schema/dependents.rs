@@ -36,7 +36,7 @@ pub async fn broken(
     Ok(broken)
 }
 
-/// None if the dependent is not registered, or already references the schema in the spec.
+/// The cache key for one dependent. None if it is not registered, or already references the schema in the spec.
 fn query(dependent: &Schema, observed: &Observed, target: &Target) -> Option<Query> {
     let (status, subject) = (dependent.status.as_ref()?, subject_of(dependent)?);
     let used =

@@ -33,7 +33,7 @@ pub struct Outcome {
     pub registered: Option<Change>,
     /// The inputs of the comparison, in a dry run.
     pub compared: Option<Arc<evaluate::Work>>,
-    /// Held until the status is written, so that the writes in progress until then can share it.
+    /// The data-loss check. Kept until the status is written, so that concurrent writes can share it until then.
     pub check: Option<Arc<SharedCheck>>,
 }
 
@@ -52,7 +52,7 @@ pub async fn drive(schema: &Schema, env: &Arc<Env>, state: &mut ObjectState<Sche
     let plan = loop {
         observed.update(Update::Attempts(state.failed(&observed, Instant::now()), state.unread_write.is_some()));
         let plan = plan(&observed);
-        // A version is reported before the next one is registered.
+        // Write a registered version to status before registering another one.
         let is_second_write = state.shown.is_some() && matches!(plan, Plan::Act(Step::Register(_)) | Plan::Override(_));
         if !plan.is_step() || plan.is_record() || is_second_write || steps == STEPS {
             break plan;
@@ -77,7 +77,7 @@ pub async fn drive(schema: &Schema, env: &Arc<Env>, state: &mut ObjectState<Sche
     for update in review(schema, &before, &observed, (&plan, registered), &target, state).await {
         observed.update(update);
     }
-    // The form is as large as the text. For a ConfigMap it also shows whether the text changed.
+    // Free the canonical form, which is as large as the text. With a ConfigMap it is needed to detect edits.
     state.form.take_if(|_| matches!(plan, Plan::InSync(_)) && schema.spec.schema_from.is_none());
     // Versions stay cached only while a change is pending.
     if observed.judged.is_none() {
@@ -96,7 +96,7 @@ pub async fn drive(schema: &Schema, env: &Arc<Env>, state: &mut ObjectState<Sche
     }
 }
 
-/// Reads what only the report needs. After an error, the next reconcile retries.
+/// Reads the data that only the status needs. After an error, the next reconcile retries.
 async fn review(
     schema: &Schema,
     before: &SchemaStatus,
@@ -145,8 +145,8 @@ async fn evaluate_in_sync(
     evaluate::evaluate_latest(observed, target, state).await.ok()
 }
 
-/// Judges the last change against its consumers: after a write that another reconcile sent, and for as long as status
-/// names a consumer, which may be updated.
+/// Checks the last registered change against the consumers. Runs after a write from an earlier reconcile is confirmed,
+/// and for as long as status names a consumer, because that consumer may be updated.
 async fn consumers_in_sync(
     schema: &Schema,
     observed: &Observed,

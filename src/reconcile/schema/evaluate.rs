@@ -27,7 +27,8 @@ const ABOUT_DATA: [Code; 4] = [Code::RenameWithoutAlias, Code::FullNameChanged, 
 /// The level of one comparison, and whether only the operator enforces it.
 type Demand = (Level, bool);
 
-/// Evaluates the declared levels that the registry does not enforce, up to the first that fails; then the registry's.
+/// Evaluates the candidate at each declared level that the registry does not enforce, stopping at the first failure,
+/// and then at the registry's level.
 pub async fn evaluate(observed: &Observed, target: &Target, state: &mut SchemaState) -> Result<Update> {
     let enforced = observed.known_level().unwrap_or(Level::None);
     for (level, declarer) in observed.settings.levels.required.iter().filter(|it| !enforced.implies(it.0)).cloned() {
@@ -53,7 +54,8 @@ fn effective(observed: &Observed) -> Demand {
     (observed.judged_level().unwrap_or(Level::None), false)
 }
 
-/// A rejected change is reconciled on every drift tick, so its result is cached.
+/// Evaluates the candidate at one level. The result is cached, because a rejected change is retried at every drift
+/// check.
 async fn cached(demand: Demand, observed: &Observed, target: &Target, state: &mut SchemaState) -> Result<Evaluation> {
     let history = target.history(&mut state.texts).await?;
     let (candidate, profile) = (observed.spec.fingerprint.clone().ok(), profile(target).name);
@@ -138,8 +140,8 @@ pub async fn why_invalid(target: &Target) -> Option<String> {
     target.session.blocking(read).await.flatten()
 }
 
-/// The first name that the candidate uses but does not define. A URL counts if the latest version has references, or on
-/// Apicurio, which never fetches one.
+/// The first name that the candidate uses but does not define. A URL counts as undefined if the latest version has
+/// references (`refers`), or on Apicurio, which never fetches URLs.
 pub async fn undefined(target: &Target, refers: bool) -> Result<Option<String>> {
     let (schema_type, text) = (target.candidate.schema_type, target.candidate.text.clone());
     let profile = profile_or_confluent(target);
@@ -176,7 +178,7 @@ impl Work {
     pub fn evaluate(&self) -> Evaluation {
         let mut evaluation = self.evaluate_with(self.profile);
         if !self.profile.judges(self.schema_type) {
-            // This release has no LENIENT policy for hints to suggest.
+            // Use Confluent 7.9's rules, so that no hint suggests the LENIENT policy, which that release lacks.
             let mut estimate = self.evaluate_with(&CONFLUENT_7_9);
             (evaluation.violations, evaluation.order) = (estimate.violations, estimate.order);
             if self.schema_type != SchemaType::Protobuf {
@@ -213,7 +215,7 @@ impl Work {
         });
         let causes = assessment.findings.into_iter().filter(|one| !one.violation.difference.is_duplicate());
         let mut violations: Vec<Explained> = causes.map(explained).collect();
-        // The author has to know if no other schema would pass either.
+        // Tell the author if the existing versions conflict with each other, so that no schema could pass.
         if let Some(first) = violations.first_mut().filter(|_| level.is_transitive())
             && let Some(frozen) = advice::frozen(level, &self.history.parse_all(profile), profile, policy)
         {
@@ -323,10 +325,7 @@ mod tests {
     #[case::retyped("string id = 1; string note = 2;", &[Code::ValuesMayNotFit])]
     #[case::reused("string total = 1; string note = 2;", &[Code::NumberReused])]
     #[case::moved_into_a_oneof("oneof which { int32 id = 1; string note = 2; }", &[Code::ValuesMayNotFit])]
-    fn what_a_change_of_protobuf_does_to_data_is_advised_on_whatever_the_registry_thinks_of_it(
-        #[case] new: &str,
-        #[case] expected: &[Code],
-    ) {
+    fn protobuf_advice_is_given_even_if_the_registry_rules_are_unknown(#[case] new: &str, #[case] expected: &[Code]) {
         let message = |fields: &str| format!("syntax = \"proto3\"; message Order {{ {fields} }}");
         let (old, new) = (message("int32 id = 1; string note = 2;"), message(new));
         let evaluation = work(SchemaType::Protobuf, &[&old], &new).evaluate();
@@ -335,7 +334,7 @@ mod tests {
         let codes: Vec<Code> = evaluation.advice.iter().map(|advice| advice.code).collect();
         assert_eq!(codes, expected, "{:#?}", evaluation.advice);
     }
-    /// Versions with a field b of int, without it, and with one of string.
+    /// Field `b` is an int in version 1, absent from version 2 and a string in version 3.
     #[rstest]
     #[case::latest_only(Level::Backward, UpgradeOrder::AnyOrder, None)]
     #[case::all(
@@ -343,7 +342,7 @@ mod tests {
         UpgradeOrder::Coordinated,
         Some("version 3 already has this violation; fix it too, or set BACKWARD for the subject")
     )]
-    fn what_older_versions_break_counts_and_is_not_blamed_on_the_change(
+    fn hint_names_an_existing_version_that_has_the_same_violation(
         #[case] level: Level,
         #[case] order: UpgradeOrder,
         #[case] hint: Option<&str>,

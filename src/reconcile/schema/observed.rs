@@ -38,7 +38,7 @@ pub struct Observed {
     pub reverts: Vec<Time>,
     pub registry_name: String,
     pub registry: RegistryView,
-    /// The time left for a stricter level of the same apply to arrive.
+    /// How much longer to wait in case the same apply sets a stricter level.
     pub may_be_tightened: Option<Duration>,
     pub config: ConfigView,
     /// The error for an undefined name in a spec that is not registered yet.
@@ -91,7 +91,7 @@ pub struct ConsumerVerdicts {
 }
 
 impl Consumers {
-    /// The consumers that hold the change, unless an override passes them.
+    /// The consumers that block the change, unless an override bypasses them.
     pub(crate) fn blocking(&self) -> impl Iterator<Item = &Affected> + Clone {
         self.verdicts.iter().flat_map(|it| &it.affected).filter(|it| it.blocks())
     }
@@ -111,9 +111,9 @@ pub struct Provenance {
     pub(crate) epoch: Option<String>,
     /// The latest version according to the stored status.
     pub(crate) last_read: Option<Version>,
-    /// For how long reads have returned an older latest version than that.
+    /// For how long reads have returned a latest version older than `last_read`.
     pub(crate) regressed_for: Option<Duration>,
-    /// The candidate of a status that was written while a change was under way.
+    /// The candidate's fingerprint, if the stored status was written while a change was in progress.
     pub(crate) interrupted: Option<Fingerprint>,
     pub(crate) former: FormerFingerprints,
 }
@@ -123,7 +123,7 @@ pub struct Provenance {
 pub(crate) struct FormerFingerprints {
     pub spec: Option<Fingerprint>,
     pub latest: Option<Fingerprint>,
-    /// The current fingerprint of the last applied spec, and the former one that status keeps in its place.
+    /// The last applied spec's current fingerprint, and the old one that status stores instead.
     pub kept: Option<(Fingerprint, Fingerprint)>,
 }
 
@@ -135,7 +135,7 @@ pub struct ContractState {
     pub(crate) lost: Difference,
     /// `status.declaredEntries`. None if the applied spec had no contract, or the CRD lacks the field.
     pub(crate) recorded: Option<String>,
-    /// The value of that field for the current spec.
+    /// The value that `status.declaredEntries` would have for the current spec.
     pub(crate) declared: Option<String>,
     /// The entries of the latest version that the next one keeps without declaring them.
     pub(crate) undeclared: Vec<Entry>,
@@ -145,7 +145,7 @@ pub struct ContractState {
 #[derive(Clone, Debug, Default)]
 pub struct SettingsState {
     pub(crate) levels: Levels,
-    /// The source of the required level that the change does not pass.
+    /// The resource that declares the level which the change violates.
     pub(crate) required_by: Option<Declarer>,
     /// Whether the latest version has to be registered again, normalized.
     pub(crate) normalize_due: bool,
@@ -172,7 +172,8 @@ pub struct Levels {
     pub owner: Option<Declarer>,
     /// Declared levels that the registry does not enforce. The operator does.
     pub required: Vec<(Level, Declarer)>,
-    /// `spec.compatibility`, if it has to be written; the request that writes it; and why it cannot be written.
+    /// `spec.compatibility`, if it still has to be written. `step` is that request, and `error` is why it cannot be
+    /// sent.
     pub due: Option<Level>,
     pub step: Option<crate::reconcile::settings::Step>,
     pub error: Option<RegistryFailure>,
@@ -202,7 +203,7 @@ pub struct Inputs {
     pub(crate) error: Option<InputError>,
     /// How long that error has lasted.
     pub(crate) error_age: Duration,
-    /// The time left for referenced Schemas of the same apply to arrive.
+    /// How much longer to wait for referenced Schemas from the same apply.
     pub(crate) settling: Option<Duration>,
     pub(crate) config_map_version: Option<String>,
     pub(crate) declared: Vec<Declared>,
@@ -210,10 +211,10 @@ pub struct Inputs {
     pub(crate) resolved: Option<Vec<ReferenceStatus>>,
     /// Whether requests with this text keep timing out, so that it is no longer sent.
     pub(crate) times_out: bool,
-    /// The time until it is sent again all the same. None if it never is.
+    /// The time until the text is sent again despite its timeouts. None if it is never sent again.
     pub(crate) timeout_pause: Option<Duration>,
     pub(crate) has_unsupported_draft: bool,
-    /// The format as which the registry has, or would store, the same text.
+    /// Another format in which the registry already stores, or would store, the same text.
     pub(crate) type_clash: Option<SchemaType>,
     /// None if the dependents were not evaluated.
     pub(crate) broken_dependents: Option<Vec<BrokenDependent>>,
@@ -297,7 +298,7 @@ pub struct SubjectSnapshot {
     pub latest: Option<Latest>,
     /// The version that equals the spec, if that is not the latest.
     pub spec_at: Option<Version>,
-    /// Whether a lagging node served the latest version: the lookup found the spec as a newer one.
+    /// Whether the latest version came from a lagging node: the lookup found the spec at a higher version.
     pub lags: bool,
     /// Whether the last applied version still exists with the same content.
     pub applied_is_there: bool,
@@ -402,7 +403,7 @@ impl Inputs {
 }
 
 impl Latest {
-    /// Whether the registry takes it for the spec.
+    /// Whether the registry considers this version equal to the spec.
     pub(crate) fn is_spec(&self) -> bool {
         self.sameness != Sameness::Other
     }
@@ -483,7 +484,7 @@ impl Observed {
         })
     }
 
-    /// Whether status has that record, whichever consumers it lists.
+    /// Whether status has the record from `override_journal`, ignoring its list of consumers.
     pub(crate) fn has_override_journal(&self) -> bool {
         let without_consumers =
             |it: OverrideStatus| OverrideStatus { consumers: Vec::new(), consumer_count: None, ..it };
@@ -506,8 +507,8 @@ impl Observed {
             && self.latest().is_some_and(|latest| latest.schema_type != self.spec.schema_type)
     }
 
-    /// Whether `spec.override` names the pending change. The latest version has several fingerprints: that of the
-    /// spec that registered it, and that of the stored text, which is all that `plan` knows.
+    /// Whether `spec.override` names the pending change. It may identify the latest version by the fingerprint of the
+    /// spec that registered it, or by that of the stored text, which is the only one that the `plan` command knows.
     pub(crate) fn is_overridden(&self) -> bool {
         let Some((request, (_, replaced))) = self.settings.requested_override.as_ref().zip(self.override_pair()) else {
             return false;

@@ -22,7 +22,7 @@ pub fn in_progress(status: &SchemaStatus) -> Option<&OverrideStatus> {
 pub const FOREIGN_LEVEL: &str =
     "spec.override cannot bypass a SubjectConfig in another namespace; ask its owner to change the level";
 
-/// Without a ClusterSchemaRegistry's rule that grants it, a team cannot override another namespace's level.
+/// Denies an override of a level that another namespace's SubjectConfig sets, unless a ClusterSchemaRegistry allows it.
 pub fn denial(schema: &Schema, session: &Session) -> Option<RegistryFailure> {
     let key = key_of(schema);
     schema.spec.breaking_change.as_ref()?;
@@ -31,7 +31,7 @@ pub fn denial(schema: &Schema, session: &Session) -> Option<RegistryFailure> {
     (!is_granted).then(|| RegistryFailure::permanent(Reason::AccessDenied, FOREIGN_LEVEL.to_owned()))
 }
 
-/// Returns whether it wrote the level. The register request that follows is the read-back.
+/// Lowers the level to NONE, and returns whether it wrote. The following register request serves as the read-back.
 pub async fn lower(
     session: &Session,
     subject: &Subject,
@@ -50,7 +50,8 @@ pub async fn lower(
     }
 }
 
-/// Succeeds once the record may leave status. `was_lowered` says that the registry has just accepted NONE.
+/// Restores the level. Succeeds once the record can be removed from status. `was_lowered` is true if the registry has
+/// just accepted NONE.
 pub async fn restore(
     session: &Session,
     subject: &Subject,
@@ -64,7 +65,7 @@ pub async fn restore(
         let (task, late_writes) = (Task::of(session, subject, goal), &session.env.late_writes);
         let result = async {
             let assessment = task.assess(&mut state.settings).await?;
-            // A node that lags does not show NONE yet.
+            // A lagging node may not show NONE yet, so keep the record open and check again.
             if state.journal == Journal::Inherited || (was_lowered && assessment.changes.config.is_none()) {
                 late_writes.expect(subject.as_str());
                 state.journal = Journal::Open;

@@ -185,7 +185,7 @@ fn awaiting_readback(observed: &Observed) -> Option<Plan> {
     failed.or_else(|| (lags || unread).then_some(Plan::Wait(Wait::Readback)))
 }
 
-/// The latest version is older than at the last read. A node that lags looks the same, so nothing is done yet.
+/// The latest version is older than at the last read. Wait, because a lagging node gives the same result.
 fn went_backwards(observed: &Observed) -> Option<Plan> {
     (observed.provenance.regressed_for? < READBACK_TIMEOUT).then_some(Plan::Wait(Wait::Confirmation))
 }
@@ -227,8 +227,8 @@ fn in_sync(observed: &Observed) -> Option<Plan> {
     }
 }
 
-/// The last applied version was deleted; `Revert` registers it again. Waits first,
-/// because a lagging node looks the same.
+/// The last applied version was deleted; `driftPolicy: Revert` registers it again. Waits first, because a lagging node
+/// gives the same result.
 fn version_missing(observed: &Observed) -> Option<Plan> {
     let applied = observed.last_applied.as_ref()?;
     if observed.reading()?.applied_is_there {
@@ -292,8 +292,8 @@ fn not_adopted(observed: &Observed) -> Option<Plan> {
     }
 }
 
-/// The edited spec would undo changes of an external latest version. An older version that could never become the
-/// latest is left to [`rollback`].
+/// The edited spec would undo changes in a latest version from another client. If the spec is an older version that
+/// cannot become the latest, [`rollback`] reports that instead.
 fn overwrites_foreign(observed: &Observed) -> Option<Plan> {
     let applied = observed.last_applied.as_ref()?.version;
     let latest = observed.latest()?.version;
@@ -388,7 +388,8 @@ fn passes_so_far(observed: &Observed) -> bool {
     !observed.engine_refuses() && observed.answer.as_ref().is_none_or(|it| matches!(it, Answer::WouldTake))
 }
 
-/// Missing rights do not mean that there are no consumers. A change that a reader of the latest version survives goes ahead.
+/// The operator may not list consumers, so some may exist. Wait if the change would break a reader of the latest
+/// version.
 fn consumers_hidden(observed: &Observed, _: Change) -> Option<Plan> {
     let must_wait = observed.consumers.are_hidden && observed.consumers.is_risky() && passes_so_far(observed);
     must_wait.then_some(Plan::Wait(Wait::Consumers))
@@ -403,7 +404,7 @@ fn check_before_consumers(observed: &Observed, change: Change) -> Option<Plan> {
     asks.then_some(Plan::Act(Step::Check(change)))
 }
 
-/// The change breaks a consumer with `enforcement: Block`. `spec.override` passes it, once status records that.
+/// The change breaks a consumer with `enforcement: Block`. `spec.override` bypasses it, once status records that.
 fn breaks_consumers(observed: &Observed, _: Change) -> Option<Plan> {
     observed.consumers.blocking().next().filter(|_| passes_so_far(observed))?;
     if !(observed.is_overridden() && observed.is_pending()) {
@@ -479,7 +480,7 @@ fn may_be_tightened(observed: &Observed, change: Change) -> Option<Plan> {
     (!passes_all || observed.consumers.is_risky()).then_some(Plan::Wait(Wait::Grace { left }))
 }
 
-/// An error for this candidate is retried, then stalls. A changed schema type is a known cause.
+/// A registry error for this candidate is retried, then stalls. If the schema type changed, that is reported instead.
 fn failed(observed: &Observed, failed: &Failed) -> Plan {
     if let Some(refused) = another_type(observed) {
         return refused;

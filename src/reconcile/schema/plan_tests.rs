@@ -434,12 +434,12 @@ fn regressed(seconds: u64) -> impl FnOnce(&mut Observed) {
 #[case::input_missing_at_first(given().with(input_error(29)), Plan::Wait(Wait::Input(no_config_map())))]
 #[case::input_missing(given().with(input_error(30)), blocked(Blocked::Input(no_config_map())))]
 #[case::references_may_still_change(given().with(|it| it.inputs.settling = Some(Duration::from_secs(3))), GRACE)]
-#[case::latest_went_backwards(in_sync().with(regressed(9)), Plan::Wait(Wait::Confirmation))]
-#[case::latest_stayed_back(in_sync().with(regressed(10)), Plan::InSync(InSync::Latest))]
+#[case::older_latest_version_awaits_confirmation(in_sync().with(regressed(9)), Plan::Wait(Wait::Confirmation))]
+#[case::older_latest_version_is_confirmed(in_sync().with(regressed(10)), Plan::InSync(InSync::Latest))]
 #[case::undefined_name(changed().with(|it| it.undefined = Some("Money".into())), Plan::Refused(Refused::Undefined("Money".into())))]
 #[case::text_exists_in_another_format(given().with(|it| it.inputs.type_clash = Some(SchemaType::Json)), Plan::Refused(Refused::TypeClash(SchemaType::Json)))]
 #[case::text_keeps_timing_out(changed().with(|it| it.inputs.times_out = true), blocked(Blocked::TimesOut))]
-fn overrides_levels_and_inputs(#[case] given: Scenario, #[case] expected: Plan) {
+fn planner_handles_overrides_levels_and_inputs(#[case] given: Scenario, #[case] expected: Plan) {
     assert_eq!(given.plan(), expected);
 }
 
@@ -462,25 +462,25 @@ const GRACE: Plan = Plan::Wait(Wait::Grace { left: Duration::from_secs(3) });
         "the schema type changes from JSON to AVRO, and this registry keeps one type for a subject, whatever the level; register it as another subject".into()
     ))
 )]
-#[case::a_stricter_level_may_be_on_its_way(given().history([A]).spec(B).applied(A, 1).with(passes_some_levels), GRACE)]
-#[case::change_is_compared_by_our_own_check_first(
+#[case::change_waits_for_a_possible_stricter_level(given().history([A]).spec(B).applied(A, 1).with(passes_some_levels), GRACE)]
+#[case::engine_evaluates_a_change_first(
     given().history([A]).spec(B).applied(A, 1).engine(None), Plan::Act(Step::Judge(Change::Next))
 )]
-#[case::refused_by_our_own_check_the_registry_is_only_asked(
+#[case::engine_rejection_triggers_a_registry_check(
     given().history([A]).spec(B).applied(A, 1).engine(Some(EngineAnswer::Incompatible)), Plan::Act(Step::Check(Change::Next))
 )]
-#[case::refused_by_our_own_check_and_by_the_registry(
+#[case::rejected_by_the_engine_and_the_registry(
     given().history([A]).spec(B).applied(A, 1).engine(Some(EngineAnswer::Incompatible)).answer(incompatible()), refused()
 )]
-#[case::refused_by_our_own_check_only(
+#[case::rejected_by_the_engine_only(
     given().history([A]).spec(B).applied(A, 1).engine(Some(EngineAnswer::Incompatible)).answer(Answer::WouldTake),
     Plan::Refused(Refused::ByEngine)
 )]
-#[case::our_own_check_may_only_explain(
+#[case::engine_may_not_reject(
     given().history([A]).spec(B).applied(A, 1).engine(Some(EngineAnswer::Incompatible)).reading(|r| r.engine_binds = false),
     register(Change::Next)
 )]
-#[case::our_own_check_cannot_tell(
+#[case::engine_verdict_is_unknown(
     given().history([A]).spec(B).applied(A, 1).engine(Some(EngineAnswer::Unknown)), register(Change::Next)
 )]
 #[case::text_invalid(
@@ -491,27 +491,27 @@ const GRACE: Plan = Plan::Wait(Wait::Grace { left: Duration::from_secs(3) });
     given().with(|observed| observed.spec.subject = Err(SubjectError::Empty)),
     Plan::Refused(Refused::Subject(SubjectError::Empty.to_string()))
 )]
-#[case::text_unreadable_to_the_registry(
+#[case::registry_cannot_parse_the_text(
     given().answer(Answer::Invalid { message: "unknown type".into() }),
     Plan::Refused(Refused::Invalid("unknown type".into()))
 )]
-#[case::text_not_taken_whatever_the_level(
+#[case::registry_rejects_the_text_at_any_level(
     given().answer(Answer::Refused { message: "too large".into() }),
     Plan::Refused(Refused::NotTaken("too large".into()))
 )]
-#[case::registry_fails_over_this_candidate(
+#[case::registry_error_for_the_candidate_is_retried(
     given().with(failed_before(2)),
     Plan::Wait(Wait::RegistryFailed { message: "500".into() })
 )]
-#[case::registry_fails_over_this_candidate_a_third_time(
+#[case::third_registry_error_for_the_candidate_stalls(
     given().with(failed_before(3)),
     blocked(Blocked::RegistryFails { message: "500".into() })
 )]
-#[case::after_a_pause_the_registry_is_asked_once_more(given().with(due_again), register(Change::First))]
-#[case::a_write_that_came_to_nothing_before_is_told_as_that_while_it_is_looked_for(
+#[case::candidate_is_retried_after_the_backoff(given().with(due_again), register(Change::First))]
+#[case::earlier_failure_is_reported_until_the_retry_is_read_back(
     given().with(unread(1)).with(due_again), blocked(Blocked::RegistryFails { message: "500".into() })
 )]
-#[case::registry_fails_over_another_schema_type(
+#[case::registry_error_for_a_changed_schema_type(
     given().history([A]).spec(B).applied(A, 1).latest(SchemaType::Json, Sameness::Other).with(failed_before(1)),
     Plan::Refused(Refused::Incompatible {
         refusal: Rejection { message: "the schema type changes from JSON to AVRO".into(), violations: Vec::new() },
@@ -548,7 +548,7 @@ const GRACE: Plan = Plan::Wait(Wait::Grace { left: Duration::from_secs(3) });
 #[case::a_revert_is_checked_like_any_change(
     given().history([A, B]).applied(A, 1).drift(DriftPolicy::Revert).answer(incompatible()), refused()
 )]
-#[case::a_revert_is_no_use_a_fourth_time_within_an_hour(
+#[case::fourth_revert_within_an_hour_stalls(
     given().history([A, B]).applied(A, 1).drift(DriftPolicy::Revert).with(reverted_thrice),
     drifted(2, RevertHindrance::TooOften)
 )]
@@ -560,10 +560,10 @@ const GRACE: Plan = Plan::Wait(Wait::Grace { left: Duration::from_secs(3) });
     given().history([A, B]).applied(A, 1).drift(DriftPolicy::Ignore), Plan::InSync(InSync::Superseded)
 )]
 #[case::subject_gone(given().applied(A, 1), blocked(Blocked::VersionMissing { applied: v(1) }))]
-#[case::a_node_that_lags_does_not_know_the_version_yet(
+#[case::lagging_node_lacks_the_version(
     given().history([B]).spec(C).applied(A, 2).with(missing_for(9)), Plan::Wait(Wait::Readback)
 )]
-#[case::ten_seconds_without_the_version(
+#[case::version_missing_for_ten_seconds(
     given().history([B]).spec(C).applied(A, 2).with(missing_for(10)), blocked(Blocked::VersionMissing { applied: v(2) })
 )]
 #[case::version_gone(given().history([B]).applied(A, 2), blocked(Blocked::VersionMissing { applied: v(2) }))]
@@ -581,10 +581,10 @@ const GRACE: Plan = Plan::Wait(Wait::Grace { left: Duration::from_secs(3) });
 #[case::spec_becomes_a_foreign_version_that_is_not_the_latest(
     given().history([A, B, C]).spec(B).applied(A, 1), not_latest(2, 3, true)
 )]
-#[case::spec_goes_back_under_a_foreign_version(
+#[case::rollback_while_the_latest_is_foreign(
     given().history([A, B, C]).spec(A).applied(B, 2), blocked(Blocked::OverwritesForeign { latest: v(3) })
 )]
-#[case::spec_goes_back_under_a_foreign_version_where_unsupported(
+#[case::unsupported_rollback_while_the_latest_is_foreign(
     given().history([A, B, C]).spec(A).applied(B, 2).cannot_make_latest(), not_latest(1, 3, false)
 )]
 #[case::spec_changes_and_keeps_what_the_foreign_version_changed(
@@ -610,34 +610,34 @@ const GRACE: Plan = Plan::Wait(Wait::Grace { left: Duration::from_secs(3) });
 #[case::subject_config_unsettled(
     given().with(|observed| observed.config = ConfigView::Unsettled), Plan::Wait(Wait::Config)
 )]
-#[case::someone_else_changed_the_level_of_the_subject_config(
+#[case::subject_config_level_was_changed_externally(
     given().history([A]).spec(B).applied(A, 1).level(Level::None).with(|observed| observed.config = ConfigView::Overruled),
     Plan::Wait(Wait::Config)
 )]
-#[case::the_level_of_the_subject_config_is_not_held_and_our_own_check_goes_by_it(
+#[case::engine_applies_a_level_that_the_registry_does_not_enforce(
     given().history([A]).spec(B).applied(A, 1).level(Level::None).with(not_held), register(Change::Next)
 )]
-#[case::a_change_that_breaks_a_level_that_is_not_held(
+#[case::change_violates_an_unenforced_level(
     given().history([A]).spec(B).applied(A, 1).level(Level::None).with(not_held).engine(Some(EngineAnswer::Incompatible)),
     Plan::Refused(Refused::ByEngine)
 )]
-#[case::a_change_that_only_the_registry_could_judge_by_a_level_that_is_not_held(
+#[case::engine_verdict_is_unknown_at_an_unenforced_level(
     given().history([A]).spec(B).applied(A, 1).level(Level::None).with(not_held).engine(Some(EngineAnswer::Unknown)),
     blocked(Blocked::LevelNotHeld { demanded: Level::Full })
 )]
-#[case::a_change_to_be_judged_by_the_registry_alone_by_a_level_that_is_not_held(
+#[case::engine_may_not_decide_at_an_unenforced_level(
     given().history([A]).spec(B).applied(A, 1).level(Level::None).with(not_held).reading(|r| r.engine_binds = false),
     blocked(Blocked::LevelNotHeld { demanded: Level::Full })
 )]
 #[case::a_first_version_breaks_no_level(given().with(not_held), register(Change::First))]
-#[case::refusal_right_after_a_change(
+#[case::rejection_right_after_an_edit_waits(
     given().history([A]).spec(B).applied(A, 1).with(just_changed).answer(incompatible()), GRACE
 )]
-#[case::a_refusal_by_our_own_check_gets_grace_too(
+#[case::engine_rejection_right_after_an_edit_waits(
     given().history([A]).spec(B).applied(A, 1).with(just_changed).engine(Some(EngineAnswer::Incompatible)).answer(Answer::WouldTake),
     GRACE
 )]
-#[case::only_a_refusal_gets_grace(
+#[case::grace_period_applies_only_to_rejections(
     given().with(just_changed).answer(Answer::Invalid { message: "no".into() }), Plan::Refused(Refused::Invalid("no".into()))
 )]
 #[case::registry_missing_at_first(given().registry(missing(29)), Plan::Wait(Wait::RegistryNotFound))]
@@ -651,16 +651,16 @@ const GRACE: Plan = Plan::Wait(Wait::Grace { left: Duration::from_secs(3) });
 #[case::import(given().mode(Mode::Import), blocked(Blocked::ReadOnly("the mode is IMPORT".into())))]
 #[case::forward(given().mode(Mode::Forward), blocked(Blocked::ReadOnly("the mode is FORWARD".into())))]
 #[case::readonly_with_nothing_pending(given().history([A]).mode(Mode::Readonly), Plan::InSync(InSync::Latest))]
-#[case::readonly_found_out_by_the_write(
+#[case::readonly_reported_by_the_write(
     given().answer(Answer::ReadOnly { message: "in read-only mode".into() }),
     blocked(Blocked::ReadOnly("in read-only mode".into()))
 )]
 #[case::registry_down_and_work_pending(given().registry(unavailable(true)), Plan::Wait(Wait::RegistryAway(failure(true))))]
 #[case::registry_down_and_nothing_pending(given().applied(A, 1).registry(unavailable(true)), Plan::Keep)]
-#[case::registry_down_and_a_write_unread(
+#[case::registry_down_before_a_write_is_read_back(
     given().applied(A, 1).registry(unavailable(true)).with(unread(0)), Plan::Wait(Wait::RegistryAway(failure(true)))
 )]
-#[case::registry_down_and_paused_no_longer(
+#[case::registry_down_after_unpausing(
     given().applied(A, 1).registry(unavailable(true)).with(|observed| observed.unsettled_before = true),
     Plan::Wait(Wait::RegistryAway(failure(true)))
 )]
@@ -675,15 +675,15 @@ const GRACE: Plan = Plan::Wait(Wait::Grace { left: Duration::from_secs(3) });
 #[case::lookup_knows_a_newer_version_than_the_latest_that_was_read(
     given().history([A]).spec(B).applied(A, 1).reading(|reading| reading.lags = true), Plan::Wait(Wait::Readback)
 )]
-#[case::ten_seconds_of_readable_absence(
+#[case::write_is_absent_for_ten_seconds(
     given().history([A]).spec(B).applied(A, 1).with(unread(10)), register(Change::Next)
 )]
-#[case::the_write_shows(given().history([A, B]).spec(B).applied(A, 1).with(unread(1)), Plan::InSync(InSync::Latest))]
+#[case::write_is_read_back(given().history([A, B]).spec(B).applied(A, 1).with(unread(1)), Plan::InSync(InSync::Latest))]
 #[case::observe_reads_a_first_version(given().observe_only(), Plan::Act(Step::Check(Change::First)))]
 #[case::observe_with_a_first_version(
     given().observe_only().answer(Answer::WouldTake), Plan::Planned(Step::Register(Change::First))
 )]
-#[case::observe_asks_the_check(
+#[case::observe_calls_the_registry_check(
     given().history([A]).spec(B).applied(A, 1).observe_only(), Plan::Act(Step::Check(Change::Next))
 )]
 #[case::observe_with_a_compatible_change(
@@ -693,11 +693,11 @@ const GRACE: Plan = Plan::Wait(Wait::Grace { left: Duration::from_secs(3) });
 #[case::observe_with_an_incompatible_change(
     given().history([A]).spec(B).applied(A, 1).observe_only().answer(incompatible()), refused()
 )]
-#[case::observe_with_a_change_that_only_our_own_check_refuses(
+#[case::observe_with_a_change_that_only_the_engine_rejects(
     given().history([A]).spec(B).applied(A, 1).observe_only().engine(Some(EngineAnswer::Incompatible)).answer(Answer::WouldTake),
     Plan::Refused(Refused::ByEngine)
 )]
-#[case::observe_does_not_ask_a_check_that_contradicts_register(
+#[case::observe_skips_an_unreliable_registry_check(
     given().history([A]).spec(B).applied(A, 1).observe_only().level(Level::None),
     Plan::Planned(Step::Register(Change::Next))
 )]
@@ -708,24 +708,24 @@ const GRACE: Plan = Plan::Wait(Wait::Grace { left: Duration::from_secs(3) });
     given().history([A]).spec(B).applied(A, 1).observe_only().planned_level(Level::Full).engine(Some(EngineAnswer::Incompatible)),
     Plan::Refused(Refused::ByEngine)
 )]
-#[case::observe_may_be_one_commit_with_a_level(
+#[case::observe_waits_for_a_level_from_the_same_commit(
     given().history([A]).spec(B).applied(A, 1).observe_only().planned_level(Level::Full).engine(Some(EngineAnswer::Incompatible)).with(just_changed),
     GRACE
 )]
-#[case::a_version_of_someone_else_is_not_put_over_a_newer_one(
+#[case::foreign_version_is_not_made_the_latest_again(
     given().history([A, B, C]).spec(B).applied(A, 1).adoption(Adoption::Update), not_latest(2, 3, true)
 )]
-#[case::trouble_of_this_subject_alone_is_told_though_nothing_is_pending(
+#[case::subject_error_is_reported_with_nothing_pending(
     given().applied(A, 1).registry(RegistryView::Away(of_subject())), blocked(Blocked::RegistryTrouble(of_subject()))
 )]
 #[case::observe_with_nothing_pending(given().history([A]).observe_only(), Plan::InSync(InSync::Latest))]
 #[case::paused(given().with(|observed| observed.paused_by = Some("this resource".into())), Plan::Paused)]
-fn row(#[case] given: Scenario, #[case] expected: Plan) {
+fn planner_follows_the_decision_table(#[case] given: Scenario, #[case] expected: Plan) {
     let observed = given.observed();
     let plan = plan(&observed);
     assert_eq!(plan, expected);
     if let Some(status) = status(&observed, &plan, &SchemaStatus::default()) {
-        assert_tools_that_wait_are_told_the_truth(&plan, &status);
+        assert_conditions_follow_flux_rules(&plan, &status);
     }
 }
 
@@ -833,18 +833,18 @@ const HELD: Plan = Plan::Blocked(Blocked::BreaksConsumers);
 )]
 #[case::rejection_outranks_hidden_consumers(changed().with(hidden).with(risky).answer(incompatible()), refused())]
 #[case::read_only_outranks_consumers(held().mode(Mode::Readonly), blocked(Blocked::ReadOnly("the mode is READONLY".into())))]
-fn consumers(#[case] given: Scenario, #[case] expected: Plan) {
+fn planner_handles_affected_consumers(#[case] given: Scenario, #[case] expected: Plan) {
     let observed = given.observed();
     let plan = plan(&observed);
     assert_eq!(plan, expected);
     let is_override = plan.is_record() || matches!(plan, Plan::Override(_));
     if let Some(status) = status(&observed, &plan, &SchemaStatus::default()).filter(|_| !is_override) {
-        assert_tools_that_wait_are_told_the_truth(&plan, &status);
+        assert_conditions_follow_flux_rules(&plan, &status);
     }
 }
 
-/// Flux's invariants of conditions (FAIL0001 to FAIL0007), and what kstatus makes of them.
-fn assert_tools_that_wait_are_told_the_truth(plan: &Plan, status: &SchemaStatus) {
+/// Asserts Flux's rules for conditions (FAIL0001 to FAIL0007), and the result that kstatus derives from them.
+fn assert_conditions_follow_flux_rules(plan: &Plan, status: &SchemaStatus) {
     let is_true =
         |condition_type| find_condition(&status.conditions, condition_type).is_some_and(|c| c.status == "True");
     let ready = find_condition(&status.conditions, condition::READY).expect("Ready is always there");
@@ -867,7 +867,7 @@ fn assert_tools_that_wait_are_told_the_truth(plan: &Plan, status: &SchemaStatus)
 }
 
 #[test]
-fn a_plan_for_the_longest_subject_fits_the_definition() {
+fn status_plan_for_the_longest_subject_fits_the_crd_limit() {
     let observed = given()
         .observe_only()
         .answer(Answer::WouldTake)
@@ -878,7 +878,7 @@ fn a_plan_for_the_longest_subject_fits_the_definition() {
 }
 
 #[test]
-fn only_a_status_that_still_says_so_is_unsettled() {
+fn only_a_transient_status_counts_as_unsettled() {
     use crate::reconcile::schema::report::status::is_unsettled;
     let previous = |given: Scenario| {
         let observed = given.observed();
@@ -894,11 +894,11 @@ fn only_a_status_that_still_says_so_is_unsettled() {
 
 /// The level was tightened after a version that violates it.
 #[rstest]
-#[case::known_to_break_it(LevelVerdict::Incompatible, true, "False")]
-#[case::passes_it(LevelVerdict::Compatible, true, "True")]
-#[case::only_the_registry_could_tell(LevelVerdict::Unknown, true, "True")]
+#[case::violates_the_level(LevelVerdict::Incompatible, true, "False")]
+#[case::passes_the_level(LevelVerdict::Compatible, true, "True")]
+#[case::engine_verdict_is_unknown(LevelVerdict::Unknown, true, "True")]
 #[case::the_registry_decides_alone(LevelVerdict::Incompatible, false, "True")]
-fn compatible_says_what_the_level_in_force_says(
+fn compatible_condition_follows_the_verdict_at_the_effective_level(
     #[case] verdict: LevelVerdict,
     #[case] engine_binds: bool,
     #[case] expected: &str,
@@ -915,7 +915,7 @@ fn compatible_says_what_the_level_in_force_says(
 }
 
 #[test]
-fn where_only_the_registry_can_tell_its_answer_says_what_the_level_says() {
+fn registry_answer_replaces_an_unknown_engine_verdict() {
     let levels = |given: Scenario| {
         let mut observed = given.observed();
         observed.judged.as_mut().unwrap().levels.as_mut().unwrap().backward = LevelVerdict::Unknown;
@@ -929,7 +929,7 @@ fn where_only_the_registry_can_tell_its_answer_says_what_the_level_says() {
 }
 
 #[test]
-fn a_paused_status_stays_of_the_generation_that_it_speaks_of() {
+fn paused_status_keeps_its_observed_generation() {
     let refused = given().history([A]).spec(B).applied(A, 1).answer(incompatible()).observed();
     let before = status(&refused, &plan(&refused), &SchemaStatus::default()).unwrap();
     let paused = |generation: i64| {
@@ -949,13 +949,13 @@ fn a_paused_status_stays_of_the_generation_that_it_speaks_of() {
     assert_eq!(paused(3)(&previous), previous, "an edit changes nothing, so nothing is written");
 }
 
-/// When a namespace is deleted, the registry resource may go first.
+/// When a namespace is deleted, the registry resource may be deleted before its Schemas.
 #[rstest]
 #[case(0, false)]
 #[case(4, false)]
 #[case(5, true)]
 #[case(30, true)]
-fn a_registry_that_has_just_gone_is_not_reported_at_once(#[case] missed_for: u64, #[case] previous: bool) {
+fn missing_registry_resource_is_reported_after_five_seconds(#[case] missed_for: u64, #[case] previous: bool) {
     let observed = given().history([A]).applied(A, 1).registry(missing(missed_for)).observed();
     assert_eq!(status(&observed, &plan(&observed), &SchemaStatus::default()).is_some(), previous);
     let next = Duration::from_secs(missed_for) + until_next_report(Duration::from_secs(missed_for));
@@ -964,7 +964,7 @@ fn a_registry_that_has_just_gone_is_not_reported_at_once(#[case] missed_for: u64
 
 /// The registry no longer treats the last applied version as the spec.
 #[test]
-fn the_version_last_applied_is_no_drift() {
+fn last_applied_version_is_not_reported_as_drift() {
     let mut observed = given().history([A]).spec(B).applied(B, 1).observed();
     let RegistryView::Read(reading) = &mut observed.registry else { panic!("the registry was not read") };
     reading.applied_is_there = true;
@@ -1006,10 +1006,10 @@ fn the_version_last_applied_is_no_drift() {
 #[case::readonly_before_observe(
     given().observe_only().mode(Mode::Readonly), blocked(Blocked::ReadOnly("the mode is READONLY".into()))
 )]
-#[case::grace_before_a_refusal_under_observe(
+#[case::grace_period_before_a_rejection_under_observe(
     given().history([A]).spec(B).applied(A, 1).observe_only().with(just_changed).answer(incompatible()), GRACE
 )]
-fn precedence(#[case] given: Scenario, #[case] expected: Plan) {
+fn earlier_rule_takes_precedence(#[case] given: Scenario, #[case] expected: Plan) {
     assert_eq!(given.plan(), expected);
 }
 

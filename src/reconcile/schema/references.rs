@@ -83,7 +83,7 @@ pub fn satisfies(subject: &Subject, declared: &[Declared], registered: &[Referen
 
 /// The version for each reference. `unchanged` holds the registered references, if the schema itself has not changed.
 pub fn choose(declared: &[Declared], unchanged: Option<&[ReferenceStatus]>) -> Result<Vec<i64>, InputError> {
-    // Followed references move together; otherwise a diamond would get a version that mixes old and new.
+    // Followed references are updated together. Otherwise a diamond dependency would mix old and new versions.
     let may_follow = !declared.iter().any(Declared::is_awaited);
     let version = |one: &Declared| match unchanged.into_iter().flatten().find(|it| it.name == one.name) {
         None => one.current(),
@@ -177,7 +177,7 @@ mod tests {
     #[case::diamond(false, &[(Always, pending()), (Always, Current(3))], Ok(vec![2, 2]))]
     #[case::rejection_does_not_cascade(false, &[(Always, stuck()), (Always, Current(3))], Ok(vec![2, 3]))]
     #[case::never_backwards(false, &[(Always, Current(1))], Ok(vec![2]))]
-    fn versions_are_chosen(
+    fn reference_versions_follow_the_policy_and_the_target_state(
         #[case] changed: bool,
         #[case] all: &[(Follow, Available)],
         #[case] expected: Result<Vec<i64>, Reason>,
@@ -192,7 +192,7 @@ mod tests {
     #[case::default_context(Pinned(2), "a", ":.:a", false)]
     #[case::other_number(Pinned(3), "a", "a", false)]
     #[case::other_name(Current(2), "b", "a", false)]
-    fn registered_references_are_matched(
+    fn registered_references_are_matched_by_name_subject_and_pinned_version(
         #[case] available: Available,
         #[case] name: &str,
         #[case] to: &str,
@@ -207,7 +207,7 @@ mod tests {
     #[case::three("ab bc ca", Some("abca"))]
     #[case::diamond("ab ac bd cd", None)]
     #[case::not_a_member("ab bc cb", None)]
-    fn cycles_are_found(#[case] graph: &str, #[case] expected: Option<&str>) {
+    fn find_path_detects_cycles_through_the_start_node(#[case] graph: &str, #[case] expected: Option<&str>) {
         let edges = |from: &str| graph.split(' ').filter_map(|edge| Some(edge.strip_prefix(from)?.into())).collect();
         assert_eq!(find_path("a", edges, |node| node == "a").map(|path| path.concat()).as_deref(), expected);
     }

@@ -12,7 +12,7 @@ pub struct CachedRejection {
     answer: Answer,
 }
 
-/// Everything visible that the registry's answer depends on.
+/// All observable inputs that the registry's answer depends on.
 #[derive(Debug, PartialEq)]
 struct Circumstances {
     generation: i64,
@@ -25,7 +25,7 @@ struct Circumstances {
 }
 
 impl CachedRejection {
-    /// None if the answer is not a rejection of the candidate, or a change of circumstances could go unnoticed.
+    /// Caches a rejection. None for any other answer, or if a change of its inputs could go unnoticed.
     pub async fn of(answer: &Answer, observed: &Observed, target: &Target) -> Option<CachedRejection> {
         if !matches!(answer, Answer::Incompatible { .. } | Answer::Invalid { .. } | Answer::Refused { .. }) {
             return None;

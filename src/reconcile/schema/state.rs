@@ -30,7 +30,7 @@ pub struct SchemaState {
     pub form: Option<(i64, ReadForm)>,
     /// The SHA-256 of the text behind `form`. Text in a ConfigMap changes without a new generation.
     pub(crate) text_digest: [u8; 32],
-    /// The spec was edited and has not been in sync since. Outlasts a reconcile that fails after the edit.
+    /// Whether the spec was edited and has not been in sync since. Stays set if a reconcile fails after the edit.
     pub(crate) has_pending_edit: bool,
     /// The generation whose override the registry did not accept.
     pub(crate) override_failed: Option<i64>,
@@ -81,10 +81,10 @@ pub struct SchemaState {
     pub reverts: Vec<Time>,
 }
 
-/// What this process knows about the level in `status.override`.
+/// What this process knows about the level that `status.override` records.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) enum Journal {
-    /// An earlier process wrote it, and may have requests in flight.
+    /// An earlier process wrote the record, and may still have requests in flight.
     #[default]
     Inherited,
     /// The level may be NONE.
@@ -107,7 +107,7 @@ pub struct UnreadWrite {
     /// The id in the response, if there was one.
     pub id: Option<SchemaId>,
     pub said: Option<String>,
-    /// Whether that error was a timeout.
+    /// Whether the request timed out.
     pub(crate) timed_out: bool,
     pub change: Change,
     /// The time of the first read that did not return it.
@@ -197,7 +197,7 @@ impl SchemaState {
         let shows =
             is_latest || (write.change.placement() == Placement::Append && reading.spec_at.is_some() && !reading.lags);
         let absent = now.duration_since(*write.absent_since.get_or_insert(now));
-        // A write of an earlier spec is confirmed elsewhere, and here only times out.
+        // `confirm_earlier_write` confirms a write of an earlier spec. Here it can only time out.
         let is_settled = if is_earlier { absent >= READBACK_TIMEOUT } else { shows };
         if is_settled {
             self.shown = self.unread_write.take().map(|write| write.change).filter(|_| !is_earlier);
@@ -245,7 +245,7 @@ impl SchemaState {
     }
 }
 
-/// Includes the level, because the same schema may succeed under another one.
+/// The key under which failures are counted. Includes the level, because the same schema may succeed under another one.
 fn asked(observed: &Observed) -> Option<(Fingerprint, Level)> {
     Some((observed.spec.fingerprint.as_ref().ok()?.clone(), observed.reading()?.level.level))
 }
@@ -260,7 +260,7 @@ pub struct EvaluationKey {
     pub(crate) profile: &'static str,
 }
 
-/// The latest version, and the consumers with the stamps of their specs.
+/// The cache key of the consumer verdicts: the latest version, and each consumer with the hash of its inputs.
 pub(crate) type ConsumersKey = (Option<(Version, SchemaId)>, Vec<(Consumer, u64)>);
 
 /// A search of the history: its inputs and its result.
@@ -270,7 +270,7 @@ pub type Search = ((Fingerprint, SchemaId, Vec<Version>), Found);
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Found {
     pub spec: Option<Version>,
-    /// Whatever its contract.
+    /// The newest version with the spec's schema, ignoring its contract.
     pub schema: Option<Version>,
 }
 
@@ -348,7 +348,7 @@ pub(crate) mod tests {
     }
 
     #[test]
-    fn a_write_of_an_earlier_spec_is_ours_when_it_shows() {
+    fn write_of_an_earlier_spec_is_recognized_by_id_or_fingerprint() {
         let int = CanonicalForm::read(SchemaType::Avro, "\"int\"").unwrap();
         let record_write = |id: Option<i64>| SchemaState {
             unread_write: Some(UnreadWrite {

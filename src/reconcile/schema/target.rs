@@ -87,14 +87,14 @@ impl Target {
         Ok(next_property(&settings, RESERVED, own).or(stored.map(|_| String::new())))
     }
 
-    /// The version that the registry takes the candidate for, with these references.
+    /// Asks the registry which version equals the candidate with these references.
     pub async fn lookup(&self, references: &[ReferenceStatus]) -> Result<Option<Version>> {
         if !self.may_send {
             return Ok(None);
         }
         let (connection, submission) = (&self.session.connection, Submission { references, ..self.submission() });
         let normalize = self.candidate.normalize.unwrap_or(false);
-        // A registry that stored one form can miss a lookup of the other.
+        // Try both normalize settings, because a lookup with one can miss a version that was stored with the other.
         for normalize in [normalize, !normalize] {
             let result = connection.lookup(&self.subject, submission, normalize).await;
             self.timed_out.record(&result);

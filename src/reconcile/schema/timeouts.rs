@@ -9,7 +9,7 @@ use super::{Blocked, Observed, Plan, SchemaState};
 use crate::api::SchemaType;
 use crate::registry::{Cause, Implementation, RegistryError};
 
-/// One timeout may be an outage. Each request follows reads that succeeded, so two are hardly a coincidence.
+/// One timeout may be an outage. Each request follows successful reads, so two timeouts point to the schema.
 const MAX_TIMEOUTS: u32 = 2;
 const PAUSE: Duration = Duration::from_secs(300);
 
@@ -38,13 +38,14 @@ pub fn observe(observed: &Observed, product: Implementation, state: &SchemaState
     pause(since_last, may_freeze)
 }
 
-/// Whether to hold a text back, and for how long. Elsewhere than on Karapace the cause is more often an outage, which ends.
+/// Whether to stop sending a text, and for how long. A text that may freeze Karapace is never sent again. On other
+/// registries the cause is more often an outage, so the text is retried after a pause.
 fn pause(since_last: Option<Duration>, may_freeze: bool) -> (bool, Option<Duration>) {
     let left = since_last.filter(|_| !may_freeze).and_then(|elapsed| PAUSE.checked_sub(elapsed));
     (since_last.is_some() && (may_freeze || left.is_some()), left)
 }
 
-/// Counts a timeout of this reconcile. A result that was reached without one resets the count.
+/// Counts a timeout of this reconcile. A final result without a timeout resets the count.
 pub fn count(timed_out: &TimedOut, observed: &Observed, plan: &Plan, state: &mut SchemaState) {
     let is_result = match plan {
         Plan::Blocked(Blocked::TimesOut | Blocked::RegistryFails { .. }) => false,
@@ -66,7 +67,7 @@ mod tests {
     #[case::recently(Some(100), false, true, Some(200))]
     #[case::after_the_pause(Some(301), false, false, None)]
     #[case::may_freeze_the_registry(Some(9000), true, true, None)]
-    fn a_text_is_held_back(
+    fn text_is_not_resent_after_two_timeouts(
         #[case] seconds: Option<u64>,
         #[case] may_freeze: bool,
         #[case] is_held: bool,

@@ -92,18 +92,18 @@ async fn an_unanswered_write_is_not_repeated_for_ten_seconds() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_version_is_missing_after_ten_seconds() {
+async fn absent_version_is_reported_missing_after_ten_seconds() {
     let missing = Plan::Blocked(Blocked::VersionMissing { applied: Version::FIRST });
     assert_waits(timed::lost_subject(), SchemaState::default(), Wait::Readback, missing).await;
 }
 
 #[tokio::test(start_paused = true)]
-async fn an_older_latest_version_is_believed_after_ten_seconds() {
+async fn older_latest_version_is_accepted_after_ten_seconds() {
     assert_waits(timed::older_latest(), SchemaState::default(), Wait::Confirmation, Plan::InSync(InSync::Latest)).await;
 }
 
 #[tokio::test(start_paused = true)]
-async fn the_age_of_a_level_counts_from_its_change() {
+async fn level_age_is_measured_from_the_last_level_change() {
     let mut state = SchemaState::default();
     assert_eq!(state.level_age(Level::Full, Instant::now()), None, "the first read is no change");
     assert_eq!(state.level_age(Level::None, Instant::now()), Some(Duration::ZERO));

@@ -11,22 +11,22 @@ use crate::reconcile::{Failed, InputError, NoSession, RegistryFailure};
 use crate::registry::{LevelInForce, LevelSource};
 use crate::schema::Fingerprint;
 
-/// What one stage or step has found out.
+/// The result of one observe stage or apply step.
 pub enum Update {
     NoSession(NoSession),
     Session(SessionFacts),
     References(Resolution),
     Subject(Box<SubjectRead>),
-    /// A read failed, possibly the read-back of this write.
+    /// A read failed. Includes the write that is still waiting to be read back, if any.
     Unavailable(RegistryFailure, Option<Unread>),
     Assumed(Assumed),
-    /// The declared levels, the effective one if it is known, and the time left after its change.
+    /// The declared levels, the SubjectConfig's state, the effective level if known, and the remaining grace period.
     Levels(Box<Levels>, ConfigView, Option<LevelInForce>, Option<Duration>),
     /// `spec.compatibility` could not be written or read back.
     LevelFailed(RegistryFailure),
     /// The advice on normalization, and whether a normalized version is due.
     Normalization(Vec<AdviceStatus>, bool),
-    /// The engine's result, and the declared level that it is for, if the registry does not enforce that.
+    /// The engine's result. If it is for a declared level that the registry does not enforce, also that level.
     Evaluation(Evaluation, Option<(Level, Declarer)>),
     Answer(Answer),
     /// The registry's check cannot be used for this subject.
@@ -35,7 +35,7 @@ pub enum Update {
     Attempts(Option<Failed>, bool),
     /// A revert was sent.
     Reverted,
-    /// An override was tried. It has failed, or its level may not be restored yet.
+    /// An override was tried: whether it failed, and the error if its level may not be restored yet.
     Overridden(bool, Option<RegistryFailure>),
     Dependents(Vec<BrokenDependent>),
     Consumers(ConsumerVerdicts),
@@ -60,7 +60,7 @@ pub struct Resolution {
     pub declared: Vec<Declared>,
     /// The chosen versions, and the fingerprint of the spec with them.
     pub resolved: Option<(Vec<ReferenceStatus>, Fingerprint)>,
-    /// With its age.
+    /// Why a reference cannot be resolved, and how long that has lasted.
     pub error: Option<(InputError, Duration)>,
     pub settling: Option<Duration>,
 }

@@ -26,7 +26,8 @@ pub struct Found {
     pub mode: Option<Mode>,
     pub has_settings: bool,
     pub has_modes: bool,
-    /// Apicurio reads NONE as "unset", so deleting that level does nothing, and an unset level may look set.
+    /// Whether an unset level is indistinguishable from NONE, as in Apicurio. Deleting the level NONE then does
+    /// nothing.
     pub hides_unset: bool,
 }
 
@@ -53,7 +54,7 @@ impl Found {
         self.own.as_ref()?.get("alias")?.as_str().filter(|alias| !alias.is_empty())
     }
 
-    /// Whether the registry applies a setting. Some others store or echo it without any effect.
+    /// Whether the registry applies a setting. Some registries store or echo settings that have no effect.
     pub fn supports(&self, name: &str) -> bool {
         name == LEVEL || if name == MODE { self.has_modes } else { self.has_settings }
     }
@@ -88,7 +89,7 @@ pub async fn read(connection: &Connection, scope: Scope<'_>) -> Result<Found> {
     Ok(found)
 }
 
-/// Adds the scope's own and effective mode. Unless it `is_managed`, the account need not be able to read it.
+/// Adds the scope's own and effective mode. Unless `is_managed`, a denied read is not an error.
 pub async fn with_modes(connection: &Connection, scope: Scope<'_>, found: Found, is_managed: bool) -> Result<Found> {
     let (own, inherited) = match own_or_inherited(connection, Section::Mode, scope).await {
         // The write itself then reports a read-only scope.
@@ -99,8 +100,8 @@ pub async fn with_modes(connection: &Connection, scope: Scope<'_>, found: Found,
     Ok(Found { own_mode, mode: own_mode.or(mode_of(&found.planned)).or(inherited), ..found })
 }
 
-/// One of the two is set. The global scope answers with the server's default if it has no config; it then differs from
-/// the effective one, or else the difference does not matter.
+/// Returns the scope's own settings or else its inherited ones, never both. The global scope returns the server's
+/// default if it has no config. That is detected if it differs from the effective config, and is harmless otherwise.
 async fn own_or_inherited(
     connection: &Connection,
     section: Section,

@@ -8,7 +8,7 @@ use crate::reconcile::{Connection, Env, RegistryFailure, Result, Session, contex
 use crate::registry::admin::Scope;
 use crate::registry::{Implementation, Priority};
 
-/// The task of a registry resource's `spec.global`.
+/// The task that applies a registry resource's `spec.global`.
 pub fn task<'a>(session: &'a Session, spec: &'a SchemaRegistrySpec) -> Result<Task<'a>> {
     if spec.context.is_some() && !session.connection.has_contexts() {
         let message = match session.server.implementation {
@@ -30,7 +30,8 @@ pub async fn drive(connection: &Arc<Connection>, env: &Arc<Env>, tracker: &mut T
     task.converge(task.assess(tracker).await?, &mut writer, tracker).await
 }
 
-/// Only the oldest resource manages a scope, and never one that a ClusterSchemaRegistry governs.
+/// Fails unless this resource may manage the global settings. Only the oldest resource may, and never one that is
+/// subject to a ClusterSchemaRegistry.
 pub fn check_owner(registry: &SchemaRegistry, env: &Env) -> Result<()> {
     let (address, id) = (env.address(registry), env.registry_id(registry));
     let all = env.resources.registries();

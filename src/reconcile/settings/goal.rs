@@ -12,11 +12,13 @@ use crate::registry::settings::Settings;
 /// The state that a scope should reach.
 #[derive(Clone, Debug)]
 pub enum Goal {
-    /// It has these settings, and every other effective setting is unchanged. With `Copying`, those follow the parent.
+    /// The scope has these settings, and its other effective settings are unchanged. With `Copying`, the others follow
+    /// the parent scope.
     Declared(Settings, Option<Copying>),
-    /// It inherits each of these settings that still has this value. The list is `status.inheritedSettings`.
+    /// The scope inherits these settings again, unless another client changed them. The list is
+    /// `status.inheritedSettings`.
     Reset(Settings, Vec<String>),
-    /// It has the level from before an override.
+    /// The scope has the level from before an override.
     Restored { level: Level, was_inherited: bool },
 }
 
@@ -67,7 +69,7 @@ fn own(found: &Found) -> Settings {
 fn declare(settings: &Settings, copying: Option<&Copying>, found: &Found) -> Changes {
     let (declared, mut unsupported): (Settings, Settings) =
         settings.clone().into_iter().partition(|(name, _)| found.supports(name));
-    // A registry without a setting behaves as if it were off.
+    // Turning off a setting that the registry does not have is not an error.
     unsupported.retain(|_, value| !(normalized(value).is_null() || *value == false || *value == "READWRITE"));
     let requested = differing(&declared, &own(found));
     let (mode, mut config): (Settings, Settings) = requested.clone().into_iter().partition(|(name, _)| name == MODE);
@@ -76,7 +78,7 @@ fn declare(settings: &Settings, copying: Option<&Copying>, found: &Found) -> Cha
         .filter(|it| needs_config || (it.recorded.is_some() && found.own.is_some()))
         .map(|copying| Inheritance::of(found, &declared, copying));
     config.extend(inheritance.iter().flat_map(|it| it.changes.clone()));
-    // A scope's first config hides everything that it inherited, so the same request carries that.
+    // A scope's first config hides all inherited settings, so copy them into the same request.
     if found.own.is_none() && found.has_settings && !config.is_empty() {
         config.extend(found.effective().into_iter().filter(|(name, _)| !declared.contains_key(name)));
     }
@@ -103,14 +105,15 @@ fn reset(declared: &Settings, copies: &[String], found: &Found) -> Changes {
         own.iter().any(|(name, value)| !ours.contains_key(name) && !is_unchanged_copy(copies, name, value));
     let config = match has_others {
         _ if ours.is_empty() => None,
-        // Removing the config would take another client's settings with it.
+        // Removing the config would also remove another client's settings.
         true => set(Section::Config, differing(&ours, &own)),
         false => Some(remove_config(found, Level::Backward)),
     };
     Changes { config, mode, requested, ..Changes::default() }
 }
 
-/// A level other than NONE and the saved one is another client's, and so is any setting that the parent does not have.
+/// The writes that undo an override. Keeps another client's changes: a level that is neither NONE nor the saved one,
+/// and any setting that the parent does not have.
 fn restore(saved: Level, was_inherited: bool, found: &Found) -> Changes {
     let (own, parent) = (found.own.clone().unwrap_or_default(), found.parent.as_ref());
     let level = parent.and_then(level_of).filter(|_| was_inherited).unwrap_or(saved);

@@ -14,17 +14,17 @@ pub const SETTINGS_LOST: &str = "InheritedSettingsLost";
 /// The advice code for a level that no resource declares, and that does not follow the parent scope.
 pub const LEVEL_PINNED: &str = "LevelPinned";
 
-/// The CRD's limit.
+/// The CRD's limit on the length of `status.inheritedSettings`.
 const MAX_COPIES: usize = 16;
 
-/// What a resource knows about the copies in its subject's config.
+/// What a resource knows about the inherited settings that were copied into its subject's config.
 #[derive(Clone, Debug, Default)]
 pub struct Copying {
     /// `status.inheritedSettings`.
     pub recorded: Option<Vec<String>>,
     /// Whether the resource has not reported its settings yet.
     pub is_new: bool,
-    /// The settings that the subject's other resource declares.
+    /// The settings that the subject's other resource (its Schema or SubjectConfig) declares. They are never copied.
     pub reserved: Settings,
 }
 
@@ -39,12 +39,12 @@ pub struct Inheritance {
     pub(crate) changes: Settings,
     /// Settings that differ from the parent scope and will not be written.
     pub(crate) lost: Vec<String>,
-    /// An own level that is neither declared nor a copy, and the parent's, if they differ.
+    /// The subject's level and its parent's, if they differ and the subject's is neither declared nor a copy.
     pinned: Option<(Level, Level)>,
 }
 
 impl Inheritance {
-    /// Decides which of the settings that nothing declares are copies, and which of those to update.
+    /// Decides which undeclared settings are copies of the parent's, and which of those copies to update.
     pub(crate) fn of(found: &Found, declared: &Settings, copying: &Copying) -> Inheritance {
         let copies = copying.recorded.as_deref();
         let Some(parent) = found.parent.clone().filter(|_| found.has_settings) else {
@@ -73,7 +73,7 @@ impl Inheritance {
             .cloned()
             .collect();
         let levels = level_of(&own).zip(level_of(&parent)).filter(|(own, parent)| own != parent);
-        // Producers may depend on the config as it is by now, so it is not changed.
+        // The config has no known copies. Producers may depend on it as it is, so only report the difference.
         if !starts_copying && copies.is_none() {
             return Inheritance { lost: names, pinned: levels, ..Inheritance::default() };
         }
@@ -94,7 +94,8 @@ impl Inheritance {
         Inheritance { copies: Some(copies), changes, is_first: found.own.is_none(), lost: Vec::new(), pinned }
     }
 
-    /// Whether the level is a copy that `recorded` does not name. Nothing else could tell it from the subject's own.
+    /// Whether the level is a copy that `recorded` does not list. Without that record it would look like the subject's
+    /// own.
     pub(crate) fn has_unrecorded_level(&self, recorded: &Option<Vec<String>>) -> bool {
         let has_level = |all: &Option<Vec<String>>| all.iter().flatten().any(|it| it.split('@').next() == Some(LEVEL));
         has_level(&self.copies) && !has_level(recorded)
@@ -142,7 +143,7 @@ mod tests {
 
     use super::*;
 
-    /// The parent scope has `a: 1`. Expected: copies, changes, lost.
+    /// The parent scope has `a: 1`. `expected` lists the copies, the changes to write and the lost settings.
     #[rstest]
     #[case::no_config(json!(null), json!(null), false, json!([["a"], {"a": 1}, []]))]
     #[case::in_sync(json!({"a": 1}), json!({"a": 1}), false, json!([["a"], {}, []]))]
@@ -156,7 +157,7 @@ mod tests {
     #[case::already_lost(json!({}), json!(null), true, json!([null, {}, ["a"]]))]
     #[case::recreated(json!({"a": 1}), json!(null), true, json!([["a"], {}, []]))]
     #[case::upgraded(json!({"a": 1}), json!(null), false, json!([null, {}, []]))]
-    fn copies_follow_their_source(
+    fn copied_settings_follow_the_parent_scope(
         #[case] own: Value,
         #[case] copies: Value,
         #[case] is_new: bool,
@@ -178,7 +179,7 @@ mod tests {
     }
 
     #[test]
-    fn a_copy_follows_a_parent_that_changes_again_before_the_read_back() {
+    fn copied_setting_follows_a_parent_that_changes_again_before_the_read_back() {
         let state = |own: i32, parent: i32| {
             let [own, parent] = [own, parent].map(|value| from_value(json!({"a": value})).unwrap());
             Found { own, parent, has_settings: true, ..Found::default() }
@@ -189,15 +190,15 @@ mod tests {
         assert_eq!(json!(after(state(2, 3), sent.copies).changes), json!({"a": 3}));
     }
 
-    /// The resource declares only `normalize: true`, and the parent's level is FULL. Expected: whether the level is a
-    /// copy, and whether it is reported as pinned.
+    /// The resource declares only `normalize: true`, and the parent's level is FULL. `expected` is whether the level is
+    /// a copy, and whether it is reported as pinned.
     #[rstest]
     #[case::no_config(json!(null), true, (true, false))]
     #[case::recreated_or_set_by_hand(json!({"normalize": true, "compatibility": "FULL"}), true, (false, false))]
     #[case::recreated_after_the_parent_changed(json!({"normalize": true, "compatibility": "NONE"}), true, (false, true))]
     #[case::set_by_another_client(json!({"compatibility": "FULL"}), true, (false, false))]
     #[case::upgraded(json!({"normalize": true, "compatibility": "NONE"}), false, (false, true))]
-    fn an_undeclared_level_follows_its_parent_or_is_reported(
+    fn undeclared_level_follows_the_parent_scope_or_is_reported_as_pinned(
         #[case] own: Value,
         #[case] is_new: bool,
         #[case] expected: (bool, bool),

@@ -6,17 +6,17 @@ use crate::api::{Management, Mode};
 use crate::reconcile::Failed;
 use crate::registry::admin::{MODE, Section, mode_of};
 
-/// What became of a step that is still pending.
+/// The result of the last attempt at a step that is still pending.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub enum Attempt {
-    /// It may be sent.
+    /// The step may be sent now.
     #[default]
     Due,
-    /// It was accepted, and reads do not show it yet.
+    /// The registry accepted the step, but reads do not show it yet.
     Unread,
-    /// It was accepted, and reads never showed it.
+    /// The registry accepted the step, but reads never showed it.
     Ignored,
-    /// It failed, and the backoff has not expired.
+    /// The step failed, and the backoff has not expired.
     Failed(Failed),
 }
 
@@ -41,7 +41,7 @@ pub fn plan(changes: &Changes, found: &Found, management: Management, attempt: i
     let all = changes.config.iter().chain(&changes.mode).map(|step| (step, attempt(step)));
     let all = all.filter(|(step, attempt)| !(looks_set(step) && matches!(attempt, Attempt::Unread | Attempt::Ignored)));
     let (ignored, mut pending): (Vec<_>, Vec<_>) = all.partition(|(_, attempt)| *attempt == Attempt::Ignored);
-    // The config is written before a mode that could forbid it, and after a mode that permits it.
+    // Write the config before switching to a read-only mode, but after switching to a writable one.
     let has_config = pending.first().is_some_and(|(step, _)| Some(*step) == changes.config.as_ref());
     if let Some(mode) = found.mode.filter(|mode| has_config && is_read_only(*mode)) {
         pending.retain(|(step, _)| may_unlock(step));

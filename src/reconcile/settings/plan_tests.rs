@@ -88,7 +88,11 @@ const READWRITE: Mode = Mode::Readwrite;
 #[case::restore_keeps_another_clients_setting(restored(true), confluent(json!({LEVEL: "NONE", "normalize": false})), config(json!({LEVEL: "FULL"})))]
 #[case::restore_keeps_another_clients_level(restored(true), confluent(json!({LEVEL: "BACKWARD"})), DONE)]
 #[case::restore_of_a_level_that_was_not_lowered(restored(true), confluent(json!(null)), DONE)]
-fn the_next_step_follows_from_the_state(#[case] goal: Goal, #[case] found: Found, #[case] expected: Decision) {
+fn next_settings_write_is_derived_from_the_goal_and_the_current_state(
+    #[case] goal: Goal,
+    #[case] found: Found,
+    #[case] expected: Decision,
+) {
     assert_eq!(plan(&goal.changes(&found), &found, Management::Full, |_| Attempt::Due), expected);
 }
 

@@ -12,7 +12,7 @@ use crate::registry::settings::Settings;
 use crate::registry::{Implementation, LevelInForce};
 use crate::schema::Subject;
 
-/// The most writes of one reconcile: a mode, and two to remove a config on Apicurio.
+/// The maximum number of writes in one reconcile: one for the mode, and two to remove a config on Apicurio.
 pub const MAX_WRITES: usize = 3;
 
 /// A goal for one scope.
@@ -98,7 +98,7 @@ impl<'a> Task<'a> {
         self.obstacle(&assessment).map_or(Ok(()), Err)
     }
 
-    /// The report of any decision but `InSync`.
+    /// The error to report for any decision except `InSync`.
     pub fn obstacle(&self, Assessment { found, changes, decision }: &Assessment) -> Option<RegistryFailure> {
         let (registry, scope) = (&self.session.connection.registry.name, self.scope);
         let level = level_of(&changes.requested);

@@ -12,7 +12,7 @@ use crate::registry::admin::LEVEL;
 
 #[derive(Debug, Default)]
 pub struct Tracker {
-    /// The accepted steps that reads do not show yet, each with its first and last time.
+    /// The accepted steps that reads do not show yet, each with the times at which it was first and last sent.
     accepted: Vec<(Step, Instant, Instant)>,
     failures: Failures<Step>,
 }
@@ -85,7 +85,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn a_write_that_reads_do_not_show_is_awaited_for_ten_seconds_and_only_a_level_is_repeated() {
+    async fn unconfirmed_write_is_awaited_for_ten_seconds_and_only_a_level_is_resent() {
         let (mut tracker, level, other) =
             (Tracker::default(), step(json!({LEVEL: "FULL"})), step(json!({"normalize": true})));
         tracker.accept(&step(json!({LEVEL: "FULL", "normalize": true})));

@@ -55,7 +55,7 @@ fn evaluate(history: &History, level: Level, profile: &Profile) -> HistoryStatus
     let broken = evaluate_history(&past, level, profile, history.policy);
     let mut warnings = advice::of_history(level, &past, profile, history.policy);
     let frozen = advice::frozen(level, &past, profile, history.policy);
-    // A frozen subject matters more than past violations.
+    // A subject that can accept no new version matters more than past violations.
     let summary = match &frozen {
         Some(advice) => advice_status(advice).message,
         None => summary(level, &numbers, &broken),

@@ -79,7 +79,7 @@ pub async fn drive(config: &SubjectConfig, env: &Arc<Env>, state: &mut ObjectSta
         writes += 1;
         let inheritance = observed.snapshot().and_then(|it| it.settings.changes.inheritance.as_ref());
         copies = inheritance.and_then(|it| it.copies.clone()).or(copies);
-        // The next reconcile writes the copy, once status names it.
+        // Record the copy in status first. The next reconcile writes it.
         if inheritance.is_some_and(|it| it.has_unrecorded_level(&before.inherited_settings)) {
             break (observed, plan);
         }

@@ -47,7 +47,7 @@ pub fn goal(config: &SubjectConfig, recorded: Option<Vec<String>>, is_new: bool,
     let (level, is_overriding) =
         env.schema_of(&key_of(config)).and_then(|key| env.with_schema(&key, read)).unwrap_or_default();
     let copying = Copying { recorded, is_new, reserved: level.map(only_level).unwrap_or_default() };
-    // The NONE of an interrupted override would look like another client's edit of a copy.
+    // Do not maintain copies during an override: its level NONE would look like another client's edit of a copy.
     Goal::Declared(declared(&config.spec), Some(copying).filter(|_| !is_overriding))
 }
 

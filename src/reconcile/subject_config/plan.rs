@@ -41,13 +41,13 @@ pub struct Observed {
 #[derive(Clone, Debug)]
 pub struct Snapshot {
     pub settings: Assessment,
-    /// The report of `settings.decision`.
+    /// The error to report for `settings.decision`, if any.
     pub obstacle: Option<RegistryFailure>,
     /// The level that applies to new versions, if it can be read. For an alias, that is its target's.
     pub level: Option<LevelInForce>,
     /// Whether the subject has versions. Read only for an alias, and if the subject has lost its config.
     pub has_versions: Option<bool>,
-    /// Whether a write of ours has not been read back.
+    /// Whether one of the operator's writes has not been read back.
     pub has_unread: bool,
 }
 
@@ -84,7 +84,7 @@ impl Observed {
         snapshot.settings.changes.requested.contains_key(LEVEL).then_some(snapshot.level)
     }
 
-    /// Whether another client has changed a level that was in effect. Deleting a subject deletes its config too.
+    /// Whether writing the level would undo another client's change. A config deleted with its subject does not count.
     pub fn is_put_back(&self) -> bool {
         let was_deleted = self.snapshot().is_some_and(|it| it.has_versions == Some(false));
         (self.was_in_sync || self.was_held || !self.put_backs.is_empty()) && !was_deleted
@@ -136,7 +136,7 @@ fn not_read(observed: &Observed) -> Option<Plan> {
     }
 }
 
-/// The settings of an alias protect nothing.
+/// The subject is an alias that the spec does not declare. Its own settings would have no effect.
 fn undeclared_alias(observed: &Observed) -> Option<Plan> {
     let target = observed.snapshot()?.settings.found.alias().filter(|_| !observed.declared.contains_key("alias"))?;
     let message =
@@ -173,7 +173,7 @@ fn contested(observed: &Observed) -> Option<Plan> {
     stalled(Reason::NotHeld, message)
 }
 
-/// What another client did, if it left the subject with this level of its own.
+/// Describes another client's change for messages. `own` is the subject's level after that change.
 pub fn describe_change(observed: &Observed, own: Option<Level>) -> String {
     match own {
         Some(own) => format!("changed the level of subject {} to {own}", observed.name()),

@@ -77,7 +77,7 @@ fn conflict() -> Claim {
 #[case::third_restore(changed(2), "Write")]
 #[case::fourth_restore(changed(3), "NotHeld")]
 #[case::third_restore_is_not_read_back(with(changed(3), |it| it.has_unread = true), "Write")]
-#[case::config_went_with_its_subject(with(changed(3), |it| it.has_versions = Some(false)), "Write")]
+#[case::config_was_deleted_with_its_subject(with(changed(3), |it| it.has_versions = Some(false)), "Write")]
 #[case::obstacle(with(in_sync(), |it| it.obstacle = Some(outage())), "RegistryUnavailable")]
 #[case::alias_whose_target_has_the_level(given(alias(), alias()), "InSync")]
 #[case::alias_whose_target_has_another_level(
@@ -85,7 +85,7 @@ fn conflict() -> Claim {
     "NotHeld"
 )]
 #[case::in_sync(in_sync(), "InSync")]
-fn the_first_matching_rule_decides(#[case] observed: Observed, #[case] expected: &str) {
+fn subject_config_is_planned_by_the_first_matching_rule(#[case] observed: Observed, #[case] expected: &str) {
     let outcome = match plan(&observed) {
         Plan::Report(failure) => failure.reason.to_string(),
         Plan::Write(_) => "Write".to_owned(),

@@ -33,7 +33,7 @@ pub(crate) fn is_unsettled_where(config: &SubjectConfig, is_paused: bool, manage
     status.observed_generation != config.metadata.generation || (is_reconciling && !says(Reason::SubjectMissing))
 }
 
-/// Whether its spec counts: it is not paused, denied or being deleted.
+/// Whether a SubjectConfig's spec is in force: it is not paused, denied or being deleted.
 pub(crate) fn is_active(config: &SubjectConfig, env: &Env) -> bool {
     let is_denied = config.status.as_ref().is_some_and(|status| has_reason(&status.conditions, Reason::AccessDenied));
     let is_paused = env.paused_by(config, &config.spec.registry_ref).is_some();
@@ -82,7 +82,7 @@ mod tests {
 
     /// Both kinds are enqueued together, and the level must be applied first.
     #[test]
-    fn a_config_that_was_paused_or_only_planned_is_waited_for_until_it_was_looked_at_again() {
+    fn schema_waits_for_a_config_that_was_just_unpaused_or_switched_to_full() {
         let with_reason = |reason: &str| -> SubjectConfig {
             let ready = serde_json::json!({
                 "type": "Ready", "status": "False", "reason": reason, "message": "",
@@ -105,7 +105,7 @@ mod tests {
     }
 
     #[test]
-    fn nobody_waits_for_a_config_that_is_being_deleted() {
+    fn schema_does_not_wait_for_a_config_that_is_being_deleted() {
         let spec: SubjectConfigSpec = serde_json::from_str("{}").unwrap();
         let mut config = SubjectConfig::new("orders-value", spec);
         assert!(is_unsettled_where(&config, false, None), "not looked at yet");

@@ -30,7 +30,7 @@ pub async fn drive(
     let assessment = task.assess(&mut state.settings).await?;
     let names = assessment.changes.requested.keys().cloned().collect::<Vec<_>>().join(", ");
     state.resetting = state.resetting.take().or(Some(names).filter(|names| !names.is_empty()));
-    // A node that replays its storage does not return the config either.
+    // A node that is still loading its storage also reports no config, so wait before trusting that.
     let may_be_stale = assessment.found.own.is_none() && since.is_some_and(|it| it.elapsed() < READBACK_TIMEOUT);
     let names = match state.resetting.clone() {
         Some(names) => names,

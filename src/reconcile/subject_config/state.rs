@@ -25,7 +25,7 @@ pub struct ConfigState {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct LevelSet {
     pub level: Level,
-    /// The subject's own level before.
+    /// The subject's own level before the write.
     pub replaced: Option<Level>,
     /// Whether it undid another client's change.
     pub is_put_back: bool,

@@ -20,7 +20,7 @@ pub fn status(outcome: &Outcome) -> Option<SubjectConfigStatus> {
     let (Outcome { before, observed, plan, audit, copies, .. }, verdict) = (outcome, verdict(outcome));
     let planned = match plan {
         Plan::Keep => return None,
-        // It may be part of a namespace deletion or of the same apply.
+        // The registry resource may be missing only briefly, during a namespace deletion or an apply.
         Plan::RegistryNotFound(missed_for) if *missed_for < MISSING_REGISTRY_GRACE => return None,
         Plan::Paused => {
             let conditions = frozen(&verdict, &before.conditions, before.observed_generation, &observed.now);
@@ -92,7 +92,7 @@ fn in_sync(observed: &Observed, audit: &Audit) -> String {
     }
 }
 
-/// A suffix for Ready if the history is empty, violates the level or is frozen.
+/// A suffix for Ready's message if the subject has no versions, violates the level or can accept no new version.
 fn findings(audit: &Audit) -> String {
     let history = match audit {
         Audit::NotRead => return String::new(),

@@ -16,7 +16,7 @@ pub(crate) fn violations(diffs: &str) -> Vec<Violation> {
             continue;
         }
         if let Some((reason, path)) = diffs[start..end].rsplit_once(" at /") {
-            // 3.0.9 repeats a difference for every version under a transitive level.
+            // Apicurio 3.0.9 repeats a difference for every version under a transitive level.
             let violation = violation(reason, path);
             if !violations.contains(&violation) {
                 violations.push(violation);
@@ -35,7 +35,7 @@ fn violation(reason: &str, path: &str) -> Violation {
     let is_name =
         !reason.is_empty() && reason.chars().all(|character| character.is_ascii_uppercase() || character == '_');
     if is_name && reason.contains('_') {
-        // 3.0.9 names the rule and says no more.
+        // Apicurio 3.0.9 gives only the rule name.
         return Violation {
             rule: Some(one_line(reason)),
             path: Some(one_line(&path)),

@@ -32,7 +32,7 @@ pub(crate) fn items(details: &str) -> Vec<&str> {
     items
 }
 
-/// Violations from items. The version that an item names is that of the violations before it.
+/// Parses list items into violations. An `oldSchemaVersion` item applies to the violations before it.
 pub(crate) fn violations<'a>(items: impl IntoIterator<Item = &'a str>) -> Vec<Violation> {
     let mut violations: Vec<Violation> = Vec::new();
     for item in items {
@@ -105,7 +105,7 @@ fn unquoted(text: &str) -> &str {
     text.strip_suffix(['\'', '"']).unwrap_or(text)
 }
 
-/// A rule's name, if it is one.
+/// The text, if it is a plausible rule name.
 fn name(text: &str) -> Option<String> {
     let fits = text.len() <= 100 && text.chars().all(|character| character.is_ascii_alphanumeric() || character == '_');
     (fits && !text.is_empty()).then(|| text.to_owned())

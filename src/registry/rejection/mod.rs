@@ -84,7 +84,7 @@ mod tests {
     }
 
     #[test]
-    fn confluent_register_avro() {
+    fn confluent_avro_rejection_is_parsed_into_violations() {
         let rejection = Rejection::of_register(
             "Schema being registered is incompatible with an earlier schema for subject \"a\", details: \
              [{errorType:'READER_FIELD_MISSING_DEFAULT_VALUE', description:'The field 'n' at path '/fields/1' in the new \
@@ -193,14 +193,14 @@ mod tests {
         "Incompatible modification Modification.FIELD_KIND_ALTER found",
         violation(Some("FIELD_KIND_ALTER"), None, None, "Incompatible modification FIELD_KIND_ALTER found")
     )]
-    fn each_message_of_a_check_is_a_violation(#[case] message: &str, #[case] expected: Violation) {
+    fn each_compatibility_check_message_is_parsed_into_a_violation(#[case] message: &str, #[case] expected: Violation) {
         let rejection = Rejection::of_check(&[message.to_owned()]);
         assert_eq!(rejection.violations, std::slice::from_ref(&expected));
         assert_eq!(rejection.message, expected.message);
     }
 
     #[test]
-    fn the_old_schema_and_the_settings_are_no_violations_of_a_check() {
+    fn old_schema_and_settings_items_are_not_parsed_as_violations() {
         let messages = [
             "{errorType:\"A\", description:\"a'}",
             "{oldSchemaVersion: 7}",
@@ -212,7 +212,7 @@ mod tests {
     }
 
     #[test]
-    fn apicurio_register_avro() {
+    fn apicurio_avro_rejection_is_parsed_into_violations() {
         let rejection = Rejection::of_register(
             "io.apicurio.registry.rules.violation.RuleViolationException: Incompatible artifact: a [AVRO], num of \
              incompatible diffs: {4}, list of diff types: [expected: 4, found: 8 at /fields/4/type/size, tons at \
@@ -251,7 +251,7 @@ mod tests {
     }
 
     #[test]
-    fn apicurio_register_json_and_protobuf() {
+    fn apicurio_json_and_protobuf_rejections_are_parsed_into_violations() {
         let refused = |diffs: &str| {
             Rejection::of_register(&format!(
                 "Incompatible artifact: a [JSON], num of incompatible diffs: {{9}}, list of diff types: [{diffs}]"
@@ -287,12 +287,12 @@ mod tests {
         "Schema being registered is incompatible with an earlier schema"
     )]
     #[case::empty("", "")]
-    fn a_refusal_without_a_list_has_no_violations(#[case] message: &str, #[case] kept: &str) {
+    fn rejection_without_a_list_has_no_violations(#[case] message: &str, #[case] kept: &str) {
         assert_eq!(Rejection::of_register(message), Rejection { message: kept.to_owned(), violations: Vec::new() });
     }
 
     #[test]
-    fn hostile_texts_neither_panic_nor_take_long() {
+    fn malformed_rejections_parse_without_panic_and_within_limits() {
         let pieces = [
             ", details: [",
             ", list of diff types: [",

@@ -1,4 +1,4 @@
-//! A Schema is compared with its subject's earlier versions, wherever the base keeps them.
+//! A Schema is compared with its subject's earlier versions, wherever they are in the base.
 
 use std::process::Command;
 
@@ -10,7 +10,7 @@ use crate::harness::workspace::{Workspace, manifest, record};
 use crate::repository::{BROKEN, CHECK, GOOD, avro, committed, resource};
 
 #[tokio::test]
-async fn a_resource_that_moves_into_the_named_path_is_found() {
+async fn resource_moved_into_the_checked_path_is_compared_with_its_predecessor() {
     let other = resource("b", GOOD);
     let it = committed(&[("old/all.yaml", &format!("{}---\n{other}", resource("a", GOOD)))]);
     it.write("old/all.yaml", other);
@@ -45,7 +45,7 @@ async fn a_subject_that_is_added_again_is_found_in_history(
 }
 
 #[tokio::test]
-async fn a_subject_that_the_base_declares_twice_must_pass_both() {
+async fn change_must_pass_both_versions_if_the_base_declares_a_subject_twice() {
     let it = committed(&[("x.yaml", &resource("a", "id:int")), ("y.yaml", &resource("a", "id:long"))]);
     it.git("rm --quiet x.yaml y.yaml");
     it.write("z.yaml", resource("a", "id:int n:int=0"));
@@ -91,7 +91,7 @@ async fn an_unrelated_file_that_replaces_another_is_new() {
 }
 
 #[tokio::test]
-async fn only_changes_since_the_merge_base_are_judged_and_against_the_tip() {
+async fn only_changes_since_the_merge_base_are_checked_against_the_tip_of_the_base() {
     let it = committed(&[("a.yaml", &resource("a", "id:int")), ("b.yaml", &resource("b", "id:int"))]);
     it.git("branch topic");
     it.write("a.yaml", resource("a", "id:long"));
@@ -112,14 +112,14 @@ async fn only_changes_since_the_merge_base_are_judged_and_against_the_tip() {
 #[case::error_message("Error: no such directory\n", 2, "--allow-empty-base")]
 #[case::first_schema("apiVersion: apps/v1\nkind: Deployment\n", 0, "1 new")]
 #[tokio::test]
-async fn an_empty_base_needs_a_flag(#[case] base: &str, #[case] code: i32, #[case] part: &str) {
+async fn empty_base_is_an_error_without_allow_empty_base(#[case] base: &str, #[case] code: i32, #[case] part: &str) {
     let it = committed(&[("m/a.yaml", &resource("a", GOOD)), ("base.yaml", base)]);
     it.expect("check m --against base.yaml", code, part).await;
     it.expect("check m --against base.yaml --allow-empty-base", 0, "1 new").await;
 }
 
 #[tokio::test]
-async fn the_first_commit_and_the_first_schema_pass() {
+async fn check_passes_before_the_first_commit_and_for_the_first_schema() {
     let it = Workspace::new();
     it.write("a.yaml", resource("a", GOOD));
     it.expect(CHECK, 0, "1 new").await;
@@ -129,7 +129,7 @@ async fn the_first_commit_and_the_first_schema_pass() {
 }
 
 #[tokio::test]
-async fn a_rendered_file_that_git_does_not_have_gets_no_verdict() {
+async fn uncommitted_rendered_file_gets_no_verdict_against_git() {
     let it = committed(&[("chart/templates/a.yaml", &resource("{{ .Release.Name }}", GOOD))]);
     it.write("out/all.yaml", resource("a", BROKEN));
     it.expect(&format!("{CHECK} out"), 2, "render the base too and use --against").await;
@@ -172,7 +172,7 @@ async fn history_says_when_it_has_not_compared_every_version() {
 #[case::previous_commit_of_a_shallow_checkout(false)]
 #[case::first_push_of_a_branch(true)]
 #[tokio::test]
-async fn the_action_fetches_the_base_of_a_push(#[case] is_new_branch: bool) {
+async fn github_action_fetches_the_base_of_a_push(#[case] is_new_branch: bool) {
     let (origin, it) = (committed(&[("a.yaml", &resource("a", GOOD))]), Workspace::new());
     origin.git("branch --move --force trunk");
     origin.git("checkout --quiet -b topic");
@@ -235,7 +235,7 @@ async fn renamed_environments_keep_their_own_versions() {
 }
 
 #[tokio::test]
-async fn another_event_with_the_same_envelope_is_new() {
+async fn different_event_with_mostly_the_same_fields_counts_as_new() {
     let event = |name, own| record(name, &format!("{own} trace:string source:string time:long tenant:string"));
     let it = committed(&[("created-value.avsc", &event("Created", "total:long"))]);
     it.remove("created-value.avsc");

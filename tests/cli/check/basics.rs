@@ -29,7 +29,7 @@ fn orders(field: &str, fields: &str) -> String {
 #[case("references: [{name: M, schemaRef: {name: money}}]", "id:M", "", 1, "ReferenceNotFound")]
 #[case("references: [{name: M, subject: money, version: 1}]", "id:M", "", 2, "check it with --registry")]
 #[tokio::test]
-async fn an_edit(
+async fn edit_gets_the_same_verdict_against_a_directory_git_and_standard_input(
     #[case] field: &str,
     #[case] fields: &str,
     #[case] flags: &str,
@@ -48,7 +48,7 @@ async fn an_edit(
 }
 
 #[tokio::test]
-async fn history_serves_transitive_levels_across_a_rename_and_a_broken_commit() {
+async fn transitive_level_uses_git_history_across_a_rename_and_a_broken_commit() {
     let it = Workspace::new();
     for text in [orders("", "id:string"), "a: [".into(), orders("", "id:string n:int=0")] {
         it.write("old.yaml", text);
@@ -104,7 +104,7 @@ async fn bad_input_is_one_line_and_exit_code_2() {
 }
 
 #[tokio::test]
-async fn codes_levels_and_completions_are_printed() {
+async fn explain_and_completions_print_their_content() {
     let it = Workspace::new();
     it.expect("explain levels", 0, "Choose it if").await;
     it.expect("explain MAX_LENGTH_DECREASED", 0, "tighter limit").await;
@@ -113,7 +113,7 @@ async fn codes_levels_and_completions_are_printed() {
 }
 
 #[tokio::test]
-async fn a_link_a_retained_level_and_an_override() {
+async fn symlinked_schema_keeps_its_removed_level_and_accepts_the_offered_override() {
     let it = Workspace::new();
     it.write("real/a.yaml", orders("compatibility: FULL", "id:int"));
     it.write("m/other.yaml", "kind: Pod");

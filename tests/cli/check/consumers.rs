@@ -36,7 +36,7 @@ async fn a_rename_fails_for_a_blocking_consumer_and_names_it() {
 }
 
 #[tokio::test]
-async fn a_rename_is_a_warning_for_a_warning_consumer() {
+async fn rename_is_only_a_warning_for_a_consumer_with_enforcement_warn() {
     let it = with_consumer("");
     it.write("orders.yaml", resource("orders-value", RENAMED));
     it.expect(CHECK, 0, "warning[BreaksConsumer]").await;
@@ -47,7 +47,7 @@ async fn a_rename_is_a_warning_for_a_warning_consumer() {
 #[case::an_added_field(r#"id:string user_id:string="" note:int=0 total:int=0"#)]
 #[case::a_removed_field_that_nobody_reads(r#"id:string user_id:string="""#)]
 #[tokio::test]
-async fn a_blocking_consumer_permits(#[case] fields: &str) {
+async fn blocking_consumer_permits_changes_to_fields_that_it_does_not_read(#[case] fields: &str) {
     let it = with_consumer(BLOCK);
     it.write("orders.yaml", resource("orders-value", fields));
     assert!(!it.expect(CHECK, 0, "1 changed").await.contains("Consumer"));
@@ -57,7 +57,7 @@ async fn a_blocking_consumer_permits(#[case] fields: &str) {
 #[case::updated(Some(r#"userId:string="""#))]
 #[case::deleted(None)]
 #[tokio::test]
-async fn a_rename_passes_if_in_the_same_change_the_consumer_is(#[case] fields: Option<&str>) {
+async fn rename_passes_if_the_same_change_updates_or_deletes_the_consumer(#[case] fields: Option<&str>) {
     let it = with_consumer(BLOCK);
     it.write("orders.yaml", resource("orders-value", RENAMED));
     match fields {
@@ -68,7 +68,7 @@ async fn a_rename_passes_if_in_the_same_change_the_consumer_is(#[case] fields: O
 }
 
 #[tokio::test]
-async fn the_offered_override_passes_the_consumer() {
+async fn offered_override_bypasses_a_blocking_consumer() {
     let it = with_consumer(BLOCK);
     it.write("orders.yaml", resource("orders-value", RENAMED));
     let output = it.expect(CHECK, 1, "to register it anyway").await;
@@ -94,7 +94,7 @@ async fn a_plain_schema_file_is_judged_against_the_consumers_of_its_subject() {
     "SchemaTypeMismatch"
 )]
 #[tokio::test]
-async fn a_rename_is_not_blocked_by_a_consumer_with(#[case] declared: String, #[case] part: &str) {
+async fn rename_is_not_blocked_by_an_unrelated_or_invalid_consumer(#[case] declared: String, #[case] part: &str) {
     let it = committed(&[("orders.yaml", &resource("orders-value", ORIGINAL)), ("invoicing.yaml", &declared)]);
     it.write("orders.yaml", resource("orders-value", RENAMED));
     it.expect(CHECK, 0, part).await;

@@ -17,7 +17,7 @@ async fn a_plain_file_beside_a_resource_is_checked() {
 }
 
 #[tokio::test]
-async fn an_invalid_file_beside_resources_fails_only_if_it_was_valid() {
+async fn invalid_plain_file_beside_resources_fails_only_if_it_was_valid_in_the_base() {
     let service = |more: &str| {
         format!(
             "syntax = \"proto3\";\nimport \"google/rpc/status.proto\";\nmessage A {{ google.rpc.Status a = 1; {more} }}"
@@ -32,7 +32,7 @@ async fn an_invalid_file_beside_resources_fails_only_if_it_was_valid() {
 }
 
 #[tokio::test]
-async fn copies_of_a_resource_text_do_not_conflict_with_it() {
+async fn plain_copies_of_a_schema_text_do_not_conflict_with_its_resource() {
     let copy = avro(GOOD);
     let it = committed(&[
         ("a.yaml", &resource("a-value", GOOD)),
@@ -137,7 +137,7 @@ async fn a_submodule_is_followed_and_must_be_checked_out_when_it_changes() {
 }
 
 #[tokio::test]
-async fn every_output_format_accounts_for_the_files() {
+async fn every_output_format_reports_the_status_of_each_file() {
     let names =
         ["changed", "removed", "same"].map(|name| (format!("s/{name}.avsc"), avro(GOOD).replace("Order", name)));
     let it = Workspace::new();
@@ -173,7 +173,7 @@ async fn a_plain_file_that_takes_the_text_of_another_resource_is_still_compared(
 }
 
 #[tokio::test]
-async fn a_part_of_an_api_description_is_only_a_warning() {
+async fn changed_openapi_fragment_is_skipped_with_a_warning() {
     let it =
         committed(&[("a.avsc", &avro(GOOD)), ("api/User.yaml", "type: object\nproperties:\n  a: {type: string}\n")]);
     it.write("api/User.yaml", it.read("api/User.yaml") + "  b: {type: string}\n");
@@ -199,7 +199,7 @@ async fn a_changed_patch_of_a_schema_is_a_warning() {
 }
 
 #[tokio::test]
-async fn links_that_multiply_are_refused() {
+async fn exponentially_many_symlinks_are_an_error() {
     let it = committed(&[("a.avsc", &avro(GOOD))]);
     for level in 0..8 {
         it.write(&format!("d{level}/keep"), "");

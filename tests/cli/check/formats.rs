@@ -24,13 +24,17 @@ async fn avro_idl_is_compiled_with_its_imports_at_each_revision() {
     "subject: a-value"
 )]
 #[tokio::test]
-async fn an_idl_file_can_stand_for_one_schema(#[case] name: &str, #[case] text: &str, #[case] subject: &str) {
+async fn idl_file_with_a_main_schema_or_a_subject_name_generates_one_schema(
+    #[case] name: &str,
+    #[case] text: &str,
+    #[case] subject: &str,
+) {
     let generated = committed(&[(name, text)]).expect("generate .", 0, subject).await;
     assert!(generated.matches("kind: Schema").count() == 1 && generated.contains("\"Order\""), "{generated}");
 }
 
 #[tokio::test]
-async fn json_schema_in_yaml_is_checked_at_its_own_lines() {
+async fn violation_in_a_yaml_json_schema_points_to_the_yaml_line() {
     let text = |kind| format!("type: object\nproperties:\n  note: {{type: string}}\n  id:\n    type: {kind}\n");
     let it = committed(&[("a-value.yaml", &text("string"))]);
     it.write("a-value.yaml", text("integer"));
@@ -113,7 +117,7 @@ async fn yaml_schemas_have_the_booleans_of_yaml_1_2() {
 }
 
 #[tokio::test]
-async fn another_record_does_not_take_the_subject_of_an_idl_file() {
+async fn record_added_to_an_idl_file_does_not_take_over_its_subject() {
     let it = committed(&[("a-value.avdl", "protocol P { record Order { int n; } }")]);
     it.write("a-value.avdl", "protocol P { record Order { int n; } record Extra { int n; } }");
     it.expect(&format!("{CHECK} --fail-on advice"), 0, "1 new, 1 unchanged").await;

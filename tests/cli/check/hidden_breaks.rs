@@ -27,7 +27,7 @@ enum Format {
     Protobuf,
 }
 
-/// Where a schema is kept.
+/// Where a schema is stored in the repository.
 #[derive(Clone, Copy, Debug, PartialEq)]
 enum Home {
     /// In the manifest with this number, which may hold others.
@@ -276,7 +276,7 @@ async fn try_seed(seed: u64) {
 /// PROPERTY_SEED overrides the fixed seed, and PROPERTY_TIMES multiplies the count.
 #[rstest]
 #[tokio::test]
-async fn one_breaking_edit_decides_the_exit_code(#[values(0, 1, 2)] share: u64) {
+async fn check_finds_one_breaking_edit_among_random_harmless_changes(#[values(0, 1, 2)] share: u64) {
     let number = |name| std::env::var(name).ok().and_then(|it| it.parse::<u64>().ok()).unwrap_or(1);
     for case in 0..CASES_PER_TEST * number("PROPERTY_TIMES") {
         try_seed((number("PROPERTY_SEED") << 24) + 3 * case + share).await;

@@ -14,7 +14,7 @@ const RECORDED: &str = include_str!("confluent-references.jsonl");
 
 #[rstest]
 #[tokio::test]
-async fn generate_writes_the_lists_that_confluent_accepted(#[values(0, 1, 2)] share: usize) {
+async fn generate_writes_the_reference_lists_that_confluent_accepted(#[values(0, 1, 2)] share: usize) {
     for line in RECORDED.lines().skip(share).step_by(3) {
         let (case, it): (Value, _) = (line.parse().unwrap(), Workspace::new());
         case["files"].as_object().unwrap().iter().for_each(|(name, text)| it.write(name, text.to_string()));
@@ -49,7 +49,7 @@ fn refers(to: &str) -> Value {
 
 #[rstest]
 #[tokio::test]
-async fn a_break_in_an_indirect_file_of_the_same_name_reaches_its_users(
+async fn break_in_an_indirect_reference_with_the_same_file_name_rejects_its_referrers(
     #[values("draft-07", "draft/2020-12")] draft: &str,
     #[values(true, false)] has_ids: bool,
 ) {
@@ -73,7 +73,7 @@ async fn a_break_in_an_indirect_file_of_the_same_name_reaches_its_users(
 #[case::another_host("http://localhost:9/size.json", 0, "warning[RemoteReference]")]
 #[case::map_of_definitions("types.json#/grams", 0, "3 valid")]
 #[tokio::test]
-async fn a_reference_is_resolved_or_named(#[case] to: &str, #[case] code: i32, #[case] part: &str) {
+async fn json_ref_is_resolved_or_reported_with_its_cause(#[case] to: &str, #[case] code: i32, #[case] part: &str) {
     let (root, size) =
         (schema("draft-07", Some("a.json"), refers(to)), schema("draft-07", Some("size.json"), json!({})));
     committed(&[("a.json", &root), ("size.json", &size), ("types.json", r#"{"grams": {"type": "integer"}}"#)])

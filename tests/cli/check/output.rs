@@ -10,7 +10,7 @@ use crate::harness::{operator, tools};
 use crate::repository::{BROKEN, CHECK, GOOD, avro, committed, resource};
 
 #[tokio::test]
-async fn the_file_and_cause_come_first_and_the_override_last() {
+async fn report_shows_the_file_and_cause_first_and_the_override_last() {
     let it = committed(&[("a.yaml", &resource("a", GOOD))]);
     it.write("a.yaml", resource("a", BROKEN));
     let output = it.expect(CHECK, 1, "").await;
@@ -30,7 +30,7 @@ async fn the_file_and_cause_come_first_and_the_override_last() {
 #[case::retained("", "0 warnings")]
 #[case::deleted("deletionPolicy: HardDelete", "b.yaml:5:3: warning[SubjectDeleted]")]
 #[tokio::test]
-async fn a_removal_counts_in_the_totals(#[case] policy: &str, #[case] part: &str) {
+async fn removed_resource_counts_in_the_report_totals(#[case] policy: &str, #[case] part: &str) {
     let it = committed(&[("a.yaml", &resource("a", GOOD)), ("b.yaml", &manifest("b", policy, &avro(GOOD)))]);
     it.remove("b.yaml");
     assert!(it.expect(CHECK, 0, part).await.contains("2 resources: 1 removed, 1 unchanged"));

@@ -64,7 +64,7 @@ async fn a_generated_file_is_checked_when_it_differs_from_its_source() {
 }
 
 #[tokio::test]
-async fn a_resource_can_be_replaced_by_its_plain_file() {
+async fn replacing_a_manifest_with_a_schema_file_keeps_the_comparison_with_the_base() {
     let it = committed(&[("a.yaml", &resource("a-value", GOOD))]);
     it.remove("a.yaml");
     it.write("registrar.yaml", PROJECT);
@@ -82,14 +82,14 @@ async fn a_resource_can_be_replaced_by_its_plain_file() {
 #[case::subject("acknowledge: [{subject: b, code: EnumGrew, reason: r}]", "no Schema has the subject \"b\"")]
 #[case::code("acknowledge: [{subject: '*', code: EnumGrow, reason: r}]", "\"EnumGrow\" is not an advice code")]
 #[tokio::test]
-async fn an_entry_that_matches_nothing_is_a_warning(#[case] entry: &str, #[case] part: &str) {
+async fn project_file_entry_that_matches_nothing_is_a_warning(#[case] entry: &str, #[case] part: &str) {
     committed(&[("registrar.yaml", &format!("{PROJECT}{entry}")), ("s/a.avsc", &avro(GOOD))])
         .expect(CHECK, 0, part)
         .await;
 }
 
 #[tokio::test]
-async fn a_level_flag_that_the_project_outranks_is_reported() {
+async fn level_flag_that_the_project_file_overrides_gets_a_note() {
     let it = committed(&[("registrar.yaml", "include: [s]\ncompatibility: FULL"), ("s/a.avsc", &avro(GOOD))]);
     it.expect(
         &format!("{CHECK} --level NONE"),
@@ -100,7 +100,7 @@ async fn a_level_flag_that_the_project_outranks_is_reported() {
 }
 
 #[tokio::test]
-async fn the_printed_overrides_permit_one_break_and_reach_the_resources() {
+async fn printed_overrides_permit_one_break_and_are_copied_into_generated_resources() {
     let it = committed(&[
         ("registrar.yaml", PROJECT),
         ("s/money.avsc", &record("Money", GOOD)),
@@ -120,7 +120,7 @@ async fn the_printed_overrides_permit_one_break_and_reach_the_resources() {
 }
 
 #[tokio::test]
-async fn acknowledged_advice_is_silent_and_reaches_the_resource() {
+async fn acknowledgement_silences_advice_and_is_copied_into_the_generated_resource() {
     let it = committed(&[("registrar.yaml", PROJECT), ("s/a-value.avsc", &avro(r#"id:string="""#))]);
     it.write("s/a-value.avsc", avro(r#"key:string="""#));
     it.expect(&format!("{CHECK} --fail-on advice"), 1, "RenameWithoutAlias").await;
@@ -145,7 +145,7 @@ async fn regenerated_output_is_compared_with_the_stale_output_that_was_deployed(
 }
 
 #[tokio::test]
-async fn a_move_is_noticed_before_the_output_is_regenerated() {
+async fn moved_source_file_is_reported_before_the_output_is_regenerated() {
     let it = committed(&[("registrar.yaml", PROJECT), ("s/a/Order.avsc", &avro(GOOD))]);
     it.expect("generate", 0, "").await;
     it.commit();
@@ -185,7 +185,7 @@ async fn output_for_the_files_of_a_nested_project_is_not_stale() {
 }
 
 #[tokio::test]
-async fn the_remedy_for_stale_output_names_a_directory_that_the_project_does_not() {
+async fn stale_output_hint_includes_dir_if_the_project_file_has_no_output() {
     let it = committed(&[("registrar.yaml", "include: [s]"), ("s/a.avsc", &avro(GOOD))]);
     it.expect("generate --dir deploy", 0, "").await;
     it.write("s/a.avsc", avro("id:string n:int=0"));

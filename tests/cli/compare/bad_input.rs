@@ -21,7 +21,7 @@ fn rejected(arguments: &[&str]) -> String {
     "avro.json: named as JSON, but it contains an Avro record; add --type AVRO, or --type JSON if that is intended"
 )]
 #[case::endless("/dev/zero", "/dev/zero: larger than the limit of 8 MiB")]
-fn a_file_that_is_no_schema(#[case] file: &str, #[case] message: &str) {
+fn unusable_file_is_a_one_line_error(#[case] file: &str, #[case] message: &str) {
     assert_eq!(rejected(&["orders-1.avsc", file]), message);
     assert_eq!(rejected(&["-o", "json", "orders-1.avsc", file]), message, "in JSON as well");
 }
@@ -51,7 +51,7 @@ fn a_file_that_is_no_schema(#[case] file: &str, #[case] message: &str) {
     "message A{".repeat(50_000).into_bytes(),
     "messages nest deeper than 500 levels at line 1, column 5001"
 )]
-fn a_text_that_is_no_schema(#[case] name: &str, #[case] content: Vec<u8>, #[case] message: &str) {
+fn invalid_schema_text_is_a_one_line_error(#[case] name: &str, #[case] content: Vec<u8>, #[case] message: &str) {
     let scratch = Scratch::new();
     let file = scratch.file(name, content);
     let reported = rejected(&["orders-1.avsc", &file]);
@@ -59,13 +59,13 @@ fn a_text_that_is_no_schema(#[case] name: &str, #[case] content: Vec<u8>, #[case
 }
 
 #[test]
-fn standard_input_is_read_once() {
+fn standard_input_cannot_be_both_old_and_new() {
     let message = "only one of OLD and NEW can be standard input; name a file for the other";
     assert_eq!(rejected(&["-", "-"]), message);
 }
 
 #[test]
-fn what_an_older_schema_may_be_is_read_more_leniently_than_a_new_one() {
+fn old_schema_is_parsed_more_leniently_than_the_new_one() {
     let scratch = Scratch::new();
     let old =
         scratch.file("a.avsc", r#"{"type":"record","name":"R","fields":[{"name":"a","type":"int","default":"x"}]}"#);
@@ -97,15 +97,15 @@ fn what_an_older_schema_may_be_is_read_more_leniently_than_a_new_one() {
     "--policy LENIENT --profile confluent-7.9 customers-1.json customers-2.json",
     "confluent-7.9 does not support the policy LENIENT; omit --policy"
 )]
-#[case::files_and_lines("--batch orders-1.avsc orders-2.avsc", "cannot be used with")]
-fn arguments_that_mean_nothing(#[case] arguments: &str, #[case] message: &str) {
+#[case::files_with_batch("--batch orders-1.avsc orders-2.avsc", "cannot be used with")]
+fn invalid_arguments_exit_with_2_and_a_message(#[case] arguments: &str, #[case] message: &str) {
     let ran = compare(arguments);
     assert_eq!((ran.code, ran.stdout.as_str()), (2, ""));
     assert!(ran.stderr.contains(message), "{}", ran.stderr);
 }
 
 #[test]
-fn a_registry_whose_rules_are_not_known_is_not_guessed_at() {
+fn profile_without_rules_for_the_format_is_an_error() {
     let reported = rejected(&["--profile", "karapace-6", "customers-1.json", "customers-2.json"]);
     let known = "they are known for confluent-8.3, confluent-7.9, confluent-next";
     assert_eq!(reported, format!("customers-1.json: the JSON rules of karapace-6 are not known; {known}"));

@@ -15,7 +15,7 @@ fn record(fields: &str) -> String {
 }
 
 #[test]
-fn a_long_line_is_cut_around_what_is_meant() {
+fn long_source_line_is_truncated_around_the_finding() {
     let fields = |kind: &str| {
         let fields = (0..3_000).map(|at| {
             let kind = if at == 1_500 { kind } else { "string" };
@@ -36,7 +36,7 @@ fn a_long_line_is_cut_around_what_is_meant() {
 }
 
 #[test]
-fn what_is_long_is_not_underlined_to_its_end() {
+fn underline_is_limited_to_80_characters() {
     let symbols = (0..500).map(|at| format!("\"S{at}\"")).collect::<Vec<_>>().join(",");
     let kind = format!(r#"{{"type":"enum","name":"E","symbols":[{symbols}]}}"#);
     let reported =
@@ -46,14 +46,14 @@ fn what_is_long_is_not_underlined_to_its_end() {
 }
 
 #[test]
-fn what_goes_over_lines_is_shown_by_its_first() {
+fn multi_line_span_is_underlined_on_its_first_line_only() {
     let new = "{\n  \"type\": \"record\",\n  \"name\": \"R\",\n  \"fields\": [\n    {\n      \"name\": \"a\",\n      \"type\": {\n        \"type\": \"array\",\n        \"items\": \"int\"\n      }\n    }\n  ]\n}\n";
     let reported = compared(&record(r#"{"name":"a","type":"int"}"#), new);
     assert!(reported.contains("7 |       \"type\": {\n  |       ^^^^^^^^^\n"), "{reported}");
 }
 
 #[test]
-fn tabs_and_line_ends_of_windows_are_shown_as_blanks() {
+fn tabs_and_crlf_are_rendered_as_spaces() {
     let new = "{\"type\":\"record\",\"name\":\"R\",\r\n\t\"fields\":[\r\n\t\t{\"name\":\"a\",\t\"type\":\"int\"}]}\r\n";
     let reported = compared(&record(r#"{"name":"a","type":"string"}"#), new);
     let shown = " --> /new.avsc:3:16\n  |\n3 |         {\"name\":\"a\",    \"type\":\"int\"}]}\n  |                         ^^^^^^^^^^^^\n";
@@ -90,7 +90,7 @@ fn control_characters_do_not_reach_the_terminal() {
 }
 
 #[test]
-fn json_keeps_what_it_escapes() {
+fn escaped_control_characters_round_trip_in_json_output() {
     let scratch = Scratch::new();
     let old = scratch.file("old.json", "{\"properties\":{\"\u{9b}\\u001b\":{\"type\":\"string\"}}}");
     let new = scratch.file("new.json", "{\"properties\":{\"\u{9b}\\u001b\":{\"type\":\"number\"}}}");
@@ -100,7 +100,7 @@ fn json_keeps_what_it_escapes() {
 }
 
 #[test]
-fn hundreds_of_differences_are_counted_and_some_are_shown() {
+fn only_fifty_of_500_differences_are_shown_and_all_are_counted() {
     let fields = |kind: &str| {
         record(&(0..500).map(|at| format!(r#"{{"name":"f{at}","type":"{kind}"}}"#)).collect::<Vec<_>>().join(","))
     };

@@ -31,7 +31,7 @@ fn golden(name: &str) -> PathBuf {
 #[case::registry_error("registry-error.txt", "ratio-1.json ratio-2.json", 2)]
 #[case::registry_error_json("registry-error.json", "-o json ratio-1.json ratio-2.json", 2)]
 #[case::another_type("another-type.txt", "orders-1.avsc customers-1.json", 1)]
-fn the_output_is(#[case] name: &str, #[case] arguments: &str, #[case] code: i32) {
+fn output_matches_the_golden_file(#[case] name: &str, #[case] arguments: &str, #[case] code: i32) {
     let ran = compare(arguments);
     assert_eq!((ran.code, ran.stderr.as_str()), (code, ""), "{arguments}");
     if std::env::var_os("UPDATE_GOLDEN").is_some() {

@@ -1,4 +1,4 @@
-//! Files as people save them give the result of the clean file, or an error that names the cause.
+//! Files in the forms that people save them in give the same result as a clean file, or an error that names the cause.
 
 use rstest::rstest;
 
@@ -35,7 +35,12 @@ fn run(folder: &str, arguments: &str) -> (i32, String) {
 #[case("advice-flood", "old.avsc new.avsc", 0, "2 more of InvalidElsewhere")]
 #[case("advice-flood", "old.avsc new.avsc", 0, "at new.avsc:1:")]
 #[case("open-model", "old.json new.json", 1, "help: set the policy to LENIENT,")]
-fn the_result_names_the_cause(#[case] folder: &str, #[case] arguments: &str, #[case] code: i32, #[case] part: &str) {
+fn each_input_form_gives_its_verdict_or_an_error_with_the_cause(
+    #[case] folder: &str,
+    #[case] arguments: &str,
+    #[case] code: i32,
+    #[case] part: &str,
+) {
     let (found, output) = run(folder, arguments);
     assert!(found == code && output.contains(part), "{found}: {output}");
 }

@@ -3,7 +3,7 @@
 use super::command::{Scratch, compare, compare_with};
 
 #[test]
-fn an_import_has_to_be_given() {
+fn missing_protobuf_import_is_an_error_that_suggests_the_reference_flag() {
     let ran = compare("payments-1.proto payments-1.proto");
     assert_eq!(ran.code, 2);
     let hint = "if another file defines it, add --reference money.proto=FILE";
@@ -15,7 +15,7 @@ fn an_import_has_to_be_given() {
 }
 
 #[test]
-fn a_ref_to_another_file_has_to_be_given() {
+fn missing_json_ref_is_an_error_that_suggests_the_reference_flag() {
     let scratch = Scratch::new();
     let order = scratch.file("order.json", r#"{"properties":{"total":{"$ref":"money.json"}}}"#);
     let ran = compare_with(&[&order, &order], b"");
@@ -25,7 +25,7 @@ fn a_ref_to_another_file_has_to_be_given() {
 }
 
 #[test]
-fn what_breaks_in_a_reference_is_reported_where_the_text_uses_it() {
+fn break_in_a_reference_is_reported_where_the_schema_uses_it() {
     let ran = compare(
         "--old-reference money.proto=money.proto --new-reference money.proto=money-2.proto payments-1.proto payments-1.proto",
     );
@@ -35,7 +35,7 @@ fn what_breaks_in_a_reference_is_reported_where_the_text_uses_it() {
 }
 
 #[test]
-fn a_new_version_of_a_reference_alone_is_reported() {
+fn changed_reference_with_unchanged_text_gets_a_warning() {
     let referred = "--old-reference money.proto=money.proto --new-reference money.proto=";
     let reported = |file: &str| compare(&format!("{referred}{file} payments-1.proto payments-1.proto")).stdout;
     let advice = "warning[ReferenceBump]: the text is unchanged, but its reference money.proto changed";
@@ -44,7 +44,7 @@ fn a_new_version_of_a_reference_alone_is_reported() {
 }
 
 #[test]
-fn avro_names_and_json_refs_are_given_alike() {
+fn reference_flag_resolves_avro_names_and_json_refs() {
     let scratch = Scratch::new();
     let money = scratch.file("money.avsc", r#"{"type":"record","name":"shop.Money","fields":[]}"#);
     let wallet = scratch
@@ -67,14 +67,14 @@ fn avro_names_and_json_refs_are_given_alike() {
 }
 
 #[test]
-fn a_name_is_given_once() {
+fn duplicate_reference_name_is_an_error() {
     let ran = compare("--reference m=money.proto --new-reference m=money-2.proto payments-1.proto payments-2.proto");
     let message = "reference m is given twice for payments-2.proto; give each name once";
     assert_eq!((ran.code, ran.stderr), (2, format!("schema-registrar: {message}\n")));
 }
 
 #[test]
-fn a_reference_that_is_not_there_is_named() {
+fn missing_or_malformed_reference_argument_is_an_error() {
     let ran = compare("--reference m=nowhere.proto payments-1.proto payments-2.proto");
     assert_eq!((ran.code, ran.stderr.as_str()), (2, "schema-registrar: nowhere.proto: no such file\n"));
     let ran = compare("--reference money payments-1.proto payments-2.proto");

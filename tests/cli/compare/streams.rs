@@ -9,7 +9,7 @@ use rstest::rstest;
 use super::command::{command, compare, compare_with};
 
 #[test]
-fn the_answer_is_on_standard_output_alone() {
+fn result_goes_to_stdout_and_nothing_to_stderr() {
     for arguments in ["orders-1.avsc orders-2.avsc", "-o json ratio-1.json ratio-2.json"] {
         let ran = compare(arguments);
         assert!(!ran.stdout.is_empty() && ran.stderr.is_empty(), "{ran:?}");
@@ -17,7 +17,7 @@ fn the_answer_is_on_standard_output_alone() {
 }
 
 #[test]
-fn a_pipe_has_no_colours() {
+fn piped_output_has_no_colours() {
     let ran = compare("--all orders-1.avsc orders-2.avsc");
     assert!(!ran.stdout.contains('\u{1b}'));
 }
@@ -41,7 +41,7 @@ fn ends_quietly(arguments: &[&str], input: Vec<u8>) -> i32 {
 }
 
 #[test]
-fn a_reader_that_has_seen_enough_is_no_error() {
+fn pipe_closed_after_the_first_line_is_not_an_error() {
     // Exceeds the pipe buffer.
     let fields = |kind: &str| {
         let fields = (0..500).map(|at| format!(r#"{{"name":"f{at}","type":"{kind}"}}"#)).collect::<Vec<_>>().join(",");
@@ -55,7 +55,7 @@ fn a_reader_that_has_seen_enough_is_no_error() {
 }
 
 #[test]
-fn a_closed_output_is_no_panic() {
+fn closed_stdout_does_not_cause_a_panic() {
     let mut child = command(&["orders-1.avsc", "orders-2.avsc"]);
     let child = child.stdin(Stdio::null()).stdout(Stdio::piped()).spawn();
     let mut child = child.expect("the program starts");
@@ -65,7 +65,7 @@ fn a_closed_output_is_no_panic() {
 }
 
 #[test]
-fn a_line_is_answered_before_the_next_one_comes() {
+fn batch_answers_each_line_before_the_next_arrives() {
     let mut child = command(&["--batch"]).spawn().expect("the program starts");
     let mut stdin = child.stdin.take().expect("its input is a pipe");
     let mut output = BufReader::new(child.stdout.take().expect("its output is a pipe")).lines();
@@ -79,7 +79,7 @@ fn a_line_is_answered_before_the_next_one_comes() {
 }
 
 #[test]
-fn lines_in_are_lines_out_in_the_same_order() {
+fn batch_writes_one_line_per_input_line_in_order() {
     let input = concat!(
         "\u{feff}",
         r#"{"id": 1, "old": "\"int\"", "new": "\"long\""}"#,
@@ -111,7 +111,7 @@ fn lines_in_are_lines_out_in_the_same_order() {
 #[rstest]
 #[case::number("12345678901234567890123456789.50")]
 #[case::object(r#"{"b": [1, null], "a": 1.0}"#)]
-fn an_id_comes_back_as_it_was_written(#[case] id: &str) {
+fn batch_echoes_the_id_verbatim(#[case] id: &str) {
     for rest in [r#""old": "\"int\"", "new": "\"int\"""#, r#""old": 1"#] {
         let ran = compare_with(&["--batch"], format!("{{\"id\": {id}, {rest}}}\n").as_bytes());
         assert!(ran.stdout.starts_with(&format!("{{\"id\":{id},")), "{}", ran.stdout);
@@ -120,7 +120,7 @@ fn an_id_comes_back_as_it_was_written(#[case] id: &str) {
 
 /// A registry's response can be used as input unchanged.
 #[test]
-fn references_may_name_their_subject_and_version() {
+fn batch_references_may_include_subject_and_version() {
     let reference = r#"{"name": "M", "subject": "m-value", "version": 3, "schema": "{\"type\":\"fixed\",\"name\":\"M\",\"size\":1}"}"#;
     let line = format!(
         r#"{{"old": "\"M\"", "new": "\"M\"", "oldReferences": [{reference}], "newReferences": [{reference}]}}"#
@@ -140,7 +140,7 @@ fn references_may_name_their_subject_and_version() {
     r#"{"id": 7, "old": "{}", "new": "{}", "oldReferences": [["a", "{}"]]}"#,
     "invalid type: sequence, expected an object"
 )]
-fn what_a_line_does_not_mean_is_not_guessed(#[case] line: &str, #[case] why: &str) {
+fn malformed_batch_line_is_unsupported_with_a_reason(#[case] line: &str, #[case] why: &str) {
     let ran = compare_with(&["--batch"], line.as_bytes());
     let answer: serde_json::Value = serde_json::from_str(&ran.stdout).expect("a line is JSON");
     assert_eq!((&answer["backward"], &answer["forward"]), (&"unsupported".into(), &"unsupported".into()));

@@ -4,7 +4,7 @@ use super::command::{Scratch, compare_with};
 use crate::tables::rows;
 
 #[test]
-fn a_row_of_the_tables_passes_or_not_by_the_exit_code() {
+fn exit_code_matches_the_textbook_compatibility_tables() {
     let scratch = Scratch::new();
     let mut wrong = Vec::new();
     for row in rows() {

@@ -9,9 +9,14 @@ use super::command::{Scratch, compare_with};
 #[case::by_the_other_file("a", "b.avsc", &[], Ok("AVRO"))]
 #[case::by_the_other_file_backwards("a.avsc", "b.txt", &[], Ok("AVRO"))]
 #[case::by_argument("a", "b.proto", &["--type", "AVRO"], Ok("AVRO"))]
-#[case::by_argument_in_small_letters("a.json", "b.json", &["--type", "avro"], Ok("AVRO"))]
-#[case::not_at_all("a", "b.txt", &[], Err("a: cannot infer the type from the name; add --type AVRO, --type JSON or --type PROTOBUF"))]
-fn types(#[case] old: &str, #[case] new: &str, #[case] more: &[&str], #[case] expected: Result<&str, &str>) {
+#[case::by_argument_in_lower_case("a.json", "b.json", &["--type", "avro"], Ok("AVRO"))]
+#[case::cannot_be_inferred("a", "b.txt", &[], Err("a: cannot infer the type from the name; add --type AVRO, --type JSON or --type PROTOBUF"))]
+fn schema_type_comes_from_the_flag_or_a_file_extension(
+    #[case] old: &str,
+    #[case] new: &str,
+    #[case] more: &[&str],
+    #[case] expected: Result<&str, &str>,
+) {
     let scratch = Scratch::new();
     let text = r#"{"type": "record", "name": "R", "fields": []}"#;
     let (old, new) = (scratch.file(old, text), scratch.file(new, text));
@@ -26,13 +31,13 @@ fn types(#[case] old: &str, #[case] new: &str, #[case] more: &[&str], #[case] ex
 }
 
 #[test]
-fn a_json_file_is_json_schema() {
+fn json_extension_means_json_schema() {
     let ran = compare_with(&["-o", "json", "customers-1.json", "customers-1.json"], b"");
     assert!(ran.code == 0 && ran.stdout.contains(r#""schemaType": "JSON""#), "{}", ran.stdout);
 }
 
 #[test]
-fn standard_input_is_of_the_other_files_type() {
+fn standard_input_takes_the_schema_type_of_the_other_file() {
     let old = std::fs::read(super::command::schemas().join("orders-1.avsc")).expect("the schema is there");
     let ran = compare_with(&["-", "orders-2.avsc"], &old);
     assert_eq!(ran.code, 1);
@@ -46,7 +51,7 @@ fn standard_input_is_of_the_other_files_type() {
 
 /// Teams commit resources, not bare schemas.
 #[test]
-fn a_schema_may_be_part_of_a_resource() {
+fn compare_reads_the_schema_from_a_manifest() {
     let scratch = Scratch::new();
     let text = |kind: &str| {
         format!(

@@ -4,7 +4,7 @@ use super::command::{Scratch, compare_with};
 
 /// Under FULL, registries check both directions first, so an error in either prevents a verdict.
 #[test]
-fn a_comparison_that_the_registry_fails_over_one_way_is_no_verdict_under_full() {
+fn registry_error_in_one_direction_gives_no_verdict_under_full() {
     let scratch = Scratch::new();
     let object = |a: &str, more: &str| {
         format!(
@@ -19,7 +19,7 @@ fn a_comparison_that_the_registry_fails_over_one_way_is_no_verdict_under_full() 
 }
 
 #[test]
-fn the_same_keys_keep_their_id_and_others_do_not() {
+fn key_schema_warning_is_given_for_a_change_but_not_for_reformatting() {
     let scratch = Scratch::new();
     let warns = |old: &str, new: &str| {
         let (old, new) = (scratch.file("old.avsc", old), scratch.file("new.avsc", new));
@@ -32,14 +32,14 @@ fn the_same_keys_keep_their_id_and_others_do_not() {
 }
 
 #[test]
-fn no_references_may_be_written_as_null() {
+fn batch_accepts_null_for_reference_lists() {
     let line = br#"{"schemaType":"AVRO","old":"\"int\"","new":"\"int\"","oldReferences":null,"newReferences":null}"#;
     let ran = compare_with(&["--batch"], line);
     assert_eq!(ran.stdout.trim(), r#"{"backward":"compatible","forward":"compatible","differences":[]}"#);
 }
 
 #[test]
-fn another_registry_that_answers_otherwise_is_named() {
+fn also_flag_warns_about_profiles_with_a_different_verdict() {
     let scratch = Scratch::new();
     let file = |name: &str, body: &str| scratch.file(name, format!("syntax = \"proto3\"; message Pay {{ {body} }}"));
     let old = file("old.proto", "oneof card { int32 visa = 1; } oneof cash { int32 coins = 2; }");

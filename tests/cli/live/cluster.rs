@@ -109,7 +109,7 @@ async fn a_consumers_repository_is_checked_against_the_schema_in_the_cluster() {
 }
 
 #[tokio::test]
-async fn usage_needs_no_files() {
+async fn usage_with_cluster_needs_no_files() {
     let it = repository("usage", ROLE).await;
     it.remove("orders.yaml");
     let table = it.report("usage orders --cluster").await;
@@ -121,7 +121,7 @@ async fn usage_needs_no_files() {
 
 #[rstest::rstest]
 #[tokio::test]
-async fn a_missing_right_is_an_error_and_never_means_no_consumers(
+async fn missing_list_permission_is_an_error_and_not_an_empty_consumer_list(
     #[values("schemaconsumers", "namespaces")] missing: &str,
 ) {
     let all =
@@ -148,7 +148,7 @@ async fn a_schema_that_git_lacks_is_compared_with_the_cluster() {
 }
 
 #[tokio::test]
-async fn a_consumer_in_the_cluster_counts_until_the_whole_repository_lacks_it() {
+async fn deployed_consumer_counts_until_it_is_removed_from_the_whole_repository() {
     let it = repository("moved-out", ROLE).await;
     let in_namespace =
         |text: String, name: &str| text.replace("metadata: {", &format!("metadata: {{namespace: {name}, "));
@@ -177,7 +177,7 @@ async fn a_namespace_in_the_input_keeps_its_labels_from_the_cluster() {
 }
 
 #[tokio::test]
-async fn a_plain_file_is_the_producers_unless_it_is_the_text_of_a_consumer_beside_it() {
+async fn plain_file_counts_as_the_producer_schema_unless_it_equals_a_consumer_schema() {
     let it = repository("plain", ROLE).await;
     it.remove("orders.yaml");
     let reader = |name: &str, fields: &str| {
@@ -202,7 +202,7 @@ async fn deploy(namespace: &str, text: &str, condition: &str) {
 }
 
 #[tokio::test]
-async fn a_text_that_is_held_in_the_cluster_is_not_taken_for_the_latest_version() {
+async fn blocked_change_in_the_cluster_is_not_treated_as_the_latest_version() {
     let it = repository("held", ROLE).await;
     let schema = |fields: &str| manifest("held", SHARED, &record("Held", fields));
     let holder =
@@ -223,7 +223,7 @@ async fn a_text_that_is_held_in_the_cluster_is_not_taken_for_the_latest_version(
 }
 
 #[tokio::test]
-async fn a_subject_without_a_schema_is_not_taken_for_a_new_one() {
+async fn consumed_subject_without_a_schema_resource_is_not_treated_as_new() {
     let it = repository("adopting", ROLE).await;
     deploy("shop", &manifest("legacy", SHARED, &record("Legacy", ORIGINAL)), "Ready").await;
     kubectl(&cluster().await.0, "delete -n shop rschema/legacy").await;

@@ -33,7 +33,7 @@ async fn parse(code: &str, input: &str) -> String {
 }
 
 #[tokio::test]
-async fn names_stay_text_in_every_format() {
+async fn markup_in_names_is_escaped_in_every_output_format() {
     let it = broken();
     let output = async |format| it.expect(&format!("check --against-git HEAD -o {format}"), 1, "").await;
     let report: Value = output("json").await.parse().unwrap();
@@ -72,7 +72,7 @@ async fn evaluate(it: &Workspace, script: &str) -> Option<String> {
 }
 
 #[tokio::test]
-async fn a_click_on_a_cell_shows_its_differences() {
+async fn click_on_a_cell_of_the_history_page_shows_its_differences() {
     let it = broken();
     it.commit();
     it.expect("history <b>,\n.yaml --html page.html", 0, "2 cannot read 1").await;

@@ -127,7 +127,7 @@ async fn check_plan_and_the_operator_agree_on_the_examples() {
 }
 
 #[tokio::test]
-async fn check_validates_as_the_api_server_does() {
+async fn check_validates_manifests_as_the_api_server_does() {
     let (servers, it) = (servers().await, Workspace::new());
     let fields = [
         "normalize:",
@@ -208,7 +208,7 @@ async fn credentials_and_tls_come_from_files() {
 #[case("SubjectConfig", "a", "compatibilityPolicy: LENIENT", 3)]
 #[case("SchemaRegistry", "default", "urls: ['http://unused.example'], global: {compatibility: NONE}", 3)]
 #[tokio::test]
-async fn settings_of_the_same_change_apply_first(
+async fn plan_applies_settings_from_the_same_change_before_the_schema(
     #[case] kind: &str,
     #[case] name: &str,
     #[case] spec: &str,

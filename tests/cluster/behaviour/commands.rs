@@ -57,7 +57,7 @@ pub async fn export_and_adopt(count: usize) {
 }
 
 #[tokio::test]
-async fn contexts_and_settings_are_exported() {
+async fn export_includes_contexts_and_subject_settings() {
     let Some(stage) = Stage::with("export-settings", Feature::Settings).await else { return };
     let (it, flags, subject) = (Workspace::new(), flags(&stage), stage.subject("a"));
     let metadata = json!({"properties": {"owner": "shop"}});

@@ -1,4 +1,4 @@
-//! `plan` and `usage` read from the registry what a consumer's manifest does not have, and agree with the operator.
+//! `plan` and `usage` read a consumer's registered version from the registry, and agree with the operator.
 
 use serde_json::json;
 
@@ -7,7 +7,7 @@ use crate::fixture::stage::Stage;
 use crate::harness::workspace::Workspace;
 
 #[tokio::test]
-async fn plan_and_usage_judge_a_consumer_of_a_registered_version() {
+async fn plan_and_usage_check_a_consumer_that_names_a_registered_version() {
     let (stage, it) = (Stage::new("consumer-commands").await, Workspace::new());
     let (flags, subject) = (format!("--timeout 60 --registry {}", stage.registry.url()), stage.subject("orders"));
     let consumer = stage.consumer("invoicing", json!({"version": 1, "enforcement": "Block"}));

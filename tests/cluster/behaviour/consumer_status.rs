@@ -7,7 +7,7 @@ use crate::fixture::snapshot::Snapshot;
 use crate::fixture::stage::Stage;
 
 #[tokio::test]
-async fn a_consumer_that_reads_its_versions_is_ready_and_is_advised_of_fields_that_never_arrive() {
+async fn readable_consumer_is_ready_and_gets_advice_on_fields_that_are_not_written() {
     let stage = Stage::new("reader-ready").await;
     // The consumer comes first, as it may in any apply.
     stage.apply(&reading(&stage, "invoicing", r#"id:string coupon:string="""#, "Block")).await;
@@ -48,7 +48,7 @@ async fn another_clients_version_makes_a_consumer_unreadable(#[values("owned", "
     assert!(["version 2", "\"id\"", "default"].iter().all(|it| broken.message().contains(it)), "{broken}");
     stage.until_event("SchemaConsumer", "invoicing", "Warning Unreadable").await;
 
-    // The fix that the message names.
+    // Apply the fix that the message suggests.
     stage.apply(&reading(&stage, "invoicing", r#"id:string="""#, "Block")).await;
 
     stage.until_consumer_is("invoicing", "True", "Readable").await;
@@ -80,7 +80,7 @@ async fn the_level_or_oldest_version_selects_the_checked_versions() {
 }
 
 #[tokio::test]
-async fn a_consumer_that_cannot_be_checked_says_why_and_blocks_nobody() {
+async fn invalid_consumer_reports_the_reason_and_blocks_no_change() {
     let stage = Stage::new("reader-invalid").await;
     stage.register("orders", &order(ORIGINAL), 1).await;
     let (text, proto) = (order(READS_USER_ID), "syntax = \"proto3\"; message Order { string user_id = 2; }");

@@ -1,4 +1,4 @@
-//! What consumers do to the changes of their subject's Schema.
+//! How consumers block or warn about changes to their subject's Schema.
 
 use std::sync::Arc;
 
@@ -31,7 +31,7 @@ pub async fn register_with_consumer(stage: &Stage<'_>, enforcement: &str) {
     stage.until_consumer_is("invoicing", "True", "Readable").await;
 }
 
-/// Applies the rename, and waits until it is held.
+/// Applies the rename, and waits until a consumer blocks it.
 pub async fn hold_rename(stage: &Stage<'_>) -> Arc<Snapshot> {
     stage.apply(&stage.schema("orders", &order(RENAMED))).await;
     until_held(stage, "orders").await
@@ -59,7 +59,9 @@ fn offered(rejected: &Snapshot) -> Value {
 
 #[rstest::rstest]
 #[tokio::test]
-async fn a_change_is_held_until_its_blocking_consumer_is(#[values("updated", "deleted")] how: &str) {
+async fn breaking_change_waits_until_its_blocking_consumer_is_updated_or_deleted(
+    #[values("updated", "deleted")] how: &str,
+) {
     let stage = Stage::new(&format!("consumer-{how}")).await;
     register_with_consumer(&stage, "Block").await;
 
@@ -86,7 +88,7 @@ async fn a_change_is_held_until_its_blocking_consumer_is(#[values("updated", "de
         stage.delete("SchemaConsumer", "invoicing").await;
     }
 
-    // The drift check runs only every ten minutes.
+    // The drift check runs only every ten minutes, so a watch must have triggered this.
     let registered = stage.until_version("orders", 2).await;
     if how == "updated" {
         assert_eq!(registered.object["status"]["consumers"], json!({"count": 1}));
@@ -103,7 +105,7 @@ async fn a_change_is_held_until_its_blocking_consumer_is(#[values("updated", "de
 }
 
 #[tokio::test]
-async fn a_change_that_breaks_a_warning_consumer_is_registered_and_reported_to_both() {
+async fn change_that_breaks_a_warn_consumer_is_registered_and_reported_to_both_teams() {
     let stage = Stage::new("consumer-warn").await;
     register_with_consumer(&stage, "Warn").await;
 
@@ -126,7 +128,7 @@ async fn a_change_that_breaks_a_warning_consumer_is_registered_and_reported_to_b
 }
 
 #[tokio::test]
-async fn adding_a_field_and_removing_an_unread_one_are_not_held() {
+async fn consumer_does_not_block_adding_a_field_or_removing_one_that_it_does_not_read() {
     let stage = Stage::new("consumer-unread").await;
     register_with_consumer(&stage, "Block").await;
 
@@ -140,7 +142,9 @@ async fn adding_a_field_and_removing_an_unread_one_are_not_held() {
 
 #[rstest::rstest]
 #[tokio::test]
-async fn the_order_within_one_apply_does_not_matter(#[values("schema", "consumer")] first: &str) {
+async fn order_of_a_schema_and_its_consumer_within_one_apply_does_not_matter(
+    #[values("schema", "consumer")] first: &str,
+) {
     let stage = Stage::new(&format!("consumer-order-{first}")).await;
     register_with_consumer(&stage, "Block").await;
     let apply_both = async |schema: &str, consumer: Value| {
@@ -157,7 +161,7 @@ async fn the_order_within_one_apply_does_not_matter(#[values("schema", "consumer
     let stalled = stage.record.all().into_iter().find(|it| it.is("Stalled"));
     assert!(stalled.is_none(), "{}", stalled.unwrap());
 
-    // A consumer that arrives with the change holds it.
+    // A consumer that is applied together with the change blocks it.
     apply_both(r#"userId:string="""#, reading(&stage, "shipping", "id:string", "Block")).await;
 
     assert!(until_held(&stage, "orders").await.message().contains("/shipping\""));
@@ -168,7 +172,11 @@ async fn the_order_within_one_apply_does_not_matter(#[values("schema", "consumer
 #[case::compatible("compatible", RENAMED, "BreaksConsumers")]
 #[case::incompatible("incompatible", "id:string userId:string", "Incompatible")]
 #[tokio::test]
-async fn an_override_passes_consumers_and_records_them(#[case] case: &str, #[case] fields: &str, #[case] reason: &str) {
+async fn override_bypasses_blocking_consumers_and_records_them(
+    #[case] case: &str,
+    #[case] fields: &str,
+    #[case] reason: &str,
+) {
     let stage = Stage::new(&format!("consumer-override-{case}")).await;
     register_with_consumer(&stage, "Block").await;
     stage.apply(&stage.schema("orders", &order(fields))).await;
@@ -243,7 +251,7 @@ fn rules(shop: &Stage<'_>, billing: &Stage<'_>, may_block: bool) -> Value {
 #[tokio::test]
 async fn blocking_from_another_namespace_needs_an_access_rule() {
     let (shop, billing) = two_teams("consumer-access").await;
-    // Neither a rule of an earlier release nor one on the consumer's own registry resource grants it.
+    // Blocking is granted neither by a rule without `allow.block` nor by one on the consumer's own registry resource.
     shop.connect(rules(&shop, &billing, false)).await;
     billing.connect(rules(&shop, &billing, true)).await;
     shop.register("orders", &order(&format!("{ORIGINAL} note:int=0")), 1).await;
@@ -306,7 +314,7 @@ fn json_schema(names: &[&str]) -> String {
 )]
 #[case::json("JSON", json_schema(&["id", "user_id"]), json_schema(&["id"]), json_schema(&["user_id"]))]
 #[tokio::test]
-async fn a_removed_field_is_held_in(
+async fn consumer_blocks_a_field_removal_in_protobuf_and_json_schema(
     #[case] format: &str,
     #[case] old: String,
     #[case] new: String,
@@ -330,7 +338,7 @@ async fn a_removed_field_is_held_in(
 }
 
 #[tokio::test]
-async fn a_consumer_of_a_registered_version_can_move_to_the_waiting_one() {
+async fn consumer_unblocks_a_change_by_naming_its_future_version_number() {
     let stage = Stage::new("consumer-version").await;
     stage.register("orders", &order(ORIGINAL), 1).await;
     stage.apply(&stage.consumer("invoicing", json!({"version": 1, "enforcement": "Block"}))).await;
@@ -348,7 +356,7 @@ async fn a_consumer_of_a_registered_version_can_move_to_the_waiting_one() {
 }
 
 #[tokio::test]
-async fn an_edit_of_a_consumers_config_map_releases_the_change() {
+async fn editing_a_consumers_config_map_unblocks_the_change() {
     let stage = Stage::new("consumer-config-map").await;
     stage.register("orders", &order(ORIGINAL), 1).await;
     stage.apply_config_map("reader", json!({"order.avsc": format!("\u{feff}{}", order(READS_USER_ID))})).await;
@@ -415,7 +423,7 @@ async fn a_subject_that_a_blocking_consumer_references_is_not_deleted() {
 }
 
 #[tokio::test]
-async fn a_consumer_in_a_context_holds_only_the_subject_of_that_context() {
+async fn consumer_in_a_context_blocks_only_the_subject_of_that_context() {
     let Some(stage) = Stage::with("consumer-context", Feature::Contexts).await else { return };
     let in_context = json!({"registryRef": {"name": "staging"}});
     let mut staging = stage.registry_resource("staging", stage.registry.url());

@@ -9,7 +9,7 @@ use crate::fixture::world::TIMEOUT;
 use crate::harness::workspace::{Workspace, manifest};
 
 #[tokio::test]
-async fn set_unset_and_empty_metadata_differ() {
+async fn metadata_is_written_when_set_kept_when_unset_and_cleared_when_empty() {
     // Going back to earlier metadata makes an older version the latest.
     let Some(stage) = Stage::with("contract-metadata", Feature::Rollback).await else { return };
     for (text, fields, version, owner) in [
@@ -32,7 +32,7 @@ async fn set_unset_and_empty_metadata_differ() {
 }
 
 #[tokio::test]
-async fn rules_are_stored_or_reported_without_a_loop() {
+async fn rule_set_is_sent_once_and_reported_if_the_registry_drops_it() {
     let stage = Stage::new("contract-rules").await;
     let rule = json!({"name": "r", "kind": "CONDITION", "mode": "WRITE", "type": "CEL", "expr": "true"});
     let fields = json!({"ruleSet": {"domainRules": [rule]}});
@@ -57,7 +57,11 @@ async fn rules_are_stored_or_reported_without_a_loop() {
 #[case::with_a_new_field("field", WITH_COUPON, "Order.coupon")]
 #[case::alone("only", V1, "Order")]
 #[tokio::test]
-async fn a_foreign_tag_is_kept_until_it_is_merged(#[case] name: &str, #[case] text: &str, #[case] tagged: &str) {
+async fn tag_from_another_client_blocks_an_edit_until_the_spec_includes_it(
+    #[case] name: &str,
+    #[case] text: &str,
+    #[case] tagged: &str,
+) {
     let Some(stage) = Stage::with(&format!("foreign-tag-{name}"), Feature::Metadata).await else { return };
     stage.watch_for_drift().await;
     let (ours, theirs) =
@@ -82,7 +86,7 @@ async fn a_foreign_tag_is_kept_until_it_is_merged(#[case] name: &str, #[case] te
 }
 
 #[tokio::test]
-async fn stale_yaml_with_its_own_metadata_moves_nothing_back() {
+async fn stale_manifest_with_new_metadata_does_not_roll_the_subject_back() {
     let Some(stage) = Stage::with("stale-metadata", Feature::MetadataProperties).await else { return };
     for text in [V1, WITH_COUPON] {
         stage.registry.register(&stage.subject("orders"), "AVRO", text).await.ok();
@@ -97,7 +101,7 @@ async fn stale_yaml_with_its_own_metadata_moves_nothing_back() {
 }
 
 #[tokio::test]
-async fn default_metadata_is_no_difference_from_the_spec() {
+async fn registry_default_metadata_does_not_count_as_a_difference_from_the_spec() {
     let Some(stage) = Stage::with("default-metadata", Feature::Settings).await else { return };
     let subject = stage.subject("orders");
     let set_default = async |tier: &str| {
@@ -129,7 +133,7 @@ async fn default_metadata_is_no_difference_from_the_spec() {
 #[case::later("later", json!({}))]
 #[case::beside_properties("beside", json!({"metadata": {"properties": {"owner": "a"}}}))]
 #[tokio::test]
-async fn declaring_tags_keeps_those_that_the_resource_never_declared(#[case] name: &str, #[case] first: Value) {
+async fn declaring_tags_keeps_the_existing_tags_of_other_clients(#[case] name: &str, #[case] first: Value) {
     let Some(stage) = Stage::with(&format!("adopted-tag-{name}"), Feature::Metadata).await else { return };
     let subject = stage.subject("orders");
     let theirs = json!({"properties": {"owner": "a"}, "tags": {"Order": ["PII"], "Order.id": ["KEY"]}});
@@ -151,7 +155,7 @@ async fn declaring_tags_keeps_those_that_the_resource_never_declared(#[case] nam
     workspace.commit();
     workspace.expect(&format!("plan --against-git HEAD --registry {}", stage.registry.url()), 0, "1 unchanged").await;
 
-    // A part that is no longer declared is left alone, and so are the tags that never were.
+    // A metadata part that is no longer declared is kept, and so are tags that were never declared.
     let both = "metadata: {tags: {Order.id: [ID]}, properties: {owner: a}}";
     workspace.write("a.yaml", manifest(&subject, both, WITH_COUPON));
     workspace.commit();

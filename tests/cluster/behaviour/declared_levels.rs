@@ -7,7 +7,7 @@ use crate::fixture::stage::{Stage, with_spec};
 use crate::fixture::world::TIMEOUT;
 
 #[tokio::test]
-async fn a_subject_config_that_is_new_in_the_same_apply_counts() {
+async fn change_must_pass_a_subject_config_that_arrives_in_the_same_apply() {
     let stage = Stage::new("new-level").await;
     stage.register("orders", WITH_CURRENCY, 1).await;
     stage.apply(&stage.schema("orders", V1)).await;

@@ -18,7 +18,7 @@ pub async fn register_pair(stage: &Stage<'_>, policy: &str) {
 
 #[rstest::rstest]
 #[tokio::test]
-async fn dependents_are_deleted_first(#[values("SoftDelete", "HardDelete")] policy: &str) {
+async fn referenced_subject_is_deleted_only_after_its_dependents(#[values("SoftDelete", "HardDelete")] policy: &str) {
     if policy == "SoftDelete" && Feature::SoftDeletedReferrers.skips().await {
         return;
     }
@@ -62,7 +62,7 @@ async fn recreate(stage: &Stage<'_>) {
 }
 
 #[tokio::test]
-async fn a_subject_that_is_retained_claimed_or_changed_is_kept() {
+async fn deletion_keeps_a_subject_that_is_retained_claimed_by_another_schema_or_drifted() {
     let stage = Stage::new("delete-kept").await;
     assert!(stage.register("retained", V1, 1).await.object["metadata"]["finalizers"].is_null());
     for name in ["claimed", "changed"] {
@@ -84,7 +84,7 @@ async fn a_subject_that_is_retained_claimed_or_changed_is_kept() {
 }
 
 #[tokio::test]
-async fn a_claim_from_another_namespace_counts_after_the_registry_resource_is_deleted() {
+async fn subject_claimed_in_another_namespace_is_kept_even_after_the_registry_resource_is_deleted() {
     let (leaving, staying) = (Stage::new("delete-leaving").await, Stage::new("claim-staying").await);
     let subject = leaving.subject("orders");
     leaving.apply_schema("orders", V1, json!({"deletionPolicy": "HardDelete"})).await;
@@ -104,7 +104,7 @@ async fn a_claim_from_another_namespace_counts_after_the_registry_resource_is_de
 
 /// Karapace still lists the referrer's id, which then resolves only with `deleted=true`.
 #[tokio::test]
-async fn a_soft_deleted_referrer_of_an_older_version_does_not_block() {
+async fn soft_deleted_referrer_of_an_older_version_does_not_block_deletion() {
     let stage = Stage::new("delete-former-referrer").await;
     let (subject, user) = (stage.subject("orders"), stage.subject("list"));
     let apply = async |text: &str, version| {

@@ -9,9 +9,9 @@ use crate::fixture::stage::Stage;
 use crate::fixture::world::TIMEOUT;
 use crate::harness::until;
 
-/// The next drift check, which would put the level back, is ten minutes away.
+/// The next drift check, which would restore the level, is ten minutes away.
 #[tokio::test]
-async fn a_level_that_someone_else_loosened_is_put_back_before_a_change_is_judged() {
+async fn level_loosened_by_another_client_is_restored_before_a_change_is_checked() {
     let stage = Stage::new("demanded").await;
     stage.apply(&stage.config("orders", "FULL")).await;
     stage.apply(&stage.schema("orders", V1)).await;
@@ -47,7 +47,7 @@ async fn a_change_right_after_the_first_version_waits_for_its_level() {
 }
 
 #[tokio::test]
-async fn a_change_is_held_to_a_level_that_someone_else_keeps_from_being_in_force() {
+async fn change_must_pass_the_declared_level_even_if_another_client_keeps_resetting_it() {
     let stage = Stage::new("demanded-in-vain").await;
     stage.watch_for_drift().await;
     stage.apply(&stage.schema("orders", V1)).await;

@@ -1,4 +1,4 @@
-//! A schema equals what the registry stored for it, however the registry spells that.
+//! A schema equals the version that the registry stored for it, even if the registry rewrote the text.
 
 use serde_json::{Value, json};
 
@@ -7,7 +7,7 @@ use crate::fixture::stage::Stage;
 use crate::fixture::world::TIMEOUT;
 use crate::harness::workspace::record;
 
-/// Registers `money`. Returns two versions of a schema that the registry may respell, and its other fields.
+/// Registers `money`. Returns two versions of a schema that the registry may rewrite, and its other spec fields.
 async fn referring(stage: &Stage<'_>, format: &str) -> ([String; 2], Value) {
     let proto = |body: &str| format!(r#"syntax = "proto3"; {body}"#);
     let (money, name, texts) = if format == "AVRO" {
@@ -32,7 +32,7 @@ async fn referring(stage: &Stage<'_>, format: &str) -> ([String; 2], Value) {
 #[case::avro_full_name("AVRO")]
 #[case::protobuf_parent_package("PROTOBUF")]
 #[tokio::test]
-async fn a_respelled_reference_is_the_same_schema(#[case] format: &str) {
+async fn schema_stays_in_sync_when_the_registry_rewrites_a_referenced_type_name(#[case] format: &str) {
     let stage = Stage::new(&format!("respelled-{}", format.to_lowercase())).await;
     let (texts, mut fields) = referring(&stage, format).await;
     for (text, version) in texts.iter().zip(1..) {
@@ -59,7 +59,7 @@ async fn a_respelled_reference_is_the_same_schema(#[case] format: &str) {
 }
 
 #[tokio::test]
-async fn the_first_metadata_of_a_respelled_schema_keeps_the_entries_that_it_never_declared() {
+async fn first_metadata_of_a_rewritten_schema_keeps_undeclared_entries() {
     let Some(stage) = Stage::with("respelled-entries", Feature::Settings).await else { return };
     let ([old, new], mut fields) = referring(&stage, "PROTOBUF").await;
     let (subject, config) = (stage.subject("delivery"), format!("/config/{}", stage.subject("delivery")));
@@ -78,7 +78,7 @@ async fn the_first_metadata_of_a_respelled_schema_keeps_the_entries_that_it_neve
 }
 
 #[tokio::test]
-async fn metadata_edits_of_a_respelled_schema_are_written_once() {
+async fn metadata_edits_of_a_rewritten_schema_are_written_once() {
     // Going back to earlier metadata makes an older version the latest.
     let Some(stage) = Stage::with("respelled-metadata", Feature::Rollback).await else { return };
     let ([old, new], mut fields) = referring(&stage, "AVRO").await;

@@ -33,7 +33,7 @@ async fn the_global_level_is_set_enforced_and_restored() {
 
 #[tokio::test]
 #[ignore = "changes the whole registry"]
-async fn a_setting_without_a_level_keeps_the_declared_global_one() {
+async fn subject_config_without_a_level_keeps_the_declared_global_level() {
     let Some(stage) = Stage::with("config-global", Feature::Settings).await else { return };
     stage.watch_for_drift().await;
     stage.connect(json!({"identity": "config-global", "global": {"compatibility": "FULL", "normalize": true}})).await;

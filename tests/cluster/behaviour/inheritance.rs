@@ -73,7 +73,7 @@ async fn a_global_level_is_written_and_keeps_the_inherited_settings(#[case] leve
 
 #[tokio::test]
 #[ignore = "changes the whole registry"]
-async fn a_declared_default_level_holds_when_the_inherited_one_is_loosened() {
+async fn declared_global_backward_level_stays_when_the_inherited_level_is_loosened() {
     let Some(stage) = without_global_settings("inherit-loosened").await else { return };
     declare_global(&stage, json!({"compatibility": "BACKWARD"})).await;
 
@@ -90,7 +90,7 @@ async fn a_declared_default_level_holds_when_the_inherited_one_is_loosened() {
 /// `GET /mode` shows READWRITE for a global scope without a mode, whatever it inherits.
 #[tokio::test]
 #[ignore = "changes the whole registry"]
-async fn a_global_mode_is_written_although_it_is_the_default() {
+async fn global_readwrite_mode_is_written_to_override_an_inherited_read_only_mode() {
     let Some(stage) = without_global_settings("inherit-mode").await else { return };
     stage.registry.set_mode(GLOBAL_CONTEXT, "READONLY").await;
 

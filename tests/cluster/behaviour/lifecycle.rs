@@ -51,7 +51,7 @@ async fn an_incompatible_change_is_rejected_until_it_is_fixed() {
     let orders = stage.until_schema_is("orders", "False", "Incompatible").await;
     assert!(orders.is("Stalled"));
     assert_eq!(orders.state("Compatible"), "False");
-    assert_eq!((orders.latest(), orders.applied()), (Some(1), Some(1)), "what was registered stays told");
+    assert_eq!((orders.latest(), orders.applied()), (Some(1), Some(1)), "status keeps the registered version");
     assert_eq!(orders.object["status"]["compatibility"]["compatible"], false);
     assert_eq!(orders.text("/status/compatibility/comparedVersions"), "1");
     assert!(orders.message().contains("BACKWARD") && orders.message().contains("version 1"), "{}", orders.message());
@@ -61,12 +61,12 @@ async fn an_incompatible_change_is_rejected_until_it_is_fixed() {
     stage.apply(&stage.schema("orders", WITH_CURRENCY_FIXED)).await;
     let orders = stage.until_schema_is("orders", "True", "InSync").await;
     assert_eq!((orders.latest(), orders.is("Stalled")), (Some(2), false));
-    assert!(orders.object["status"]["compatibility"].get("violations").is_none(), "what is past is not told");
+    assert!(orders.object["status"]["compatibility"].get("violations").is_none(), "old violations are removed");
     stage.end().await;
 }
 
 #[tokio::test]
-async fn a_change_of_formatting_alone_makes_no_version() {
+async fn formatting_change_registers_no_version() {
     let stage = Stage::new("formatting").await;
     stage.apply(&stage.schema("orders", WITH_COUPON)).await;
     let before = stage.until_schema_is("orders", "True", "InSync").await;
@@ -103,7 +103,7 @@ async fn a_subject_config_tightens_the_level_of_its_subject() {
 }
 
 #[tokio::test]
-async fn a_level_that_someone_else_changed_is_put_back() {
+async fn level_changed_by_another_client_is_restored() {
     let stage = Stage::new("level-put-back").await;
     stage.watch_for_drift().await;
     stage.apply(&stage.schema("orders", V1)).await;
@@ -123,7 +123,7 @@ async fn a_level_that_someone_else_changed_is_put_back() {
 }
 
 #[tokio::test]
-async fn a_breaking_change_in_one_commit_with_a_looser_level_never_looks_rejected() {
+async fn breaking_change_applied_with_a_looser_level_is_never_reported_as_rejected() {
     let stage = Stage::new("one-commit").await;
     stage.kubectl_apply(&[stage.schema("orders", V1), stage.config("orders", "FULL")]).await;
     stage.until_schema_is("orders", "True", "InSync").await;
@@ -135,7 +135,7 @@ async fn a_breaking_change_in_one_commit_with_a_looser_level_never_looks_rejecte
     assert_eq!((orders.latest(), orders.text("/status/compatibility/level")), (Some(2), "NONE"));
     let rejected = |it: &Snapshot| it.is("Stalled") || it.reason() == "Incompatible";
     let flashed: Vec<_> = stage.record.history("Schema", "orders").into_iter().filter(|it| rejected(it)).collect();
-    assert!(flashed.is_empty(), "it was told as refused meanwhile: {}", flashed[0]);
+    assert!(flashed.is_empty(), "it was briefly reported as rejected: {}", flashed[0]);
     assert!(stage.events("Schema", "orders").await.iter().all(|it| it.starts_with("Normal ")));
     stage.end().await;
 }
@@ -165,7 +165,7 @@ async fn a_breaking_change_in_one_commit_with_a_stricter_level_is_rejected() {
 }
 
 #[tokio::test]
-async fn a_level_is_set_before_the_first_version() {
+async fn schema_and_subject_config_applied_together_both_become_ready() {
     let stage = Stage::new("level-first").await;
     stage.kubectl_apply(&[stage.schema("orders", V1), stage.config("orders", "FULL")]).await;
     stage.until_config_is("orders", "True", "InSync").await;
@@ -175,21 +175,21 @@ async fn a_level_is_set_before_the_first_version() {
 }
 
 #[tokio::test]
-async fn comments_in_avro_are_taken_and_make_no_version() {
+async fn avro_comments_are_accepted_and_editing_them_registers_no_version() {
     let Some(stage) = Stage::with("comments", Feature::AvroComments).await else { return };
     stage.apply(&stage.schema("orders", &format!("// one order\n{V1}"))).await;
     stage.until_schema_is("orders", "True", "InSync").await;
 
     stage.apply(&stage.schema("orders", &format!("/* an order */ {V1}"))).await;
     let orders =
-        stage.until("Schema", "orders", "looked at again", TIMEOUT, |it| it.is_observed() && it.is("Ready")).await;
+        stage.until("Schema", "orders", "reconciled again", TIMEOUT, |it| it.is_observed() && it.is("Ready")).await;
     assert_eq!(orders.latest(), Some(1));
     assert_eq!(stage.registry.versions(&stage.subject("orders")).await, [1]);
     stage.end().await;
 }
 
 #[tokio::test]
-async fn another_schema_type_is_rejected_under_a_level() {
+async fn changing_the_schema_type_is_rejected_as_incompatible() {
     let stage = Stage::new("type-change").await;
     stage.apply(&stage.schema("orders", V1)).await;
     stage.until_schema_is("orders", "True", "InSync").await;
@@ -203,7 +203,7 @@ async fn another_schema_type_is_rejected_under_a_level() {
 }
 
 #[tokio::test]
-async fn an_observed_registry_gets_verdicts_and_no_write() {
+async fn observe_mode_reports_verdicts_without_writing() {
     let stage = Stage::new("observed-verdicts").await;
     let mut registry = stage.default_registry();
     stage.register("orders", V1, 1).await;

@@ -31,7 +31,7 @@ async fn a_read_only_subject_matters_only_while_a_write_is_pending() {
 }
 
 #[tokio::test]
-async fn a_level_under_read_only_is_reported_and_set_once_it_is_over() {
+async fn level_waits_while_the_subject_is_read_only_and_is_set_afterwards() {
     let Some(stage) = Stage::with("level-readonly", Feature::PlainModes).await else { return };
     stage.watch_for_drift().await;
     stage.register("orders", V1, 1).await;

@@ -9,7 +9,7 @@ use crate::fixture::world::{registry_url, shared};
 use crate::harness::workspace::record;
 
 #[tokio::test]
-async fn every_strategy_names_every_format_and_a_rename_is_rejected() {
+async fn each_naming_strategy_derives_the_subject_and_a_record_rename_is_rejected() {
     let stage = Stage::new("naming").await;
     for (format, text, record) in [
         ("AVRO", r#"{"type": "record", "namespace": "naming", "name": "OldA", "fields": []}"#, "naming.OldA"),
@@ -48,7 +48,7 @@ async fn every_strategy_names_every_format_and_a_rename_is_rejected() {
 }
 
 #[tokio::test]
-async fn a_context_holds_subjects_references_and_settings() {
+async fn spec_context_scopes_subjects_references_and_settings() {
     if Feature::Contexts.skips().await {
         return;
     }

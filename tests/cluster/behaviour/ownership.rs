@@ -10,7 +10,7 @@ use crate::fixture::stage::Stage;
 use crate::harness::until;
 
 #[tokio::test]
-async fn a_foreign_version_is_reported_and_accepted_on_request() {
+async fn external_version_is_reported_as_drift_until_it_is_ignored_or_adopted() {
     let stage = Stage::new("foreign").await;
     stage.watch_for_drift().await;
     stage.apply(&stage.schema("orders", V1)).await;
@@ -35,7 +35,7 @@ async fn a_foreign_version_is_reported_and_accepted_on_request() {
 }
 
 #[tokio::test]
-async fn a_change_over_a_foreign_version_is_not_written_until_it_is_asked_for() {
+async fn change_that_overwrites_an_external_version_needs_adoption_update() {
     let stage = Stage::new("overwrites").await;
     stage.watch_for_drift().await;
     stage.apply(&stage.schema("orders", V1)).await;
@@ -54,7 +54,7 @@ async fn a_change_over_a_foreign_version_is_not_written_until_it_is_asked_for() 
 }
 
 #[tokio::test]
-async fn a_subject_with_another_schema_is_not_adopted_until_it_is_asked_for() {
+async fn subject_with_a_different_schema_is_adopted_only_with_adoption_update() {
     let stage = Stage::new("not-adopted").await;
     stage.registry.register(&stage.subject("orders"), "AVRO", V1).await.ok();
 
@@ -71,7 +71,7 @@ async fn a_subject_with_another_schema_is_not_adopted_until_it_is_asked_for() {
 
 /// A registry may accept the text without its references, leaving it unreadable.
 #[tokio::test]
-async fn a_version_that_refers_to_others_is_not_replaced_by_one_that_lacks_them() {
+async fn version_with_references_is_not_replaced_by_a_spec_that_omits_them() {
     const MONEY: &str = "syntax = \"proto3\"; package common; message Money { int64 units = 1; }";
     const BILL: &str = "syntax = \"proto3\"; import \"common/money.proto\"; message Bill { common.Money amount = 1; }";
     let stage = Stage::new("referring").await;
@@ -101,7 +101,7 @@ async fn a_version_that_refers_to_others_is_not_replaced_by_one_that_lacks_them(
 }
 
 #[tokio::test]
-async fn a_new_resource_with_an_old_version_moves_nothing_back() {
+async fn new_resource_with_an_older_version_does_not_roll_the_subject_back() {
     let stage = Stage::new("not-latest").await;
     stage.registry.register(&stage.subject("orders"), "AVRO", V1).await.ok();
     stage.registry.register(&stage.subject("orders"), "AVRO", WITH_COUPON).await.ok();
@@ -119,7 +119,7 @@ async fn a_new_resource_with_an_old_version_moves_nothing_back() {
 }
 
 #[tokio::test]
-async fn a_subject_that_is_deleted_behind_its_back_is_not_filled_again() {
+async fn externally_deleted_subject_is_reported_and_not_registered_again() {
     let stage = Stage::new("missing").await;
     stage.watch_for_drift().await;
     stage.apply(&stage.schema("orders", V1)).await;
@@ -146,7 +146,7 @@ async fn a_subject_whose_latest_version_is_the_spec_is_adopted_without_a_write()
 }
 
 #[tokio::test]
-async fn the_older_of_two_owns_the_subject_and_the_younger_takes_over() {
+async fn older_schema_owns_the_subject_and_the_newer_takes_over_after_its_deletion() {
     let stage = Stage::new("conflict").await;
     let shared = stage.subject("orders");
     let claim = |name: &str, text: &str| stage.resource("Schema", name, json!({"subject": shared, "schema": text}));
@@ -186,7 +186,7 @@ async fn the_owner_of_a_subject_in_another_namespace_is_not_named() {
 }
 
 #[tokio::test]
-async fn of_two_subject_configs_the_older_sets_the_level() {
+async fn older_of_two_subject_configs_sets_the_level() {
     let stage = Stage::new("config-conflict").await;
     let subject = stage.subject("orders");
     let config = |name, level| {

@@ -12,7 +12,7 @@ async fn with_settings(namespace: &str) -> Option<Stage<'static>> {
     if Feature::Settings.skips().await { None } else { Stage::in_context(namespace).await }
 }
 
-/// Leaves the subject `orders` with a copy of its parent's level, and no resource that knows it to be a copy.
+/// Leaves the subject `orders` with a copy of its parent's level, and deletes the resource that recorded the copy.
 async fn leave_a_copy(stage: &Stage<'_>) {
     stage.apply_config("orders", json!({"normalize": true})).await;
     assert_eq!(stage.until_config_is("orders", "True", "InSync").await.advice("LevelPinned"), None);
@@ -86,7 +86,7 @@ async fn an_adopted_level_is_neither_loosened_with_its_parent_nor_reset() {
 }
 
 #[tokio::test]
-async fn a_copied_level_still_follows_once_the_spec_is_empty() {
+async fn copied_level_still_follows_its_parent_after_the_spec_is_emptied() {
     let Some(stage) = with_settings("copy-follows").await else { return };
     for spec in [json!({"normalize": true}), json!({})] {
         stage.apply_config("orders", spec).await;

@@ -1,4 +1,4 @@
-//! The resources that `generate` writes do in the cluster what `check` has said.
+//! The resources that `generate` writes behave in the cluster as `check` predicts.
 
 use rstest::rstest;
 use serde_json::json;
@@ -80,7 +80,7 @@ async fn json_schemas_with_indirect_references_across_folders_become_ready() {
 }
 
 #[tokio::test]
-async fn a_generated_resource_replaces_a_hand_written_one_without_a_subject() {
+async fn generated_resource_can_replace_a_hand_written_one_that_has_no_spec_subject() {
     let stage = Stage::new("plain-replace").await;
     let (it, name, text) = (project(&stage), stage.subject("order"), record("Order", "id:string"));
     let mut written = stage.schema(&name, &text);

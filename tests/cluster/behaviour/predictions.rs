@@ -1,4 +1,4 @@
-//! `plan` decides as the operator does, or says that it cannot, also when settings change in the same input.
+//! `plan` predicts the operator's decision or says that it cannot, even if settings change in the same input.
 
 use rstest::rstest;
 use serde_json::{Value, json};
@@ -27,7 +27,7 @@ impl Prediction {
         Prediction(entry.unwrap_or_else(|| panic!("no {kind} in {report:#}")).clone())
     }
 
-    /// Whether it is this action, or an admission that the outcome is unknown.
+    /// Whether the report predicts this action, or says that it cannot predict the outcome.
     pub fn allows(&self, action: &str) -> bool {
         self.0["action"] == action || self.0.to_string().contains("cannot predict")
     }
@@ -55,7 +55,8 @@ impl Input {
         config.into_iter().chain([resource("Schema", &self.1)]).collect()
     }
 
-    /// Applies the settings first, as the operator orders them. Returns what became of the Schema, in the words of `plan`.
+    /// Applies the settings and then the Schema, in the operator's order. Returns the outcome, named as `plan` names
+    /// it.
     async fn apply(&self, stage: &Stage<'_>) -> &'static str {
         let subject = stage.subject("orders");
         let before = stage.registry.versions(&subject).await;
@@ -184,7 +185,12 @@ fn mode(mode: &str) -> Value {
     "rejected"
 )]
 #[tokio::test]
-async fn plan_predicts_a_schema(#[case] name: &str, #[case] old: Input, #[case] new: Input, #[case] outcome: &str) {
+async fn plan_predicts_the_outcome_of_a_schema_under_changed_settings(
+    #[case] name: &str,
+    #[case] old: Input,
+    #[case] new: Input,
+    #[case] outcome: &str,
+) {
     let feature = if new.0["mode"].is_string() { Feature::PlainModes } else { Feature::Settings };
     let Some(stage) = Stage::with(&format!("predict-{name}"), feature).await else { return };
     assert_eq!(old.apply(&stage).await, "update");
@@ -219,7 +225,7 @@ async fn plan_predicts_a_level_and_a_version_in_the_apply_that_lifts_read_only()
 #[case::level_with_a_writable_mode("lifted", "SubjectConfig", json!({"compatibility": "FULL", "mode": "READWRITE"}), "update")]
 #[case::level_with_the_same_mode("kept", "SubjectConfig", json!({"compatibility": "FULL", "mode": "READONLY"}), "rejected")]
 #[tokio::test]
-async fn plan_predicts_a_read_only_subject(
+async fn plan_predicts_which_writes_a_read_only_subject_rejects(
     #[case] name: &str,
     #[case] kind: &'static str,
     #[case] fields: Value,

@@ -70,7 +70,7 @@ async fn reset_completes_in_a_read_only_registry() {
 }
 
 #[tokio::test]
-async fn reset_waits_for_a_mode_that_the_resource_does_not_declare() {
+async fn reset_waits_while_an_undeclared_mode_is_read_only() {
     let Some((stage, subject)) = in_context("reset-waits").await else { return };
     converge(&stage, json!({"compatibility": "NONE", "deletionPolicy": "Reset"})).await;
     stage.registry.set_mode(&stage.context(), "READONLY").await;
@@ -93,7 +93,11 @@ async fn reset_waits_for_a_mode_that_the_resource_does_not_declare() {
 #[case::on_the_subject("frozen-subject", false, "READONLY")]
 #[case::inherited("frozen-parent", true, "READONLY_OVERRIDE")]
 #[tokio::test]
-async fn an_edited_setting_waits_for_the_mode(#[case] namespace: &str, #[case] is_inherited: bool, #[case] mode: &str) {
+async fn edited_setting_waits_until_the_read_only_mode_is_lifted(
+    #[case] namespace: &str,
+    #[case] is_inherited: bool,
+    #[case] mode: &str,
+) {
     let Some((stage, subject)) = with_settings(namespace).await else { return };
     converge(&stage, json!({"normalize": false})).await;
     let scope = if is_inherited { stage.context() } else { subject.clone() };
@@ -111,7 +115,7 @@ async fn an_edited_setting_waits_for_the_mode(#[case] namespace: &str, #[case] i
 #[case::beside_a_setting("frozen-copy-setting", "SubjectConfig", json!({"normalize": true}))]
 #[case::of_a_schema("frozen-copy-schema", "Schema", json!({"compatibility": "FULL", "schema": V1}))]
 #[tokio::test]
-async fn an_inherited_setting_waits_for_the_mode(
+async fn copy_of_an_inherited_setting_waits_until_the_read_only_mode_is_lifted(
     #[case] namespace: &str,
     #[case] kind: &'static str,
     #[case] mut spec: Value,
@@ -131,7 +135,7 @@ async fn an_inherited_setting_waits_for_the_mode(
 }
 
 #[tokio::test]
-async fn the_level_of_a_schema_waits_for_the_mode() {
+async fn level_of_a_schema_waits_until_the_read_only_mode_is_lifted() {
     let Some((stage, subject)) = in_context("frozen-schema").await else { return };
     stage.register("orders", V1, 1).await;
     stage.registry.set_mode(&subject, "READONLY").await;
@@ -144,7 +148,7 @@ async fn the_level_of_a_schema_waits_for_the_mode() {
 }
 
 #[tokio::test]
-async fn a_global_setting_waits_for_the_mode() {
+async fn global_setting_waits_until_the_read_only_mode_is_lifted() {
     let Some((stage, subject)) = in_context("frozen-global").await else { return };
     stage.registry.set_mode(&stage.context(), "READONLY").await;
 
@@ -159,7 +163,7 @@ async fn a_global_setting_waits_for_the_mode() {
 #[case::setting("declared-frozen-setting", "FULL", true)]
 #[case::level("declared-frozen-level", "FORWARD", false)]
 #[tokio::test]
-async fn a_config_that_declares_read_only_is_edited_by_following_the_message(
+async fn read_only_subject_config_can_be_edited_by_switching_to_readwrite_first(
     #[case] namespace: &str,
     #[case] level: &str,
     #[case] normalize: bool,
@@ -184,7 +188,7 @@ async fn a_config_that_declares_read_only_is_edited_by_following_the_message(
 }
 
 #[tokio::test]
-async fn global_settings_that_declare_read_only_are_edited_by_following_the_message() {
+async fn read_only_global_settings_can_be_edited_by_switching_to_readwrite_first() {
     let Some((stage, subject)) = in_context("declared-frozen-global").await else { return };
     for (mode, level, reason, in_force) in [
         ("READONLY", "FULL", "Connected", "FULL"),

@@ -115,7 +115,7 @@ async fn a_subject_is_referenced_by_number_or_as_latest() {
 }
 
 #[tokio::test]
-async fn a_cycle_is_named_on_every_member_and_clears_when_it_is_cut() {
+async fn reference_cycle_is_reported_on_every_member_until_it_is_broken() {
     let stage = Stage::new("refs-cycle").await;
     for (name, used) in [("a", "b"), ("b", "c"), ("c", "a"), ("outside", "a")] {
         stage.apply(&node(&stage, name, &[used], 0, "Always")).await;
@@ -131,7 +131,7 @@ async fn a_cycle_is_named_on_every_member_and_clears_when_it_is_cut() {
 }
 
 #[tokio::test]
-async fn a_change_passes_through_a_diamond_as_one_version_each() {
+async fn change_propagates_through_a_diamond_dependency_with_one_version_per_schema() {
     let stage = Stage::new("refs-diamond").await;
     let graph: [(&str, &[&str]); 4] =
         [("top", &["base", "high"]), ("high", &["low"]), ("low", &["base"]), ("base", &[])];
@@ -164,7 +164,7 @@ async fn a_diamond_with_two_versions_of_one_subject_is_not_registered() {
 }
 
 #[tokio::test]
-async fn latest_waits_for_an_edit_of_its_target_in_the_same_apply() {
+async fn latest_reference_waits_for_an_edit_of_its_target_in_the_same_apply() {
     let stage = Stage::new("refs-latest").await;
     stage.apply(&node(&stage, "base", &[], 0, "Always")).await;
     let references = json!({"references": [{"name": "mid", "subject": stage.subject("mid"), "version": "latest"}]});
@@ -180,7 +180,7 @@ async fn latest_waits_for_an_edit_of_its_target_in_the_same_apply() {
 }
 
 #[tokio::test]
-async fn a_rejection_behind_one_reference_does_not_hold_back_the_others() {
+async fn rejected_dependency_does_not_stop_other_references_from_updating() {
     let stage = Stage::new("refs-blocked").await;
     stage.registry.set_level(&stage.subject("base"), "BACKWARD").await;
     let graph: [(&str, &[&str]); 4] = [("top", &["mid", "other"]), ("mid", &["base"]), ("other", &[]), ("base", &[])];
@@ -195,7 +195,7 @@ async fn a_rejection_behind_one_reference_does_not_hold_back_the_others() {
 }
 
 #[tokio::test]
-async fn stale_yaml_is_not_registered_after_its_reference_has_moved_on() {
+async fn stale_manifest_is_not_registered_when_its_reference_has_a_newer_version() {
     let stage = Stage::new("stale-reference").await;
     stage.apply(&node(&stage, "money", &[], 0, "OnOwnChange")).await;
     for revision in [0, 1] {

@@ -12,7 +12,7 @@ use crate::harness::until;
 const LEVEL: &str = "/status/compatibility/level";
 
 #[tokio::test]
-async fn the_level_of_an_alias_is_not_shown_as_in_force() {
+async fn level_declared_on_an_alias_is_not_reported_as_effective() {
     let Some(stage) = Stage::with("alias-level", Feature::Settings).await else { return };
     let (alias, target) = (stage.subject("alias"), stage.subject("target"));
     stage.registry.register(&target, "AVRO", WITH_CURRENCY).await.ok();
@@ -48,7 +48,7 @@ async fn a_registry_with_a_context_shows_the_level_and_mode_of_the_context() {
 }
 
 #[tokio::test]
-async fn a_replica_does_not_show_a_declared_level_that_it_lacks() {
+async fn replica_reports_its_actual_level_until_the_declared_one_is_replicated() {
     let stage = Stage::new("replica-level").await;
     let subject = stage.subject("orders");
     stage.connect(json!({"role": "Replica", "driftCheckSeconds": 5})).await;
@@ -79,7 +79,7 @@ async fn a_level_lost_to_a_hard_delete_is_not_blamed_on_another_client() {
 
     stage.delete("Schema", "orders").await;
 
-    // Apicurio takes no level without a version.
+    // Apicurio accepts no level for a subject without a version.
     stage.apply(&stage.schema("orders", &text)).await;
     until("the level to be set again", TIMEOUT, async || {
         let level = stage.registry.level(&subject).await;
@@ -89,7 +89,7 @@ async fn a_level_lost_to_a_hard_delete_is_not_blamed_on_another_client() {
     stage.pass_drift_checks().await;
     let events = stage.events("SubjectConfig", "orders").await;
     assert!(events.iter().all(|event| !event.contains("another client")), "{events:#?}");
-    // A few of these would stall the resource as NotHeld.
+    // A few recorded restores would stall the resource with NotHeld.
     let config = stage.until_config_is("orders", "True", "InSync").await;
     assert!(config.object["status"]["putBacks"][0].is_null(), "{config}");
     stage.end_without_vetting().await;

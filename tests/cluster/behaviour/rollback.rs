@@ -10,7 +10,7 @@ use crate::fixture::world::TIMEOUT;
 const CANNOT: &str = "cannot make an older version the latest";
 
 #[tokio::test]
-async fn a_rollback_adds_a_version_or_is_reported() {
+async fn rollback_adds_a_version_or_is_reported_as_unsupported() {
     let stage = Stage::new("rollback").await;
     stage.register("orders", V1, 1).await;
     stage.register("orders", WITH_COUPON, 2).await;
@@ -31,7 +31,7 @@ async fn a_rollback_adds_a_version_or_is_reported() {
 }
 
 #[tokio::test]
-async fn a_foreign_version_is_reverted_or_reported() {
+async fn external_version_is_reverted_or_reported_as_drift_if_rollback_is_unsupported() {
     let stage = Stage::new("revert").await;
     stage.watch_for_drift().await;
     stage.apply_schema("orders", V1, json!({"driftPolicy": "Revert"})).await;
@@ -50,7 +50,7 @@ async fn a_foreign_version_is_reverted_or_reported() {
 }
 
 #[tokio::test]
-async fn a_foreign_version_is_put_aside_three_times_an_hour_and_then_reported() {
+async fn external_versions_are_reverted_three_times_an_hour_and_then_stall() {
     let Some(stage) = Stage::with("revert-limit", Feature::Rollback).await else { return };
     stage.watch_for_drift().await;
     stage.apply_schema("orders", V1, json!({"driftPolicy": "Revert"})).await;

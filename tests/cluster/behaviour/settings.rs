@@ -65,7 +65,7 @@ async fn rule_settings_are_stored_or_reported_and_sent_once() {
 }
 
 #[tokio::test]
-async fn the_level_is_kept_beside_an_unsupported_setting_and_reset() {
+async fn level_is_set_and_reset_even_if_another_setting_is_unsupported() {
     let stage = Stage::new("config-partial").await;
     stage.register("orders", V1, 1).await;
     stage
@@ -101,7 +101,7 @@ async fn an_alias_never_hides_versions() {
 }
 
 #[tokio::test]
-async fn aliases_and_contexts_are_rejected_before_any_write() {
+async fn subject_that_is_an_alias_or_a_bare_context_is_rejected_before_any_write() {
     let Some(stage) = Stage::with("alias", Feature::Settings).await else { return };
     stage.watch_for_drift().await;
     stage.registry.put("/config/alias.orders", json!({"alias": "target"})).await;

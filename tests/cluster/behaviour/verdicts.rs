@@ -12,7 +12,7 @@ async fn avro_changes_get_the_registrys_verdict_under_every_level() {
     stage.end().await;
 }
 
-/// Each step passes BACKWARD; the third breaks with the first.
+/// Each version passes BACKWARD against its predecessor, but the third cannot read the first.
 #[tokio::test]
 async fn a_history_that_is_backward_at_each_step_may_break_backward_transitive() {
     const A: &str = r#"{"name": "a", "type": "int"}"#;
@@ -44,7 +44,11 @@ async fn a_history_that_is_backward_at_each_step_may_break_backward_transitive()
 #[case::json("JSON", r#"{"$schema": "http://json-schema.org/draft-07/schema#", "type": "number"}"#, ("number", "boolean"))]
 #[case::protobuf("PROTOBUF", r#"syntax = "proto3"; message Rejected { string a = 1; }"#, ("string", "int64"))]
 #[tokio::test]
-async fn a_change_of_type_is_rejected(#[case] format: &str, #[case] text: &str, #[case] edit: (&str, &str)) {
+async fn changed_field_type_is_rejected_in_json_schema_and_protobuf(
+    #[case] format: &str,
+    #[case] text: &str,
+    #[case] edit: (&str, &str),
+) {
     let stage = Stage::new(&format!("rejects-{}", format.to_lowercase())).await;
     stage.apply_schema("orders", text, json!({"schemaType": format})).await;
     stage.until_version("orders", 1).await;

@@ -10,7 +10,7 @@ use super::steps::{Action, Step};
 use super::subjects::{Resource, Role, Scope, Subject};
 use super::texts::{FieldType, Fields, OPTIONAL, Text, reference_name, schema_type};
 
-/// The common levels are more likely.
+/// The levels to draw from. Common ones are repeated, so that they are more likely.
 const LEVELS: [&str; 10] = [
     "BACKWARD",
     "BACKWARD",
@@ -63,7 +63,7 @@ impl Builder<'_> {
             Action::Edit | Action::Break => Change::Apply(schema, self.new_text(action == Action::Break)),
             Action::DropField => Change::Apply(schema, self.without_field()?),
             Action::DropFieldAndBlock => {
-                // The consumer arrives second, so only the operator's wait lets it hold the change.
+                // The consumer arrives second, so only the operator's grace period lets it block the change.
                 let reader = self.consumer(self.latest()?.text.fields(), "Block");
                 let consumer = Change::Apply(self.free_consumer(), reader);
                 return Some(vec![Change::Apply(schema, self.without_field()?), Change::Pause, consumer]);
@@ -110,7 +110,7 @@ impl Builder<'_> {
             Action::OtherDeletesConfig => delete(own),
             Action::OtherConfiguresContext => put(context, self.foreign_settings()),
             Action::OtherConfiguresRoot => {
-                // With the declared level in force, REST would not show when the operator has restored it.
+                // Use another level than the declared one, so that the operator's restore is visible over REST.
                 let declared = self.spec(Resource::Registry(subject.context))?["global"][LEVEL].take();
                 let level = self.rng.choice(LEVELS.into_iter().filter(|it| declared != *it).collect::<Vec<_>>());
                 let settings = json!({LEVEL: level, "validateFields": self.rng.bool()});
@@ -171,7 +171,7 @@ impl Builder<'_> {
         Some(self.with_text(text))
     }
 
-    /// An earlier override stays in the spec, where it must have no effect.
+    /// The Schema's spec with a new text. An earlier override stays in the spec, where it must have no effect.
     fn with_text(&mut self, text: Text) -> Value {
         let mut spec = self.spec(Resource::Schema(self.subject)).unwrap_or_else(|| self.new_schema());
         spec["schema"] = text.render(self.subject).into();
@@ -186,7 +186,7 @@ impl Builder<'_> {
         all.into_iter().find(|it| self.spec(*it).is_none()).unwrap_or_else(|| all[self.rng.usize(..all.len())])
     }
 
-    /// Prefers one that holds a change, and then a blocking one.
+    /// An existing consumer. Prefers one that blocks a change now, and then any with `enforcement: Block`.
     fn existing_consumer(&mut self) -> Option<Resource> {
         let (subject, fleet) = (self.subject, self.fleet);
         let mut all = subject.consumers();
@@ -201,7 +201,7 @@ impl Builder<'_> {
         with(spec, "enforcement", enforcement.into())
     }
 
-    /// Most consumers can read the latest version.
+    /// The spec of a new consumer. Most can read the latest version.
     fn new_consumer(&mut self, enforcement: &str) -> Value {
         let field_type = match self.rng.u8(..8) {
             0 => self.rng.choice(FieldType::ALL),

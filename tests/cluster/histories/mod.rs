@@ -26,7 +26,7 @@ use crate::harness::chart;
 use runner::Runner;
 use steps::Generator;
 
-/// A slow machine runs past its time until everything is exercised, but for no more cycles than this.
+/// On a slow machine the run continues past its time limit until everything is exercised, for at most this many cycles.
 const CYCLES_TO_EXERCISE_ALL: usize = 8;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -22,7 +22,7 @@ pub struct Declaration {
     /// Null if the resource was already gone when the fleet last converged.
     pub spec: Value,
     pub is_deleted: bool,
-    /// The Schema was created with a text that the subject had already left behind, and still has that text.
+    /// Whether the Schema was created with the text of an older version of its subject, and still has that text.
     pub is_stale: bool,
 }
 
@@ -82,7 +82,8 @@ impl Model {
         self.recent.entry(resource).or_default().push(deleted);
     }
 
-    /// A stale text can rightly become the latest, for example after its subject was deleted.
+    /// Clears `is_stale` once the text is the latest version, which can be correct, for example after the subject was
+    /// deleted.
     pub fn note_latest(&mut self, subject: Subject, latest: Text) {
         let all = self.recent.entry(Resource::Schema(subject)).or_default();
         all.iter_mut().filter(|it| it.text() == Some(latest)).for_each(|it| it.is_stale = false);

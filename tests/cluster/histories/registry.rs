@@ -22,7 +22,7 @@ pub type Settings = Map<String, Value>;
 /// Tags and properties by JSON pointer, such as `/tags/**.value`.
 pub type Entries = BTreeMap<String, Value>;
 
-/// Cheap to clone, because each write keeps the states before and after it.
+/// The content of every scope. Cheap to clone, because each write keeps the states before and after it.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct State(BTreeMap<Scope, Arc<Content>>);
 

@@ -87,7 +87,7 @@ const BY_USERS: &[Action] = &[
 ];
 const ON_CONSUMERS: &[Action] =
     &[DeclareBlock, DeclareWarn, UpdateConsumer, SwitchEnforcement, DeleteConsumer, DeleteConsumer, DropField];
-/// The steps that a consumer may hold.
+/// The actions that a consumer may block.
 const AGAINST_CONSUMERS: &[Action] = &[DropField, DropField, DropField, DropFieldAndBlock, SoftDelete, HardDelete];
 const RELEASES: &[Action] = &[UpdateConsumer, Override, SwitchEnforcement, DeleteConsumer];
 const BY_OTHERS: &[Action] = &[OtherRegisters, OtherTags, OtherConfigures, OtherDeletesConfig, ApplyStaleYaml];
@@ -101,13 +101,13 @@ const CONSUMED: usize = 12;
 #[derive(Clone, Copy, Debug)]
 pub struct Step {
     pub action: Action,
-    /// An action on a context uses this subject's.
+    /// The subject to act on. An action on a context uses this subject's context.
     pub subject: Subject,
-    /// Decides the values, so that a skipped step does not change the later ones.
+    /// The seed for this step's values, so that a skipped step does not change the later ones.
     pub seed: u64,
 }
 
-/// Every round starts from a converged fleet and ends with one.
+/// The kind of a round. Every round starts and ends with all resources converged.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Kind {
     /// One apply, with at most one step for each subject, and `plan` before it.
@@ -194,7 +194,7 @@ impl Generator {
         Round { kind: Kind::Planned, steps }
     }
 
-    /// Declares consumers, changes their subjects against them, and then releases most of what they hold.
+    /// Declares consumers, makes changes that break them, and then unblocks most of those changes.
     fn holds(&mut self) -> [Round; 3] {
         let mut subjects: Vec<_> = Subject::all().filter(|it| !self.is_broken(*it)).collect();
         self.rng.shuffle(&mut subjects);
@@ -208,7 +208,7 @@ impl Generator {
             declarations.push(self.step(if is_warned { DeclareWarn } else { DeclareBlock }, subject));
             match action {
                 SoftDelete | HardDelete => releases.push(self.step(DeleteConsumer, subject)),
-                // The later rounds start with a held change.
+                // Leave the last change blocked, so that later rounds start with one.
                 _ if index == changes.len() - 1 => {}
                 DropField if is_warned => {}
                 _ => releases.extend(self.deal(RELEASES, &mut vec![subject])),
@@ -218,7 +218,7 @@ impl Generator {
     }
 
     fn foreign(&mut self) -> Round {
-        // A pending break is left for an override.
+        // Skip subjects with a pending breaking change, which is left for an override.
         let mut free = Subject::all().filter(|it| !self.is_broken(*it)).collect();
         let mut steps: Vec<_> = (0..10).filter_map(|_| self.deal(BY_OTHERS, &mut free)).collect();
         for context in Context::ALL {

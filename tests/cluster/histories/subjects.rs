@@ -20,13 +20,13 @@ pub enum Format {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Role {
-    /// The type that the others reference. Retain.
+    /// The type that the others reference. Its deletion policy is Retain.
     Shared,
-    /// Has a `schemaRef` with `follow: Always`. Retain.
+    /// Has a `schemaRef` with `follow: Always`. Its deletion policy is Retain.
     Follower,
-    /// Has a `schemaRef`. SoftDelete.
+    /// Has a `schemaRef`. Its deletion policy is SoftDelete.
     Soft,
-    /// References the subject's latest version. HardDelete.
+    /// References the shared subject's latest version. Its deletion policy is HardDelete.
     Hard,
 }
 

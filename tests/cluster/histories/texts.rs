@@ -21,7 +21,7 @@ pub enum FieldType {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Text {
-    /// Unique within a history.
+    /// The number of the edit that produced this text. Unique within a history.
     pub edit: usize,
     pub field_type: FieldType,
     /// Which of the [`OPTIONAL`] fields it has.
@@ -123,7 +123,7 @@ impl Fields {
     }
 }
 
-/// The marker.
+/// Prints the marker that identifies the text.
 impl fmt::Display for Text {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "edit_{}_{}", self.edit, self.fields())

@@ -27,7 +27,7 @@ const STABLE_FOR: Duration = Duration::from_secs(12);
 /// The polling interval, which is long because a hundred cases run at once.
 const PAUSE: Duration = Duration::from_millis(250);
 
-/// After a failure the remaining actions do nothing, so that one case never ends the others in its batch.
+/// One run of a scenario. After a failure its remaining actions do nothing, so that it never ends the other cases.
 pub struct Case<'world> {
     pub proxy: Proxy,
     title: String,
@@ -60,7 +60,7 @@ impl<'world> Case<'world> {
     async fn set_up(&self) {
         let spec = json!({
             "urls": [self.proxy.url()],
-            // Otherwise all cases count as one registry, because they report one cluster id.
+            // Without an identity, all cases would count as one registry, because they report one cluster id.
             "identity": self.stage.namespace,
             "driftCheckSeconds": 5,
             "limits": {"requestsPerSecond": 1000, "timeoutSeconds": LONG_TIMEOUT},
@@ -82,7 +82,7 @@ impl<'world> Case<'world> {
         self.attempt(self.stage.until_registry_is("default", "True", "Connected")).await;
     }
 
-    /// Makes the scenario's change, and waits until the fault has come this far.
+    /// Makes the scenario's change, and waits until the injected fault has reached `progress`.
     pub async fn change_until(&self, progress: Progress) {
         self.attempt(async {
             self.scenario.change.begin(&self.stage).await;
@@ -122,7 +122,7 @@ impl<'world> Case<'world> {
                 self.proxy.log(|log| log.to_string()),
             )),
         };
-        // First, so that a deletion policy cannot write to a registry that the next case uses.
+        // Drop the proxy first, so that a deletion policy cannot write to a registry that the next case uses.
         drop(self.proxy);
         remove_resources(&self.stage).await;
         self.stage.end_without_vetting().await;
@@ -178,7 +178,8 @@ impl<'world> Case<'world> {
     }
 }
 
-/// Without the proxy no finalizer can finish, and its retries would load the other cases.
+/// Removes the resources and their finalizers. Without the proxy no finalizer can finish, and its retries would slow
+/// the other cases.
 async fn remove_resources(stage: &Stage<'_>) {
     for kind in ["Schema", "SubjectConfig"].into_iter().filter(|kind| stage.record.newest(kind, NAME).is_some()) {
         let (api, patch) = (stage.api(kind), Patch::Merge(json!({"metadata": {"finalizers": null}})));

@@ -48,7 +48,7 @@ pub fn matches(actual: &Value, pattern: &Value) -> bool {
     }
 }
 
-/// What a case must end in.
+/// The outcome that a case must reach.
 pub enum Expected<'a> {
     Exactly(&'a Value),
     /// Patterns for [`matches`].

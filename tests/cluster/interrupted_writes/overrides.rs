@@ -74,7 +74,7 @@ async fn crash(scenario: &Scenario, title: &str, at: (Fault, fn(&str) -> bool), 
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn the_level_is_restored_when_none_lands_eight_seconds_late() {
+async fn level_is_restored_when_the_write_of_level_none_arrives_eight_seconds_late() {
     run_all(subjects(), async |(scenario, _)| {
         let case = Case::prepare(running_world().await, &scenario, "PUT NONE lands 8 s late").await;
         case.set_timeout(3).await;
@@ -95,7 +95,7 @@ async fn sigterm_restores_the_level_before_the_process_exits() {
     let batch = async |subjects: Vec<(Scenario, &str)>| {
         let mut stopped = Vec::new();
         let prepare = subjects.iter().map(|(scenario, _)| Case::prepare(&world, scenario, "SIGTERM during the POST"));
-        // One at a time, so that the signal follows each POST at once.
+        // Run one case at a time, so that the signal follows each POST at once.
         for (case, (scenario, _)) in join_all(prepare).await.into_iter().zip(&subjects) {
             case.until_connected().await;
             case.proxy.arm(Fault::Delayed(Duration::from_secs(3)), registers);

@@ -56,7 +56,7 @@ async fn the_fake(#[case] flavour: Flavour, #[case] registry: &str) {
 }
 
 #[tokio::test]
-async fn a_registry_that_is_in_use_is_refused_and_unchanged() {
+async fn behaviour_suite_refuses_a_non_empty_registry_without_writing() {
     for (subject, is_deleted) in [("orders", false), ("orders", true), (":.shop:orders", false)] {
         let fake = Fake::start(Flavour::Confluent).await;
         let registry = Plain::new(&fake.url());
@@ -83,7 +83,7 @@ async fn run(url: &str, filter: &str, recording: Option<&Path>) -> Result<Result
         registry.put("/config", json!({"compatibility": "BACKWARD"})).await;
         results.add(&batch, &proxy.url()).await;
         initial.restore(&registry, proxy.take_written()).await;
-        // The clean-up's own writes need none.
+        // Discard the clean-up's own writes, which need no clean-up.
         proxy.take_written();
         if results.is_interrupted {
             break;

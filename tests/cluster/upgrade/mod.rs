@@ -42,7 +42,7 @@ async fn an_upgrade_writes_nothing(#[case] flavour: Flavour, #[case] fixture: &s
         let now = stage.record.newest(kind, name).unwrap();
         let is_read = log.iter().any(|it| it.request.subject() == old["status"]["subject"].as_str());
         assert!(is_read, "{name} was reconciled");
-        // The old one stays where it is needed to verify an `override` block.
+        // The old fingerprint stays where it is needed to verify an `override` block.
         let applied = now.text("/status/lastApplied/fingerprint");
         let may_stay = !old["spec"]["references"].is_null() && applied.starts_with("2:");
         assert!(applied.is_empty() || applied.starts_with("3:") || may_stay, "not migrated: {now}");
@@ -81,7 +81,7 @@ async fn restore(stage: &Stage<'_>, old: &Value) {
     assert_eq!(stored.data, json!({"spec": old["spec"], "status": resource["status"]}), "{name} is stored whole");
 }
 
-/// Release 0.1.0 offered none.
+/// Applies the override block that the old release offered. Release 0.1.0 offered none.
 async fn use_the_old_override_block(stage: &Stage<'_>, old: &Value) {
     let messages = old["status"]["conditions"].as_array().into_iter().flatten().flat_map(|it| it["message"].as_str());
     for (_, block) in messages.filter_map(|message| message.split_once("add to spec: ")) {
@@ -92,7 +92,7 @@ async fn use_the_old_override_block(stage: &Stage<'_>, old: &Value) {
 }
 
 #[tokio::test]
-async fn contracts_work_until_the_definitions_are_upgraded() {
+async fn data_contracts_work_with_a_crd_that_lacks_declared_entries() {
     let (world, fake) = (World::start("old-definitions").await, Fake::start(Flavour::Confluent).await);
     let field = "/spec/versions/0/schema/openAPIV3Schema/properties/status/properties/declaredEntries";
     let patch = format!("--patch={}", json!([{"op": "remove", "path": field}]));

@@ -16,7 +16,7 @@ pub struct File {
 #[derive(Deserialize)]
 pub struct Scenario {
     pub name: String,
-    /// Recorded on a server of its own: ids start at 1.
+    /// Whether it was recorded on its own server, so that ids start at 1.
     #[serde(default)]
     pub isolated: bool,
     pub steps: Vec<Step>,
@@ -25,16 +25,16 @@ pub struct Scenario {
 #[derive(Deserialize)]
 pub struct Step {
     pub request: Asked,
-    /// Where the two recorded releases of Confluent agree.
+    /// The response, if the two recorded releases of Confluent agree.
     both: Option<Answered>,
     #[serde(rename = "8.3.1")]
     confluent: Option<Answered>,
     #[serde(rename = "karapace-6.2.0")]
     karapace: Option<Answered>,
-    /// The list comes out of a hash table.
+    /// Whether the order of the returned list is unspecified.
     #[serde(default)]
     pub unordered: bool,
-    /// The answer differs from run to run.
+    /// Whether the response differs from run to run.
     #[serde(default)]
     pub unstable: bool,
     /// The repeat count. Only the last response is recorded.
@@ -44,7 +44,7 @@ pub struct Step {
 #[derive(Deserialize)]
 pub struct Asked {
     pub method: String,
-    /// Percent-encoded.
+    /// The percent-encoded path.
     pub path: String,
     pub body: Option<Value>,
     #[serde(rename = "rawBody")]
@@ -59,7 +59,7 @@ pub struct Answered {
     #[serde(rename = "contentType")]
     pub content_type: Option<String>,
     pub allow: Option<Value>,
-    /// JSON.
+    /// A JSON body.
     pub body: Option<Value>,
     /// A non-JSON body.
     pub text: Option<String>,

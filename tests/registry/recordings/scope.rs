@@ -25,7 +25,8 @@ pub fn beyond(flavour: Flavour, step: &Step) -> Option<&'static str> {
     rules.iter().find_map(|rule| rule(step)).or_else(|| schemas(flavour, step))
 }
 
-/// The same for a scenario about references. Its schemas are all supported, and its parse errors are compared by code.
+/// Like [`beyond`], for a scenario about references. Its schemas are all supported, and its parse errors are compared
+/// by code.
 pub fn beyond_references(step: &Step) -> Option<&'static str> {
     [routes, segments, queries, fields, contexts].iter().find_map(|rule| rule(step))
 }

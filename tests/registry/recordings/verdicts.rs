@@ -61,7 +61,7 @@ impl Rejection {
 
 fn refusals(scenario: &Scenario) -> Vec<Rejection> {
     let mut refusals = Vec::new();
-    // By subject and version.
+    // The stored texts, by subject and version.
     let mut kept: BTreeMap<(String, i64), String> = BTreeMap::new();
     for step in &scenario.steps {
         let path = step.request.path.trim_start_matches("/compatibility");

@@ -69,7 +69,7 @@ fn find<'a>(store: &'a Store, subject: &str, version: &str) -> Result<&'a Entry,
     found.ok_or_else(|| Answer::error(404, 40402, format!("Version {version} not found.")))
 }
 
-/// Without a type for Avro.
+/// A version's response body. It omits the type for Avro.
 fn stored(subject: &str, entry: &Entry) -> Value {
     let mut body = json!({"subject": subject, "version": entry.version, "id": entry.id, "schema": entry.text});
     if entry.schema_type != "AVRO" {

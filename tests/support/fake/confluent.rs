@@ -25,7 +25,7 @@ type Answered<T = Answer> = Result<T, Answer>;
 pub fn handle(store: &mut Store, judge: &Judge, request: &Request) -> Answer {
     let mut request = request.clone();
     resolve_context(&mut request);
-    // An alias replaces the segment after `subjects`, so it does not apply to /config and /mode.
+    // An alias replaces the path segment after `subjects`, so it does not apply to /config and /mode.
     if let Some(subject) = request.path.iter_mut().skip_while(|segment| *segment != "subjects").nth(1)
         && let Some(target) = store.setting(subject, "alias").as_str()
     {

@@ -1,4 +1,4 @@
-//! A [`Judge`](super::Judge) for all formats, from the product's engine. Replays hold its verdicts to the real ones.
+//! A [`Judge`](super::Judge) for all formats, built on the product's engine. Replays verify it against real verdicts.
 
 use schema_registrar::compat::engine::{differences, read};
 use schema_registrar::compat::{CONFLUENT_8_3, KARAPACE_6, Policy};
@@ -24,7 +24,7 @@ pub fn engine(flavour: Flavour) -> impl Fn(&Comparison) -> Vec<Difference> + Sen
         let breaking = found.iter().filter(|it| it.breaks);
         let words: Vec<_> =
             breaking.map(|it| format!("{{errorType:'{}', description:'at {}'}}", it.rule, it.path)).collect();
-        // The simple rules have the registries' own wording.
+        // Prefer the simple rules' messages, because they have the registries' own wording.
         match simple(comparison) {
             worded if !worded.is_empty() && !words.is_empty() => worded,
             _ => words.into_iter().map(Difference::Words).collect(),

@@ -7,7 +7,7 @@ use serde_json::Value;
 /// One comparison: may a reader with one schema read data that was written with the other?
 #[derive(Clone, Debug)]
 pub struct Comparison<'a> {
-    /// AVRO, JSON or PROTOBUF; of both.
+    /// The format of both schemas: AVRO, JSON or PROTOBUF.
     pub schema_type: &'a str,
     /// The candidate, as it was sent.
     pub new: &'a str,
@@ -113,7 +113,7 @@ fn full_name(schema: &Value) -> String {
 }
 
 impl Difference {
-    /// As Confluent writes it.
+    /// The difference in Confluent's wording.
     pub fn confluent(&self, backward: bool) -> String {
         let (reader_side, writer_side) = if backward { ("new", "old") } else { ("old", "new") };
         match self {
@@ -137,7 +137,7 @@ impl Difference {
         }
     }
 
-    /// As Karapace writes it.
+    /// The difference in Karapace's wording.
     pub fn karapace(&self) -> String {
         match self {
             Difference::MissingDefault { field, .. } => field.clone(),
@@ -149,7 +149,7 @@ impl Difference {
         }
     }
 
-    /// As Apicurio writes it.
+    /// The difference in Apicurio's wording.
     pub fn apicurio(&self) -> String {
         match self {
             Difference::MissingDefault { field, at } => format!("{field} at /fields/{at}"),

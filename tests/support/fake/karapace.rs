@@ -1,4 +1,4 @@
-//! Emulates Karapace 6.2.0. Of its ACLs, only hidden subjects are played.
+//! Emulates Karapace 6.2.0. Of its ACLs, only hidden subjects are emulated.
 
 use serde_json::{Map, Value, json};
 
@@ -106,7 +106,7 @@ fn all_versions(store: &Store, request: &Request) -> Answer {
         (body["schemaType"], body["references"]) = (json!(entry.schema_type), body["references"].take());
         body
     };
-    // The flag is inverted.
+    // Karapace inverts the `deleted` flag here.
     Answer::ok(
         store.everything().filter(|(_, entry)| !(request.flag("deleted") && entry.deleted)).map(listed).collect(),
     )
@@ -321,7 +321,7 @@ fn delete_version(store: &mut Store, request: &Request, subject: &str, version: 
     if !store.exists(subject) {
         return Err(subject_not_found(subject));
     }
-    // With nothing but deleted versions it fails to find the latest.
+    // If all versions are soft-deleted, Karapace fails to find the latest.
     let number = number.or_else(|| Some(store.latest(subject)?.version)).ok_or_else(crash)?;
     let entry = store.all(subject).find(|entry| entry.version == number).ok_or_else(|| version_not_found(number))?;
     may_delete(store, subject, &[number], true)?;

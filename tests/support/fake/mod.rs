@@ -44,11 +44,11 @@ use store::{Entry, Store};
 /// The implementation to emulate.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Flavour {
-    /// 8.3.1, the community build.
+    /// Confluent 8.3.1, community edition.
     Confluent,
-    /// 6.2.0.
+    /// Karapace 6.2.0.
     Karapace,
-    /// Much like 3.3.3.
+    /// An approximation of Apicurio 3.3.3.
     Apicurio,
     /// 26.2, according to its source and documentation.
     Redpanda,
@@ -81,9 +81,9 @@ pub enum Fault {
 #[derive(Clone, Debug)]
 pub struct Logged {
     pub request: Request,
-    /// `POST /subjects/{}/versions`
+    /// The method and path template, such as `POST /subjects/{}/versions`.
     pub route: String,
-    /// As they were sent.
+    /// The request headers, as they were sent.
     pub headers: Vec<(String, String)>,
     pub at: Instant,
 }
@@ -177,12 +177,13 @@ impl Fake {
         self.inner().store = backup;
     }
 
-    /// Plays a restarted Karapace that has replayed its topic up to `partial`: reads are stale, writes succeed. None ends it.
+    /// Emulates a restarted Karapace that has replayed its topic up to `partial`: reads are stale, writes succeed. None
+    /// ends the replay.
     pub fn replay(&self, partial: Option<Store>) {
         self.inner().replaying = partial.map(|store| Store { is_loading: true, ..store });
     }
 
-    /// Plays a Karapace account that may not read these subjects. They still count as referrers.
+    /// Emulates a Karapace account that may not read these subjects. They still count as referrers.
     pub fn hide(&self, subjects: &[&str]) {
         self.inner().store.hidden = subjects.iter().map(|subject| (*subject).to_owned()).collect();
     }

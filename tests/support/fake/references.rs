@@ -47,7 +47,7 @@ fn referrers<'a>(store: &'a Store, subject: &str, version: i64, deleted: bool) -
     store.everything().filter(|(user, entry)| (deleted || !entry.deleted) && refers(user, entry)).collect()
 }
 
-/// `GET /subjects/{subject}/versions/{version}/referencedby`
+/// Answers `GET /subjects/{subject}/versions/{version}/referencedby`.
 pub fn referenced_by(store: &Store, subject: &str, version: i64, deleted: bool) -> Answer {
     Answer::ok(referrers(store, subject, version, deleted).iter().map(|(_, entry)| entry.id).collect())
 }

@@ -24,7 +24,7 @@ pub struct Entry {
     pub referenced: Vec<(String, String)>,
     pub metadata: Option<Value>,
     pub deleted: bool,
-    /// Milliseconds, as Confluent stamps it.
+    /// The timestamp in milliseconds, as Confluent reports it.
     pub ts: i64,
 }
 
@@ -190,7 +190,7 @@ pub fn context(subject: &str) -> &str {
     subject.strip_prefix(":.").and_then(|rest| rest.find(':')).map_or(GLOBAL, |end| &subject[..end + 3])
 }
 
-/// A name that is used in the context of `user`.
+/// Qualifies a subject name with the context of the subject `user`.
 pub fn qualified(user: &str, name: &str) -> String {
     match name.strip_prefix(":.:") {
         Some(in_default_context) if context(user) != GLOBAL => in_default_context.to_owned(),

@@ -54,7 +54,7 @@ impl Json {
     }
 }
 
-/// Without white space.
+/// Prints compact JSON, without white space.
 impl fmt::Display for Json {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let quoted = |text: &str| serde_json::to_string(text).unwrap_or_default();
@@ -225,7 +225,7 @@ fn with_comments(stored: String, source: &str) -> Option<String> {
         .filter(|_| !source.contains("/*"))
 }
 
-/// Wire's form, of a file with a package, imports, options and messages of scalar fields.
+/// Formats Protobuf as the Wire library does. Supports a package, imports, options and messages of scalar fields.
 fn protobuf(text: &str) -> Option<String> {
     let mut head = Vec::new();
     let (mut imports, mut options) = (Vec::new(), Vec::new());

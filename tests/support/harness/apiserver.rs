@@ -214,7 +214,7 @@ fn apiserver_command(scratch: &Scratch, port: u16, etcd_port: u16) -> Command {
     command
 }
 
-/// JSON is YAML, and quotes paths and tokens right.
+/// A kubeconfig, written as JSON so that paths and tokens are quoted correctly.
 fn kubeconfig(port: u16, certificate: &Path, token: &str) -> String {
     let config = serde_json::json!({
         "apiVersion": "v1",

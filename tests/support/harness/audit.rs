@@ -9,7 +9,7 @@ use serde::Deserialize;
 /// A request that the API server has answered. A watch counts once, when it begins.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct AuditEntry {
-    /// `get`, `list`, `watch`, `create`, `update`, `patch`, `delete`, `deletecollection`
+    /// The verb: `get`, `list`, `watch`, `create`, `update`, `patch`, `delete` or `deletecollection`.
     pub verb: String,
     /// API group, empty for the core.
     pub group: String,

@@ -74,7 +74,7 @@ impl Operator {
         self.process.signal(name);
     }
 
-    /// SIGKILL.
+    /// Kills it with SIGKILL.
     pub fn sigkill(&mut self) {
         self.process.kill();
     }

@@ -128,7 +128,7 @@ impl Process {
     /// CPU time used so far.
     pub fn cpu(&self) -> Duration {
         let stat = self.proc("stat");
-        // The name, in parentheses, may hold anything; user and system time are fields 14 and 15 of the line, 12 and 13 after it.
+        // The name, in parentheses, may contain anything. User and system time are the 12th and 13th fields after it.
         let (_, fields) = stat.rsplit_once(") ").expect("the name is in parentheses");
         let ticks: u64 =
             fields.split(' ').skip(11).take(2).map(|field| field.parse::<u64>().expect("times are numbers")).sum();

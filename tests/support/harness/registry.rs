@@ -128,7 +128,7 @@ impl Registry {
         until(&what, TIMEOUT, async || self.process().ended().ok_or("still running")).await;
     }
 
-    /// SIGKILL.
+    /// Kills it with SIGKILL.
     pub fn kill(&self) {
         self.process().kill();
     }
@@ -146,7 +146,7 @@ impl Registry {
         self.process().signal("STOP");
     }
 
-    /// SIGCONT.
+    /// Resumes it with SIGCONT.
     pub fn resume(&self) {
         self.process().signal("CONT");
     }

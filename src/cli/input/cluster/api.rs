@@ -114,7 +114,7 @@ fn qualified(kind: Kind) -> String {
     if is_built_in(kind) { kind.1.to_owned() } else { format!("{}.{GROUP}", kind.1) }
 }
 
-/// Keeps the metadata that decides anything. The items of a list may lack their kind.
+/// Converts an object, keeping only the metadata that checks use. Sets the kind, which list items may lack.
 fn to_value(DynamicObject { metadata, mut data, .. }: DynamicObject, kind: Kind) -> Value {
     data["apiVersion"] = resource(kind).api_version.into();
     data["kind"] = kind.0.into();

@@ -1,4 +1,4 @@
-//! `--cluster`: the resources of a cluster that concern the input, as context for it.
+//! `--cluster`: reads the cluster's resources that are related to the input, as context for checking it.
 
 mod api;
 
@@ -41,7 +41,7 @@ pub struct ClusterFlags {
 pub struct Cluster {
     /// The namespace of the resources that name none.
     namespace: String,
-    /// Those that concern the input.
+    /// The cluster's resources that are related to the input.
     resources: Vec<Rc<Resource>>,
     pub notes: Vec<String>,
 }
@@ -64,7 +64,7 @@ fn resource(value: Value) -> Rc<Resource> {
 }
 
 impl ClusterFlags {
-    /// Reads what concerns the resources of `input`, and the subject `also` in any registry.
+    /// Reads the cluster's resources that are related to `input`, or to the subject `also` in any registry.
     pub async fn read(&self, input: &[Rc<Resource>], also: Option<&str>) -> Result<Cluster, CliError> {
         let (server, mut all, mut notes) = (Server::connect().await?, Vec::new(), Vec::new());
         for kind in OF_SUBJECTS.into_iter().chain(REGISTRIES) {
@@ -129,7 +129,7 @@ pub fn is_active(resource: &Resource) -> bool {
         && ![Reason::RegistryNotFound, Reason::AccessDenied].into_iter().any(|it| has_reason(conditions, it))
 }
 
-/// The ConfigMap that holds a resource's text. The names become part of a URL.
+/// The ConfigMap that holds a resource's text. The names are validated, because they become part of a URL.
 fn config_map_of(resource: &Resource) -> Option<ObjectKey> {
     let key = resource.key.sibling(&resource.body()?.spec.schema_from.as_ref()?.config_map_key_ref.name);
     (is_object_name(&key.namespace) && is_object_name(&key.name)).then_some(key)
@@ -163,7 +163,8 @@ fn deployed_namespace(input: &[Rc<Resource>], all: &[Rc<Resource>], of_context: 
 }
 
 impl Cluster {
-    /// Reads the ConfigMaps that hold texts. A consumer that blocks nothing must not fail another team's check.
+    /// Reads the ConfigMaps that hold schema texts. A denied read for a non-blocking consumer is only a note, so that
+    /// it does not fail another team's check.
     async fn add_config_maps(&mut self, input: &[Rc<Resource>], server: &Server) -> Result<(), CliError> {
         let given: HashSet<_> = input.iter().filter(|it| it.kind == "ConfigMap").map(|it| &it.key).collect();
         let replaced: HashSet<_> = input.iter().map(|it| identity(it)).collect();
@@ -246,7 +247,7 @@ impl Cluster {
         self.resources.iter().filter(is_related).cloned().collect()
     }
 
-    /// Adds the resources of the cluster that placed ones do not replace. Those of `removed` will be deleted.
+    /// Adds the cluster's resources to `resources`, except those that the input replaces and those in `removed`.
     pub fn complete(&self, resources: &mut Vec<Rc<Resource>>, removed: &[Rc<Resource>]) {
         resources.retain(|it| it.source.role != Role::Cluster);
         let is_deployed =
@@ -255,7 +256,7 @@ impl Cluster {
         let live: HashSet<_> = self.resources.iter().map(|it| identity(it)).collect();
         let mut others: Vec<_> =
             self.resources.iter().filter(|it| !replaced.contains(&identity(it))).cloned().collect();
-        // A new resource in another namespace would conflict with the owner. In the same one, it is a rename.
+        // A new resource for the same subject is a rename in the same namespace, but a conflict in another one.
         let catalog = Catalog::new(resources.iter().chain(&others).cloned().collect());
         let takes_over = |new: &Rc<Resource>, old: &Resource| {
             is_deployed(&new) && (new.key.namespace == old.key.namespace || live.contains(&identity(new)))
@@ -267,7 +268,7 @@ impl Cluster {
         resources.extend(others);
     }
 
-    /// The cluster as the base of placed resources: their counterparts, and the rest as context.
+    /// The cluster's resources as the base for `head`. Counterparts of `head` are compared; the rest is only context.
     pub fn as_base(&self, head: &[Rc<Resource>]) -> Vec<Rc<Resource>> {
         let catalog = Catalog::new(head.iter().chain(&self.resources).cloned().collect());
         let names: HashSet<_> = head.iter().filter(|it| !it.is_loose()).map(|it| identity(it)).collect();

@@ -108,7 +108,7 @@ impl Builder<'_> {
         (written, generated)
     }
 
-    /// Empty for a file that its project does not include.
+    /// The projects that derive a resource from a file. Empty if its project does not include it.
     pub fn owners(&self, path: &Path, found_in: &Path) -> Vec<Owner> {
         let (nearest, named) = (self.project_of(path), self.scope.paths.iter().find(|it| path.starts_with(it)));
         let owner = |project: &Rc<Project>, root: &Path, role| Owner {
@@ -132,7 +132,7 @@ impl Builder<'_> {
             Some(owner(project, root, if is_shadowed { Role::Shadowed } else { Role::Included }))
         });
         let mut all: Vec<_> = including.collect();
-        // A file that the change starts to include is compared with the text that it had.
+        // If only the working tree's project includes the file, load it in the base too, so that it can be compared.
         let later =
             self.scope.later.iter().flat_map(|it| &it.active).filter(|it| all.is_empty() && it.file == nearest.file);
         all.extend(later.filter_map(|it| it.root_of(path)).next().map(|root| owner(nearest, root, Role::Loose)));
@@ -147,7 +147,7 @@ impl Builder<'_> {
         all
     }
 
-    /// `attached` are the files that kustomize puts into ConfigMaps.
+    /// Builds the resources for plain schema files. `attached` are the files that kustomize puts into ConfigMaps.
     fn plain_files(&mut self, attached: &HashSet<PathBuf>, generated: &[Rc<Resource>]) {
         let files = self.found.iter().filter(|it| !matches!(it.1.read.content, Content::Resources { .. }));
         let mut files: Vec<_> = files.map(|(path, it)| (path.clone(), self.owners(path, &it.root))).collect();
@@ -196,7 +196,8 @@ impl Builder<'_> {
         }
     }
 
-    /// Parts of API descriptions look like JSON Schema in YAML. Beside other schemas, something has to say that a file is one.
+    /// Skips YAML files that may be fragments of an API description, which look like JSON Schema. If there are other
+    /// schemas, a file needs `$schema`, a subject as its name, or an explicit path.
     fn skip_fragments(&mut self, files: &mut Vec<(PathBuf, Vec<Owner>)>) {
         let is_vague = |(path, _): &(PathBuf, Vec<Owner>)| {
             let Content::Schema(body) = &self.found[path].read.content else { return false };

@@ -16,7 +16,7 @@ use crate::cli::input::references::imports::Index;
 use crate::cli::input::resource::{Resource, Role, Source};
 use crate::cli::input::validate::API_VERSION;
 
-/// A plain file with what its resource needs.
+/// A plain schema file, with the data needed to build its resource.
 pub struct Member {
     pub plain: Rc<Plain>,
     /// The file's name in messages.
@@ -33,7 +33,7 @@ pub fn resources(project: &Rc<Project>, members: &[Member], import_roots: &[Path
     let mut claims: HashMap<&str, Vec<&Member>> = HashMap::new();
     members.iter().zip(&subjects).for_each(|(member, subject)| claims.entry(subject).or_default().push(member));
 
-    // A file may share its subject with a copy, or with the JSON that is built from it. It is then only compared.
+    // A file may share its subject with a copy, or with the JSON built from it. Such a duplicate is only compared.
     let is_duplicate = |member: &Member, subject: &str| {
         let is_source = |it: &&Member| member.plain.body.original.is_some() && it.plain.body.original.is_none();
         claims[subject].len() > 1 && (member.role == Role::Incidental || claims[subject].iter().any(is_source))
@@ -50,7 +50,7 @@ pub fn resources(project: &Rc<Project>, members: &[Member], import_roots: &[Path
     let resource = |(member, subject): (&Member, &String)| {
         let (plain, body) = (&member.plain, &member.plain.body);
         let (references, problem) = index.references(plain);
-        // The files of one commit are compiled together, so their versions move together.
+        // Use `follow: Always`: the files of one commit are compiled together, so their versions must move together.
         let references: Vec<_> = references
             .into_iter()
             .map(|(name, target)| json!({"name": name, "schemaRef": {"name": names[&std::ptr::from_ref(target)]}, "follow": "Always"}))

@@ -16,7 +16,7 @@ const FILE_NAMES: [&str; 3] = ["kustomization.yaml", "kustomization.yml", "Kusto
 /// By ConfigMap name and key: the kustomization and the file.
 type Generated = HashMap<(String, String), Vec<(PathBuf, PathBuf)>>;
 
-/// Also returns the kustomizations that cannot be read.
+/// Reads the `configMapGenerator`s in these directories. Also returns an error for each unreadable kustomization.
 fn generated<'a>(tree: &dyn Tree, directories: impl Iterator<Item = &'a Path>) -> (Generated, Vec<CliError>) {
     let (mut all, mut invalid) = (Generated::new(), Vec::new());
     let directories: BTreeSet<_> = directories.collect();
@@ -36,7 +36,8 @@ fn generated<'a>(tree: &dyn Tree, directories: impl Iterator<Item = &'a Path>) -
     (all, invalid)
 }
 
-/// Leaves a Schema alone if its ConfigMap is among the resources. Returns the files that it used, and those that it could not read.
+/// Gives each resource with `schemaFrom` the text of its file, unless its ConfigMap is among the resources. Returns the
+/// files that were used, and the read errors.
 pub fn attach_files<'a>(
     tree: &dyn Tree,
     listed: impl Iterator<Item = &'a PathBuf>,
@@ -63,7 +64,7 @@ pub fn attach_files<'a>(
             (paths::shared(&it.0, &resource.source.path), std::cmp::Reverse(it.0.components().count()))
         };
         let [(kustomization, path)] = paths::best(candidates, distance)[..] else {
-            // One of them may have the missing generator.
+            // Report the unreadable kustomizations, because one of them may have the missing generator.
             if wanted(resource).is_some() {
                 errors.append(&mut invalid);
             }

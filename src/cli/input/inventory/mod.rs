@@ -26,7 +26,7 @@ pub struct Inventory {
     pub files: BTreeMap<PathBuf, File>,
     pub resources: Vec<Rc<Resource>>,
     pub projects: Rc<Projects>,
-    /// One for each file that is needed and cannot be read. They end a command, but only leave a gap in git history.
+    /// One error for each required file that cannot be read. They fail a command, but in git history only leave a gap.
     pub errors: Vec<CliError>,
 }
 

@@ -17,12 +17,12 @@ use crate::cli::input::project::names_a_subject;
 use crate::cli::input::source::InputError;
 use crate::cli::input::tree::{Entry, MAX_MIB, Tree};
 
-/// Larger files are mostly data, which is quicker to classify than to hash.
+/// The size limit for caching by content hash. Larger files are mostly data, which is quicker to classify than to hash.
 const MAX_HASHED: usize = 1 << 18;
 
 pub struct Read {
     pub content: Content,
-    /// Equal for files that differ at most in their line ends.
+    /// A hash of the content that ignores line endings.
     pub digest: u64,
 }
 
@@ -54,7 +54,7 @@ impl Reader {
         }
         let name = tree.name(path);
         let read = match tree.read(entry, (MAX_MIB << 20) + 1) {
-            // Most files are the same on disk and in the base.
+            // Cache by content, because most files are the same on disk and in the base.
             Ok(bytes) if bytes.len() <= MAX_HASHED => {
                 let key = (Sha256::digest(&bytes).into(), name.clone(), hint);
                 self.by_content.entry(key).or_insert_with(|| Read::of(path, &name, &bytes, hint)).clone()
@@ -69,7 +69,7 @@ impl Reader {
         read
     }
 
-    /// Also returns the files that were read.
+    /// Compiles an Avro IDL file. Also returns the files that were read.
     pub fn compile(
         &mut self,
         tree: &dyn Tree,
@@ -91,7 +91,8 @@ impl Reader {
     }
 }
 
-/// A file that is named after a subject stands for its outermost record. Records outside that one keep their own subjects.
+/// For an IDL file that is named after a subject: its outermost record gets that subject. Records outside that one keep
+/// their own subjects.
 fn only_root(all: Bodies) -> Bodies {
     let Some((_, root)) = all.iter().min_by_key(|it| std::cmp::Reverse(it.1.defines.len())).cloned() else {
         return all;

@@ -1,4 +1,4 @@
-//! A file stays a source while its generated resource exists, even if git ignores it or it looks like other data.
+//! Keeps a file as a source while its generated resource exists, even if git ignores it or it looks like other data.
 //! Otherwise `generate` would remove the resource.
 
 use std::collections::HashSet;

@@ -78,7 +78,7 @@ impl Builder<'_> {
         self.only.as_ref().unwrap_or_else(|| self.result.projects.nearest(path))
     }
 
-    /// Below `outputs` and outside `roots`, only generated files count.
+    /// Reads and classifies the listed files. Below `outputs` and outside `roots`, only generated files are kept.
     pub fn read(&mut self, listing: &Listing, roots: &[PathBuf], outputs: &[PathBuf]) {
         let deepest = |all: &[PathBuf], path: &Path| {
             all.iter().filter(|it| path.starts_with(it)).max_by_key(|it| it.as_os_str().len()).cloned()
@@ -134,7 +134,7 @@ impl Builder<'_> {
         }
     }
 
-    /// Reads as schemas the files that references show to be ones, and skips the remaining data.
+    /// Skips data files, except those that a `$ref` shows to be schemas.
     pub fn skip_data(&mut self) {
         self.read_referenced_data();
         let unrelated = self.found.iter().filter_map(|(path, it)| {

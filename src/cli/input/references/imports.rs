@@ -62,7 +62,7 @@ impl<'a> Index<'a> {
             }
         }
         found.retain(|it| it.body.schema_type == from.body.schema_type && it.path != from.path);
-        // A type's own file wins over files that repeat its definition, and then the nearest one.
+        // Prefer a type's own file to files that repeat its definition; after that, prefer the nearest file.
         paths::best(found, |it| {
             (it.body.original.is_none(), it.body.record.as_deref() == Some(name), paths::shared(&it.path, &from.path))
         })

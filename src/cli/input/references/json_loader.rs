@@ -1,8 +1,8 @@
-//! Replays how Confluent binds `$ref`s to a reference list, and extends the list until each finds its own file.
+//! Simulates how Confluent binds `$ref`s to a reference list, and extends the list until each binds to the right file.
 //!
 //! Confluent flattens the lists of all direct and indirect references into one table, in which the first use of a name
 //! wins. The root's draft selects the loader. Up to draft 7, each name is resolved against the root's `$id`, even if it
-//! comes from another folder. From 2019-09, a `$ref` that is spelled like a name takes it, whichever file it is in.
+//! comes from another folder. From 2019-09, a `$ref` that equals a name binds to it, whichever file it is in.
 
 use std::collections::{HashMap, HashSet};
 
@@ -68,7 +68,7 @@ struct Replay<'a> {
     fragments: HashMap<&'a str, Option<usize>>,
 }
 
-/// What stops a replay.
+/// Why the simulation of Confluent's loader stopped.
 enum Stop {
     /// This entry has to come first in the list.
     Needs(String, usize),
@@ -147,7 +147,7 @@ impl<'a> Graph<'a> {
         Ok(())
     }
 
-    /// The older loader caches `#/…` once for all documents that have no base URI.
+    /// Detects a clash: up to draft 7, Confluent caches each `#/…` fragment once for all documents without a base URI.
     fn use_fragments(&self, replay: &mut Replay<'a>, (file, scope, _): &Opened) -> Result<(), Stop> {
         if replay.is_modern || scope.as_deref().is_some_and(|it| !is_opaque(it)) {
             return Ok(());

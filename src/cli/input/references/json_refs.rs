@@ -37,8 +37,8 @@ impl<'a> Resolver<'a> {
             file.body.links.id.iter().for_each(|id| resolver.by_id.entry(id).or_default().push(at));
         }
         resolver.edges = resolver.files.iter().map(|it| resolver.edges_of(it)).collect();
-        // Names stay as they are written wherever that works. Absolute names solve more cases, but only if every
-        // file below uses them too.
+        // Keep reference names as written where possible. Absolute names solve more cases, but only if every referenced
+        // file uses them too.
         let mut absolute = HashSet::new();
         resolver.plan_all(&absolute);
         let mut pending: Vec<_> = (0..resolver.files.len())
@@ -55,7 +55,7 @@ impl<'a> Resolver<'a> {
         resolver
     }
 
-    /// `from` may be a file outside the index.
+    /// The reference list of a file. `from` may be a file outside the index.
     pub fn references(&self, from: &Plain) -> Resolved<'a> {
         let known = self.by_path.get(&*from.path).filter(|it| std::ptr::eq(self.files[**it], from));
         let (list, problem) = known
@@ -85,7 +85,7 @@ impl<'a> Resolver<'a> {
                 };
                 paths::best(others, nearness).first().copied()
             };
-            // A relative `$id` is often only a file name, which says less than the path.
+            // Prefer the path to a relative `$id`, which is often only a file name.
             let by_address = by_id(&address);
             let target = by_address
                 .filter(|_| uri::is_absolute(&address))
@@ -119,7 +119,7 @@ impl<'a> Resolver<'a> {
         if self.plans[at].is_some() || depth > MAX_DEPTH {
             return;
         }
-        // Ends a cycle, which the catalog reports.
+        // This placeholder stops the recursion in a cycle. The catalog reports the cycle later.
         self.plans[at] = Some(Plan::default());
         for target in self.edges[at].iter().map(|it| it.target).collect::<Vec<_>>() {
             self.plan_with_dependencies(target, absolute, depth + 1);

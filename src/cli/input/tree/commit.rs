@@ -15,7 +15,7 @@ use crate::cli::input::source::InputError;
 const LINK_MODE: &str = "120000";
 pub const SUBMODULE_MODE: &str = "160000";
 
-/// Linux follows as many links in one path.
+/// The limit on symbolic links in one path, as on Linux.
 const MAX_LINKS: usize = 40;
 
 #[derive(Clone)]
@@ -37,7 +37,7 @@ pub struct Commit {
 }
 
 impl Commit {
-    /// Without a hash, it has no files.
+    /// Opens a commit. Without a hash, the result has no files.
     pub fn open(top: &Path, hash: Option<&str>) -> Result<Commit, CliError> {
         let (nodes, submodules, readers) = Default::default();
         let mut commit = Commit { top: top.to_owned(), nodes, submodules, readers };
@@ -91,7 +91,7 @@ impl Commit {
         readers.get_mut(top).ok_or(io::ErrorKind::NotFound)?.read(id, limit)
     }
 
-    /// A path of the working tree may reach the repository through a link outside it.
+    /// Maps a working tree path into the repository, following a symbolic link that leads into it from outside.
     pub fn enter(&self, path: &Path) -> Option<PathBuf> {
         if path.starts_with(&self.top) {
             return Some(path.to_owned());

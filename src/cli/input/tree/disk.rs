@@ -14,7 +14,7 @@ use crate::cli::input::source::{InputError, is_standard_input, read_bytes, shown
 pub struct Disk {
     /// A directory of the working tree, and the copy of it that is read instead.
     mount: Option<(PathBuf, PathBuf)>,
-    /// A base that lies among the checked files.
+    /// A base directory to skip, because it lies among the checked files.
     without: Option<PathBuf>,
 }
 
@@ -58,7 +58,7 @@ impl Disk {
             .build();
         let (mut listing, mut directories) = (Listing::new(), HashSet::new());
         let mut followed = 0;
-        // An entry that cannot be walked is found again below.
+        // Ignore walk errors here; those entries are listed below.
         for found in walk.flatten() {
             followed += usize::from(found.path_is_symlink());
             super::within_limit(followed, root)?;
@@ -126,7 +126,7 @@ impl Tree for Disk {
             return Ok([(path.to_owned(), Entry { omission: None, ..named })].into());
         }
         let mut listing = self.walk(&root, true)?;
-        // A directory of build output is named on purpose.
+        // If git ignores every candidate, the user named a build output directory on purpose, so list it anyway.
         if !listing.iter().any(|(path, it)| it.omission.is_none() && is_candidate(path)) {
             listing = self.walk(&root, false)?;
         }

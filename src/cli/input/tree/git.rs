@@ -8,7 +8,7 @@ use crate::cli::error::CliError;
 
 fn command(directory: &Path) -> Command {
     let mut git = Command::new("git");
-    // Set in hooks, where it would make any directory look like the top level.
+    // Git sets this in hooks, where it would make any directory look like the top level.
     git.env_remove("GIT_DIR");
     git.arg("-C").arg(directory).args(["-c", "log.showSignature=false", "-c", "log.follow=false"]);
     git
@@ -46,7 +46,7 @@ pub fn resolve(top: &Path, revision: &str) -> Result<Option<String>, CliError> {
     }
 }
 
-/// Merges our text, the common one and theirs. None in a conflict.
+/// A three-way merge of our text, the common ancestor and theirs. None if there is a conflict.
 pub fn merge_text(texts: [&str; 3]) -> Option<String> {
     let (directory, names) = (tempfile::tempdir().ok()?, ["ours", "common", "theirs"]);
     names.iter().zip(texts).try_for_each(|(name, text)| std::fs::write(directory.path().join(name), text)).ok()?;
@@ -134,7 +134,7 @@ impl Log {
         Ok(Log { top: top.to_owned(), fields: output.split(0).peekable(), process })
     }
 
-    /// None after the first commit.
+    /// The next older commit. None after the root commit.
     pub fn step(&mut self) -> Result<Option<Step>, CliError> {
         let text =
             |field: io::Result<Vec<u8>>| field.map(|it| String::from_utf8_lossy(&it).into_owned()).map_err(failed);

@@ -13,7 +13,7 @@ use super::source::{InputError, decode_text};
 /// The size limit of a file with resources, or of standard input, in MiB.
 pub const MAX_MIB: u64 = 64;
 
-/// The limit on links that one walk follows. A few links to directories with links multiply.
+/// The limit on symbolic links that one walk follows. Links to directories with more links multiply quickly.
 const MAX_FOLLOWED: usize = 20_000;
 
 fn within_limit(followed: usize, directory: &Path) -> Result<(), InputError> {
@@ -62,10 +62,10 @@ pub trait Tree {
     /// The file at a path, or the files below it. Empty if it does not exist.
     fn list(&self, path: &Path) -> Result<Listing, InputError>;
 
-    /// None unless it is a file.
+    /// The entry at a path. None unless it is a file.
     fn file(&self, path: &Path) -> Option<Entry>;
 
-    /// Stops after `limit` bytes.
+    /// Reads at most `limit` bytes of a file.
     fn read(&self, entry: &Entry, limit: u64) -> std::io::Result<Vec<u8>>;
 
     /// The name of a file in messages.
@@ -74,7 +74,7 @@ pub trait Tree {
     /// Whether a directory is the top of a git repository.
     fn is_top(&self, directory: &Path) -> bool;
 
-    /// None if there is no such file.
+    /// The text of a file. None if there is no such file.
     fn text(&self, path: &Path, mib: u64) -> Option<Result<String, InputError>> {
         let bytes = self.read(&self.file(path)?, (mib << 20) + 1);
         let bytes = bytes.map_err(|error| InputError::Unreadable { file: self.name(path), error });

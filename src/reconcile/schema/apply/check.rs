@@ -21,8 +21,8 @@ impl Application<'_> {
             updates.push(self.answered(invalid.map_or(Answer::WouldTake, |message| Answer::Invalid { message })));
             return Ok(());
         };
-        // Unlike register, Confluent's check does not inherit metadata. It would compare with the wrong group, and miss
-        // the reserved fields.
+        // Unlike register, Confluent's check does not inherit metadata, so it would compare with the wrong
+        // compatibility group and miss reserved fields.
         let settings = connection.effective_settings(&target.subject).await.unwrap_or_default();
         let check = if !reading.can_check || Comparison::of(&settings).group.is_some() {
             updates.push(Update::NoCheck);
@@ -57,8 +57,8 @@ impl Application<'_> {
         Ok(())
     }
 
-    /// Any verdict on the candidate resets its failure count. If the engine disagrees, the cached global level may be
-    /// stale.
+    /// Records a verdict, which resets the candidate's failure count. If the engine disagrees, the cached global level
+    /// may be stale.
     pub(super) fn answered(&mut self, answer: Answer) -> Update {
         self.state.failures.forget();
         let engine = self.observed.judged_like_registry().map(|evaluation| evaluation.answer);
@@ -74,7 +74,7 @@ impl Application<'_> {
     }
 }
 
-/// Prefers our parser's error, because the registry's is often unclear.
+/// The answer for an invalid schema. Starts with our parser's error, because the registry's is often unclear.
 pub async fn invalid(message: String, target: &Target) -> Answer {
     let message = match evaluate::why_invalid(target).await {
         None if is_unfollowed_reference(&message, target) => {

@@ -1,4 +1,4 @@
-//! Runs one step of a plan, and returns what it found out.
+//! Runs one step of a plan, and returns the resulting updates to the observation.
 
 mod check;
 mod register;
@@ -10,7 +10,7 @@ use crate::api::{Level, Schema, SchemaStatus};
 use crate::reconcile::{RegistryFailure, Result, Writer};
 use crate::registry::{Placement, Register};
 
-/// One step, with everything that it may use.
+/// The context in which one step runs.
 pub struct Application<'a> {
     pub schema: &'a Schema,
     /// The status before this reconcile.
@@ -40,7 +40,7 @@ impl Application<'_> {
         updates
     }
 
-    /// Gives both results or neither, so that no change counts as judged without its consumers.
+    /// Evaluates the level and the consumers. Returns both results or neither, so that consumers cannot be skipped.
     async fn judge(&mut self) -> Result<[Update; 2]> {
         let consumers = consumers::of_candidate(self.schema, self.observed, self.target, self.state).await?;
         Ok([evaluate::evaluate(self.observed, self.target, self.state).await?, Update::Consumers(consumers)])
@@ -97,7 +97,7 @@ impl Application<'_> {
         updates
     }
 
-    /// Registers the latest version again, normalized. If the registry rejects that, only the advice stays.
+    /// Registers the latest version again, normalized. A rejection is not an error; the advice then stays in status.
     async fn normalize(&mut self, updates: &mut Vec<Update>) -> Result<()> {
         let (observed, target) = (self.observed, self.target);
         let result = self.writer.register(&target.subject, target.submission(), Placement::Append).await?;

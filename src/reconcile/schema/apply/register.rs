@@ -12,7 +12,7 @@ use crate::registry::{Cause, Register, RegistryError, Stored, Submission, Unknow
 use crate::schema::SchemaId;
 
 impl Application<'_> {
-    /// Returns whether the subject has to be read back.
+    /// Registers the candidate. Returns whether the subject has to be read back.
     pub(super) async fn register(&mut self, change: Change, updates: &mut Vec<Update>) -> Result<bool> {
         let (observed, target, connection) = (self.observed, self.target, &self.target.session.connection);
         // The read-back timed out, so the write counts as failed and is retried with backoff.
@@ -85,8 +85,8 @@ impl Application<'_> {
     }
 }
 
-/// Whether the registry ignored a request to make an old version the latest. Confluent Cloud and Confluent up to 7.1.1
-/// both hide their release. Only the latter answers with the old version's id.
+/// Whether the registry ignored a request to make an old version the latest. Confluent Cloud supports that request and
+/// Confluent up to 7.1.1 does not, but neither reports its release. The latter returns the old version's id.
 async fn ignored_make_latest(change: Change, id: SchemaId, target: &Target) -> bool {
     let (Change::Rollback(version) | Change::Revert(version)) = change else { return false };
     let has_id = |stored: Option<Stored>| stored.is_some_and(|stored| stored.id == id);

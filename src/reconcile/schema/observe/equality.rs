@@ -12,7 +12,7 @@ use crate::registry::features::Contracts;
 use crate::registry::settings::Settings;
 use crate::schema::{CanonicalForm, Version};
 
-/// One read of a subject: the observation so far, and the last applied version as this read has corrected it.
+/// The context of one read of a subject: the observation so far, and the corrected last applied version.
 pub struct Baseline<'a> {
     pub observed: &'a Observed,
     pub target: &'a Target,
@@ -26,7 +26,7 @@ impl Baseline<'_> {
     }
 }
 
-/// A stored version, relative to the spec.
+/// How a stored version compares with the spec.
 #[derive(Clone, Debug, Default)]
 pub struct Equality {
     /// Whether format, resolved text and references are equal.
@@ -34,19 +34,19 @@ pub struct Equality {
     pub contract: ContractMatch,
 }
 
-/// The contract of a stored version, relative to the declared one.
+/// How the data contract of a stored version compares with the declared one.
 #[derive(Clone, Debug, Default)]
 pub struct ContractMatch {
-    /// The differences that count.
+    /// The differences that require a new version or a review.
     pub difference: Difference,
-    /// Whether the registry cannot store what is missing, as far as that is known.
+    /// Whether the registry is known to drop the missing entries, so that registering again would not add them.
     pub is_dropped: bool,
-    /// The entries that are not the spec's, and that its next version keeps.
+    /// The stored entries that the spec does not declare. The next version keeps them.
     pub undeclared: Vec<Entry>,
 }
 
 impl Equality {
-    /// Whether the version is the spec, as far as the registry can hold it.
+    /// Whether the version equals the spec, apart from entries that the registry cannot store.
     pub fn holds(&self) -> bool {
         self.has_schema && self.contract.holds()
     }
@@ -57,7 +57,7 @@ impl ContractMatch {
         self.difference.is_empty() || self.is_dropped
     }
 
-    /// Whether nothing differs but that declared rules are absent.
+    /// Whether the only difference is that declared rules are missing.
     pub fn lacks_only_rules(&self) -> bool {
         let Difference { missing, changed, extra } = &self.difference;
         !missing.is_empty() && missing.iter().all(Entry::is_rule) && changed.is_empty() && extra.is_empty()
@@ -116,7 +116,7 @@ pub async fn compare_contract(baseline: &Baseline<'_>, version: Version) -> Resu
     let undeclared = contract::undeclared(declared, &stored, &settings);
     let undeclared = match &baseline.applied {
         Some(applied) if !undeclared.is_empty() => inherited(baseline, applied, undeclared).await?,
-        // Without a status, the manifest may just have been edited to remove them.
+        // A manifest has no status, so it may just have been edited to remove these entries.
         None if is_manifest && baseline.observed.spec.drift_policy != DriftPolicy::Ignore => Vec::new(),
         _ => undeclared,
     };
@@ -141,7 +141,7 @@ pub async fn compare_contract(baseline: &Baseline<'_>, version: Version) -> Resu
     Ok(found)
 }
 
-/// Those of `undeclared` that this resource has found in the subject, and never declared.
+/// Keeps the `undeclared` entries that were already in the subject and that this resource never declared.
 async fn inherited(baseline: &Baseline<'_>, applied: &Applied, undeclared: Vec<Entry>) -> Result<Vec<Entry>> {
     let record = baseline.observed.contract.recorded.as_deref();
     let is_known = record.is_some() || !baseline.is_pending() || removes_nothing(baseline.target, applied).await?;

@@ -28,7 +28,7 @@ pub async fn find_in_history(baseline: &Baseline<'_>, latest: &Stored, state: &m
             continue;
         };
         let equality = equality::compare(baseline, &stored).await?;
-        // The text of an older version does not become new because its references have moved on.
+        // An older version's text does not count as a new schema just because its references now have newer versions.
         let is_older_text = satisfies(&target.subject, &baseline.observed.inputs.declared, &references_of(&stored))
             && form_in(target, &stored).await.is_some_and(|form| form.has_same_text(&target.form));
         found.schema = found.schema.or((equality.has_schema || is_older_text).then_some(version));
@@ -58,7 +58,8 @@ pub async fn recover_interrupted(
     Ok(is_ours.then_some(Applied { fingerprint, version: latest.version, id: latest.id, stored }))
 }
 
-/// The last applied version of a resource whose status may be restored or lost, and whose spec is not the latest version.
+/// Determines the last applied version if status may be lost or restored from a backup, and the spec is not the latest
+/// version.
 pub async fn recover_applied(
     baseline: &Baseline<'_>,
     latest: Version,

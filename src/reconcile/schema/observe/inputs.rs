@@ -23,16 +23,16 @@ use crate::schema::{CanonicalForm, Fingerprint, Subject, Version, comment_hides_
 /// A rejection is not reported for this long after a change of spec or level.
 pub const GRACE: Duration = Duration::from_secs(5);
 
-/// The spec's text, if it can be sent to a registry.
+/// The schema text of a spec that is valid enough to send to a registry.
 pub struct Source {
     pub subject: Subject,
     pub text: Arc<str>,
     pub form: Arc<CanonicalForm>,
-    /// The age of the edit.
+    /// The time since the spec was edited.
     pub age: Option<Duration>,
 }
 
-/// `before` is the current status. `restoring` is the result of recovering an override.
+/// Collects the inputs. `before` is the current status. `restoring` is the error from restoring an override's level.
 pub async fn observe(
     schema: &Schema,
     before: &SchemaStatus,
@@ -124,7 +124,7 @@ pub async fn observe(
     (observed, source)
 }
 
-/// The schema text, inline or from the ConfigMap of this resourceVersion. Empty if the ConfigMap cannot be read.
+/// The schema text, the resourceVersion of its ConfigMap if it has one, and any read error. On error the text is empty.
 async fn read_text(schema: &Schema, env: &Env) -> (Arc<str>, Option<String>, Option<InputError>) {
     let (text, version): (Arc<str>, _) = match &schema.spec.schema_from {
         None => (schema.spec.schema.trim_start_matches('\u{feff}').into(), None),
@@ -137,14 +137,14 @@ async fn read_text(schema: &Schema, env: &Env) -> (Arc<str>, Option<String>, Opt
     (text, version, is_folded.then_some(InputError::FoldedComment))
 }
 
-/// The subject to report, and the error if the spec names none or another one.
+/// The subject name for status, and an error if the spec yields no name or not the one that is already registered.
 fn subject_name(schema: &Schema, before: &SchemaStatus, text: &str, env: &Env) -> (String, Option<NamingError>) {
     let (key, reference) = (key_of(schema), &schema.spec.registry_ref);
     let registered = before.subject.clone().filter(|_| before.last_applied.is_some());
     match (schema_subject(schema, text, env.context(&key, reference).as_deref()), registered) {
         (Ok(to), Some(from)) if to != from => (from.clone(), Some(NamingError::Moved { from, to })),
         (Ok(name), _) => {
-            // The watch cannot read a record name from a ConfigMap.
+            // The watch cannot derive a subject from the text in a ConfigMap, so the claim is updated here.
             let claims = &mut env.index().schemas;
             if schema.spec.schema_from.is_some()
                 && claims.claimant(&key).is_some_and(|it| it.uid == schema.uid().unwrap_or_default())
@@ -157,7 +157,8 @@ fn subject_name(schema: &Schema, before: &SchemaStatus, text: &str, env: &Env) -
     }
 }
 
-/// A status of release 0.1.0 has no UID. It is trusted, unless it replaced one that this process wrote.
+/// Decides whether the stored status can be trusted. A status from release 0.1.0 has no UID; it is trusted unless it
+/// replaced one that this process wrote.
 fn provenance(schema: &Schema, before: &SchemaStatus, env: &Env, state: &SchemaState) -> Provenance {
     let is_replaced = state.unreported.is_none()
         && state.written.as_ref().is_some_and(|it| it.status().last_applied != before.last_applied);

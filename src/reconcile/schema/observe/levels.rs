@@ -66,17 +66,17 @@ pub async fn observe(
         let rivals = rivals.into_iter().filter(|config| config.namespace == key.namespace);
         levels.required.extend(rivals.filter_map(|it| Some((env.with_config(&it, declared)??, Declarer::Config(it)))));
     }
-    // A spec change may follow a level change.
+    // Start the grace period when the level changes, because the same apply may also change the spec.
     let age = level.and_then(|it| state.level_age(it.level, Instant::now())).filter(|_| env.mode != RunMode::OneShot);
     Ok(Update::Levels(Box::new(levels), view, level, age.and_then(|age| GRACE.checked_sub(age))))
 }
 
-/// The task of giving the subject a level.
+/// The task that sets the subject's level.
 pub fn task(target: &Target, level: Level, copying: Option<Copying>) -> Task<'_> {
     Task::of(&target.session, &target.subject, Goal::Declared(only_level(level), copying))
 }
 
-/// A pending change is evaluated at a level that is only planned. Otherwise status shows the one in force.
+/// The level to use in a dry run: the planned one for a pending change, otherwise the current one.
 fn planned(level: Level, current: Option<LevelInForce>, observed: &Observed) -> Option<LevelInForce> {
     let is_current = current.is_some_and(|it| it.level == level) || observed.latest().is_some_and(|it| it.is_spec());
     let planned = LevelInForce { level, source: LevelSource::Planned, own: current.and_then(|it| it.own) };
@@ -101,7 +101,7 @@ async fn observe_config(
     if target.session.connection.management == Management::Observe && (level.is_some() || !is_converged(config)) {
         return Ok((ConfigView::Settled, planned(declared, level, observed)));
     }
-    // It may have been set since it was read.
+    // Read the level again, because the SubjectConfig may have set it since the first read.
     let level = super::subject::level(target).await?;
     let view = match level.map(|it| it.level) {
         // A SubjectConfig that is in sync has read the level with its own account, and the registry enforces it.
@@ -132,11 +132,11 @@ mod tests {
     const FULL: ConfigView = ConfigView::NotHeld { demanded: Level::Full };
 
     #[rstest]
-    #[case::someone_else_changed_it_and_it_is_put_back_first(Level::None, true, ConfigView::Overruled)]
-    #[case::it_cannot_be_put_back(Level::None, false, FULL)]
-    #[case::half_of_it_is_in_force(Level::BackwardTransitive, false, FULL)]
-    #[case::a_stricter_one_is_in_force(Level::FullTransitive, false, ConfigView::Settled)]
-    fn another_level_than_full_is_in_force(
+    #[case::changed_externally_and_restored_next(Level::None, true, ConfigView::Overruled)]
+    #[case::cannot_be_restored(Level::None, false, FULL)]
+    #[case::effective_level_checks_only_one_direction(Level::BackwardTransitive, false, FULL)]
+    #[case::effective_level_is_stricter(Level::FullTransitive, false, ConfigView::Settled)]
+    fn effective_level_that_differs_from_the_declared_one_is_classified(
         #[case] in_force: Level,
         #[case] is_set_next: bool,
         #[case] expected: ConfigView,

@@ -10,8 +10,8 @@ use crate::reconcile::schema::{Applied, Observed, Target, form_in};
 use crate::registry::Stored;
 use crate::schema::{CanonicalForm, Fingerprint};
 
-/// Recognises an unchanged spec without a request. `form` is the spec with the references in status. Also returns the
-/// current and the former fingerprint, if status has to keep the former.
+/// Migrates the record without a request if the spec is unchanged. `form` is the spec with the references in status.
+/// Also returns the new and the old fingerprint if status has to keep the old one.
 pub fn by_spec(
     applied: Option<Applied>,
     form: impl FnOnce() -> CanonicalForm,
@@ -21,15 +21,15 @@ pub fn by_spec(
         return (applied, None);
     };
     let (former, fingerprint) = (old.fingerprint.clone(), form.fingerprint());
-    // An override block may name the former fingerprint. Status keeps it, unless it can be derived again from the
-    // current one or from the stored text.
+    // An override block may name the old fingerprint. Status keeps it, unless it can be derived from the new
+    // fingerprint or from the stored text.
     let is_kept = former.algorithm() == Some(2) && old.stored.is_some() && !fingerprint.has_same_hash(former.as_str());
     let kept = is_kept.then(|| (fingerprint.clone(), former.clone()));
-    // The stored text was equal under the former algorithm, which says nothing about the current one.
+    // The stored text matched the spec under the old algorithm, but may not match under the current one.
     (Some(Applied { fingerprint, stored: old.stored.or(Some(former)), ..old }), kept)
 }
 
-/// Hashes the last applied version again. Returns the record if that changes it.
+/// Fingerprints the last applied version again from its stored text. Returns the new record if it differs.
 pub async fn by_stored(baseline: &Baseline<'_>, latest: Option<&Stored>) -> Result<Option<Applied>> {
     let Some(mut applied) = baseline.applied.clone() else { return Ok(None) };
     let recorded = applied.stored.clone().unwrap_or_else(|| applied.fingerprint.clone());
@@ -41,14 +41,14 @@ pub async fn by_stored(baseline: &Baseline<'_>, latest: Option<&Stored>) -> Resu
         None => baseline.target.version(applied.version).await?,
     };
     let Some(stored) = stored.filter(|stored| stored.id == applied.id) else { return Ok(None) };
-    // Earlier algorithms can be verified. For one from a later release the id has to do.
+    // Fingerprints of older algorithms can be verified. For one from a newer release, a matching id must suffice.
     let is_recorded = |form: &CanonicalForm| recorded.algorithm() > Some(2) || form.has_fingerprint(recorded.as_str());
     let Some(current) = form_in(baseline.target, &stored).await.filter(is_recorded).map(|form| form.fingerprint())
     else {
         return Ok(None);
     };
     let is_named_by_overrides = applied.fingerprint.algorithm() == Some(2) && applied.stored.is_some();
-    // An edit that only the former algorithm saw stays pending. Otherwise the upgrade could start a revert.
+    // An edit that only the old algorithm detects stays pending. Otherwise the upgrade could trigger a revert.
     let hides_edit =
         applied.fingerprint.algorithm() == Some(2) && baseline.observed.spec.fingerprint.as_ref() == Ok(&current);
     if !applied.fingerprint.is_of_present_algorithm() && !is_named_by_overrides && !hides_edit {
@@ -58,8 +58,8 @@ pub async fn by_stored(baseline: &Baseline<'_>, latest: Option<&Stored>) -> Resu
     Ok(Some(applied))
 }
 
-/// The other fingerprints of the spec and the latest version that an `override` block names: those of algorithm 2, or
-/// those by content.
+/// Alternative fingerprints of the spec and of the latest version, if an `override` block names them: those of
+/// algorithm 2, or those computed from the content.
 pub async fn for_override(
     observed: &Observed,
     target: &Target,

@@ -26,7 +26,7 @@ use crate::reconcile::{Env, NoSession, ObjectState, RegistryFailure, Writer, has
 use crate::registry::settings::Settings;
 use crate::registry::{Candidate, Priority};
 
-/// Reads a Schema's inputs and subject. Also returns the means to apply a plan, if the subject was read.
+/// Reads a Schema's inputs and subject. If the subject was read, also returns the target and writer for the apply step.
 pub async fn observe(
     schema: &Schema,
     before: &SchemaStatus,

@@ -47,7 +47,7 @@ pub async fn observe(observed: &Observed, target: &Target, was_edited: bool) -> 
     };
     let is_requested = was_edited && normalize == Some(true);
     let is_absent = match connection.lookup(&target.subject, target.submission(), as_normalized).await {
-        // A failed lookup must not drop a requested registration. Otherwise only advice depends on it.
+        // If a registration was requested, a failed lookup must be retried. Otherwise it only affects advice.
         Err(error) if is_requested => return Err(connection.describe(&error)),
         lookup => lookup == Ok(Lookup::Absent),
     };

@@ -16,7 +16,7 @@ use crate::schema::Subject;
 const RESERVED: &str = "the registry checks this version's reserved fields only when it is registered";
 const COPY: &str = "only the SubjectConfig's status shows whether the subject's level follows the global one";
 
-/// Returns the subject's effective settings that would change, and their consequences.
+/// Returns the subject's effective settings that the same apply would change, and their effect on the check.
 pub async fn observe(schema: &Schema, observed: &Observed, target: &Target) -> Result<(Settings, Assumed)> {
     let (session, connection) = (&target.session, &target.session.connection);
     let is_registered = observed.latest().is_some_and(|it| it.is_spec());
@@ -29,7 +29,7 @@ pub async fn observe(schema: &Schema, observed: &Observed, target: &Target) -> R
         Err(failure) if failure.is_of_subject => Default::default(),
         result => result?,
     };
-    // Only the level may be left to write, which depends on the mode.
+    // The schema is registered, so only the level may still be written. Only the mode affects that write.
     if is_registered {
         return Ok((planned.into_iter().filter(|(name, _)| name == MODE).collect(), Assumed::default()));
     }
@@ -48,7 +48,7 @@ pub async fn observe(schema: &Schema, observed: &Observed, target: &Target) -> R
     Ok((planned, assumed))
 }
 
-/// Also returns whether the level is a guess.
+/// The settings that would change, and whether the resulting level is a guess.
 async fn changes(session: &Session, subject: &Subject) -> Result<(Settings, bool)> {
     let (env, scope, kind) = (&session.env, Scope::Subject(subject), ManagedKind::SubjectConfig);
     let owner = env.claimants(kind, subject.without_default_context(), &session.registry_id()).into_iter().next();
@@ -73,7 +73,8 @@ async fn changes(session: &Session, subject: &Subject) -> Result<(Settings, bool
             next.extend(settings);
         }
     }
-    // Without a status, a level that equals its parent's may or may not follow it. The change must not pass by a guess.
+    // Without a status, it is unknown whether a level equal to its parent's is a copy that follows the parent. Use the
+    // parent's next level only if it is stricter, so that a guess never lets a change pass.
     let [own, parent] = [&found.own, &found.parent].map(|it| level_of(it.as_ref()?));
     let guess = level_of(&found.planned).zip(own).filter(|(next, level)| may_be_copy && own == parent && next != level);
     next.extend(guess.filter(|(next, own)| !own.implies(*next)).map(|(next, _)| only_level(next)).unwrap_or_default());

@@ -26,7 +26,8 @@ pub fn declared(schema: &Schema, subject: &Subject, env: &Env) -> Result<Vec<Dec
     schema.spec.references.iter().map(declare).collect()
 }
 
-/// `latest` waits for a Schema that is about to register a version of the subject, unless that one depends on `from`.
+/// The state of a `latest` reference. It waits for a Schema that is about to register a version of that subject, unless
+/// that Schema depends on `from`.
 fn latest(from: &Schema, reference: &SchemaReference, env: &Env) -> Available {
     let key = key_of(from);
     let Some(name) = owner(from, reference, env) else { return Available::Unknown };
@@ -43,7 +44,7 @@ fn owner(from: &Schema, reference: &SchemaReference, env: &Env) -> Option<String
     if let Some(target) = &reference.schema_ref {
         return Some(target.name.clone());
     }
-    // Its claim has the registry's context even before the first status does.
+    // Use the subject from the claim, which includes the registry's context even before the first status is written.
     let claimed = env.index().schemas.claimant(&key_of(from)).and_then(|claim| Subject::parse(&claim.subject).ok());
     let subject = claimed.or_else(|| subject_of(from))?.qualify(reference.subject.as_ref()?);
     let (claimants, namespace) = (env.index().schemas.of_subject(&subject), key_of(from).namespace);
@@ -86,7 +87,7 @@ pub fn referent(
     let Some(subject) = subject_of(target) else {
         return Err(InputError::NotReady { reference, schema, reason: Some(Reason::InvalidSubject.to_string()) });
     };
-    // Unqualified, it would be looked up in the context of the referring subject.
+    // Without the `:.:` prefix, the registry would look the subject up in the context of the referring subject.
     let prefix = if from_subject.context().is_some() && subject.context().is_none() { ":.:" } else { "" };
     let available = match reported(target, env) {
         Available::Current(_) if is_about_to_follow(target, env) => Available::Pending { schema },

@@ -13,7 +13,7 @@ use crate::reconcile::{Connection, InputError, RegistryFailure, Result};
 use crate::registry::Stored;
 use crate::schema::{CanonicalForm, Fingerprint, Subject, Version};
 
-/// One apply may edit a Schema before the Schemas that it references. Their edits get this long to arrive.
+/// How long to wait for edits to referenced Schemas, because one apply may edit the referring Schema first.
 const SETTLE: Duration = Duration::from_secs(3);
 
 /// Why references were not resolved.
@@ -50,7 +50,8 @@ pub fn estimate_fingerprint(
     form.fingerprint()
 }
 
-/// Adds the references to the target. `applied` is `status.references`; `age` is that of the edit.
+/// Resolves the references and adds them to the target. `applied` is `status.references`; `age` is the time since the
+/// edit.
 pub async fn resolve(
     observed: &Observed,
     target: &mut Target,
@@ -141,7 +142,7 @@ async fn adoptable(target: &Target, declared: &[Declared]) -> Result<Option<Vec<
         Some(theirs) => is_same_schema(target, &ours, &theirs, &latest).await?,
         None => false,
     };
-    // The registry may ignore the difference.
+    // The texts may differ in a way that the registry ignores, so ask its lookup too.
     Ok((is_same || target.lookup(&references).await? == Some(latest.version)).then_some(references))
 }
 

@@ -51,7 +51,8 @@ pub async fn read(
         if !located.latest.is_spec() {
             baseline.applied = identify::recover_applied(&baseline, stored.version, located.older.spec).await?;
         }
-        // Another contract does not make the text of an older version new.
+        // For a new resource, an older version that differs only in its contract counts as the spec, so stale YAML is
+        // not registered again.
         let is_stale = baseline.applied.is_none() && !located.has_schema && !observed.settings.is_replica;
         spec_at = located.older.spec.or(located.older.schema.filter(|_| is_stale));
         (latest, contract) = (Some(located.latest), located.contract);
@@ -72,7 +73,8 @@ pub async fn read(
     if !applied_is_there || baseline.applied.as_ref().zip(stored.as_ref()).is_some_and(has_other_id) {
         data_loss::check_identity(connection, &session.env, data_loss::CONCLUSIVE).await?;
     }
-    // Confluent's answer to a first version reports a read-only mode, so that is read only if it is likely.
+    // Confluent rejects a first version with a clear error in a read-only mode, so skip reading the mode unless it is
+    // likely to be read-only.
     let is_writable = server.implementation == Implementation::Confluent && server.global.mode.takes_writes();
     let is_direct = latest.is_none() && is_writable && connection.management == Management::Full;
     let needs_mode = was_read_only || !(is_spec || is_direct);
@@ -160,10 +162,10 @@ async fn undefined(latest: Option<&Latest>, target: &Target) -> Result<Option<St
         .or_else(|| again.map(|latest| format!("version {} has the same text with references", latest.version))))
 }
 
-/// The spec, relative to the versions of its subject.
+/// Where the spec appears among the versions of its subject.
 struct Located {
     latest: Latest,
-    /// Whether the registry takes the latest version for the spec's text, whatever the contract.
+    /// Whether the registry considers the latest version equal to the spec's text, ignoring the contract.
     has_schema: bool,
     contract: ContractMatch,
     older: Found,
@@ -220,7 +222,7 @@ async fn locate(
     Ok(Located { latest, has_schema: is_taken_for_schema, contract, older: found })
 }
 
-/// Whether a lookup's match counts. It may ignore the format, or match the resolved text without its references.
+/// Whether to trust a match from the registry's lookup, which may ignore the format or the references.
 fn may_be_taken_for(target: &Target, stored: &Stored) -> bool {
     let registered = with_references((*target.form).clone(), &target.subject, &references_of(stored));
     stored.schema_type == target.candidate.schema_type
@@ -279,7 +281,7 @@ mod tests {
     use crate::schema::SchemaId;
 
     #[test]
-    fn what_the_registry_took_for_the_spec_stays_taken_while_its_text_does() {
+    fn rewritten_version_matches_the_spec_while_its_id_and_text_are_unchanged() {
         let fingerprint = |text: &str| CanonicalForm::read(SchemaType::Avro, text).unwrap().fingerprint();
         let (int, long, string) = (fingerprint("\"int\""), fingerprint("\"long\""), fingerprint("\"string\""));
         let stored = |version: i64, id: i64| Stored {

@@ -1,5 +1,7 @@
-//! Karapace keeps one format for each text, so `{"type": "string"}` is Avro or JSON Schema for the whole registry,
-//! whichever came first. Finds out whether that affects the spec. Reads only.
+//! Detects whether the spec's text is already stored in another format. Reads only.
+//!
+//! Karapace keeps one format per text: `{"type": "string"}` is Avro or JSON Schema for the whole registry, whichever
+//! was registered first.
 
 use serde_json::Value;
 
@@ -7,7 +9,7 @@ use crate::api::SchemaType;
 use crate::reconcile::schema::Target;
 use crate::registry::{Implementation, Stored};
 
-/// The types that both formats have.
+/// The type names that are valid in both Avro and JSON Schema.
 const SHARED_TYPES: [&str; 4] = ["array", "boolean", "null", "string"];
 
 /// The other format, if the subject's latest version or any listed version has the spec's text in it.

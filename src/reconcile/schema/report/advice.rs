@@ -94,7 +94,7 @@ pub fn advice(observed: &Observed, plan: &Plan, previous: Option<&SchemaStatus>)
     all
 }
 
-/// Whether the advice came with a change, and stays until the next one.
+/// Whether the advice code describes a change, and so stays in status until the next change.
 fn is_of_change(code: &str) -> bool {
     code == VERDICTS_DIFFER
         || code == MORE
@@ -102,7 +102,7 @@ fn is_of_change(code: &str) -> bool {
         || code.parse().is_ok_and(|code: Code| code != Code::PinnedReferenceNotPortable)
 }
 
-/// References that are behind, then references that are pinned to a number.
+/// Advice on outdated references, followed by advice on references that are pinned to a number.
 fn reference_advice(observed: &Observed) -> impl Iterator<Item = AdviceStatus> {
     let pairs = observed.inputs.declared.iter().zip(observed.inputs.resolved.iter().flatten());
     let behind = pairs.clone().filter_map(|(declared, used)| reference_behind(declared, used));
@@ -196,7 +196,7 @@ mod tests {
     }
 
     #[test]
-    fn an_acknowledgement_silences_one_path_or_all() {
+    fn acknowledgement_silences_advice_at_one_path_or_at_all_paths() {
         let everywhere = acknowledgement("EnumGrew", None);
         assert!(acknowledges(&everywhere, &at(Some("/fields/1"))) && acknowledges(&everywhere, &at(None)));
         let one = acknowledgement("EnumGrew", Some("/fields/1"));
@@ -206,7 +206,7 @@ mod tests {
     }
 
     #[test]
-    fn the_page_of_advice_has_them_too() {
+    fn advice_page_documents_the_operator_codes() {
         let page = include_str!("../../../../docs/reference/advice.md");
         for code in [REGISTRY_IGNORED_CHANGE, VERDICTS_DIFFER, UNKNOWN_CODE, MORE, REMOTE_REFERENCE] {
             assert!(page.contains(&format!("| `{code}` |")), "{code}");
@@ -214,7 +214,7 @@ mod tests {
     }
 
     #[test]
-    fn a_code_that_there_is_none_of_is_reported() {
+    fn unknown_acknowledged_code_is_reported() {
         let previous = unknown(&acknowledgement("EnumGrow", None)).map(|advice| advice.message);
         let words = r#"spec.acknowledge has the unknown advice code "EnumGrow"; correct or remove it"#;
         assert_eq!(previous.as_deref(), Some(words));

@@ -10,7 +10,8 @@ use crate::schema::Version;
 /// How many violations are listed; the summary counts them all.
 pub const MAX_VIOLATIONS: usize = 10;
 
-/// `is_same` says that `before` describes the same schema and versions, so that its results still hold.
+/// Builds the compatibility status. If `is_same`, `before` is for the same schema and versions, so its results still
+/// apply.
 pub fn compatibility(
     observed: &Observed,
     plan: &Plan,
@@ -31,7 +32,7 @@ pub fn compatibility(
     };
     let status = CompatibilityStatus { level, level_source, levels, upgrade_order, ..CompatibilityStatus::default() };
     let (compared, summary, violations) = match plan {
-        // A level that was set later may reject the registered version. That is unknown if the registry decides alone.
+        // A level that was set later may reject the registered version. Report that only if the engine may decide.
         Plan::InSync(_) => {
             let is_rejected = levels.zip(level).is_some_and(|(all, level)| all.of(level) == LevelVerdict::Incompatible);
             let can_decide = observed.reading().is_some_and(|reading| reading.engine_binds);

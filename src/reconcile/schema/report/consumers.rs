@@ -6,10 +6,10 @@ use crate::reconcile::schema::{Observed, Plan};
 
 const MAX_LISTED: usize = 10;
 const MAX_ADVICE: usize = 3;
-/// The size of a status up to which broken consumers are listed.
+/// The status size limit in bytes. Broken consumers are listed only as far as they fit.
 const MAX_STATUS_BYTES: usize = 16 << 10;
 
-/// `previous` is the earlier status, if it describes the same change.
+/// Builds `status.consumers`. `previous` is the earlier status, if it describes the same change.
 pub fn summary(observed: &Observed, before: &SchemaStatus, previous: Option<&SchemaStatus>) -> Option<ConsumersStatus> {
     let count = match observed.consumers.count {
         Some(count) => i64::try_from(count).ok().filter(|it| *it > 0)?,
@@ -26,7 +26,7 @@ pub fn summary(observed: &Observed, before: &SchemaStatus, previous: Option<&Sch
     })
 }
 
-/// Drops listed consumers until the status fits its size limit. Their number stays.
+/// Drops listed consumers until the status fits its size limit. The count is unchanged.
 pub fn within_limit(mut status: SchemaStatus) -> SchemaStatus {
     let is_too_large = |status: &SchemaStatus| serde_json::to_vec(status).is_ok_and(|it| it.len() > MAX_STATUS_BYTES);
     while status.consumers.as_ref().is_some_and(|it| !it.broken.is_empty()) && is_too_large(&status) {
@@ -35,7 +35,7 @@ pub fn within_limit(mut status: SchemaStatus) -> SchemaStatus {
     status
 }
 
-/// The advice on consumers that do not hold the change. `is_new` filters out what is acknowledged.
+/// The advice on affected consumers that do not block the change. `is_new` is false for acknowledged advice.
 pub fn advice(
     observed: &Observed,
     plan: &Plan,
@@ -62,7 +62,7 @@ fn is_about_consumer(advice: &AdviceStatus) -> bool {
     CODES.contains(&advice.code.as_str())
 }
 
-/// Whether a status says anything about a particular consumer, which a change of that consumer could outdate.
+/// Whether a status mentions a particular consumer, and so may be outdated when that consumer changes.
 pub fn names_consumers(status: &SchemaStatus) -> bool {
     status.consumers.as_ref().is_some_and(|it| it.broken_count.is_some()) || status.advice.iter().any(is_about_consumer)
 }

@@ -115,7 +115,7 @@ fn lost(observed: &Observed) -> String {
     if phrases.is_empty() { String::new() } else { format!(", and this schema {}", phrases.join(" and ")) }
 }
 
-/// A verb with its objects, for each verb that has any.
+/// Builds phrases such as "adds a, b". Skips verbs without objects.
 fn phrases(all: [(&str, [Vec<String>; 2]); 3]) -> Vec<String> {
     let joined = all.into_iter().map(|(verb, objects)| (verb, objects.concat()));
     joined
@@ -124,7 +124,7 @@ fn phrases(all: [(&str, [Vec<String>; 2]); 3]) -> Vec<String> {
         .collect()
 }
 
-/// The spec fields that lack external changes.
+/// The spec fields into which the user has to merge the external changes.
 fn to_merge(observed: &Observed) -> String {
     let has_schema = observed.reading().is_some_and(|reading| reading.lost.as_ref().is_some_and(|it| it.is_empty()));
     match &observed.contract.lost {
@@ -134,7 +134,8 @@ fn to_merge(observed: &Observed) -> String {
     }
 }
 
-/// A write that was interrupted before it reached status looks external, once the spec has been edited again.
+/// A note for the message if the external version may be this resource's own: a write that never reached status looks
+/// external once the spec is edited again.
 fn may_be_own(observed: &Observed) -> &'static str {
     let versions = observed.last_applied.as_ref().zip(observed.latest());
     let is_next = versions.is_some_and(|(applied, latest)| latest.version.number() == applied.version.number() + 1);

@@ -3,12 +3,12 @@
 use crate::reconcile::schema::Observed;
 
 pub struct Names {
-    /// Quoted, like the subject.
+    /// The name of the registry resource, in quotes.
     pub registry: String,
     pub subject: String,
     /// The number of the latest version.
     pub latest: String,
-    /// That version with its id.
+    /// The latest version with its id.
     pub version: String,
     pub level: String,
     /// The level that the engine checks, and the resource that requires it.

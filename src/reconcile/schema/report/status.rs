@@ -69,7 +69,8 @@ fn reported(observed: &Observed, plan: &Plan, before: &SchemaStatus) -> SchemaSt
     };
     let is_sent = matches!(plan, Plan::Wait(Wait::Level(_)));
     let inheritance = observed.settings.levels.inheritance.as_ref().filter(|it| !it.is_first || is_sent);
-    // The fingerprint of a text that the registry respelled cannot show later that the spec had no contract.
+    // If the registry rewrote the text, the fingerprint cannot later prove that the spec had no contract. Record an
+    // empty value instead.
     let is_respelled = last_applied.as_ref().is_some_and(|it| it.stored.is_some());
     let declared = observed.contract.declared.clone().or(is_respelled.then(String::new));
     let is_unchecked = provenance.is_restored && reading.is_none();
@@ -149,7 +150,7 @@ fn override_record(observed: &Observed, plan: &Plan, applied: Option<&Applied>) 
     })
 }
 
-/// Names the consumers that the override passes, if they were judged.
+/// Adds the blocking consumers that the override bypasses, if consumers were checked.
 fn with_consumers(record: OverrideStatus, observed: &Observed) -> OverrideStatus {
     let passed = observed.consumers.blocking();
     match observed.consumers.verdicts {

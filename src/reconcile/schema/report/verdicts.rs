@@ -11,7 +11,7 @@ use crate::schema::Version;
 /// The message of Compatible: only the verdict, because Ready has the details.
 pub fn compatible(observed: &Observed, plan: &Plan) -> String {
     let (Names { level, judged, .. }, offer) = (Names::of(observed), how_to_override(observed));
-    // The override that is offered for the level would pass them too.
+    // Mention the consumers, because the offered override would bypass them too.
     let also = if observed.consumers.blocking().next().is_some() { ", and it breaks consumers" } else { "" };
     let is_unchecked =
         observed.reading().is_some_and(|it| it.latest.is_some() && !it.can_check) && !is_known_to_pass(observed);
@@ -86,7 +86,8 @@ pub fn is_known_to_pass(observed: &Observed) -> bool {
     observed.judged.as_ref().is_some_and(|evaluation| evaluation.answer == EngineAnswer::Compatible)
 }
 
-/// The operator's violations if it knows the registry's rules. Otherwise the registry's, with the operator's after the first.
+/// The violations to report: the engine's if it knows this registry's rules. Otherwise the registry's, with the
+/// engine's inserted after the first.
 pub fn explained(observed: &Observed, rejection: &Rejection) -> Vec<Explained> {
     let (ours, registry) = (findings(observed).0, &observed.registry_name);
     if !ours.is_empty() && !has_estimate(observed) {

@@ -10,11 +10,11 @@ use crate::histories::registry::{State, Version};
 use crate::histories::subjects::{Resource, Subject};
 use crate::histories::texts::{FieldType, Fields, Text};
 
-/// A history must reach each of these, or the invariants on consumers would hold trivially.
+/// Events that a history must reach, or the invariants on consumers would hold trivially.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Outcome {
     ChangeHeld,
-    /// A held change was registered without an override.
+    /// A blocked change was registered without an override.
     ChangeReleased,
     DeletionHeld,
     DeletionReleased,
@@ -100,7 +100,8 @@ fn records(version: &Version, subject: Subject, state: &State) -> Vec<Fields> {
     [Some(version), shared].into_iter().flatten().map(|it| it.text.fields()).collect()
 }
 
-/// Unlike a level, this is the same in every format: Protobuf decodes a wide value as a narrow one, but truncates it.
+/// Whether a reader decodes a writer's values without loss. Unlike a level, this is the same in every format: Protobuf
+/// decodes a wide value as a narrow one, but truncates it.
 fn decodes(read: Fields, written: Fields) -> bool {
     let types = read.field_type.zip(written.field_type);
     types.is_none_or(|(read, written)| read == written || (read, written) == (FieldType::Wide, FieldType::Narrow))
@@ -145,7 +146,7 @@ pub fn reported_count(subject: Subject, schema: &Snapshot, fleet: Fleet<'_>) -> 
     Ok(())
 }
 
-/// The way in which a consumer's status does not agree with the registry yet, if any.
+/// Fails with the reason if a consumer's status does not agree with the registry yet.
 pub fn agrees(subject: Subject, declared: &Declaration, status: &Snapshot, fleet: Fleet<'_>) -> Result<(), String> {
     let is_held = is_held(subject, fleet);
     match status.object["status"]["waitingChange"].is_object() {

@@ -44,7 +44,7 @@ pub enum Invariant {
     OnlyDeclaredTagsChange,
     /// The version in a Ready status is the spec.
     ReadyNamesTheSpec,
-    /// Every status comes to agree with the registry: Ready with the latest version and the level in force, or a
+    /// Every status eventually agrees with the registry: Ready with the latest version and the effective level, or a
     /// reason that the registry's content explains.
     StatusBecomesTrue,
     PlanPredictsWrites,

@@ -14,7 +14,7 @@ use crate::histories::subjects::{Resource, Role, Scope, Subject};
 
 pub struct Prediction {
     entries: BTreeMap<Resource, Value>,
-    /// The scopes whose input does not show `plan` what will happen.
+    /// The scopes whose outcome `plan` cannot predict from its input.
     unseen: BTreeSet<Scope>,
     changed: BTreeSet<Scope>,
     /// The scopes whose Schema had a change pending before the apply.

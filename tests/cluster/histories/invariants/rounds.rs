@@ -8,7 +8,7 @@ use crate::histories::journal::Journal;
 use crate::histories::registry::{LEVEL, State};
 use crate::histories::subjects::{Resource, Scope, Subject};
 
-/// Whether a resource is converged, and no other one takes over while it is gone.
+/// Whether recreating a resource must cause no write: it is converged, and no other one takes over while it is gone.
 pub fn can_be_recreated_quietly(resource: Resource, fleet: Fleet<'_>) -> bool {
     let hands_over = match resource {
         Resource::Config(subject) => {
@@ -19,7 +19,7 @@ pub fn can_be_recreated_quietly(resource: Resource, fleet: Fleet<'_>) -> bool {
     fleet.is_ready(resource) && !hands_over
 }
 
-/// Only a copy that lags behind its source may be written.
+/// Checks that a quiet round wrote nothing, except to update a copied setting that lagged behind its source.
 pub fn check_quiet(
     writes: &[Write],
     recreated: &[Resource],

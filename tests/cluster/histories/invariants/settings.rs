@@ -29,7 +29,7 @@ pub struct Oracle {
 struct Setting {
     /// The values since the fleet last converged.
     recent: Vec<Value>,
-    /// Those of them that may be inherited.
+    /// Those recent values that may be inherited.
     inherited: Vec<Value>,
     /// The value that must return after a temporary change.
     suspended: Option<Value>,

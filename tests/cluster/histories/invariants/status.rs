@@ -46,7 +46,7 @@ impl Oracle {
         self.checked_snapshots = all.len();
     }
 
-    /// The way in which a resource does not agree with the registry yet, if any.
+    /// Fails with the reason if a resource does not agree with the registry yet.
     pub fn agrees(&self, resource: Resource, fleet: Fleet<'_>, settings: &settings::Oracle) -> Result<(), String> {
         let content = fleet.state.at(resource.scope());
         settings.unrestored(resource.scope()).map_or(Ok(()), Err)?;

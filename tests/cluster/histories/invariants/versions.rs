@@ -16,7 +16,7 @@ pub struct Circumstances<'a> {
     pub suspended_level: Option<&'a str>,
     /// How many of the newest versions another client registered.
     pub foreign: usize,
-    /// How many of those came during a storm, perhaps after the operator's last read.
+    /// How many of those were registered during a storm round, perhaps after the operator's last read.
     pub raced: usize,
 }
 

@@ -22,7 +22,7 @@ use crate::fixture::stage::Stage;
 use crate::fixture::world::{TIMEOUT, World};
 use crate::harness::until;
 
-/// The shortest that a SchemaRegistry allows.
+/// The shortest drift check interval that a SchemaRegistry allows.
 const DRIFT_CHECK: Duration = Duration::from_secs(5);
 
 pub struct Runner<'world> {
@@ -149,7 +149,7 @@ impl<'world> Runner<'world> {
             let changes = self.prepare(*step);
             self.perform(*step, changes).await;
             if self.round.is_storm {
-                // Lets the next step meet the operator at any point of its work.
+                // A varying pause lets the next step hit the operator at any point of its work.
                 tokio::time::sleep(Duration::from_millis(step.seed % 150)).await;
             }
         }

@@ -70,7 +70,8 @@ impl Runner<'_> {
                 break pending;
             }
             for (resource, _) in pending {
-                // The operator restores a contested level three times an hour, and then waits to be asked.
+                // The operator restores a contested level three times an hour, and then waits for a requested
+                // reconcile.
                 let is_contested = matches!(resource, Resource::Config(_))
                     && self.fleet().status(resource).is_ok_and(|it| it.reason() == "NotHeld");
                 if is_contested && retried.insert(resource) {

@@ -30,7 +30,7 @@ impl Runner<'_> {
     }
 
     pub(super) async fn perform(&mut self, step: Step, changes: Vec<Change>) {
-        // Before the model changes, so that a later declaration cannot excuse an earlier write.
+        // Check the writes before the model changes, so that a later declaration cannot excuse an earlier write.
         self.check_writes().await;
         let mut is_done = !changes.is_empty();
         self.journal.note(format_args!(
@@ -74,7 +74,7 @@ impl Runner<'_> {
         }
         self.model.apply(resource, spec.clone(), &self.state);
         self.stage.apply(&self.stage.resource(resource.kind(), &resource.name(), spec)).await;
-        // Later steps ask the record whether the resource exists.
+        // Wait for the watch, because later steps use the recorded history to see whether the resource exists.
         until("the watch", TIMEOUT, async || self.fleet().object(resource).ok_or("it is not there")).await;
     }
 

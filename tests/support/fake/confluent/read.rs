@@ -148,7 +148,7 @@ pub fn lookup(store: &Store, request: &Request, subject: &str) -> Answered {
     if let Some(entry) = sent.by_meaning(known(), sent.metadata.as_ref()) {
         return Ok(Answer::ok(stored(subject, entry, true)));
     }
-    // Then with the metadata of the latest version, as a register would inherit it; then with any version stamp.
+    // Next try with the latest version's metadata, which a registration would inherit; then with any version stamp.
     if sent.metadata.is_none() {
         sent.metadata = store.latest(subject).and_then(|latest| latest.metadata.clone());
         if let Some(entry) = sent.by_content(known()) {

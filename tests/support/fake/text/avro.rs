@@ -1,4 +1,4 @@
-//! Avro's own way to print a schema.
+//! Prints an Avro schema as the Java library does.
 
 use std::collections::HashMap;
 
@@ -7,7 +7,7 @@ use super::Json;
 /// The purpose of the printed text.
 #[derive(Clone, Copy, PartialEq)]
 pub enum Form {
-    /// Storage.
+    /// The text that the registry stores.
     Text,
     /// Confluent's equality, which ignores the order of aliases and unknown properties.
     Meaning,
