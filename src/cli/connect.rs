@@ -37,17 +37,17 @@ pub struct RegistryFlags {
     /// An OAuth2 scope to request.
     #[arg(long, value_name = "SCOPE", requires = "oauth2_token_url")]
     oauth2_scope: Vec<String>,
-    /// The API that the OAuth2 token is for. Auth0 requires it.
-    #[arg(long, value_name = "AUDIENCE", env = "SCHEMA_REGISTRAR_OAUTH2_AUDIENCE", requires = "oauth2_token_url")]
+    /// The API that the OAuth2 token is for. Auth0 requires it. Default: $SCHEMA_REGISTRAR_OAUTH2_AUDIENCE.
+    #[arg(long, value_name = "AUDIENCE", requires = "oauth2_token_url")]
     oauth2_audience: Option<String>,
     /// An extra parameter of the token request.
     #[arg(long, value_name = "NAME=VALUE", requires = "oauth2_token_url")]
     oauth2_parameter: Vec<String>,
-    /// Where the token request carries the client id and secret. Default: Header.
+    /// Where the token request carries the client id and secret. Default: $SCHEMA_REGISTRAR_OAUTH2_CLIENT_AUTHENTICATION,
+    /// or Header.
     #[arg(
         long,
         value_name = "WHERE",
-        env = "SCHEMA_REGISTRAR_OAUTH2_CLIENT_AUTHENTICATION",
         value_parser = ["Header", "Body"],
         requires = "oauth2_token_url"
     )]
@@ -134,6 +134,7 @@ impl RegistryFlags {
             json!({"name": flags})
         };
         let read = |file: &Option<PathBuf>| file.as_ref().map(|it| read_text(it, 8)).transpose();
+        // CI services turn a secret that is not set into an empty variable.
         let variable = |name| std::env::var(name).ok().filter(|it| !it.is_empty());
         if let Some(user) = self.username.as_ref().filter(|it| !it.is_empty()) {
             let password = read(&self.password_file)?.or(variable("SCHEMA_REGISTRAR_PASSWORD"));
@@ -148,9 +149,9 @@ impl RegistryFlags {
                     "clientIdRef": key("username"),
                     "clientSecretRef": key("password"),
                     "scopes": self.oauth2_scope,
-                    "audience": self.oauth2_audience.as_ref().filter(|it| !it.is_empty()),
+                    "audience": self.oauth2_audience.clone().filter(|it| !it.is_empty()).or(variable("SCHEMA_REGISTRAR_OAUTH2_AUDIENCE")),
                     "parameters": BTreeMap::from_iter(pairs("--oauth2-parameter", &self.oauth2_parameter)?),
-                    "clientAuthentication": self.oauth2_client_authentication,
+                    "clientAuthentication": self.oauth2_client_authentication.clone().or(variable("SCHEMA_REGISTRAR_OAUTH2_CLIENT_AUTHENTICATION")),
                 }}),
                 None => json!({"basic": {"secretRef": both}}),
             };

@@ -30,7 +30,10 @@ pub enum BaseUrlError {
     #[error("the registry's URL has a fragment; remove everything from the # on")]
     Fragment,
     /// The path contains `/contexts/.name`. The registry would then return every subject as `:.name:subject`.
-    #[error("the registry's URL names a context; remove everything from /contexts/ on, and set spec.context instead")]
+    #[error(
+        "the registry's URL names a context; remove everything from /contexts/ on, and name the context in the subject, \
+         like :.context:orders, or in spec.context of a registry resource"
+    )]
     Context,
 }
 

@@ -32,6 +32,9 @@ enum Tool {
     ArgoCd,
 }
 
+/// One upgrade, and the number of pods after it.
+type Step = (Tool, usize);
+
 struct Installation<'a> {
     server: &'a ApiServer,
     namespace: String,
@@ -62,7 +65,7 @@ impl Installation<'_> {
         self.kubectl("apply -f -", &manifests).await;
     }
 
-    /// Waits until `count` pods exist, all with `image`. Returns whether a pod without a lease ever had company.
+    /// Waits until `count` pods exist, all with `image`. Returns whether a pod without a lease ever ran beside another.
     async fn roll_out(&self, pods: &mut Pods, image: &str, count: usize) -> bool {
         let mut had_two_writers = false;
         while pods.live.len() != count || pods.live.values().any(|pod| pod.image != image) {
@@ -109,7 +112,7 @@ impl Pods {
 }
 
 /// Installs a released chart and upgrades it. Returns whether two operators could have written at once.
-async fn upgrade(server: &ApiServer, number: usize, release: &str, tool: Tool, steps: &[(Tool, usize)]) -> bool {
+async fn upgrade(server: &ApiServer, number: usize, release: &str, tool: Tool, steps: &[Step]) -> bool {
     let installation = Installation { server, namespace: format!("upgrade-{number}") };
     installation.kubectl(&format!("create namespace {}", installation.namespace), "").await;
     let mut pods = Pods::watch(server, &installation.namespace).await;
@@ -133,8 +136,8 @@ async fn upgrades_from_both_releases_never_have_two_writers() {
     let server = ApiServer::start_with_pods("chart-upgrades").await;
     let (helm, offline, online) = (Helm(&[]), Template(&[]), Template(&["--dry-run=server", "--take-ownership"]));
     let (rolling, recreate) = (Helm(&["--set=strategy=RollingUpdate"]), Helm(&["--set=strategy=Recreate"]));
-    // The release, how it was installed, and each upgrade with the number of pods after it.
-    let safe: [(&str, Tool, &[(Tool, usize)]); 7] = [
+    // The release, how it was installed, and its upgrades.
+    let safe: [(&str, Tool, &[Step]); 7] = [
         (WITHOUT_LEASE, helm, &[(Helm(&["--reuse-values"]), 1), (helm, 2)]),
         (WITHOUT_LEASE, ArgoCd, &[(ArgoCd, 1), (ArgoCd, 2)]),
         (WITHOUT_LEASE, offline, &[(online, 1), (online, 2)]),

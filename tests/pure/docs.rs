@@ -51,7 +51,7 @@ fn the_page_of_each_kind_lists_the_fields_of_its_definition() {
 /// Replaces the text between the mark of `part` and the next heading with a table of the object's fields.
 fn with_table(page: &str, part: &str, object: &Value) -> String {
     let mark = format!("<!-- {part} fields: written by UPDATE_README=1 cargo test --test pure -->\n");
-    let (head, rest) = page.split_once(&mark).unwrap_or_else(|| panic!("a page lacks the line {mark}"));
+    let (head, rest) = page.split_once(&mark).expect("the page has markers for each field table");
     let (_, tail) = rest.split_once("\n#").expect("another heading follows");
     let mut table = "\n| Field | Meaning |\n|---|---|\n".to_owned();
     add_rows(&mut table, "", object);

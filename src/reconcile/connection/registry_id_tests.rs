@@ -102,7 +102,7 @@ fn every_registry_behind_the_urls_must_permit_the_request(#[case] shared: &[Valu
 #[case::default_group(at(&[APICURIO]), group("Default"), (true, true))]
 #[case::other_group(at(&[APICURIO]), group("shop"), (false, false))]
 #[case::replica(json!({"clusterId": "k"}), json!({"clusterId": "k", "role": "Replica"}), (false, false))]
-fn registry_ids_are_compared_for_ownership_and_for_storage(
+fn two_specs_are_the_same_registry_or_share_storage_only_if_they_reach_the_same_subjects(
     #[case] one: Value,
     #[case] other: Value,
     #[case] expected: (bool, bool),

@@ -54,7 +54,7 @@ impl Env {
         all.into_iter().map(|it| it.object).collect()
     }
 
-    /// The claimants of kind `wanted` for the subject of one resource.
+    /// The resources of kind `wanted` that name the same subject and registry as the resource `key`.
     fn rivals(&self, kind: ManagedKind, key: &ObjectKey, wanted: ManagedKind) -> Option<Vec<ObjectKey>> {
         let claim = self.index().claims(kind).claimant(key).cloned()?;
         Some(self.claimants(wanted, &claim.subject, &self.registry_id_at(&claim.registry)?))

@@ -247,7 +247,7 @@ fn nesting_is_bounded() {
     (0..20_000).map(|n| format!("B{n} b = {n};")).collect::<String>(),
     "}".repeat(499)
 ))]
-fn excessive_names_and_scopes_are_unsupported(#[case] text: String) {
+fn input_past_a_name_or_nesting_limit_is_unsupported_instead_of_invalid(#[case] text: String) {
     let error = parse(&text, &[], Reading::Stored).unwrap_err();
     assert!(!error.is_refusal(), "{error}");
 }

@@ -5,6 +5,7 @@ use serde_json::json;
 
 use crate::fake::{Answer, Fake, Fault, Flavour};
 use crate::harness::workspace::Workspace;
+use crate::harness::{operator, tools};
 
 /// Runs `plan` against a token endpoint that always gives `answer`. Returns the output and the endpoint.
 async fn plan(answer: Answer, flags: &str, code: i32) -> (String, Fake) {
@@ -49,4 +50,35 @@ async fn a_rejected_client_is_reported_with_the_token_endpoint_and_its_code(
     let host = provider.url().replace("http://", "");
     let cause = format!("token endpoint {host} rejected the OAuth2 client (HTTP {status}, {code})");
     assert!(output.contains(&cause) && output.contains(remedy) && !output.contains("canary"), "{output}");
+}
+
+#[rstest]
+#[case::set("https://sr", "Body", "&client_id=ci&client_secret=secret&audience=https%3A%2F%2Fsr")]
+#[case::empty("", "", "")]
+#[tokio::test]
+async fn variables_replace_the_flags_and_empty_ones_count_as_unset(
+    #[case] audience: &str,
+    #[case] authentication: &str,
+    #[case] form: &str,
+) {
+    let (registry, provider) = (Fake::start(Flavour::Confluent).await, Fake::start(Flavour::Confluent).await);
+    provider.fail("POST /token", usize::MAX, Fault::Reply(Answer::ok(json!({"access_token": "token"}))));
+    let workspace = Workspace::new();
+    workspace.write("a.avsc", "\"int\"");
+    let run = async |line: &str| {
+        let mut command = std::process::Command::new(operator::binary());
+        command.current_dir(workspace.0.path()).args(line.split(' ')).env("SCHEMA_REGISTRAR_PASSWORD", "secret");
+        command.env("SCHEMA_REGISTRAR_OAUTH2_AUDIENCE", audience);
+        command.env("SCHEMA_REGISTRAR_OAUTH2_CLIENT_AUTHENTICATION", authentication);
+        tools::run("schema-registrar", command, "").await
+    };
+
+    run("check").await.ok();
+    run(&format!("check --registry {} --username ci --oauth2-token-url {}/token", registry.url(), provider.url()))
+        .await
+        .ok();
+
+    let sent = String::from_utf8(provider.log().pop().unwrap().request.body).unwrap();
+    let parameters = |form: &str| form.split('&').map(str::to_owned).collect::<std::collections::BTreeSet<_>>();
+    assert_eq!(parameters(&sent), parameters(&format!("grant_type=client_credentials{form}")));
 }
