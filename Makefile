@@ -17,20 +17,20 @@ sandbox:
 	@cargo test --locked --test demo -- --sandbox
 
 ## test: lints and the main suites; installs the servers and tools that it needs
-test: lint test-debug test-fakes
+test: lint test-debug
 
 ## test-registry: the behaviour suite on the empty registry at REGISTRY_URL; ONLY selects tests, RECORD names a file
 test-registry:
 	@test -n "$$REGISTRY_URL" || { echo "usage: make test-registry REGISTRY_URL=http://localhost:8081" >&2; exit 2; }
 	cargo test --locked --test cluster -- --ignored --exact --quiet qualify::any_registry
 
-## test-fakes: the behaviour suite on the fakes of Confluent and Karapace
-test-fakes:
-	cargo test --locked --test cluster -- --ignored --test-threads=1 qualify::the_fake
+## test-fakes: the behaviour suite on the fakes of Confluent, Karapace and Redpanda
+test-fakes: servers
+	cargo test --locked --test cluster -- --ignored qualify::the_fake
 
 ## test-extra: the further suites that CI runs
 test-extra:
-	@$(MAKE) --no-print-directory --keep-going --jobs=1 test-operations test-oauth test-release
+	@$(MAKE) --no-print-directory --keep-going --jobs=1 test-fakes test-operations test-oauth test-release
 
 ## test-operations: replicas, the webhook, API server faults, monitoring, Flux and Argo CD
 test-operations: servers
