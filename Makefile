@@ -6,7 +6,7 @@ DENY_VERSION := 0.20.2
 DENY := $(CACHE)/cargo-deny-$(DENY_VERSION)/bin/cargo-deny
 TARGET := $(or $(CARGO_TARGET_DIR),target)
 
-.PHONY: test-registry test-fakes test-extra test-operations bench-scale test-soak test-long demo sandbox test test-debug test-oauth test-release test-random image release-binary check lint fmt clippy deny unit servers bench fuzz
+.PHONY: test-stress test-harness test-registry test-fakes test-extra test-operations bench-scale test-soak test-long demo sandbox test test-debug test-oauth test-release test-random image release-binary check lint fmt clippy deny unit servers bench fuzz
 
 ## demo: a guided run of the operator on real servers; `make demo KEEP=1` leaves them running
 demo:
@@ -30,14 +30,22 @@ test-fakes: servers
 
 ## test-extra: the further suites that CI runs
 test-extra:
-	@$(MAKE) --no-print-directory --keep-going --jobs=1 test-fakes test-operations test-oauth test-release
+	@$(MAKE) --no-print-directory --keep-going --jobs=1 test-stress test-fakes test-harness test-operations test-oauth test-release
+
+## test-stress: outages, crashes, interrupted writes, random histories and large fleets
+test-stress: servers
+	cargo test --locked --test cluster stress::
+
+## test-harness: the test servers start, keep their data and leave no process behind
+test-harness: servers
+	cargo test --locked --test harness
 
 ## test-operations: replicas, the webhook, API server faults, monitoring, Flux and Argo CD
 test-operations: servers
 	cargo test --locked --test operations
 
 test-debug: servers
-	cargo test --locked --no-fail-fast
+	cargo test --locked --no-fail-fast -- --skip=stress::
 
 ## test-oauth: OAuth2 against Keycloak
 test-oauth:
@@ -83,7 +91,7 @@ fmt:
 # fuzz/ is a separate workspace. Linting it needs neither libFuzzer nor a C++ compiler.
 clippy:
 	cargo clippy --locked --all-targets -- -D warnings
-	cargo clippy --locked --test oauth --test operations --test bombs --test image -- -D warnings
+	cargo clippy --locked --test harness --test oauth --test operations --test bombs --test image -- -D warnings
 	CUSTOM_LIBFUZZER_PATH=target/none.a cargo clippy --locked --all-targets --manifest-path fuzz/Cargo.toml --target-dir $(TARGET) -- -D warnings
 
 ## deny: licences, sources and bans of the dependencies (deny.toml)

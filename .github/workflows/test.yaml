@@ -22,7 +22,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-java@v5
         with: {distribution: temurin, java-version: "21"}
-      - run: make test
+      - run: make test test-stress test-fakes
 
   registry:
     strategy:

@@ -51,8 +51,20 @@ fn main() -> ExitCode {
 
 /// Applies the name filters that `cargo test` passes even to binaries without libtest.
 fn selected_tests() -> Vec<&'static str> {
-    let filters: Vec<_> = std::env::args().skip(1).filter(|it| !it.starts_with('-')).collect();
-    TESTS.into_iter().filter(|name| filters.is_empty() || filters.iter().any(|filter| name.contains(filter))).collect()
+    let (mut filters, mut skipped) = (Vec::new(), Vec::new());
+    let mut arguments = std::env::args().skip(1);
+    while let Some(argument) = arguments.next() {
+        match argument.strip_prefix("--skip") {
+            Some(value) => skipped.extend(value.strip_prefix('=').map(str::to_owned).or_else(|| arguments.next())),
+            None if argument.starts_with('-') => {}
+            None => filters.push(argument),
+        }
+    }
+    let matches = |name: &str, parts: &[String]| parts.iter().any(|part| name.contains(part));
+    TESTS
+        .into_iter()
+        .filter(|name| (filters.is_empty() || matches(name, &filters)) && !matches(name, &skipped))
+        .collect()
 }
 
 fn has_flag(flag: &str) -> bool {

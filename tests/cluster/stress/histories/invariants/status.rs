@@ -5,12 +5,12 @@ use std::sync::Arc;
 
 use super::{Fleet, Invariant, consumers, levels, settings};
 use crate::fixture::snapshot::Snapshot;
-use crate::histories::gateway::Write;
-use crate::histories::journal::Journal;
-use crate::histories::model::Declaration;
-use crate::histories::registry::{MODE, Version};
-use crate::histories::subjects::{Resource, Role, Scope, Subject};
-use crate::histories::texts::Text;
+use crate::stress::histories::gateway::Write;
+use crate::stress::histories::journal::Journal;
+use crate::stress::histories::model::Declaration;
+use crate::stress::histories::registry::{MODE, Version};
+use crate::stress::histories::subjects::{Resource, Role, Scope, Subject};
+use crate::stress::histories::texts::Text;
 
 #[derive(Default)]
 pub struct Oracle {

@@ -7,9 +7,9 @@ use serde_json::json;
 
 use super::Runner;
 use crate::fixture::world::TIMEOUT;
-use crate::histories::gateway::Write;
-use crate::histories::invariants::{Invariant, versions};
-use crate::histories::subjects::{Resource, Scope, Subject};
+use crate::stress::histories::gateway::Write;
+use crate::stress::histories::invariants::{Invariant, versions};
+use crate::stress::histories::subjects::{Resource, Scope, Subject};
 
 const POLL: Duration = Duration::from_millis(50);
 

@@ -6,11 +6,11 @@ use serde_json::{Value, json};
 
 use super::{Fleet, Invariant};
 use crate::harness::workspace::Workspace;
-use crate::histories::actions::Change;
-use crate::histories::gateway::Write;
-use crate::histories::journal::Journal;
-use crate::histories::registry::State;
-use crate::histories::subjects::{Resource, Role, Scope, Subject};
+use crate::stress::histories::actions::Change;
+use crate::stress::histories::gateway::Write;
+use crate::stress::histories::journal::Journal;
+use crate::stress::histories::registry::State;
+use crate::stress::histories::subjects::{Resource, Role, Scope, Subject};
 
 pub struct Prediction {
     entries: BTreeMap<Resource, Value>,

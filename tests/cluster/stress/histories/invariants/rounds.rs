@@ -3,10 +3,10 @@
 use std::collections::BTreeSet;
 
 use super::{Fleet, Invariant};
-use crate::histories::gateway::Write;
-use crate::histories::journal::Journal;
-use crate::histories::registry::{LEVEL, State};
-use crate::histories::subjects::{Resource, Scope, Subject};
+use crate::stress::histories::gateway::Write;
+use crate::stress::histories::journal::Journal;
+use crate::stress::histories::registry::{LEVEL, State};
+use crate::stress::histories::subjects::{Resource, Scope, Subject};
 
 /// Whether recreating a resource must cause no write: it is converged, and no other one takes over while it is gone.
 pub fn can_be_recreated_quietly(resource: Resource, fleet: Fleet<'_>) -> bool {

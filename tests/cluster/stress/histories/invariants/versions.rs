@@ -4,11 +4,11 @@ use std::collections::BTreeSet;
 
 use super::consumers::{Impact, Outcome, Reader};
 use super::{Invariant, levels};
-use crate::histories::gateway::Write;
-use crate::histories::journal::Journal;
-use crate::histories::model::{Declaration, Model};
-use crate::histories::registry::{Version, entries};
-use crate::histories::subjects::{Resource, Subject};
+use crate::stress::histories::gateway::Write;
+use crate::stress::histories::journal::Journal;
+use crate::stress::histories::model::{Declaration, Model};
+use crate::stress::histories::registry::{Version, entries};
+use crate::stress::histories::subjects::{Resource, Subject};
 
 /// The circumstances of a write that the registry's state does not show.
 pub struct Circumstances<'a> {

@@ -9,11 +9,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde_json::Value;
 
 use super::Invariant;
-use crate::histories::gateway::Write;
-use crate::histories::journal::Journal;
-use crate::histories::model::Model;
-use crate::histories::registry::{LEVEL, SETTINGS, State};
-use crate::histories::subjects::{Resource, Scope};
+use crate::stress::histories::gateway::Write;
+use crate::stress::histories::journal::Journal;
+use crate::stress::histories::model::Model;
+use crate::stress::histories::registry::{LEVEL, SETTINGS, State};
+use crate::stress::histories::subjects::{Resource, Scope};
 
 #[derive(Default)]
 pub struct Oracle {

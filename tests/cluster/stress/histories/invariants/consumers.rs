@@ -4,11 +4,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::Fleet;
 use crate::fixture::snapshot::Snapshot;
-use crate::histories::journal::Journal;
-use crate::histories::model::Declaration;
-use crate::histories::registry::{State, Version};
-use crate::histories::subjects::{Resource, Subject};
-use crate::histories::texts::{FieldType, Fields, Text};
+use crate::stress::histories::journal::Journal;
+use crate::stress::histories::model::Declaration;
+use crate::stress::histories::registry::{State, Version};
+use crate::stress::histories::subjects::{Resource, Subject};
+use crate::stress::histories::texts::{FieldType, Fields, Text};
 
 /// Events that a history must reach, or the invariants on consumers would hold trivially.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

@@ -1,7 +1,7 @@
 //! The verdict of a level on the texts of a history.
 
-use crate::histories::registry::{State, Version};
-use crate::histories::subjects::Subject;
+use crate::stress::histories::registry::{State, Version};
+use crate::stress::histories::subjects::Subject;
 
 /// The live version against which a candidate violates a level, if any.
 pub fn violated<'a>(state: &'a State, subject: Subject, candidate: &Version, level: &str) -> Option<&'a Version> {

@@ -8,11 +8,11 @@ use super::Runner;
 use crate::fixture::snapshot::Snapshot;
 use crate::fixture::world::TIMEOUT;
 use crate::harness::until;
-use crate::histories::actions::{self, Change, with};
-use crate::histories::journal::abridged;
-use crate::histories::registry::LEVEL;
-use crate::histories::steps::Step;
-use crate::histories::subjects::Resource;
+use crate::stress::histories::actions::{self, Change, with};
+use crate::stress::histories::journal::abridged;
+use crate::stress::histories::registry::LEVEL;
+use crate::stress::histories::steps::Step;
+use crate::stress::histories::subjects::Resource;
 
 /// Far below the 5 seconds for which the operator waits for the rest of an apply.
 const PAUSE: Duration = Duration::from_millis(500);
