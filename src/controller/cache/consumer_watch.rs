@@ -1,7 +1,7 @@
 //! Watches SchemaConsumers, even if their CRD or the permission to list them is missing.
 //!
-//! Without the CRD there are no consumers. With the CRD but without permission there may be some, and the planner is
-//! told so.
+//! Without the CRD there are no consumers. With the CRD but without permission there may be some, so the planner
+//! treats them as unknown.
 
 use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex};
