@@ -59,7 +59,9 @@ async fn wiped_registry_gets_no_write_until_its_new_identity_is_accepted() {
     stage.until_registry_is("default", "False", "RegistryIdentityChanged").await;
     stage.kubectl("annotate rregistry default schemaregistrar.dev/accept-identity=1").await;
     stage.until_version("new", 1).await;
-    stage.until_schema_is("old", "False", "VersionMissing").await;
+    let missing = stage.until_schema_is("old", "False", "VersionMissing").await;
+    // Under HardDelete, recreating the resource would permanently delete a subject that is only soft-deleted.
+    assert!(missing.message().ends_with("recreate this resource after setting deletionPolicy: Retain"), "{missing}");
     other.end().await;
     stage.end().await;
 }

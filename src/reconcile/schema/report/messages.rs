@@ -203,8 +203,8 @@ fn blocked(observed: &Observed, names: &Names, blocked: &Blocked) -> String {
                 if latest.is_empty() { ("", "") } else { (" and refilled", " with adoption: Update") };
             format!(
                 "registry {registry} no longer has this schema as version {applied} of subject {subject}: it was \
-                 deleted, or the registry was wiped{refilled}; to register it again, set driftPolicy: Revert or \
-                 recreate this resource{how}"
+                 deleted, or the registry was wiped{refilled}; to register it again, set driftPolicy: Revert, or \
+                 recreate this resource{how} after setting deletionPolicy: Retain"
             )
         }
         Blocked::Drifted { revert, .. } => external::drifted(observed, names, *revert),
