@@ -1,11 +1,8 @@
 //! Times `check` offline. Prints the median of five runs.
 
-#[path = "../tests/support/harness/mod.rs"]
-mod harness;
-
 use std::time::Instant;
 
-use harness::workspace::{Workspace, manifest, record};
+use test_support::harness::workspace::{Workspace, manifest, record};
 
 fn write(it: &Workspace, directory: &str, at: usize, version: usize) {
     let fields: Vec<_> = (0..10 + version).map(|field| format!("field{field}:int=0")).collect();

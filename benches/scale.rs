@@ -1,19 +1,14 @@
 //! Measures the operator with up to 10,000 Schemas or consumers of 4 KiB, on a real API server and the emulated Confluent.
 
-#[path = "../tests/support/fake/mod.rs"]
-mod fake;
-#[path = "../tests/support/harness/mod.rs"]
-mod harness;
-
 use std::time::{Duration, Instant};
 
-use fake::{Fake, Flavour};
 use futures::{StreamExt, stream};
-use harness::{ApiServer, Operator, chart};
 use kube::Api;
 use kube::api::Patch;
 use schema_registrar::api::{Schema, SchemaConsumer};
 use serde_json::json;
+use test_support::fake::{Fake, Flavour};
+use test_support::harness::{ApiServer, Operator, chart};
 
 const FIELDS: usize = 64;
 const LEADER: &str = "schema_registrar_leader ";

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Assembles the image's file system: the binary, the libraries it loads, a CA bundle and a non-root user.
-# The Dockerfile and image.sh both use it, so that both images have the layout that tests/image runs.
+# The Dockerfile and image.sh both use it, so that both images have the layout that tests/release/image runs.
 set -euo pipefail
 umask 022
 

@@ -9,23 +9,22 @@
 
 mod calls;
 mod cost;
-#[path = "../../tests/support/harness/mod.rs"]
-mod harness;
 mod loops;
 
 use std::collections::HashSet;
 use std::pin::pin;
 use std::time::{Duration, Instant};
 
-use calls::Calls;
-use cost::{Cost, print_table};
 use futures::{Stream, StreamExt, stream};
-use harness::{ApiServer, Operator, Registry, Release, Storage};
 use kube::api::{ListParams, PostParams, WatchEvent, WatchParams};
 use kube::core::PartialObjectMeta;
 use kube::{Api, Client, ResourceExt};
 use schema_registrar::api::{Schema, condition, find_condition};
 use serde_json::json;
+use test_support::harness::{ApiServer, Operator, Registry, Release, Storage};
+
+use calls::Calls;
+use cost::{Cost, print_table};
 
 const SCHEMAS: usize = 1000;
 const RUNS: usize = 5;

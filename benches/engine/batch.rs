@@ -24,7 +24,7 @@ pub fn measure() {
 
 fn lines() -> Vec<u8> {
     let folder = std::env::var_os("CONFORMANCE_VECTORS").map(PathBuf::from);
-    let slice = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("tests/conformance/slice");
+    let slice = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("tests/offline/conformance/slice");
     let (folder, times) = folder.map_or((slice, TIMES), |folder| (folder, TIMES / 10));
     let text = std::fs::read_to_string(folder.join("confluent-verdicts.jsonl"));
     let text = text.unwrap_or_else(|error| unreachable!("the pairs can be read: {error}"));

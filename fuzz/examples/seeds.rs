@@ -7,7 +7,7 @@ use serde_json::Value;
 
 fn main() -> io::Result<()> {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
-    let text = fs::read_to_string(root.join("../tests/conformance/slice/confluent-verdicts.jsonl"))?;
+    let text = fs::read_to_string(root.join("../tests/offline/conformance/slice/confluent-verdicts.jsonl"))?;
     let mut written = 0;
     for line in text.lines() {
         let case: Value = serde_json::from_str(line)?;

@@ -3,9 +3,6 @@
 //! This is a test binary without libtest. It has two tests, `tutorial` and `demo`, and fails if either does.
 //! With DEMO_KEEP set, the servers keep running after the demo. With `--sandbox`, it opens a shell and runs no test.
 
-#[path = "../support/harness/mod.rs"]
-mod harness;
-
 mod checkout;
 mod consumers;
 mod documented;
@@ -21,6 +18,7 @@ use std::path::Path;
 use std::process::ExitCode;
 use std::time::Instant;
 
+use test_support::harness;
 use tokio::signal::unix::{SignalKind, signal};
 
 use sandbox::Sandbox;

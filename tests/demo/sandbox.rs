@@ -7,8 +7,8 @@ use std::process::Command;
 use std::{env, fs};
 
 use tempfile::TempDir;
+use test_support::harness::{Output, operator, programs, tools};
 
-use super::harness::{Output, operator, programs, tools};
 use super::screen::Screen;
 use super::servers::{ACCOUNT, Servers};
 use super::shell::Failure;

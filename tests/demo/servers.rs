@@ -3,7 +3,8 @@
 use std::path::Path;
 use std::time::Instant;
 
-use super::harness::{ApiServer, Auth, Operator, Pki, Registry, Role, Security, User, chart};
+use test_support::harness::{ApiServer, Auth, Operator, Pki, Registry, Role, Security, User, chart};
+
 use super::screen::Screen;
 use super::shell::Failure;
 

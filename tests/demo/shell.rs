@@ -5,9 +5,9 @@ use std::path::PathBuf;
 use std::process::Command;
 
 use serde_json::Value;
+use test_support::harness::{Output, operator, programs, tools};
 
 use super::checkout::Checkout;
-use super::harness::{Output, operator, programs, tools};
 use super::screen::Screen;
 use super::servers::Servers;
 

@@ -1,9 +1,9 @@
 //! The demo's steps. Each runs a user's commands and checks the result.
 
 use serde_json::{Value, json};
+use test_support::harness::{Request, User, chart};
 
 use super::consumers;
-use super::harness::{Request, User, chart};
 use super::servers::{ACCOUNT, Servers};
 use super::shell::{Failure, Shell};
 

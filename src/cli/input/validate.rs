@@ -101,7 +101,7 @@ pub fn suggestion(word: &str, known: impl Iterator<Item = impl AsRef<str>>) -> S
     closest.filter(|it| it.0 <= 3).map(|it| format!("; did you mean {}?", it.1)).unwrap_or_default()
 }
 
-/// Walks a value along its CRD schema. Supports only the keywords that the CRDs use, which tests/pure/crd_rules.rs
+/// Walks a value along its CRD schema. Supports only the keywords that the CRDs use, which tests/offline/pure/crd_rules.rs
 /// lists.
 struct Walk<'a> {
     patterns: &'a mut HashMap<String, Option<Regex>>,

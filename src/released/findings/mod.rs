@@ -150,7 +150,7 @@ mod tests {
     #[test]
     fn findings_round_trip_through_the_released_difference_type() {
         let mut count = 0;
-        for line in include_str!("../../../tests/conformance/slice/confluent-verdicts.jsonl").lines() {
+        for line in include_str!("../../../tests/offline/conformance/slice/confluent-verdicts.jsonl").lines() {
             let case: serde_json::Value = serde_json::from_str(line).unwrap();
             let schema_type = case["format"].as_str().unwrap().parse().unwrap();
             let parse = |key: &str| {

@@ -34,7 +34,7 @@ impl Case {
 }
 
 fn cases() -> Vec<Case> {
-    let recording = include_str!("../../../tests/conformance/slice/stored-texts.jsonl");
+    let recording = include_str!("../../../tests/offline/conformance/slice/stored-texts.jsonl");
     let cases: Vec<Case> = recording.lines().map(|line| serde_json::from_str(line).unwrap()).collect();
     assert!(cases.len() >= 200, "only {} cases", cases.len());
     cases

@@ -2,10 +2,10 @@
 
 use futures::{StreamExt, stream};
 use serde_json::json;
+use test_support::harness::workspace::{Workspace, manifest, record};
 
 use crate::fixture::features::Feature;
 use crate::fixture::stage::Stage;
-use crate::harness::workspace::{Workspace, manifest, record};
 
 fn flags(stage: &Stage<'_>) -> String {
     format!("--requests-per-second 5000 --timeout 60 --registry {}", stage.registry.url())

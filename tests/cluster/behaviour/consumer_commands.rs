@@ -1,10 +1,10 @@
 //! `plan` and `usage` read a consumer's registered version from the registry, and agree with the operator.
 
 use serde_json::json;
+use test_support::harness::workspace::Workspace;
 
 use super::consumers::{ORIGINAL, RENAMED, hold_rename, order};
 use crate::fixture::stage::Stage;
-use crate::harness::workspace::Workspace;
 
 #[tokio::test]
 async fn plan_and_usage_check_a_consumer_that_names_a_registered_version() {

@@ -3,12 +3,12 @@
 use std::sync::Arc;
 
 use serde_json::{Value, json};
+use test_support::harness::workspace::record;
 
 use crate::fixture::features::Feature;
 use crate::fixture::snapshot::Snapshot;
 use crate::fixture::stage::{Stage, with_spec};
 use crate::fixture::world::{TIMEOUT, registry_url, shared};
-use crate::harness::workspace::record;
 
 /// Every level accepts the change from this to [`RENAMED`].
 pub const ORIGINAL: &str = r#"id:string user_id:string="""#;

@@ -3,11 +3,11 @@
 use std::time::Duration;
 
 use serde_json::json;
+use test_support::harness::until;
 
 use crate::fixture::orders::{V1, WITH_COUPON, WITH_CURRENCY};
 use crate::fixture::stage::Stage;
 use crate::fixture::world::TIMEOUT;
-use crate::harness::until;
 
 /// The next drift check, which would restore the level, is ten minutes away.
 #[tokio::test]

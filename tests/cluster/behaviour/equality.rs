@@ -1,11 +1,11 @@
 //! A schema equals the version that the registry stored for it, even if the registry rewrote the text.
 
 use serde_json::{Value, json};
+use test_support::harness::workspace::record;
 
 use crate::fixture::features::Feature;
 use crate::fixture::stage::Stage;
 use crate::fixture::world::TIMEOUT;
-use crate::harness::workspace::record;
 
 /// Registers `money`. Returns two versions of a schema that the registry may rewrite, and its other spec fields.
 async fn referring(stage: &Stage<'_>, format: &str) -> ([String; 2], Value) {

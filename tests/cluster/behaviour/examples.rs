@@ -1,11 +1,11 @@
 //! Everything in `examples/` and every manifest in the docs becomes Ready, as written except for its connection.
 
 use serde_json::{Value, json};
+use test_support::harness::docs;
+use test_support::harness::workspace::{Workspace, record};
 
 use crate::fixture::features::Feature;
 use crate::fixture::stage::Stage;
-use crate::harness::docs;
-use crate::harness::workspace::{Workspace, record};
 
 const EXAMPLES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/examples");
 

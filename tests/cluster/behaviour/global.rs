@@ -1,13 +1,13 @@
 //! Settings and modes of the whole registry.
 
 use serde_json::json;
+use test_support::harness::until;
 
 use super::settings::configure;
 use crate::fixture::features::Feature;
 use crate::fixture::orders::{V1, WITH_CURRENCY};
 use crate::fixture::stage::Stage;
 use crate::fixture::world::TIMEOUT;
-use crate::harness::until;
 
 #[tokio::test]
 #[ignore = "changes the whole registry"]

@@ -3,12 +3,12 @@
 use reqwest::Method;
 use rstest::rstest;
 use serde_json::{Value, json};
+use test_support::harness::until;
 
 use crate::fixture::features::Feature;
 use crate::fixture::orders::{V1, WITH_CURRENCY};
 use crate::fixture::stage::Stage;
 use crate::fixture::world::TIMEOUT;
-use crate::harness::until;
 
 /// Confluent's scope above the global one and above every context.
 const GLOBAL_CONTEXT: &str = ":.__GLOBAL:";

@@ -1,13 +1,13 @@
 //! The basic lifecycle: the registry matches the spec, or the status explains why not.
 
 use serde_json::json;
+use test_support::harness::until;
 
 use crate::fixture::features::Feature;
 use crate::fixture::orders::{V1, WITH_COUPON, WITH_CURRENCY, WITH_CURRENCY_FIXED};
 use crate::fixture::snapshot::Snapshot;
 use crate::fixture::stage::Stage;
 use crate::fixture::world::TIMEOUT;
-use crate::harness::until;
 
 #[tokio::test]
 async fn the_first_version_is_registered() {

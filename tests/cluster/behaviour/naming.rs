@@ -1,12 +1,12 @@
 //! Subject name strategies and contexts.
 
 use serde_json::json;
+use test_support::harness::workspace::record;
 
 use crate::fixture::features::Feature;
 use crate::fixture::orders::{LIST, V1, WITH_CURRENCY};
 use crate::fixture::stage::Stage;
 use crate::fixture::world::{registry_url, shared};
-use crate::harness::workspace::record;
 
 #[tokio::test]
 async fn each_naming_strategy_derives_the_subject_and_a_record_rename_is_rejected() {

@@ -3,11 +3,11 @@
 use std::time::Duration;
 
 use serde_json::json;
+use test_support::harness::until;
 
 use crate::fixture::orders::{V1, WITH_COUPON, WITH_CURRENCY_FIXED};
 use crate::fixture::snapshot::Snapshot;
 use crate::fixture::stage::Stage;
-use crate::harness::until;
 
 #[tokio::test]
 async fn external_version_is_reported_as_drift_until_it_is_ignored_or_adopted() {

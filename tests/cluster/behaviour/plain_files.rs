@@ -2,10 +2,10 @@
 
 use rstest::rstest;
 use serde_json::json;
+use test_support::harness::workspace::{Workspace, record};
 
 use crate::fixture::features::Feature;
 use crate::fixture::stage::Stage;
-use crate::harness::workspace::{Workspace, record};
 
 /// A project whose subjects are those of the stage.
 fn project(stage: &Stage<'_>) -> Workspace {

@@ -2,10 +2,10 @@
 
 use rstest::rstest;
 use serde_json::{Value, json};
+use test_support::harness::workspace::{Workspace, record};
 
 use crate::fixture::features::Feature;
 use crate::fixture::stage::{Stage, with_spec};
-use crate::harness::workspace::{Workspace, record};
 
 /// Runs a command on these resources, and returns its report on the first one of this kind.
 pub async fn prediction(command: &str, input: &[Value], kind: &str) -> Prediction {

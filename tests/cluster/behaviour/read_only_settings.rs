@@ -4,12 +4,12 @@
 
 use rstest::rstest;
 use serde_json::{Value, json};
+use test_support::harness::until;
 
 use crate::fixture::features::Feature;
 use crate::fixture::orders::V1;
 use crate::fixture::stage::Stage;
 use crate::fixture::world::TIMEOUT;
-use crate::harness::until;
 
 /// A stage that is connected in its own context, and the full subject of its resources named `orders`.
 async fn in_context(namespace: &str) -> Option<(Stage<'static>, String)> {

@@ -1,11 +1,11 @@
 //! The remedy in a message works, and destroys no more than it has to.
 
 use serde_json::json;
+use test_support::harness::workspace::record;
 
 use crate::fixture::features::Feature;
 use crate::fixture::orders::{LIST, V1};
 use crate::fixture::stage::Stage;
-use crate::harness::workspace::record;
 
 #[tokio::test]
 async fn a_blocked_deletion_names_the_referring_version() {

@@ -1,13 +1,13 @@
 //! Status shows the level that is in force, and events blame only other clients' changes on other clients.
 
 use serde_json::json;
+use test_support::harness::until;
 
 use crate::fixture::features::Feature;
 use crate::fixture::orders::{V1, WITH_CURRENCY};
 use crate::fixture::snapshot::Snapshot;
 use crate::fixture::stage::Stage;
 use crate::fixture::world::TIMEOUT;
-use crate::harness::until;
 
 const LEVEL: &str = "/status/compatibility/level";
 

@@ -2,13 +2,13 @@
 
 use reqwest::Method;
 use serde_json::{Value, json};
+use test_support::harness::until;
 
 use crate::fixture::features::Feature;
 use crate::fixture::orders::V1;
 use crate::fixture::snapshot::Snapshot;
 use crate::fixture::stage::{Stage, with_spec};
 use crate::fixture::world::TIMEOUT;
-use crate::harness::until;
 
 pub async fn configure(stage: &Stage<'_>, subject: &str, spec: Value) {
     stage.apply(&stage.resource("SubjectConfig", subject, spec)).await;

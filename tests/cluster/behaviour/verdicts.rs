@@ -3,7 +3,7 @@
 use serde_json::json;
 
 use crate::fixture::stage::Stage;
-use crate::levels::{avro_cases, follow, record};
+use crate::operator::levels::{avro_cases, follow, record};
 
 #[tokio::test]
 async fn avro_changes_get_the_registrys_verdict_under_every_level() {

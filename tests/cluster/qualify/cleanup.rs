@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use reqwest::Method;
 use serde_json::{Value, json};
+use test_support::fake::Request;
 
-use crate::fake::Request;
 use crate::fixture::orders::V1;
 use crate::fixture::plain::{Plain, encoded};
 

@@ -10,8 +10,9 @@ use std::io::Write;
 use std::path::Path;
 
 use serde_json::json;
+use test_support::fake::{Fake, Flavour};
 
-use crate::fake::{Fake, Flavour, engine};
+use crate::fixture::judge::engine;
 use crate::fixture::orders::V1;
 use crate::fixture::plain::Plain;
 use cleanup::Initial;

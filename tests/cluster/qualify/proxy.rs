@@ -7,12 +7,11 @@ use axum::extract::State;
 use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use serde_json::json;
+use test_support::fake::Request;
+use test_support::fake::session::Recording;
+use test_support::harness;
 use tokio::task::JoinHandle;
 use url::Url;
-
-use crate::fake::Request;
-use crate::fake::session::Recording;
-use crate::harness;
 
 pub struct Proxy {
     port: u16,

@@ -2,6 +2,7 @@
 
 use std::process::Stdio;
 
+use test_support::harness::Scratch;
 use tokio::io::{AsyncBufReadExt, BufReader};
 use tokio::process::Command;
 use tokio::signal::unix::{SignalKind, signal};
@@ -9,7 +10,6 @@ use tokio::signal::unix::{SignalKind, signal};
 use super::say;
 use crate::fixture::features::SKIPPED;
 use crate::fixture::world::REGISTRY_VARIABLE;
-use crate::harness::Scratch;
 
 #[derive(Debug, Default)]
 pub struct Results {

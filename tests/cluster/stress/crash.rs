@@ -4,13 +4,13 @@ use std::cell::Cell;
 use std::time::Duration;
 
 use futures::future::{join, join_all};
+use test_support::harness::until;
 use tokio::sync::{Mutex, MutexGuard, OnceCell};
 
 use crate::fixture::growing_schema::{apply_all, held, version};
 use crate::fixture::snapshot::Snapshot;
 use crate::fixture::stage::Stage;
 use crate::fixture::world::{TIMEOUT, World, shared_registry};
-use crate::harness::until;
 
 /// A shared cluster, locked so that these tests run serially.
 async fn world() -> (&'static World, MutexGuard<'static, ()>) {

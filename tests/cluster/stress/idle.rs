@@ -3,10 +3,10 @@
 use std::time::Duration;
 
 use futures::future::join_all;
+use test_support::harness::until;
 
 use crate::fixture::stage::Stage;
 use crate::fixture::world::{TIMEOUT, shared_registry};
-use crate::harness::until;
 
 const SCHEMAS: usize = 200;
 const CONFIGS: usize = 20;

@@ -4,14 +4,14 @@
 use std::time::{Duration, Instant};
 
 use futures::future::{join, join_all};
+use test_support::fake::{Fake, Flavour};
+use test_support::harness::{BlackHole, Registry, Release, Storage, until};
 use tokio::sync::{Mutex, MutexGuard, OnceCell};
 
-use crate::fake::{Fake, Flavour};
 use crate::fixture::growing_schema::{apply_all, held, version};
 use crate::fixture::snapshot::Snapshot;
 use crate::fixture::stage::Stage;
 use crate::fixture::world::{TIMEOUT, World, shared, shared_registry};
-use crate::harness::{BlackHole, Registry, Release, Storage, until};
 
 /// Maximum time from the end of an outage to convergence.
 const RECOVERY: Duration = Duration::from_secs(30);

@@ -1,16 +1,10 @@
 //! An in-process schema registry that simulates faults, lag and other implementations.
 //!
-//! `tests/registry/recordings.rs` verifies the Confluent and Karapace flavours against real responses; the Redpanda
+//! `tests/cluster/registry/recordings.rs` verifies the Confluent and Karapace flavours against real responses; the Redpanda
 //! flavour has no recording. A [`Judge`] decides compatibility, by default with a few Avro rules.
-//!
-//! Include it with `#[path = "../support/fake/mod.rs"] mod fake;`.
-
-// Each test binary uses a part of the fake.
-#![allow(dead_code, unused_imports)]
 
 mod apicurio;
 mod confluent;
-mod engine;
 mod http;
 mod judge;
 mod karapace;
@@ -34,12 +28,11 @@ use serde_json::Value;
 use tokio::net::TcpListener;
 use tokio::task::JoinHandle;
 
-pub use engine::engine;
 pub use http::{Answer, Request};
 pub use judge::{Comparison, Difference, Judge, simple};
 use server::{Cut, Cuttable};
-pub use store::Deployment;
-use store::{Entry, Store};
+use store::Entry;
+pub use store::{Deployment, Store};
 
 /// The implementation to emulate.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -13,7 +13,7 @@ pub const USER: &str = "system:serviceaccount:schema-registrar:schema-registrar"
 
 /// Installs the chart and waits for its CRDs. Without nodes its pod never runs.
 pub async fn install(server: &ApiServer) {
-    let chart = Path::new(env!("CARGO_MANIFEST_DIR")).join("charts/schema-registrar").display().to_string();
+    let chart = Path::new(crate::ROOT).join("charts/schema-registrar").display().to_string();
     server.helm(&["install", NAME, &chart, "--namespace", NAME, "--create-namespace"]).await.ok();
     definitions_are_served(server).await;
 }

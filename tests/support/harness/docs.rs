@@ -5,9 +5,9 @@ use std::path::Path;
 
 /// The YAML blocks of README.md and the guides that start with `apiVersion:`. Tests apply them to real servers.
 ///
-/// A block that starts with a comment is only validated, by `tests/pure/docs.rs`. The tutorial has its own test.
+/// A block that starts with a comment is only validated, by `tests/offline/pure/docs.rs`. The tutorial has its own test.
 pub fn manifests() -> Vec<String> {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR"));
+    let root = Path::new(crate::ROOT);
     let guides = fs::read_dir(root.join("docs/guides")).expect("the guides are readable").flatten();
     let pages = guides.map(|entry| entry.path()).chain([root.join("README.md")]);
     let text: String = pages.map(|page| fs::read_to_string(page).expect("pages are text")).collect();

@@ -69,7 +69,7 @@ struct Module {
 
 impl Module {
     fn read(name: &'static str, dependency: &str) -> Self {
-        let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/support/harness/go").join(name);
+        let folder = Path::new(crate::ROOT).join("tests/support/harness/go").join(name);
         let requirements =
             fs::read_to_string(folder.join("go.mod")).expect("each folder of tests/support/harness/go has a go.mod");
         let version = requirements.lines().find_map(|line| {

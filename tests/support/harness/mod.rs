@@ -3,11 +3,6 @@
 //! Everything comes from public package registries and is cached after the first run ([`cache`]). Servers listen on
 //! free loopback ports and keep data and logs under `target/tmp` ([`scratch`]). They stop when dropped or when the
 //! parent process exits ([`process`]). Failures panic with the log tail.
-//!
-//! Include it with `#[path = "../support/harness/mod.rs"] mod harness;`.
-
-// Each test binary uses only part of the harness, and setup failures fail the test.
-#![allow(dead_code, unused_imports, clippy::panic)]
 
 pub mod apiserver;
 pub mod argocd;
@@ -29,6 +24,7 @@ pub mod python;
 pub mod registry;
 pub mod scratch;
 pub mod security;
+mod target;
 pub mod tools;
 pub mod wait;
 pub mod workspace;

@@ -8,7 +8,7 @@ use super::{Process, free_port, until};
 
 /// The program under test. `REGISTRAR_BINARY` selects another build, to see a regression test fail.
 pub fn binary() -> String {
-    std::env::var("REGISTRAR_BINARY").unwrap_or_else(|_| env!("CARGO_BIN_EXE_schema-registrar").to_owned())
+    std::env::var("REGISTRAR_BINARY").unwrap_or_else(|_| super::target::binary().display().to_string())
 }
 
 /// A running operator. Killed when dropped.

@@ -7,7 +7,7 @@ use super::cache;
 
 /// `requirements` is relative to the repository. The packages are installed into the cache on first use.
 pub fn with(requirements: &str) -> Command {
-    let file = Path::new(env!("CARGO_MANIFEST_DIR")).join(requirements);
+    let file = Path::new(crate::ROOT).join(requirements);
     let version = Command::new("python3").arg("--version").output().expect("python3 starts").stdout;
     let hash = cache::sha256(&[std::fs::read(&file).expect(requirements), version].concat());
     let packages = cache::ensure(&format!("python-{}", &hash[..8]), |target| {

@@ -15,7 +15,7 @@ pub struct Scratch(PathBuf);
 impl Scratch {
     /// Makes the folder `target/tmp/<name>.<number>.<pid>`; two of one name get different numbers.
     pub fn new(name: &str) -> Self {
-        let root = Path::new(env!("CARGO_TARGET_TMPDIR"));
+        let root = &super::target::tmp();
         remove_abandoned(root);
         let pid = std::process::id();
         let mut number = 1;

@@ -1,4 +1,4 @@
-# Generated from src/api by: UPDATE_CRDS=1 cargo test --test pure
+# Generated from src/api by: UPDATE_CRDS=1 cargo test --test offline pure::
 {{- if .Values.crds.enabled }}
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition

@@ -1,5 +1,5 @@
 //! Tests the messages for changes that Java's checker accepts but its decoder cannot read. The outcomes were observed
-//! with the library itself (tests/soundness/java.jsonl).
+//! with the library itself (tests/offline/soundness/java.jsonl).
 
 use rstest::rstest;
 

@@ -138,7 +138,7 @@ mod tests {
 
     #[test]
     fn source_and_the_text_stored_by_confluent_have_the_same_canonical_form() {
-        let lines = include_str!("../../../../tests/conformance/slice/confluent-protobuf-stored.jsonl").lines();
+        let lines = include_str!("../../../../tests/offline/conformance/slice/confluent-protobuf-stored.jsonl").lines();
         assert_eq!(lines.clone().count(), 250);
         for line in lines {
             let case: serde_json::Value = serde_json::from_str(line).unwrap();

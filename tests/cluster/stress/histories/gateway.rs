@@ -14,15 +14,15 @@ use axum::http::{StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use reqwest::Method;
 use serde_json::Value;
+use test_support::fake::Request;
+use test_support::harness::{self, until};
 use tokio::net::TcpListener;
 use tokio::sync::{Mutex, oneshot};
 
 use super::registry::State;
 use super::subjects::Scope;
-use crate::fake::Request;
 use crate::fixture::plain::{Answer, Plain};
 use crate::fixture::world::TIMEOUT;
-use crate::harness::{self, until};
 
 pub struct Gateway {
     address: SocketAddr,

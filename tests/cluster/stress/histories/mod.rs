@@ -20,9 +20,11 @@ mod texts;
 
 use std::time::Instant;
 
-use crate::fake::{Fake, Flavour, engine};
+use test_support::fake::{Fake, Flavour};
+use test_support::harness::chart;
+
+use crate::fixture::judge::engine;
 use crate::fixture::world::World;
-use crate::harness::chart;
 use runner::Runner;
 use steps::Generator;
 

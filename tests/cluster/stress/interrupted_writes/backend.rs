@@ -2,9 +2,9 @@
 
 use reqwest::Method;
 use serde_json::json;
+use test_support::fake::{Fake, Flavour};
 use tokio::sync::RwLock;
 
-use crate::fake::{Fake, Flavour};
 use crate::fixture::plain::Plain;
 
 /// Starts the name of every namespace, and so of every subject.

@@ -7,6 +7,7 @@ use std::time::{Duration, Instant};
 use futures::FutureExt;
 use kube::api::{DeleteParams, Patch, PatchParams};
 use serde_json::{Value, json};
+use test_support::harness::until;
 
 use super::backend::{Backend, PREFIX};
 use super::log::Log;
@@ -16,7 +17,6 @@ use super::scenarios::Scenario;
 use super::steps::{NAME, Step};
 use crate::fixture::stage::Stage;
 use crate::fixture::world::{TIMEOUT, World};
-use crate::harness::until;
 
 /// A client timeout, in seconds, that a loaded machine does not reach by accident.
 const LONG_TIMEOUT: u64 = 30;

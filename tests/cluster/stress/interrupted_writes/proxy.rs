@@ -10,12 +10,12 @@ use axum::http::request::Parts;
 use axum::http::{HeaderMap, HeaderName, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use serde_json::json;
+use test_support::fake::Request;
+use test_support::harness;
 use tokio::sync::{Notify, oneshot};
 use tokio::task::JoinHandle;
 
 use super::log::{Event, Log};
-use crate::fake::Request;
-use crate::harness;
 
 /// The time from the client's timeout until a [`Fault::LandsLate`] write reaches the registry.
 const LATE_BY: Duration = Duration::from_secs(5);

@@ -3,9 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::{Value, json};
+use test_support::harness::workspace::Workspace;
 
 use super::{Fleet, Invariant};
-use crate::harness::workspace::Workspace;
 use crate::stress::histories::actions::Change;
 use crate::stress::histories::gateway::Write;
 use crate::stress::histories::journal::Journal;

@@ -7,6 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
 use serde_json::json;
+use test_support::harness::until;
 
 use super::actions::{Change, with};
 use super::gateway::{Gateway, Write};
@@ -20,7 +21,6 @@ use super::subjects::{Context, Resource, Scope, Subject};
 use crate::fixture::plain::Plain;
 use crate::fixture::stage::Stage;
 use crate::fixture::world::{TIMEOUT, World};
-use crate::harness::until;
 
 /// The shortest drift check interval that a SchemaRegistry allows.
 const DRIFT_CHECK: Duration = Duration::from_secs(5);

@@ -1,0 +1,263 @@
+//! The commands against a registry, and their agreement with the operator.
+
+use std::time::Duration;
+
+use serde_json::{Value, json};
+use test_support::fake::{Fake, Flavour};
+use test_support::harness::workspace::{Workspace, manifest};
+use test_support::harness::{
+    ApiServer, Auth, Operator, Pki, Registry, Release, Role, Security, Storage, User, chart, until,
+};
+use tokio::sync::OnceCell;
+
+struct Servers {
+    api: ApiServer,
+    registry: Registry,
+    _operator: Operator,
+}
+
+async fn servers() -> &'static Servers {
+    static SERVERS: OnceCell<Servers> = OnceCell::const_new();
+    SERVERS
+        .get_or_init(async || {
+            let (api, registry) = tokio::join!(
+                ApiServer::start("commands"),
+                Registry::start("commands", Release::V3_3_3, Storage::Memory)
+            );
+            registry.set_global_level("BACKWARD").await;
+            chart::install(&api).await;
+            Servers { _operator: chart::start_operator(&api).await, api, registry }
+        })
+        .await
+}
+
+impl Servers {
+    fn flags(&self) -> String {
+        format!("--requests-per-second 5000 --timeout 60 --registry {}", self.registry.url())
+    }
+
+    async fn connect(&self, namespace: &str) {
+        self.api.kubectl(&["create", "namespace", namespace], "").await.ok();
+        let spec = json!({"urls": [self.registry.url()], "limits": {"requestsPerSecond": 5000}});
+        let registry = json!({"apiVersion": "schemaregistrar.dev/v1alpha1", "kind": "SchemaRegistry", "metadata": {"name": "default"}, "spec": spec});
+        self.api.kubectl(&["apply", "--server-side", "-n", namespace, "-f-"], &registry.to_string()).await.ok();
+    }
+
+    /// Applies the directory `out`, and waits until exactly `failing` resources are not Ready.
+    async fn apply(&self, it: &Workspace, namespace: &str, failing: usize) {
+        self.api
+            .kubectl(&["apply", "--server-side", "-n", namespace, "-f", &it.0.join("out").to_string_lossy()], "")
+            .await
+            .ok();
+        until("the resources to settle", Duration::from_secs(240), async || {
+            tokio::time::sleep(Duration::from_secs(2)).await;
+            let all: Value = self
+                .api
+                .kubectl(&["get", "rschema,rsubject", "-n", namespace, "-ojson"], "")
+                .await
+                .ok()
+                .parse()
+                .expect("JSON");
+            let reason = |it: &Value| {
+                (it["status"]["observedGeneration"] == it["metadata"]["generation"])
+                    .then(|| it["status"]["conditions"][0]["reason"].clone())
+            };
+            let others: Vec<_> = all["items"]
+                .as_array()
+                .expect("a list")
+                .iter()
+                .filter(|it| reason(it) != Some(json!("InSync")))
+                .collect();
+            let is_settled =
+                others.len() == failing && others.iter().all(|it| reason(it) == Some(json!("Incompatible")));
+            is_settled.then_some(()).ok_or_else(|| {
+                format!("{} are not Ready: {:?}", others.len(), others.first().map(|it| it["status"].to_string()))
+            })
+        })
+        .await;
+    }
+
+    async fn writes(&self, prefix: &str) -> usize {
+        self.registry.requests_so_far().await.iter().filter(|it| it.is_write() && it.path.contains(prefix)).count()
+    }
+}
+
+#[tokio::test]
+async fn check_plan_and_the_operator_agree_on_the_examples() {
+    let (servers, it) = (servers().await, Workspace::new());
+    let flags = servers.flags();
+    for file in ["", "references"]
+        .iter()
+        .flat_map(|it| std::fs::read_dir(format!("{}/examples/{it}", test_support::ROOT)).unwrap())
+        .flatten()
+    {
+        if let Ok(text) = std::fs::read_to_string(file.path()) {
+            it.write(
+                &format!("out/{}", file.file_name().display()),
+                text.replace("http://localhost:8081", &servers.registry.url()),
+            );
+        }
+    }
+    it.write(
+        "out/kustomize.yaml",
+        servers.api.kubectl(&["kustomize", &format!("{}/examples/kustomize", test_support::ROOT)], "").await.ok(),
+    );
+    for name in ["contract", "deletion", "override"] {
+        it.write(
+            &format!("out/{name}.yaml"),
+            std::fs::read(format!("{}/examples/platform/{name}.yaml", test_support::ROOT)).unwrap(),
+        );
+    }
+    it.expect(&format!("check {}/examples/platform", test_support::ROOT), 0, "").await;
+    it.expect("check", 0, "").await;
+    it.expect(&format!("check {flags}"), 0, "").await;
+    it.expect(&format!("plan {flags}"), 3, "first version of subject \"refunds-value\"").await;
+    assert_eq!(servers.writes("-value").await, 0);
+    servers.connect("examples").await;
+    servers.apply(&it, "examples", 0).await;
+    it.expect(&format!("plan {flags}"), 0, "unchanged").await;
+
+    it.commit();
+    it.write("out/orders-value.yaml", it.read("out/orders-value.yaml").replacen("\"string\"", "\"boolean\"", 1));
+    for line in
+        ["check --against-git HEAD".to_owned(), format!("check {flags}"), format!("plan --against-git HEAD {flags}")]
+    {
+        assert!(it.expect(&line, 1, "error[TYPE_MISMATCH]").await.contains("1 rejected"));
+    }
+    servers.apply(&it, "examples", 1).await;
+}
+
+#[tokio::test]
+async fn check_validates_manifests_as_the_api_server_does() {
+    let (servers, it) = (servers().await, Workspace::new());
+    let fields = [
+        "normalize:",
+        "normalize: yes",
+        "normalize: 'true'",
+        "subject: ''",
+        "subject: 7",
+        "schemaType: avro",
+        "registryRef: {name: A}",
+        "schemaFrom: {configMapKeyRef: {name: a, key: b}}",
+        "subjectNaming: {topic: t}",
+        "subjectNaming: {}",
+        "metadata: {properties: {a: 1}}",
+        "references: [{name: a, subject: s}]",
+        "references: [{name: a, subject: s, version: latest}]",
+        "references: [{name: a, subject: s, version: '1'}]",
+        "references: [{name: a, subject: s, version: 0}]",
+        "references: [{name: a, subject: s, version: 1}, {name: a, subject: t, version: 1}]",
+    ];
+    let registry = |url| {
+        format!(
+            "{{apiVersion: schemaregistrar.dev/v1alpha1, kind: SchemaRegistry, metadata: {{name: a}}, spec: {{urls: ['{url}']}}}}"
+        )
+    };
+    let urls = ["http://a:1/b", "https://[::1]", "a:80", "http://u:p@a", "http://a:0"]
+        .map(|url| format!("---\n{}", registry(url)));
+    for text in fields.map(|field| manifest("a", field, "\"int\"")).iter().chain(&urls) {
+        let (theirs, ours) =
+            (servers.api.kubectl(&["create", "--dry-run=server", "-f-"], text).await, it.pipe("check -", text).await);
+        assert_eq!(ours.code, theirs.code, "{text}\n{}{}", ours.stdout, theirs.stderr);
+    }
+}
+
+#[tokio::test]
+async fn two_hundred_proto_files_become_ready() {
+    let (servers, it) = (servers().await, Workspace::new());
+    let file = |at: usize, more: &str| {
+        let used = if at < 10 { vec![0; usize::from(at > 0)] } else { vec![0, 1 + at % 9] };
+        let imports: String = used.iter().map(|it| format!("import \"many/m{it}.proto\";\n")).collect();
+        let fields: String = used.iter().map(|it| format!("  M{it} f{it} = {};\n", it + 2)).collect();
+        it.write(
+            &format!("p/many/m{at}.proto"),
+            format!(
+                "syntax = \"proto3\";\npackage many;\n{imports}message M{at} {{\n  string id = 1;\n{fields}{more}}}\n"
+            ),
+        );
+    };
+    (0..200).for_each(|at| file(at, ""));
+    it.expect("generate p -d out", 0, "up to date: 200").await;
+    it.expect(&format!("plan out {}", servers.flags()), 3, "200 new").await;
+    servers.connect("many").await;
+    servers.apply(&it, "many", 0).await;
+    file(1, "  string note = 20;\n");
+    it.expect(&format!("plan p {}", servers.flags()), 3, "22 changed, 178 unchanged").await;
+    it.write("p/many/m1.proto", it.read("p/many/m1.proto").replace("string id", "double id"));
+    it.expect(&format!("check p {}", servers.flags()), 1, "p/many/m1.proto:5:3: error[FIELD_SCALAR_KIND_CHANGED]")
+        .await;
+}
+
+#[tokio::test]
+async fn credentials_and_tls_come_from_files() {
+    let (pki, it) = (Pki::new(), Workspace::new());
+    let auth = Auth::Basic(&[User { name: "ci", password: "s3cret", role: Role::Developer }]);
+    let registry =
+        Registry::start_secured("commands-secured", Security { tls: Some(&pki), client_ca: None, auth }).await;
+    for (name, text) in [("ca", pki.ca()), ("right", "s3cret\n"), ("wrong", "guess"), ("a.avsc", "\"int\"")] {
+        it.write(name, text);
+    }
+    let line = format!("plan --timeout 60 --registry {} --username ci --password-file", registry.url());
+    it.expect(&format!("{line} right"), 2, "--ca-file").await;
+    it.expect(&format!("{line} wrong --ca-file ca"), 2, "rejected the credentials").await;
+    it.expect(&format!("{line} right --ca-file ca"), 3, "1 new").await;
+}
+
+#[rstest::rstest]
+#[case("SubjectConfig", "a", "compatibility: FULL", 1)]
+#[case("SubjectConfig", "a", "compatibility: FORWARD", 3)]
+#[case("SubjectConfig", "a", "compatibilityPolicy: LENIENT", 3)]
+#[case("SchemaRegistry", "default", "urls: ['http://unused.example'], global: {compatibility: NONE}", 3)]
+#[tokio::test]
+async fn plan_applies_settings_from_the_same_change_before_the_schema(
+    #[case] kind: &str,
+    #[case] name: &str,
+    #[case] spec: &str,
+    #[case] code: i32,
+) {
+    let (fake, it) = (Fake::start(Flavour::Confluent).await, Workspace::new());
+    let (old, plan) = (r#"{"type":"object"}"#, format!("plan --registry {}", fake.url()));
+    fake.behind("POST", "/subjects/a/versions", json!({"schemaType": "JSON", "schema": old}));
+    it.write("a.yaml", manifest("a", "schemaType: JSON", old));
+    it.commit();
+    it.write("a.yaml", manifest("a", "schemaType: JSON", r#"{"type":"object","properties":{"b":{"type":"string"}}}"#));
+    it.expect(&plan, 1, "OPEN_CONTENT_MODEL").await;
+    it.write(
+        "b.yaml",
+        format!("apiVersion: schemaregistrar.dev/v1alpha1\nkind: {kind}\nmetadata: {{name: {name}}}\nspec: {{{spec}}}"),
+    );
+    it.expect(&plan, code, "Schema a: ").await;
+    it.expect("check --against-git HEAD", i32::from(code == 1), "Schema a: ").await;
+}
+
+#[tokio::test]
+async fn a_new_plain_file_beside_resources_is_checked_against_the_registry_too() {
+    let (servers, it) = (servers().await, Workspace::new());
+    let registered = Workspace::new();
+    registered.write("out/a.yaml", manifest("beside-key", "", "\"string\""));
+    servers.connect("beside").await;
+    servers.apply(&registered, "beside", 0).await;
+    it.write("a.yaml", manifest("beside-other", "", "\"int\""));
+    it.commit();
+    it.write("beside-key.avsc", "\"long\"");
+    it.expect(&format!("check --against-git HEAD {}", servers.flags()), 1, "beside-key.avsc: Schema beside-key: not")
+        .await;
+}
+
+#[rstest::rstest]
+#[case::first_version(false, 0)]
+#[case::later_version(true, 1)]
+#[tokio::test]
+async fn a_ref_that_the_registry_would_fetch_is_one_warning(#[case] subject_exists: bool, #[case] code: i32) {
+    let (fake, it) = (Fake::start(Flavour::Confluent).await, Workspace::new());
+    if subject_exists {
+        fake.behind("POST", "/subjects/a/versions", json!({"schemaType": "JSON", "schema": r#"{"type":"object"}"#}));
+    }
+    // The fake fetches nothing, so its compatibility check rejects the text. A first version is not sent to it.
+    it.write("a.yaml", manifest("a", "schemaType: JSON", &json!({"$ref": fake.url() + "/size.json"}).to_string()));
+
+    let output =
+        it.expect(&format!("check --registry {}", fake.url()), code, "/size.json\", so Confluent fetches").await;
+
+    assert_eq!(output.matches("warning[RemoteReference]").count(), 1, "{output}");
+}

@@ -1,0 +1,267 @@
+//! Consumers under faults, restarts, missing permissions and the CRDs of earlier releases.
+
+use std::time::Duration;
+
+use serde_json::json;
+use test_support::fake::{Fake, Flavour};
+use test_support::harness::{chart, until};
+
+use crate::behaviour::consumers::{
+    ORIGINAL, READS_USER_ID, RENAMED, hold_rename, order, reading, register_with_consumer, until_consumer, until_held,
+};
+use crate::fixture::judge::engine;
+use crate::fixture::stage::{Stage, with_spec};
+use crate::fixture::world::{TIMEOUT, World};
+
+async fn start(name: &str) -> (World, Fake) {
+    let (world, fake) = (World::start(name).await, Fake::start(Flavour::Confluent).await);
+    fake.judge(engine(Flavour::Confluent));
+    (world, fake)
+}
+
+async fn connected<'a>(world: &'a World, namespace: &str, fake: &Fake) -> Stage<'a> {
+    let stage = Stage::bare(world, namespace, &fake.url()).await;
+    stage.connect(json!({})).await;
+    stage
+}
+
+/// Replaces the kinds that the operator may read.
+async fn allow_listing(world: &World, has_consumers: bool) {
+    let mut kinds = vec!["clusterschemaregistries", "schemaregistries", "schemas", "subjectconfigs"];
+    kinds.extend(has_consumers.then_some("schemaconsumers"));
+    let patch = format!("--patch={}", json!([{"op": "replace", "path": "/rules/0/resources", "value": kinds}]));
+    let roles = world.server.kubectl(&["get", "clusterrole", "--output=name"], "").await.ok();
+    let role = roles.lines().find(|it| it.contains(chart::NAME) && !it.ends_with("-view") && !it.ends_with("-edit"));
+    world.server.kubectl(&["patch", role.expect("the chart has a ClusterRole"), "--type=json", &patch], "").await.ok();
+}
+
+#[tokio::test]
+async fn operator_works_without_the_consumer_crd_and_permission() {
+    let (world, fake) = start("consumers-released").await;
+    let stage = connected(&world, "shop", &fake).await;
+    world.kill_operator().await;
+    world.server.kubectl(&["delete", "crd", "schemaconsumers.schemaregistrar.dev"], "").await.ok();
+    let status = "/spec/versions/0/schema/openAPIV3Schema/properties/status/properties";
+    let removals = ["consumers", "override/properties/consumers"]
+        .map(|it| json!({"op": "remove", "path": format!("{status}/{it}")}));
+    let patch = format!("--patch={}", json!(removals));
+    world.server.kubectl(&["patch", "crd", "schemas.schemaregistrar.dev", "--type=json", &patch], "").await.ok();
+    allow_listing(&world, false).await;
+
+    world.restart_operator_with(&[], &[]).await;
+
+    for (fields, version) in [(ORIGINAL, 1), (RENAMED, 2)] {
+        stage.apply_schema("orders", &order(fields), json!({"deletionPolicy": "SoftDelete"})).await;
+        stage.until_version("orders", version).await;
+    }
+    stage.delete("Schema", "orders").await;
+    assert!(stage.registry.versions("shop.orders").await.is_empty());
+    world.operator().await.ready(Duration::from_secs(1)).await;
+
+    // The CRD and the permission are added without a restart. The Schema's CRD still lacks the new status fields.
+    let crd = concat!(env!("CARGO_MANIFEST_DIR"), "/crds/schemaconsumers.schemaregistrar.dev.yaml");
+    world.server.kubectl(&["apply", "--server-side", "-f", crd], "").await.ok();
+    chart::definitions_are_served(&world.server).await;
+    allow_listing(&world, true).await;
+    // The CRD of release 0.1.0 lacks this field too.
+    let patch = format!("--patch={}", json!([{"op": "remove", "path": format!("{status}/observedUid")}]));
+    world.server.kubectl(&["patch", "crd", "schemas.schemaregistrar.dev", "--type=json", &patch], "").await.ok();
+    let later = connected(&world, "later", &fake).await;
+    register_with_consumer(&later, "Block").await;
+    assert!(hold_rename(&later).await.object["status"]["consumers"].is_null());
+    world.excuse_forbidden();
+    tokio::join!(stage.end_without_vetting(), later.end());
+}
+
+#[tokio::test]
+async fn a_change_that_could_break_a_consumer_waits_while_consumers_cannot_be_listed() {
+    let (world, fake) = start("consumers-forbidden").await;
+    let stage = connected(&world, "shop", &fake).await;
+    register_with_consumer(&stage, "Block").await;
+    allow_listing(&world, false).await;
+    world.restart_operator_with(&[], &[]).await;
+
+    stage.register("orders", &order(&format!("{ORIGINAL} total:int=0")), 2).await;
+    stage.apply(&stage.schema("orders", &order(RENAMED))).await;
+
+    let waiting = stage.until_schema_is("orders", "False", "WaitingForConsumers").await;
+    assert!(waiting.message().contains("ClusterRole"), "{waiting}");
+
+    allow_listing(&world, true).await;
+
+    stage.until_schema_is("orders", "False", "BreaksConsumers").await;
+    assert_eq!(stage.registry.versions("shop.orders").await, [1, 2]);
+    world.excuse_forbidden();
+    stage.end().await;
+}
+
+#[tokio::test]
+async fn restart_neither_unblocks_a_change_nor_rewrites_a_status() {
+    let (world, fake) = start("consumers-restart").await;
+    let stage = connected(&world, "shop", &fake).await;
+    stage.register("orders", &order(ORIGINAL), 1).await;
+    // More than a Schema's status lists, and more than one page of the initial list.
+    let names: Vec<_> = (0..120).map(|at| format!("reader-{at:03}")).collect();
+    world.kill_operator().await;
+    stage.apply(&stage.schema("orders", &order(RENAMED))).await;
+    stage.kubectl_apply(&names.iter().map(|it| reading(&stage, it, READS_USER_ID, "Block")).collect::<Vec<_>>()).await;
+    fake.clear_log();
+
+    world.start_operator_again().await;
+
+    let held = until_held(&stage, "orders").await;
+    let consumers = &held.object["status"]["consumers"];
+    assert_eq!((&consumers["brokenCount"], consumers["broken"].as_array().unwrap().len()), (&json!(120), 10));
+    assert!(held.message().ends_with("(and 119 more consumers; see status.consumers)"), "{held}");
+    for name in &names {
+        until_consumer(&stage, name, "holding", |it| {
+            it.is("Ready") && it.object["status"]["waitingChange"].is_object()
+        })
+        .await;
+    }
+    assert!(fake.log().len() < 120, "the consumers share their reads, but {} requests were made", fake.log().len());
+    let recorded = stage.record.all().len();
+
+    world.restart_operator_with(&[], &[]).await;
+
+    until("every resource to be reconciled", TIMEOUT, async || {
+        let reconciles =
+            async |kind: &str| world.operator().await.metric(&format!("reconciles_total{{kind=\"{kind}\"")).await;
+        (reconciles("SchemaConsumer").await >= 120.0 && reconciles("Schema").await >= 1.0).then_some(()).ok_or("fewer")
+    })
+    .await;
+    assert_eq!(stage.record.all().len(), recorded, "{}", stage.record.all().last().unwrap());
+    assert_eq!(stage.registry.versions("shop.orders").await, [1]);
+    stage.end().await;
+}
+
+#[tokio::test]
+async fn converged_consumers_of_a_managed_subject_cause_no_request_and_no_write() {
+    let (stage, fake) = Stage::with_fake("consumers-quiet", Flavour::Confluent).await;
+    stage.register("orders", &order(ORIGINAL), 1).await;
+    stage.register("unread", &order(ORIGINAL), 1).await;
+    for at in 0..5 {
+        stage.apply(&reading(&stage, &format!("reader-{at}"), READS_USER_ID, "Block")).await;
+        stage.until_consumer_is(&format!("reader-{at}"), "True", "Readable").await;
+    }
+    stage.until("Schema", "orders", "counting", TIMEOUT, |it| it.object["status"]["consumers"]["count"] == 5).await;
+    stage.pass_drift_checks().await;
+    let recorded = stage.record.all().len();
+    fake.clear_log();
+
+    // Each Schema is reconciled in full once in six drift checks.
+    until("six drift checks", TIMEOUT, async || (fake.count("GET /config") >= 7).then_some(()).ok_or("fewer")).await;
+
+    let requests =
+        |name: &str| fake.log().iter().filter(|it| it.request.subject() == Some(&stage.subject(name))).count();
+    assert!(requests("orders") <= requests("unread") + 3, "{} and {}", requests("orders"), requests("unread"));
+    assert_eq!(stage.record.all().len(), recorded);
+    assert_eq!(stage.all_events().await, Vec::<String>::new());
+    stage.end().await;
+}
+
+#[tokio::test]
+async fn a_ready_consumer_keeps_its_status_during_an_outage_and_a_new_one_waits() {
+    let (stage, fake) = Stage::with_fake("consumers-outage", Flavour::Confluent).await;
+    stage.registry.register(&stage.subject("orders"), "AVRO", &order(ORIGINAL)).await.ok();
+    stage.apply(&reading(&stage, "invoicing", READS_USER_ID, "Warn")).await;
+    stage.until_consumer_is("invoicing", "True", "Readable").await;
+
+    fake.stop();
+    stage.apply(&reading(&stage, "shipping", READS_USER_ID, "Warn")).await;
+
+    stage.until_consumer_is("shipping", "False", "RegistryUnavailable").await;
+    stage.until_registry_is("default", "False", "RegistryUnavailable").await;
+    fake.restart().await;
+    stage.until_consumer_is("shipping", "True", "Readable").await;
+    assert!(stage.record.history("SchemaConsumer", "invoicing").iter().all(|it| it.state("Ready") != "False"));
+    stage.end().await;
+}
+
+#[tokio::test]
+async fn a_consumer_notices_that_its_oldest_version_was_deleted() {
+    let (stage, fake) = Stage::with_fake("consumers-oldest", Flavour::Confluent).await;
+    stage.register("orders", &order("id:string"), 1).await;
+    stage.register("orders", &order(ORIGINAL), 2).await;
+    stage.apply(&with_spec(reading(&stage, "invoicing", "id:string", "Block"), json!({"oldestVersion": 1}))).await;
+    stage.until_consumer_is("invoicing", "True", "Readable").await;
+    stage.pass_drift_checks().await;
+    stage.vet().await;
+
+    fake.behind("DELETE", &format!("/subjects/{}/versions/1", stage.subject("orders")), json!(null));
+
+    stage.until_consumer_is("invoicing", "False", "VersionMissing").await;
+    stage.end_without_vetting().await;
+}
+
+#[tokio::test]
+async fn a_cluster_registry_grants_blocking_by_namespace_label() {
+    let (world, fake) = start("consumers-shared").await;
+    let (shop, billing) =
+        (Stage::bare(&world, "shop", &fake.url()).await, Stage::bare(&world, "billing", &fake.url()).await);
+    let access = json!([
+        {"namespaceSelector": {}, "subjects": ["shop.*"]},
+        {"namespaceSelector": {"matchLabels": {"tier": "critical"}}, "resources": ["SchemaConsumer"], "allow": {"block": true}},
+    ]);
+    shop.kubectl_apply(&[shop.resource(
+        "ClusterSchemaRegistry",
+        "main",
+        json!({"urls": [fake.url()], "access": access}),
+    )])
+    .await;
+    let shared = json!({"registryRef": {"kind": "ClusterSchemaRegistry", "name": "main"}, "subject": "shop.orders"});
+    shop.apply_schema("orders", &order(ORIGINAL), shared.clone()).await;
+    shop.until_version("orders", 1).await;
+    billing.apply(&with_spec(reading(&billing, "invoicing", READS_USER_ID, "Block"), shared.clone())).await;
+    let acts_as = async |enforcement: &str| {
+        until_consumer(&billing, "invoicing", enforcement, |it| it.text("/status/enforcement") == enforcement).await;
+    };
+    acts_as("Warn").await;
+    billing.until_event("SchemaConsumer", "invoicing", "Warning BlockNotAllowed").await;
+
+    billing.kubectl("label namespace billing tier=critical").await;
+
+    acts_as("Block").await;
+    shop.apply_schema("orders", &order(RENAMED), shared).await;
+    until_held(&shop, "orders").await;
+
+    billing.kubectl("label namespace billing tier-").await;
+
+    shop.until_version("orders", 2).await;
+    shop.until_event("Schema", "orders", "Warning BreaksConsumer:").await;
+    let operator = world.operator().await;
+    for series in [
+        "consumer_breaks_total{outcome=\"held\"}",
+        "consumer_breaks_total{outcome=\"registered\"}",
+        "resources{kind=\"SchemaConsumer\"",
+    ] {
+        assert_eq!(operator.metric(series).await, 1.0, "{series}");
+    }
+    drop(operator);
+    tokio::join!(shop.end(), billing.end());
+}
+
+#[tokio::test]
+async fn recreated_consumer_keeps_blocking_a_change_and_a_deletion() {
+    let (stage, fake) = Stage::with_fake("consumers-replaced", Flavour::Confluent).await;
+    fake.judge(engine(Flavour::Confluent));
+    register_with_consumer(&stage, "Block").await;
+    let replace = async || {
+        stage.delete("SchemaConsumer", "invoicing").await;
+        tokio::time::sleep(Duration::from_millis(1500)).await;
+        stage.apply(&reading(&stage, "invoicing", READS_USER_ID, "Block")).await;
+        // Longer than the operator waits for the replacement.
+        tokio::time::sleep(Duration::from_secs(7)).await;
+        assert_eq!(stage.registry.versions(&stage.subject("orders")).await, [1]);
+    };
+    stage.apply_schema("orders", &order(RENAMED), json!({"deletionPolicy": "SoftDelete"})).await;
+    until_held(&stage, "orders").await;
+
+    replace().await;
+    stage.try_delete("Schema", "orders").await.expect("the Schema stays");
+    replace().await;
+
+    stage.delete("SchemaConsumer", "invoicing").await;
+    stage.until_gone("Schema", "orders").await;
+    stage.end_without_vetting().await;
+}

@@ -1,0 +1,59 @@
+//! What status and the log say about a deletion that fails.
+
+use std::time::Duration;
+
+use serde_json::json;
+use test_support::fake::{Answer, Fault, Flavour};
+use test_support::harness::until;
+
+use crate::behaviour::overrides::offered;
+use crate::fixture::orders::{V1, WITH_CURRENCY};
+use crate::fixture::stage::Stage;
+use crate::fixture::world::TIMEOUT;
+use crate::operator::referrers::DELETE;
+
+#[tokio::test]
+async fn deletion_blocked_by_an_unrestored_override_does_not_suggest_retain() {
+    const SET_LEVEL: &str = "PUT /config/{}";
+    let (stage, fake) = Stage::with_fake("unrestored", Flavour::Confluent).await;
+    let subject = stage.subject("orders");
+    stage.registry.set_level(&subject, "FULL").await;
+    stage.register("orders", V1, 1).await;
+    let block = offered(&stage).await;
+    // Lowering the level succeeds, and restoring it fails.
+    fake.fail(SET_LEVEL, 1, Fault::Delay(Duration::ZERO));
+    fake.fail(SET_LEVEL, usize::MAX, Fault::Reply(Answer::error(422, 42203, "Invalid compatibility level")));
+    stage.apply_schema("orders", WITH_CURRENCY, block).await;
+    until("the override", TIMEOUT, async || {
+        (stage.registry.versions(&subject).await == [1, 2]).then_some(()).ok_or("no")
+    })
+    .await;
+
+    let blocked = stage.try_delete("Schema", "orders").await.expect("the deletion waits for the restore");
+
+    let message = blocked.message();
+    assert!(message.contains("NONE") && !message.contains("set deletionPolicy: Retain"), "{message}");
+    fake.heal();
+    stage.until_gone("Schema", "orders").await;
+    assert_eq!(stage.registry.level(&subject).await.as_deref(), Some("FULL"));
+    stage.end_without_vetting().await;
+}
+
+#[tokio::test]
+async fn failed_delete_is_not_reported_or_logged_as_a_config_write() {
+    let (stage, fake) = Stage::with_fake("logged-delete", Flavour::Confluent).await;
+    stage.apply_schema("orders", V1, json!({"deletionPolicy": "SoftDelete"})).await;
+    stage.until_version("orders", 1).await;
+    let to_login = Answer::empty(302).header("location", &format!("{}/login", fake.url()));
+    fake.fail(DELETE, usize::MAX, Fault::Reply(to_login));
+
+    let blocked = stage.try_delete("Schema", "orders").await.expect("the redirect fails the deletion");
+    fake.heal();
+    stage.until_gone("Schema", "orders").await;
+
+    let (log, host) = (stage.world.log(), fake.url().replace("http://", ""));
+    let own: Vec<_> = log.lines().filter(|line| line.contains(&host)).chain([blocked.message()]).collect();
+    assert!(own.iter().any(|line| line.contains("DELETE /subjects/")), "{own:#?}");
+    assert_eq!(own.into_iter().find(|line| line.contains("PUT /config")), None);
+    stage.end_without_vetting().await;
+}

@@ -1,0 +1,36 @@
+//! The operator under injected faults, restarts and particular registries. Each file covers one behaviour.
+
+mod access;
+mod advice;
+mod apicurio;
+mod bad_input;
+mod config_maps;
+mod confluent;
+mod connections;
+mod consumers;
+mod credentials;
+mod data_loss;
+mod deleted_connections;
+mod deleted_namespaces;
+mod deletion_messages;
+mod diagnostics;
+pub mod levels;
+mod observe_and_pause;
+mod older_confluent;
+mod predicted_access;
+mod quota;
+mod rbac;
+mod recreated_objects;
+mod redpanda;
+mod referrers;
+mod replicas;
+mod reported_levels;
+mod request_counts;
+mod settings;
+mod shared_registry_rules;
+mod stale_deletion;
+mod tenants;
+mod terminating_namespaces;
+mod unfinished_writes;
+mod upgrade;
+mod version_lookup;

@@ -1,0 +1,52 @@
+//! A new Schema needs few registry requests, and sharing the data-loss check does not let a later write skip it.
+
+use serde_json::json;
+use test_support::fake::{Fake, Flavour};
+
+use crate::behaviour::references::record;
+use crate::fixture::orders::{V1, WITH_COUPON};
+use crate::fixture::stage::Stage;
+use crate::fixture::world::shared;
+
+const REGISTER: &str = "POST /subjects/{}/versions";
+const DATA_LOSS_CHECK: &str = "GET /subjects/{}/versions/{}";
+
+#[tokio::test]
+async fn new_schemas_read_no_mode_and_share_their_data_loss_checks() {
+    const SCHEMAS: usize = 64;
+    let fake = Fake::start(Flavour::Confluent).await;
+    let stage = Stage::bare(shared().await, "few-requests", &fake.url()).await;
+    stage.connect(json!({"limits": {"requestsPerSecond": 10_000}})).await;
+    stage.register("first", V1, 1).await;
+    let pause = |value| json!({"metadata": {"annotations": {"schemaregistrar.dev/paused": value}}});
+    stage.patch("SchemaRegistry", "default", pause("true")).await;
+    stage.until_registry_is("default", "Unknown", "Paused").await;
+    let schema = |at| stage.schema(&format!("s{at}"), &record(&format!("R{at}"), &[], 1));
+    stage.kubectl_apply(&Vec::from_iter((0..SCHEMAS).map(schema))).await;
+    fake.clear_log();
+
+    stage.patch("SchemaRegistry", "default", pause("false")).await;
+
+    for at in 0..SCHEMAS {
+        stage.until_version(&format!("s{at}"), 1).await;
+    }
+    assert_eq!((fake.count(REGISTER), fake.count("GET /mode/{}")), (SCHEMAS, 0));
+    let checks = fake.count(DATA_LOSS_CHECK);
+    assert!((SCHEMAS / 16..SCHEMAS).contains(&checks), "{checks} checks");
+    stage.end_without_vetting().await;
+}
+
+#[tokio::test]
+async fn a_write_right_after_another_has_its_own_data_loss_check() {
+    let (stage, fake) = Stage::with_fake("own-check", Flavour::Confluent).await;
+    let empty = fake.backup();
+    stage.register("first", V1, 1).await;
+    stage.register("second", WITH_COUPON, 1).await;
+
+    fake.restore(empty);
+    stage.apply(&stage.schema("third", &record("Third", &[], 1))).await;
+
+    stage.until_schema_is("third", "False", "RegistryIdentityChanged").await;
+    assert_eq!(fake.count(REGISTER), 2);
+    stage.end_without_vetting().await;
+}

@@ -1,0 +1,113 @@
+//! Resources written by earlier releases keep their state, and upgrading writes nothing to the registry.
+//!
+//! Each fixture has the registry's writes, then the resources. `4642077.json` was recorded with the binary of
+//! commit 4642077, and the others with that of commit c4f5e0a on real servers.
+
+use kube::api::{Patch, PatchParams};
+use serde_json::{Value, json};
+use test_support::fake::{Fake, Flavour};
+use test_support::harness::until;
+
+use crate::fixture::judge::engine;
+use crate::fixture::orders::{V1, WITH_COUPON, WITH_CURRENCY_FIXED};
+use crate::fixture::stage::Stage;
+use crate::fixture::world::{TIMEOUT, World};
+
+#[rstest::rstest]
+#[case::from_4642077(Flavour::Confluent, include_str!("4642077.json"))]
+#[case::from_c4f5e0a_on_confluent(Flavour::Confluent, include_str!("c4f5e0a-confluent.json"))]
+#[case::from_c4f5e0a_on_karapace(Flavour::Karapace, include_str!("c4f5e0a-karapace.json"))]
+#[tokio::test]
+async fn an_upgrade_writes_nothing(#[case] flavour: Flavour, #[case] fixture: &str) {
+    let (world, fake) = (World::start("upgrade").await, Fake::start(flavour).await);
+    world.kill_operator().await;
+    let recorded: Value = serde_json::from_str(&fixture.replace("http://registry", &fake.url())).unwrap();
+    for write in recorded["writes"].as_array().unwrap() {
+        assert_eq!(fake.behind(write[0].as_str().unwrap(), write[1].as_str().unwrap(), write[2].clone()).status, 200);
+    }
+    let stage = Stage::bare(&world, "upgrade", &fake.url()).await;
+    let resources = recorded["resources"].as_array().unwrap();
+    for old in resources {
+        restore(&stage, old).await;
+    }
+
+    world.start_operator_again().await;
+
+    let checks = 3 * resources.iter().filter(|it| it["kind"] == "SchemaRegistry").count();
+    until("three drift checks", TIMEOUT, async || (fake.count("GET /config") > checks).then_some(()).ok_or("fewer"))
+        .await;
+    let log = fake.log();
+    assert_eq!(log.iter().find(|it| it.request.is_write()).map(|it| &it.request.path), None);
+    for old in resources {
+        let (kind, name) = names(old);
+        let now = stage.record.newest(kind, name).unwrap();
+        let is_read = log.iter().any(|it| it.request.subject() == old["status"]["subject"].as_str());
+        assert!(is_read, "{name} was reconciled");
+        // The old fingerprint stays where it is needed to verify an `override` block.
+        let applied = now.text("/status/lastApplied/fingerprint");
+        let may_stay = !old["spec"]["references"].is_null() && applied.starts_with("2:");
+        assert!(applied.is_empty() || applied.starts_with("3:") || may_stay, "not migrated: {now}");
+        assert_eq!(now.object["status"]["candidate"].is_null(), old["status"]["candidate"].is_null(), "{now}");
+        for field in ["/conditions/0/reason", "/latestVersion", "/id", "/lastApplied/version", "/compatibility/level"] {
+            assert_eq!(now.object["status"].pointer(field), old["status"].pointer(field), "{field} of {now}");
+        }
+    }
+    fake.judge(engine(flavour));
+    for old in resources.iter().filter(|it| it["status"]["conditions"][0]["reason"] == "Incompatible") {
+        use_the_old_override_block(&stage, old).await;
+    }
+    stage.end_without_vetting().await;
+}
+
+fn names(old: &Value) -> (&str, &str) {
+    (old["kind"].as_str().expect("a kind"), old["name"].as_str().expect("a name"))
+}
+
+/// Creates a recorded resource with its generation and status.
+async fn restore(stage: &Stage<'_>, old: &Value) {
+    let (kind, name) = names(old);
+    let mut resource = stage.resource(kind, name, old["spec"].clone());
+    for generation in 1..old["status"]["observedGeneration"].as_i64().expect("a generation") {
+        let mut earlier = resource.clone();
+        earlier["spec"][if kind == "Schema" { "schema" } else { "compatibilityGroup" }] = json!(generation.to_string());
+        stage.apply(&earlier).await;
+    }
+    stage.apply(&resource).await;
+    resource["status"] = old["status"].clone();
+    if let Some(uid) = resource["status"].get_mut("observedUid") {
+        *uid = json!(stage.api(kind).get(name).await.expect("it exists").metadata.uid);
+    }
+    let manager = PatchParams::apply("schema-registrar").force();
+    let stored = stage.api(kind).patch_status(name, &manager, &Patch::Apply(&resource)).await.expect("it is valid");
+    assert_eq!(stored.data, json!({"spec": old["spec"], "status": resource["status"]}), "{name} is stored whole");
+}
+
+/// Applies the override block that the old release offered. Release 0.1.0 offered none.
+async fn use_the_old_override_block(stage: &Stage<'_>, old: &Value) {
+    let messages = old["status"]["conditions"].as_array().into_iter().flatten().flat_map(|it| it["message"].as_str());
+    for (_, block) in messages.filter_map(|message| message.split_once("add to spec: ")) {
+        let block: Value = serde_saphyr::from_str(block).expect("YAML");
+        stage.patch("Schema", names(old).1, json!({"spec": block})).await;
+        assert_eq!(stage.until_version(names(old).1, 2).await.object["status"]["override"]["version"], 2);
+    }
+}
+
+#[tokio::test]
+async fn data_contracts_work_with_a_crd_that_lacks_declared_entries() {
+    let (world, fake) = (World::start("old-definitions").await, Fake::start(Flavour::Confluent).await);
+    let field = "/spec/versions/0/schema/openAPIV3Schema/properties/status/properties/declaredEntries";
+    let patch = format!("--patch={}", json!([{"op": "remove", "path": field}]));
+    world.server.kubectl(&["patch", "crd", "schemas.schemaregistrar.dev", "--type=json", &patch], "").await.ok();
+    let stage = Stage::bare(&world, "old-definitions", &fake.url()).await;
+    stage.connect(json!({})).await;
+    let (subject, tags) = (stage.subject("orders"), json!({"Order": ["PII"], "Order.id": ["KEY"]}));
+    stage.registry.post(&subject, json!({"schema": V1, "metadata": {"tags": tags}})).await.ok();
+
+    for (text, version) in [(V1, 1), (WITH_COUPON, 2), (WITH_CURRENCY_FIXED, 3)] {
+        stage.apply_schema("orders", text, json!({"metadata": {"tags": {"Order.id": ["KEY"]}}})).await;
+
+        assert!(stage.until_version("orders", version).await.object["status"]["declaredEntries"].is_null());
+        assert_eq!(stage.registry.version(&subject, version).await.unwrap()["metadata"]["tags"], tags);
+    }
+    stage.end_without_vetting().await;
+}

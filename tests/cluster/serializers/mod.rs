@@ -1,0 +1,85 @@
+//! Real confluent-kafka serializers, with auto.register.schemas=false, find what the operator registered in real Apicurio.
+//! Protobuf needs the client workaround in docs/guides/clients.md.
+
+use serde_json::{Value, json};
+use test_support::harness;
+use test_support::harness::workspace::{consumer, manifest, record};
+use test_support::harness::{ApiServer, Operator, Registry, Release, Scratch, Storage, chart, programs, tools};
+
+const ROOT: &str = env!("CARGO_MANIFEST_DIR");
+const REQUIREMENTS: &str = "tests/cluster/serializers/requirements.txt";
+
+/// The servers and the operator, with the example's registry resource. None without Python.
+async fn start(name: &str) -> Option<(ApiServer, Registry, Operator)> {
+    if programs::on_path("python3").is_none() {
+        programs::skip("python3 is not installed");
+        return None;
+    }
+    let server = ApiServer::start(name).await;
+    let registry = Registry::start(&format!("{name}-registry"), Release::V3_3_3, Storage::Memory).await;
+    chart::install(&server).await;
+    let operator = chart::start_operator(&server).await;
+    let connection = include_str!("../../../examples/registry.yaml").replace("http://localhost:8081", &registry.url());
+    server.kubectl(&["apply", "-f", "-"], &connection).await.ok();
+    Some((server, registry, operator))
+}
+
+/// Lints a script of this directory, and returns its path.
+async fn script(name: &str) -> String {
+    let script = format!("{ROOT}/tests/cluster/serializers/{name}");
+    let mut lint = harness::python::with(REQUIREMENTS);
+    lint.args(["-m", "ruff", "check", "--no-cache", "--line-length=120", "--target-version=py310", &script]);
+    tools::run("ruff", lint, "").await.ok();
+    script
+}
+
+#[tokio::test]
+async fn field_rename_loses_data_unless_a_blocking_consumer_prevents_it() {
+    let Some((server, registry, _operator)) = start("serializers-rename").await else { return };
+    registry.set_global_level("BACKWARD").await;
+    let script = script("produce_and_consume.py").await;
+    let (old, renamed) =
+        (record("Order", r#"id:string user_id:string="""#), record("Order", r#"id:string userId:string="""#));
+    let apply = async |text: String, resource: &str, condition: &str| {
+        server.kubectl(&["apply", "-f", "-"], &text).await.ok();
+        server.kubectl(&["wait", &format!("--for=condition={condition}"), "--timeout=90s", resource], "").await.ok();
+    };
+    // The record that a consumer with the schema `reader` receives from a producer of the latest version.
+    let received = async |topic: &str, reader: &str| {
+        let mut python = harness::python::with(REQUIREMENTS);
+        python.args([&script, &registry.url(), topic]);
+        tools::run("python3", python, reader).await.ok().parse::<Value>().unwrap()
+    };
+    for subject in ["unguarded-value", "guarded-value"] {
+        apply(manifest(subject, "", &old), &format!("rschema/{subject}"), "Ready").await;
+    }
+    let invoicing = |text: &str| consumer("invoicing", "guarded-value", "enforcement: Block", text);
+    apply(invoicing(&old), "rconsumer/invoicing", "Ready").await;
+
+    apply(manifest("unguarded-value", "", &renamed), "rschema/unguarded-value", "Ready").await;
+    apply(manifest("guarded-value", "", &renamed), "rschema/guarded-value", "Stalled").await;
+
+    assert_eq!(received("unguarded", &old).await, json!({"id": "id of version 2", "user_id": ""}));
+    assert_eq!(received("guarded", &old).await, json!({"id": "id of version 1", "user_id": "user_id of version 1"}));
+
+    let updated = renamed.replace(r#""name":"userId""#, r#""name":"userId","aliases":["user_id"]"#);
+    assert_eq!(received("guarded", &updated).await["userId"], "user_id of version 1");
+    apply(invoicing(&updated), "rschema/guarded-value", "Ready").await;
+    assert_eq!(received("guarded", &updated).await["userId"], "userId of version 2");
+}
+
+#[tokio::test]
+async fn the_example_of_each_format_round_trips_with_the_id_in_status() {
+    let Some((server, registry, _operator)) = start("serializers").await else { return };
+    let (script, scratch) = (script("round_trip.py").await, Scratch::new("serializers-python"));
+    for name in ["orders-value", "customers-value", "payments-value"] {
+        server.kubectl(&["apply", "-f", &format!("{ROOT}/examples/{name}.yaml")], "").await.ok();
+        let wait = ["wait", "--for=condition=Ready", "--timeout=90s", "--output=json", "rschema", name];
+        let resource = server.kubectl(&wait, "").await.ok();
+        let mut round_trip = harness::python::with(REQUIREMENTS);
+        round_trip.current_dir(scratch.path()).args([&script, &registry.url()]);
+        let id = tools::run("python3", round_trip, &resource).await.ok();
+        let resource: Value = serde_json::from_str(&resource).unwrap();
+        assert_eq!(id.trim(), resource["status"]["id"].to_string(), "{name}");
+    }
+}

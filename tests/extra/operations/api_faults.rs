@@ -1,0 +1,94 @@
+//! A proxy makes the API server fail in several ways.
+
+use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering};
+use std::time::Duration;
+
+use axum::body::Body;
+use axum::response::Response;
+use futures::{StreamExt, stream};
+use http_body_util::BodyExt;
+use serde_json::json;
+use test_support::harness::{self, Scratch, apiserver, chart, until};
+use tokio::sync::watch;
+
+use crate::operations::site::{Site, TIMEOUT};
+
+const HEALTHY: u16 = 200;
+/// The mode in which the proxy never answers. Connections that it affects never recover.
+const BLACK_HOLE: u16 = 0;
+
+/// A kubeconfig for a proxy that listens here.
+pub fn kubeconfig(scratch: &Scratch, listener: &tokio::net::TcpListener) -> std::path::PathBuf {
+    let server = format!("http://{}", listener.local_addr().expect("it is bound"));
+    let config = json!({
+        "clusters": [{"name": "a", "cluster": {"server": server}}],
+        "contexts": [{"name": "a", "context": {"cluster": "a"}}],
+        "current-context": "a",
+    });
+    scratch.write("kubeconfig", &config.to_string())
+}
+
+async fn forward(request: axum::extract::Request, client: kube::Client, mut mode: watch::Receiver<u16>) -> Response {
+    let code = *mode.borrow_and_update();
+    let status = json!({"kind": "Status", "apiVersion": "v1", "status": "Failure", "message": "injected", "reason": "Injected", "code": code});
+    match code {
+        BLACK_HOLE => std::future::pending().await,
+        410 if request.uri().to_string().contains("watch=true") => {
+            return Response::new(format!("{}\n", json!({"type": "ERROR", "object": status})).into());
+        }
+        HEALTHY | 410 => {}
+        _ => return Response::builder().status(code).body(status.to_string().into()).expect("a response"),
+    }
+    let (parts, body) = request.into_parts();
+    let body = axum::body::to_bytes(body, usize::MAX).await.unwrap_or_default();
+    let response = client.send(http::Request::from_parts(parts, body.into())).await.expect("the API server responds");
+    let later = mode.clone();
+    let hang =
+        stream::once(async move { stream::pending().take(usize::from(*later.borrow() == BLACK_HOLE)) }).flatten();
+    response.map(|body| {
+        Body::from_stream(body.into_data_stream().take_until(async move { mode.changed().await }).chain(hang))
+    })
+}
+
+#[rstest::rstest]
+#[case("gone", 410)]
+#[case("throttled", 429)]
+#[case("failing", 500)]
+#[case("unauthorized", 401)]
+#[case("silent", BLACK_HOLE)]
+#[tokio::test]
+async fn operator_recovers_from_api_server_faults_without_a_hot_loop(
+    #[case] name: &'static str,
+    #[case] fault: u16,
+    #[values(false, true)] elects: bool,
+) {
+    let site = Site::new(format!("{name}-{elects}").leak(), &[]).await;
+    let client = apiserver::client(&site.api.service_account(site.name, chart::NAME).await).await;
+    let ((mode, receiver), requests) = (watch::channel(HEALTHY), Arc::new(AtomicUsize::new(0)));
+    let (listener, counter) = (tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap(), requests.clone());
+    let scratch = Scratch::new(name);
+    let kubeconfig = kubeconfig(&scratch, &listener);
+    let routes = axum::Router::new().fallback(move |request| {
+        counter.fetch_add(1, Ordering::Relaxed);
+        forward(request, client, receiver)
+    });
+    tokio::spawn(axum::serve(listener, routes).into_future());
+    let mut operator = site.start_as(&kubeconfig, &["--leader-elect"][..usize::from(elects)]).await;
+    site.apply("a", "id:int").await;
+    site.until("a", "InSync").await;
+
+    mode.send_replace(fault);
+    site.apply("a", "id:int n:int=0").await;
+    requests.store(0, Ordering::Relaxed);
+    // The fault lasts longer than the lease.
+    tokio::time::sleep(Duration::from_secs(15)).await;
+    assert!(requests.load(Ordering::Relaxed) < 300, "{requests:?} requests in 15 s");
+    if fault == 401 {
+        let status = async || harness::http().get(operator.url() + "/readyz").send().await.unwrap().status();
+        until("/readyz to fail", TIMEOUT, async || (status().await == 503).then_some(()).ok_or("it succeeds")).await;
+    }
+    mode.send_replace(HEALTHY);
+    assert_eq!(site.until("a", "InSync").await["status"]["latestVersion"], 2);
+    operator.ready(TIMEOUT).await;
+}

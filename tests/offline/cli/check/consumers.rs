@@ -1,0 +1,162 @@
+//! `check` judges changes against the consumers in its input, and consumers against their subjects.
+
+use rstest::rstest;
+use serde_json::json;
+use test_support::harness::workspace::{Workspace, consumer, manifest};
+
+use crate::cli::repository::{CHECK, avro, committed, resource};
+
+const ORIGINAL: &str = r#"id:string user_id:string="" note:int=0"#;
+const RENAMED: &str = r#"id:string userId:string="" note:int=0"#;
+const READS_USER_ID: &str = r#"user_id:string="""#;
+const BLOCK: &str = r##"enforcement: Block, contact: "#team-billing""##;
+
+fn reader(spec: &str, fields: &str) -> String {
+    consumer("invoicing", "orders-value", spec, &avro(fields))
+}
+
+fn with_consumer(spec: &str) -> Workspace {
+    committed(&[("orders.yaml", &resource("orders-value", ORIGINAL)), ("invoicing.yaml", &reader(spec, READS_USER_ID))])
+}
+
+#[tokio::test]
+async fn a_rename_fails_for_a_blocking_consumer_and_names_it() {
+    let it = with_consumer(BLOCK);
+    it.write("orders.yaml", resource("orders-value", RENAMED));
+
+    let line = r#"error[BreaksConsumers]: consumer "default/invoicing" (#team-billing) reads field "user_id", which this version no longer writes; keep the field, or update that consumer first"#;
+    it.expect(CHECK, 1, line).await;
+    let report = it.report(CHECK).await;
+    let schema = report["resources"].as_array().unwrap().iter().find(|it| it["kind"] == "Schema").unwrap();
+    let broken = &schema["brokenConsumers"][0];
+    assert_eq!(
+        json!([schema["action"], broken["consumer"], broken["field"]]),
+        json!(["rejected", "default/invoicing", "user_id"])
+    );
+}
+
+#[tokio::test]
+async fn rename_is_only_a_warning_for_a_consumer_with_enforcement_warn() {
+    let it = with_consumer("");
+    it.write("orders.yaml", resource("orders-value", RENAMED));
+    it.expect(CHECK, 0, "warning[BreaksConsumer]").await;
+    it.expect(&format!("{CHECK} --fail-on BreaksConsumer"), 1, "warning[BreaksConsumer]").await;
+}
+
+#[rstest]
+#[case::an_added_field(r#"id:string user_id:string="" note:int=0 total:int=0"#)]
+#[case::a_removed_field_that_nobody_reads(r#"id:string user_id:string="""#)]
+#[tokio::test]
+async fn blocking_consumer_permits_changes_to_fields_that_it_does_not_read(#[case] fields: &str) {
+    let it = with_consumer(BLOCK);
+    it.write("orders.yaml", resource("orders-value", fields));
+    assert!(!it.expect(CHECK, 0, "1 changed").await.contains("Consumer"));
+}
+
+#[rstest]
+#[case::updated(Some(r#"userId:string="""#))]
+#[case::deleted(None)]
+#[tokio::test]
+async fn rename_passes_if_the_same_change_updates_or_deletes_the_consumer(#[case] fields: Option<&str>) {
+    let it = with_consumer(BLOCK);
+    it.write("orders.yaml", resource("orders-value", RENAMED));
+    match fields {
+        Some(fields) => it.write("invoicing.yaml", reader(BLOCK, fields)),
+        None => it.remove("invoicing.yaml"),
+    }
+    assert!(!it.expect(CHECK, 0, "BACKWARD compatible").await.contains("BreaksConsumer"));
+}
+
+#[tokio::test]
+async fn offered_override_bypasses_a_blocking_consumer() {
+    let it = with_consumer(BLOCK);
+    it.write("orders.yaml", resource("orders-value", RENAMED));
+    let output = it.expect(CHECK, 1, "to register it anyway").await;
+    let offer = output.lines().map(str::trim).find(|it| it.starts_with("override:")).unwrap();
+
+    it.write("orders.yaml", manifest("orders-value", offer, &avro(RENAMED)));
+
+    it.expect(CHECK, 0, "it breaks a blocking consumer, which spec.override permits").await;
+}
+
+#[tokio::test]
+async fn a_plain_schema_file_is_judged_against_the_consumers_of_its_subject() {
+    let it = committed(&[("orders-value.avsc", &avro(ORIGINAL)), ("invoicing.yaml", &reader(BLOCK, READS_USER_ID))]);
+    it.write("orders-value.avsc", avro(RENAMED));
+    it.expect(CHECK, 1, "error[BreaksConsumers]").await;
+}
+
+#[rstest]
+#[case::another_subject(consumer("invoicing", "refunds-value", BLOCK, &avro(READS_USER_ID)), "")]
+#[case::invalid_text(consumer("invoicing", "orders-value", BLOCK, "{"), "warning[ConsumerNotChecked]")]
+#[case::another_format(
+    consumer("invoicing", "orders-value", "enforcement: Block, schemaType: JSON", "{}"),
+    "SchemaTypeMismatch"
+)]
+#[tokio::test]
+async fn rename_is_not_blocked_by_an_unrelated_or_invalid_consumer(#[case] declared: String, #[case] part: &str) {
+    let it = committed(&[("orders.yaml", &resource("orders-value", ORIGINAL)), ("invoicing.yaml", &declared)]);
+    it.write("orders.yaml", resource("orders-value", RENAMED));
+    it.expect(CHECK, 0, part).await;
+}
+
+#[tokio::test]
+async fn a_consumer_whose_version_is_not_known_offline_stops_only_a_change_that_could_break_it() {
+    let declared = consumer("invoicing", "orders-value", "enforcement: Block, version: 1", "");
+    let it = committed(&[("orders.yaml", &resource("orders-value", ORIGINAL)), ("invoicing.yaml", &declared)]);
+    it.write("orders.yaml", resource("orders-value", &format!("{ORIGINAL} total:int=0")));
+    it.expect(CHECK, 0, "warning[ConsumerNotChecked]").await;
+    it.write("orders.yaml", resource("orders-value", RENAMED));
+    it.expect(CHECK, 2, "only the registry has its version 1; add --registry").await;
+}
+
+#[rstest]
+#[case::a_field_without_a_default(
+    reader("", "currency:string"),
+    1,
+    r#"error[Unreadable]: this consumer reads field "currency""#
+)]
+#[case::a_field_with_a_default(reader("", r#"currency:string="""#), 0, "warning[FieldNotWritten]")]
+#[case::older_versions(reader("oldestVersion: 1", "id:string"), 0, "are not all known; add --registry")]
+#[case::invalid_text(consumer("invoicing", "orders-value", "", "{"), 1, "error[InvalidSchema]")]
+#[case::a_schema_and_a_version(reader("version: 1", "id:string"), 1, "exactly one of schema, schemaFrom and version")]
+#[case::an_unknown_enforcement(reader("enforcement: Deny", "id:string"), 1, "Block")]
+#[tokio::test]
+async fn an_edited_consumer_is_checked_against_its_subject(
+    #[case] edited: String,
+    #[case] code: i32,
+    #[case] part: &str,
+) {
+    let it = with_consumer("");
+    it.write("invoicing.yaml", edited);
+    it.expect(CHECK, code, part).await;
+}
+
+#[tokio::test]
+async fn a_consumer_that_was_already_unreadable_does_not_fail_another_change() {
+    let it = committed(&[
+        ("orders.yaml", &resource("orders-value", ORIGINAL)),
+        ("invoicing.yaml", &reader(BLOCK, "currency:string")),
+    ]);
+    it.write("orders.yaml", resource("orders-value", RENAMED));
+    it.expect(CHECK, 0, "warning[ConsumerNotReady]").await;
+}
+
+#[tokio::test]
+async fn a_consumer_can_take_its_text_from_a_config_map_generator() {
+    let source = "enforcement: Block, schemaFrom: {configMapKeyRef: {name: reader, key: reader.avsc}}";
+    let it = committed(&[
+        ("orders.yaml", &resource("orders-value", ORIGINAL)),
+        ("invoicing.yaml", &consumer("invoicing", "orders-value", source, "")),
+        ("reader.avsc", &avro(READS_USER_ID)),
+        (
+            "kustomization.yaml",
+            "resources: [orders.yaml, invoicing.yaml]\nconfigMapGenerator: [{name: reader, files: [reader.avsc]}]\n",
+        ),
+    ]);
+    it.write("orders.yaml", resource("orders-value", RENAMED));
+    it.expect(CHECK, 1, "error[BreaksConsumers]").await;
+    // A reader's schema has no level, so any edit of it is allowed.
+    it.write("reader.avsc", avro("id:string"));
+    it.expect(CHECK, 0, "BACKWARD compatible").await;
+}

@@ -1,0 +1,51 @@
+//! `check` warns when Flux's `force` could run a deletion policy.
+
+use rstest::rstest;
+use test_support::harness::workspace::manifest;
+
+use crate::cli::repository::{CHECK, GOOD, avro, committed};
+
+const FLUX: &str = "kustomize.toolkit.fluxcd.io/v1";
+const LABEL: &str = "labels: {kustomize.toolkit.fluxcd.io/force: enabled}";
+const WARNING: &str = "a.yaml:5:3: warning[ForcedDeletion]";
+
+fn kustomization(version: &str, spec: &str) -> String {
+    format!("{{apiVersion: {version}, kind: Kustomization, metadata: {{name: apps}}, spec: {{{spec}}}}}")
+}
+
+#[rstest]
+#[case::hard_delete(FLUX, "force: true", "HardDelete", true)]
+#[case::soft_delete(FLUX, "force: true", "SoftDelete", true)]
+#[case::older_api("kustomize.toolkit.fluxcd.io/v1beta2", "force: true", "HardDelete", true)]
+#[case::common_metadata(FLUX, &format!("commonMetadata: {{{LABEL}}}"), "HardDelete", true)]
+#[case::retain(FLUX, "force: true", "Retain", false)]
+#[case::force_disabled(FLUX, "force: false", "HardDelete", false)]
+#[case::not_flux("kustomize.config.k8s.io/v1beta1", "force: true", "HardDelete", false)]
+#[tokio::test]
+async fn a_deletion_policy_under_a_forcing_kustomization_is_a_warning(
+    #[case] version: &str,
+    #[case] spec: &str,
+    #[case] policy: &str,
+    #[case] warns: bool,
+) {
+    let schema = manifest("a", &format!("deletionPolicy: {policy}"), &avro(GOOD));
+    let it = committed(&[("a.yaml", &schema), ("clusters/apps.yaml", &kustomization(version, spec))]);
+    for command in ["check", CHECK] {
+        let output = it.expect(command, 0, "1 resource").await;
+        assert_eq!(output.contains(WARNING), warns, "{output}");
+        assert_eq!(output.contains("Kustomization \"apps\" in clusters/apps.yaml enables force"), warns, "{output}");
+    }
+}
+
+#[rstest]
+#[case::label(LABEL, true)]
+#[case::annotation_in_any_case("annotations: {kustomize.toolkit.fluxcd.io/force: Enabled}", true)]
+#[case::disabled("annotations: {kustomize.toolkit.fluxcd.io/force: disabled}", false)]
+#[tokio::test]
+async fn a_deletion_policy_beside_the_force_key_is_a_warning(#[case] metadata: &str, #[case] warns: bool) {
+    let config = format!(
+        "apiVersion: schemaregistrar.dev/v1alpha1\nkind: SubjectConfig\nmetadata: {{name: a, {metadata}}}\nspec:\n  deletionPolicy: Reset\n  compatibility: FULL\n"
+    );
+    let output = committed(&[("a.yaml", &config)]).expect("check", 0, "").await;
+    assert_eq!(output.contains(WARNING), warns, "{output}");
+}

@@ -1,0 +1,50 @@
+//! Plain schema files: `generate`, `check` and `compare -I`.
+
+use test_support::harness::workspace::{Workspace, record};
+
+#[tokio::test]
+async fn references_are_derived_and_only_generated_files_are_replaced() {
+    let it = Workspace::new();
+    it.write(
+        "registrar.yaml",
+        "include: [s]\noutput: out\nrules: [{files: 'order*', subject: '{stem}-value', compatibility: FULL}]",
+    );
+    it.write("s/money.avsc", record("shop.Money", "units:long"));
+    it.write("s/order.avsc", record("shop.Order", "total:Money"));
+    it.write("s/j/a.json", r#"{"type": "object", "properties": {"b": {"$ref": "b.json"}}}"#);
+    it.write("s/j/b.json", r#"{"type": "string"}"#);
+    it.write("out/own.yaml", "kind: Pod");
+    it.expect("generate --check", 1, "out/order-value.yaml: out of date").await;
+    it.expect("generate", 0, "up to date: 4").await;
+    it.expect("generate --check", 0, "").await;
+    assert!(
+        ["name: shop.Money", "compatibility: FULL", "schema: |"]
+            .iter()
+            .all(|part| it.read("out/order-value.yaml").contains(part))
+    );
+    it.expect("check out", 0, "4 valid").await;
+    it.commit();
+
+    it.write("old.avsc", it.read("s/order.avsc"));
+    it.expect("compare old.avsc s/order.avsc", 2, "Money").await;
+    it.expect("compare -I s old.avsc s/order.avsc", 0, "Compatible").await;
+    it.write("s/money.avsc", record("shop.Money", "units:string"));
+    assert!(it.expect("check --against-git HEAD", 1, "2 rejected").await.contains("s/money.avsc:2:"));
+
+    it.git("rm --quiet -r s/j");
+    assert_eq!(it.expect("generate", 0, "").await.matches("removed").count(), 2);
+    it.write("out/order-value.yaml", "mine");
+    it.expect("generate", 2, "was not generated").await;
+    assert_eq!((&*it.read("out/own.yaml"), &*it.read("out/order-value.yaml")), ("kind: Pod", "mine"));
+}
+
+#[tokio::test]
+async fn example_project_generates_its_resources() {
+    Workspace::new()
+        .expect(
+            &format!("generate --config {}/examples/generate/registrar.yaml", test_support::ROOT),
+            0,
+            "name: shop/money.proto",
+        )
+        .await;
+}

@@ -1,0 +1,95 @@
+//! `init` writes a project file with which `check` and `generate` work.
+
+use rstest::rstest;
+use serde_json::{Value, json};
+use test_support::harness::workspace::{Workspace, record};
+
+use crate::cli::repository::{CHECK, GOOD, avro, committed, json_schema};
+
+const MONEY: &str = "syntax = \"proto3\"; package shop; message Money { int64 units = 1; }";
+const ORDER: &str =
+    "syntax = \"proto3\"; package shop; import \"shop/money.proto\"; message Order { Money total = 1; }";
+
+async fn subjects(it: &Workspace, path: &str) -> Value {
+    let report = it.report(&format!("check {path}")).await;
+    report["resources"].as_array().expect("a list").iter().map(|it| it["subject"].clone()).collect()
+}
+
+#[rstest]
+#[case::maven(&[
+    ("a/pom.xml", "<subjects>\n<orders-value>${project.basedir}/src/main/avro/Order.avsc</orders-value></subjects>"),
+    ("a/src/main/avro/Order.avsc", &*avro("total:Money")),
+    ("b/src/main/avro/Money.avsc", &record("Money", GOOD)),
+    ("b/src/test/avro/Invalid.avsc", "{"),
+], &["orders-value", "Money.avsc"])]
+#[case::gradle(&[
+    ("build.gradle.kts", "register { subject(\"orders-value\", \"src/main/proto/shop/order.proto\", \"PROTOBUF\") }"),
+    ("src/main/proto/shop/money.proto", MONEY),
+    ("src/main/proto/shop/order.proto", ORDER),
+], &["shop/money.proto", "orders-value"])]
+#[case::buf(&[
+    ("buf.yaml", "version: v2\nmodules: [{path: api, excludes: [api/old]}]"),
+    ("api/old/invalid.proto", "message"),
+    ("api/shop/money.proto", MONEY),
+    ("api/shop/order.proto", ORDER),
+], &["shop/money.proto", "shop/order.proto"])]
+#[case::folders(&[
+    ("contracts/events/a/x: \"y\".json", &*json_schema("string")),
+    ("contracts/events/b/1-0-0", &*json_schema("string")),
+    ("protos/shop/money.proto", MONEY),
+], &["a/x: \"y\".json", "b/1-0-0", "shop/money.proto"])]
+#[case::one_name_in_two_modules(&[
+    ("a/src/main/avro/Event.avsc", &*record("A", GOOD)),
+    ("b/src/main/avro/Event.avsc", &*record("B", GOOD)),
+], &["Event.avsc", "b/src/main/avro/Event.avsc"])]
+#[tokio::test]
+async fn init_infers_the_subjects_for_each_repository_layout(
+    #[case] files: &[(&str, &str)],
+    #[case] expected: &[&str],
+) {
+    let it = committed(files);
+    it.expect("init", 0, "schema-registrar generate").await;
+    assert_eq!(subjects(&it, ".").await, json!(expected));
+    it.expect("generate", 0, &format!("up to date: {}", expected.len())).await;
+    it.expect(&format!("{CHECK} --fail-on advice"), 0, "").await;
+}
+
+#[tokio::test]
+async fn after_init_a_subject_does_not_depend_on_the_path_argument_or_the_directory() {
+    let it = committed(&[("schemas/Order.avsc", &avro(GOOD))]);
+    it.expect("init", 0, "").await;
+    it.remove("schemas/Order.avsc");
+    it.write("schemas/shop/Order.avsc", avro(GOOD));
+    for path in [".", "schemas", "schemas/shop"] {
+        assert_eq!(subjects(&it, path).await, json!(["Order.avsc"]));
+    }
+}
+
+#[tokio::test]
+async fn an_existing_project_file_is_never_overwritten() {
+    let it = committed(&[("registrar.yaml", "# mine"), ("a.avsc", &avro(GOOD))]);
+    it.expect("init", 2, "exists already").await;
+    assert_eq!(it.read("registrar.yaml"), "# mine");
+}
+
+#[tokio::test]
+async fn init_keeps_copies_of_a_schema_and_excludes_build_output() {
+    let text = avro(GOOD);
+    let names =
+        ["app/src/main/avro", "model/src/main/avro", "model/build/resources"].map(|it| format!("{it}/Order.avsc"));
+    let it = committed(&[("model/build.gradle", ""), (&names[0], &text), (&names[1], &text), (&names[2], &text)]);
+    it.expect("init", 0, "model/build: left out, because it is build output").await;
+    assert_eq!(subjects(&it, ".").await, json!(["Order.avsc", names[1]]));
+}
+
+#[tokio::test]
+async fn init_keeps_the_subjects_and_directory_of_existing_resources() {
+    let it = committed(&[("s/x/Money.avsc", &record("Money", GOOD))]);
+    it.expect("generate . -d deploy", 0, "").await;
+    it.write("s/x/a-value.avsc", avro(GOOD));
+    it.write("a.yaml", crate::cli::repository::resource("a-value", GOOD));
+    it.commit();
+    it.expect("init", 0, "s/x/a-value.avsc: left out, because a Schema resource already declares it").await;
+    it.expect("generate --check", 0, "up to date: 1").await;
+    it.expect(&format!("{CHECK} --fail-on advice"), 0, "2 unchanged").await;
+}

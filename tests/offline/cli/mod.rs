@@ -1,0 +1,11 @@
+//! The command line, run as a program. These tests need no tool other than git.
+
+mod repository;
+
+mod action;
+mod check;
+mod compare;
+mod export;
+mod generate;
+mod init;
+mod usage;

@@ -1,0 +1,205 @@
+//! Textbook compatibility tables, and the guarantees of each level.
+
+use std::path::Path;
+
+use rstest::rstest;
+use schema_registrar::api::{Level, SchemaType};
+use schema_registrar::compat::advice::{Change, of_change};
+use schema_registrar::compat::engine;
+use schema_registrar::compat::history::{Answer, Judgement, Past, judge_candidate};
+use schema_registrar::compat::levels::{Direction, UpgradeOrder, compared, directions};
+use schema_registrar::compat::{CONFLUENT_8_3, Policy};
+use schema_registrar::schema::{Reading, Version};
+
+use Answer::{Compatible as Passes, Incompatible as Refused};
+use test_support::tables::{order, rows};
+
+fn judge(schema_type: SchemaType, old: &[&str], new: &str) -> Judgement {
+    let read = |text: &str, reading| engine::read(schema_type, text, &[], reading, &CONFLUENT_8_3);
+    let past = |(number, text): (i64, &&str)| Past { version: version(number), schema: read(text, Reading::Stored) };
+    let history: Vec<Past> = (1..).zip(old).map(past).collect();
+    judge_candidate(&read(new, Reading::New), &history, Level::Full, &CONFLUENT_8_3, Policy::Strict)
+}
+
+fn version(number: i64) -> Version {
+    Version::new(number).expect("versions count from 1")
+}
+
+fn under(judgement: &Judgement, level: Level) -> Answer {
+    let at = Level::ALL.iter().position(|one| *one == level).expect("every level is there");
+    judgement.levels[at]
+}
+
+/// Returns the verdicts under BACKWARD, FORWARD and FULL.
+fn answers(schema_type: SchemaType, old: &str, new: &str) -> [Answer; 3] {
+    let judgement = judge(schema_type, &[old], new);
+    [Level::Backward, Level::Forward, Level::Full].map(|level| under(&judgement, level))
+}
+
+/// The upgrade order for an Avro change.
+fn upgraded_first(old: &str, new: &str) -> Option<UpgradeOrder> {
+    let read = |text| engine::read(SchemaType::Avro, text, &[], Reading::Stored, &CONFLUENT_8_3).expect("it is Avro");
+    let change = Change {
+        old: &read(old),
+        new: &read(new),
+        old_name: "version 1",
+        level: Level::None,
+        profile: &CONFLUENT_8_3,
+        policy: Policy::Strict,
+        is_key: false,
+    };
+    of_change(&change).order
+}
+
+#[test]
+fn documented_changes_get_their_documented_verdicts() {
+    let answer = |passes: bool| if passes { Passes } else { Refused };
+    let wrong: Vec<String> = rows()
+        .iter()
+        .filter_map(|row| {
+            let schema_type: SchemaType = serde_json::from_value(row.schema_type.into()).expect("a schema type");
+            let (found, expected) = (answers(schema_type, &row.old, &row.new), row.passes.map(answer));
+            (found != expected).then(|| format!("{}: {found:?}, and the table says {expected:?}", row.name))
+        })
+        .collect();
+    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+}
+
+/// The docs page matches the tables. UPDATE_README=1 regenerates it.
+#[test]
+fn docs_page_of_compatible_changes_is_up_to_date() {
+    let page = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/reference/what-passes.md");
+    if std::env::var_os("UPDATE_README").is_some() {
+        std::fs::write(&page, as_page()).expect("the page can be written");
+    }
+    let written = std::fs::read_to_string(&page).expect("the page is there");
+    assert!(
+        written == as_page(),
+        "docs/reference/what-passes.md is not what the tables say; UPDATE_README=1 writes it anew"
+    );
+}
+
+const OPENING: &str = "\
+# What passes
+
+Common changes, and whether a registry accepts them under BACKWARD (new readers read old data), FORWARD (old readers read
+new data) and FULL (both). Each row is tested against the engine and on a real registry. Some contradict common tutorials:
+a new namespace is compatible, a new record name needs an alias, `string` and `bytes` are compatible both ways, Protobuf's
+integer encodings do not mix, and an open JSON model cannot be extended freely.
+
+`schema-registrar compare OLD NEW` checks and explains your own change.
+";
+
+fn as_page() -> String {
+    let mut page = OPENING.to_owned();
+    for (schema_type, title) in [("AVRO", "Avro"), ("PROTOBUF", "Protobuf"), ("JSON", "JSON Schema")] {
+        page += &format!(
+            "\n## {title}\n\n| change | BACKWARD | FORWARD | FULL | before | after |\n|---|---|---|---|---|---|\n"
+        );
+        for row in rows().iter().filter(|row| row.schema_type == schema_type) {
+            let [backward, forward, full] = row.passes.map(|passes| if passes { "yes" } else { "no" });
+            let (name, old, new) = (row.name.replace('-', " "), shown(&row.old), shown(&row.new));
+            page += &format!("| {name} | {backward} | {forward} | {full} | `{old}` | `{new}` |\n");
+        }
+    }
+    page
+}
+
+/// Strips the format's boilerplate.
+fn shown(text: &str) -> String {
+    text.replace("syntax = \"proto3\"; ", "").replace("\"$schema\":\"http://json-schema.org/draft-07/schema#\",", "")
+}
+
+/// Columns: the level, the directions that it checks, and which of three live versions it compares with.
+#[rstest]
+#[case(Level::Backward, &[Direction::Backward], &[3])]
+#[case(Level::BackwardTransitive, &[Direction::Backward], &[3, 2, 1])]
+#[case(Level::Forward, &[Direction::Forward], &[3])]
+#[case(Level::ForwardTransitive, &[Direction::Forward], &[3, 2, 1])]
+#[case(Level::Full, &[Direction::Forward, Direction::Backward], &[3])]
+#[case(Level::FullTransitive, &[Direction::Forward, Direction::Backward], &[3, 2, 1])]
+#[case(Level::None, &[], &[])]
+fn each_level_checks_its_documented_directions_and_versions(
+    #[case] level: Level,
+    #[case] who_reads: &[Direction],
+    #[case] with: &[i64],
+) {
+    assert_eq!(directions(level), who_reads);
+    let with: Vec<Version> = with.iter().map(|number| version(*number)).collect();
+    assert_eq!(compared(level, &[version(1), version(2), version(3)]), with);
+}
+
+/// The upgrade order of changes that pass only one level.
+#[rstest]
+#[case::backward("id: string", [Passes, Refused, Refused], UpgradeOrder::ConsumersFirst)]
+#[case::forward("id: string; amount: double; note: string", [Refused, Passes, Refused], UpgradeOrder::ProducersFirst)]
+#[case::full(r#"id: string; amount: double; note: string = """#, [Passes, Passes, Passes], UpgradeOrder::AnyOrder)]
+#[case::none("id: string; amount: string", [Refused, Refused, Refused], UpgradeOrder::Coordinated)]
+fn upgrade_order_matches_the_levels_that_accept_the_change(
+    #[case] new: &str,
+    #[case] expected: [Answer; 3],
+    #[case] first: UpgradeOrder,
+) {
+    let (old, new) = (order("id: string; amount: double"), order(new));
+    let judgement = judge(SchemaType::Avro, &[&old], &new);
+    assert_eq!([Level::Backward, Level::Forward, Level::Full].map(|level| under(&judgement, level)), expected);
+    assert_eq!(under(&judgement, Level::None), Passes);
+    assert_eq!(upgraded_first(&old, &new), Some(first));
+}
+
+#[test]
+fn backward_compatible_steps_can_fail_backward_transitive() {
+    let versions = [order("a: int"), order("a: int; b: int = 0")];
+    let judgement = judge(SchemaType::Avro, &versions.each_ref().map(String::as_str), &order("a: int; b: int"));
+    assert_eq!(under(&judgement, Level::Backward), Passes);
+    assert_eq!(under(&judgement, Level::BackwardTransitive), Refused);
+    let step = judge(SchemaType::Avro, &[&versions[0]], &versions[1]);
+    assert_eq!(under(&step, Level::Backward), Passes);
+}
+
+const NOTHING: [Answer; 3] = [Refused, Refused, Refused];
+const BOTH: [Answer; 3] = [Passes, Passes, Passes];
+/// Scalars are interchangeable only if they have the same wire encoding.
+#[test]
+fn protobuf_scalars_are_interchangeable_only_within_their_group() {
+    let groups: &[&[&str]] = &[
+        &["int32", "int64", "uint32", "uint64", "bool", "E"],
+        &["sint32", "sint64"],
+        &["fixed32", "sfixed32"],
+        &["fixed64", "sfixed64"],
+        &["string", "bytes"],
+        &["float"],
+        &["double"],
+    ];
+    let text = |kind: &str| format!("syntax = 'proto3'; enum E {{ X = 0; }} message M {{ {kind} a = 1; }}");
+    for (from, old_group) in groups.iter().enumerate() {
+        for (to, new_group) in groups.iter().enumerate() {
+            for (old, new) in old_group.iter().flat_map(|old| new_group.iter().map(move |new| (old, new))) {
+                let expected = if from == to { BOTH } else { NOTHING };
+                assert_eq!(answers(SchemaType::Protobuf, &text(old), &text(new)), expected, "{old} to {new}");
+            }
+        }
+    }
+}
+
+/// Kafka Streams reads old state with new code. FULL guarantees that; FORWARD and NONE do not.
+#[rstest]
+#[case(Level::Backward, true)]
+#[case(Level::BackwardTransitive, true)]
+#[case(Level::Full, true)]
+#[case(Level::FullTransitive, true)]
+#[case(Level::Forward, false)]
+#[case(Level::ForwardTransitive, false)]
+#[case(Level::None, false)]
+fn only_backward_and_full_levels_are_safe_for_kafka_streams(#[case] level: Level, #[case] is_safe: bool) {
+    assert_eq!(directions(level).contains(&Direction::Backward), is_safe);
+}
+
+/// A change accepted under NONE may break both directions, so all clients must upgrade together.
+#[test]
+fn level_none_accepts_a_change_that_breaks_both_directions() {
+    let (old, new) = (order("a: int"), order("b: string"));
+    let judgement = judge(SchemaType::Avro, &[&old], &new);
+    assert_eq!((under(&judgement, Level::None), under(&judgement, Level::Full)), (Passes, Refused));
+    assert_eq!(upgraded_first(&old, &new), Some(UpgradeOrder::Coordinated));
+}

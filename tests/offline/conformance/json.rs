@@ -1,0 +1,150 @@
+//! JSON Schema: verdicts, differences and their order, at both releases, STRICT and LENIENT.
+
+use std::collections::{BTreeSet, HashSet};
+
+use schema_registrar::compat::effort::Effort;
+use schema_registrar::compat::json::{Compared, compare};
+use schema_registrar::compat::{CONFLUENT_8_3, CONFLUENT_NEXT, Failure, JsonRules, Policy};
+use schema_registrar::schema::json::{ParseError, Schema, parse};
+use schema_registrar::schema::{Reading, Reference};
+use serde_json::Value;
+
+use crate::conformance::vectors::{Case, Recorded, pairs};
+
+/// The exact deviations on mutually recursive 2020-12 schemas, one case per line. The registry's translation duplicates
+/// some subschemas by an unknown rule, so its checker detects the cycle one level earlier or later than ours.
+const DEVIATIONS: &str = include_str!("slice/json-deviations.txt");
+
+#[test]
+fn json_schema_verdicts_match_confluent() {
+    let (cases, which) = pairs("JSON");
+    let mut misses = Vec::new();
+    let harmless = harmless_rules(&cases);
+    let (mut checked, mut unsettled, mut differ, mut known) = (0, 0, 0, 0);
+    for case in &cases {
+        for (release, profile) in [("8.3.1", CONFLUENT_8_3), ("head", CONFLUENT_NEXT)] {
+            let answer = case.verdicts.get(release).expect("both releases judged");
+            let rules = profile.json.expect("it judges JSON Schema");
+            checked += 1;
+            let mut tally = Tally::default();
+            judge(case, answer, &rules, &harmless, &mut tally);
+            unsettled += usize::from(tally.is_unsettled);
+            differ += usize::from(tally.differs);
+            let prefix = format!("{} {release}: ", case.id);
+            let expected = DEVIATIONS.lines().find_map(|line| line.strip_prefix(&prefix));
+            let actual = tally.wrong.join("; ");
+            if actual == expected.unwrap_or_default() {
+                known += usize::from(expected.is_some());
+            } else {
+                misses.push(prefix + &actual);
+            }
+        }
+    }
+    let agreed = checked - misses.len() - known;
+    println!("JSON Schema: {} pairs at 2 releases, {agreed} of {checked} agree; {which}", cases.len());
+    println!("{known} are known not to be reproduced");
+    println!(
+        "in {unsettled} the list hangs on how branches were matched: {differ} of them list other harmless differences"
+    );
+    assert!(checked > 0, "there are no cases");
+    assert!(misses.is_empty(), "{} disagree:\n{}", misses.len(), misses.join("\n"));
+}
+
+#[derive(Default)]
+struct Tally {
+    wrong: Vec<String>,
+    is_unsettled: bool,
+    /// Whether the findings differ from the recording in a case where the registry's branch matching is
+    /// nondeterministic.
+    differs: bool,
+}
+
+/// Rules that the registry lists for changes that it accepts.
+fn harmless_rules(cases: &[Case]) -> HashSet<&str> {
+    let listed = cases.iter().flat_map(|case| case.verdicts.values()).flat_map(|answer| {
+        let accepted = |verdict: &Value, list| if verdict == &Value::Bool(true) { Option::as_ref(list) } else { None };
+        [accepted(&answer.backward, &answer.backward_diffs), accepted(&answer.forward, &answer.forward_diffs)]
+    });
+    listed.flatten().flatten().map(|line| rule(line)).collect()
+}
+
+fn judge(case: &Case, answer: &Recorded, rules: &JsonRules, harmless: &HashSet<&str>, tally: &mut Tally) {
+    let (old, new) = match (read(case, true), read(case, false)) {
+        (Ok(old), Ok(new)) => (old, new),
+        (old, new) => {
+            let errors: Vec<ParseError> = [old.err(), new.err()].into_iter().flatten().collect();
+            if !errors.iter().all(ParseError::is_refusal) || !answer.errors.to_string().contains("parse-") {
+                tally.wrong.push(format!("cannot be read: {errors:?}, said {}", answer.errors));
+            }
+            return;
+        }
+    };
+    let none = Vec::new();
+    let backward = answer.backward_diffs.as_ref().unwrap_or(&none);
+    let forward = answer.forward_diffs.as_ref().unwrap_or(&none);
+    for (direction, reader, writer, verdict, lenient, list) in [
+        ("backward", &new, &old, &answer.backward, &answer.backward_lenient, backward),
+        ("forward", &old, &new, &answer.forward, &answer.forward_lenient, forward),
+    ] {
+        let ours = compare(reader, writer, rules, Policy::Strict, &mut Effort::default());
+        if &verdict_of(&ours) != verdict {
+            tally.wrong.push(format!("{direction} {} instead of {verdict}", verdict_of(&ours)));
+        }
+        let ours_lenient = compare(reader, writer, rules, Policy::Lenient, &mut Effort::default());
+        if &verdict_of(&ours_lenient) != lenient {
+            tally.wrong.push(format!("{direction} LENIENT {} instead of {lenient}", verdict_of(&ours_lenient)));
+        }
+        let Ok(ours) = ours else { continue };
+        tally.is_unsettled |= ours.is_unsettled;
+        let listed: Vec<String> = ours.differences.iter().map(|d| format!("{} {}", d.rule, d.path)).collect();
+        if ours.is_unsettled || answer.diff_paths_unstable {
+            // Compare only rules if the paths are non-deterministic.
+            let reported = |line: &str| if answer.diff_paths_unstable { rule(line) } else { line }.to_owned();
+            let breaking = |list: &[String]| {
+                let mut all: Vec<String> =
+                    list.iter().filter(|line| !harmless.contains(rule(line))).map(|line| reported(line)).collect();
+                all.sort();
+                if answer.diff_paths_unstable {
+                    all.dedup();
+                }
+                all
+            };
+            let agrees = breaking(&listed) == breaking(list);
+            tally.differs |= &listed != list;
+            if !agrees {
+                tally.wrong.push(format!("{direction} what breaks of {listed:?} instead of {list:?}"));
+            }
+            continue;
+        }
+        if &listed != list {
+            tally.wrong.push(format!("{direction} {listed:?} instead of {list:?}"));
+        }
+        let types: BTreeSet<&str> = listed.iter().map(|line| rule(line)).collect();
+        let said_types: BTreeSet<&str> = answer.types.iter().flatten().map(String::as_str).collect();
+        if direction == "backward" && types != said_types {
+            tally.wrong.push(format!("types {types:?} instead of {said_types:?}"));
+        }
+    }
+}
+
+fn rule(line: &str) -> &str {
+    line.split(' ').next().unwrap_or_default()
+}
+
+fn read(case: &Case, old: bool) -> Result<Schema, ParseError> {
+    let (text, references, reading) = match old {
+        true => (&case.old, &case.old_references, Reading::Stored),
+        false => (&case.new, &case.new_references, Reading::New),
+    };
+    let references: Vec<Reference> =
+        references.iter().map(|reference| Reference { name: &reference.name, text: &reference.schema }).collect();
+    parse(text, &references, reading)
+}
+
+fn verdict_of(compared: &Result<Compared, Failure>) -> Value {
+    match compared {
+        Ok(compared) => Value::Bool(!compared.differences.iter().any(|difference| difference.breaks)),
+        Err(Failure::RegistryError(_)) => Value::String("error".to_owned()),
+        Err(Failure::Unsupported(why)) => Value::String(format!("unsupported: {why}")),
+    }
+}

@@ -1,0 +1,15 @@
+//! The engine's verdicts match those recorded from real registries.
+//!
+//! The repository contains a subset of the cases. Set CONFORMANCE_VECTORS to a directory to run the full set. Each test
+//! prints its case count.
+
+mod avro;
+mod bug_reports;
+mod documented_changes;
+mod histories;
+mod json;
+mod karapace_apicurio;
+mod protobuf;
+mod source_locations;
+mod subject_model;
+pub mod vectors;

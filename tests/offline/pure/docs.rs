@@ -1,0 +1,188 @@
+//! The manual matches the code: fields, reasons, annotations, flags, metrics and example manifests.
+
+use std::collections::BTreeSet;
+use std::fs;
+use std::path::Path;
+use std::process::Command;
+use std::time::Duration;
+
+use clap::CommandFactory;
+use schema_registrar::api::{PAUSED_ANNOTATION, RECONCILE_ANNOTATION, crds};
+use schema_registrar::cli::Arguments;
+use schema_registrar::compat::PROFILES;
+use schema_registrar::telemetry::{Metrics, RefusedBy, RegistryFigures};
+use serde_json::{Value, json};
+
+use super::repository::{ROOT, pages};
+
+const OPERATOR: &str = include_str!("../../../docs/reference/operator.md");
+
+/// The first column, without backticks, of the table whose header starts with `head`. Empty if there is no such table.
+fn first_cells(head: &str) -> BTreeSet<String> {
+    let page = OPERATOR.to_owned() + include_str!("../../../docs/reference/reasons.md");
+    let table = page.split_once(&format!("| {head} |")).map(|(_, table)| table).unwrap_or_default();
+    let rows = table.lines().skip(2).take_while(|line| line.starts_with('|'));
+    let cells = rows.map(|row| row.split('|').nth(1).expect("a row has cells").trim().trim_matches('`').to_owned());
+    cells.collect()
+}
+
+fn set<'a>(words: impl IntoIterator<Item = &'a str>) -> BTreeSet<String> {
+    words.into_iter().map(str::to_owned).collect()
+}
+
+#[test]
+fn the_page_of_each_kind_lists_the_fields_of_its_definition() {
+    // A ClusterSchemaRegistry has the fields of a SchemaRegistry.
+    for crd in crds().into_iter().filter(|it| it.spec.scope == "Namespaced") {
+        let path = Path::new(ROOT).join(format!("docs/reference/{}.md", crd.spec.names.kind.to_lowercase()));
+        let page = fs::read_to_string(&path).expect("each kind has a page");
+        let crd = serde_json::to_value(&crd).expect("a definition is JSON");
+        let parts = &crd["spec"]["versions"][0]["schema"]["openAPIV3Schema"]["properties"];
+        let wanted = ["spec", "status"].iter().fold(page.clone(), |page, part| with_table(&page, part, &parts[part]));
+        if std::env::var_os("UPDATE_README").is_some() {
+            fs::write(&path, &wanted).expect("the page is writable");
+            continue;
+        }
+        let other = page.lines().zip(wanted.lines()).find(|(found, wanted)| found != wanted);
+        assert!(page == wanted, "{other:?}; regenerate the fields: UPDATE_README=1 cargo test --test offline pure::");
+    }
+}
+
+/// Replaces the text between the mark of `part` and the next heading with a table of the object's fields.
+fn with_table(page: &str, part: &str, object: &Value) -> String {
+    let mark = format!("<!-- {part} fields: written by UPDATE_README=1 cargo test --test offline pure:: -->\n");
+    let (head, rest) = page.split_once(&mark).expect("the page has markers for each field table");
+    let (_, tail) = rest.split_once("\n#").expect("another heading follows");
+    let mut table = "\n| Field | Meaning |\n|---|---|\n".to_owned();
+    add_rows(&mut table, "", object);
+    format!("{head}{mark}{table}\n#{tail}")
+}
+
+fn add_rows(table: &mut String, prefix: &str, object: &Value) {
+    let required: Vec<&str> = object["required"].as_array().into_iter().flatten().filter_map(Value::as_str).collect();
+    for (name, field) in object["properties"].as_object().into_iter().flatten() {
+        let required = if required.contains(&name.as_str()) { "Required. " } else { "" };
+        let description = field["description"].as_str().expect("every field is described").replace('|', "\\|");
+        table.push_str(&format!("| `{prefix}{name}` | {required}{description} |\n"));
+        let of_each = if field["items"].is_object() { &field["items"] } else { field };
+        // The pages describe the fields of these in prose, or once for several of them.
+        let described = ["Metadata", "RuleSet", "encodingRules", "migrationRules", "conditions", "levels"];
+        if !described.iter().any(|it| name.ends_with(it)) {
+            add_rows(table, &format!("{prefix}{name}."), of_each);
+        }
+    }
+}
+
+#[test]
+fn the_page_of_reasons_lists_exactly_the_reasons_in_the_code() {
+    let source = include_str!("../../../src/api/reason.rs");
+    let words =
+        source.lines().filter_map(|line| line.trim().strip_suffix("\",")?.split_once("=> \"")).map(|(_, word)| word);
+    assert_eq!(first_cells("reason | meaning | what to do"), set(words));
+}
+
+#[test]
+fn every_profile_is_documented() {
+    let page = include_str!("../../../docs/reference/compatibility-rules.md");
+    let missing: Vec<_> = PROFILES.iter().filter(|it| !page.contains(&format!("`{}`", it.name))).collect();
+    assert!(missing.is_empty(), "{missing:?}");
+}
+
+#[test]
+fn every_annotation_is_documented() {
+    let paused = format!("{PAUSED_ANNOTATION}: \"true\"");
+    assert_eq!(
+        first_cells("annotation | effect"),
+        set([paused.as_str(), RECONCILE_ANNOTATION, "schemaregistrar.dev/accept-identity"])
+    );
+}
+
+#[test]
+fn every_operator_flag_is_documented_with_its_variable_and_default() {
+    let command = Arguments::command();
+    let run = command.find_subcommand("run").expect("there is a command run");
+    let flags: Vec<_> = run.get_arguments().filter(|it| it.get_id() != "help").collect();
+    let names: Vec<String> = flags.iter().map(|it| format!("--{}", it.get_long().expect("flags are long"))).collect();
+    let named = first_cells("flag of `schema-registrar run` | environment | default");
+    assert_eq!(named, set(names.iter().map(String::as_str)));
+    for flag in flags {
+        let variable = flag.get_env().expect("flags can be set by the environment").to_string_lossy();
+        let unset = if flag.get_action().takes_values() { "unset" } else { "false" };
+        let default = flag.get_default_values().first().map_or(unset.into(), |value| value.to_string_lossy());
+        let row = format!("| `--{}` | `{variable}` | `{default}`", flag.get_long().unwrap_or_default());
+        assert!(OPERATOR.contains(&row), "docs/reference/operator.md has no row that begins with {row}");
+    }
+}
+
+#[test]
+fn the_documented_metrics_are_the_ones_that_are_served() {
+    let metrics = Metrics::default();
+    metrics.looked("Schema", Duration::from_millis(1), true);
+    metrics.status_written("Schema");
+    metrics.rejected("TYPE_MISMATCH");
+    metrics.disagreed("shop", "default", RefusedBy::Operator);
+    let calls = vec![("GET", "/subjects", "success", 1)];
+    let figures = RegistryFigures { namespace: "shop".into(), name: "default".into(), is_up: true, calls };
+    metrics.collect_registries(move || vec![figures.clone()]);
+    let text = metrics.render().expect("metrics can be written");
+    let types = text.lines().filter_map(|line| line.strip_prefix("# TYPE ")?.split_once(' '));
+    let names = types.map(|(name, of)| if of == "counter" { format!("{name}_total") } else { name.to_owned() });
+    assert_eq!(first_cells("metric | labels | meaning"), names.collect::<BTreeSet<_>>());
+}
+
+/// An excerpt, which starts with `# In a KIND`, completed with the fields that its kind requires.
+fn completed(excerpt: &str) -> Option<String> {
+    let kind = excerpt.strip_prefix("# In a ")?.split_whitespace().next()?;
+    let mut resource: Value = serde_saphyr::from_str(excerpt).expect("an excerpt is YAML");
+    let spec = &mut resource["spec"];
+    if kind.ends_with("Registry") {
+        spec["urls"] = json!(["https://registry.example.com"]);
+    } else if kind == "Schema" {
+        spec["schema"] = json!(r#"{"type": "record", "name": "Order", "fields": []}"#);
+    }
+    let api_version = "schemaregistrar.dev/v1alpha1";
+    Some(json!({"apiVersion": api_version, "kind": kind, "metadata": {"name": "excerpt"}, "spec": spec}).to_string())
+}
+
+#[test]
+fn every_manifest_and_excerpt_in_the_manual_passes_check() {
+    let file = Path::new(env!("CARGO_TARGET_TMPDIR")).join("manual-manifest.yaml");
+    let mut checked = 0;
+    for (path, text) in pages().iter().filter(|(path, _)| path.starts_with("docs")) {
+        let blocks = text.split("```yaml\n").skip(1).map(|it| it.split_once("```").expect("a block ends").0);
+        // These are applied to real servers instead, with the resources that they refer to.
+        let is_applied = |block: &str| path.starts_with("docs/guides") && block.starts_with("apiVersion:");
+        let manifests = blocks.filter(|it| !is_applied(it)).filter_map(|block| {
+            completed(block).or_else(|| block.contains("apiVersion: schemaregistrar.dev").then(|| block.to_owned()))
+        });
+        for manifest in manifests {
+            fs::write(&file, &manifest).expect("the temporary directory is writable");
+            let mut check = Command::new(env!("CARGO_BIN_EXE_schema-registrar"));
+            let input = fs::File::open(&file).expect("it was just written");
+            let output = check.args(["check", "-"]).stdin(input).output().expect("the program starts");
+            let report = String::from_utf8_lossy(&output.stdout) + String::from_utf8_lossy(&output.stderr);
+            assert!(output.status.success(), "{}:\n{manifest}\n{report}", path.display());
+            checked += 1;
+        }
+    }
+    assert!(checked > 15, "only {checked} manifests were found");
+}
+
+/// Flux undoes the edits of kubectl's own field managers.
+#[test]
+fn documented_edits_use_the_field_manager_that_flux_keeps() {
+    let pages = pages();
+    let commands = pages.iter().flat_map(|(_, text)| text.lines()).map(|line| line.trim_start_matches("$ "));
+    let edits: Vec<_> =
+        commands.filter(|it| it.starts_with("kubectl annotate") || it.starts_with("kubectl patch")).collect();
+    assert!(!edits.is_empty());
+    for edit in edits {
+        assert!(edit.contains("--field-manager=flux-client-side-apply"), "{edit}");
+    }
+}
+
+#[test]
+fn the_readme_is_short() {
+    let bytes = include_str!("../../../README.md").len();
+    assert!(bytes <= 9000, "README.md has {bytes} bytes; move details to docs/");
+}

@@ -1,0 +1,34 @@
+//! Static checks of shell scripts and GitHub workflows.
+
+use std::fs;
+use std::path::PathBuf;
+use std::process::Command;
+
+use test_support::harness::{programs, tools};
+
+use crate::image::source;
+
+fn shellcheck() -> Option<PathBuf> {
+    programs::optional("shellcheck", "shellcheck", "0.11.0")
+}
+
+fn files(directory: &str) -> impl Iterator<Item = PathBuf> {
+    fs::read_dir(source(directory)).expect("the directory exists").map(|entry| entry.expect("it is readable").path())
+}
+
+#[tokio::test]
+async fn scripts_pass_shellcheck() {
+    let Some(shellcheck) = shellcheck() else { return };
+    let mut command = Command::new(shellcheck);
+    command.arg(source(".ci/run")).args(files("scripts"));
+    tools::run("shellcheck", command, "").await.ok();
+}
+
+#[tokio::test]
+async fn workflows_pass_actionlint() {
+    let Some(actionlint) = programs::optional("actionlint", "actionlint", "1.7.12") else { return };
+    let Some(shellcheck) = shellcheck() else { return };
+    let mut command = Command::new(actionlint);
+    command.arg("-shellcheck").arg(shellcheck).args(files(".github/workflows"));
+    tools::run("actionlint", command, "").await.ok();
+}

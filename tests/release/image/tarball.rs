@@ -1,0 +1,112 @@
+//! The tarball that `make image` writes, read with crane as an independent implementation of the format.
+
+use std::fs::{self, File};
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+use rstest::rstest;
+use serde_json::Value;
+use test_support::harness::{Output, Scratch, programs, tools};
+
+use crate::image::source;
+
+const BINARY: &str = env!("CARGO_BIN_EXE_schema-registrar");
+const TAG: &str = "schema-registrar:test";
+
+/// A validated and unpacked image.
+pub struct Image {
+    /// The file system.
+    pub root: PathBuf,
+    /// The runtime settings: `User`, `Entrypoint` and so on.
+    pub config: Value,
+    scratch: Scratch,
+}
+
+impl Image {
+    /// Packs the binary under test. `None` if the test is skipped.
+    pub async fn build() -> Option<Self> {
+        require_linux()?;
+        let crane = programs::optional("crane", "crane", "0.21.6")?;
+        let scratch = Scratch::new("image");
+        let tarball = scratch.join("image.tar");
+        pack(BINARY, TAG, "", &tarball).await.ok();
+
+        let mut validate = Command::new(&crane);
+        validate.args(["validate", "--tarball"]).arg(&tarball);
+        tools::run("crane", validate, "").await.ok();
+        let mut export = Command::new(&crane);
+        export.args(["export", "-"]).arg(scratch.join("root.tar")).stdin(File::open(tarball).expect("it was written"));
+        assert!(export.status().expect("crane starts").success());
+        tar(&scratch, &["xf", "root.tar", "--one-top-level=root"]).await;
+
+        let json = async |name: &str| -> Value {
+            serde_json::from_str(&tar(&scratch, &["xOf", "image.tar", name]).await).expect("crane validated it")
+        };
+        let manifest = json("manifest.json").await;
+        let config = json(manifest[0]["Config"].as_str().expect("crane validated it")).await["config"].take();
+        Some(Self { root: scratch.join("root"), config, scratch })
+    }
+}
+
+fn require_linux() -> Option<()> {
+    if !cfg!(target_os = "linux") {
+        programs::skip("the image can only be packed on Linux");
+        return None;
+    }
+    Some(())
+}
+
+async fn pack(binary: &str, tag: &str, ca_bundle: &str, output: &Path) -> Output {
+    let mut command = Command::new(source("scripts/image.sh"));
+    command.env("CA_BUNDLE", ca_bundle).args([binary, tag]).arg(output);
+    tools::run("image.sh", command, "").await
+}
+
+async fn tar(scratch: &Scratch, arguments: &[&str]) -> String {
+    let mut command = Command::new("tar");
+    command.current_dir(scratch.path()).args(arguments);
+    tools::run("tar", command, "").await.ok()
+}
+
+#[tokio::test]
+async fn image_config_matches_the_dockerfile() {
+    let Some(Image { config, .. }) = Image::build().await else { return };
+    let expected = [
+        format!("USER {}", config["User"].as_str().unwrap()),
+        format!("ENV {}", config["Env"][0].as_str().unwrap()),
+        format!("EXPOSE {}", config["ExposedPorts"].as_object().unwrap().keys().next().unwrap()),
+        format!("ENTRYPOINT {}", config["Entrypoint"]),
+        format!("CMD {}", config["Cmd"]),
+    ];
+    let dockerfile = fs::read_to_string(source("Dockerfile")).unwrap();
+    let (_, settings) = dockerfile.split_once("COPY --from=build /rootfs /\n").unwrap();
+    assert_eq!(settings.lines().collect::<Vec<_>>(), expected);
+}
+
+/// The pod test cannot show this: in its user namespace, user 65532 owns the unpacked files.
+#[tokio::test]
+async fn files_are_readable_by_any_user_and_writable_only_by_root() {
+    let Some(image) = Image::build().await else { return };
+    for entry in tar(&image.scratch, &["tvf", "root.tar", "--numeric-owner"]).await.lines() {
+        let allowed = ["drwxr-xr-x 0/0 ", "-rwxr-xr-x 0/0 ", "-rw-r--r-- 0/0 "];
+        assert!(allowed.iter().any(|prefix| entry.starts_with(prefix)), "{entry}");
+    }
+}
+
+#[rstest]
+#[case::missing_binary("missing", TAG, "", "not a dynamically linked executable")]
+#[case::missing_tag(BINARY, "example.com:5000/operator", "", "not a valid REPOSITORY:TAG")]
+#[case::empty_ca_bundle(BINARY, TAG, "/dev/null", "no certificates")]
+#[tokio::test]
+async fn image_script_rejects_bad_input(
+    #[case] binary: &str,
+    #[case] tag: &str,
+    #[case] bundle: &str,
+    #[case] message: &str,
+) {
+    let Some(()) = require_linux() else { return };
+    let output = Scratch::new("image-rejected").join("image.tar");
+    let error = pack(binary, tag, bundle, &output).await.rejected();
+    assert!(error.contains(message), "{error}");
+    assert!(!output.exists());
+}

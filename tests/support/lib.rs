@@ -1,0 +1,10 @@
+//! What the tests, the demo and the benchmarks share.
+//!
+//! It does not depend on the product, so an edit of the product does not rebuild it.
+
+pub mod fake;
+pub mod harness;
+pub mod tables;
+
+/// The root of the repository.
+pub const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../..");
