@@ -4,8 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use quick_junit::{NonSuccessKind, TestCase, TestCaseStatus, TestSuite};
-use serde_json::json;
-use serde_sarif::sarif;
+use serde_json::{Value, json};
 
 use super::model::{Action, Diagnostic, Entry, FileEntry, Report, Severity, in_context};
 use super::root::Root;
@@ -13,6 +12,7 @@ use crate::cli::explain::Explanation;
 use crate::cli::output::{bounded, escape_json};
 
 const TOOL: &str = "schema-registrar";
+const SARIF_SCHEMA: &str = "https://schemastore.azurewebsites.net/schemas/json/sarif-2.1.0.json";
 const URI: &AsciiSet = &NON_ALPHANUMERIC.remove(b'/').remove(b'.').remove(b'-').remove(b'_');
 
 pub fn json(report: &Report) -> String {
@@ -27,65 +27,56 @@ pub fn json(report: &Report) -> String {
     escape_json(&format!("{all:#}"))
 }
 
-pub fn sarif(report: &Report, root: &Root) -> std::io::Result<String> {
-    let codes: BTreeSet<_> = report.findings().map(|it| it.1.code.as_str()).collect();
+pub fn sarif(report: &Report, root: &Root) -> String {
+    let codes: BTreeSet<_> = report.findings().map(|(_, finding)| finding.code.as_str()).collect();
     let rules: Vec<_> = codes.into_iter().map(rule).collect();
-    let driver = sarif::ToolComponent::builder().name(TOOL).version(env!("CARGO_PKG_VERSION")).rules(rules).build();
-    let artifact = |it: &FileEntry| {
-        sarif::Artifact::builder()
-            .location(artifact_location(&it.file, root))
-            .description(message(&it.outcome()))
-            .build()
-    };
-    let run = sarif::Run::builder()
-        .artifacts(report.related_files().map(artifact).collect::<Vec<_>>())
-        .tool(sarif::Tool::builder().driver(driver).build())
-        .column_kind(json!("unicodeCodePoints"))
-        .results(report.findings().map(|it| result(it, root)).collect::<Vec<_>>());
-    let log = sarif::Sarif::builder().schema(sarif::SCHEMA_URL).version(json!("2.1.0")).runs(vec![run.build()]).build();
-    Ok(escape_json(&serde_json::to_string_pretty(&log)?))
+    let artifact = |file: &FileEntry| json!({"location": artifact_location(&file.file, root), "description": message(&file.outcome())});
+    let run = json!({
+        "tool": {"driver": {"name": TOOL, "version": env!("CARGO_PKG_VERSION"), "rules": rules}},
+        "artifacts": report.related_files().map(artifact).collect::<Value>(),
+        "columnKind": "unicodeCodePoints",
+        "results": report.findings().map(|(entry, finding)| result(entry, finding, root)).collect::<Value>(),
+    });
+    let log = json!({"$schema": SARIF_SCHEMA, "version": "2.1.0", "runs": [run]});
+    escape_json(&format!("{log:#}"))
 }
 
 /// GitHub code scanning requires all three texts. It shows the short one as an alert's title, where the field names
 /// of the manual's examples would mislead.
-fn rule(code: &str) -> sarif::ReportingDescriptor {
+fn rule(code: &str) -> Value {
     let lines: Vec<_> = match Explanation::of(code) {
         Some(explanation) => explanation.lines().collect(),
         None => vec![format!("the registry reported {code}; see the message of the result")],
     };
-    let text = |text: &str| sarif::MultiformatMessageString::builder().text(text).build();
-    sarif::ReportingDescriptor::builder()
-        .id(code)
-        .short_description(text(code))
-        .full_description(text(lines.first().map_or(code, |it| it.trim_start_matches("meaning: "))))
-        .help(text(&lines.join("\n")))
-        .build()
+    json!({
+        "id": code,
+        "shortDescription": {"text": code},
+        "fullDescription": {"text": lines.first().map_or(code, |line| line.trim_start_matches("meaning: "))},
+        "help": {"text": lines.join("\n")},
+    })
 }
 
-fn artifact_location(file: &str, root: &Root) -> sarif::ArtifactLocation {
-    sarif::ArtifactLocation::builder().uri(utf8_percent_encode(&root.path_of(file), URI).to_string()).build()
+fn artifact_location(file: &str, root: &Root) -> Value {
+    json!({"uri": utf8_percent_encode(&root.path_of(file), URI).to_string()})
 }
 
-fn message(text: &str) -> sarif::Message {
+fn message(text: &str) -> Value {
     // Brackets would start an embedded link.
-    sarif::Message::builder().text(bounded(text).replace('[', "\\[").replace(']', "\\]")).build()
+    json!({"text": bounded(text).replace('[', "\\[").replace(']', "\\]")})
 }
 
-fn result((entry, finding): (Option<&Entry>, &Diagnostic), root: &Root) -> sarif::Result {
-    let at = &finding.location;
-    let place = sarif::PhysicalLocation::builder().artifact_location(artifact_location(&at.file, root)).region(
-        sarif::Region::builder().start_line(at.position.line as i64).start_column(at.position.column as i64).build(),
-    );
-    sarif::Result::builder()
-        .rule_id(&finding.code)
-        .level(if finding.severity == Severity::Error {
-            sarif::ResultLevel::Error
-        } else {
-            sarif::ResultLevel::Warning
-        })
-        .message(message(&in_context(entry, finding)))
-        .locations(vec![sarif::Location::builder().physical_location(place.build()).build()])
-        .build()
+fn result(entry: Option<&Entry>, finding: &Diagnostic, root: &Root) -> Value {
+    let location = &finding.location;
+    let physical_location = json!({
+        "artifactLocation": artifact_location(&location.file, root),
+        "region": {"startLine": location.position.line, "startColumn": location.position.column},
+    });
+    json!({
+        "ruleId": finding.code,
+        "level": if finding.severity == Severity::Error { "error" } else { "warning" },
+        "message": message(&in_context(entry, finding)),
+        "locations": [{"physicalLocation": physical_location}],
+    })
 }
 
 /// One test case for each resource, and for each file with a finding of its own.

@@ -24,7 +24,7 @@ pub fn render(report: &Report, format: Format) -> std::io::Result<String> {
         Format::Github => github(report, &Root::find()),
         Format::Markdown => markdown(report),
         Format::Json => vec![machine::json(report)],
-        Format::Sarif => vec![machine::sarif(report, &Root::find())?],
+        Format::Sarif => vec![machine::sarif(report, &Root::find())],
         Format::Junit => vec![machine::junit(report)?],
     };
     Ok(lines.join("\n") + "\n")
