@@ -25,3 +25,5 @@ mod sync;
 pub mod telemetry;
 
 pub use reconcile::dry_run::one_shot;
+#[doc(hidden)]
+pub use reconcile::timings::Timings;

@@ -16,7 +16,7 @@ use crate::reconcile::consumer::fault::Fault;
 use crate::reconcile::consumer::observed::{Checked, Observed};
 use crate::reconcile::consumer::readability::FIELD_NOT_WRITTEN;
 use crate::reconcile::consumer::status::{self, BLOCK_NOT_ALLOWED};
-use crate::reconcile::{InputError, MISSING_TIMEOUT, ObjectState, key_of, until_next_report};
+use crate::reconcile::{InputError, ObjectState, key_of};
 
 /// How often a read that is behind the Schema's is repeated. After that the drift check repeats it.
 const LAG_RETRIES: u32 = 4;
@@ -74,7 +74,7 @@ fn next_action(
         }
         Checked::AsBefore => status::grace_left(observed).filter(|_| is_reconciling),
         Checked::RegistryNotFound { missed_for } => {
-            (*missed_for < MISSING_TIMEOUT).then(|| until_next_report(*missed_for))
+            (*missed_for < observed.timings.missing_timeout).then(|| observed.timings.until_next_report(*missed_for))
         }
         // No watch shows a subject or a version that another client registers.
         Checked::Failed(

@@ -13,10 +13,11 @@ pub mod history;
 pub mod index;
 pub mod installation;
 pub mod resources;
+pub mod retries;
 pub mod schema;
 pub mod settings;
 pub mod subject_config;
-pub mod timing;
+pub mod timings;
 
 pub use cached::{CachedConsumer, CachedSchema};
 pub use common::conditions::{Progress, Truth, Verdict, conditions, frozen, has_reason, one_line};
@@ -33,7 +34,5 @@ pub use index::authorize::Managed;
 pub use index::dependencies::subject_of;
 pub use index::ownership::Claim;
 pub use resources::{Guarded, NamespaceInfo, Resources};
-pub use timing::{
-    FAILURE_TRIES, Failed, Failures, MISSING_REGISTRY_GRACE, MISSING_TIMEOUT, READBACK_TIMEOUT, backoff,
-    until_next_report,
-};
+pub use retries::{FAILURE_TRIES, Failed, Failures, backoff};
+pub use timings::Timings;

@@ -6,11 +6,11 @@ use std::time::Duration;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 
 use crate::api::{HistoryStatus, Level, Management, Mode};
+use crate::reconcile::Timings;
 use crate::reconcile::failure::RegistryFailure;
 use crate::reconcile::index::ownership::Claim;
+use crate::reconcile::retries::{FAILURE_TRIES, Failed};
 use crate::reconcile::settings::inheritance::Inheritance;
-use crate::reconcile::timing::{FAILURE_TRIES, Failed};
-use crate::reconcile::timing::{MISSING_TIMEOUT, READBACK_TIMEOUT};
 use crate::registry::LevelInForce;
 use crate::schema::{Subject, SubjectError};
 
@@ -222,7 +222,7 @@ fn subject_conflict(observed: &Observed) -> Option<Plan> {
 /// The registry resource is missing: wait, then stall.
 fn registry_missing(observed: &Observed) -> Option<Plan> {
     match observed.registry {
-        RegistryView::NotFound { missed_for } if missed_for < MISSING_TIMEOUT => {
+        RegistryView::NotFound { missed_for } if missed_for < Timings::REAL.missing_timeout => {
             Some(Plan::Wait(Wait::RegistryNotFound))
         }
         RegistryView::NotFound { .. } => Some(Plan::Blocked(Blocked::RegistryNotFound)),
@@ -262,7 +262,7 @@ fn not_managed(observed: &Observed) -> Option<Plan> {
 /// A read may come from a node that does not know of the write yet.
 fn awaiting_readback(observed: &Observed) -> Option<Plan> {
     read(observed)?;
-    observed.unread.is_some_and(|unread| unread < READBACK_TIMEOUT).then_some(Plan::Wait(Wait::Readback))
+    observed.unread.is_some_and(|unread| unread < Timings::REAL.readback_timeout).then_some(Plan::Wait(Wait::Readback))
 }
 
 /// After a write, the read-back decides.

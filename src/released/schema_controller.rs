@@ -38,12 +38,23 @@ pub mod observed {
 
 /// The planner.
 pub mod plan {
+    use std::time::Duration;
+
+    use crate::reconcile::Timings;
     pub use crate::reconcile::schema::plan::REVERTS_AN_HOUR;
     pub use crate::reconcile::schema::plan::plan;
-    pub use crate::reconcile::timing::MISSING_REGISTRY_GRACE as MISSING_UNTOLD;
-    pub use crate::reconcile::timing::MISSING_TIMEOUT as MISSING_PATIENCE;
-    pub use crate::reconcile::timing::READBACK_TIMEOUT as READBACK_PATIENCE;
-    pub use crate::reconcile::timing::until_next_report as until_more_is_said;
+
+    /// How long a missing registry resource is not reported.
+    pub const MISSING_UNTOLD: Duration = Timings::REAL.missing_registry_grace;
+    /// How long a registry resource may be missing before the Schema is Stalled.
+    pub const MISSING_PATIENCE: Duration = Timings::REAL.missing_timeout;
+    /// How long a write may be absent from reads before it counts as lost.
+    pub const READBACK_PATIENCE: Duration = Timings::REAL.readback_timeout;
+
+    /// The time until the status for a missing registry resource next changes.
+    pub fn until_more_is_said(missed_for: Duration) -> Duration {
+        Timings::REAL.until_next_report(missed_for)
+    }
 }
 
 /// The status for a plan.

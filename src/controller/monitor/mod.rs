@@ -18,8 +18,6 @@ use crate::reconcile::{Connection, Result, backoff};
 
 /// The interval for detecting the product and its capabilities again.
 const PROBE_EVERY: Duration = Duration::from_secs(3600);
-/// An idle registry is pinged after this long, so that an outage is noticed before the next drift check.
-const IDLE_PING: Duration = Duration::from_secs(60);
 
 /// The interval for checking whether a registry resource is still paused.
 const PAUSE_POLL: Duration = Duration::from_secs(1);
@@ -117,7 +115,7 @@ async fn first_probe(connection: &Connection, context: &Context) {
 /// The next health check: after an idle period, or at a fixed interval while the registry reports an error.
 fn next_health_check(connection: &Connection, checked: Instant) -> Instant {
     let response = connection.last_response().filter(|_| connection.reported_failure().is_none());
-    response.map_or(checked, |response| response.max(checked)) + IDLE_PING
+    response.map_or(checked, |response| response.max(checked)) + connection.timings.idle_ping
 }
 
 /// Pings until the registry responds or the circuit breaker opens.

@@ -1,7 +1,5 @@
 //! Keeps a connection's credentials equal to its Secrets. Polls, because a watch would need `list` on all Secrets.
 
-use std::time::Duration;
-
 use k8s_openapi::api::core::v1::Secret;
 use kube::ResourceExt;
 use tokio::time::Instant;
@@ -10,11 +8,9 @@ use crate::api::{CREDENTIALS_LABEL, DataKind, Reason, SchemaRegistrySpec};
 use crate::controller::cache::api_reads::{self, ReadError};
 use crate::controller::cache::cluster::Cluster;
 use crate::reconcile::resources::entries;
-use crate::reconcile::{Connection, MISSING_TIMEOUT, RegistryFailure};
+use crate::reconcile::{Connection, RegistryFailure};
 use crate::registry::credentials::{self, CredentialsError, Object, Objects};
 use crate::sync::lock;
-
-const POLL_INTERVAL: Duration = Duration::from_secs(5);
 
 /// Loads the credentials of one connection.
 pub struct CredentialLoader<'a> {
@@ -34,7 +30,10 @@ impl<'a> CredentialLoader<'a> {
     /// Returns once the connection has new credentials, or a new error in their place.
     pub async fn changed(&mut self) {
         loop {
-            if tokio::time::timeout(POLL_INTERVAL, self.connection.reconnect.notified()).await.is_ok() {
+            if tokio::time::timeout(self.connection.timings.secret_poll, self.connection.reconnect.notified())
+                .await
+                .is_ok()
+            {
                 self.loaded = None;
             }
             if self.load().await {
@@ -78,7 +77,8 @@ impl<'a> CredentialLoader<'a> {
                     ),
                     false => String::new(),
                 };
-                self.fail(&format!("{error}{note}"), is_missing && self.started.elapsed() < MISSING_TIMEOUT)
+                let may_appear = is_missing && self.started.elapsed() < self.connection.timings.missing_timeout;
+                self.fail(&format!("{error}{note}"), may_appear)
             }
         }
     }

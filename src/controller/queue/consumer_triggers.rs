@@ -7,10 +7,9 @@ use crate::api::{Schema, SchemaConsumer, SchemaConsumerStatus};
 use crate::controller::context::Context;
 use crate::reconcile::consumer::owner::{has_checked, has_seen_the_same};
 use crate::reconcile::index::dependencies::Dependency;
-use crate::reconcile::schema::observe::inputs::GRACE;
 use crate::reconcile::schema::report::consumers::names_consumers;
 use crate::reconcile::schema::report::status::is_converged;
-use crate::reconcile::{CachedConsumer, Guarded, ObjectKey, key_of};
+use crate::reconcile::{CachedConsumer, Guarded, ObjectKey, Timings, key_of};
 use crate::schema::Version;
 use crate::sync::lock;
 
@@ -32,7 +31,8 @@ pub fn on_consumer(context: &Context, event: &Event<Guarded<CachedConsumer>>) {
         },
         Event::Delete(object) => {
             if let Ok(consumer) = &object.0 {
-                context.env.index().consumers.expect_replacement(consumer, (Instant::now(), GRACE));
+                let grace = Timings::of(&consumer.metadata).grace;
+                context.env.index().consumers.expect_replacement(consumer, (Instant::now(), grace));
             }
 
             remove(context, &key_of(object));

@@ -41,7 +41,7 @@ pub async fn report<K: Kind>(invalid: &InvalidObject, context: &Arc<Context>) ->
         Err(error) => {
             tracing::warn!(%error, "failed to write the status; retrying");
             lock(&context.states.unreadable).remove(&(kind, key));
-            return Action::requeue(crate::reconcile::timing::backoff(2, fastrand::f64()));
+            return Action::requeue(crate::reconcile::retries::backoff(2, fastrand::f64()));
         }
     }
     Action::await_change()

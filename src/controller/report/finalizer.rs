@@ -18,7 +18,7 @@ use super::status_write::{self, StatusError, with_timeout};
 use crate::api::Reason;
 use crate::controller::context::Context;
 use crate::reconcile::common::deletion::Obstacle;
-use crate::reconcile::{ObjectState, Progress, RegistryFailure, Truth, Verdict, conditions, key_of};
+use crate::reconcile::{ObjectState, Progress, RegistryFailure, Timings, Truth, Verdict, conditions, key_of};
 
 const FINALIZER: &str = "schemaregistrar.dev/cleanup";
 pub const RETRY: Duration = Duration::from_secs(1);
@@ -80,7 +80,8 @@ pub async fn finalize<K: Finalized>(cached: &K, context: &Context, state: &mut O
         Err(_) => return Action::requeue(RETRY * 5),
     };
     let is_terminating = || context.env.resources.namespace(&key.namespace).is_some_and(|it| it.is_terminating);
-    let limit = Duration::from_secs(if is_terminating() { 10 } else { 30 });
+    let timings = Timings::of(object.meta());
+    let limit = if is_terminating() { timings.terminating_attempt } else { timings.deletion_attempt };
     let timed_out = |_| {
         Err(RegistryFailure::transient(Reason::RegistryUnavailable, "the registry did not respond in time".into())
             .into())
@@ -95,7 +96,7 @@ pub async fn finalize<K: Finalized>(cached: &K, context: &Context, state: &mut O
     };
     let event = match result {
         Ok(done) => done.map(|note| Transition::normal("CleanedUp", note)),
-        Err(obstacle) if obstacle.is_final(since.elapsed(), is_terminating()) => Some(Transition {
+        Err(obstacle) if obstacle.is_final(since.elapsed(), is_terminating(), &timings) => Some(Transition {
             warning: true,
             reason: "LeftInRegistry",
             note: format!("did not carry out the deletion policy for subject {subject:?}: {obstacle}"),

@@ -18,7 +18,7 @@ use crate::reconcile::schema::report::status::{self, applied_from};
 use crate::reconcile::schema::{
     Answer, Blocked, Change, EngineAnswer, Observed, Plan, Refused, RegistryView, SchemaState, Wait,
 };
-use crate::reconcile::{InputError, ObjectState, Progress, until_next_report};
+use crate::reconcile::{InputError, ObjectState, Progress};
 use crate::telemetry::RefusedBy;
 
 /// The polling interval for a write that has not been read back.
@@ -130,7 +130,7 @@ fn next_action(observed: &Observed, plan: &Plan, state: &mut ObjectState<SchemaS
         }
         (Plan::Blocked(Blocked::TimesOut), _) => observed.inputs.timeout_pause,
         (Plan::Wait(Wait::RegistryNotFound), RegistryView::NotFound { missed_for }) => {
-            Some(until_next_report(*missed_for))
+            Some(observed.timings.until_next_report(*missed_for))
         }
         (Plan::Wait(Wait::Readback), _) if observed.unread_write.is_some() || observed.missing.is_some() => {
             Some(READBACK_EVERY)

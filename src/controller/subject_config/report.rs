@@ -13,7 +13,7 @@ use crate::reconcile::subject_config::drive::Outcome;
 use crate::reconcile::subject_config::plan::{Plan, describe_change};
 use crate::reconcile::subject_config::state::{ConfigState, LevelSet};
 use crate::reconcile::subject_config::status;
-use crate::reconcile::{MISSING_TIMEOUT, ObjectState, Progress, RegistryFailure, has_reason, until_next_report};
+use crate::reconcile::{ObjectState, Progress, RegistryFailure, has_reason};
 
 pub async fn report(
     config: &SubjectConfig,
@@ -49,8 +49,8 @@ pub async fn report(
 
 fn next_action(Outcome { before, observed, plan, .. }: &Outcome, waits: &mut u32) -> Action {
     match (plan, observed.snapshot().map(|it| &it.settings.decision)) {
-        (Plan::RegistryNotFound(missed_for), _) if *missed_for < MISSING_TIMEOUT => {
-            Action::requeue(until_next_report(*missed_for))
+        (Plan::RegistryNotFound(missed_for), _) if *missed_for < observed.timings.missing_timeout => {
+            Action::requeue(observed.timings.until_next_report(*missed_for))
         }
         // Retry once, in case the first version arrived before this status was written. After that, the Schema's watch
         // triggers a reconcile.

@@ -7,17 +7,9 @@ use tokio::time::Instant;
 
 use crate::api::{Management, Reason};
 use crate::reconcile::connection::subject_lock::SubjectGuard;
-use crate::reconcile::{Env, Managed, RegistryFailure, Session, Writer, key_of, registry_name};
+use crate::reconcile::{Env, Managed, RegistryFailure, Session, Timings, Writer, key_of, registry_name};
 use crate::registry::Priority;
 use crate::schema::Subject;
-
-/// How long to wait for resources in the same deletion. Short enough for a namespace to terminate within a minute.
-const SHORT_WAIT: Duration = Duration::from_secs(20);
-/// How long to wait for a failing registry to recover.
-const LONG_WAIT: Duration = Duration::from_secs(600);
-
-/// A resource deleted within this time after its registry resource may still use that resource's connection.
-const DELETED_TOGETHER: Duration = Duration::from_secs(10);
 
 /// Why a deletion policy was not carried out.
 #[derive(Debug, thiserror::Error)]
@@ -51,12 +43,12 @@ impl Obstacle {
     }
 
     /// Whether to give up: remove the finalizer and leave the registry unchanged.
-    pub fn is_final(&self, waited: Duration, namespace_is_terminating: bool) -> bool {
+    pub fn is_final(&self, waited: Duration, namespace_is_terminating: bool, timings: &Timings) -> bool {
         match self {
             Obstacle::Keep(_) => true,
-            _ if namespace_is_terminating => waited >= SHORT_WAIT,
-            Obstacle::Unable(_) => waited >= SHORT_WAIT,
-            Obstacle::Failed(_) | Obstacle::Restoring(_) => waited >= LONG_WAIT,
+            _ if namespace_is_terminating => waited >= timings.deletion_short_wait,
+            Obstacle::Unable(_) => waited >= timings.deletion_short_wait,
+            Obstacle::Failed(_) | Obstacle::Restoring(_) => waited >= timings.deletion_long_wait,
             Obstacle::Blocked(_) => false,
         }
     }
@@ -76,7 +68,8 @@ pub async fn open(
         Some(connection) => connection?,
         None => {
             let is_terminating = env.resources.namespace(&own.namespace).is_some_and(|it| it.is_terminating);
-            let is_together = |at: &Instant| is_terminating || since.is_none_or(|since| since < *at + DELETED_TOGETHER);
+            let deleted_together = Timings::of(object.meta()).deleted_together;
+            let is_together = |at: &Instant| is_terminating || since.is_none_or(|since| since < *at + deleted_together);
             let retired = env.connections.retired(&key).filter(|(_, at)| is_together(at));
             retired.ok_or_else(|| Obstacle::Unable(format!("{} does not exist", registry_name(&key))))?.0
         }
@@ -124,7 +117,9 @@ mod tests {
         #[case] alone: Option<u64>,
         #[case] with_namespace: Option<u64>,
     ) {
-        let release = |terminating| (0..10_000).find(|it| obstacle.is_final(Duration::from_secs(*it), terminating));
+        let release = |terminating| {
+            (0..10_000).find(|seconds| obstacle.is_final(Duration::from_secs(*seconds), terminating, &Timings::REAL))
+        };
         assert_eq!((release(false), release(true)), (alone, with_namespace));
     }
 }

@@ -149,7 +149,7 @@ pub fn number(version: Option<&str>) -> u64 {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::reconcile::timing::backoff;
+    use crate::reconcile::retries::backoff;
 
     #[test]
     fn backoff_grows_to_twenty_seconds() {

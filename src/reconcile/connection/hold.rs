@@ -3,10 +3,7 @@
 use tokio::time::Instant;
 
 use crate::api::{ACCEPT_IDENTITY_ANNOTATION, Reason};
-use crate::reconcile::{ObjectKey, RegistryFailure};
-
-/// How long versions must stay missing to count as lost. A lagging node catches up within this time.
-const CONFIRMATION: std::time::Duration = std::time::Duration::from_secs(10);
+use crate::reconcile::{ObjectKey, RegistryFailure, Timings};
 
 /// The result of checking the newest recorded versions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -61,12 +58,18 @@ impl Hold {
     }
 
     /// The next state after a data-loss check of a ready registry. None lifts the suspension.
-    pub(crate) fn next(&self, evidence: Evidence, current_epoch: &Option<String>, now: Instant) -> Option<Hold> {
+    pub(crate) fn next(
+        &self,
+        evidence: Evidence,
+        current_epoch: &Option<String>,
+        now: Instant,
+        timings: &Timings,
+    ) -> Option<Hold> {
         match self {
             Hold::Loading => None,
             _ if evidence == Evidence::Intact => None,
             Hold::Suspect { epoch, .. } | Hold::IdentityChanged { epoch } if epoch != current_epoch => None,
-            Hold::Suspect { since, epoch } if now >= *since + CONFIRMATION => {
+            Hold::Suspect { since, epoch } if now >= *since + timings.data_loss_confirmation => {
                 Some(Hold::IdentityChanged { epoch: epoch.clone() })
             }
             _ => Some(self.clone()),
@@ -91,7 +94,8 @@ mod tests {
             (&changed, Evidence::Intact, None, 99, None),
             (&changed, Evidence::Lost(0), Some("1".to_owned()), 99, None),
         ] {
-            assert_eq!(hold.next(evidence, &epoch, since + Duration::from_secs(seconds)).as_ref(), expected);
+            let now = since + Duration::from_secs(seconds);
+            assert_eq!(hold.next(evidence, &epoch, now, &Timings::REAL).as_ref(), expected);
         }
     }
 }

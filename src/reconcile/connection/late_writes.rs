@@ -8,33 +8,33 @@ use tokio::time::Instant;
 
 use crate::sync::lock;
 
-/// For how long a proxy or a registry may still apply a request after it has failed or timed out.
-const WINDOW: Duration = Duration::from_secs(30);
-
 /// Deadlines by subject name. The key omits the connection, which may be replaced before the write arrives.
 #[derive(Debug, Default)]
 pub struct LateWrites(Mutex<HashMap<String, Instant>>);
 
 impl LateWrites {
-    pub fn expect(&self, subject: &str) {
+    /// Notes that a write to the subject may arrive within `window`.
+    pub fn expect(&self, subject: &str, window: Duration) {
+        let now = Instant::now();
         let mut all = lock(&self.0);
-        all.retain(|_, since| since.elapsed() < WINDOW);
-        all.insert(subject.to_owned(), Instant::now());
+        all.retain(|_, deadline| now < *deadline);
+        all.insert(subject.to_owned(), now + window);
     }
 
     pub fn is_expected(&self, subject: &str) -> bool {
-        lock(&self.0).get(subject).is_some_and(|since| since.elapsed() < WINDOW)
+        lock(&self.0).get(subject).is_some_and(|deadline| Instant::now() < *deadline)
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::reconcile::Timings;
 
     #[tokio::test(start_paused = true)]
     async fn late_write_is_expected_for_thirty_seconds() {
         let late = LateWrites::default();
-        late.expect("orders");
+        late.expect("orders", Timings::REAL.late_write_window);
         tokio::time::advance(Duration::from_secs(29)).await;
         assert!(late.is_expected("orders") && !late.is_expected("payments"));
         tokio::time::advance(Duration::from_secs(1)).await;

@@ -25,7 +25,7 @@ use self::registry_id::Reported;
 use self::shared_check::SharedCheck;
 use self::subject_views::SubjectViews;
 use self::version_cache::VersionCache;
-use super::{ObjectKey, RegistryFailure, Result, key_of, registry_name};
+use super::{ObjectKey, RegistryFailure, Result, Timings, key_of, registry_name};
 use crate::api::{ImplementationChoice, Management, Reason, Role, SchemaRegistry};
 use crate::registry::auth::Credentials;
 use crate::registry::network::reject_link_local;
@@ -60,6 +60,7 @@ pub struct Connection {
     /// Allows one comparison at a time for this registry.
     pub comparing: Semaphore,
     pub management: Management,
+    pub timings: Timings,
     /// The interval between drift checks.
     pub drift_check: Duration,
     /// Notified when the breaker opens, or the registry's status changes otherwise.
@@ -128,6 +129,8 @@ impl Connection {
             max_reply_bytes: DEFAULT_MAX_REPLY_BYTES,
         };
         let max_in_flight = limits.max_in_flight.unsigned_abs().max(1) as usize;
+        let timings = Timings::of(&resource.metadata);
+        let drift_check = Duration::from_secs(u64::from(spec.drift_check_seconds.unsigned_abs().max(1)));
         Ok(Connection {
             registry: key_of(resource),
             client: Client::with_options(config, options),
@@ -136,7 +139,8 @@ impl Connection {
             management: if spec.role == Some(Role::Replica) { Management::Observe } else { spec.management },
             resource: resource.clone(),
             global_pending: spec.global.is_some().into(),
-            drift_check: Duration::from_secs(u64::from(spec.drift_check_seconds.unsigned_abs().max(1))),
+            timings,
+            drift_check: timings.drift_check.unwrap_or(drift_check),
             status_changed: Notify::new(),
             global_stale: Notify::new(),
             reconnect: Notify::new(),

@@ -86,8 +86,9 @@ impl Connections {
         let Some(entry) = self.lock().remove(&key) else { return };
         lock(&self.retired).insert(key.clone(), (entry.connection.clone(), Instant::now()));
         let retired = self.retired.clone();
+        let kept_for = entry.connection.timings.retired_connection;
         tokio::spawn(async move {
-            tokio::time::sleep(std::time::Duration::from_secs(60)).await;
+            tokio::time::sleep(kept_for).await;
             lock(&retired).remove(&key);
         });
     }

@@ -94,7 +94,7 @@ impl Writer {
             result => result.map_err(|error| self.connection.describe(&error))?,
         };
         if let (Written::Failed(_), Some(subject)) = (&written, subject) {
-            self.env.late_writes.expect(subject.as_str());
+            self.env.late_writes.expect(subject.as_str(), self.connection.timings.late_write_window);
         }
         Ok(written)
     }

@@ -12,7 +12,9 @@ use super::{owner, readability, subject};
 use crate::api::{Reason, SchemaConsumer, SchemaConsumerStatus};
 use crate::reconcile::common::messages::without_values;
 use crate::reconcile::common::naming::consumer_subject;
-use crate::reconcile::{Connection, Env, ObjectState, RegistryFailure, RunMode, Session, Written, key_of, newest};
+use crate::reconcile::{
+    Connection, Env, ObjectState, RegistryFailure, RunMode, Session, Timings, Written, key_of, newest,
+};
 use crate::registry::Priority;
 use crate::schema::{Fingerprint, Subject};
 
@@ -70,6 +72,7 @@ pub async fn drive(
         generation,
         uid: meta.uid.clone(),
         now: env.now(),
+        timings: Timings::of(meta),
         registry_name: spec.registry_ref.name.clone(),
         subject: subject.ok().map(|it| it.to_string()),
         fingerprint,

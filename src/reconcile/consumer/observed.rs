@@ -8,6 +8,7 @@ use super::fault::Fault;
 use super::owner::Owner;
 use super::readability::Readability;
 use crate::api::{Enforcement, Level, ReferenceStatus};
+use crate::reconcile::Timings;
 use crate::reconcile::schema::references::Declared;
 use crate::schema::{Fingerprint, SchemaId, Version};
 
@@ -16,6 +17,7 @@ pub struct Observed {
     pub generation: i64,
     pub uid: Option<String>,
     pub now: Time,
+    pub timings: Timings,
     pub registry_name: String,
     pub subject: Option<String>,
     /// None without a valid text.

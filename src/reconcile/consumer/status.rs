@@ -7,11 +7,8 @@ use super::observed::{Checked, Observed, Reading};
 use super::readability::{MAY_BE_UNREADABLE, advice, describe_versions};
 use crate::api::{AdviceStatus, Enforcement, Reason, SchemaConsumerStatus, condition, find_condition};
 use crate::reconcile::common::messages::{paused_message, registry_not_found, versions, waiting_for_registry};
-use crate::reconcile::schema::observe::inputs::GRACE;
 use crate::reconcile::schema::report::advice::{MORE, reference_behind};
-use crate::reconcile::{
-    MISSING_REGISTRY_GRACE, MISSING_TIMEOUT, Progress, Truth, Verdict, conditions, frozen, has_reason,
-};
+use crate::reconcile::{Progress, Truth, Verdict, conditions, frozen, has_reason};
 
 /// `enforcement: Block` acts as Warn, because no access rule allows it.
 pub const BLOCK_NOT_ALLOWED: &str = "BlockNotAllowed";
@@ -120,9 +117,11 @@ pub fn verdict(observed: &Observed, before: &SchemaConsumerStatus) -> Option<Ver
             let message = find_condition(&before.conditions, condition::READY)?.message.clone();
             if has_reason(&before.conditions, Reason::Readable) { readable(message) } else { unreadable(message) }
         }
-        Checked::RegistryNotFound { missed_for } if *missed_for < MISSING_REGISTRY_GRACE => return None,
+        Checked::RegistryNotFound { missed_for } if *missed_for < observed.timings.missing_registry_grace => {
+            return None;
+        }
         Checked::RegistryNotFound { missed_for } => {
-            let is_stalled = *missed_for >= MISSING_TIMEOUT || was_stalled(Reason::RegistryNotFound);
+            let is_stalled = *missed_for >= observed.timings.missing_timeout || was_stalled(Reason::RegistryNotFound);
             let message = if is_stalled { registry_not_found } else { waiting_for_registry };
             not_ready(is_stalled, Reason::RegistryNotFound, message(&observed.registry_name))
         }
@@ -133,7 +132,7 @@ pub fn verdict(observed: &Observed, before: &SchemaConsumerStatus) -> Option<Ver
         }
         Checked::Failed(Fault::Registry(failure), _) => Verdict::of(failure),
         Checked::Failed(fault, lasted) => {
-            let timed_out = *lasted >= MISSING_TIMEOUT || was_stalled(fault.reason());
+            let timed_out = *lasted >= observed.timings.missing_timeout || was_stalled(fault.reason());
             not_ready(fault.is_stalled(timed_out), fault.reason(), fault.to_string())
         }
         Checked::Read(reading) => match reading.readability.first_problem() {
@@ -156,5 +155,5 @@ fn readable_message(reading: &Reading, subject: &str) -> String {
 
 /// The time left for a Schema of the same apply to arrive.
 pub fn grace_left(observed: &Observed) -> Option<Duration> {
-    GRACE.checked_sub(observed.age?)
+    observed.timings.grace.checked_sub(observed.age?)
 }

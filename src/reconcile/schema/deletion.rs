@@ -13,7 +13,7 @@ use crate::reconcile::common::messages::versions;
 use crate::reconcile::connection::data_loss;
 use crate::reconcile::consumer::fault::hidden_consumers;
 use crate::reconcile::consumer::impact::Consumer;
-use crate::reconcile::{Env, ObjectState, READBACK_TIMEOUT, RegistryFailure, Result, Session, subject_of};
+use crate::reconcile::{Env, ObjectState, RegistryFailure, Result, Session, Timings, subject_of};
 use crate::registry::admin::Written;
 use crate::registry::referrers::Referrers;
 use crate::schema::Subject;
@@ -40,6 +40,7 @@ struct Observed {
     accepted: Option<Delete>,
     /// For how long reads have not returned the subject.
     absent_for: Duration,
+    timings: Timings,
 }
 
 #[derive(Debug, PartialEq)]
@@ -70,7 +71,7 @@ fn plan(observed: &Observed) -> Plan {
         (Some(_), _) => Plan::Write(Delete::Permanent),
         (None, Some(Delete::Soft)) if is_hard => Plan::Write(Delete::Permanent),
         (None, Some(_)) => Plan::Deleted,
-        (None, None) if observed.absent_for < READBACK_TIMEOUT => Plan::ConfirmAbsence,
+        (None, None) if observed.absent_for < observed.timings.readback_timeout => Plan::ConfirmAbsence,
         (None, None) => Plan::AlreadyDeleted,
     }
 }
@@ -172,6 +173,7 @@ async fn observe(
         hides_consumers: session.env.resources.hides_consumers(),
         accepted: state.deleted,
         absent_for,
+        timings: Timings::of(&schema.metadata),
     })
 }
 

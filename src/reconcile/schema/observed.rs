@@ -15,7 +15,7 @@ use crate::compat::diff::Changes;
 use crate::compat::model::direction::UpgradeOrder;
 use crate::reconcile::consumer::impact::Affected;
 use crate::reconcile::settings::Inheritance;
-use crate::reconcile::{Claim, Failed, InputError, ObjectKey, RegistryFailure};
+use crate::reconcile::{Claim, Failed, InputError, ObjectKey, RegistryFailure, Timings};
 use crate::registry::{LevelInForce, LevelSource, Rejection};
 use crate::schema::{Fingerprint, SchemaId, Subject, SubjectError, TextError, Version};
 
@@ -26,6 +26,7 @@ pub use crate::compat::verdicts::Answer as EngineAnswer;
 pub struct Observed {
     pub generation: i64,
     pub now: Time,
+    pub timings: Timings,
     /// The paused object, if any: this resource or its registry resource.
     pub paused_by: Option<String>,
     pub claim: Claim,

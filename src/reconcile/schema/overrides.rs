@@ -67,7 +67,7 @@ pub async fn restore(
             let assessment = task.assess(&mut state.settings).await?;
             // A lagging node may not show NONE yet, so keep the record open and check again.
             if state.journal == Journal::Inherited || (was_lowered && assessment.changes.config.is_none()) {
-                late_writes.expect(subject.as_str());
+                late_writes.expect(subject.as_str(), session.connection.timings.late_write_window);
                 state.journal = Journal::Open;
             }
             task.converge(assessment, writer, &mut state.settings).await

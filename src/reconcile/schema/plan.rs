@@ -10,7 +10,7 @@ use super::{
 };
 use crate::api::{Adoption, DriftPolicy, Level, LevelVerdicts, Management};
 use crate::compat::diff::Changes;
-use crate::reconcile::{Claim, FAILURE_TRIES, Failed, MISSING_TIMEOUT, READBACK_TIMEOUT, RegistryFailure};
+use crate::reconcile::{Claim, FAILURE_TRIES, Failed, RegistryFailure};
 use crate::registry::Rejection;
 use crate::schema::{SubjectError, Version};
 
@@ -124,7 +124,7 @@ fn subject_conflict(observed: &Observed) -> Option<Plan> {
 /// The registry resource is missing: wait, then stall.
 fn registry_missing(observed: &Observed) -> Option<Plan> {
     match observed.registry {
-        RegistryView::NotFound { missed_for } if missed_for < MISSING_TIMEOUT => {
+        RegistryView::NotFound { missed_for } if missed_for < observed.timings.missing_timeout => {
             Some(Plan::Wait(Wait::RegistryNotFound))
         }
         RegistryView::NotFound { .. } => Some(Plan::Blocked(Blocked::RegistryNotFound)),
@@ -136,7 +136,7 @@ fn registry_missing(observed: &Observed) -> Option<Plan> {
 fn input_unavailable(observed: &Observed) -> Option<Plan> {
     let inputs = &observed.inputs;
     match inputs.error.clone() {
-        Some(error) if error.is_stalled(inputs.error_age >= MISSING_TIMEOUT) => {
+        Some(error) if error.is_stalled(inputs.error_age >= observed.timings.missing_timeout) => {
             Some(Plan::Blocked(Blocked::Input(error)))
         }
         Some(error) => Some(Plan::Wait(Wait::Input(error))),
@@ -177,8 +177,9 @@ fn unavailable(failure: RegistryFailure) -> Plan {
 /// A write has not been read back, or reads contradict each other: never write twice.
 fn awaiting_readback(observed: &Observed) -> Option<Plan> {
     let lags = observed.reading().is_some_and(|reading| reading.lags);
-    let is_looked_for =
-        |unread: &Unread| !observed.latest().is_some_and(Latest::is_spec) && unread.lasted < READBACK_TIMEOUT;
+    let is_looked_for = |unread: &Unread| {
+        !observed.latest().is_some_and(Latest::is_spec) && unread.lasted < observed.timings.readback_timeout
+    };
     let unread = observed.unread_write.as_ref().is_some_and(is_looked_for);
     // A retry keeps reporting the earlier failure until it is read back.
     let failed = observed.failed.as_ref().filter(|_| unread && !lags).map(|before| failed(observed, before));
@@ -187,7 +188,7 @@ fn awaiting_readback(observed: &Observed) -> Option<Plan> {
 
 /// The latest version is older than at the last read. Wait, because a lagging node gives the same result.
 fn went_backwards(observed: &Observed) -> Option<Plan> {
-    (observed.provenance.regressed_for? < READBACK_TIMEOUT).then_some(Plan::Wait(Wait::Confirmation))
+    (observed.provenance.regressed_for? < observed.timings.readback_timeout).then_some(Plan::Wait(Wait::Confirmation))
 }
 
 /// `spec.compatibility` is not the subject's level yet. A looser level waits for a SubjectConfig in the same apply.
@@ -234,7 +235,7 @@ fn version_missing(observed: &Observed) -> Option<Plan> {
     if observed.reading()?.applied_is_there {
         return None;
     }
-    if observed.missing.is_some_and(|missing| missing < READBACK_TIMEOUT) {
+    if observed.missing.is_some_and(|missing| missing < observed.timings.readback_timeout) {
         return Some(Plan::Wait(Wait::Readback));
     }
     let change = match observed.reading()? {

@@ -13,10 +13,10 @@ use super::*;
 use crate::api::{Enforcement, LevelVerdict, Mode, Reason, SchemaStatus, SchemaType, condition, find_condition};
 use crate::compat::consumer::{Problem, breaks, parse};
 use crate::reconcile::ObjectKey;
+use crate::reconcile::Timings;
 use crate::reconcile::consumer::impact::{Affected, Consumer, Harm};
 use crate::reconcile::schema::observed::{Applied, EngineAnswer, Evaluation, Spec};
 use crate::reconcile::schema::report::status::status;
-use crate::reconcile::timing::until_next_report;
 use crate::registry::{LevelInForce, LevelSource};
 use crate::schema::{
     CanonicalForm, Fingerprint, MAX_SUBJECT_BYTES, Reading, SchemaId, Subject, SubjectError, TextError,
@@ -83,6 +83,7 @@ fn given() -> Scenario {
         reverts: Vec::new(),
         registry_name: "default".into(),
         registry: RegistryView::Read(Box::new(reading)),
+        timings: Timings::REAL,
         may_be_tightened: None,
         config: ConfigView::Settled,
         undefined: None,
@@ -958,7 +959,7 @@ fn paused_status_keeps_its_observed_generation() {
 fn missing_registry_resource_is_reported_after_five_seconds(#[case] missed_for: u64, #[case] previous: bool) {
     let observed = given().history([A]).applied(A, 1).registry(missing(missed_for)).observed();
     assert_eq!(status(&observed, &plan(&observed), &SchemaStatus::default()).is_some(), previous);
-    let next = Duration::from_secs(missed_for) + until_next_report(Duration::from_secs(missed_for));
+    let next = Duration::from_secs(missed_for) + Timings::REAL.until_next_report(Duration::from_secs(missed_for));
     assert!(missed_for >= 30 || next == Duration::from_secs(if previous { 30 } else { 5 }), "looked at again in time");
 }
 

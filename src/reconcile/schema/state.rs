@@ -14,7 +14,7 @@ use crate::compat::model::profile::Policy;
 use crate::reconcile::consumer::impact::Consumer;
 use crate::reconcile::history::Texts;
 use crate::reconcile::settings::Tracker;
-use crate::reconcile::{Failed, Failures, InputError, READBACK_TIMEOUT, RunMode, Written};
+use crate::reconcile::{Failed, Failures, InputError, RunMode, Written};
 use crate::registry::{Placement, Stored};
 use crate::schema::{CanonicalForm, Fingerprint, SchemaId, Subject, TextError, Version};
 
@@ -198,7 +198,7 @@ impl SchemaState {
             is_latest || (write.change.placement() == Placement::Append && reading.spec_at.is_some() && !reading.lags);
         let absent = now.duration_since(*write.absent_since.get_or_insert(now));
         // `confirm_earlier_write` confirms a write of an earlier spec. Here it can only time out.
-        let is_settled = if is_earlier { absent >= READBACK_TIMEOUT } else { shows };
+        let is_settled = if is_earlier { absent >= observed.timings.readback_timeout } else { shows };
         if is_settled {
             self.shown = self.unread_write.take().map(|write| write.change).filter(|_| !is_earlier);
             return None;
@@ -329,6 +329,7 @@ pub(crate) mod tests {
             reverts: Vec::new(),
             registry_name: "default".into(),
             registry: RegistryView::NotLooked,
+            timings: Default::default(),
             may_be_tightened: None,
             config: ConfigView::Settled,
             undefined: None,

@@ -49,7 +49,8 @@ impl<'a> Task<'a> {
         found.mode = self.planned_mode.or(found.mode);
         let mut changes = self.goal.changes(&found);
         tracker.confirm(&changes);
-        let decision = plan(&changes, &found, connection.management, |step| tracker.attempt(step));
+        let attempt = |step: &Step| tracker.attempt(step, connection.timings.readback_timeout);
+        let decision = plan(&changes, &found, connection.management, attempt);
         if let (Decision::InSync(not_copied), Some(inheritance)) = (&decision, &mut changes.inheritance) {
             inheritance.lost.extend(not_copied.iter().cloned());
         }

@@ -1,13 +1,14 @@
 //! Remembers the writes to one scope until they are read back.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use tokio::time::Instant;
 
 use super::Step;
 use super::goal::Changes;
 use super::plan::Attempt;
-use crate::reconcile::{Connection, Failures, READBACK_TIMEOUT};
+use crate::reconcile::{Connection, Failures};
 use crate::registry::admin::LEVEL;
 
 #[derive(Debug, Default)]
@@ -36,15 +37,15 @@ impl Tracker {
         !self.accepted.is_empty()
     }
 
-    pub fn attempt(&self, step: &Step) -> Attempt {
+    pub fn attempt(&self, step: &Step, readback_timeout: Duration) -> Attempt {
         if let Some(failed) = self.failures.of(step, Instant::now()).filter(|failed| failed.rest.is_some()) {
             return Attempt::Failed(failed);
         }
         // A level protects data, so it is sent again in later reconciles. Anything else is sent once.
         let is_repeated = !matches!(step, Step::Set(_, settings) if !settings.contains_key(LEVEL));
         match self.accepted.iter().find(|(sent, ..)| covers(sent, step)) {
-            Some((_, first, _)) if first.elapsed() < READBACK_TIMEOUT => Attempt::Unread,
-            Some((.., last)) if !is_repeated || last.elapsed() < READBACK_TIMEOUT => Attempt::Ignored,
+            Some((_, first, _)) if first.elapsed() < readback_timeout => Attempt::Unread,
+            Some((.., last)) if !is_repeated || last.elapsed() < readback_timeout => Attempt::Ignored,
             _ => Attempt::Due,
         }
     }
@@ -72,13 +73,14 @@ fn covers(sent: &Step, step: &Step) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use std::time::Duration;
-
     use serde_json::{Value, from_value, json};
     use tokio::time::advance;
 
     use super::*;
+    use crate::reconcile::Timings;
     use crate::registry::admin::Section;
+
+    const READBACK_TIMEOUT: Duration = Timings::REAL.readback_timeout;
 
     fn step(settings: Value) -> Step {
         Step::Set(Section::Config, from_value(settings).unwrap())
@@ -90,14 +92,21 @@ mod tests {
             (Tracker::default(), step(json!({LEVEL: "FULL"})), step(json!({"normalize": true})));
         tracker.accept(&step(json!({LEVEL: "FULL", "normalize": true})));
         advance(Duration::from_secs(9)).await;
-        assert_eq!([&level, &other].map(|it| tracker.attempt(it)), [Attempt::Unread, Attempt::Unread]);
-        assert_eq!(tracker.attempt(&step(json!({LEVEL: "NONE"}))), Attempt::Due);
+        assert_eq!(
+            [&level, &other].map(|it| tracker.attempt(it, READBACK_TIMEOUT)),
+            [Attempt::Unread, Attempt::Unread]
+        );
+        assert_eq!(tracker.attempt(&step(json!({LEVEL: "NONE"})), READBACK_TIMEOUT), Attempt::Due);
         advance(Duration::from_secs(1)).await;
-        assert_eq!([&level, &other].map(|it| tracker.attempt(it)), [Attempt::Due, Attempt::Ignored]);
+        assert_eq!([&level, &other].map(|it| tracker.attempt(it, READBACK_TIMEOUT)), [Attempt::Due, Attempt::Ignored]);
         tracker.accept(&level);
-        assert_eq!(tracker.attempt(&level), Attempt::Ignored);
+        assert_eq!(tracker.attempt(&level, READBACK_TIMEOUT), Attempt::Ignored);
         tracker.confirm(&Changes::default());
-        assert_eq!(tracker.attempt(&other), Attempt::Due, "a later difference is another client's change");
+        assert_eq!(
+            tracker.attempt(&other, READBACK_TIMEOUT),
+            Attempt::Due,
+            "a later difference is another client's change"
+        );
     }
 
     #[tokio::test(start_paused = true)]
@@ -106,9 +115,11 @@ mod tests {
         for (times, seconds) in [(1, 1), (2, 2), (3, 4)] {
             tracker.fail(&level, "500".into());
             advance(Duration::from_millis(seconds * 700)).await;
-            assert!(matches!(tracker.attempt(&level), Attempt::Failed(failed) if failed.times == times));
+            assert!(
+                matches!(tracker.attempt(&level, READBACK_TIMEOUT), Attempt::Failed(failed) if failed.times == times)
+            );
             advance(Duration::from_millis(seconds * 300)).await;
-            assert_eq!(tracker.attempt(&level), Attempt::Due);
+            assert_eq!(tracker.attempt(&level, READBACK_TIMEOUT), Attempt::Due);
         }
     }
 }

@@ -7,7 +7,7 @@ use crate::api::{ManagedKind, Schema, SubjectConfig, SubjectConfigStatus};
 use crate::reconcile::common::naming::config_subject;
 use crate::reconcile::schema::overrides;
 use crate::reconcile::settings::{Copying, Goal, Task, Tracker, declared, found, only_level};
-use crate::reconcile::{Env, NoSession, Result, key_of, within_the_hour};
+use crate::reconcile::{Env, NoSession, Result, Timings, key_of, within_the_hour};
 use crate::registry::admin::Scope;
 use crate::schema::Subject;
 
@@ -27,6 +27,7 @@ pub fn observed(
     Observed {
         generation: config.metadata.generation.unwrap_or_default(),
         now: env.now(),
+        timings: Timings::of(&config.metadata),
         paused_by: env.paused_by(config, &config.spec.registry_ref),
         claim: env.claim(ManagedKind::SubjectConfig, &key_of(config)),
         subject: subject(config, env),

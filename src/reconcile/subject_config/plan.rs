@@ -7,7 +7,7 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 use crate::api::{Level, RECONCILE_ANNOTATION, Reason};
 use crate::reconcile::common::messages::subject_conflict_message;
 use crate::reconcile::settings::{Assessment, Decision, Step};
-use crate::reconcile::{Claim, NoSession, RegistryFailure};
+use crate::reconcile::{Claim, NoSession, RegistryFailure, Timings};
 use crate::registry::LevelInForce;
 use crate::registry::admin::{LEVEL, level_of};
 use crate::registry::settings::Settings;
@@ -21,6 +21,7 @@ pub const PUT_BACKS_AN_HOUR: usize = 3;
 pub struct Observed {
     pub generation: i64,
     pub now: Time,
+    pub timings: Timings,
     /// The paused object, if any: this resource or its registry resource.
     pub paused_by: Option<String>,
     pub claim: Claim,

@@ -21,6 +21,7 @@ fn given(declared: Settings, own: Settings) -> Observed {
     let (level, decision) = (found.level(), plan::plan(&changes, &found, Management::Full, |_| Attempt::Due));
     let settings = Assessment { found, changes, decision };
     Observed {
+        timings: Default::default(),
         generation: 1,
         now: Time(Timestamp::UNIX_EPOCH),
         paused_by: None,

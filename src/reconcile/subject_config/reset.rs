@@ -6,8 +6,7 @@ use super::state::ConfigState;
 use crate::api::{Reason, SubjectConfig, condition, find_condition};
 use crate::reconcile::common::deletion::{Obstacle, open_as_owner};
 use crate::reconcile::settings::{Goal, Step, Task, declared};
-use crate::reconcile::timing::READBACK_TIMEOUT;
-use crate::reconcile::{Env, ObjectState};
+use crate::reconcile::{Env, ObjectState, Timings};
 use crate::schema::Subject;
 
 /// Restores the inherited value of each setting that still has the declared one. Returns the event message.
@@ -31,7 +30,8 @@ pub async fn drive(
     let names = assessment.changes.requested.keys().cloned().collect::<Vec<_>>().join(", ");
     state.resetting = state.resetting.take().or(Some(names).filter(|names| !names.is_empty()));
     // A node that is still loading its storage also reports no config, so wait before trusting that.
-    let may_be_stale = assessment.found.own.is_none() && since.is_some_and(|it| it.elapsed() < READBACK_TIMEOUT);
+    let readback_timeout = Timings::of(&config.metadata).readback_timeout;
+    let may_be_stale = assessment.found.own.is_none() && since.is_some_and(|since| since.elapsed() < readback_timeout);
     let names = match state.resetting.clone() {
         Some(names) => names,
         None if may_be_stale => return Err(Obstacle::waiting("the registry has no config for it; confirming that")),

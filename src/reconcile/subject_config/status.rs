@@ -7,9 +7,7 @@ use crate::api::{LevelStatus, Reason, SubjectConfigStatus};
 use crate::compat::advice::Code;
 use crate::reconcile::common::messages::{paused_message, registry_not_found, waiting_for_registry};
 use crate::reconcile::settings::Inheritance;
-use crate::reconcile::{
-    MISSING_REGISTRY_GRACE, MISSING_TIMEOUT, Progress, Truth, Verdict, conditions, frozen, one_line,
-};
+use crate::reconcile::{Progress, Truth, Verdict, conditions, frozen, one_line};
 use crate::registry::LevelInForce;
 
 /// The CRD's limit for `status.plan`.
@@ -21,7 +19,7 @@ pub fn status(outcome: &Outcome) -> Option<SubjectConfigStatus> {
     let planned = match plan {
         Plan::Keep => return None,
         // The registry resource may be missing only briefly, during a namespace deletion or an apply.
-        Plan::RegistryNotFound(missed_for) if *missed_for < MISSING_REGISTRY_GRACE => return None,
+        Plan::RegistryNotFound(missed_for) if *missed_for < observed.timings.missing_registry_grace => return None,
         Plan::Paused => {
             let conditions = frozen(&verdict, &before.conditions, before.observed_generation, &observed.now);
             return Some(SubjectConfigStatus { conditions, ..before.clone() });
@@ -71,7 +69,7 @@ pub fn verdict(Outcome { observed, plan, audit, .. }: &Outcome) -> Verdict {
             Reason::Progressing,
             format!("applying the settings of subject {name}"),
         ),
-        Plan::RegistryNotFound(missed_for) if *missed_for < MISSING_TIMEOUT => {
+        Plan::RegistryNotFound(missed_for) if *missed_for < observed.timings.missing_timeout => {
             Verdict::new(Truth::False, Progress::Reconciling, Reason::RegistryNotFound, waiting_for_registry(registry))
         }
         Plan::RegistryNotFound(_) => {

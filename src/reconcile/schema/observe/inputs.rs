@@ -17,11 +17,10 @@ use crate::reconcile::schema::canonical::form_of;
 use crate::reconcile::schema::observed::{ContractState, Inputs, Provenance, SettingsState, Spec};
 use crate::reconcile::schema::report::status::{applied_from, is_unsettled};
 use crate::reconcile::schema::{ConfigView, Observed, RegistryView, SchemaState, contract, with_references};
-use crate::reconcile::{Claim, Env, InputError, ObjectState, RegistryFailure, RunMode, key_of, within_the_hour};
+use crate::reconcile::{
+    Claim, Env, InputError, ObjectState, RegistryFailure, RunMode, Timings, key_of, within_the_hour,
+};
 use crate::schema::{CanonicalForm, Fingerprint, Subject, Version, comment_hides_definitions};
-
-/// A rejection is not reported for this long after a change of spec or level.
-pub const GRACE: Duration = Duration::from_secs(5);
 
 /// The schema text of a spec that is valid enough to send to a registry.
 pub struct Source {
@@ -83,9 +82,11 @@ pub async fn observe(
     let error_age = error.as_ref().map(|it| state.own.input_error_age(it, env.mode)).unwrap_or_default();
     let has_deletion_policy = spec.deletion_policy.unwrap_or_default() != DeletionPolicy::Retain;
     let SchemaSpec { schema_type, adoption, drift_policy, .. } = *spec;
+    let timings = Timings::of(&schema.metadata);
     let observed = Observed {
         generation,
         now: env.now(),
+        timings,
         paused_by,
         claim,
         spec: Spec { subject, schema_type, fingerprint, adoption, drift_policy },
@@ -94,7 +95,7 @@ pub async fn observe(
         reverts: within_the_hour(before.reverts.iter().chain(&state.own.reverts), &env.now()),
         registry_name: spec.registry_ref.name.clone(),
         registry,
-        may_be_tightened: age.and_then(|age| GRACE.checked_sub(age)),
+        may_be_tightened: age.and_then(|age| timings.grace.checked_sub(age)),
         config: ConfigView::Settled,
         undefined: None,
         inputs: Inputs { error, error_age, config_map_version, declared, ..Inputs::default() },
@@ -114,7 +115,7 @@ pub async fn observe(
         provenance,
         unread_write: None,
         missing: None,
-        grace_left: age.and_then(|age| GRACE.checked_sub(age)),
+        grace_left: age.and_then(|age| timings.grace.checked_sub(age)),
         answer: None,
         failed: None,
         judged: None,

@@ -3,7 +3,6 @@
 
 use tokio::time::Instant;
 
-use super::inputs::GRACE;
 use crate::api::{Level, Management, Reason, Schema, SchemaStatus, SubjectConfig};
 use crate::reconcile::schema::observed::Levels;
 use crate::reconcile::schema::{ConfigView, Declarer, Observed, SchemaState, Target, Update};
@@ -68,7 +67,7 @@ pub async fn observe(
     }
     // Start the grace period when the level changes, because the same apply may also change the spec.
     let age = level.and_then(|it| state.level_age(it.level, Instant::now())).filter(|_| env.mode != RunMode::OneShot);
-    Ok(Update::Levels(Box::new(levels), view, level, age.and_then(|age| GRACE.checked_sub(age))))
+    Ok(Update::Levels(Box::new(levels), view, level, age.and_then(|age| observed.timings.grace.checked_sub(age))))
 }
 
 /// The task that sets the subject's level.

@@ -13,9 +13,6 @@ use crate::reconcile::{Connection, InputError, RegistryFailure, Result};
 use crate::registry::Stored;
 use crate::schema::{CanonicalForm, Fingerprint, Subject, Version};
 
-/// How long to wait for edits to referenced Schemas, because one apply may edit the referring Schema first.
-const SETTLE: Duration = Duration::from_secs(3);
-
 /// Why references were not resolved.
 enum Unresolved {
     Input(InputError),
@@ -85,7 +82,7 @@ async fn choose_versions(
     }
     if is_pending
         && !declared.iter().all(Declared::is_pinned)
-        && let Some(left) = age.and_then(|age| SETTLE.checked_sub(age))
+        && let Some(left) = age.and_then(|age| observed.timings.reference_grace.checked_sub(age))
     {
         return Err(Unresolved::Settling(left));
     }

@@ -10,7 +10,7 @@ use crate::api::{
 };
 use crate::reconcile::schema::observed::Provenance;
 use crate::reconcile::schema::{Applied, Blocked, InSync, Observed, Plan, Refused, RegistryView, Wait};
-use crate::reconcile::{MISSING_REGISTRY_GRACE, Progress, Truth, Verdict, conditions, frozen, has_reason, one_line};
+use crate::reconcile::{Progress, Truth, Verdict, conditions, frozen, has_reason, one_line};
 use crate::schema::{Fingerprint, SchemaId, Version};
 
 /// The CRD's limit for `status.plan`.
@@ -21,7 +21,11 @@ pub fn status(observed: &Observed, plan: &Plan, before: &SchemaStatus) -> Option
     match (plan, &observed.registry) {
         (Plan::Keep | Plan::Wait(Wait::Grace { .. }), _) => None,
         // A registry resource that has only just gone missing may be part of a namespace deletion or of the same apply.
-        (Plan::Wait(_), RegistryView::NotFound { missed_for }) if *missed_for < MISSING_REGISTRY_GRACE => None,
+        (Plan::Wait(_), RegistryView::NotFound { missed_for })
+            if *missed_for < observed.timings.missing_registry_grace =>
+        {
+            None
+        }
         (Plan::Paused, _) => Some(paused(observed, before)),
         _ => Some(consumers::within_limit(reported(observed, plan, before))),
     }

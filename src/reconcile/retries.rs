@@ -1,4 +1,4 @@
-//! Time limits and retry schedules that several kinds share.
+//! Retry schedules that several kinds share.
 
 use std::sync::{Arc, Weak};
 use std::time::Duration;
@@ -87,21 +87,6 @@ pub(crate) const WHILE_WAITING: Backoff =
 /// The requeue delay after `tries` waits: 1 s, doubling to 20 s. `jitter`, from 0 to 1, shortens it by up to a quarter.
 pub fn backoff(tries: u32, jitter: f64) -> Duration {
     WHILE_WAITING.delay(tries, jitter)
-}
-
-/// A missing registry resource or input makes a resource Stalled after this long.
-pub const MISSING_TIMEOUT: Duration = Duration::from_secs(30);
-
-/// A missing registry resource is not reported for this long, because it may be applied last or deleted first.
-pub const MISSING_REGISTRY_GRACE: Duration = Duration::from_secs(5);
-
-/// A write that successful reads have not returned for this long counts as lost.
-pub const READBACK_TIMEOUT: Duration = Duration::from_secs(10);
-
-/// The time until the status for a missing registry resource next changes.
-pub fn until_next_report(missed_for: Duration) -> Duration {
-    let next = if missed_for < MISSING_REGISTRY_GRACE { MISSING_REGISTRY_GRACE } else { MISSING_TIMEOUT };
-    next.saturating_sub(missed_for)
 }
 
 #[cfg(test)]
