@@ -74,6 +74,11 @@ impl Env {
         Time(Timestamp::now())
     }
 
+    /// Whether a namespace is being deleted.
+    pub fn is_terminating(&self, namespace: &str) -> bool {
+        self.resources.namespace(namespace).is_some_and(|info| info.is_terminating)
+    }
+
     /// Applies a function to a Schema, if it exists and decodes.
     pub fn with_schema<T>(&self, key: &ObjectKey, read: impl FnOnce(&Schema) -> T) -> Option<T> {
         self.resources.schema(key)?.0.as_ref().ok().map(|cached| read(cached))

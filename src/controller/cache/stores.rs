@@ -71,6 +71,11 @@ impl<K: Resource<DynamicType = ()> + Clone + 'static> Stores<K> {
         self.stores.iter().find_map(|store| store.get(&object))
     }
 
+    /// Whether the object is marked for deletion, and waits for its finalizers.
+    pub fn is_deleting(&self, key: &ObjectKey) -> bool {
+        self.get(key).is_some_and(|object| object.meta().deletion_timestamp.is_some())
+    }
+
     pub fn all(&self) -> Vec<Arc<Guarded<K>>> {
         self.stores.iter().flat_map(Store::state).collect()
     }

@@ -79,7 +79,7 @@ pub async fn finalize<K: Finalized>(cached: &K, context: &Context, state: &mut O
         Ok(_) => return Action::await_change(),
         Err(_) => return Action::requeue(RETRY * 5),
     };
-    let is_terminating = || context.env.resources.namespace(&key.namespace).is_some_and(|it| it.is_terminating);
+    let is_terminating = || context.env.is_terminating(&key.namespace);
     let timings = Timings::of(object.meta());
     let limit = if is_terminating() { timings.terminating_attempt } else { timings.deletion_attempt };
     let timed_out = |_| {

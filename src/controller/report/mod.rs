@@ -4,3 +4,4 @@ pub mod events;
 pub mod finalizer;
 pub mod outcome;
 pub mod status_write;
+pub mod termination;

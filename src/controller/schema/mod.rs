@@ -11,7 +11,7 @@ use kube::runtime::controller::Action;
 use super::context::Context;
 use super::queue::consumer_triggers;
 use super::report::finalizer::{self, Finalized};
-use super::report::outcome;
+use super::report::{outcome, termination};
 use crate::api::{DeletionPolicy, Reason, Schema};
 use crate::reconcile::common::deletion::Obstacle;
 use crate::reconcile::schema::drive::drive;
@@ -33,7 +33,10 @@ pub async fn reconcile(schema: &Schema, context: &Arc<Context>) -> Action {
     let action = if schema.metadata.deletion_timestamp.is_some() {
         finalizer::finalize(schema, context, &mut state).await
     } else if finalizer::set(schema, needs_finalizer(schema, &state.own), context).await {
-        converge(schema, context, &mut state).await
+        let is_deleted = || context.cluster.schemas.is_deleting(&key);
+        let limited = termination::limit(schema, context, is_deleted, converge(schema, context, &mut state)).await;
+        state.deleting_since = limited.deleting_since;
+        limited.result
     } else {
         Action::requeue(finalizer::RETRY)
     };

@@ -9,6 +9,7 @@ use kube::runtime::controller::Action;
 
 use super::context::Context;
 use super::report::finalizer::{self, Finalized};
+use super::report::termination;
 use crate::api::{ConfigDeletionPolicy, SubjectConfig};
 use crate::reconcile::common::deletion::Obstacle;
 use crate::reconcile::subject_config::drive::drive;
@@ -26,13 +27,20 @@ pub async fn reconcile(config: &SubjectConfig, context: &Arc<Context>) -> Action
     let action = if config.metadata.deletion_timestamp.is_some() {
         finalizer::finalize(config, context, &mut state).await
     } else if finalizer::set(config, resets(config), context).await {
-        let outcome = drive(config, &context.env, &mut state).await;
-        report::report(config, &outcome, context, &mut state).await
+        let is_deleted = || context.cluster.configs.is_deleting(&key);
+        let limited = termination::limit(config, context, is_deleted, converge(config, context, &mut state)).await;
+        state.deleting_since = limited.deleting_since;
+        limited.result
     } else {
         Action::requeue(finalizer::RETRY)
     };
     context.states.configs.put(key, state, |key| context.cluster.configs.get(key).is_some());
     action
+}
+
+async fn converge(config: &SubjectConfig, context: &Context, state: &mut ObjectState<ConfigState>) -> Action {
+    let outcome = drive(config, &context.env, state).await;
+    report::report(config, &outcome, context, state).await
 }
 
 fn resets(config: &SubjectConfig) -> bool {

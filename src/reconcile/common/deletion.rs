@@ -67,7 +67,7 @@ pub async fn open(
     let connection = match env.with_registry(&key, |registry| env.connect(registry)) {
         Some(connection) => connection?,
         None => {
-            let is_terminating = env.resources.namespace(&own.namespace).is_some_and(|it| it.is_terminating);
+            let is_terminating = env.is_terminating(&own.namespace);
             let deleted_together = Timings::of(object.meta()).deleted_together;
             let is_together = |at: &Instant| is_terminating || since.is_none_or(|since| since < *at + deleted_together);
             let retired = env.connections.retired(&key).filter(|(_, at)| is_together(at));
