@@ -7,8 +7,8 @@ use serde::{Deserialize, Serialize};
 
 /// The timings that apply to one resource.
 ///
-/// A release build always uses [`Timings::REAL`]. A debug build lets a test replace them for each resource, so that the
-/// test decides when a wait ends, and the machine's speed does not.
+/// Users always get [`Timings::REAL`]. With the feature `test-timings`, a test can replace them for each resource, so
+/// that it decides when a wait ends, and the machine's speed does not.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Timings {
@@ -78,7 +78,7 @@ impl Timings {
 
     /// The timings of a resource.
     pub(crate) fn of(metadata: &ObjectMeta) -> Timings {
-        if !cfg!(debug_assertions) {
+        if !cfg!(feature = "test-timings") {
             return Timings::REAL;
         }
         let annotation = metadata.annotations.as_ref().and_then(|all| all.get(Timings::ANNOTATION));
