@@ -94,7 +94,7 @@ fn route(store: &mut Store, judge: &Judge, request: &Request) -> Answered {
             Ok(Answer::ok(json!({"version": format!("{major}.{minor}.{patch}"), "commitId": "0"})))
         }
         ("GET", ["v1", "metadata", "id"]) => {
-            let clusters = json!({"kafka-cluster": "fake-kafka", "schema-registry-cluster": "schema-registry"});
+            let clusters = json!({"kafka-cluster": store.cluster_id, "schema-registry-cluster": "schema-registry"});
             Ok(Answer::ok(json!({"scope": {"path": [], "clusters": clusters}})))
         }
         (_, ["subjects"] | ["subjects", _] | ["subjects", _, "versions"] | ["subjects", _, "versions", _]) => {

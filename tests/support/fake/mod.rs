@@ -26,8 +26,10 @@ use axum::http::{StatusCode, header};
 use axum::response::Response;
 use serde_json::Value;
 use tokio::net::TcpListener;
+use tokio::sync::Notify;
 use tokio::task::JoinHandle;
 
+use crate::harness::{TIMEOUT, until};
 pub use http::{Answer, Request};
 pub use judge::{Comparison, Difference, Judge, simple};
 use server::{Cut, Cuttable};
@@ -52,6 +54,8 @@ pub enum Flavour {
 pub enum Fault {
     /// Responds normally after a delay.
     Delay(Duration),
+    /// Responds normally once [`Fake::release`] is called.
+    Hold,
     /// Hangs without applying the request.
     NeverAnswer,
     /// Applies the request, then hangs.
@@ -92,6 +96,7 @@ pub struct Fake {
 struct Shared {
     flavour: Flavour,
     state: Mutex<Inner>,
+    released: Notify,
 }
 
 struct Inner {
@@ -124,7 +129,7 @@ impl Fake {
             log: Vec::new(),
             connections: Vec::new(),
         };
-        let shared = Arc::new(Shared { flavour, state: Mutex::new(inner) });
+        let shared = Arc::new(Shared { flavour, state: Mutex::new(inner), released: Notify::new() });
         let server = Mutex::new(Some(serve(listener, shared.clone())));
         Fake { flavour, address, shared, server }
     }
@@ -148,6 +153,25 @@ impl Fake {
     /// segment and `*` any route. Omit the base URL's prefix.
     pub fn fail(&self, route: &str, times: usize, fault: Fault) {
         self.inner().faults.push((route.to_owned(), times, fault));
+    }
+
+    /// Lets the requests continue that [`Fault::Hold`] has stopped.
+    pub fn release(&self) {
+        self.shared.released.notify_waiters();
+    }
+
+    /// Waits until a route, written as in [`Fake::fail`], has had at least this many requests.
+    pub async fn until_count(&self, route: &str, least: usize) {
+        until(&format!("{least} requests to {route}"), TIMEOUT, async || match self.count(route) {
+            count if count >= least => Ok(()),
+            count => Err(format!("there were {count}")),
+        })
+        .await;
+    }
+
+    /// Sets the id that Confluent reports for its Kafka cluster. All fakes start with the same one.
+    pub fn set_cluster_id(&self, id: &str) {
+        self.inner().store.cluster_id = id.to_owned();
     }
 
     /// Clears pending faults.
@@ -352,6 +376,8 @@ async fn answer(
         .map(|(name, value)| (name.to_string(), String::from_utf8_lossy(value.as_bytes()).into_owned()));
     let headers = headers.collect();
     let state = || shared.state.lock().expect("no panic while locked");
+    // Created before the request is logged, so that a release cannot be missed.
+    let released = shared.released.notified();
     let fault = {
         let mut state = state();
         state.connections.push(cut.clone());
@@ -363,6 +389,10 @@ async fn answer(
         None => response(handle()),
         Some(Fault::Delay(delay)) => {
             tokio::time::sleep(delay).await;
+            response(handle())
+        }
+        Some(Fault::Hold) => {
+            released.await;
             response(handle())
         }
         Some(Fault::NeverAnswer) => std::future::pending().await,

@@ -66,6 +66,7 @@ pub struct Store {
     pub kept: Vec<Entry>,
     pub next_id: i64,
     pub clock: i64,
+    pub cluster_id: String,
     /// Whether Karapace is replaying its topic.
     pub is_loading: bool,
     /// The subjects that Karapace's ACLs hide from the client.
@@ -74,13 +75,14 @@ pub struct Store {
 }
 
 impl Store {
-    pub fn new() -> Store {
+    pub(super) fn new() -> Store {
         Store {
             subjects: BTreeMap::new(),
             configs: BTreeMap::new(),
             modes: BTreeMap::new(),
             kept: Vec::new(),
             next_id: 1,
+            cluster_id: "fake-kafka".to_owned(),
             is_loading: false,
             hidden: BTreeSet::new(),
             deployment: Deployment::default(),

@@ -6,7 +6,6 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::sync::Mutex;
-use std::time::Duration;
 
 use k8s_openapi::api::authentication::v1::{TokenRequest, TokenRequestSpec};
 use k8s_openapi::api::core::v1::ServiceAccount;
@@ -14,12 +13,10 @@ use kube::config::{KubeConfigOptions, Kubeconfig};
 use kube::{Api, Client, Config};
 
 use super::audit::AuditLog;
-use super::{AuditEntry, Output, Process, Scratch, free_port, programs, tools, until};
-
-/// Startup and shutdown timeout. An idle machine needs a second or two.
-const TIMEOUT: Duration = Duration::from_secs(60);
+use super::{AuditEntry, Output, Process, Scratch, TIMEOUT, free_port, go, programs, tools, until};
 
 const ADMIN_TOKEN: &str = "admin-of-this-test-harness";
+const CONTROLLERS_TOKEN: &str = "controllers-of-this-test-harness";
 
 const AUDIT_POLICY: &str = "\
 apiVersion: audit.k8s.io/v1
@@ -27,12 +24,9 @@ kind: Policy
 omitStages: [RequestReceived]
 rules:
 - level: None
-  users: [system:apiserver]
+  users: [system:apiserver, controllers]
 - level: Metadata
 ";
-
-/// Go's garbage collector then runs a quarter as often, which saves about a fifth of the servers' CPU time.
-const FEWER_COLLECTIONS: (&str, &str) = ("GOGC", "400");
 
 /// Namespace deletion, garbage collection, and what RBAC and ServiceAccounts need. There are no nodes, so nothing is ever scheduled.
 const CONTROLLERS: &str =
@@ -67,7 +61,8 @@ impl ApiServer {
         let kubernetes = programs::kubernetes();
         let scratch = Scratch::new(name);
         let (port, etcd_port) = (free_port(), free_port());
-        scratch.write("tokens.csv", &format!("{ADMIN_TOKEN},admin,admin,\"system:masters\"\n"));
+        let account = |token, name| format!("{token},{name},{name},\"system:masters\"\n");
+        scratch.write("tokens.csv", &(account(ADMIN_TOKEN, "admin") + &account(CONTROLLERS_TOKEN, "controllers")));
         scratch.write("audit-policy.yaml", AUDIT_POLICY);
 
         let etcd = Process::start("etcd", etcd_command(&scratch, etcd_port), &scratch.join("etcd.log"));
@@ -86,9 +81,10 @@ impl ApiServer {
         wait_ready(&apiserver, &admin).await;
 
         let mut command = Command::new(kubernetes.controller_manager);
-        command.arg(format!("--kubeconfig={}", admin.display())).arg(format!("--controllers={controllers}"));
+        let own = scratch.write("controllers.kubeconfig", &kubeconfig(port, &certificate, CONTROLLERS_TOKEN));
+        command.arg(format!("--kubeconfig={}", own.display())).arg(format!("--controllers={controllers}"));
         command.args(["--leader-elect=false", "--bind-address=127.0.0.1", "--secure-port=0"]);
-        command.args(["--kube-api-qps=200", "--kube-api-burst=400"]);
+        command.args(["--kube-api-qps=200", "--kube-api-burst=400"]).envs(go::LONG_RUN);
         let log = scratch.join("kube-controller-manager.log");
         let mut controller_manager = Process::start("kube-controller-manager", command, &log);
         // The controller manager exits if it cannot reach the API server while it starts, and tests may kill that.
@@ -190,7 +186,7 @@ fn etcd_command(scratch: &Scratch, port: u16) -> Command {
     command.arg(format!("--listen-peer-urls={peers}")).arg(format!("--initial-advertise-peer-urls={peers}"));
     command.arg(format!("--initial-cluster=default={peers}"));
     // Tests need no durability, and fsync is slow.
-    command.arg("--unsafe-no-fsync").envs([FEWER_COLLECTIONS]);
+    command.arg("--unsafe-no-fsync").envs(go::LONG_RUN);
     command
 }
 
@@ -209,8 +205,10 @@ fn apiserver_command(scratch: &Scratch, port: u16, etcd_port: u16) -> Command {
     command.arg(format!("--service-account-signing-key-file={}", path("certificates/apiserver.key")));
     command.arg(format!("--audit-policy-file={}", path("audit-policy.yaml")));
     command.arg(format!("--audit-log-path={}", path("audit.log")));
+    // Fair queuing would make a loaded server reject requests, and costs CPU time.
+    command.args(["--enable-priority-and-fairness=false", "--profiling=false"]);
     // Without rotation, so that the log can be read from an offset.
-    command.arg("--audit-log-maxsize=100000").envs([FEWER_COLLECTIONS]);
+    command.arg("--audit-log-maxsize=100000").envs(go::LONG_RUN);
     command
 }
 

@@ -1,12 +1,14 @@
 //! Runs the scripts that we ship for Argo CD.
 
+use std::sync::LazyLock;
+
 use serde_json::Value;
 
 /// The `health` or `actions` entry of a kind.
 pub fn customization(what: &str, kind: &str) -> String {
-    let patch: Value =
-        serde_saphyr::from_str(include_str!("../../../integrations/argocd/argocd-cm.yaml")).expect("YAML");
-    patch["data"][format!("resource.customizations.{what}.schemaregistrar.dev_{kind}")].as_str().expect(kind).to_owned()
+    const FILE: &str = include_str!("../../../integrations/argocd/argocd-cm.yaml");
+    static PATCH: LazyLock<Value> = LazyLock::new(|| serde_saphyr::from_str(FILE).expect("YAML"));
+    PATCH["data"][format!("resource.customizations.{what}.schemaregistrar.dev_{kind}")].as_str().expect(kind).to_owned()
 }
 
 /// The script's result for each object.

@@ -1,9 +1,8 @@
 //! Installs the chart and runs the operator with the chart's RBAC.
 
 use std::path::Path;
-use std::time::Duration;
 
-use super::{ApiServer, Operator, until};
+use super::{ApiServer, Operator, TIMEOUT, until};
 
 /// Release and namespace, and so the name of the ServiceAccount.
 pub const NAME: &str = "schema-registrar";
@@ -20,11 +19,11 @@ pub async fn install(server: &ApiServer) {
 
 /// Waits until all CRDs are served and listed in discovery, which also refreshes kubectl's cache.
 pub async fn definitions_are_served(server: &ApiServer) {
-    server.kubectl(&["wait", "--for=condition=Established", "crd", "--all", "--timeout=60s"], "").await.ok();
+    server.kubectl(&["wait", "--for=condition=Established", "crd", "--all", "--timeout=150s"], "").await.ok();
     let list = ["api-resources", "--api-group=schemaregistrar.dev", "--cached=false", "--output=name"];
     let installed =
         server.kubectl(&["get", "crd", "--output=name"], "").await.ok().matches(".schemaregistrar.dev").count();
-    until("discovery to list every kind", Duration::from_secs(30), async || {
+    until("discovery to list every kind", TIMEOUT, async || {
         let reported = server.kubectl(&list, "").await.stdout;
         if reported.lines().count() == installed { Ok(()) } else { Err(reported) }
     })
@@ -40,6 +39,6 @@ pub async fn start_operator(server: &ApiServer) -> Operator {
 pub async fn start_operator_with(server: &ApiServer, arguments: &[&str], env: &[(&str, &str)]) -> Operator {
     let kubeconfig = server.service_account(NAME, NAME).await;
     let mut operator = Operator::start_with_env(&kubeconfig, arguments, env, &server.folder().join("operator.log"));
-    operator.ready(Duration::from_secs(60)).await;
+    operator.ready(TIMEOUT).await;
     operator
 }

@@ -6,9 +6,18 @@ use std::process::Command;
 
 use super::cache;
 
+/// Settings of Go's runtime. On a machine that many processes share, idle threads and garbage collection would use a
+/// large part of their CPU time.
+pub const SHORT_RUN: [(&str, &str); 2] = [("GOMAXPROCS", "1"), ("GOGC", "800")];
+pub const LONG_RUN: [(&str, &str); 2] = [("GOMAXPROCS", "1"), ("GOGC", "400")];
+
+/// Compiler flags. A tool runs briefly, so it is not optimised, which halves its build time.
+const SERVER: &str = "-dwarf=false";
+const TOOL: &str = "-dwarf=false -N -l";
+
 pub fn build_etcd() -> PathBuf {
     let module = Module::read("etcd", "go.etcd.io/etcd/server/v3");
-    module.built(&["go.etcd.io/etcd/server/v3"], "").join("server")
+    module.built(&["go.etcd.io/etcd/server/v3"], "", SERVER).join("server")
 }
 
 /// The directory with kube-apiserver, kube-controller-manager and kubectl.
@@ -22,41 +31,41 @@ pub fn build_kubernetes() -> PathBuf {
     let flags = ["k8s.io/component-base/version", "k8s.io/client-go/pkg/version"].map(|package| {
         format!("-X {package}.gitVersion={version} -X {package}.gitMajor={major} -X {package}.gitMinor={minor}")
     });
-    module.built(&commands.each_ref().map(String::as_str), &flags.join(" "))
+    module.built(&commands.each_ref().map(String::as_str), &flags.join(" "), SERVER)
 }
 
 pub fn build_helm() -> PathBuf {
-    Module::read("helm", "helm.sh/helm/v4").built(&["helm.sh/helm/v4/cmd/helm"], "").join("helm")
+    Module::read("helm", "helm.sh/helm/v4").built(&["helm.sh/helm/v4/cmd/helm"], "", SERVER).join("helm")
 }
 
 /// The oracle for status, see `go/kstatus/main.go`.
 pub fn kstatus() -> PathBuf {
-    Module::read("kstatus", "sigs.k8s.io/cli-utils").built(&["."], "").join("kstatus")
+    Module::read("kstatus", "sigs.k8s.io/cli-utils").built_tool()
 }
 
 /// Argo CD's Lua interpreter, see `go/lua/main.go`.
 pub fn lua() -> PathBuf {
-    Module::read("lua", "github.com/yuin/gopher-lua").built(&["."], "").join("lua")
+    Module::read("lua", "github.com/yuin/gopher-lua").built_tool()
 }
 
 /// Flux's apply library, see `go/flux/main.go`.
 pub fn flux() -> PathBuf {
-    Module::read("flux", "github.com/fluxcd/pkg/ssa").built(&["."], "").join("flux")
+    Module::read("flux", "github.com/fluxcd/pkg/ssa").built_tool()
 }
 
 /// The downloader for Maven repositories, see `go/maven/main.go`.
 pub fn maven() -> PathBuf {
-    Module::read("maven", "github.com/google/osv-scalibr").built(&["."], "").join("maven")
+    Module::read("maven", "github.com/google/osv-scalibr").built_tool()
 }
 
 /// The RSA key generator, see `go/rsakey/main.go`. It has no dependencies, so the `go` directive is its version.
 pub fn rsakey() -> PathBuf {
-    Module::read("rsakey", "go").built(&["."], "").join("rsakey")
+    Module::read("rsakey", "go").built_tool()
 }
 
 /// The mutual TLS proxy, see `go/mtlsproxy/main.go`.
 pub fn mtlsproxy() -> PathBuf {
-    Module::read("mtlsproxy", "go").built(&["."], "").join("mtlsproxy")
+    Module::read("mtlsproxy", "go").built_tool()
 }
 
 /// One folder of `tests/support/harness/go`.
@@ -86,13 +95,19 @@ impl Module {
         (parts.next().unwrap_or_default(), parts.next().unwrap_or_default())
     }
 
+    /// The executable of the folder's own `main.go`, built on first use.
+    fn built_tool(&self) -> PathBuf {
+        self.built(&["."], "", TOOL).join(self.name)
+    }
+
     /// The cache directory with the packages' executables, built on first use.
-    fn built(&self, packages: &[&str], link_flags: &str) -> PathBuf {
+    fn built(&self, packages: &[&str], link_flags: &str, compiler_flags: &str) -> PathBuf {
         let sources = ["go.mod", "go.sum", "main.go"].map(|file| fs::read(self.folder.join(file)).unwrap_or_default());
         let hash = cache::sha256(&[&sources.concat(), link_flags.as_bytes()].concat());
         cache::ensure(&format!("{}-{}-{}", self.name, self.version, &hash[..8]), |target| {
             let mut go = Command::new("go");
             go.current_dir(&self.folder).env("CGO_ENABLED", "0").args(["build", "-trimpath"]);
+            go.arg(format!("-gcflags=all={compiler_flags}")).env("GOGC", "400");
             go.arg(format!("-ldflags=-s -w {link_flags}")).arg("-o").arg(target).args(packages);
             let status = go.status().unwrap_or_else(|error| {
                 panic!("{} is built with Go, and `go` does not start ({error}); install Go", self.name)

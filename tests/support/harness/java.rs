@@ -76,6 +76,9 @@ fn download(archive: &Archive<'_>, target: &Path) -> PathBuf {
         // Maven's local repository is not safe for concurrent downloads.
         let _lock = cache::lock("mvn");
         let mut mvn = Command::new("mvn");
+        // A short run gains nothing from the optimising compiler.
+        let options = std::env::var("MAVEN_OPTS").unwrap_or_default();
+        mvn.env("MAVEN_OPTS", format!("-XX:TieredStopAtLevel=1 -XX:+UseSerialGC {options}"));
         mvn.args(["-B", "-q", "-Dstyle.color=never", "dependency:copy"]);
         mvn.arg(format!("-Dartifact={group}:{artifact}:{version}:tar.gz{}", classifier(':')));
         succeed("mvn", mvn.arg(format!("-DoutputDirectory={}", target.display())));

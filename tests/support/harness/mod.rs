@@ -18,6 +18,7 @@ pub mod jwt;
 pub mod keycloak;
 pub mod operator;
 pub mod pki;
+mod ports;
 pub mod process;
 pub mod programs;
 pub mod python;
@@ -36,12 +37,13 @@ pub use jwt::TokenIssuer;
 pub use keycloak::{Keycloak, OAuthClient};
 pub use operator::Operator;
 pub use pki::{Identity, Pki};
+pub use ports::{free_listener, free_port};
 pub use process::Process;
 pub use registry::{Registry, Release, Request, Storage};
-pub use scratch::{Scratch, free_listener, free_port};
+pub use scratch::Scratch;
 pub use security::{Auth, Role, Security, User};
 pub use tools::{Output, helm, helm_offline, kstatus, kubectl};
-pub use wait::until;
+pub use wait::{TIMEOUT, until, until_next_second};
 
 /// Installs the rustls crypto provider. Idempotent.
 pub fn install_crypto() {
@@ -51,10 +53,11 @@ pub fn install_crypto() {
 
 /// A client for plain HTTP on loopback. It belongs to the runtime of the caller.
 pub fn http() -> reqwest::Client {
-    http_builder().build().expect("the default client can be built")
+    // Without certificates, because loading the system's would take longer than most requests.
+    http_builder().tls_certs_only([]).build().expect("the default client can be built")
 }
 
 fn http_builder() -> reqwest::ClientBuilder {
     install_crypto();
-    reqwest::Client::builder().no_proxy().timeout(std::time::Duration::from_secs(30))
+    reqwest::Client::builder().no_proxy().timeout(TIMEOUT)
 }

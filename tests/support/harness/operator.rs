@@ -11,6 +11,12 @@ pub fn binary() -> String {
     std::env::var("REGISTRAR_BINARY").unwrap_or_else(|_| super::target::binary().display().to_string())
 }
 
+/// The text of `/metrics` of the operator with this base URL.
+pub async fn metrics(url: &str) -> String {
+    let answer = super::http().get(format!("{url}/metrics")).send().await;
+    answer.expect("the operator answers").text().await.expect("metrics are text")
+}
+
 /// A running operator. Killed when dropped.
 #[derive(Debug)]
 pub struct Operator {
@@ -51,8 +57,7 @@ impl Operator {
 
     /// The text of `/metrics`.
     pub async fn metrics(&self) -> String {
-        let answer = super::http().get(self.url() + "/metrics").send().await;
-        answer.expect("the operator answers").text().await.expect("metrics are text")
+        metrics(&self.url()).await
     }
 
     pub fn pid(&self) -> u32 {

@@ -13,6 +13,8 @@ pub fn with(requirements: &str) -> Command {
     let packages = cache::ensure(&format!("python-{}", &hash[..8]), |target| {
         let mut pip = Command::new("python3");
         pip.args(["-m", "pip", "install", "--quiet", "--disable-pip-version-check", "--target"]).arg(target);
+        // Python compiles the few modules that the tests import.
+        pip.args(["--no-compile", "--no-warn-conflicts"]);
         assert!(pip.arg("--requirement").arg(&file).status().expect("python3 starts").success(), "pip failed");
     });
     let mut python = Command::new("python3");

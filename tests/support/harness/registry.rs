@@ -6,13 +6,9 @@ use std::path::Path;
 use std::process::Command;
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicUsize, Ordering};
-use std::time::Duration;
 
 use super::security::{AdminAccess, Security};
-use super::{Process, Scratch, free_port, java, until};
-
-/// Startup and shutdown timeout. Startup takes 2 to 5 s on an idle machine.
-const TIMEOUT: Duration = Duration::from_secs(120);
+use super::{Process, Scratch, TIMEOUT, free_port, java, until};
 
 /// Marks a line of the access log among the others.
 const ACCESS: &str = "harness-access ";

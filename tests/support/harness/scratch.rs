@@ -1,14 +1,12 @@
-//! Scratch directories and free ports for test servers.
+//! Scratch directories for test servers and files.
 
-use std::collections::HashSet;
 use std::fs;
-use std::net::TcpListener;
 use std::path::{Path, PathBuf};
-use std::sync::Mutex;
+use std::sync::Once;
 
 /// A directory under `target/tmp`, named after its user and this process.
 ///
-/// It is kept for debugging. The next run removes the directories of exited processes.
+/// It is kept for debugging. The next run removes the directories of exited processes, unless `KEEP_SCRATCH` is set.
 #[derive(Debug)]
 pub struct Scratch(PathBuf);
 
@@ -16,7 +14,10 @@ impl Scratch {
     /// Makes the folder `target/tmp/<name>.<number>.<pid>`; two of one name get different numbers.
     pub fn new(name: &str) -> Self {
         let root = &super::target::tmp();
-        remove_abandoned(root);
+        static CLEAN_UP: Once = Once::new();
+        if std::env::var_os("KEEP_SCRATCH").is_none() {
+            CLEAN_UP.call_once(|| remove_abandoned(root));
+        }
         let pid = std::process::id();
         let mut number = 1;
         loop {
@@ -54,35 +55,4 @@ fn remove_abandoned(root: &Path) {
             let _ = fs::remove_dir_all(&path);
         }
     }
-}
-
-/// A free loopback port, never returned twice in this process.
-///
-/// It is below the ephemeral range, so that it stays free while a server restarts and a retrying client cannot connect
-/// to itself.
-pub fn free_port() -> u16 {
-    bind_free_port().local_addr().expect("it is bound").port()
-}
-
-/// A listener on such a port, for a server in this process. Closing and binding it again can fail, because a child
-/// process that starts meanwhile holds the socket for a moment.
-pub fn free_listener() -> tokio::net::TcpListener {
-    let listener = bind_free_port();
-    listener.set_nonblocking(true).and_then(|()| tokio::net::TcpListener::from_std(listener)).expect("a listener")
-}
-
-fn bind_free_port() -> TcpListener {
-    const RANGE: std::ops::Range<u16> = 20_000..32_000;
-    static TAKEN: Mutex<Option<HashSet<u16>>> = Mutex::new(None);
-    let mut accepted = TAKEN.lock().expect("no panic while the ports were locked");
-    let accepted = accepted.get_or_insert_default();
-    for _ in RANGE {
-        let port = fastrand::u16(RANGE);
-        if accepted.insert(port)
-            && let Ok(listener) = TcpListener::bind(("127.0.0.1", port))
-        {
-            return listener;
-        }
-    }
-    panic!("no port of {RANGE:?} is free on 127.0.0.1");
 }

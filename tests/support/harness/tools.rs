@@ -4,7 +4,7 @@ use std::io::Write;
 use std::path::Path;
 use std::process::{Command, Stdio};
 
-use super::{Scratch, go, programs};
+use super::{Scratch, TIMEOUT, go, programs};
 
 /// A tool's output and exit code.
 #[derive(Debug, Clone)]
@@ -36,7 +36,9 @@ impl Output {
 /// Runs kubectl with `kubeconfig`; `stdin` feeds `-f -`.
 pub async fn kubectl(kubeconfig: &Path, arguments: &[&str], stdin: &str) -> Output {
     let mut command = Command::new(programs::kubernetes().kubectl);
-    command.env("KUBECONFIG", kubeconfig).env("HOME", home(kubeconfig)).env_remove("KUBECACHEDIR").args(arguments);
+    command.env("KUBECONFIG", kubeconfig).env("HOME", home(kubeconfig)).env_remove("KUBECACHEDIR");
+    // Without this flag, kubectl gives discovery 32 seconds.
+    command.arg(format!("--request-timeout={}s", TIMEOUT.as_secs())).args(arguments).envs(go::SHORT_RUN);
     run("kubectl", command, stdin).await
 }
 
@@ -96,6 +98,7 @@ fn home(kubeconfig: &Path) -> &Path {
 }
 
 fn without_users_settings(mut command: Command) -> Command {
+    command.envs(go::SHORT_RUN);
     for (name, _) in std::env::vars_os() {
         if name.to_string_lossy().starts_with("HELM_") {
             command.env_remove(name);
