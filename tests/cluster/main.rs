@@ -16,4 +16,5 @@ mod operator;
 mod qualify;
 mod registry;
 mod serializers;
+mod setup;
 mod stress;

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use reqwest::StatusCode;
 use serde_json::{Value, json};
-use test_support::harness::{ApiServer, Auth, Keycloak, OAuthClient, Registry, Role, Security, chart, until};
+use test_support::harness::{ApiServer, Auth, Keycloak, OAuthClient, Registry, Role, Security, TIMEOUT, chart, until};
 
 #[tokio::test]
 async fn the_operator_renews_expired_tokens_and_follows_a_corrected_secret() {
@@ -23,7 +23,7 @@ async fn the_operator_renews_expired_tokens_and_follows_a_corrected_secret() {
     let apply = async |object: Value| server.kubectl(&["apply", "-f", "-"], &object.to_string()).await.ok();
     let wait = async |condition, object| {
         let message = "--output=jsonpath={.status.conditions[0].message}";
-        server.kubectl(&["wait", "--timeout=90s", "--for", condition, object, message], "").await.ok()
+        server.kubectl(&["wait", "--timeout=150s", "--for", condition, object, message], "").await.ok()
     };
     let secret = |value| {
         let metadata = json!({"name": "sr", "labels": {"schemaregistrar.dev/credentials": "true"}});
@@ -55,7 +55,7 @@ async fn the_operator_renews_expired_tokens_and_follows_a_corrected_secret() {
     // This token is newer than the operator's, so that one has expired when this one has.
     let token = keycloak.token(client.id, client.secret).await.unwrap();
     let issued = keycloak.tokens_issued(client.id);
-    until("the token to expire", Duration::from_secs(30), async || {
+    until("the token to expire", TIMEOUT, async || {
         let status =
             harness::http().get(registry.url() + "/subjects").bearer_auth(&token).send().await.unwrap().status();
         (status == StatusCode::UNAUTHORIZED).then_some(()).ok_or(status)

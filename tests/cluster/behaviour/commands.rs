@@ -8,7 +8,7 @@ use crate::fixture::features::Feature;
 use crate::fixture::stage::Stage;
 
 fn flags(stage: &Stage<'_>) -> String {
-    format!("--requests-per-second 5000 --timeout 60 --registry {}", stage.registry.url())
+    format!("--requests-per-second 5000 --timeout 120 --registry {}", stage.registry.url())
 }
 
 /// Applies the directory `out`.

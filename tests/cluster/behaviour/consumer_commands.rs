@@ -9,7 +9,7 @@ use crate::fixture::stage::Stage;
 #[tokio::test]
 async fn plan_and_usage_check_a_consumer_that_names_a_registered_version() {
     let (stage, it) = (Stage::new("consumer-commands").await, Workspace::new());
-    let (flags, subject) = (format!("--timeout 60 --registry {}", stage.registry.url()), stage.subject("orders"));
+    let (flags, subject) = (format!("--timeout 120 --registry {}", stage.registry.url()), stage.subject("orders"));
     let consumer = stage.consumer("invoicing", json!({"version": 1, "enforcement": "Block"}));
     stage.register("orders", &order(ORIGINAL), 1).await;
     stage.register("orders", &order(&format!("{ORIGINAL} note:int=0")), 2).await;

@@ -14,7 +14,7 @@ async fn readable_consumer_is_ready_and_gets_advice_on_fields_that_are_not_writt
     stage.until_consumer_is("invoicing", "False", "SubjectMissing").await;
     stage.register("orders", &order(ORIGINAL), 1).await;
 
-    stage.kubectl("wait --for=condition=Ready rconsumer/invoicing --timeout=90s").await;
+    stage.kubectl("wait --for=condition=Ready rconsumer/invoicing --timeout=150s").await;
 
     let ready = stage.until_consumer_is("invoicing", "True", "Readable").await;
     assert!(ready.advice("FieldNotWritten").is_some_and(|it| it.contains(r#"field "coupon""#)), "{ready}");

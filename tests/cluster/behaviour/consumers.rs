@@ -3,12 +3,15 @@
 use std::sync::Arc;
 
 use serde_json::{Value, json};
+use test_support::harness::TIMEOUT;
 use test_support::harness::workspace::record;
 
+use crate::fixture::backend::default_url;
 use crate::fixture::features::Feature;
 use crate::fixture::snapshot::Snapshot;
 use crate::fixture::stage::{Stage, with_spec};
-use crate::fixture::world::{TIMEOUT, registry_url, shared};
+use crate::fixture::timings::BRIEF;
+use crate::fixture::world::shared;
 
 /// Every level accepts the change from this to [`RENAMED`].
 pub const ORIGINAL: &str = r#"id:string user_id:string="""#;
@@ -150,7 +153,7 @@ async fn order_of_a_schema_and_its_consumer_within_one_apply_does_not_matter(
     let apply_both = async |schema: &str, consumer: Value| {
         let mut both = [stage.schema("orders", &order(schema)), consumer];
         both.rotate_left(usize::from(first == "consumer"));
-        stage.kubectl_apply(&both).await;
+        stage.apply_together(&both).await;
     };
 
     // Neither side works with the other's old state: the consumer needs the new field.
@@ -207,7 +210,7 @@ async fn a_deletion_policy_waits_for_blocking_consumers(#[values("SoftDelete", "
     stage.until_version("orders", 1).await;
     let invalid = stage.consumer("invalid", json!({"schema": "{", "enforcement": "Block"}));
     let warns = reading(&stage, "analytics", READS_USER_ID, "Warn");
-    stage.kubectl_apply(&[reading(&stage, "invoicing", READS_USER_ID, "Block"), warns, invalid]).await;
+    stage.apply_all(&[reading(&stage, "invoicing", READS_USER_ID, "Block"), warns, invalid]).await;
     stage.until_consumer_is("invoicing", "True", "Readable").await;
     stage.vet().await;
 
@@ -228,7 +231,7 @@ async fn a_deletion_policy_waits_for_blocking_consumers(#[values("SoftDelete", "
 /// The producer's namespace, and another one whose consumer `invoicing` asks to block its `orders`.
 async fn two_teams(name: &str) -> (Stage<'static>, Stage<'static>) {
     let (shop, billing) =
-        (Stage::new(name).await, Stage::bare(shared().await, &format!("{name}-billing"), &registry_url().await).await);
+        (Stage::new(name).await, Stage::bare(shared().await, &format!("{name}-billing"), &default_url().await).await);
     billing.connect(json!({})).await;
     let mut consumer = reading(&billing, "invoicing", READS_USER_ID, "Block");
     consumer["spec"]["subject"] = shop.subject("orders").into();
@@ -252,7 +255,7 @@ fn rules(shop: &Stage<'_>, billing: &Stage<'_>, may_block: bool) -> Value {
 async fn blocking_from_another_namespace_needs_an_access_rule() {
     let (shop, billing) = two_teams("consumer-access").await;
     // Blocking is granted neither by a rule without `allow.block` nor by one on the consumer's own registry resource.
-    shop.connect(rules(&shop, &billing, false)).await;
+    shop.connect_and_wait(rules(&shop, &billing, false)).await;
     billing.connect(rules(&shop, &billing, true)).await;
     shop.register("orders", &order(&format!("{ORIGINAL} note:int=0")), 1).await;
     let acts_as = async |enforcement: &str| {
@@ -281,12 +284,13 @@ async fn blocking_from_another_namespace_needs_an_access_rule() {
 #[tokio::test]
 async fn a_blocking_consumer_does_not_keep_a_namespace_from_being_deleted() {
     let (shop, billing) = two_teams("delete-consumed").await;
-    shop.connect(rules(&shop, &billing, true)).await;
+    shop.set_timings(|timings| timings.deletion_short_wait = BRIEF);
+    shop.connect_and_wait(rules(&shop, &billing, true)).await;
     shop.apply_schema("orders", &order(ORIGINAL), json!({"deletionPolicy": "SoftDelete"})).await;
     shop.until_version("orders", 1).await;
     billing.until_consumer_is("invoicing", "True", "Readable").await;
 
-    shop.kubectl("delete namespace delete-consumed --timeout=90s").await;
+    shop.delete_namespace().await;
 
     assert_eq!(shop.registry.versions(&shop.subject("orders")).await, [1]);
     let events = shop.kubectl("get events -A --field-selector=involvedObject.name=delete-consumed").await;

@@ -1,12 +1,12 @@
 //! `metadata` and `ruleSet` of a Schema.
 
 use serde_json::{Value, json};
+use test_support::harness::TIMEOUT;
 use test_support::harness::workspace::{Workspace, manifest};
 
 use crate::fixture::features::Feature;
 use crate::fixture::orders::{V1, WITH_COUPON};
 use crate::fixture::stage::Stage;
-use crate::fixture::world::TIMEOUT;
 
 #[tokio::test]
 async fn metadata_is_written_when_set_kept_when_unset_and_cleared_when_empty() {

@@ -1,19 +1,22 @@
 //! A change passes every declared level, whatever the apply order and whoever owns the subject.
 
 use serde_json::json;
+use test_support::harness::{TIMEOUT, until_next_second};
 
 use crate::fixture::orders::{V1, WITH_CURRENCY};
 use crate::fixture::stage::{Stage, with_spec};
-use crate::fixture::world::TIMEOUT;
 
 #[tokio::test]
 async fn change_must_pass_a_subject_config_that_arrives_in_the_same_apply() {
     let stage = Stage::new("new-level").await;
     stage.register("orders", WITH_CURRENCY, 1).await;
-    stage.apply(&stage.schema("orders", V1)).await;
-    // Helm applies kinds one after another.
-    tokio::time::sleep(std::time::Duration::from_secs(1)).await;
-    stage.apply(&stage.config("orders", "FULL")).await;
+    stage
+        .as_one_apply(async || {
+            // Helm applies kinds one after another, so the operator may look at the Schema before the level exists.
+            stage.until_read_after(stage.apply(&stage.schema("orders", V1))).await;
+            stage.apply(&stage.config("orders", "FULL")).await;
+        })
+        .await;
     assert_eq!(stage.until_schema_is("orders", "False", "Incompatible").await.latest(), Some(1));
     stage.end().await;
 }
@@ -32,9 +35,11 @@ async fn a_schema_sets_its_level_and_can_only_tighten_a_subject_config() {
         assert_eq!(stage.registry.level(&subject).await.as_deref(), Some(level));
     }
     stage.apply(&stage.config("orders", "BACKWARD")).await;
+    stage.until_config_is("orders", "True", "InSync").await;
     apply("double", "NONE").await;
     stage.until_schema_is("orders", "False", "Incompatible").await;
     apply("double", "FULL").await;
+    assert!(stage.until_decided("Schema", "orders").await.is("Stalled"));
     stage.apply(&stage.config("orders", "NONE")).await;
     stage.until_config_is("orders", "True", "InSync").await;
     stage.until_message("Schema", "orders", "spec.compatibility requires FULL").await;
@@ -54,10 +59,9 @@ async fn a_level_loosened_by_another_namespace_is_reported_and_the_owners_level_
     let warning = stage.until_event("Schema", "orders", "Warning LevelLoosened").await;
     assert!(warning.contains(r#"SubjectConfig "platform/orders" set the level to NONE"#), "{warning}");
 
-    // Ownership goes by creation time, which has a resolution of one second.
-    tokio::time::sleep(std::time::Duration::from_secs(1)).await;
+    until_next_second().await;
     stage
-        .kubectl_apply(&[stage.config("orders", "FULL"), stage.schema("orders", V1.replace("string", "int").as_str())])
+        .apply_together(&[stage.config("orders", "FULL"), stage.schema("orders", V1.replace("string", "int").as_str())])
         .await;
     stage.until_config_is("orders", "False", "SubjectConflict").await;
     let rejected = stage.until_message("Schema", "orders", r#"SubjectConfig "owner/orders" requires FULL"#).await;

@@ -1,11 +1,11 @@
 //! Deletion policies of Schemas.
 
 use serde_json::json;
+use test_support::harness::until_next_second;
 
 use crate::fixture::features::Feature;
 use crate::fixture::orders::{LIST, V1, WITH_COUPON};
 use crate::fixture::stage::Stage;
-use std::time::Duration;
 
 /// Registers `orders`, and `list`, which references it.
 pub async fn register_pair(stage: &Stage<'_>, policy: &str) {
@@ -19,10 +19,8 @@ pub async fn register_pair(stage: &Stage<'_>, policy: &str) {
 #[rstest::rstest]
 #[tokio::test]
 async fn referenced_subject_is_deleted_only_after_its_dependents(#[values("SoftDelete", "HardDelete")] policy: &str) {
-    if policy == "SoftDelete" && Feature::SoftDeletedReferrers.skips().await {
-        return;
-    }
-    let stage = Stage::new(&format!("delete-{}", policy.to_lowercase())).await;
+    let features = if policy == "SoftDelete" { &[Feature::SoftDeletedReferrers][..] } else { &[] };
+    let Some(stage) = Stage::with_all(&format!("delete-{}", policy.to_lowercase()), features).await else { return };
     register_pair(&stage, policy).await;
     stage.kubectl("delete rschema orders --wait=false").await;
     stage
@@ -30,7 +28,7 @@ async fn referenced_subject_is_deleted_only_after_its_dependents(#[values("SoftD
         .await;
     stage.delete("Schema", "list").await;
     stage.until_event("Schema", "orders", "Normal CleanedUp").await;
-    stage.kubectl("wait --for=delete rschema/orders --timeout=90s").await;
+    stage.kubectl("wait --for=delete rschema/orders --timeout=150s").await;
     let prefix = stage.subject("");
     let with_deleted = stage.registry.get(&format!("/subjects?deleted=true&limit=100000&subjectPrefix={prefix}")).await;
     for subject in ["orders", "list"].map(|it| stage.subject(it)) {
@@ -69,8 +67,7 @@ async fn deletion_keeps_a_subject_that_is_retained_claimed_by_another_schema_or_
         stage.apply_schema(name, V1, json!({"deletionPolicy": "HardDelete"})).await;
         stage.until_version(name, 1).await;
     }
-    // Creation times have a resolution of one second.
-    tokio::time::sleep(Duration::from_secs(1)).await;
+    until_next_second().await;
     stage.apply_schema("renamed", V1, json!({"subject": stage.subject("claimed")})).await;
     stage.until_schema_is("renamed", "False", "SubjectConflict").await;
     stage.registry.register(&stage.subject("changed"), "AVRO", WITH_COUPON).await.ok();
@@ -89,8 +86,7 @@ async fn subject_claimed_in_another_namespace_is_kept_even_after_the_registry_re
     let subject = leaving.subject("orders");
     leaving.apply_schema("orders", V1, json!({"deletionPolicy": "HardDelete"})).await;
     leaving.until_version("orders", 1).await;
-    // Creation times have a resolution of one second.
-    tokio::time::sleep(Duration::from_secs(1)).await;
+    until_next_second().await;
     staying.apply_schema("orders", V1, json!({"subject": subject})).await;
     staying.until_schema_is("orders", "False", "SubjectConflict").await;
 

@@ -1,13 +1,10 @@
 //! A version that violates a SubjectConfig's level is never registered, whatever level the registry currently enforces.
 
-use std::time::Duration;
-
 use serde_json::json;
-use test_support::harness::until;
+use test_support::harness::{TIMEOUT, until, until_next_second};
 
 use crate::fixture::orders::{V1, WITH_COUPON, WITH_CURRENCY};
 use crate::fixture::stage::Stage;
-use crate::fixture::world::TIMEOUT;
 
 /// The next drift check, which would restore the level, is ten minutes away.
 #[tokio::test]
@@ -31,7 +28,7 @@ async fn level_loosened_by_another_client_is_restored_before_a_change_is_checked
 #[tokio::test]
 async fn a_change_right_after_the_first_version_waits_for_its_level() {
     let stage = Stage::new("demanded-at-once").await;
-    stage.kubectl_apply(&[stage.config("orders", "FULL"), stage.schema("orders", WITH_CURRENCY)]).await;
+    stage.apply_together(&[stage.config("orders", "FULL"), stage.schema("orders", WITH_CURRENCY)]).await;
     until("the first version", TIMEOUT, async || {
         match stage.registry.versions(&stage.subject("orders")).await.as_slice() {
             [] => Err("there is none"),
@@ -66,7 +63,7 @@ async fn change_must_pass_the_declared_level_even_if_another_client_keeps_resett
         })
         .await;
         // Status cannot distinguish two changes within one second.
-        tokio::time::sleep(Duration::from_secs(1)).await;
+        until_next_second().await;
     }
     stage.registry.set_level(&stage.subject("orders"), "NONE").await;
     stage.until_config_is("orders", "False", "NotHeld").await;

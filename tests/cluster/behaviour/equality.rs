@@ -1,11 +1,11 @@
 //! A schema equals the version that the registry stored for it, even if the registry rewrote the text.
 
 use serde_json::{Value, json};
+use test_support::harness::TIMEOUT;
 use test_support::harness::workspace::record;
 
 use crate::fixture::features::Feature;
 use crate::fixture::stage::Stage;
-use crate::fixture::world::TIMEOUT;
 
 /// Registers `money`. Returns two versions of a schema that the registry may rewrite, and its other spec fields.
 async fn referring(stage: &Stage<'_>, format: &str) -> ([String; 2], Value) {
@@ -48,7 +48,7 @@ async fn schema_stays_in_sync_when_the_registry_rewrites_a_referenced_type_name(
     stage.until_version("delivery", 2).await;
     assert_eq!(stage.writes().await, 3);
 
-    if Feature::Rollback.is_present().await {
+    if stage.has(Feature::Rollback).await {
         stage.apply_schema("delivery", &texts[0], fields.clone()).await;
         stage.until_version("delivery", 3).await;
         stage.delete("Schema", "delivery").await;

@@ -1,13 +1,12 @@
 //! The basic lifecycle: the registry matches the spec, or the status explains why not.
 
 use serde_json::json;
-use test_support::harness::until;
+use test_support::harness::{TIMEOUT, until};
 
 use crate::fixture::features::Feature;
 use crate::fixture::orders::{V1, WITH_COUPON, WITH_CURRENCY, WITH_CURRENCY_FIXED};
 use crate::fixture::snapshot::Snapshot;
 use crate::fixture::stage::Stage;
-use crate::fixture::world::TIMEOUT;
 
 #[tokio::test]
 async fn the_first_version_is_registered() {
@@ -125,12 +124,12 @@ async fn level_changed_by_another_client_is_restored() {
 #[tokio::test]
 async fn breaking_change_applied_with_a_looser_level_is_never_reported_as_rejected() {
     let stage = Stage::new("one-commit").await;
-    stage.kubectl_apply(&[stage.schema("orders", V1), stage.config("orders", "FULL")]).await;
+    stage.apply_all(&[stage.schema("orders", V1), stage.config("orders", "FULL")]).await;
     stage.until_schema_is("orders", "True", "InSync").await;
     stage.until_config_is("orders", "True", "InSync").await;
 
     // kubectl applies in this order: the schema first.
-    stage.kubectl_apply(&[stage.schema("orders", WITH_CURRENCY), stage.config("orders", "NONE")]).await;
+    stage.apply_together(&[stage.schema("orders", WITH_CURRENCY), stage.config("orders", "NONE")]).await;
     let orders = stage.until_schema_is("orders", "True", "InSync").await;
     assert_eq!((orders.latest(), orders.text("/status/compatibility/level")), (Some(2), "NONE"));
     let rejected = |it: &Snapshot| it.is("Stalled") || it.reason() == "Incompatible";
@@ -150,13 +149,13 @@ async fn a_breaking_change_in_one_commit_with_a_stricter_level_is_rejected() {
         let configs = names.map(|name| stage.config(name, level));
         schemas.into_iter().chain(configs).collect::<Vec<_>>()
     };
-    stage.kubectl_apply(&commit(V1, "NONE")).await;
+    stage.apply_all(&commit(V1, "NONE")).await;
     for name in names {
         stage.until_schema_is(name, "True", "InSync").await;
         stage.until_config_is(name, "True", "InSync").await;
     }
 
-    stage.kubectl_apply(&commit(WITH_CURRENCY, "BACKWARD")).await;
+    stage.apply_together(&commit(WITH_CURRENCY, "BACKWARD")).await;
     for name in names {
         stage.until_schema_is(name, "False", "Incompatible").await;
         assert_eq!(stage.registry.versions(&stage.subject(name)).await, [1], "{name}");
@@ -167,7 +166,7 @@ async fn a_breaking_change_in_one_commit_with_a_stricter_level_is_rejected() {
 #[tokio::test]
 async fn schema_and_subject_config_applied_together_both_become_ready() {
     let stage = Stage::new("level-first").await;
-    stage.kubectl_apply(&[stage.schema("orders", V1), stage.config("orders", "FULL")]).await;
+    stage.apply_all(&[stage.schema("orders", V1), stage.config("orders", "FULL")]).await;
     stage.until_config_is("orders", "True", "InSync").await;
     let orders = stage.until_schema_is("orders", "True", "InSync").await;
     assert_eq!(orders.latest(), Some(1));

@@ -1,7 +1,8 @@
-//! The operator's behaviour on any registry: Apicurio by default, and another one through [`crate::qualify`].
+//! The operator's behaviour on any registry.
 //!
-//! These tests inject no faults, and inspect the registry only through its REST API. Each uses subjects that start with
-//! its namespace. Those that change the whole registry are ignored by default, and run one at a time.
+//! Each test runs on Apicurio if that has the features which the test needs, and otherwise on the fake Confluent.
+//! [`crate::qualify`] runs them all on another registry. They inject no faults, and inspect the registry only through its
+//! REST API. Each uses subjects that start with its namespace, except for those in [`whole_registry`].
 
 pub mod commands;
 mod consumer_commands;
@@ -12,9 +13,6 @@ mod declared_levels;
 pub mod deletion;
 mod enforced_levels;
 mod equality;
-mod examples;
-mod global;
-mod inheritance;
 mod lifecycle;
 mod modes;
 mod naming;
@@ -28,5 +26,6 @@ pub mod references;
 mod remedies;
 mod reported_levels;
 mod rollback;
-mod settings;
+pub mod settings;
 mod verdicts;
+mod whole_registry;

@@ -11,7 +11,7 @@ async fn a_read_only_subject_matters_only_while_a_write_is_pending() {
     let Some(stage) = Stage::with("readonly", Feature::PlainModes).await else { return };
     stage.watch_for_drift().await;
     stage.register("orders", V1, 1).await;
-    let with_override = Feature::Modes.is_present().await.then_some("READONLY_OVERRIDE");
+    let with_override = stage.has(Feature::Modes).await.then_some("READONLY_OVERRIDE");
     for mode in ["READONLY"].into_iter().chain(with_override) {
         let path = format!("/mode/{}", stage.subject("orders"));
         stage.registry.put(&path, json!({"mode": mode})).await;

@@ -3,10 +3,11 @@
 use serde_json::json;
 use test_support::harness::workspace::record;
 
+use crate::fixture::backend::{Backend, Extent, default_url};
 use crate::fixture::features::Feature;
 use crate::fixture::orders::{LIST, V1, WITH_CURRENCY};
 use crate::fixture::stage::Stage;
-use crate::fixture::world::{registry_url, shared};
+use crate::fixture::world::shared;
 
 #[tokio::test]
 async fn each_naming_strategy_derives_the_subject_and_a_record_rename_is_rejected() {
@@ -49,10 +50,8 @@ async fn each_naming_strategy_derives_the_subject_and_a_record_rename_is_rejecte
 
 #[tokio::test]
 async fn spec_context_scopes_subjects_references_and_settings() {
-    if Feature::Contexts.skips().await {
-        return;
-    }
-    let stage = Stage::bare(shared().await, "context", &registry_url().await).await;
+    let Some(backend) = Backend::select("context", Extent::OwnSubjects, &[Feature::Contexts]).await else { return };
+    let stage = Stage::on(shared().await, "context", backend).await;
     stage.connect(json!({"context": "shop", "global": {"compatibility": "FULL"}})).await;
     let orders = stage.register("orders", V1, 1).await;
     assert_eq!(orders.text("/status/subject"), ":.shop:context.orders");
@@ -76,7 +75,7 @@ async fn spec_context_scopes_subjects_references_and_settings() {
 /// A registry without contexts treats the prefix as part of the name, and does not add it to a reference.
 #[tokio::test]
 async fn a_reference_by_subject_stays_in_its_context() {
-    let stage = Stage::bare(shared().await, "context-reference", &registry_url().await).await;
+    let stage = Stage::bare(shared().await, "context-reference", &default_url().await).await;
     let money = stage.subject("money");
     stage.registry.register(&money, "AVRO", &record("shop.Money", "amount:string")).await.ok();
     stage.connect(json!({"context": "stage"})).await;

@@ -1,12 +1,9 @@
 //! Conflicting writers to one subject: an external client or a second resource.
 
-use std::time::Duration;
-
 use serde_json::json;
-use test_support::harness::until;
+use test_support::harness::until_next_second;
 
 use crate::fixture::orders::{V1, WITH_COUPON, WITH_CURRENCY_FIXED};
-use crate::fixture::snapshot::Snapshot;
 use crate::fixture::stage::Stage;
 
 #[tokio::test]
@@ -151,8 +148,8 @@ async fn older_schema_owns_the_subject_and_the_newer_takes_over_after_its_deleti
     let shared = stage.subject("orders");
     let claim = |name: &str, text: &str| stage.resource("Schema", name, json!({"subject": shared, "schema": text}));
     stage.apply(&claim("older", V1)).await;
-    let older = stage.until_schema_is("older", "True", "InSync").await;
-    a_second_after(&older).await;
+    stage.until_schema_is("older", "True", "InSync").await;
+    until_next_second().await;
 
     stage.apply(&claim("younger", WITH_COUPON)).await;
     let younger = stage.until_schema_is("younger", "False", "SubjectConflict").await;
@@ -174,8 +171,8 @@ async fn the_owner_of_a_subject_in_another_namespace_is_not_named() {
     let (ours, theirs) = tokio::join!(Stage::new("conflict-ours"), Stage::new("conflict-theirs"));
     let spec = json!({"subject": "conflict-of-two-namespaces", "schema": V1});
     ours.apply(&ours.resource("Schema", "secret-name", spec.clone())).await;
-    let owner = ours.until_schema_is("secret-name", "True", "InSync").await;
-    a_second_after(&owner).await;
+    ours.until_schema_is("secret-name", "True", "InSync").await;
+    until_next_second().await;
 
     theirs.apply(&theirs.resource("Schema", "orders", spec)).await;
     let loser = theirs.until_schema_is("orders", "False", "SubjectConflict").await;
@@ -193,8 +190,8 @@ async fn older_of_two_subject_configs_sets_the_level() {
         stage.resource("SubjectConfig", name, json!({"subject": stage.subject("orders"), "compatibility": level}))
     };
     stage.apply(&config("older", "FULL")).await;
-    let older = stage.until_config_is("older", "True", "InSync").await;
-    a_second_after(&older).await;
+    stage.until_config_is("older", "True", "InSync").await;
+    until_next_second().await;
     stage.apply(&config("younger", "NONE")).await;
     let younger = stage.until_config_is("younger", "False", "SubjectConflict").await;
     assert!(younger.is("Stalled") && younger.message().contains("older"), "{younger}");
@@ -204,14 +201,4 @@ async fn older_of_two_subject_configs_sets_the_level() {
     stage.until_config_is("younger", "True", "InSync").await;
     assert_eq!(stage.registry.level(&subject).await.as_deref(), Some("NONE"));
     stage.end().await;
-}
-
-/// Ownership goes by creation time in whole seconds, then UID. Waiting a second makes the order deterministic.
-async fn a_second_after(it: &Snapshot) {
-    let created = it.text("/metadata/creationTimestamp");
-    until("the next second", Duration::from_secs(5), async || {
-        let now = k8s_openapi::jiff::Timestamp::now().strftime("%Y-%m-%dT%H:%M:%SZ").to_string();
-        if now.as_str() > created { Ok(()) } else { Err(now) }
-    })
-    .await;
 }

@@ -1,15 +1,15 @@
 //! A level that an earlier SubjectConfig copied from the parent scope is kept, and reported once it differs.
 
 use serde_json::json;
+use test_support::harness::TIMEOUT;
 
 use crate::fixture::features::Feature;
 use crate::fixture::snapshot::Snapshot;
 use crate::fixture::stage::Stage;
-use crate::fixture::world::TIMEOUT;
 
 /// A stage in its own context. Only a registry with settings other than the level needs copies of inherited ones.
 async fn with_settings(namespace: &str) -> Option<Stage<'static>> {
-    if Feature::Settings.skips().await { None } else { Stage::in_context(namespace).await }
+    Stage::in_context(namespace, &[Feature::Settings]).await
 }
 
 /// Leaves the subject `orders` with a copy of its parent's level, and deletes the resource that recorded the copy.
@@ -47,25 +47,6 @@ async fn a_recreated_config_reports_a_level_that_differs_from_its_context() {
 }
 
 #[tokio::test]
-#[ignore = "changes the whole registry"]
-async fn a_recreated_config_reports_its_level_once_the_global_one_changes() {
-    let Some(stage) = Stage::with("pinned-global", Feature::Settings).await else { return };
-    stage.registry.put("/config", json!({"compatibility": "NONE"})).await;
-    stage.watch_for_drift().await;
-    leave_a_copy(&stage).await;
-    let writes = stage.writes().await;
-    stage.apply_config("orders", json!({"normalize": true})).await;
-    assert_eq!(stage.until_config_is("orders", "True", "InSync").await.advice("LevelPinned"), None);
-    assert_eq!(stage.writes().await, writes);
-
-    stage.registry.put("/config", json!({"compatibility": "FULL_TRANSITIVE"})).await;
-
-    assert_pinned_at_none(&stage, &stage.subject("orders")).await;
-    assert_eq!(stage.writes().await, writes);
-    stage.end_without_vetting().await;
-}
-
-#[tokio::test]
 async fn an_adopted_level_is_neither_loosened_with_its_parent_nor_reset() {
     let Some(stage) = with_settings("pinned-by-hand").await else { return };
     let subject = stage.context() + &stage.subject("orders");
@@ -99,4 +80,26 @@ async fn copied_level_still_follows_its_parent_after_the_spec_is_emptied() {
         .until("SubjectConfig", "orders", "to follow", TIMEOUT, |it| it.text("/status/compatibility/level") == "FULL")
         .await;
     stage.end_without_vetting().await;
+}
+
+mod whole_registry {
+    use super::*;
+
+    #[tokio::test]
+    async fn a_recreated_config_reports_its_level_once_the_global_one_changes() {
+        let Some(stage) = Stage::alone("pinned-global", &[Feature::Settings]).await else { return };
+        stage.registry.put("/config", json!({"compatibility": "NONE"})).await;
+        stage.watch_for_drift().await;
+        leave_a_copy(&stage).await;
+        let writes = stage.writes().await;
+        stage.apply_config("orders", json!({"normalize": true})).await;
+        assert_eq!(stage.until_config_is("orders", "True", "InSync").await.advice("LevelPinned"), None);
+        assert_eq!(stage.writes().await, writes);
+
+        stage.registry.put("/config", json!({"compatibility": "FULL_TRANSITIVE"})).await;
+
+        assert_pinned_at_none(&stage, &stage.subject("orders")).await;
+        assert_eq!(stage.writes().await, writes);
+        stage.end_without_vetting().await;
+    }
 }

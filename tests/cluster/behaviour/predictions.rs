@@ -27,9 +27,13 @@ impl Prediction {
         Prediction(entry.unwrap_or_else(|| panic!("no {kind} in {report:#}")).clone())
     }
 
-    /// Whether the report predicts this action, or says that it cannot predict the outcome.
-    pub fn allows(&self, action: &str) -> bool {
-        self.0["action"] == action || self.0.to_string().contains("cannot predict")
+    /// Whether the report predicts this action, without a reservation.
+    pub fn is(&self, action: &str) -> bool {
+        self.0["action"] == action && !self.is_unsure()
+    }
+
+    fn is_unsure(&self) -> bool {
+        self.0.to_string().contains("cannot predict")
     }
 }
 
@@ -40,7 +44,7 @@ impl std::fmt::Display for Prediction {
 }
 
 pub fn plan_command(stage: &Stage<'_>) -> String {
-    format!("plan --timeout 60 --registry {}", stage.registry.url())
+    format!("plan --timeout 120 --registry {}", stage.registry.url())
 }
 
 /// The fields of the SubjectConfig and of the Schema `orders`. Null means no SubjectConfig.
@@ -198,7 +202,12 @@ async fn plan_predicts_the_outcome_of_a_schema_under_changed_settings(
     let predicted = prediction(&plan_command(&stage), &new.resources(&stage), "Schema").await;
 
     assert_eq!(new.apply(&stage).await, outcome, "the operator's decision");
-    assert!(predicted.allows(outcome), "the outcome is {outcome}, but plan says {predicted}");
+    // The registry checks reserved fields only under its current settings.
+    if old.0["validateFields"] != new.0["validateFields"] && new.0["validateFields"] == true {
+        assert!(predicted.is_unsure(), "plan cannot know the outcome, but says {predicted}");
+    } else {
+        assert!(predicted.is(outcome), "the outcome is {outcome}, but plan says {predicted}");
+    }
     stage.end_without_vetting().await;
 }
 
@@ -212,7 +221,7 @@ async fn plan_predicts_a_level_and_a_version_in_the_apply_that_lifts_read_only()
     let predicted = prediction(&plan_command(&stage), &new.resources(&stage), "Schema").await;
 
     assert_eq!(new.apply(&stage).await, "update", "the operator's decision");
-    assert!(predicted.allows("update"), "plan says {predicted}");
+    assert!(predicted.is("update"), "plan says {predicted}");
     stage.end_without_vetting().await;
 }
 
@@ -242,7 +251,7 @@ async fn plan_predicts_which_writes_a_read_only_subject_rejects(
     stage.apply(&input[0]).await;
     let decided = stage.until_decided(kind, "orders").await;
     assert_eq!(decided.is("Ready"), outcome == "update", "the operator's decision: {decided}");
-    assert!(predicted.allows(outcome), "the outcome is {outcome}, but plan says {predicted}");
+    assert!(predicted.is(outcome), "the outcome is {outcome}, but plan says {predicted}");
     stage.end_without_vetting().await;
 }
 
@@ -255,7 +264,7 @@ async fn plan_applies_a_global_level_from_the_same_input(
     #[case] fields: &str,
     #[case] outcome: &str,
 ) {
-    let Some(stage) = Stage::in_context(&format!("predict-global-{}", level.to_lowercase())).await else { return };
+    let Some(stage) = Stage::in_context(&format!("predict-global-{}", level.to_lowercase()), &[]).await else { return };
     stage.register("orders", &record("Item", "id:int"), 1).await;
     let global = json!({"context": stage.namespace, "global": {"compatibility": level}});
     let input = [with_spec(stage.default_registry(), global), stage.schema("orders", &record("Item", fields))];
@@ -267,6 +276,6 @@ async fn plan_applies_a_global_level_from_the_same_input(
     stage.apply(&input[1]).await;
     let decided = stage.until_decided("Schema", "orders").await;
     assert_eq!(decided.is("Ready"), outcome == "update", "the operator's decision: {decided}");
-    assert!(predicted.allows(outcome), "the outcome is {outcome}, but plan says {predicted}");
+    assert!(predicted.is(outcome), "the outcome is {outcome}, but plan says {predicted}");
     stage.end_without_vetting().await;
 }

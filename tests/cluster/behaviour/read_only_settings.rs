@@ -4,23 +4,25 @@
 
 use rstest::rstest;
 use serde_json::{Value, json};
-use test_support::harness::until;
+use test_support::harness::{TIMEOUT, until};
 
 use crate::fixture::features::Feature;
 use crate::fixture::orders::V1;
 use crate::fixture::stage::Stage;
-use crate::fixture::world::TIMEOUT;
 
 /// A stage that is connected in its own context, and the full subject of its resources named `orders`.
 async fn in_context(namespace: &str) -> Option<(Stage<'static>, String)> {
-    let stage = Stage::in_context(namespace).await?;
-    let subject = stage.context() + &stage.subject("orders");
-    Some((stage, subject))
+    Stage::in_context(namespace, &[]).await.map(with_subject)
 }
 
 /// Like [`in_context`], for a test of settings other than the level.
 async fn with_settings(namespace: &str) -> Option<(Stage<'static>, String)> {
-    if Feature::Settings.skips().await { None } else { in_context(namespace).await }
+    Stage::in_context(namespace, &[Feature::Settings]).await.map(with_subject)
+}
+
+fn with_subject(stage: Stage<'static>) -> (Stage<'static>, String) {
+    let subject = stage.context() + &stage.subject("orders");
+    (stage, subject)
 }
 
 async fn converge(stage: &Stage<'_>, fields: Value) {
@@ -57,15 +59,6 @@ async fn reset_completes_in_a_read_only_context() {
     let Some((stage, subject)) = in_context("reset-in-context").await else { return };
     stage.registry.set_mode(&stage.context(), "READONLY").await;
     assert_reset_completes(&stage, &subject).await;
-    stage.end_without_vetting().await;
-}
-
-#[tokio::test]
-#[ignore = "changes the whole registry"]
-async fn reset_completes_in_a_read_only_registry() {
-    let Some(stage) = Stage::with("reset-in-registry", Feature::PlainModes).await else { return };
-    stage.registry.put("/mode", json!({"mode": "READONLY"})).await;
-    assert_reset_completes(&stage, &stage.subject("orders")).await;
     stage.end_without_vetting().await;
 }
 
@@ -204,4 +197,16 @@ async fn read_only_global_settings_can_be_edited_by_switching_to_readwrite_first
         assert_eq!(stage.registry.mode(&stage.context()).await.as_deref(), Some(mode));
     }
     stage.end_without_vetting().await;
+}
+
+mod whole_registry {
+    use super::*;
+
+    #[tokio::test]
+    async fn reset_completes_in_a_read_only_registry() {
+        let Some(stage) = Stage::alone("reset-in-registry", &[Feature::PlainModes]).await else { return };
+        stage.registry.put("/mode", json!({"mode": "READONLY"})).await;
+        assert_reset_completes(&stage, &stage.subject("orders")).await;
+        stage.end_without_vetting().await;
+    }
 }

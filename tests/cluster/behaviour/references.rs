@@ -2,10 +2,10 @@
 
 use rstest::rstest;
 use serde_json::{Value, json};
+use test_support::harness::TIMEOUT;
 
 use crate::fixture::features::Feature;
 use crate::fixture::stage::{Stage, with_spec};
-use crate::fixture::world::TIMEOUT;
 
 /// An Avro record with one field of each of these types. `revision` adds optional fields.
 pub fn record(name: &str, uses: &[&str], revision: usize) -> String {
@@ -48,10 +48,8 @@ fn texts(schema_type: &str) -> (&'static str, String, [String; 3]) {
 #[case::json("JSON")]
 #[tokio::test]
 async fn a_reference_is_registered_adopted_followed_and_checked(#[case] schema_type: &str) {
-    if schema_type == "JSON" && Feature::JsonReferenceChecks.skips().await {
-        return;
-    }
-    let stage = Stage::new(&format!("refs-{}", schema_type.to_lowercase())).await;
+    let features = if schema_type == "JSON" { &[Feature::JsonReferenceChecks][..] } else { &[] };
+    let Some(stage) = Stage::with_all(&format!("refs-{}", schema_type.to_lowercase()), features).await else { return };
     stage.registry.set_level(&stage.subject("money"), "NONE").await;
     let (name, order, money) = texts(schema_type);
     let typed = |name, text| with_spec(stage.schema(name, text), json!({"schemaType": schema_type}));
@@ -95,7 +93,7 @@ async fn a_subject_is_referenced_by_number_or_as_latest() {
         let reference = json!({"name": "money", "subject": money, "version": version, "follow": "Always"});
         with_spec(stage.schema(name, &record(name, &["money"], 0)), json!({"references": [reference]}))
     };
-    stage.kubectl_apply(&[order("pinned", json!(1)), order("floating", json!("latest"))]).await;
+    stage.apply_all(&[order("pinned", json!(1)), order("floating", json!("latest"))]).await;
     stage.until_message("Schema", "pinned", r#"no version 1 of subject "refs-subject.money""#).await;
     for version in [1, 2] {
         stage.registry.register(&money, "AVRO", &record("money", &[], version as usize)).await.ok();
@@ -135,7 +133,7 @@ async fn change_propagates_through_a_diamond_dependency_with_one_version_per_sch
     let stage = Stage::new("refs-diamond").await;
     let graph: [(&str, &[&str]); 4] =
         [("top", &["base", "high"]), ("high", &["low"]), ("low", &["base"]), ("base", &[])];
-    stage.kubectl_apply(&graph.map(|(name, uses)| node(&stage, name, uses, 0, "Always"))).await;
+    stage.apply_all(&graph.map(|(name, uses)| node(&stage, name, uses, 0, "Always"))).await;
     stage.until_version("top", 1).await;
     stage.apply(&node(&stage, "base", &[], 1, "Always")).await;
     let top = stage.until_version("top", 2).await;
@@ -153,9 +151,9 @@ async fn a_diamond_with_two_versions_of_one_subject_is_not_registered() {
         ]
     };
     stage.apply(&node(&stage, "mid", &["base"], 0, "OnOwnChange")).await;
-    stage.kubectl_apply(&edited(0)).await;
+    stage.apply_all(&edited(0)).await;
     stage.until_version("top", 1).await;
-    stage.kubectl_apply(&edited(1)).await;
+    stage.apply_together(&edited(1)).await;
     stage.until_message("Schema", "top", r#"at version 2, and at version 1 by "refs-mixed.mid""#).await;
     assert_eq!(stage.registry.versions(&stage.subject("top")).await, [1]);
     stage.apply(&node(&stage, "mid", &["base"], 0, "Always")).await;
@@ -170,7 +168,7 @@ async fn latest_reference_waits_for_an_edit_of_its_target_in_the_same_apply() {
     let references = json!({"references": [{"name": "mid", "subject": stage.subject("mid"), "version": "latest"}]});
     for version in [1, 2] {
         let top = with_spec(stage.schema("top", &record("top", &["mid"], version)), references.clone());
-        stage.kubectl_apply(&[top, node(&stage, "mid", &["base"], version, "Always")]).await;
+        stage.apply_together(&[top, node(&stage, "mid", &["base"], version, "Always")]).await;
         assert_eq!(
             stage.until_version("top", version as i64).await.object["status"]["references"][0]["version"],
             version
@@ -184,11 +182,11 @@ async fn rejected_dependency_does_not_stop_other_references_from_updating() {
     let stage = Stage::new("refs-blocked").await;
     stage.registry.set_level(&stage.subject("base"), "BACKWARD").await;
     let graph: [(&str, &[&str]); 4] = [("top", &["mid", "other"]), ("mid", &["base"]), ("other", &[]), ("base", &[])];
-    stage.kubectl_apply(&graph.map(|(name, uses)| node(&stage, name, uses, 0, "Always"))).await;
+    stage.apply_all(&graph.map(|(name, uses)| node(&stage, name, uses, 0, "Always"))).await;
     stage.until_version("top", 1).await;
     let broken = stage.schema("base", &record("base", &["int"], 0));
     stage
-        .kubectl_apply(&[broken, node(&stage, "mid", &["base"], 1, "Always"), node(&stage, "other", &[], 1, "Always")])
+        .apply_together(&[broken, node(&stage, "mid", &["base"], 1, "Always"), node(&stage, "other", &[], 1, "Always")])
         .await;
     assert_eq!(stage.until_version("top", 2).await.object["status"]["references"][1]["version"], 2);
     stage.end().await;

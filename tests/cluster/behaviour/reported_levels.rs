@@ -1,13 +1,12 @@
 //! Status shows the level that is in force, and events blame only other clients' changes on other clients.
 
 use serde_json::json;
-use test_support::harness::until;
+use test_support::harness::{TIMEOUT, until};
 
 use crate::fixture::features::Feature;
 use crate::fixture::orders::{V1, WITH_CURRENCY};
 use crate::fixture::snapshot::Snapshot;
 use crate::fixture::stage::Stage;
-use crate::fixture::world::TIMEOUT;
 
 const LEVEL: &str = "/status/compatibility/level";
 
@@ -33,7 +32,7 @@ async fn level_declared_on_an_alias_is_not_reported_as_effective() {
 
 #[tokio::test]
 async fn a_registry_with_a_context_shows_the_level_and_mode_of_the_context() {
-    let Some(stage) = Stage::in_context("context-status").await else { return };
+    let Some(stage) = Stage::in_context("context-status", &[]).await else { return };
     let shown = |it: &Snapshot| format!("{} {}", it.text("/status/compatibility"), it.text("/status/mode"));
 
     stage.connect_in_context(json!({"global": {"compatibility": "NONE", "mode": "READONLY"}})).await;

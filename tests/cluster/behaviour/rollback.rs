@@ -1,11 +1,11 @@
 //! Making an older version the latest again, where the registry can, and reporting it where it cannot.
 
 use serde_json::json;
+use test_support::harness::{TIMEOUT, until_next_second};
 
 use crate::fixture::features::Feature;
 use crate::fixture::orders::{V1, WITH_COUPON};
 use crate::fixture::stage::Stage;
-use crate::fixture::world::TIMEOUT;
 
 const CANNOT: &str = "cannot make an older version the latest";
 
@@ -17,7 +17,7 @@ async fn rollback_adds_a_version_or_is_reported_as_unsupported() {
 
     stage.apply(&stage.schema("orders", V1)).await;
 
-    if Feature::Rollback.is_present().await {
+    if stage.has(Feature::Rollback).await {
         assert_eq!(stage.until_version("orders", 3).await.applied(), Some(3));
         stage.until_event("Schema", "orders", "Normal RolledBack: ").await;
         assert_eq!(stage.registry.versions(&stage.subject("orders")).await, [1, 2, 3]);
@@ -39,7 +39,7 @@ async fn external_version_is_reverted_or_reported_as_drift_if_rollback_is_unsupp
 
     stage.registry.register(&stage.subject("orders"), "AVRO", WITH_COUPON).await.ok();
 
-    if Feature::Rollback.is_present().await {
+    if stage.has(Feature::Rollback).await {
         stage.until_version("orders", 3).await;
     } else {
         let orders = stage.until_schema_is("orders", "False", "Drifted").await;
@@ -60,6 +60,8 @@ async fn external_versions_are_reverted_three_times_an_hour_and_then_stall() {
     for (round, latest) in [3, 5, 7].into_iter().enumerate() {
         let foreign = WITH_COUPON.replace("coupon", &format!("coupon{round}"));
         stage.vet().await;
+        // Status cannot distinguish two reverts within one second.
+        until_next_second().await;
         stage.registry.register(&subject, "AVRO", &foreign).await.ok();
         let reverted = stage
             .until("Schema", "orders", &format!("put back as version {latest}"), TIMEOUT, |orders| {

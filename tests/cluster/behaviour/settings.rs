@@ -2,13 +2,12 @@
 
 use reqwest::Method;
 use serde_json::{Value, json};
-use test_support::harness::until;
+use test_support::harness::{TIMEOUT, until};
 
 use crate::fixture::features::Feature;
 use crate::fixture::orders::V1;
 use crate::fixture::snapshot::Snapshot;
 use crate::fixture::stage::{Stage, with_spec};
-use crate::fixture::world::TIMEOUT;
 
 pub async fn configure(stage: &Stage<'_>, subject: &str, spec: Value) {
     stage.apply(&stage.resource("SubjectConfig", subject, spec)).await;
@@ -106,7 +105,7 @@ async fn subject_that_is_an_alias_or_a_bare_context_is_rejected_before_any_write
     stage.watch_for_drift().await;
     stage.registry.put("/config/alias.orders", json!({"alias": "target"})).await;
     let context = with_spec(stage.config("context", "NONE"), json!({"subject": ":.shop:"}));
-    stage.kubectl_apply(&[stage.schema("orders", V1), stage.config("orders", "FULL"), context]).await;
+    stage.apply_all(&[stage.schema("orders", V1), stage.config("orders", "FULL"), context]).await;
     assert!(stage.until_schema_is("orders", "False", "InvalidSubject").await.message().contains("alias of \"target\""));
     stage.until_config_is("orders", "False", "InvalidSubject").await;
     stage.until_config_is("context", "False", "InvalidSubject").await;

@@ -4,14 +4,14 @@ use rstest::rstest;
 use serde_json::{Value, json};
 use test_support::harness::Output;
 
-use crate::chart::installed::server;
 use crate::chart::{rendered, the};
+use crate::fixture::control_planes::without_operator;
 
 const NAMESPACE: &str = "strict";
 
 /// Submits the Deployment's pod to the API server after applying `change`.
 async fn pod(change: impl FnOnce(&mut Value)) -> Output {
-    let server = server().await;
+    let server = without_operator().await;
     let documents = rendered(&[]).await;
     let account = &the("Deployment", &documents)["spec"]["template"]["spec"]["serviceAccountName"];
     let label = json!({"pod-security.kubernetes.io/enforce": "restricted"});

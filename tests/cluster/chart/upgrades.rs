@@ -4,17 +4,15 @@
 //! the pods, which stay Pending.
 
 use std::collections::BTreeMap;
-use std::time::Duration;
 
 use futures::{StreamExt, TryStreamExt};
 use k8s_openapi::api::core::v1::Pod;
 use kube::runtime::watcher::{self, Event, watcher};
 use kube::{Api, ResourceExt};
-use test_support::harness::ApiServer;
+use test_support::harness::{ApiServer, TIMEOUT};
 
 use crate::chart::chart;
-
-const TIMEOUT: Duration = Duration::from_secs(150);
+use crate::fixture::control_planes::turn;
 
 /// The first release. Its operator takes no lease.
 const WITHOUT_LEASE: &str = "4642077";
@@ -135,6 +133,7 @@ async fn upgrade(server: &ApiServer, number: usize, release: &str, tool: Tool, s
 #[tokio::test]
 async fn upgrades_from_both_releases_never_have_two_writers() {
     use Tool::{ArgoCd, Helm, Template};
+    let _turn = turn().await;
     let server = ApiServer::start_with_pods("chart-upgrades").await;
     let (helm, offline, online) = (Helm(&[]), Template(&[]), Template(&["--dry-run=server", "--take-ownership"]));
     let (rolling, recreate) = (Helm(&["--set=strategy=RollingUpdate"]), Helm(&["--set=strategy=Recreate"]));

@@ -2,8 +2,12 @@
 
 use serde_json::{Value, json};
 use test_support::harness::workspace::{Workspace, consumer, manifest, record};
-use test_support::harness::{ApiServer, Operator, Registry, Release, Storage, chart, docs};
+use test_support::harness::{ApiServer, TIMEOUT, apiserver, docs, until};
 use tokio::sync::OnceCell;
+
+use crate::fixture::record::api_of_cluster;
+use crate::fixture::registries::shared_registry;
+use crate::fixture::world::World;
 
 const ORIGINAL: &str = r#"id:string user_id:string="" note:int=0"#;
 const RENAMED: &str = r#"id:string userId:string="" note:int=0"#;
@@ -11,15 +15,11 @@ const SHARED: &str = "registryRef: {kind: ClusterSchemaRegistry, name: main}";
 const ROLE: &str = "schema-registrar-check";
 
 /// Namespace `shop` produces `orders`. `billing` may block it, and `analytics` asks to, but may not.
-async fn cluster() -> &'static (ApiServer, Registry, Operator) {
-    static CLUSTER: OnceCell<(ApiServer, Registry, Operator)> = OnceCell::const_new();
+async fn cluster() -> &'static ApiServer {
+    static CLUSTER: OnceCell<World> = OnceCell::const_new();
     let start = async || {
-        let name = "commands-cluster";
-        let (server, real) =
-            tokio::join!(ApiServer::start(name), Registry::start(name, Release::V3_3_3, Storage::Memory));
-        real.set_global_level("BACKWARD").await;
-        chart::install(&server).await;
-        let operator = chart::start_operator(&server).await;
+        let (world, real) = tokio::join!(World::start("commands-cluster"), shared_registry());
+        let server = &world.server;
         let rule = |team: &str, block: bool| {
             let resources = ["Schema", "SubjectConfig", "SchemaConsumer"];
             json!({"namespaceSelector": {"matchLabels": {"team": team}}, "resources": resources, "allow": {"block": block}})
@@ -33,15 +33,15 @@ async fn cluster() -> &'static (ApiServer, Registry, Operator) {
             ("billing", reader("invoicing", r#"user_id:string="""#)),
             ("analytics", reader("reports", "note:int=0")),
         ] {
-            kubectl(&server, &format!("create namespace {namespace}")).await;
-            kubectl(&server, &format!("label namespace {namespace} team={namespace}")).await;
-            for verb in [&["apply"][..], &["wait", "--for=condition=Ready", "--timeout=90s"]] {
+            kubectl(server, &format!("create namespace {namespace}")).await;
+            kubectl(server, &format!("label namespace {namespace} team={namespace}")).await;
+            for verb in [&["apply"][..], &["wait", "--for=condition=Ready", "--timeout=150s"]] {
                 server.kubectl(&[verb, &["-n", namespace, "-f-"]].concat(), &resource).await.ok();
             }
         }
-        (server, real, operator)
+        world
     };
-    CLUSTER.get_or_init(start).await
+    &CLUSTER.get_or_init(start).await.server
 }
 
 async fn kubectl(server: &ApiServer, line: &str) {
@@ -58,14 +58,17 @@ fn reader(name: &str, fields: &str) -> String {
 
 /// A repository with the producer's Schema, and an account of this name with a ClusterRole.
 async fn repository(account: &str, role: &str) -> Workspace {
-    let (it, server) = (Workspace::new(), &cluster().await.0);
+    let (it, server) = (Workspace::new(), cluster().await);
     kubectl(server, &format!("create serviceaccount {account}")).await;
     kubectl(
         server,
         &format!("create clusterrolebinding {account} --clusterrole={role} --serviceaccount=default:{account}"),
     )
     .await;
-    it.use_cluster(&server.service_account("default", account).await);
+    let kubeconfig = server.service_account("default", account).await;
+    let schemas = api_of_cluster(&apiserver::client(&kubeconfig).await, "Schema");
+    until("the role to take effect", TIMEOUT, async || schemas.list_metadata(&Default::default()).await).await;
+    it.use_cluster(&kubeconfig);
     it.write("orders.yaml", orders(ORIGINAL));
     it.commit();
     it
@@ -79,12 +82,12 @@ async fn a_change_fails_for_a_consumer_that_only_the_cluster_has() {
     it.write("orders.yaml", orders(RENAMED));
 
     it.expect("check --against-git HEAD", 0, "BACKWARD compatible").await;
-    let registry = format!("plan --registry {}", cluster().await.1.url());
+    let registry = format!("plan --registry {}", shared_registry().await.url());
     for command in ["check", "check --against-git HEAD", "check -n shop", "plan", &registry] {
         let error = r#"error[BreaksConsumers]: consumer "billing/invoicing" reads field "user_id""#;
         it.expect(&format!("{command} --cluster"), 1, error).await;
     }
-    let requests = cluster().await.0.audit_of("system:serviceaccount:default:producer");
+    let requests = cluster().await.audit_of("system:serviceaccount:default:producer");
     assert!(!requests.is_empty() && requests.iter().all(|it| it.verb == "list"), "{requests:?}");
 }
 
@@ -127,8 +130,7 @@ async fn missing_list_permission_is_an_error_and_not_an_empty_consumer_list(
         ["schemas", "subjectconfigs", "schemaconsumers", "schemaregistries", "clusterschemaregistries", "namespaces"];
     let (name, others) =
         (format!("without-{missing}"), all.into_iter().filter(|it| *it != missing).collect::<Vec<_>>());
-    kubectl(&cluster().await.0, &format!("create clusterrole {name} --verb=list --resource={}", others.join(",")))
-        .await;
+    kubectl(cluster().await, &format!("create clusterrole {name} --verb=list --resource={}", others.join(","))).await;
     let it = repository(&name, &name).await;
     it.write("orders.yaml", orders(RENAMED));
     for command in ["check", "plan", "usage orders"] {
@@ -195,8 +197,8 @@ async fn plain_file_counts_as_the_producer_schema_unless_it_equals_a_consumer_sc
 
 /// Applies resources, and waits for a condition of each.
 async fn deploy(namespace: &str, text: &str, condition: &str) {
-    for verb in [&["apply"][..], &["wait", &format!("--for=condition={condition}"), "--timeout=90s"]] {
-        cluster().await.0.kubectl(&[verb, &["-n", namespace, "-f-"]].concat(), text).await.ok();
+    for verb in [&["apply"][..], &["wait", &format!("--for=condition={condition}"), "--timeout=150s"]] {
+        cluster().await.kubectl(&[verb, &["-n", namespace, "-f-"]].concat(), text).await.ok();
     }
 }
 
@@ -225,7 +227,7 @@ async fn blocked_change_in_the_cluster_is_not_treated_as_the_latest_version() {
 async fn consumed_subject_without_a_schema_resource_is_not_treated_as_new() {
     let it = repository("adopting", ROLE).await;
     deploy("shop", &manifest("legacy", SHARED, &record("Legacy", ORIGINAL)), "Ready").await;
-    kubectl(&cluster().await.0, "delete -n shop rschema/legacy").await;
+    kubectl(cluster().await, "delete -n shop rschema/legacy").await;
     let spec = format!("{SHARED}, enforcement: Block");
     deploy("billing", &consumer("legacy", "legacy", &spec, &record("Legacy", "user_id:string")), "Ready").await;
     it.write("orders.yaml", manifest("legacy", SHARED, &record("Legacy", RENAMED)));
@@ -243,7 +245,7 @@ async fn a_config_map_that_the_account_may_not_read_fails_only_for_a_blocking_co
     it.write("orders.yaml", schema(RENAMED));
     for (namespace, code) in [("analytics", 0), ("billing", 2)] {
         let text = format!("--from-literal=text={}", record("Mapped", "id:string"));
-        cluster().await.0.kubectl(&["create", "configmap", "reader", "-n", namespace, &text], "").await.ok();
+        cluster().await.kubectl(&["create", "configmap", "reader", "-n", namespace, &text], "").await.ok();
         deploy(namespace, &consumer("mapped", "mapped", &spec, ""), "Ready").await;
         it.expect("check --cluster", code, &format!(r#"may not get configmap "{namespace}/reader""#)).await;
     }

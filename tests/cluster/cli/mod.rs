@@ -1,6 +1,9 @@
-//! The tests that need more than git: a registry, an API server, Python or a browser.
+//! The tests of the command line that need more than git: a registry, an API server, Python or a browser.
 
 mod cluster;
 mod oauth;
 mod output_formats;
 mod registry;
+
+/// The Python packages that read the output formats.
+pub const REQUIREMENTS: &str = "tests/cluster/cli/requirements.txt";

@@ -26,7 +26,7 @@ fn broken() -> Workspace {
 }
 
 async fn parse(code: &str, input: &str) -> String {
-    let mut command = python::with("tests/cluster/cli/requirements.txt");
+    let mut command = python::with(super::REQUIREMENTS);
     command.args(["-c", &format!("import sys; text = sys.stdin.read(); {code}")]);
     tools::run("python", command, input).await.ok()
 }

@@ -1,91 +1,44 @@
 //! The commands against a registry, and their agreement with the operator.
 
-use std::time::Duration;
-
 use serde_json::{Value, json};
 use test_support::fake::{Fake, Flavour};
 use test_support::harness::workspace::{Workspace, manifest};
-use test_support::harness::{
-    ApiServer, Auth, Operator, Pki, Registry, Release, Role, Security, Storage, User, chart, until,
-};
-use tokio::sync::OnceCell;
+use test_support::harness::{Auth, Pki, Registry, Role, Security, TIMEOUT, User};
 
-struct Servers {
-    api: ApiServer,
-    registry: Registry,
-    _operator: Operator,
+use crate::fixture::control_planes::without_operator;
+use crate::fixture::snapshot::Snapshot;
+use crate::fixture::stage::Stage;
+
+fn flags(stage: &Stage<'_>) -> String {
+    format!("--requests-per-second 5000 --timeout 120 --registry {}", stage.registry.url())
 }
 
-async fn servers() -> &'static Servers {
-    static SERVERS: OnceCell<Servers> = OnceCell::const_new();
-    SERVERS
-        .get_or_init(async || {
-            let (api, registry) = tokio::join!(
-                ApiServer::start("commands"),
-                Registry::start("commands", Release::V3_3_3, Storage::Memory)
-            );
-            registry.set_global_level("BACKWARD").await;
-            chart::install(&api).await;
-            Servers { _operator: chart::start_operator(&api).await, api, registry }
-        })
-        .await
-}
-
-impl Servers {
-    fn flags(&self) -> String {
-        format!("--requests-per-second 5000 --timeout 60 --registry {}", self.registry.url())
-    }
-
-    async fn connect(&self, namespace: &str) {
-        self.api.kubectl(&["create", "namespace", namespace], "").await.ok();
-        let spec = json!({"urls": [self.registry.url()], "limits": {"requestsPerSecond": 5000}});
-        let registry = json!({"apiVersion": "schemaregistrar.dev/v1alpha1", "kind": "SchemaRegistry", "metadata": {"name": "default"}, "spec": spec});
-        self.api.kubectl(&["apply", "--server-side", "-n", namespace, "-f-"], &registry.to_string()).await.ok();
-    }
-
-    /// Applies the directory `out`, and waits until exactly `failing` resources are not Ready.
-    async fn apply(&self, it: &Workspace, namespace: &str, failing: usize) {
-        self.api
-            .kubectl(&["apply", "--server-side", "-n", namespace, "-f", &it.0.join("out").to_string_lossy()], "")
-            .await
-            .ok();
-        until("the resources to settle", Duration::from_secs(240), async || {
-            tokio::time::sleep(Duration::from_secs(2)).await;
-            let all: Value = self
-                .api
-                .kubectl(&["get", "rschema,rsubject", "-n", namespace, "-ojson"], "")
-                .await
-                .ok()
-                .parse()
-                .expect("JSON");
-            let reason = |it: &Value| {
-                (it["status"]["observedGeneration"] == it["metadata"]["generation"])
-                    .then(|| it["status"]["conditions"][0]["reason"].clone())
+/// Applies the directory `out`, and waits until exactly `failing` resources are Incompatible and the others are InSync.
+async fn apply(stage: &Stage<'_>, workspace: &Workspace, failing: usize) {
+    let line = format!("apply --server-side --force-conflicts --output=json -f {}", workspace.0.join("out").display());
+    let applied: Value = stage.kubectl(&line).await.parse().expect("JSON");
+    let applied = applied["items"].as_array().map_or(std::slice::from_ref(&applied), Vec::as_slice);
+    let mut reasons = Vec::new();
+    for kind in ["Schema", "SubjectConfig"] {
+        for resource in applied.iter().filter(|resource| resource["kind"] == kind) {
+            let metadata = &resource["metadata"];
+            let is_decided = |snapshot: &Snapshot| {
+                metadata["generation"] == snapshot.generation()
+                    && ["InSync", "Incompatible"].contains(&snapshot.reason())
             };
-            let others: Vec<_> = all["items"]
-                .as_array()
-                .expect("a list")
-                .iter()
-                .filter(|it| reason(it) != Some(json!("InSync")))
-                .collect();
-            let is_settled =
-                others.len() == failing && others.iter().all(|it| reason(it) == Some(json!("Incompatible")));
-            is_settled.then_some(()).ok_or_else(|| {
-                format!("{} are not Ready: {:?}", others.len(), others.first().map(|it| it["status"].to_string()))
-            })
-        })
-        .await;
+            let decided =
+                stage.until(kind, metadata["name"].as_str().expect("a name"), "decided", TIMEOUT, is_decided).await;
+            reasons.push(decided.reason().to_owned());
+        }
     }
-
-    async fn writes(&self, prefix: &str) -> usize {
-        self.registry.requests_so_far().await.iter().filter(|it| it.is_write() && it.path.contains(prefix)).count()
-    }
+    assert_eq!(reasons.iter().filter(|reason| *reason == "Incompatible").count(), failing);
 }
 
 #[tokio::test]
 async fn check_plan_and_the_operator_agree_on_the_examples() {
-    let (servers, it) = (servers().await, Workspace::new());
-    let flags = servers.flags();
+    let stage = Stage::alone("commands-examples", &[]).await.expect("it needs no feature");
+    let it = Workspace::new();
+    let flags = flags(&stage);
     for file in ["", "references"]
         .iter()
         .flat_map(|it| std::fs::read_dir(format!("{}/examples/{it}", test_support::ROOT)).unwrap())
@@ -94,13 +47,18 @@ async fn check_plan_and_the_operator_agree_on_the_examples() {
         if let Ok(text) = std::fs::read_to_string(file.path()) {
             it.write(
                 &format!("out/{}", file.file_name().display()),
-                text.replace("http://localhost:8081", &servers.registry.url()),
+                text.replace("http://localhost:8081", stage.registry.url()),
             );
         }
     }
     it.write(
         "out/kustomize.yaml",
-        servers.api.kubectl(&["kustomize", &format!("{}/examples/kustomize", test_support::ROOT)], "").await.ok(),
+        stage
+            .world
+            .server
+            .kubectl(&["kustomize", &format!("{}/examples/kustomize", test_support::ROOT)], "")
+            .await
+            .ok(),
     );
     for name in ["contract", "deletion", "override"] {
         it.write(
@@ -112,9 +70,8 @@ async fn check_plan_and_the_operator_agree_on_the_examples() {
     it.expect("check", 0, "").await;
     it.expect(&format!("check {flags}"), 0, "").await;
     it.expect(&format!("plan {flags}"), 3, "first version of subject \"refunds-value\"").await;
-    assert_eq!(servers.writes("-value").await, 0);
-    servers.connect("examples").await;
-    servers.apply(&it, "examples", 0).await;
+    assert_eq!(stage.registry.get("/subjects?deleted=true").await, json!([]), "the commands write nothing");
+    apply(&stage, &it, 0).await;
     it.expect(&format!("plan {flags}"), 0, "unchanged").await;
 
     it.commit();
@@ -124,12 +81,14 @@ async fn check_plan_and_the_operator_agree_on_the_examples() {
     {
         assert!(it.expect(&line, 1, "error[TYPE_MISMATCH]").await.contains("1 rejected"));
     }
-    servers.apply(&it, "examples", 1).await;
+    apply(&stage, &it, 1).await;
+    stage.end_without_vetting().await;
 }
 
 #[tokio::test]
 async fn check_validates_manifests_as_the_api_server_does() {
-    let (servers, it) = (servers().await, Workspace::new());
+    let server = without_operator().await;
+    let it = Workspace::new();
     let fields = [
         "normalize:",
         "normalize: yes",
@@ -157,14 +116,15 @@ async fn check_validates_manifests_as_the_api_server_does() {
         .map(|url| format!("---\n{}", registry(url)));
     for text in fields.map(|field| manifest("a", field, "\"int\"")).iter().chain(&urls) {
         let (theirs, ours) =
-            (servers.api.kubectl(&["create", "--dry-run=server", "-f-"], text).await, it.pipe("check -", text).await);
+            (server.kubectl(&["create", "--dry-run=server", "-f-"], text).await, it.pipe("check -", text).await);
         assert_eq!(ours.code, theirs.code, "{text}\n{}{}", ours.stdout, theirs.stderr);
     }
 }
 
 #[tokio::test]
 async fn two_hundred_proto_files_become_ready() {
-    let (servers, it) = (servers().await, Workspace::new());
+    let stage = Stage::new("many").await;
+    let it = Workspace::new();
     let file = |at: usize, more: &str| {
         let used = if at < 10 { vec![0; usize::from(at > 0)] } else { vec![0, 1 + at % 9] };
         let imports: String = used.iter().map(|it| format!("import \"many/m{it}.proto\";\n")).collect();
@@ -178,14 +138,13 @@ async fn two_hundred_proto_files_become_ready() {
     };
     (0..200).for_each(|at| file(at, ""));
     it.expect("generate p -d out", 0, "up to date: 200").await;
-    it.expect(&format!("plan out {}", servers.flags()), 3, "200 new").await;
-    servers.connect("many").await;
-    servers.apply(&it, "many", 0).await;
+    it.expect(&format!("plan out {}", flags(&stage)), 3, "200 new").await;
+    apply(&stage, &it, 0).await;
     file(1, "  string note = 20;\n");
-    it.expect(&format!("plan p {}", servers.flags()), 3, "22 changed, 178 unchanged").await;
+    it.expect(&format!("plan p {}", flags(&stage)), 3, "22 changed, 178 unchanged").await;
     it.write("p/many/m1.proto", it.read("p/many/m1.proto").replace("string id", "double id"));
-    it.expect(&format!("check p {}", servers.flags()), 1, "p/many/m1.proto:5:3: error[FIELD_SCALAR_KIND_CHANGED]")
-        .await;
+    it.expect(&format!("check p {}", flags(&stage)), 1, "p/many/m1.proto:5:3: error[FIELD_SCALAR_KIND_CHANGED]").await;
+    stage.end_without_vetting().await;
 }
 
 #[tokio::test]
@@ -197,7 +156,7 @@ async fn credentials_and_tls_come_from_files() {
     for (name, text) in [("ca", pki.ca()), ("right", "s3cret\n"), ("wrong", "guess"), ("a.avsc", "\"int\"")] {
         it.write(name, text);
     }
-    let line = format!("plan --timeout 60 --registry {} --username ci --password-file", registry.url());
+    let line = format!("plan --timeout 120 --registry {} --username ci --password-file", registry.url());
     it.expect(&format!("{line} right"), 2, "--ca-file").await;
     it.expect(&format!("{line} wrong --ca-file ca"), 2, "rejected the credentials").await;
     it.expect(&format!("{line} right --ca-file ca"), 3, "1 new").await;
@@ -232,16 +191,17 @@ async fn plan_applies_settings_from_the_same_change_before_the_schema(
 
 #[tokio::test]
 async fn a_new_plain_file_beside_resources_is_checked_against_the_registry_too() {
-    let (servers, it) = (servers().await, Workspace::new());
+    let stage = Stage::new("beside").await;
+    let it = Workspace::new();
     let registered = Workspace::new();
     registered.write("out/a.yaml", manifest("beside-key", "", "\"string\""));
-    servers.connect("beside").await;
-    servers.apply(&registered, "beside", 0).await;
+    apply(&stage, &registered, 0).await;
     it.write("a.yaml", manifest("beside-other", "", "\"int\""));
     it.commit();
     it.write("beside-key.avsc", "\"long\"");
-    it.expect(&format!("check --against-git HEAD {}", servers.flags()), 1, "beside-key.avsc: Schema beside-key: not")
+    it.expect(&format!("check --against-git HEAD {}", flags(&stage)), 1, "beside-key.avsc: Schema beside-key: not")
         .await;
+    stage.end_without_vetting().await;
 }
 
 #[rstest::rstest]

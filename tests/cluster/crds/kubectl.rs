@@ -1,13 +1,14 @@
 //! kubectl's columns and resource names.
 
+use crate::fixture::control_planes::without_operator;
 use kube::api::{Patch, PatchParams};
 use rstest::rstest;
 use serde_json::{Value, json};
 
-use crate::crds::{least, resource, resources, server};
+use crate::crds::{least, resource, resources};
 
 async fn kubectl(arguments: &[&str]) -> String {
-    server().await.kubectl(arguments, "").await.ok()
+    without_operator().await.kubectl(arguments, "").await.ok()
 }
 
 /// Creates a resource under this name, with this status.

@@ -1,7 +1,7 @@
 //! Validation, defaulting and printing of the chart's CRDs on a real API server.
 
 // Setup failures fail the test.
-#![allow(clippy::unwrap_used, clippy::panic)]
+#![allow(clippy::unwrap_used)]
 
 mod fields;
 mod immutable;
@@ -11,30 +11,12 @@ mod status;
 mod stored;
 mod unknown;
 
-use std::path::Path;
-
+use crate::fixture::control_planes::without_operator;
 use kube::api::{DynamicObject, PostParams};
 use kube::core::GroupVersionKind;
 use kube::discovery::ApiResource;
 use kube::{Api, Client};
 use serde_json::{Value, json};
-use test_support::harness;
-use test_support::harness::ApiServer;
-use tokio::sync::OnceCell;
-
-/// The shared API server, with the chart's CRDs installed.
-async fn server() -> &'static ApiServer {
-    static SERVER: OnceCell<ApiServer> = OnceCell::const_new();
-    SERVER
-        .get_or_init(|| async {
-            let server = ApiServer::start("admission").await;
-            let chart = Path::new(env!("CARGO_MANIFEST_DIR")).join("charts/schema-registrar").display().to_string();
-            server.helm(&["install", "registrar", &chart]).await.ok();
-            harness::chart::definitions_are_served(&server).await;
-            server
-        })
-        .await
-}
 
 /// The resources of a kind in the namespace `default`.
 async fn resources(kind: &str) -> Api<DynamicObject> {
@@ -45,7 +27,7 @@ async fn resources(kind: &str) -> Api<DynamicObject> {
         "SubjectConfig" => "subjectconfigs",
         other => unreachable!("{other} is no kind of ours"),
     };
-    let client: Client = server().await.client().await;
+    let client: Client = without_operator().await.client().await;
     let kind = GroupVersionKind::gvk("schemaregistrar.dev", "v1alpha1", kind);
     Api::namespaced_with(client, "default", &ApiResource::from_gvk_with_plural(&kind, plural))
 }

@@ -3,7 +3,7 @@
 use serde_json::json;
 use test_support::harness::Output;
 
-use crate::crds::server;
+use crate::fixture::control_planes::without_operator;
 
 /// The maximum length of `spec.schema`.
 const MOST: usize = 524_288;
@@ -16,11 +16,12 @@ async fn apply(name: &str, text: String, arguments: &[&str]) -> Output {
         "apiVersion": "schemaregistrar.dev/v1alpha1", "kind": "Schema", "metadata": {"name": name, "namespace": "default"},
         "spec": {"schema": text},
     });
-    server().await.kubectl(&[&["apply", "-f", "-"], arguments].concat(), &schema.to_string()).await
+    without_operator().await.kubectl(&[&["apply", "-f", "-"], arguments].concat(), &schema.to_string()).await
 }
 
 async fn stored_length(name: &str) -> usize {
-    let text = server().await.kubectl(&["get", "rschema", name, "--output=jsonpath={.spec.schema}"], "").await.ok();
+    let text =
+        without_operator().await.kubectl(&["get", "rschema", name, "--output=jsonpath={.spec.schema}"], "").await.ok();
     text.chars().count()
 }
 

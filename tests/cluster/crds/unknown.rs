@@ -4,14 +4,15 @@ use rstest::rstest;
 use serde_json::{Value, json};
 use test_support::harness::Output;
 
-use crate::crds::{least, resource, server};
+use crate::crds::{least, resource};
+use crate::fixture::control_planes::without_operator;
 
 async fn create(kind: &str, validate: &str) -> Output {
     let mut spec = least(kind);
     spec["compatability"] = json!("FULL");
     let object = serde_json::to_string(&resource(kind, &spec)).unwrap();
     let arguments = ["create", "--namespace=default", validate, "--output=json", "-f", "-"];
-    server().await.kubectl(&arguments, &object).await
+    without_operator().await.kubectl(&arguments, &object).await
 }
 
 #[rstest]

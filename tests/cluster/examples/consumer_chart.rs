@@ -3,22 +3,35 @@
 use serde_json::{Value, json};
 use test_support::fake::{Fake, Flavour};
 use test_support::harness::workspace::{manifest, record};
-use test_support::harness::{ApiServer, Scratch, chart, tools, until};
+use test_support::harness::{Scratch, TIMEOUT, tools, until};
 
-const TIMEOUT: std::time::Duration = std::time::Duration::from_secs(120);
+use crate::fixture::snapshot::Snapshot;
+use crate::fixture::stage::Stage;
+use crate::fixture::world::shared;
+
+const NAMESPACE: &str = "examples-consumer";
 const JOB: &str = "job/invoicing-rollout-check";
 
 /// Runs the hook's Job with the chart's ServiceAccount and reports its result, because the cluster has no nodes.
-async fn run_job(server: &ApiServer) {
+async fn run_job(stage: &Stage<'_>) {
+    let server = &stage.world.server;
     let job: Value = until("the hook's Job", TIMEOUT, async || {
-        server.kubectl(&["get", JOB, "--output=json"], "").await.stdout.parse::<Value>()
+        server.kubectl(&["get", "-n", NAMESPACE, JOB, "--output=json"], "").await.stdout.parse::<Value>()
     })
     .await;
     let pod = &job["spec"]["template"]["spec"];
-    let account = server.service_account("default", pod["serviceAccountName"].as_str().expect("an account")).await;
+    let account = server.service_account(NAMESPACE, pod["serviceAccountName"].as_str().expect("an account")).await;
     let arguments: Vec<_> =
         pod["containers"][0]["args"].as_array().into_iter().flatten().flat_map(Value::as_str).collect();
-    let ran = tools::kubectl(&account, &arguments, "").await;
+    // The Job starts only after the operator's verdicts, so that its timeout cannot decide the outcome.
+    for consumer in arguments.iter().filter_map(|argument| argument.strip_prefix("rconsumer/")) {
+        let created = stage.api("SchemaConsumer").get(consumer).await.expect("the hook creates it before the Job");
+        let is_decided = |snapshot: &Snapshot| {
+            Some(snapshot.uid()) == created.metadata.uid.as_deref() && (snapshot.is("Ready") || snapshot.is("Stalled"))
+        };
+        stage.until("SchemaConsumer", consumer, "decided", TIMEOUT, is_decided).await;
+    }
+    let ran = tools::kubectl(&account, &[&arguments[..], &["-n", NAMESPACE]].concat(), "").await;
     assert!(!ran.stderr.contains("forbidden"), "{}", ran.stderr);
     let now = &job["metadata"]["creationTimestamp"];
     let conditions = |all: [&str; 2]| all.map(|it| json!({"type": it, "status": "True"}));
@@ -29,45 +42,54 @@ async fn run_job(server: &ApiServer) {
         _ => json!({"startTime": now, "failed": 1, "conditions": conditions(["FailureTarget", "Failed"])}),
     };
     let patch = format!("--patch={}", json!({"status": status}));
-    server.kubectl(&["patch", JOB, "--subresource=status", "--type=merge", &patch], "").await.ok();
+    server.kubectl(&["patch", "-n", NAMESPACE, JOB, "--subresource=status", "--type=merge", &patch], "").await.ok();
 }
 
 #[tokio::test]
 async fn the_rollout_waits_until_the_new_schemas_can_read_their_subjects() {
-    let (server, fake) = (ApiServer::start("examples-consumer").await, Fake::start(Flavour::Confluent).await);
-    chart::install(&server).await;
-    let _operator = chart::start_operator(&server).await;
+    let fake = Fake::start(Flavour::Confluent).await;
+    fake.set_cluster_id(NAMESPACE);
+    let stage = Stage::bare(shared().await, NAMESPACE, &fake.url()).await;
+    stage.connect_and_wait(json!({})).await;
+    let server = &stage.world.server;
     let payment = "syntax = \"proto3\";\nmessage Payment { string id = 1; int64 amount = 2; }";
     let resources = [
-        include_str!("../../../examples/registry.yaml").replace("http://localhost:8081", &fake.url()),
         manifest("orders-value", "", &record("Order", r#"id:string user_id:string="""#)),
         manifest("payments-value", "schemaType: PROTOBUF", payment),
     ];
-    server.kubectl(&["apply", "-f-"], &resources.join("---\n")).await.ok();
+    server.kubectl(&["apply", "-n", NAMESPACE, "-f-"], &resources.join("---\n")).await.ok();
     let copy = Scratch::new("examples-consumer-chart");
     let mut command = std::process::Command::new("cp");
     command.arg("-R").arg(crate::examples::root().join("examples/consumers/invoicing/.")).arg(copy.path());
     tools::run("cp", command, "").await.ok();
     let roll_out = async |values: &str| {
-        let arguments = ["upgrade", "--install", "invoicing", copy.path().to_str().expect("text"), "--set", values];
-        tokio::join!(server.helm(&arguments), run_job(&server)).0
+        let arguments = [
+            "upgrade",
+            "--install",
+            "invoicing",
+            copy.path().to_str().expect("text"),
+            "--set",
+            values,
+            "-n",
+            NAMESPACE,
+        ];
+        tokio::join!(server.helm(&arguments), run_job(&stage)).0
     };
-    let get = async |name: &str, path: &str| {
-        server.kubectl(&["get", name, &format!("--output=jsonpath={{{path}}}")], "").await.ok()
-    };
+    let get = async |name: &str, path: &str| stage.kubectl(&format!("get {name} --output=jsonpath={{{path}}}")).await;
 
     roll_out("image=first").await.ok();
 
     let shipped = include_str!("../../../examples/consumers/invoicing/schemas/order.avsc");
     assert_eq!(get("rconsumer/invoicing-orders", ".spec.schema").await, shipped);
     assert_eq!(get("rconsumer", ".items[*].metadata.name").await, "invoicing-orders invoicing-payments");
-    server.kubectl(&["wait", "--for=condition=Ready", "--timeout=90s", "--all", "rconsumer"], "").await.ok();
+    stage.kubectl("wait --for=condition=Ready --timeout=150s --all rconsumer").await;
 
     copy.write("schemas/order.avsc", &record("Order", "id:string currency:string"));
-    roll_out("image=second,rolloutCheck.timeout=15s").await.rejected();
+    roll_out("image=second,rolloutCheck.timeout=0s").await.rejected();
 
     assert_eq!(get("deployment/invoicing", ".spec.template.spec.containers[0].image").await, "first");
     assert_eq!(get("rconsumer/invoicing-orders", ".spec.schema").await, shipped);
-    let events = server.kubectl(&["get", "events", "--field-selector=reason=Unreadable"], "").await.ok();
-    assert!(events.contains(r#"this consumer reads field "currency""#), "{events}");
+    let event = stage.until_event("SchemaConsumer", "invoicing-orders-next", "Warning Unreadable").await;
+    assert!(event.contains(r#"this consumer reads field "currency""#), "{event}");
+    stage.end_without_vetting().await;
 }

@@ -5,20 +5,9 @@ mod consumer_chart;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use test_support::harness::{ApiServer, chart, docs};
-use tokio::sync::OnceCell;
+use test_support::harness::docs;
 
-/// One control plane with the chart installed.
-async fn server() -> &'static ApiServer {
-    static SERVER: OnceCell<ApiServer> = OnceCell::const_new();
-    SERVER
-        .get_or_init(async || {
-            let server = ApiServer::start("examples").await;
-            chart::install(&server).await;
-            server
-        })
-        .await
-}
+use crate::fixture::control_planes::without_operator;
 
 fn root() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR"))
@@ -47,14 +36,14 @@ fn each_example_starts_with_a_two_line_comment() {
 #[tokio::test]
 async fn each_example_passes_crd_validation() {
     let platform = format!("--filename={}/examples/platform", root().display());
-    server().await.kubectl(&[&DRY_RUN[..4], &[&platform]].concat(), "").await.ok();
+    without_operator().await.kubectl(&[&DRY_RUN[..4], &[&platform]].concat(), "").await.ok();
     for (_, text) in examples() {
-        server().await.kubectl(&DRY_RUN, &text).await.ok();
+        without_operator().await.kubectl(&DRY_RUN, &text).await.ok();
     }
     let (_, registry) =
         examples().into_iter().find(|(_, text)| text.contains("driftCheckSeconds")).expect("one sets it");
     let misspelt = registry.replace("driftCheckSeconds", "driftCheckSecond");
-    let rejection = server().await.kubectl(&DRY_RUN, &misspelt).await.rejected();
+    let rejection = without_operator().await.kubectl(&DRY_RUN, &misspelt).await.rejected();
     assert!(rejection.contains("spec.driftCheckSecond"), "a field that is none is refused: {rejection}");
 }
 
@@ -63,6 +52,6 @@ async fn each_manifest_in_the_docs_passes_crd_validation() {
     let all = docs::manifests();
     assert!(all.iter().any(|block| block.contains("kind: Schema\n")), "a first Schema is shown");
     for block in all {
-        server().await.kubectl(&DRY_RUN, &block).await.ok();
+        without_operator().await.kubectl(&DRY_RUN, &block).await.ok();
     }
 }

@@ -3,8 +3,9 @@
 use serde_json::{Value, json};
 
 use crate::fixture::orders::{V1, WITH_COUPON, WITH_CURRENCY};
+use crate::fixture::registries::shared_registry;
 use crate::fixture::stage::{Stage, with_spec};
-use crate::fixture::world::{World, shared_registry};
+use crate::fixture::world::World;
 
 fn shared(fields: Value) -> Value {
     let reference = json!({"registryRef": {"kind": "ClusterSchemaRegistry", "name": "main"}});
@@ -13,10 +14,10 @@ fn shared(fields: Value) -> Value {
 
 #[tokio::test]
 async fn access_rules_limit_the_namespaces_subjects_and_values_of_a_cluster_registry() {
-    let (world, url) = (World::start("cluster-access").await, shared_registry().await.url());
-    world.restart_operator_with(&[], &[("POD_NAMESPACE", "platform")]).await;
+    let (world, url) = (World::lease("access").await, shared_registry().await.url());
+    world.restart_operator_with(&[], &[("POD_NAMESPACE", "access-platform")]).await;
     let (platform, shop, other) = tokio::join!(
-        Stage::bare(&world, "platform", &url),
+        Stage::bare(&world, "access-platform", &url),
         Stage::bare(&world, "shop", &url),
         Stage::bare(&world, "other", &url)
     );
@@ -26,7 +27,7 @@ async fn access_rules_limit_the_namespaces_subjects_and_values_of_a_cluster_regi
             json!({"namespaceSelector": {"matchLabels": {"team": "shop"}}, "subjects": ["shop.*"], "allow": allow});
         let headers = json!([{"name": "X-Key", "secretKeyRef": {"name": "key", "key": "key"}}]);
         platform
-            .kubectl_apply(&[platform.resource(
+            .apply_all(&[platform.resource(
                 "ClusterSchemaRegistry",
                 "main",
                 json!({"urls": [url], "headers": headers, "access": [rule]}),
@@ -34,7 +35,7 @@ async fn access_rules_limit_the_namespaces_subjects_and_values_of_a_cluster_regi
             .await;
     };
     grant(json!({"levels": ["FULL"]})).await;
-    platform.kubectl("wait --for=condition=Ready rcregistry/main --timeout=90s").await;
+    platform.kubectl("wait --for=condition=Ready rcregistry/main --timeout=150s").await;
 
     // An older Schema that uses the namespace's own SchemaRegistry can neither write to the subject nor own it.
     other.connect(json!({"identity": "another"})).await;

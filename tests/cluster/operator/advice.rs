@@ -1,10 +1,10 @@
 //! Status reports advice, existing versions that violate the level, and changes that would be overwritten.
 
 use serde_json::{Value, json};
+use test_support::harness::TIMEOUT;
 
 use crate::fixture::snapshot::Snapshot;
 use crate::fixture::stage::Stage;
-use crate::fixture::world::TIMEOUT;
 
 const V1: &str = r#"{"type": "record", "name": "Order", "fields": [{"name": "id", "type": "string"},
     {"name": "note", "type": "string", "default": ""}]}"#;

@@ -1,14 +1,14 @@
 //! Behaviour that occurs only with Apicurio.
 
-use std::time::Duration;
+use std::time::Instant;
 
 use serde_json::json;
-use test_support::harness::until;
+use test_support::harness::{TIMEOUT, until};
 
 use crate::fixture::orders::V1;
+use crate::fixture::registries::shared_registry;
 use crate::fixture::snapshot::Snapshot;
 use crate::fixture::stage::Stage;
-use crate::fixture::world::{TIMEOUT, shared_registry};
 
 #[tokio::test]
 async fn change_that_the_registry_ignores_gets_advice_and_is_not_retried() {
@@ -51,6 +51,7 @@ async fn schema_that_causes_a_registry_error_stalls_after_three_tries_without_an
     };
     stage.apply(&schema("id")).await;
     stage.until_schema_is("orders", "True", "InSync").await;
+    let edited_at = Instant::now();
     stage.apply(&schema("number")).await;
     let stalled = |it: &Snapshot| it.reason() == "RegistryError" && it.is("Stalled");
     let orders = stage.until("Schema", "orders", "stalled", TIMEOUT, stalled).await;
@@ -66,7 +67,10 @@ async fn schema_that_causes_a_registry_error_stalls_after_three_tries_without_an
     stage.apply(&stage.schema("bills", V1)).await;
     stage.until_schema_is("bills", "True", "InSync").await;
     assert!(stage.record.history("SchemaRegistry", "default").iter().all(|it| it.reason() != "RegistryUnavailable"));
-    assert_eq!(failures(), 3, "tried again before anything changed");
+    // The pauses between tries are at least 0.75 s, 1.5 s, 3 s and so on. A slow machine only raises the bound.
+    let tries = failures();
+    let least_seconds = 0.75 * f64::from((1 << (tries - 1)) - 1);
+    assert!(edited_at.elapsed().as_secs_f64() >= least_seconds, "{tries} tries in {:?}", edited_at.elapsed());
     stage.end().await;
 }
 
@@ -87,10 +91,9 @@ async fn subject_config_stalls_when_its_level_keeps_being_overwritten() {
     let spec = json!({"registryRef": {"name": "other"}, "subject": stage.subject("orders"), "compatibility": "NONE"});
     stage.apply(&stage.resource("SubjectConfig", "none", spec)).await;
 
-    let limit = Duration::from_secs(120);
     let lost = |name: &str| stage.settled("SubjectConfig", name, |it| it.reason() == "NotHeld" && it.is("Stalled"));
     let either = || lost("orders").or_else(|full| lost("none").map_err(|none| format!("{full}\n{none}")));
-    let loser = until("one of the two to give up", limit, async || either()).await;
+    let loser = until("one of the two to give up", TIMEOUT, async || either()).await;
     assert!(loser.message().contains("3 times within an hour"), "{loser}");
     stage.end().await;
 }

@@ -3,12 +3,13 @@
 use futures::future::join_all;
 use kube::api::{Patch, PatchParams};
 use serde_json::json;
-use test_support::harness::until;
+use test_support::harness::{TIMEOUT, until};
 
 use crate::fixture::broken_servers::{Habit, Hostile};
+use crate::fixture::registries::shared_registry;
 use crate::fixture::snapshot::Snapshot;
 use crate::fixture::stage::Stage;
-use crate::fixture::world::{TIMEOUT, World, shared_registry};
+use crate::fixture::world::World;
 
 const FINE: &str = r#"{"type": "record", "name": "Fine", "fields": [{"name": "id", "type": "string"}]}"#;
 
@@ -183,9 +184,11 @@ async fn invalid_server_responses_affect_only_the_resources_that_use_that_server
     ];
     let stage = Stage::new("hostile").await;
     let servers = join_all(HABITS.map(|(_, habit, _)| Hostile::start(habit))).await;
-    for ((name, ..), server) in HABITS.iter().zip(&servers) {
+    for ((name, habit, _), server) in HABITS.iter().zip(&servers) {
         let mut registry = stage.registry_resource(name, &server.url());
-        registry["spec"]["limits"]["timeoutSeconds"] = json!(2);
+        if *habit == Habit::Dripping {
+            registry["spec"]["limits"]["timeoutSeconds"] = json!(1);
+        }
         stage.apply(&registry).await;
         let spec = json!({"registryRef": {"name": name}, "subject": stage.subject(name), "schema": FINE});
         stage.apply(&stage.resource("Schema", name, spec)).await;
@@ -206,7 +209,7 @@ async fn invalid_server_responses_affect_only_the_resources_that_use_that_server
 /// Uses a looser CRD, as another release might install.
 #[tokio::test]
 async fn undecodable_object_is_reported_and_others_still_reconcile() {
-    let world = World::start("cluster-undecodable").await;
+    let world = World::lease_and_discard("undecodable").await;
     let stage = Stage::bare(&world, "undecodable", &shared_registry().await.url()).await;
     stage.apply(&stage.default_registry()).await;
     stage.apply(&stage.schema("before", FINE)).await;
@@ -252,6 +255,7 @@ async fn undecodable_object_is_reported_and_others_still_reconcile() {
     // Other resources still reconcile, and the invalid ones recover once corrected.
     let other = FINE.replace("Fine", "Finer");
     stage.apply(&stage.config("before", "NONE")).await;
+    stage.until_config_is("before", "True", "InSync").await;
     stage.apply(&stage.schema("before", &other)).await;
     stage.until_schema_is("before", "True", "InSync").await;
     stage.apply(&stage.schema("odd", FINE)).await;

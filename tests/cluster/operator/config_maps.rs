@@ -1,5 +1,6 @@
 //! Editing a `schemaFrom` ConfigMap has the same effect as editing the Schema.
 
+use crate::fixture::timings::{BRIEF, NEVER};
 use serde_json::{Value, json};
 
 use crate::behaviour::references::record;
@@ -38,12 +39,20 @@ async fn schema_follows_edits_of_its_config_map() {
 async fn a_schema_edited_together_with_its_reference_uses_the_new_version() {
     let stage = Stage::new("config-map-refs").await;
     let references = json!({"references": [{"name": "money", "schemaRef": {"name": "money"}}]});
-    stage.kubectl_apply(&[with_spec(schema(&stage, "order"), references), schema(&stage, "money")]).await;
-    for version in [1, 2] {
-        let files = json!({"order": record("order", &["money"], version), "money": record("money", &[], version)});
-        stage.apply_config_map("schemas", files).await;
-        let order = stage.until_version("order", version as i64).await;
-        assert_eq!(order.object["status"]["references"][0]["version"], version);
-    }
+    let files =
+        |revision| json!({"order": record("order", &["money"], revision), "money": record("money", &[], revision)});
+    stage.apply_config_map("schemas", files(1)).await;
+    stage.apply_together(&[with_spec(schema(&stage, "order"), references), schema(&stage, "money")]).await;
+    assert_eq!(stage.until_version("order", 1).await.object["status"]["references"][0]["version"], 1);
+    stage.retime(&[("Schema", "order")], |timings| timings.reference_grace = NEVER).await;
+    // The report on a later edit shows that the operator has the new timings.
+    stage.patch("Schema", "money", json!({"spec": {"driftPolicy": "Ignore"}})).await;
+    stage.until_version("money", 1).await;
+
+    stage.apply_config_map("schemas", files(2)).await;
+
+    stage.until_version("money", 2).await;
+    stage.retime(&[("Schema", "order")], |timings| timings.reference_grace = BRIEF).await;
+    assert_eq!(stage.until_version("order", 2).await.object["status"]["references"][0]["version"], 2);
     stage.end().await;
 }

@@ -6,11 +6,12 @@ use std::time::Duration;
 
 use serde_json::{Value, json};
 use test_support::fake::{Answer, Difference, Fake, Fault, Flavour};
-use test_support::harness::until;
+use test_support::harness::{TIMEOUT, until};
 
 use crate::fixture::snapshot::Snapshot;
 use crate::fixture::stage::Stage;
-use crate::fixture::world::{TIMEOUT, shared};
+use crate::fixture::timings::outlast_stale_reads;
+use crate::fixture::world::shared;
 
 const A: &str = r#"{"type":"record","name":"Order","fields":[{"name":"id","type":"string"}]}"#;
 /// Compatible with A both ways.
@@ -19,24 +20,32 @@ const B: &str = r#"{"type":"record","name":"Order","fields":[{"name":"id","type"
 const C: &str =
     r#"{"type":"record","name":"Order","fields":[{"name":"id","type":"string"},{"name":"currency","type":"string"}]}"#;
 
+const LATEST: &str = "GET /subjects/{}/versions/latest";
 const REGISTER: &str = "POST /subjects/{}/versions";
 
-/// A namespace with its own fake registry and a two-second request timeout.
 async fn stage(namespace: &str, flavour: Flavour) -> (Stage<'static>, Fake) {
-    let fake = Fake::start(flavour).await;
-    let stage = Stage::bare(shared().await, &format!("confluent-{namespace}"), &fake.url()).await;
-    let mut registry = stage.default_registry();
-    registry["spec"]["limits"] = json!({"timeoutSeconds": 2, "requestsPerSecond": 1000});
-    registry["spec"]["driftCheckSeconds"] = json!(5);
-    stage.apply(&registry).await;
-    stage.until_registry_is("default", "True", "Connected").await;
-    (stage, fake)
+    Stage::with_fake(&format!("confluent-{namespace}"), flavour).await
+}
+
+/// Sets a short request timeout. Only a test that passes however many requests time out may do that.
+async fn time_out_soon(stage: &Stage<'_>) {
+    stage.connect_and_wait(json!({"limits": {"timeoutSeconds": 2, "requestsPerSecond": 1000}})).await;
 }
 
 /// Applies the Schema `orders` and waits until it is in sync.
 async fn orders(stage: &Stage<'_>, text: &str) -> Arc<Snapshot> {
     stage.apply(&stage.schema("orders", text)).await;
     stage.until_schema_is("orders", "True", "InSync").await
+}
+
+/// Resources that were never reconciled have no observed generation, so the usual waits do not apply.
+async fn until_paused(stage: &Stage<'_>, resources: &[(&str, &str)]) {
+    for (kind, name) in resources {
+        until(&format!("{kind} {name} to be paused"), TIMEOUT, async || {
+            stage.record.newest(kind, name).filter(|newest| newest.reason() == "Paused").ok_or("it is not")
+        })
+        .await;
+    }
 }
 
 fn with(mut schema: Value, field: &str, value: &str) -> Value {
@@ -72,6 +81,7 @@ async fn html_response_for_one_subject_fails_its_schema_but_not_the_registry() {
 async fn applied_write_with_a_lost_response_is_read_back_and_not_repeated() {
     let (stage, fake) = stage("unknown-done", Flavour::Confluent).await;
     orders(&stage, A).await;
+    time_out_soon(&stage).await;
     let lost = [
         Fault::DoneNeverAnswer,
         Fault::DoneReset,
@@ -94,6 +104,7 @@ async fn applied_write_with_a_lost_response_is_read_back_and_not_repeated() {
 async fn lost_write_is_repeated_after_the_read_back_timeout() {
     let (stage, fake) = stage("unknown-lost", Flavour::Confluent).await;
     orders(&stage, A).await;
+    time_out_soon(&stage).await;
     fake.clear_log();
     fake.fail(REGISTER, 1, Fault::NeverAnswer);
     stage.apply(&stage.schema("orders", B)).await;
@@ -133,11 +144,7 @@ async fn failing_backend_store_is_reported_and_writes_are_retried_with_backoff()
 
     // Drift checks pass meanwhile.
     for route in [REGISTER, "PUT /config/{}"] {
-        until(&format!("five tries of {route}"), TIMEOUT, async || match fake.count(route) {
-            made @ 0..5 => Err(format!("{made} were made")),
-            _ => Ok(()),
-        })
-        .await;
+        fake.until_count(route, 5).await;
         let pauses = fake.pauses(route);
         let least = [0.75, 1.5, 3.0, 6.0].map(Duration::from_secs_f64);
         assert!(pauses.iter().zip(least).all(|(pause, least)| *pause >= least), "{route}: {pauses:?}");
@@ -156,17 +163,18 @@ async fn failing_backend_store_is_reported_and_writes_are_retried_with_backoff()
 #[tokio::test]
 async fn write_is_not_repeated_while_registry_reads_lag() {
     let (stage, fake) = stage("lag", Flavour::Confluent).await;
+    stage.set_timings(outlast_stale_reads);
+    stage.connect_and_wait(json!({})).await;
     orders(&stage, A).await;
     fake.clear_log();
-    // Delay the registration so that read lag can be enabled while it is in flight.
-    fake.fail(REGISTER, 1, Fault::Delay(Duration::from_secs(1)));
+    // Hold the registration, so that reads lag only from then on.
+    fake.fail(REGISTER, 1, Fault::Hold);
     stage.apply(&stage.schema("orders", B)).await;
-    until("the change to be sent", TIMEOUT, async || match fake.count(REGISTER) {
-        0 => Err("it is not"),
-        _ => Ok(()),
-    })
-    .await;
-    fake.lag(4);
+    fake.until_count(REGISTER, 1).await;
+    fake.lag(usize::MAX);
+    fake.release();
+    fake.until_count(LATEST, fake.count(LATEST) + 3).await;
+    fake.lag(0);
     assert_eq!(stage.until_schema_is("orders", "True", "InSync").await.latest(), Some(2));
     let history = stage.record.history("Schema", "orders");
     assert!(history.iter().any(|it| it.reason() == "AwaitingReadback" && it.is("Reconciling")), "{history:#?}");
@@ -196,26 +204,39 @@ async fn server_errors_for_one_schema_are_retried_and_do_not_affect_other_schema
     let (stage, fake) = stage("fails-over-one", Flavour::Confluent).await;
     fake.fail(REGISTER, 3, Fault::Reply(error(500, 500)));
     stage.apply(&stage.schema("orders", A)).await;
-    let failed = stage.until_schema_is("orders", "False", "RegistryError").await;
-    assert!(failed.is("Reconciling") || failed.is("Stalled"), "{failed}");
+    fake.until_count(REGISTER, 1).await;
     stage.apply(&stage.schema("parcels", &A.replace("Order", "Parcel"))).await;
-    stage
-        .until("Schema", "orders", "stalled or through", TIMEOUT, |it| it.is("Stalled") || it.state("Ready") == "True")
-        .await;
-    stage.until_schema_is("parcels", "True", "InSync").await;
-    // Retried at the next drift check, when the registry has recovered.
-    assert_eq!(stage.until_schema_is("orders", "True", "InSync").await.latest(), Some(1));
+
+    stage.until_version("parcels", 1).await;
+    stage.until_version("orders", 1).await;
+    assert_eq!(fake.count(REGISTER), 3 + 2, "each failed request is repeated once");
+    let history = stage.record.history("Schema", "orders");
+    let failed = history.iter().find(|orders| orders.reason() == "RegistryError").expect("the error is reported");
+    assert!(failed.is("Reconciling"), "{failed}");
+    assert!(
+        stage.record.history("SchemaRegistry", "default").iter().all(|registry| registry.state("Ready") != "False")
+    );
     stage.end().await;
 }
 
 #[tokio::test]
-async fn schema_and_level_applied_together_converge_with_one_registration() {
+async fn schema_and_level_applied_together_converge_with_the_level_written_first() {
     let (stage, fake) = stage("level-first", Flavour::Confluent).await;
-    stage.kubectl_apply(&[stage.schema("orders", A), stage.config("orders", "FULL_TRANSITIVE")]).await;
+    // A first version has no grace period, so the operator is paused until it has seen both.
+    let paused = |value: Value| json!({"metadata": {"annotations": {"schemaregistrar.dev/paused": value}}});
+    stage.patch("SchemaRegistry", "default", paused(json!("true"))).await;
+    stage.until_registry_is("default", "Unknown", "Paused").await;
+    stage.apply_all(&[stage.schema("orders", A), stage.config("orders", "FULL_TRANSITIVE")]).await;
+    until_paused(&stage, &[("Schema", "orders"), ("SubjectConfig", "orders")]).await;
+
+    stage.patch("SchemaRegistry", "default", paused(Value::Null)).await;
+
     let first = stage.until_schema_is("orders", "True", "InSync").await;
     stage.until_config_is("orders", "True", "InSync").await;
     assert_eq!(first.latest(), Some(1));
-    assert_eq!(fake.count(REGISTER), 1);
+    let writes: Vec<_> =
+        fake.log().into_iter().filter(|logged| logged.request.is_write()).map(|write| write.route).collect();
+    assert_eq!(writes, ["PUT /config/{}", REGISTER]);
     stage.end().await;
 }
 
@@ -289,8 +310,6 @@ async fn rejection_names_the_new_global_level_before_the_next_drift_check() {
 #[tokio::test]
 async fn history_violation_clears_at_the_next_drift_check_after_its_version_is_deleted() {
     let (stage, fake) = stage("in-the-way", Flavour::Confluent).await;
-    stage.patch("SchemaRegistry", "default", json!({"spec": {"driftCheckSeconds": 15}})).await;
-    stage.until_registry_is("default", "True", "Connected").await;
     for text in [C, A, B] {
         orders(&stage, text).await;
     }
@@ -302,10 +321,13 @@ async fn history_violation_clears_at_the_next_drift_check_after_its_version_is_d
     assert_eq!(reported.text("/status/compatibility/levels/FULL_TRANSITIVE"), "Incompatible", "{reported}");
 
     stage.vet().await;
+    // Each drift check begins by reading the global mode. Holding that read lets exactly one check through.
+    fake.fail("GET /mode", usize::MAX, Fault::Hold);
+    fake.until_count("GET /mode", fake.count("GET /mode") + 1).await;
     fake.behind("DELETE", &format!("/subjects/{}/versions/1", stage.subject("orders")), Value::Null);
-    let soon = Duration::from_secs(40);
-    stage.until("SubjectConfig", "orders", "in order", soon, |it| it.is("Ready") && !broken(it)).await;
-    stage.until("Schema", "orders", "in order", soon, |it| it.is("Ready") && !breaks(it)).await;
+    fake.release();
+    stage.until("SubjectConfig", "orders", "in order", TIMEOUT, |it| it.is("Ready") && !broken(it)).await;
+    stage.until("Schema", "orders", "in order", TIMEOUT, |it| it.is("Ready") && !breaks(it)).await;
     stage.end().await;
 }
 
@@ -314,29 +336,18 @@ async fn history_violation_clears_at_the_next_drift_check_after_its_version_is_d
 async fn queued_reconciles_do_not_write_after_the_registry_is_paused() {
     let (stage, fake) = stage("paused-queue", Flavour::Confluent).await;
     let mut registry = stage.default_registry();
-    registry["spec"]["limits"] = json!({"maxInFlight": 1, "timeoutSeconds": 10, "requestsPerSecond": 1000});
+    registry["spec"]["limits"] = json!({"maxInFlight": 1, "timeoutSeconds": 120, "requestsPerSecond": 1000});
     stage.apply(&registry).await;
     stage.until_registry_is("default", "True", "Connected").await;
-    fake.fail(REGISTER, 1, Fault::Delay(Duration::from_secs(4)));
+    fake.fail(REGISTER, 1, Fault::Hold);
     let names = ["a", "b", "c", "d"];
-    stage.kubectl_apply(&names.map(|name| stage.schema(name, A))).await;
-    until("the first to be sent", TIMEOUT, async || match fake.count(REGISTER) {
-        0 => Err("nothing was sent".to_owned()),
-        _ => Ok(()),
-    })
-    .await;
+    stage.apply_all(&names.map(|name| stage.schema(name, A))).await;
+    fake.until_count(REGISTER, 1).await;
     let paused = |value: Value| json!({"metadata": {"annotations": {"schemaregistrar.dev/paused": value}}});
     stage.patch("SchemaRegistry", "default", paused(json!("true"))).await;
-    // Resources that were never reconciled have no observed generation.
-    until("all to be paused", TIMEOUT, async || {
-        let reasons = names.map(|name| stage.record.newest("Schema", name).map(|it| it.reason().to_owned()));
-        if reasons.iter().flatten().filter(|it| *it == "Paused").count() == names.len() {
-            Ok(())
-        } else {
-            Err(format!("{reasons:?}"))
-        }
-    })
-    .await;
+    stage.until_registry_is("default", "Unknown", "Paused").await;
+    fake.release();
+    until_paused(&stage, &names.map(|name| ("Schema", name))).await;
     assert_eq!(fake.count(REGISTER), 1);
 
     stage.patch("SchemaRegistry", "default", paused(Value::Null)).await;
@@ -359,10 +370,7 @@ async fn change_during_an_outage_is_registered_when_the_registry_restarts() {
     assert_eq!(waiting.latest(), Some(1), "status keeps the last known version");
 
     fake.restart().await;
-    let back = until("orders to be in sync within 30 s", Duration::from_secs(30), async || {
-        stage.settled("Schema", "orders", |it| it.state("Ready") == "True")
-    });
-    assert_eq!(back.await.latest(), Some(2));
+    stage.until_version("orders", 2).await;
     stage.until_registry_is("default", "True", "Connected").await;
     stage.end().await;
 }

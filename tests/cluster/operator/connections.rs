@@ -54,7 +54,7 @@ async fn rate_limiting_delays_a_write_without_showing_in_status() {
 
 #[tokio::test]
 async fn https_uses_the_proxy_unless_excluded_and_nothing_needs_a_system_ca_bundle() {
-    let (world, pki) = (World::start("proxy").await, Pki::new());
+    let (world, pki) = (World::lease("proxy").await, Pki::new());
     let registry = Registry::start_secured("proxy-registry", Security { tls: Some(&pki), ..Security::default() }).await;
     let plain = Fake::start(Flavour::Confluent).await;
     let mut stage = Stage::bare(&world, "proxy", &registry.url()).await;

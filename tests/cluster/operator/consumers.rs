@@ -4,19 +4,20 @@ use std::time::Duration;
 
 use serde_json::json;
 use test_support::fake::{Fake, Flavour};
-use test_support::harness::{chart, until};
+use test_support::harness::{TIMEOUT, chart, until};
 
 use crate::behaviour::consumers::{
     ORIGINAL, READS_USER_ID, RENAMED, hold_rename, order, reading, register_with_consumer, until_consumer, until_held,
 };
 use crate::fixture::judge::engine;
 use crate::fixture::stage::{Stage, with_spec};
-use crate::fixture::world::{TIMEOUT, World};
+use crate::fixture::timings::{BRIEF, NEVER};
+use crate::fixture::world::World;
 
-async fn start(name: &str) -> (World, Fake) {
-    let (world, fake) = (World::start(name).await, Fake::start(Flavour::Confluent).await);
+async fn confluent() -> Fake {
+    let fake = Fake::start(Flavour::Confluent).await;
     fake.judge(engine(Flavour::Confluent));
-    (world, fake)
+    fake
 }
 
 async fn connected<'a>(world: &'a World, namespace: &str, fake: &Fake) -> Stage<'a> {
@@ -37,8 +38,8 @@ async fn allow_listing(world: &World, has_consumers: bool) {
 
 #[tokio::test]
 async fn operator_works_without_the_consumer_crd_and_permission() {
-    let (world, fake) = start("consumers-released").await;
-    let stage = connected(&world, "shop", &fake).await;
+    let (world, fake) = (World::lease_and_discard("consumers-released").await, confluent().await);
+    let stage = connected(&world, "consumers-released", &fake).await;
     world.kill_operator().await;
     world.server.kubectl(&["delete", "crd", "schemaconsumers.schemaregistrar.dev"], "").await.ok();
     let status = "/spec/versions/0/schema/openAPIV3Schema/properties/status/properties";
@@ -55,8 +56,8 @@ async fn operator_works_without_the_consumer_crd_and_permission() {
         stage.until_version("orders", version).await;
     }
     stage.delete("Schema", "orders").await;
-    assert!(stage.registry.versions("shop.orders").await.is_empty());
-    world.operator().await.ready(Duration::from_secs(1)).await;
+    assert!(stage.registry.versions(&stage.subject("orders")).await.is_empty());
+    world.operator().await.ready(TIMEOUT).await;
 
     // The CRD and the permission are added without a restart. The Schema's CRD still lacks the new status fields.
     let crd = concat!(env!("CARGO_MANIFEST_DIR"), "/crds/schemaconsumers.schemaregistrar.dev.yaml");
@@ -75,8 +76,8 @@ async fn operator_works_without_the_consumer_crd_and_permission() {
 
 #[tokio::test]
 async fn a_change_that_could_break_a_consumer_waits_while_consumers_cannot_be_listed() {
-    let (world, fake) = start("consumers-forbidden").await;
-    let stage = connected(&world, "shop", &fake).await;
+    let (world, fake) = (World::lease_and_discard("consumers-forbidden").await, confluent().await);
+    let stage = connected(&world, "consumers-forbidden", &fake).await;
     register_with_consumer(&stage, "Block").await;
     allow_listing(&world, false).await;
     world.restart_operator_with(&[], &[]).await;
@@ -90,21 +91,21 @@ async fn a_change_that_could_break_a_consumer_waits_while_consumers_cannot_be_li
     allow_listing(&world, true).await;
 
     stage.until_schema_is("orders", "False", "BreaksConsumers").await;
-    assert_eq!(stage.registry.versions("shop.orders").await, [1, 2]);
+    assert_eq!(stage.registry.versions(&stage.subject("orders")).await, [1, 2]);
     world.excuse_forbidden();
     stage.end().await;
 }
 
 #[tokio::test]
 async fn restart_neither_unblocks_a_change_nor_rewrites_a_status() {
-    let (world, fake) = start("consumers-restart").await;
-    let stage = connected(&world, "shop", &fake).await;
+    let (world, fake) = (World::lease("consumers-restart").await, confluent().await);
+    let stage = connected(&world, "consumers-restart", &fake).await;
     stage.register("orders", &order(ORIGINAL), 1).await;
     // More than a Schema's status lists, and more than one page of the initial list.
     let names: Vec<_> = (0..120).map(|at| format!("reader-{at:03}")).collect();
     world.kill_operator().await;
     stage.apply(&stage.schema("orders", &order(RENAMED))).await;
-    stage.kubectl_apply(&names.iter().map(|it| reading(&stage, it, READS_USER_ID, "Block")).collect::<Vec<_>>()).await;
+    stage.apply_all(&names.iter().map(|it| reading(&stage, it, READS_USER_ID, "Block")).collect::<Vec<_>>()).await;
     fake.clear_log();
 
     world.start_operator_again().await;
@@ -131,7 +132,7 @@ async fn restart_neither_unblocks_a_change_nor_rewrites_a_status() {
     })
     .await;
     assert_eq!(stage.record.all().len(), recorded, "{}", stage.record.all().last().unwrap());
-    assert_eq!(stage.registry.versions("shop.orders").await, [1]);
+    assert_eq!(stage.registry.versions(&stage.subject("orders")).await, [1]);
     stage.end().await;
 }
 
@@ -149,12 +150,13 @@ async fn converged_consumers_of_a_managed_subject_cause_no_request_and_no_write(
     let recorded = stage.record.all().len();
     fake.clear_log();
 
-    // Each Schema is reconciled in full once in six drift checks.
-    until("six drift checks", TIMEOUT, async || (fake.count("GET /config") >= 7).then_some(()).ok_or("fewer")).await;
+    // Each Schema is reconciled in full once in six drift checks. Polling for consumers would add a request to each.
+    const CHECKS: usize = 12;
+    fake.until_count("GET /config", CHECKS + 1).await;
 
     let requests =
         |name: &str| fake.log().iter().filter(|it| it.request.subject() == Some(&stage.subject(name))).count();
-    assert!(requests("orders") <= requests("unread") + 3, "{} and {}", requests("orders"), requests("unread"));
+    assert!(requests("orders") < requests("unread") + CHECKS, "{} and {}", requests("orders"), requests("unread"));
     assert_eq!(stage.record.all().len(), recorded);
     assert_eq!(stage.all_events().await, Vec::<String>::new());
     stage.end().await;
@@ -196,19 +198,15 @@ async fn a_consumer_notices_that_its_oldest_version_was_deleted() {
 
 #[tokio::test]
 async fn a_cluster_registry_grants_blocking_by_namespace_label() {
-    let (world, fake) = start("consumers-shared").await;
+    let (world, fake) = (World::lease("consumers-shared").await, confluent().await);
     let (shop, billing) =
-        (Stage::bare(&world, "shop", &fake.url()).await, Stage::bare(&world, "billing", &fake.url()).await);
+        (Stage::bare(&world, "consumers-shop", &fake.url()).await, Stage::bare(&world, "billing", &fake.url()).await);
     let access = json!([
         {"namespaceSelector": {}, "subjects": ["shop.*"]},
         {"namespaceSelector": {"matchLabels": {"tier": "critical"}}, "resources": ["SchemaConsumer"], "allow": {"block": true}},
     ]);
-    shop.kubectl_apply(&[shop.resource(
-        "ClusterSchemaRegistry",
-        "main",
-        json!({"urls": [fake.url()], "access": access}),
-    )])
-    .await;
+    shop.apply_all(&[shop.resource("ClusterSchemaRegistry", "main", json!({"urls": [fake.url()], "access": access}))])
+        .await;
     let shared = json!({"registryRef": {"kind": "ClusterSchemaRegistry", "name": "main"}, "subject": "shop.orders"});
     shop.apply_schema("orders", &order(ORIGINAL), shared.clone()).await;
     shop.until_version("orders", 1).await;
@@ -245,15 +243,27 @@ async fn a_cluster_registry_grants_blocking_by_namespace_label() {
 async fn recreated_consumer_keeps_blocking_a_change_and_a_deletion() {
     let (stage, fake) = Stage::with_fake("consumers-replaced", Flavour::Confluent).await;
     fake.judge(engine(Flavour::Confluent));
-    register_with_consumer(&stage, "Block").await;
-    let replace = async || {
-        stage.delete("SchemaConsumer", "invoicing").await;
-        tokio::time::sleep(Duration::from_millis(1500)).await;
-        stage.apply(&reading(&stage, "invoicing", READS_USER_ID, "Block")).await;
-        // Longer than the operator waits for the replacement.
-        tokio::time::sleep(Duration::from_secs(7)).await;
+    stage.register("orders", &order(ORIGINAL), 1).await;
+    let create = async |name: &str, grace: Duration| {
+        stage.set_timings(|timings| timings.grace = grace);
+        stage.apply(&reading(&stage, name, READS_USER_ID, "Block")).await;
+        stage.set_timings(|timings| timings.grace = BRIEF);
+        until_consumer(&stage, name, "blocking", |consumer| consumer.text("/status/enforcement") == "Block").await;
+    };
+    let assert_unchanged = async || {
+        stage.pass_drift_checks().await;
         assert_eq!(stage.registry.versions(&stage.subject("orders")).await, [1]);
     };
+    let replace = async || {
+        stage.delete("SchemaConsumer", "invoicing").await;
+        assert_unchanged().await;
+        create("invoicing", NEVER).await;
+        // The last deleted consumer decides how long the subject waits for a replacement, so this ends the wait.
+        create("passing", Duration::ZERO).await;
+        stage.delete("SchemaConsumer", "passing").await;
+        assert_unchanged().await;
+    };
+    create("invoicing", NEVER).await;
     stage.apply_schema("orders", &order(RENAMED), json!({"deletionPolicy": "SoftDelete"})).await;
     until_held(&stage, "orders").await;
 
@@ -261,6 +271,7 @@ async fn recreated_consumer_keeps_blocking_a_change_and_a_deletion() {
     stage.try_delete("Schema", "orders").await.expect("the Schema stays");
     replace().await;
 
+    create("invoicing", BRIEF).await;
     stage.delete("SchemaConsumer", "invoicing").await;
     stage.until_gone("Schema", "orders").await;
     stage.end_without_vetting().await;

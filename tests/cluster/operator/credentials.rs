@@ -4,12 +4,14 @@ use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
 use serde_json::{Value, json};
 use test_support::fake::{Answer, Fake, Fault, Flavour};
-use test_support::harness::{Auth, Pki, Registry, Role, Security, TokenIssuer, User, until};
+use test_support::harness::{
+    AuditEntry, Auth, Pki, Registry, Role, Security, TIMEOUT, TokenIssuer, User, chart, until,
+};
 
 use crate::fixture::orders::{V1, WITH_COUPON, WITH_CURRENCY};
 use crate::fixture::plain::Plain;
 use crate::fixture::stage::{Stage, with_spec};
-use crate::fixture::world::{TIMEOUT, World, shared};
+use crate::fixture::world::{World, shared};
 
 async fn secured(name: &str, security: Security<'_>) -> (Stage<'static>, Registry) {
     let registry = Registry::start_secured(name, security).await;
@@ -26,7 +28,7 @@ async fn until_registry_says(stage: &Stage<'_>, reason: &str, part: &str) {
 /// Every Secret in this file contains "canary", except for generated ones, which are passed as `others`.
 async fn end_without_leaks(stage: Stage<'_>, others: &[&str]) {
     let statuses = stage.record.all().iter().map(|it| it.object["status"].to_string()).collect();
-    let metrics = stage.world.operator().await.metrics().await;
+    let metrics = stage.world.metrics().await;
     for text in [statuses, metrics, stage.all_events().await.concat(), stage.world.log()] {
         for secret in ["canary", &BASE64_STANDARD.encode("canary")].iter().chain(others) {
             assert_eq!(text.lines().find(|line| line.contains(secret)), None);
@@ -40,8 +42,8 @@ fn basic() -> Value {
 }
 
 fn secret_reads(stage: &Stage<'_>) -> usize {
-    let asked = stage.world.asked_by_operator();
-    asked.iter().filter(|entry| entry.resource == "secrets" && entry.namespace == stage.namespace).count()
+    let is_read = |entry: &AuditEntry| entry.resource == "secrets" && entry.user == chart::USER;
+    stage.world.server.audit_where(|entry| is_read(entry) && entry.namespace == stage.namespace).len()
 }
 
 #[tokio::test]
@@ -168,7 +170,7 @@ async fn malformed_or_foreign_secrets_affect_only_their_own_connection() {
 
 #[tokio::test]
 async fn oauth2_sends_cloud_headers_replaces_a_revoked_token_and_leaks_nothing_at_trace_level() {
-    let world = World::start("auth-oauth").await;
+    let world = World::lease("auth-oauth").await;
     world.restart_operator_with(&["--log=trace"], &[]).await;
     let (fake, provider) = (Fake::start(Flavour::Confluent).await, Fake::start(Flavour::Confluent).await);
     let issue = |token| Answer::ok(json!({"access_token": token, "token_type": "Bearer", "expires_in": 3600}));

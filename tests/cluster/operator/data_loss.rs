@@ -2,16 +2,17 @@
 
 use serde_json::json;
 use test_support::fake::{Answer, Fake, Fault, Flavour};
-use test_support::harness::Registry;
 use test_support::harness::workspace::Workspace;
+use test_support::harness::{Registry, TIMEOUT, until_next_second};
 
 use crate::fixture::orders::{V1, WITH_COUPON, WITH_CURRENCY};
 use crate::fixture::stage::Stage;
-use crate::fixture::world::{TIMEOUT, shared};
+use crate::fixture::timings::outlast_stale_reads;
+use crate::fixture::world::shared;
 
 #[tokio::test]
 async fn nothing_is_written_or_reported_lost_while_karapace_replays() {
-    let (stage, fake) = Stage::with_fake("replay", Flavour::Karapace).await;
+    let (stage, fake) = Stage::with_timed_fake("replay", Flavour::Karapace, outlast_stale_reads).await;
     let empty = fake.backup();
     stage.register("kept", V1, 1).await;
     stage.registry.register("replay.foreign", "AVRO", V1).await.ok();
@@ -29,12 +30,13 @@ async fn nothing_is_written_or_reported_lost_while_karapace_replays() {
 
 #[tokio::test]
 async fn subject_that_briefly_disappears_is_read_again_before_any_write() {
-    let (stage, fake) = Stage::with_fake("backwards", Flavour::Confluent).await;
+    let (stage, fake) = Stage::with_timed_fake("backwards", Flavour::Confluent, outlast_stale_reads).await;
     stage.registry.register("backwards.orders", "AVRO", V1).await.ok();
     stage.apply(&stage.schema("orders", WITH_COUPON)).await;
     stage.until_schema_is("orders", "False", "NotAdopted").await;
-    fake.fail("GET /subjects/{}/versions/latest", 2, Fault::Reply(Answer::error(404, 40401, "not found")));
+    fake.fail("GET /subjects/{}/versions/latest", usize::MAX, Fault::Reply(Answer::error(404, 40401, "not found")));
     stage.until_message("Schema", "orders", "confirming").await;
+    fake.heal();
     stage.until_schema_is("orders", "False", "NotAdopted").await;
     assert_eq!(fake.count("POST /subjects/{}/versions"), 1);
     stage.end().await;
@@ -94,7 +96,7 @@ async fn restore_from_an_older_backup_counts_as_data_loss_but_deleted_subjects_d
 #[tokio::test]
 async fn status_restored_from_a_backup_is_checked_immediately_and_causes_no_revert() {
     let (stage, fake) = Stage::with_fake("restored", Flavour::Confluent).await;
-    stage.connect(json!({})).await;
+    stage.connect_and_wait(json!({})).await;
     let status = stage.register("orders", V1, 1).await.object["status"].clone();
     stage.register("orders", WITH_COUPON, 2).await;
     stage.delete("Schema", "orders").await;
@@ -114,8 +116,7 @@ async fn two_registries_with_one_cluster_id_are_separated_by_identity() {
     let (first, _fake) = Stage::with_fake("same-id-a", Flavour::Confluent).await;
     let (second, _other) = Stage::with_fake("same-id-b", Flavour::Confluent).await;
     first.register("orders", V1, 1).await;
-    // Ownership goes by creation time, which has a resolution of one second.
-    tokio::time::sleep(std::time::Duration::from_secs(1)).await;
+    until_next_second().await;
     second.apply_schema("orders", V1, json!({"subject": "same-id-a.orders"})).await;
     second.until_message("Schema", "orders", "set spec.identity").await;
     second.connect(json!({"identity": "second"})).await;
@@ -128,7 +129,7 @@ async fn two_registries_with_one_cluster_id_are_separated_by_identity() {
 async fn a_rollback_that_an_old_confluent_ignores_is_sent_once() {
     let (stage, fake) = Stage::with_fake("old-confluent", Flavour::Confluent).await;
     fake.fail("GET /v1/metadata/version", 100, Fault::Reply(Answer::empty(404)));
-    stage.connect(json!({})).await;
+    stage.connect_and_wait(json!({})).await;
     let id = stage.register("orders", V1, 1).await.object["status"]["id"].clone();
     stage.register("orders", WITH_COUPON, 2).await;
     fake.fail("POST /subjects/{}/versions", 100, Fault::Reply(Answer::ok(json!({"id": id}))));

@@ -8,6 +8,7 @@ use test_support::fake::{Fake, Flavour};
 
 use crate::fixture::orders::V1;
 use crate::fixture::stage::Stage;
+use crate::fixture::timings::BRIEF;
 
 /// A HardDelete Schema `orders` and a Reset SubjectConfig `payments`, on a connection with the Secret `login`.
 async fn with_policies(namespace: &str) -> (Stage<'static>, Fake) {
@@ -29,11 +30,17 @@ async fn remains(stage: &Stage<'_>) -> (Vec<i64>, Option<String>) {
 }
 
 #[tokio::test]
-async fn deletion_policy_does_not_use_a_registry_resource_deleted_thirty_seconds_earlier() {
+async fn deletion_policy_does_not_use_a_registry_resource_deleted_earlier() {
     let (stage, _fake) = with_policies("disconnected-later").await;
+    let resources = [("Schema", "orders"), ("SubjectConfig", "payments")];
+    stage
+        .retime(&resources, |timings| {
+            timings.deleted_together = Duration::ZERO;
+            timings.deletion_short_wait = BRIEF;
+        })
+        .await;
     stage.kubectl("delete rregistry/default secret/login").await;
-    // The time between the deletions is the input under test.
-    tokio::time::sleep(Duration::from_secs(30)).await;
+    stage.until_disconnected().await;
 
     stage.kubectl("delete --wait=false rschema/orders rsubject/payments").await;
 

@@ -1,16 +1,29 @@
 //! Deletion policies never keep a namespace from being deleted.
+//!
+//! The unit tests of the finalizer check its time limits, on a paused clock.
 
 use serde_json::json;
-use test_support::fake::{Fault, Flavour};
+use test_support::fake::{Fake, Fault, Flavour};
 
 use crate::behaviour::deletion::register_pair;
+use crate::fixture::orders::{V1, WITH_COUPON};
 use crate::fixture::stage::{Stage, with_spec};
+use crate::fixture::timings::BRIEF;
+use crate::fixture::world::shared;
 
 async fn delete_namespace(policy: &str, outage: &str) {
     let (stage, fake) =
         Stage::with_fake(&format!("delete-{}-{outage}", policy.to_lowercase()), Flavour::Confluent).await;
     stage.apply_secret("key", json!({"key": "value"})).await;
-    stage.connect(json!({"headers": [{"name": "X-Key", "secretKeyRef": {"name": "key", "key": "key"}}]})).await;
+    stage
+        .connect_and_wait(json!({"headers": [{"name": "X-Key", "secretKeyRef": {"name": "key", "key": "key"}}]}))
+        .await;
+    if outage != "up" {
+        stage.set_timings(|timings| {
+            timings.deletion_short_wait = BRIEF;
+            timings.terminating_attempt = BRIEF;
+        });
+    }
     stage.apply(&with_spec(stage.config("orders", "FULL"), json!({"deletionPolicy": "Reset"}))).await;
     register_pair(&stage, policy).await;
     stage.until_config_is("orders", "True", "InSync").await;
@@ -21,7 +34,7 @@ async fn delete_namespace(policy: &str, outage: &str) {
             .for_each(|it| fake.fail(it, usize::MAX, Fault::NeverAnswer)),
         _ => {}
     }
-    stage.kubectl(&format!("delete namespace {} --timeout=60s", stage.namespace)).await;
+    stage.delete_namespace().await;
     assert_eq!(
         fake.backup().is_live(&stage.subject("orders")),
         policy == "Retain" || outage != "up",
@@ -37,8 +50,36 @@ async fn delete_namespace(policy: &str, outage: &str) {
 }
 
 #[tokio::test]
-async fn namespace_is_deleted_within_a_minute_under_any_policy_and_outage() {
+async fn namespace_is_deleted_under_any_policy_and_outage() {
     let cases = ["Retain", "SoftDelete", "HardDelete"]
         .map(|policy| ["up", "down", "hanging"].map(|outage| Box::pin(delete_namespace(policy, outage))));
     futures::future::join_all(cases.into_iter().flatten()).await;
+}
+
+/// A reconcile that was running when the deletion began would otherwise wait for its request to time out. This test
+/// keeps the timings that users get.
+#[tokio::test]
+async fn running_reconcile_does_not_delay_the_deletion_of_its_namespace() {
+    const LATEST: &str = "GET /subjects/{}/versions/latest";
+    const CONFIG: &str = "GET /config/{}";
+    let fake = Fake::start(Flavour::Confluent).await;
+    let stage = Stage::bare(shared().await, "delete-while-running", &fake.url()).await.with_real_timings();
+    stage.connect_and_wait(json!({})).await;
+    stage.apply_schema("orders", V1, json!({"deletionPolicy": "SoftDelete"})).await;
+    stage.apply_config("payments", json!({"compatibility": "FULL", "deletionPolicy": "Reset"})).await;
+    stage.until_all_are_ready(2).await;
+    fake.clear_log();
+    fake.fail("*", usize::MAX, Fault::NeverAnswer);
+    stage.patch("Schema", "orders", json!({"spec": {"schema": WITH_COUPON}})).await;
+    stage.patch("SubjectConfig", "payments", json!({"spec": {"compatibility": "FORWARD"}})).await;
+    fake.until_count(LATEST, 1).await;
+    fake.until_count(CONFIG, 1).await;
+
+    stage.delete_namespace().await;
+
+    // A reconcile that had run to its end would have reported the timeout.
+    let timed_out = stage.record.all().into_iter().find(|snapshot| snapshot.reason() == "RegistryUnavailable");
+    assert!(timed_out.is_none(), "{}", timed_out.unwrap());
+    assert!(fake.backup().is_live(&stage.subject("orders")));
+    stage.end_without_vetting().await;
 }

@@ -4,12 +4,11 @@ use std::time::Duration;
 
 use serde_json::json;
 use test_support::fake::{Answer, Fault, Flavour};
-use test_support::harness::until;
+use test_support::harness::{TIMEOUT, until};
 
 use crate::behaviour::overrides::offered;
 use crate::fixture::orders::{V1, WITH_CURRENCY};
 use crate::fixture::stage::Stage;
-use crate::fixture::world::TIMEOUT;
 use crate::operator::referrers::DELETE;
 
 #[tokio::test]

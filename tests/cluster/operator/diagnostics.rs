@@ -1,12 +1,11 @@
 //! Status, events and logs name the cause, on real Apicurio.
 
 use serde_json::json;
-use test_support::harness::until;
+use test_support::harness::{TIMEOUT, until};
 
 use crate::behaviour::references::record;
 use crate::fixture::orders::{V1, WITH_COUPON};
 use crate::fixture::stage::Stage;
-use crate::fixture::world::TIMEOUT;
 
 #[tokio::test]
 async fn a_registrys_rejection_is_explained_and_not_posted_again() {
@@ -39,7 +38,7 @@ async fn change_planned_in_observe_mode_is_registered_in_full_mode() {
     for revision in [0, 1] {
         stage.registry.register("predicted.orders", "AVRO", &record("Order", &[], revision)).await.ok();
     }
-    stage.connect(json!({"management": "Observe"})).await;
+    stage.connect_and_wait(json!({"management": "Observe"})).await;
     let text = r#"{"type": "record", "name": "Order", "fields": [{"name": "added0", "type": "int"}]}"#;
     stage.apply_schema("orders", text, json!({"adoption": "Update"})).await;
     stage.until_schema_is("orders", "False", "Planned").await;

@@ -6,12 +6,12 @@ use std::fmt;
 
 use futures::future::join_all;
 use serde_json::json;
-use test_support::harness::{Registry, Release, Storage};
+use test_support::harness::{Registry, Release, Storage, TIMEOUT};
 use test_support::tables::{Row, rows};
 
 use crate::fixture::plain::Plain;
 use crate::fixture::stage::Stage;
-use crate::fixture::world::{TIMEOUT, shared};
+use crate::fixture::world::shared;
 
 const LEVELS: [&str; 3] = ["BACKWARD", "FORWARD", "FULL"];
 

@@ -1,11 +1,13 @@
 //! Nothing is written while the SchemaRegistry is missing, observe-only or paused.
 
 use serde_json::json;
+use test_support::harness::TIMEOUT;
 
 use crate::fixture::orders::{V1, WITH_COUPON, WITH_CURRENCY};
+use crate::fixture::registries::shared_registry;
 use crate::fixture::snapshot::Snapshot;
 use crate::fixture::stage::Stage;
-use crate::fixture::world::{TIMEOUT, shared_registry};
+use crate::fixture::timings::BRIEF;
 
 #[tokio::test]
 async fn schema_waits_for_a_missing_registry_resource_and_then_stalls() {
@@ -19,6 +21,7 @@ async fn schema_waits_for_a_missing_registry_resource_and_then_stalls() {
     let waiting = stage.until_schema_is("orders", "False", "RegistryNotFound").await;
     assert!(waiting.is("Reconciling") && waiting.message().contains("other"), "{waiting}");
 
+    stage.retime(&[("Schema", "orders")], |timings| timings.missing_timeout = BRIEF).await;
     let stalled = |it: &Snapshot| it.reason() == "RegistryNotFound" && it.is("Stalled");
     stage.until("Schema", "orders", "stalled", TIMEOUT, stalled).await;
 

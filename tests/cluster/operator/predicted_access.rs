@@ -11,7 +11,7 @@ use crate::fixture::stage::{Stage, with_spec};
 use crate::fixture::world::World;
 
 fn assert_all_reject(predictions: &[(&str, Prediction)]) {
-    let wrong = predictions.iter().filter(|(_, predicted)| !predicted.allows("rejected"));
+    let wrong = predictions.iter().filter(|(_, predicted)| !predicted.is("rejected"));
     let wrong: Vec<_> = wrong.map(|(command, predicted)| format!("{command}: {predicted}")).collect();
     assert!(wrong.is_empty(), "the operator denies it, but:\n{}", wrong.join("\n"));
 }
@@ -21,7 +21,7 @@ async fn an_override_of_another_namespaces_level_is_predicted_as_denied() {
     let (stage, fake) = Stage::with_fake("predict-override", Flavour::Confluent).await;
     let platform = Stage::bare(stage.world, "predict-override-platform", &fake.url()).await;
     let config = with_spec(platform.config("orders", "FULL"), json!({"subject": stage.subject("orders")}));
-    platform.kubectl_apply(&[platform.default_registry(), config.clone()]).await;
+    platform.apply_all(&[platform.default_registry(), config.clone()]).await;
     platform.until_config_is("orders", "True", "InSync").await;
     stage.register("orders", V1, 1).await;
     let overriding = with_spec(stage.schema("orders", WITH_CURRENCY), offered(&stage).await);
@@ -45,7 +45,7 @@ async fn an_override_of_another_namespaces_level_is_predicted_as_denied() {
 /// Without rules no namespace is admitted, so its labels need not be in the input.
 #[tokio::test]
 async fn cluster_registry_without_access_rules_is_predicted_to_deny_every_namespace() {
-    let (world, fake) = (World::start("predict-access").await, Fake::start(Flavour::Confluent).await);
+    let (world, fake) = (World::lease("predict-access").await, Fake::start(Flavour::Confluent).await);
     let stage = Stage::bare(&world, "predict-access", &fake.url()).await;
     let mut registry = stage.resource("ClusterSchemaRegistry", "main", json!({"urls": [fake.url()]}));
     registry["metadata"] = json!({"name": "main"});
@@ -60,7 +60,7 @@ async fn cluster_registry_without_access_rules_is_predicted_to_deny_every_namesp
         ("check without the Namespace", prediction("check", &input[..2], "Schema").await),
     ];
 
-    stage.kubectl_apply(&input[..2]).await;
+    stage.apply_all(&input[..2]).await;
     stage.until_message("Schema", "orders", "admit this namespace").await;
     assert!(stage.registry.versions(&stage.subject("orders")).await.is_empty());
     assert_all_reject(&predictions);

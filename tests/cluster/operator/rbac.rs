@@ -6,17 +6,18 @@ use k8s_openapi::api::rbac::v1::{ClusterRole, ClusterRoleBinding, Subject};
 use kube::Api;
 use kube::api::ListParams;
 use serde_json::json;
-use test_support::harness::{AuditEntry, BlackHole, chart, until};
+use test_support::harness::{AuditEntry, BlackHole, TIMEOUT, chart, until};
 
+use crate::fixture::registries::shared_registry;
 use crate::fixture::stage::Stage;
-use crate::fixture::world::{TIMEOUT, World, shared_registry};
+use crate::fixture::world::World;
 
 const V1: &str = r#"{"type": "record", "name": "Order", "fields": [{"name": "id", "type": "string"}]}"#;
 const BROKEN: &str = r#"{"type": "record", "name": "Order", "fields": [{"name": "number", "type": "long"}]}"#;
 
 #[tokio::test]
 async fn chart_grants_exactly_the_permissions_that_the_operator_uses() {
-    let world = World::start("cluster-rights").await;
+    let world = World::lease("rights").await;
     let stage = Stage::bare(&world, "rights", &shared_registry().await.url()).await;
     stage.apply_secret("key", json!({"key": "value"})).await;
     stage.connect(json!({"headers": [{"name": "X-Key", "secretKeyRef": {"name": "key", "key": "key"}}]})).await;
@@ -48,11 +49,10 @@ async fn chart_grants_exactly_the_permissions_that_the_operator_uses() {
 /// Provokes status write conflicts, which make the operator read the live object.
 async fn provoke_status_conflicts(stage: &Stage<'_>) {
     let hole = BlackHole::open().await;
-    let mut registry = stage.registry_resource("hole", &hole.url());
-    registry["spec"]["limits"]["timeoutSeconds"] = json!(5);
+    let registry = stage.registry_resource("hole", &hole.url());
     let mut shared = stage.resource("ClusterSchemaRegistry", "hole", registry["spec"].clone());
     shared["spec"]["access"] = json!([{"namespaceSelector": {}}]);
-    stage.kubectl_apply(&[shared]).await;
+    stage.apply_all(&[shared]).await;
     let reference = json!({"name": "hole"});
     let looked_at = [
         registry,
@@ -67,17 +67,26 @@ async fn provoke_status_conflicts(stage: &Stage<'_>) {
     for resource in &looked_at {
         stage.apply(resource).await;
     }
-    until("the black hole to be asked", TIMEOUT, async || match hole.connections() {
-        0 => Err("it was not"),
-        _ => Ok(()),
+    until("both registry resources to ask the black hole", TIMEOUT, async || match hole.connections() {
+        2.. => Ok(()),
+        fewer => Err(fewer),
     })
     .await;
+    // Each kind is reconciled in order, so a report on a later resource shows that the earlier reconcile has begun.
+    stage.apply(&stage.registry_resource("later", stage.registry.url())).await;
+    stage.apply(&stage.config("later", "FULL")).await;
+    stage.apply(&stage.consumer("later", json!({"schema": V1}))).await;
+    stage.register("later", V1, 1).await;
+    for kind in ["SchemaRegistry", "SubjectConfig", "SchemaConsumer"] {
+        stage.until_decided(kind, "later").await;
+    }
     for resource in &looked_at {
         let text = |part: &serde_json::Value| part.as_str().expect("a resource has kind and name").to_owned();
         let (kind, name) = (text(&resource["kind"]), text(&resource["metadata"]["name"]));
         stage.patch(&kind, &name, json!({"metadata": {"labels": {"changed": "meanwhile"}}})).await;
     }
     stage.kubectl("label rcregistry hole changed=meanwhile").await;
+    drop(hole);
     stage.until_registry_is("hole", "False", "RegistryUnavailable").await;
     stage.until_schema_is("held", "False", "RegistryUnavailable").await;
     stage.until_config_is("held", "False", "RegistryUnavailable").await;

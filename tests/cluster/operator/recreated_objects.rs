@@ -13,16 +13,13 @@ const TIMES: usize = 50;
 
 #[tokio::test]
 async fn recreated_object_never_shows_the_status_of_its_predecessor() {
-    let seed = fastrand::u64(..);
-    println!("seed {seed}");
     let stage = Stage::new("recreated").await;
     join_all((0..OBJECTS).map(async |object| {
-        let mut random = fastrand::Rng::with_seed(seed + object as u64);
         let name = format!("object-{object}");
         for time in 0..TIMES {
             stage.apply(&incarnation(&stage, &name, time)).await;
             // One in three waits for its status; the others are deleted mid-reconcile.
-            if random.u8(..3) == 0 {
+            if (time + object).is_multiple_of(3) {
                 stage.until_schema_is(&name, "True", "InSync").await;
             }
             if time + 1 < TIMES {

@@ -3,10 +3,11 @@
 use rstest::rstest;
 use serde_json::{Value, json};
 use test_support::fake::{Deployment, Fake, Flavour};
+use test_support::harness::TIMEOUT;
 
 use crate::fixture::orders::{LIST, V1, WITH_COUPON};
 use crate::fixture::stage::Stage;
-use crate::fixture::world::{TIMEOUT, shared};
+use crate::fixture::world::shared;
 
 const REGISTER: &str = "POST /subjects/{}/versions";
 

@@ -3,11 +3,11 @@
 use rstest::rstest;
 use serde_json::json;
 use test_support::fake::{Answer, Fake, Fault, Flavour};
+use test_support::harness::TIMEOUT;
 
 use crate::fixture::orders::{LIST, V1, WITH_COUPON};
 use crate::fixture::snapshot::Snapshot;
 use crate::fixture::stage::Stage;
-use crate::fixture::world::TIMEOUT;
 
 pub const DELETE: &str = "DELETE /subjects/{}";
 

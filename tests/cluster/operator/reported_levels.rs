@@ -4,11 +4,12 @@ use std::time::Duration;
 
 use serde_json::json;
 use test_support::fake::{Answer, Fake, Fault, Flavour};
-use test_support::harness::until;
+use test_support::harness::{TIMEOUT, until};
 
 use crate::fixture::orders::V1;
 use crate::fixture::stage::{Stage, with_spec};
-use crate::fixture::world::{TIMEOUT, World, shared};
+use crate::fixture::timings::SHORTEST_DRIFT_CHECK;
+use crate::fixture::world::{World, shared};
 
 const LEVEL: &str = "/status/compatibility/level";
 
@@ -66,14 +67,13 @@ async fn a_read_only_replica_waits_for_a_level_instead_of_asking_to_lift_the_mod
 #[tokio::test]
 async fn levels_that_changed_during_a_restart_are_found_within_a_drift_interval() {
     const SCHEMAS: usize = 200;
-    const INTERVAL: Duration = Duration::from_secs(20);
-    let (world, fake) = (World::start("restart-levels").await, Fake::start(Flavour::Confluent).await);
+    let (world, fake) = (World::lease("restart-levels").await, Fake::start(Flavour::Confluent).await);
     let stage = Stage::bare(&world, "restart-levels", &fake.url()).await;
-    stage.connect(json!({"driftCheckSeconds": INTERVAL.as_secs()})).await;
+    stage.connect(json!({})).await;
     let names: Vec<_> = (0..SCHEMAS).map(|number| format!("orders-{number}")).collect();
     let mut schemas: Vec<_> = names.iter().map(|name| stage.schema(name, V1)).collect();
     schemas[0] = with_spec(schemas[0].take(), json!({"compatibility": "FULL"}));
-    stage.kubectl_apply(&schemas).await;
+    stage.apply_all(&schemas).await;
     stage.until_all_are_ready(SCHEMAS).await;
 
     world.kill_operator().await;
@@ -82,11 +82,19 @@ async fn levels_that_changed_during_a_restart_are_found_within_a_drift_interval(
     for name in undeclared.iter().chain([declared]) {
         stage.registry.set_level(&stage.subject(name), "NONE").await;
     }
+    // Long enough for the bulk read to come first. Otherwise each Schema is read in full, which also passes.
+    stage.set_timings(|timings| timings.drift_check = Some(Duration::from_secs(5)));
+    stage.connect(json!({"driftCheckSeconds": SHORTEST_DRIFT_CHECK})).await;
+    // The probe reads the global mode, and so does each drift check before it reads any subject.
+    fake.clear_log();
+    fake.fail("GET /mode", 1, Fault::Delay(Duration::ZERO));
+    fake.fail("GET /mode", usize::MAX, Fault::Hold);
     world.start_operator_again().await;
-    world.operator().await.ready(TIMEOUT).await;
+    fake.until_count("GET /mode", 2).await;
 
-    // The second interval allows for jitter and a loaded machine.
-    until("the levels to be reported or restored", INTERVAL * 2, async || {
+    fake.release();
+
+    until("one drift check to report or restore the levels", TIMEOUT, async || {
         let is_stale = |name: &&String| stage.settled("Schema", name, |it| it.text(LEVEL) == "NONE").is_err();
         match (undeclared.iter().filter(is_stale).count(), stage.registry.level(&stage.subject(declared)).await) {
             (0, Some(level)) if level == "FULL" => Ok(()),

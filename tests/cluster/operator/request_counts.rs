@@ -22,7 +22,7 @@ async fn new_schemas_read_no_mode_and_share_their_data_loss_checks() {
     stage.patch("SchemaRegistry", "default", pause("true")).await;
     stage.until_registry_is("default", "Unknown", "Paused").await;
     let schema = |at| stage.schema(&format!("s{at}"), &record(&format!("R{at}"), &[], 1));
-    stage.kubectl_apply(&Vec::from_iter((0..SCHEMAS).map(schema))).await;
+    stage.apply_all(&Vec::from_iter((0..SCHEMAS).map(schema))).await;
     fake.clear_log();
 
     stage.patch("SchemaRegistry", "default", pause("false")).await;
@@ -39,6 +39,8 @@ async fn new_schemas_read_no_mode_and_share_their_data_loss_checks() {
 #[tokio::test]
 async fn a_write_right_after_another_has_its_own_data_loss_check() {
     let (stage, fake) = Stage::with_fake("own-check", Flavour::Confluent).await;
+    // Without drift checks, which would find the loss first.
+    stage.connect_and_wait(json!({})).await;
     let empty = fake.backup();
     stage.register("first", V1, 1).await;
     stage.register("second", WITH_COUPON, 1).await;

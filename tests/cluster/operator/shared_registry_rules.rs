@@ -2,12 +2,14 @@
 
 use serde_json::{Value, json};
 use test_support::fake::{Fake, Flavour};
+use test_support::harness::TIMEOUT;
 use test_support::harness::workspace::record;
 
 use crate::fixture::orders::V1;
+use crate::fixture::registries::shared_registry;
 use crate::fixture::snapshot::Snapshot;
 use crate::fixture::stage::{Stage, with_spec};
-use crate::fixture::world::{TIMEOUT, World, shared_registry};
+use crate::fixture::world::World;
 
 /// A platform namespace, which may manage every subject of `main`, and a team, which may manage its own.
 async fn platform_and_team<'w>(world: &'w World, team: &str) -> (Stage<'w>, Stage<'w>) {
@@ -26,8 +28,8 @@ async fn platform_and_team<'w>(world: &'w World, team: &str) -> (Stage<'w>, Stag
 }
 
 async fn share(platform: &Stage<'_>, name: &str, spec: Value) {
-    platform.kubectl_apply(&[platform.resource("ClusterSchemaRegistry", name, spec)]).await;
-    platform.kubectl(&format!("wait --for=condition=Ready rcregistry/{name} --timeout=90s")).await;
+    platform.apply_all(&[platform.resource("ClusterSchemaRegistry", name, spec)]).await;
+    platform.kubectl(&format!("wait --for=condition=Ready rcregistry/{name} --timeout=150s")).await;
 }
 
 fn through_main() -> Value {
@@ -40,7 +42,7 @@ fn is_judged(it: &Snapshot) -> bool {
 
 #[tokio::test]
 async fn access_rules_of_every_server_in_spec_urls_must_permit_a_request() {
-    let (world, sandbox) = (World::start("two-urls").await, Fake::start(Flavour::Confluent).await);
+    let (world, sandbox) = (World::lease("two-urls").await, Fake::start(Flavour::Confluent).await);
     let (platform, team) = platform_and_team(&world, "two-urls").await;
     share(&platform, "sandbox", json!({"urls": [sandbox.url()], "access": [{"namespaceSelector": {}}]})).await;
     let ledger = platform.subject("ledger");
@@ -56,7 +58,7 @@ async fn access_rules_of_every_server_in_spec_urls_must_permit_a_request() {
 
 #[tokio::test]
 async fn access_rules_apply_to_another_url_or_group_spelling_of_the_same_registry() {
-    let world = World::start("spelling").await;
+    let world = World::lease("spelling").await;
     let (platform, team) = platform_and_team(&world, "spelling").await;
     let (url, ledger) = (team.registry.url(), platform.subject("ledger"));
     let group = |value| json!({"urls": [url], "headers": [{"name": "X-Registry-GroupId", "value": value}]});
@@ -77,7 +79,7 @@ async fn access_rules_apply_to_another_url_or_group_spelling_of_the_same_registr
 /// Apicurio does not notice that a reference has changed.
 #[tokio::test]
 async fn namespaced_registry_cannot_loosen_the_verdict_setting_of_a_cluster_registry() {
-    let world = World::start("verdict").await;
+    let world = World::lease("verdict").await;
     let (platform, team) = platform_and_team(&world, "verdict").await;
     team.connect(json!({"verdict": "Registry"})).await;
     team.register("text", &record("s.M", "c:string"), 1).await;
@@ -95,7 +97,7 @@ async fn namespaced_registry_cannot_loosen_the_verdict_setting_of_a_cluster_regi
 
 #[tokio::test]
 async fn an_installation_can_deny_every_namespaced_registry() {
-    let (world, fake) = (World::start("denied").await, Fake::start(Flavour::Confluent).await);
+    let (world, fake) = (World::lease("denied").await, Fake::start(Flavour::Confluent).await);
     let (platform, team) = platform_and_team(&world, "denied").await;
     team.connect(json!({"urls": [fake.url()]})).await;
     team.apply_schema("own", V1, json!({"deletionPolicy": "HardDelete"})).await;

@@ -6,6 +6,7 @@ use test_support::fake::{Answer, Fake, Fault, Flavour};
 
 use crate::fixture::orders::V1;
 use crate::fixture::stage::Stage;
+use crate::fixture::timings::{BRIEF, outlast_stale_reads};
 use crate::fixture::world::shared;
 use crate::operator::referrers::{DELETE, assert_blocks_without_a_delete, reference_an_older_version};
 
@@ -16,8 +17,8 @@ const VERSIONS: &str = "GET /subjects/{}/versions";
 async fn on_karapace(namespace: &str) -> (Stage<'static>, Fake) {
     let fake = Fake::start(Flavour::Karapace).await;
     let stage = Stage::bare(shared().await, namespace, &fake.url()).await;
-    stage.connect(json!({})).await;
-    stage.until_registry_is("default", "True", "Connected").await;
+    stage.set_timings(outlast_stale_reads);
+    stage.connect_and_wait(json!({})).await;
     (stage, fake)
 }
 
@@ -79,6 +80,7 @@ async fn config_reset_continues_after_a_stale_404() {
 #[tokio::test]
 async fn finalizer_is_removed_when_the_subject_stays_absent() {
     let (stage, fake) = on_karapace("stale-absent").await;
+    stage.set_timings(|timings| timings.readback_timeout = BRIEF);
     stage.apply_schema("orders", V1, json!({"deletionPolicy": "SoftDelete"})).await;
     stage.until_version("orders", 1).await;
     fake.behind("DELETE", &format!("/subjects/{}", stage.subject("orders")), json!(null));

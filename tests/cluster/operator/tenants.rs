@@ -5,10 +5,11 @@ use std::sync::Arc;
 use axum::http::{StatusCode, header};
 use serde_json::{Value, json};
 use test_support::fake::{Fake, Flavour};
+use test_support::harness::TIMEOUT;
 
 use crate::fixture::orders::{V1, WITH_COUPON};
 use crate::fixture::stage::Stage;
-use crate::fixture::world::{TIMEOUT, World};
+use crate::fixture::world::World;
 
 const HEADER: &str = "target-sr-cluster";
 
@@ -35,14 +36,16 @@ fn connection(url: &str, environment: &str) -> Value {
 
 async fn two_environments(name: &str) -> (World, Arc<[Fake; 2]>, String) {
     let fakes = Arc::new([Fake::start(Flavour::Confluent).await, Fake::start(Flavour::Confluent).await]);
-    (World::start(name).await, fakes.clone(), host(fakes).await)
+    (World::lease(name).await, fakes.clone(), host(fakes).await)
 }
 
 #[tokio::test]
 async fn a_wiped_environment_is_noticed_and_does_not_stop_the_other() {
     let (world, fakes, url) = two_environments("environments").await;
-    let (wiped, intact) =
-        (Stage::bare(&world, "wiped", &fakes[0].url()).await, Stage::bare(&world, "intact", &fakes[1].url()).await);
+    let (wiped, intact) = (
+        Stage::bare(&world, "wiped-environment", &fakes[0].url()).await,
+        Stage::bare(&world, "intact", &fakes[1].url()).await,
+    );
     let empty = fakes[0].backup();
     for (stage, environment) in [(&wiped, "0"), (&intact, "1")] {
         stage.connect(connection(&url, environment)).await;
@@ -65,8 +68,8 @@ async fn a_wiped_environment_is_noticed_and_does_not_stop_the_other() {
 async fn access_rules_of_one_cloud_environment_do_not_apply_to_another() {
     let (world, fakes, url) = two_environments("environment-rules").await;
     let team = Stage::bare(&world, "team", &fakes[1].url()).await;
-    team.kubectl_apply(&[team.resource("ClusterSchemaRegistry", "production", connection(&url, "0"))]).await;
-    team.kubectl("wait --for=condition=Ready rcregistry/production --timeout=90s").await;
+    team.apply_all(&[team.resource("ClusterSchemaRegistry", "production", connection(&url, "0"))]).await;
+    team.kubectl("wait --for=condition=Ready rcregistry/production --timeout=150s").await;
     let mut disguised = connection(&url, "0");
     disguised["identity"] = json!("mine");
 

@@ -2,11 +2,11 @@
 
 use serde_json::json;
 use test_support::fake::{Fake, Fault, Flavour};
-use test_support::harness::until;
+use test_support::harness::{TIMEOUT, until};
 
 use crate::fixture::orders::{V1, WITH_COUPON, WITH_CURRENCY_FIXED};
 use crate::fixture::stage::Stage;
-use crate::fixture::world::{TIMEOUT, World};
+use crate::fixture::world::World;
 
 const REGISTER: &str = "POST /subjects/{}/versions";
 
@@ -23,7 +23,7 @@ async fn crash_and_edit(stage: &Stage<'_>, fake: &Fake) {
 
 #[tokio::test]
 async fn version_registered_before_a_crash_is_recognised_or_reported_as_possibly_own() {
-    let world = World::start("own-write").await;
+    let world = World::lease("own-write").await;
     for (namespace, was_reported) in [("reported", true), ("unreported", false)] {
         let fake = Fake::start(Flavour::Confluent).await;
         let stage = Stage::bare(&world, namespace, &fake.url()).await;
@@ -56,7 +56,7 @@ async fn version_registered_before_a_crash_is_recognised_or_reported_as_possibly
 #[tokio::test]
 async fn a_write_that_timed_out_twice_is_not_sent_again_until_something_changes() {
     let (stage, fake) = Stage::with_fake("times-out", Flavour::Karapace).await;
-    stage.connect(json!({"driftCheckSeconds": 5, "limits": {"timeoutSeconds": 3}})).await;
+    stage.connect_and_wait(json!({"driftCheckSeconds": 5, "limits": {"timeoutSeconds": 3}})).await;
     fake.fail(REGISTER, usize::MAX, Fault::NeverAnswer);
 
     let text = r#"syntax = "proto3"; message Label { string mark = 1; }"#;
@@ -66,11 +66,7 @@ async fn a_write_that_timed_out_twice_is_not_sent_again_until_something_changes(
     assert!(stalled.is("Stalled") && stalled.message().contains("not sent again"), "{stalled}");
     fake.heal();
     stage.register("others", WITH_COUPON, 1).await;
-    let checks = fake.count("GET /config");
-    until("three drift checks", TIMEOUT, async || {
-        (fake.count("GET /config") > checks + 3).then_some(()).ok_or("fewer")
-    })
-    .await;
+    stage.pass_drift_checks().await;
     assert_eq!(fake.count(REGISTER), 3);
     stage.kubectl("annotate rschema orders schemaregistrar.dev/reconcile-requested-at=now").await;
     stage.until_version("orders", 1).await;

@@ -25,7 +25,7 @@ async fn protobuf_that_confluent_rewrote_is_adopted() {
         }
     }
     assert_eq!(all.len(), 500);
-    stage.kubectl_apply(&all).await;
+    stage.apply_all(&all).await;
     for schema in &all {
         let adopted = stage.until_version(schema["metadata"]["name"].as_str().unwrap(), 1).await;
         assert_eq!(adopted.advice("RegistryIgnoredChange"), None, "{adopted}");

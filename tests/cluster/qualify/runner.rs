@@ -8,8 +8,7 @@ use tokio::process::Command;
 use tokio::signal::unix::{SignalKind, signal};
 
 use super::say;
-use crate::fixture::features::SKIPPED;
-use crate::fixture::world::REGISTRY_VARIABLE;
+use crate::fixture::backend::{REGISTRY_VARIABLE, SKIPPED};
 
 #[derive(Debug, Default)]
 pub struct Results {
@@ -25,14 +24,11 @@ fn this_program() -> Command {
 
 /// The names of the tests that can run together, then each of those that change the whole registry.
 pub async fn batches(filter: &str) -> Vec<Vec<String>> {
-    let list = async |flags: &[&str]| {
-        let output = this_program().args(["--list", "behaviour::"]).args(flags).output().await.expect("it starts");
-        let text = String::from_utf8_lossy(&output.stdout).into_owned();
-        let names = text.lines().filter_map(|line| line.strip_suffix(": test")).filter(|name| name.contains(filter));
-        names.filter(|name| name.starts_with("behaviour::")).map(str::to_owned).collect::<Vec<_>>()
-    };
-    let (mut together, alone) = (list(&[]).await, list(&["--ignored"]).await);
-    together.retain(|name| !alone.contains(name));
+    let output = this_program().args(["--list", "behaviour::"]).output().await.expect("it starts");
+    let listing = String::from_utf8_lossy(&output.stdout);
+    let names = listing.lines().filter_map(|line| line.strip_suffix(": test"));
+    let selected = names.filter(|name| name.starts_with("behaviour::") && name.contains(filter)).map(str::to_owned);
+    let (alone, together): (Vec<_>, Vec<_>) = selected.partition(|name| name.contains("::whole_registry::"));
     [together].into_iter().chain(alone.into_iter().map(|name| vec![name])).filter(|it| !it.is_empty()).collect()
 }
 
@@ -42,7 +38,7 @@ impl Results {
         let log = Scratch::new("qualify").join("stderr.log");
         let stderr = std::fs::File::create(&log).expect("the scratch directory is writable");
         let mut command = this_program();
-        command.args(["--exact", "--include-ignored", "--color=never"]).args(tests).env(REGISTRY_VARIABLE, url);
+        command.args(["--exact", "--color=never"]).args(tests).env(REGISTRY_VARIABLE, url);
         command.env_remove("RUST_TEST_NOCAPTURE").stdout(Stdio::piped()).stderr(stderr).kill_on_drop(true);
         let mut child = command.spawn().expect("it starts");
         let mut lines = BufReader::new(child.stdout.take().expect("it is piped")).lines();

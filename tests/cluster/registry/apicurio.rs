@@ -17,8 +17,8 @@ const NONE: GlobalSettings = GlobalSettings { level: Some(Level::None), mode: Mo
 const DRAFT_2020: &str = r#"{"$schema":"https://json-schema.org/draft/2020-12/schema","type":"object"}"#;
 
 /// A client that has probed the registry.
-async fn connect(registry: &Registry, timeout: Duration) -> Client {
-    let client = Client::new(config(&registry.url(), timeout)).expect("a client");
+async fn connect(registry: &Registry) -> Client {
+    let client = Client::new(config(&registry.url(), TIMEOUT)).expect("a client");
     client.learn(&client.probe().await.expect("facts"));
     client
 }
@@ -29,7 +29,7 @@ async fn connect(registry: &Registry, timeout: Duration) -> Client {
 #[tokio::test]
 async fn client_calls_work_against_real_apicurio(#[case] release: Release) {
     let registry = Registry::start("registry-calls", release, Storage::Memory).await;
-    let client = connect(&registry, TIMEOUT).await;
+    let client = connect(&registry).await;
     assert_product_is_detected(&client, release).await;
     assert_versions_are_registered_and_read(&client).await;
     assert_bad_schemas_are_rejected(&client).await;
@@ -251,7 +251,7 @@ async fn assert_old_version_is_not_made_latest(client: &Client) {
 }
 
 async fn assert_outages_are_classified(registry: &Registry) {
-    let client = connect(registry, Duration::from_secs(2)).await;
+    let client = Client::new(config(&registry.url(), Duration::from_secs(1))).expect("a client");
     let orders = subject("orders-value");
     registry.pause();
     let error = client.latest(&orders).await.expect_err("it is stopped in its tracks");
@@ -260,7 +260,7 @@ async fn assert_outages_are_classified(registry: &Registry) {
     let unknown = matches!(error, RegistryError::OutcomeUnknown { why: Unknown::NoAnswer(_), .. });
     assert!(unknown, "it may be done when it wakes up: {error:?}");
     registry.resume();
-    test_support::harness::until("the registry to answer again", TIMEOUT, async || client.ping().await).await;
+    let client = connect(registry).await;
     registry.stop().await;
     let error = client.register(&orders, &avro(BARGE), Placement::Append).await.expect_err("it is gone");
     assert!(matches!(error, RegistryError::Unreachable { .. }), "{error:?}");

@@ -296,7 +296,7 @@ async fn same_subject_name_in_another_context_counts_as_absent() {
 #[tokio::test]
 async fn requests_are_counted_by_route_and_outcome() {
     let fake = Fake::start(Flavour::Confluent).await;
-    let (client, orders) = (hasty(&fake), subject("orders-value"));
+    let (client, orders) = (client(&fake), subject("orders-value"));
     client.latest(&orders).await.expect("an answer");
     client.register(&orders, &avro(BARGE), Placement::Append).await.expect("an answer");
     fake.fail("GET /subjects/{}/versions/latest", 3, Fault::Reset);

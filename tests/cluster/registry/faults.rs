@@ -52,9 +52,9 @@ async fn https_to_a_plain_http_server_is_a_permanent_tls_error() {
 #[tokio::test]
 async fn read_that_times_out_is_transient_and_not_retried() {
     let fake = Fake::start(Flavour::Confluent).await;
-    let client = hasty(&fake);
+    let client = client(&fake);
     fake.fail(LATEST, 1, Fault::NeverAnswer);
-    let error = client.latest(&subject("orders")).await.expect_err("no answer");
+    let error = timing_out(&fake, LATEST, client.latest(&subject("orders"))).await.expect_err("no answer");
     assert_eq!(error, RegistryError::Unreachable { host: host(&fake), cause: Cause::Timeout });
     assert_eq!(fake.count(LATEST), 1, "it has waited long enough");
     assert!(error.hits_breaker() && error.is_transient());
@@ -130,9 +130,13 @@ async fn unconfirmed_write_returns_outcome_unknown_and_is_sent_once() {
     ];
     for (fault, why, done) in cases {
         let fake = Fake::start(Flavour::Confluent).await;
-        let (client, orders) = (hasty(&fake), subject("orders"));
+        let (client, orders) = (client(&fake), subject("orders"));
         fake.fail(REGISTER, 1, fault.clone());
-        let error = client.register(&orders, &avro(BARGE), Placement::Append).await.expect_err("not known");
+        let candidate = avro(BARGE);
+        let register = client.register(&orders, &candidate, Placement::Append);
+        let hangs = why == Unknown::NoAnswer(Cause::Timeout);
+        let result = if hangs { timing_out(&fake, REGISTER, register).await } else { register.await };
+        let error = result.expect_err("not known");
         assert_eq!(error, RegistryError::OutcomeUnknown { host: host(&fake), why }, "{fault:?}");
         assert_eq!((error.reason(), error.is_transient()), (Reason::AwaitingReadback, true));
         assert_eq!(fake.count(REGISTER), 1, "{fault:?}");
@@ -176,7 +180,7 @@ async fn write_that_was_certainly_not_applied_returns_a_specific_error() {
 #[tokio::test]
 async fn unconfirmed_level_write_returns_outcome_unknown() {
     let fake = Fake::start(Flavour::Confluent).await;
-    let (client, orders) = (hasty(&fake), subject("orders"));
+    let (client, orders) = (client(&fake), subject("orders"));
     fake.fail("PUT /config/{}", 1, Fault::DoneReset);
     assert_eq!(client.set_level(&orders, Level::Full).await, Err(no_answer(&fake, Cause::Reset)));
     fake.fail("PUT /config/{}", 1, Fault::DoneReply(rejected(500, 50001, "Failed to update compatibility level")));

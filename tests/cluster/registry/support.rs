@@ -9,6 +9,8 @@ use serde_json::{Value, json};
 use test_support::fake::{Answer, Fake};
 use test_support::harness;
 
+pub use test_support::harness::TIMEOUT;
+
 /// A record with one field.
 pub const BARGE: &str = r#"{"type":"record","name":"Barge","fields":[{"name":"hull","type":"string"}]}"#;
 /// A second field, with a default: compatible both ways.
@@ -18,10 +20,6 @@ pub const BARGE_STRICT: &str =
     r#"{"type":"record","name":"Barge","fields":[{"name":"hull","type":"string"},{"name":"tons","type":"int"}]}"#;
 /// Invalid JSON.
 pub const BROKEN: &str = r#"{"type":"#;
-
-/// Long enough for a loaded machine, short enough to wait for where a timeout is what is tested.
-pub const TIMEOUT: Duration = Duration::from_secs(20);
-pub const SHORT: Duration = Duration::from_millis(600);
 
 pub fn config(url: &str, timeout: Duration) -> ClientConfig {
     harness::install_crypto();
@@ -33,9 +31,15 @@ pub fn client(fake: &Fake) -> Client {
     Client::new(config(&fake.url(), TIMEOUT)).expect("a client")
 }
 
-/// A client with a short timeout.
-pub fn hasty(fake: &Fake) -> Client {
-    Client::new(config(&fake.url(), SHORT)).expect("a client")
+/// Runs a call whose request the fake never answers. The clock jumps to its timeout once the fake has the request.
+pub async fn timing_out<T>(fake: &Fake, route: &str, call: impl Future<Output = T>) -> T {
+    let jump = async {
+        fake.until_count(route, 1).await;
+        tokio::time::pause();
+        tokio::time::advance(TIMEOUT).await;
+        tokio::time::resume();
+    };
+    tokio::join!(call, jump).0
 }
 
 /// A client that has probed the registry. Clears the fake's log afterwards.

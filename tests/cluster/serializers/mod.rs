@@ -4,24 +4,20 @@
 use serde_json::{Value, json};
 use test_support::harness;
 use test_support::harness::workspace::{consumer, manifest, record};
-use test_support::harness::{ApiServer, Operator, Registry, Release, Scratch, Storage, chart, programs, tools};
+use test_support::harness::{Scratch, programs, tools};
+
+use crate::fixture::stage::Stage;
 
 const ROOT: &str = env!("CARGO_MANIFEST_DIR");
-const REQUIREMENTS: &str = "tests/cluster/serializers/requirements.txt";
+pub const REQUIREMENTS: &str = "tests/cluster/serializers/requirements.txt";
 
-/// The servers and the operator, with the example's registry resource. None without Python.
-async fn start(name: &str) -> Option<(ApiServer, Registry, Operator)> {
+/// A stage on an empty Apicurio, because serializers derive their subjects from topics. None without Python.
+async fn start(namespace: &str) -> Option<Stage<'static>> {
     if programs::on_path("python3").is_none() {
         programs::skip("python3 is not installed");
         return None;
     }
-    let server = ApiServer::start(name).await;
-    let registry = Registry::start(&format!("{name}-registry"), Release::V3_3_3, Storage::Memory).await;
-    chart::install(&server).await;
-    let operator = chart::start_operator(&server).await;
-    let connection = include_str!("../../../examples/registry.yaml").replace("http://localhost:8081", &registry.url());
-    server.kubectl(&["apply", "-f", "-"], &connection).await.ok();
-    Some((server, registry, operator))
+    Stage::alone(namespace, &[]).await
 }
 
 /// Lints a script of this directory, and returns its path.
@@ -35,19 +31,18 @@ async fn script(name: &str) -> String {
 
 #[tokio::test]
 async fn field_rename_loses_data_unless_a_blocking_consumer_prevents_it() {
-    let Some((server, registry, _operator)) = start("serializers-rename").await else { return };
-    registry.set_global_level("BACKWARD").await;
+    let Some(stage) = start("serializers-rename").await else { return };
     let script = script("produce_and_consume.py").await;
     let (old, renamed) =
         (record("Order", r#"id:string user_id:string="""#), record("Order", r#"id:string userId:string="""#));
     let apply = async |text: String, resource: &str, condition: &str| {
-        server.kubectl(&["apply", "-f", "-"], &text).await.ok();
-        server.kubectl(&["wait", &format!("--for=condition={condition}"), "--timeout=90s", resource], "").await.ok();
+        stage.apply(&serde_saphyr::from_str(&text).expect("YAML")).await;
+        stage.kubectl(&format!("wait --for=condition={condition} --timeout=150s {resource}")).await;
     };
     // The record that a consumer with the schema `reader` receives from a producer of the latest version.
     let received = async |topic: &str, reader: &str| {
         let mut python = harness::python::with(REQUIREMENTS);
-        python.args([&script, &registry.url(), topic]);
+        python.args([script.as_str(), stage.registry.url(), topic]);
         tools::run("python3", python, reader).await.ok().parse::<Value>().unwrap()
     };
     for subject in ["unguarded-value", "guarded-value"] {
@@ -66,20 +61,21 @@ async fn field_rename_loses_data_unless_a_blocking_consumer_prevents_it() {
     assert_eq!(received("guarded", &updated).await["userId"], "user_id of version 1");
     apply(invoicing(&updated), "rschema/guarded-value", "Ready").await;
     assert_eq!(received("guarded", &updated).await["userId"], "userId of version 2");
+    stage.end_without_vetting().await;
 }
 
 #[tokio::test]
 async fn the_example_of_each_format_round_trips_with_the_id_in_status() {
-    let Some((server, registry, _operator)) = start("serializers").await else { return };
+    let Some(stage) = start("serializers").await else { return };
     let (script, scratch) = (script("round_trip.py").await, Scratch::new("serializers-python"));
     for name in ["orders-value", "customers-value", "payments-value"] {
-        server.kubectl(&["apply", "-f", &format!("{ROOT}/examples/{name}.yaml")], "").await.ok();
-        let wait = ["wait", "--for=condition=Ready", "--timeout=90s", "--output=json", "rschema", name];
-        let resource = server.kubectl(&wait, "").await.ok();
+        stage.kubectl(&format!("apply -f {ROOT}/examples/{name}.yaml")).await;
+        let resource = stage.until_version(name, 1).await.object.to_string();
         let mut round_trip = harness::python::with(REQUIREMENTS);
-        round_trip.current_dir(scratch.path()).args([&script, &registry.url()]);
+        round_trip.current_dir(scratch.path()).args([script.as_str(), stage.registry.url()]);
         let id = tools::run("python3", round_trip, &resource).await.ok();
         let resource: Value = serde_json::from_str(&resource).unwrap();
         assert_eq!(id.trim(), resource["status"]["id"].to_string(), "{name}");
     }
+    stage.end_without_vetting().await;
 }

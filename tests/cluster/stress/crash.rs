@@ -4,13 +4,14 @@ use std::cell::Cell;
 use std::time::Duration;
 
 use futures::future::{join, join_all};
-use test_support::harness::until;
+use test_support::harness::{TIMEOUT, until};
 use tokio::sync::{Mutex, MutexGuard, OnceCell};
 
 use crate::fixture::growing_schema::{apply_all, held, version};
+use crate::fixture::registries::shared_registry;
 use crate::fixture::snapshot::Snapshot;
 use crate::fixture::stage::Stage;
-use crate::fixture::world::{TIMEOUT, World, shared_registry};
+use crate::fixture::world::World;
 
 /// A shared cluster, locked so that these tests run serially.
 async fn world() -> (&'static World, MutexGuard<'static, ()>) {
@@ -21,7 +22,7 @@ async fn world() -> (&'static World, MutexGuard<'static, ()>) {
 }
 
 async fn stage(world: &'static World, namespace: &str) -> Stage<'static> {
-    let stage = Stage::bare(world, namespace, &shared_registry().await.url()).await;
+    let stage = Stage::bare(world, namespace, &shared_registry().await.url()).await.with_real_timings();
     stage.apply(&stage.default_registry()).await;
     stage.until_registry_is("default", "True", "Connected").await;
     stage

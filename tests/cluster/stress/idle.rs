@@ -1,17 +1,15 @@
 //! Converged resources are polled, but cause no writes and no events.
 
-use std::time::Duration;
-
 use futures::future::join_all;
-use test_support::harness::until;
+use test_support::harness::{TIMEOUT, until};
 
+use crate::fixture::registries::shared_registry;
 use crate::fixture::stage::Stage;
-use crate::fixture::world::{TIMEOUT, shared_registry};
 
 const SCHEMAS: usize = 200;
 const CONFIGS: usize = 20;
 
-/// One minute of drift checks at 5 s intervals. Every sixth reads more than the version list.
+/// Every sixth drift check reads more than the version list.
 const DRIFT_CHECKS: u64 = 12;
 
 #[tokio::test]
@@ -57,10 +55,7 @@ async fn converged_resources_cause_no_writes_and_no_events() {
 async fn wait_for_drift_checks(stage: &Stage<'_>, rounds: u64) {
     let before = drift_check_requests(stage).await;
     let wanted = rounds * SCHEMAS as u64;
-    let limit = TIMEOUT + Duration::from_secs(10) * u32::try_from(rounds).expect("a few");
-    until(&format!("{wanted} reads of subjects"), limit, async || {
-        // Poll slowly: the wait lasts a minute, and scraping metrics has a cost.
-        tokio::time::sleep(Duration::from_secs(1)).await;
+    until(&format!("{wanted} reads of subjects"), TIMEOUT, async || {
         let made = drift_check_requests(stage).await - before;
         if made >= wanted { Ok(()) } else { Err(format!("{made} were made")) }
     })

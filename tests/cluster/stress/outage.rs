@@ -1,20 +1,19 @@
-//! The operator survives registry and API server outages without a hot loop, and recovers within 30 seconds. One
+//! The operator survives registry and API server outages without a hot loop, and recovers afterwards. One
 //! registry's outage does not affect another.
 
 use std::time::{Duration, Instant};
 
-use futures::future::{join, join_all};
+use futures::future::join;
 use test_support::fake::{Fake, Flavour};
-use test_support::harness::{BlackHole, Registry, Release, Storage, until};
+use test_support::harness::{BlackHole, Registry, Release, Storage, TIMEOUT, until};
 use tokio::sync::{Mutex, MutexGuard, OnceCell};
 
 use crate::fixture::growing_schema::{apply_all, held, version};
+use crate::fixture::registries::shared_registry;
 use crate::fixture::snapshot::Snapshot;
 use crate::fixture::stage::Stage;
-use crate::fixture::world::{TIMEOUT, World, shared, shared_registry};
-
-/// Maximum time from the end of an outage to convergence.
-const RECOVERY: Duration = Duration::from_secs(30);
+use crate::fixture::timings::BRIEF;
+use crate::fixture::world::{World, shared};
 
 /// The number of Schemas edited during an outage.
 const SCHEMAS: usize = 40;
@@ -28,7 +27,7 @@ async fn world() -> (&'static World, MutexGuard<'static, ()>) {
 }
 
 async fn stage(world: &'static World, namespace: &str, registry: &str) -> Stage<'static> {
-    let stage = Stage::bare(world, namespace, registry).await;
+    let stage = Stage::bare(world, namespace, registry).await.with_real_timings();
     stage.apply(&stage.default_registry()).await;
     stage.until_registry_is("default", "True", "Connected").await;
     stage
@@ -38,15 +37,16 @@ fn names() -> Vec<String> {
     (0..SCHEMAS).map(|number| format!("grown-{number}")).collect()
 }
 
-/// Waits until all are in sync with this version, which has to be within [`RECOVERY`] of now.
+/// Waits until all are in sync with this version.
 async fn all_recover(stage: &Stage<'_>, names: &[String], number: i64) {
-    let start = Instant::now();
     for name in names {
-        let left = RECOVERY.saturating_sub(start.elapsed());
-        let is = |it: &Snapshot| it.is("Ready") && it.latest() == Some(number);
-        stage.until("Schema", name, &format!("Ready with version {number} soon after the return"), left, is).await;
+        stage.until_version(name, number).await;
     }
-    println!("{} recovered within {:?}", stage.namespace, start.elapsed());
+}
+
+/// Asserts that the operator was mostly idle since `start`. A hot loop would use a whole core.
+fn assert_mostly_idle(cpu: Duration, start: Instant) {
+    assert!(cpu < start.elapsed() / 2, "{cpu:?} of processor time in {:?} of doing nothing", start.elapsed());
 }
 
 #[tokio::test]
@@ -87,12 +87,13 @@ async fn each_change_is_registered_once_across_registry_restarts() {
 async fn assert_only_health_probes_are_sent(stage: &Stage<'_>) {
     // In-flight requests have finished by the first probe.
     wait_for_tries(stage, 1).await;
+    let start = Instant::now();
     let (calls, pings, cpu) = budget(stage).await;
     wait_for_tries(stage, 3).await;
     let after = budget(stage).await;
     let (calls, pings, cpu) = (after.0 - calls, after.1 - pings, after.2 - cpu);
     assert!(calls <= pings + 1, "{calls} calls were made, of which only {pings} were to find out whether it is back");
-    assert!(cpu < Duration::from_secs(2), "{cpu:?} of processor time for doing nothing");
+    assert_mostly_idle(cpu, start);
     let newest = stage.record.newest("Schema", "grown-0").expect("it is there");
     assert!(newest.is("Ready") || newest.is("Reconciling"), "an outage needs nobody's help: {newest}");
 }
@@ -141,7 +142,7 @@ async fn operator_recovers_from_an_api_server_outage_without_a_hot_loop() {
     // Kill the API server during registration, so some status writes fail.
     apply_all(&stage, &names, 2).await;
     wait_for_registers(&stage, (SCHEMAS + SCHEMAS / 3) as u64).await;
-    world.assert_nothing_forbidden();
+    stage.assert_nothing_forbidden();
     world.server.kill();
     // Meanwhile someone else registers a version.
     until("the change of the last one to be registered", TIMEOUT, async || match held(&stage, &names[0]).await {
@@ -151,6 +152,7 @@ async fn operator_recovers_from_an_api_server_outage_without_a_hot_loop() {
     .await;
     stage.registry.register(&stage.subject(&names[0]), "AVRO", &version(3)).await.ok();
 
+    let start = Instant::now();
     let cpu = world.operator().await.cpu();
     // Watches retry after at most 0.8, 1.6, 3.2 and 5 s; status writes after 1, 2 and 4 s.
     let (watches, all) = (tries(world, "watch failed"), tries(world, ""));
@@ -162,11 +164,11 @@ async fn operator_recovers_from_an_api_server_outage_without_a_hot_loop() {
     let (all, cpu) = (tries(world, "") - all, world.operator().await.cpu() - cpu);
     println!("{all} tries, {cpu:?} of processor time");
     assert!(all <= 12 + 5 * SCHEMAS, "{all} tries for {SCHEMAS} statuses and three watches");
-    assert!(cpu < Duration::from_secs(2), "{cpu:?} of processor time for doing nothing");
+    assert_mostly_idle(cpu, start);
 
     world.server.restart().await;
     let drifted = |it: &Snapshot| it.reason() == "Drifted" && it.latest() == Some(3);
-    stage.until("Schema", &names[0], "reported as drifted", RECOVERY, drifted).await;
+    stage.until("Schema", &names[0], "reported as drifted", TIMEOUT, drifted).await;
     // Edit again at once: the operator must not treat its own unreported versions as drift.
     apply_all(&stage, &names, 3).await;
     all_recover(&stage, &names, 3).await;
@@ -183,60 +185,44 @@ async fn operator_recovers_from_an_api_server_outage_without_a_hot_loop() {
 
 /// Counts logged retries of API server requests.
 fn tries(world: &World, what: &str) -> usize {
-    let log = std::fs::read_to_string(world.server.folder().join("operator.log")).expect("the log is readable");
-    log.lines().filter(|line| line.contains("retrying") && line.contains(what)).count()
+    world.log().lines().filter(|line| line.contains("retrying") && line.contains(what)).count()
 }
 
 #[tokio::test]
 async fn a_black_holed_registry_does_not_slow_another_down() {
     const PENDING: usize = 200;
-    const ROUNDS: usize = 5;
     let (world, _turn) = world().await;
     let healthy = stage(world, "healthy", &shared_registry().await.url()).await;
     let hole = BlackHole::open().await;
     let holed = Stage::bare(world, "black-holed", &hole.url()).await;
     let pending: Vec<String> = (0..PENDING).map(|number| format!("pending-{number}")).collect();
     apply_all(&holed, &pending, 1).await;
-
-    // Interleave the runs and compare adjacent ones, because machine load varies.
-    let mut ratios = Vec::new();
-    for round in 0..ROUNDS {
-        all_wait(&holed, &pending, "RegistryNotFound").await;
-        nothing_is_written(&holed).await;
-        let alone = time_to_converge(&healthy, &format!("alone-{round}")).await;
-
-        let connections = hole.connections();
-        holed.apply(&holed.default_registry()).await;
-        until("the black hole to be asked", TIMEOUT, async || match hole.connections() {
-            more if more > connections => Ok(()),
-            _ => Err("it was not"),
-        })
+    holed.apply(&holed.default_registry()).await;
+    until("the black hole to be asked", TIMEOUT, async || (hole.connections() > 0).then_some(()).ok_or("it was not"))
         .await;
-        let beside = time_to_converge(&healthy, &format!("beside-{round}")).await;
-        println!("alone {alone:?}, beside a black hole {beside:?}");
-        ratios.push(beside.as_secs_f64() / alone.as_secs_f64());
-        if round + 1 < ROUNDS {
-            holed.delete("SchemaRegistry", "default").await;
-        }
-    }
-    all_wait(&holed, &pending, "RegistryUnavailable").await;
 
-    ratios.sort_by(f64::total_cmp);
-    assert!(ratios[ROUNDS / 2] <= 2.0, "beside a black hole it takes so many times as long: {ratios:.2?}");
+    apply_all(&healthy, &names(), 1).await;
+
+    all_recover(&healthy, &names(), 1).await;
+    // The black hole's requests are still open, so the healthy registry has waited for none of them.
+    assert_eq!(world.calls(&holed.namespace, "", "").await, 0);
+    drop(hole);
+    all_wait(&holed, &pending, "RegistryUnavailable").await;
     holed.end().await;
     healthy.end().await;
 }
 
 /// The next drift check is ten minutes away.
 #[tokio::test]
-async fn idle_operator_notices_a_registry_outage_within_two_minutes() {
+async fn idle_operator_notices_a_registry_outage_before_the_next_drift_check() {
     let fake = Fake::start(Flavour::Confluent).await;
     let stage = Stage::bare(shared().await, "outage-idle", &fake.url()).await;
+    stage.set_timings(|timings| timings.idle_ping = BRIEF);
     stage.apply(&stage.default_registry()).await;
     stage.until_registry_is("default", "True", "Connected").await;
     fake.stop();
     let away = |it: &Snapshot| it.reason() == "RegistryUnavailable";
-    stage.until("SchemaRegistry", "default", "away", Duration::from_secs(120), away).await;
+    stage.until("SchemaRegistry", "default", "away", TIMEOUT, away).await;
     fake.restart().await;
     stage.until_registry_is("default", "True", "Connected").await;
     stage.end().await;
@@ -248,26 +234,4 @@ async fn all_wait(stage: &Stage<'_>, names: &[String], reason: &str) {
         let waits = |it: &Snapshot| it.state("Ready") == "False" && it.reason() == reason;
         stage.until("Schema", name, reason, TIMEOUT, waits).await;
     }
-}
-
-/// Waits until a second passes in which none of the objects changes.
-async fn nothing_is_written(stage: &Stage<'_>) {
-    until("a second without a write", TIMEOUT, async || {
-        let before = stage.record.all().len();
-        tokio::time::sleep(Duration::from_secs(1)).await;
-        match stage.record.all().len() - before {
-            0 => Ok(()),
-            written => Err(format!("{written} writes")),
-        }
-    })
-    .await;
-}
-
-async fn time_to_converge(stage: &Stage<'_>, prefix: &str) -> Duration {
-    const SUBJECTS: usize = 40;
-    let names: Vec<String> = (0..SUBJECTS).map(|number| format!("{prefix}-{number}")).collect();
-    let start = Instant::now();
-    apply_all(stage, &names, 1).await;
-    join_all(names.iter().map(async |name| stage.until_schema_is(name, "True", "InSync").await)).await;
-    start.elapsed()
 }

@@ -16,7 +16,7 @@ async fn a_graph_of_200_schemas_converges_in_random_order() {
         all.push(node(&stage, name, &random.choose_multiple(below.iter().map(String::as_str), 2), 0, "Always"));
     }
     random.shuffle(&mut all);
-    stage.kubectl_apply(&all).await;
+    stage.apply_all(&all).await;
     for name in &names {
         stage.until_version(name, 1).await;
         assert_eq!(stage.registry.versions(&stage.subject(name)).await, [1]);

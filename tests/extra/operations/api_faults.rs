@@ -81,7 +81,7 @@ async fn operator_recovers_from_api_server_faults_without_a_hot_loop(
     mode.send_replace(fault);
     site.apply("a", "id:int n:int=0").await;
     requests.store(0, Ordering::Relaxed);
-    // The fault lasts longer than the lease.
+    // The length of the fault is the input under test: it outlasts the lease.
     tokio::time::sleep(Duration::from_secs(15)).await;
     assert!(requests.load(Ordering::Relaxed) < 300, "{requests:?} requests in 15 s");
     if fault == 401 {

@@ -1,9 +1,6 @@
 //! Leader election between real processes.
 
-use std::time::Duration;
-
 use test_support::fake::Fault;
-use test_support::harness::until;
 
 use crate::operations::site::{Site, TIMEOUT, until_metric};
 
@@ -18,11 +15,12 @@ async fn a_leader_that_was_stopped_past_its_lease_starts_no_write() {
 
     // Stop it during its last read before the write. The response is waiting when it resumes.
     site.connect(serde_json::json!({"limits": {"timeoutSeconds": 120}})).await;
-    site.fake.fail("GET /config/{}", 1, Fault::Delay(Duration::from_secs(5)));
+    site.fake.fail("GET /config/{}", 1, Fault::Hold);
     site.apply("a", "id:int").await;
-    until("the read", TIMEOUT, async || (site.fake.count("GET /config/{}") > 0).then_some(()).ok_or("not sent")).await;
-    first.signal("STOP");
+    site.fake.until_count("GET /config/{}", 1).await;
     assert_eq!(second.metric("reconciles_total").await, 0.0);
+    first.signal("STOP");
+    site.fake.release();
     site.until("a", "InSync").await;
     first.signal("CONT");
     site.apply("a", "id:int n:int=0").await;

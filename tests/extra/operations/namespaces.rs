@@ -6,7 +6,7 @@ use axum::body::Body;
 use http_body_util::BodyExt;
 use serde_json::json;
 use test_support::harness::workspace::{manifest, record};
-use test_support::harness::{Scratch, apiserver, chart, until};
+use test_support::harness::{Scratch, apiserver, chart, until, until_next_second};
 
 use crate::operations::site::{ROOT, Site, TIMEOUT, until_metric};
 
@@ -23,7 +23,7 @@ async fn site_with(name: &'static str, second: &str) -> (Site, String) {
 #[tokio::test]
 async fn deleted_watched_namespace_is_reported_and_the_others_still_reconcile() {
     let (site, both) = site_with("remaining", "removed").await;
-    site.kubectl("delete namespace removed --timeout=60s", "").await.ok();
+    site.kubectl("delete namespace removed --timeout=150s", "").await.ok();
 
     let operator = site.start(&["--namespaced", &both]).await;
 
@@ -43,9 +43,8 @@ async fn owner_in_a_namespace_that_cannot_be_listed_keeps_its_subject() {
     in_unlisted("apply -f-", &registry.to_string()).await;
     in_unlisted("apply -f-", &manifest("a", "", &record("R", "id:int"))).await;
     let operator = site.start(&["--namespaced", &both]).await;
-    in_unlisted("wait --for=condition=Ready rschema/a", "").await;
-    // Creation times have a resolution of one second.
-    tokio::time::sleep(Duration::from_secs(1)).await;
+    in_unlisted("wait --for=condition=Ready --timeout=150s rschema/a", "").await;
+    until_next_second().await;
     site.kubectl("apply -f-", &manifest("a", "adoption: Update", &record("R", "id:long"))).await.ok();
     site.until("a", "SubjectConflict").await;
     drop(operator);

@@ -1,7 +1,6 @@
 //! One installation per test: a namespace with its own operator and fake registry, on a shared API server.
 
 use std::path::Path;
-use std::time::Duration;
 
 use serde_json::{Value, json};
 use test_support::fake::{Fake, Flavour};
@@ -9,8 +8,9 @@ use test_support::harness::workspace::{manifest, record};
 use test_support::harness::{ApiServer, Operator, Output, chart, until};
 use tokio::sync::OnceCell;
 
+pub use test_support::harness::TIMEOUT;
+
 pub const ROOT: &str = env!("CARGO_MANIFEST_DIR");
-pub const TIMEOUT: Duration = Duration::from_secs(60);
 
 pub struct Site {
     pub api: &'static ApiServer,
@@ -72,7 +72,6 @@ impl Site {
     /// Waits until a Schema's current status has this reason.
     pub async fn until(&self, name: &str, reason: &str) -> Value {
         until(reason, TIMEOUT, async || {
-            tokio::time::sleep(Duration::from_millis(500)).await;
             let it: Value = self.kubectl(&format!("get rschema {name} -ojson"), "").await.ok().parse().expect("JSON");
             let is = it["status"]["observedGeneration"] == it["metadata"]["generation"]
                 && it["status"]["conditions"][0]["reason"] == reason;

@@ -154,7 +154,7 @@ async fn webhook_reports_an_override_that_the_operator_would_deny() {
         let resource = json!({"apiVersion": "schemaregistrar.dev/v1alpha1", "kind": kind, "metadata": {"name": name}, "spec": spec});
         in_platform("apply -f-", &resource.to_string()).await.ok();
     }
-    in_platform("wait --for=condition=Ready rsubject/a --timeout=60s", "").await.ok();
+    in_platform("wait --for=condition=Ready rsubject/a --timeout=150s", "").await.ok();
     it.site.apply("a", "id:int n:int").await;
     let rejected = it.site.until("a", "Incompatible").await;
     let mut messages = rejected["status"]["conditions"].as_array().unwrap().iter().map(|it| it["message"].as_str());
@@ -167,7 +167,7 @@ async fn webhook_reports_an_override_that_the_operator_would_deny() {
     if it.site.kubectl("apply -f-", &overriding).await.code == 0 {
         it.site.until("a", "AccessDenied").await;
     }
-    assert!(predicted.contains("another namespace") || predicted.contains("cannot predict"), "{predicted}");
+    assert!(predicted.contains("another namespace"), "{predicted}");
 }
 
 #[tokio::test]
@@ -223,7 +223,7 @@ async fn a_subject_config_does_not_let_the_engine_overrule_verdict_registry() {
             "{{apiVersion: schemaregistrar.dev/v1alpha1, kind: SubjectConfig, metadata: {{name: a}}, spec: {{{settings}}}}}"
         );
         it.site.kubectl("apply -f-", &config).await.ok();
-        let wait = format!("wait --timeout=60s --for=jsonpath={{.status.conditions[0].reason}}={reason} rsubject/a");
+        let wait = format!("wait --timeout=150s --for=jsonpath={{.status.conditions[0].reason}}={reason} rsubject/a");
         it.site.kubectl(&wait, "").await.ok();
     };
     it.site.connect(json!({"verdict": "Registry"})).await;

@@ -6,10 +6,8 @@ use k8s_openapi::api::core::v1::{ConfigMap, Namespace, ServiceAccount};
 use kube::api::{DeleteParams, ObjectMeta, PostParams};
 use kube::{Api, Resource};
 use serde_json::json;
-use test_support::harness::{self, ApiServer, until};
+use test_support::harness::{self, ApiServer, TIMEOUT, until};
 use tokio::sync::OnceCell;
-
-const TIMEOUT: Duration = Duration::from_secs(150);
 
 /// One control plane for the tests that do not stop it.
 async fn server() -> &'static ApiServer {
@@ -47,7 +45,7 @@ async fn a_custom_resource_definition_is_served() {
     });
     server.kubectl(&["apply", "-f", "-"], &crd.to_string()).await.ok();
     server
-        .kubectl(&["wait", "--for=condition=Established", "crd/beds.test.schemaregistrar.dev", "--timeout=60s"], "")
+        .kubectl(&["wait", "--for=condition=Established", "crd/beds.test.schemaregistrar.dev", "--timeout=150s"], "")
         .await
         .ok();
 

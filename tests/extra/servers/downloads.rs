@@ -1,35 +1,12 @@
-//! Every server and tool can be installed. `make servers` runs only this, to log build times.
+//! Downloads work without Maven.
 
 use std::fs;
 use std::process::Command;
 
 use axum::Router;
 use axum::routing::get;
-use test_support::harness::registry::Release;
-use test_support::harness::{Output, Scratch, go, java, keycloak, programs, tools};
+use test_support::harness::{Output, Scratch, go, tools};
 use tokio::net::TcpListener;
-
-#[test]
-#[ignore = "a set-up step, run by `make servers` before the other tests"]
-fn every_server_and_tool_is_in_the_cache() {
-    let kubernetes = programs::kubernetes();
-    let commands = [kubernetes.apiserver, kubernetes.controller_manager, kubernetes.kubectl];
-    let built = commands.into_iter().chain([
-        programs::etcd(),
-        programs::helm(),
-        go::kstatus(),
-        go::lua(),
-        go::flux(),
-        go::maven(),
-        go::rsakey(),
-        go::mtlsproxy(),
-    ]);
-    let apicurio = [Release::V3_3_3, Release::V3_0_9].map(java::apicurio);
-    for file in built.chain(apicurio.into_iter().flat_map(|it| [it.java, it.jar])) {
-        assert!(file.is_file(), "{} is missing", file.display());
-    }
-    assert!(keycloak::distribution().is_dir());
-}
 
 /// Covers the fallback for machines without mvn.
 #[tokio::test]

@@ -4,9 +4,7 @@ use std::fs;
 use std::process::Command;
 use std::time::Duration;
 
-use test_support::harness::{Process, Scratch, until};
-
-const TIMEOUT: Duration = Duration::from_secs(10);
+use test_support::harness::{Process, Scratch, TIMEOUT, until};
 
 /// Set in the copy of this binary that [`a_test_that_dies_leaves_nothing_running`] starts; the value is where to write the child's id.
 const DIE: &str = "BED_START_A_CHILD_AND_DIE";

@@ -3,10 +3,7 @@
 use std::time::Duration;
 
 use serde_json::{Value, json};
-use test_support::harness::{self, BlackHole, Registry, Release, Request, Storage, until};
-
-/// Maximum lag of the access log.
-const TIMEOUT: Duration = Duration::from_secs(30);
+use test_support::harness::{self, BlackHole, Registry, Release, Request, Storage, TIMEOUT, until};
 
 const SCHEMA: &str = r#"{"type": "record", "name": "Bed", "fields": [{"name": "legs", "type": "int"}]}"#;
 

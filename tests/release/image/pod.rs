@@ -10,12 +10,11 @@ use k8s_openapi::api::core::v1::{EnvVar, PodSpec};
 use kube::Api;
 use serde_json::Value;
 use test_support::harness::chart::{self, NAME};
-use test_support::harness::{self, ApiServer, Pki, Process, Registry, Security, free_port, programs, until};
+use test_support::harness::{self, ApiServer, Pki, Process, Registry, Security, TIMEOUT, free_port, programs, until};
 
 use crate::image::source;
 use crate::image::tarball::Image;
 
-const TIMEOUT: Duration = Duration::from_secs(60);
 const USER: &str = "65532";
 
 #[tokio::test]
@@ -60,7 +59,7 @@ async fn the_image_registers_a_schema_read_only_as_a_non_root_user() {
     for manifest in [resource.to_string(), fs::read_to_string(source("examples/orders-value.yaml")).unwrap()] {
         server.kubectl(&["apply", "-f", "-"], &manifest).await.ok();
     }
-    let ready = server.kubectl(&["wait", "--for=condition=Ready", "schema/orders-value", "--timeout=60s"], "").await;
+    let ready = server.kubectl(&["wait", "--for=condition=Ready", "schema/orders-value", "--timeout=150s"], "").await;
     assert_eq!(ready.code, 0, "{}\n{}", ready.stderr, container.log_tail());
     let versions = registry.http().get(url + "/subjects/orders-value/versions").send().await.unwrap();
     assert_eq!(versions.text().await.unwrap(), "[1]");

@@ -4,8 +4,10 @@ use serde_json::{Value, json};
 use test_support::harness::docs;
 use test_support::harness::workspace::{Workspace, record};
 
+use crate::fixture::backend::{Backend, Extent};
 use crate::fixture::features::Feature;
 use crate::fixture::stage::Stage;
+use crate::fixture::world::World;
 
 const EXAMPLES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/examples");
 
@@ -52,9 +54,12 @@ fn files(directory: &std::path::Path) -> String {
 #[case::generated("generate")]
 #[case::consumers("consumers")]
 #[tokio::test]
-#[ignore = "changes the whole registry"]
 async fn the_examples_become_ready(#[case] directory: &str) {
-    let stage = Stage::new(format!("examples-{}", directory.replace('/', "-")).trim_end_matches('-')).await;
+    let Some(stage) =
+        Stage::alone(format!("examples-{}", directory.replace('/', "-")).trim_end_matches('-'), &[]).await
+    else {
+        return;
+    };
     let path = std::path::Path::new(EXAMPLES).join(directory);
     let yaml = if path.join("kustomization.yaml").exists() {
         stage.kubectl(&format!("kustomize {}", path.display())).await
@@ -70,9 +75,13 @@ async fn the_examples_become_ready(#[case] directory: &str) {
 }
 
 #[tokio::test]
-#[ignore = "changes the whole registry"]
 async fn the_platform_examples_become_ready() {
-    let Some(stage) = Stage::with("examples-platform", Feature::Settings).await else { return };
+    let selected = Backend::select("examples-platform", Extent::WholeRegistry, &[Feature::Settings]).await;
+    let Some(backend) = selected else { return };
+    // A ClusterSchemaRegistry would be seen by every test of the shared cluster.
+    let world = World::lease("examples-platform").await;
+    let stage = Stage::on(&world, "examples-platform", backend).await;
+    stage.connect_and_wait(json!({})).await;
     stage.kubectl("label namespace examples-platform team=shop").await;
     let yaml = files(&std::path::Path::new(EXAMPLES).join("platform"));
     // The shared registry's rules would deny the other examples.
@@ -82,15 +91,14 @@ async fn the_platform_examples_become_ready() {
     stage.kubectl("delete rschema --all").await;
     become_ready(&stage, &shared.join("\n---\n")).await;
 
-    stage.kubectl("wait --for=condition=Ready rcregistry/main --timeout=90s").await;
+    stage.kubectl("wait --for=condition=Ready rcregistry/main --timeout=150s").await;
     stage.kubectl("delete rcregistry main").await;
     stage.end_without_vetting().await;
 }
 
 #[tokio::test]
-#[ignore = "changes the whole registry"]
 async fn the_manifests_in_the_docs_become_ready() {
-    let stage = Stage::new("docs").await;
+    let Some(stage) = Stage::alone("docs", &[]).await else { return };
     // The page on references assumes these two.
     stage.apply(&stage.resource("Schema", "money", json!({"schema": record("shop.Money", "cents:long")}))).await;
     stage.registry.register("address", "AVRO", &record("shop.Address", "city:string")).await.ok();

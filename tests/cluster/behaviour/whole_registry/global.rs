@@ -1,18 +1,16 @@
 //! Settings and modes of the whole registry.
 
 use serde_json::json;
-use test_support::harness::until;
+use test_support::harness::{TIMEOUT, until};
 
-use super::settings::configure;
+use crate::behaviour::settings::configure;
 use crate::fixture::features::Feature;
 use crate::fixture::orders::{V1, WITH_CURRENCY};
 use crate::fixture::stage::Stage;
-use crate::fixture::world::TIMEOUT;
 
 #[tokio::test]
-#[ignore = "changes the whole registry"]
 async fn the_global_level_is_set_enforced_and_restored() {
-    let stage = Stage::new("global-level").await;
+    let Some(stage) = Stage::alone("global-level", &[]).await else { return };
     stage.connect(json!({"global": {"compatibility": "FULL"}, "driftCheckSeconds": 5})).await;
     let is_set = async || {
         let config = stage.registry.get("/config").await;
@@ -32,9 +30,8 @@ async fn the_global_level_is_set_enforced_and_restored() {
 }
 
 #[tokio::test]
-#[ignore = "changes the whole registry"]
 async fn subject_config_without_a_level_keeps_the_declared_global_level() {
-    let Some(stage) = Stage::with("config-global", Feature::Settings).await else { return };
+    let Some(stage) = Stage::alone("config-global", &[Feature::Settings]).await else { return };
     stage.watch_for_drift().await;
     stage.connect(json!({"identity": "config-global", "global": {"compatibility": "FULL", "normalize": true}})).await;
     stage.until_registry_is("default", "True", "Connected").await;
@@ -47,14 +44,13 @@ async fn subject_config_without_a_level_keeps_the_declared_global_level() {
 }
 
 #[tokio::test]
-#[ignore = "changes the whole registry"]
 async fn inherited_settings_are_copied_and_follow_their_source() {
-    let Some(stage) = Stage::with("inherit", Feature::Settings).await else { return };
+    let Some(stage) = Stage::alone("inherit", &[Feature::Settings]).await else { return };
     stage.watch_for_drift().await;
     let config = async |name: &str| stage.registry.get(&format!("/config/inherit.{name}")).await;
     stage.registry.put("/config", json!({"normalize": true, "compatibilityPolicy": "LENIENT"})).await;
     stage.registry.put("/config/inherit.lost", json!({"compatibility": "FULL"})).await;
-    stage.kubectl_apply(&[stage.config("config", "FULL"), stage.config("lost", "FULL")]).await;
+    stage.apply_all(&[stage.config("config", "FULL"), stage.config("lost", "FULL")]).await;
     stage.apply_schema("schema", V1, json!({"compatibility": "FULL"})).await;
     for ready in [stage.until_config_is("config", "True", "InSync").await, stage.until_version("schema", 1).await] {
         assert_eq!(
@@ -87,9 +83,8 @@ async fn inherited_settings_are_copied_and_follow_their_source() {
 }
 
 #[tokio::test]
-#[ignore = "changes the whole registry"]
 async fn inherited_and_override_metadata_decide_the_compatibility_group() {
-    let Some(stage) = Stage::with("group", Feature::Settings).await else { return };
+    let Some(stage) = Stage::alone("group", &[Feature::Settings]).await else { return };
     stage.watch_for_drift().await;
     let major = |major| json!({"properties": {"major": major}});
     stage.registry.put("/config", json!({"compatibilityGroup": "major", "defaultMetadata": major("1")})).await;
@@ -102,9 +97,8 @@ async fn inherited_and_override_metadata_decide_the_compatibility_group() {
 }
 
 #[tokio::test]
-#[ignore = "changes the whole registry"]
 async fn a_first_version_waits_until_the_import_mode_ends() {
-    let Some(stage) = Stage::with("import", Feature::PlainModes).await else { return };
+    let Some(stage) = Stage::alone("import", &[Feature::PlainModes]).await else { return };
     stage.watch_for_drift().await;
     stage.registry.put("/mode?force=true", json!({"mode": "IMPORT"})).await;
     stage.apply(&stage.schema("orders", V1)).await;

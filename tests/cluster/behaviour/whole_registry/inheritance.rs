@@ -3,19 +3,18 @@
 use reqwest::Method;
 use rstest::rstest;
 use serde_json::{Value, json};
-use test_support::harness::until;
+use test_support::harness::{TIMEOUT, until};
 
 use crate::fixture::features::Feature;
 use crate::fixture::orders::{V1, WITH_CURRENCY};
 use crate::fixture::stage::Stage;
-use crate::fixture::world::TIMEOUT;
 
 /// Confluent's scope above the global one and above every context.
 const GLOBAL_CONTEXT: &str = ":.__GLOBAL:";
 
 /// A registry whose global scope has no config or mode that would hide those of [`GLOBAL_CONTEXT`].
 async fn without_global_settings(namespace: &str) -> Option<Stage<'static>> {
-    let stage = Stage::with(namespace, Feature::Settings).await?;
+    let stage = Stage::alone(namespace, &[Feature::Settings]).await?;
     for path in ["/mode", "/config"] {
         stage.registry.send(Method::DELETE, path, None).await.ok();
     }
@@ -38,7 +37,6 @@ async fn declare_global(stage: &Stage<'_>, global: Value) {
 }
 
 #[tokio::test]
-#[ignore = "changes the whole registry"]
 async fn a_global_setting_keeps_the_inherited_level_and_settings() {
     let Some(stage) = under_strict_settings("inherit-normalize").await else { return };
     let subject = stage.subject("orders");
@@ -60,7 +58,6 @@ async fn a_global_setting_keeps_the_inherited_level_and_settings() {
 #[case::stricter_than_the_default("FULL")]
 #[case::equal_to_the_default("BACKWARD")]
 #[tokio::test]
-#[ignore = "changes the whole registry"]
 async fn a_global_level_is_written_and_keeps_the_inherited_settings(#[case] level: &str) {
     let Some(stage) = under_strict_settings(&format!("inherit-{}", level.to_lowercase())).await else { return };
 
@@ -72,7 +69,6 @@ async fn a_global_level_is_written_and_keeps_the_inherited_settings(#[case] leve
 }
 
 #[tokio::test]
-#[ignore = "changes the whole registry"]
 async fn declared_global_backward_level_stays_when_the_inherited_level_is_loosened() {
     let Some(stage) = without_global_settings("inherit-loosened").await else { return };
     declare_global(&stage, json!({"compatibility": "BACKWARD"})).await;
@@ -89,7 +85,6 @@ async fn declared_global_backward_level_stays_when_the_inherited_level_is_loosen
 
 /// `GET /mode` shows READWRITE for a global scope without a mode, whatever it inherits.
 #[tokio::test]
-#[ignore = "changes the whole registry"]
 async fn global_readwrite_mode_is_written_to_override_an_inherited_read_only_mode() {
     let Some(stage) = without_global_settings("inherit-mode").await else { return };
     stage.registry.set_mode(GLOBAL_CONTEXT, "READONLY").await;
@@ -102,7 +97,6 @@ async fn global_readwrite_mode_is_written_to_override_an_inherited_read_only_mod
 }
 
 #[tokio::test]
-#[ignore = "changes the whole registry"]
 async fn subjects_and_contexts_keep_the_settings_of_the_global_context() {
     let Some(stage) = under_strict_settings("inherit-scopes").await else { return };
     let with_setting = json!({"compatibilityLevel": "FULL_TRANSITIVE", "normalize": true, "validateFields": true});

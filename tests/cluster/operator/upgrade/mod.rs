@@ -6,26 +6,27 @@
 use kube::api::{Patch, PatchParams};
 use serde_json::{Value, json};
 use test_support::fake::{Fake, Flavour};
-use test_support::harness::until;
+use test_support::harness::{TIMEOUT, until};
 
 use crate::fixture::judge::engine;
 use crate::fixture::orders::{V1, WITH_COUPON, WITH_CURRENCY_FIXED};
+use crate::fixture::snapshot::Snapshot;
 use crate::fixture::stage::Stage;
-use crate::fixture::world::{TIMEOUT, World};
+use crate::fixture::world::World;
 
 #[rstest::rstest]
-#[case::from_4642077(Flavour::Confluent, include_str!("4642077.json"))]
-#[case::from_c4f5e0a_on_confluent(Flavour::Confluent, include_str!("c4f5e0a-confluent.json"))]
-#[case::from_c4f5e0a_on_karapace(Flavour::Karapace, include_str!("c4f5e0a-karapace.json"))]
+#[case::from_4642077("4642077", Flavour::Confluent, include_str!("4642077.json"))]
+#[case::from_c4f5e0a_on_confluent("c4f5e0a-confluent", Flavour::Confluent, include_str!("c4f5e0a-confluent.json"))]
+#[case::from_c4f5e0a_on_karapace("c4f5e0a-karapace", Flavour::Karapace, include_str!("c4f5e0a-karapace.json"))]
 #[tokio::test]
-async fn an_upgrade_writes_nothing(#[case] flavour: Flavour, #[case] fixture: &str) {
-    let (world, fake) = (World::start("upgrade").await, Fake::start(flavour).await);
+async fn an_upgrade_writes_nothing(#[case] name: &str, #[case] flavour: Flavour, #[case] fixture: &str) {
+    let (world, fake) = (World::lease("upgrade").await, Fake::start(flavour).await);
     world.kill_operator().await;
     let recorded: Value = serde_json::from_str(&fixture.replace("http://registry", &fake.url())).unwrap();
     for write in recorded["writes"].as_array().unwrap() {
         assert_eq!(fake.behind(write[0].as_str().unwrap(), write[1].as_str().unwrap(), write[2].clone()).status, 200);
     }
-    let stage = Stage::bare(&world, "upgrade", &fake.url()).await;
+    let stage = Stage::bare(&world, &format!("upgrade-{name}"), &fake.url()).await;
     let resources = recorded["resources"].as_array().unwrap();
     for old in resources {
         restore(&stage, old).await;
@@ -33,20 +34,20 @@ async fn an_upgrade_writes_nothing(#[case] flavour: Flavour, #[case] fixture: &s
 
     world.start_operator_again().await;
 
-    let checks = 3 * resources.iter().filter(|it| it["kind"] == "SchemaRegistry").count();
-    until("three drift checks", TIMEOUT, async || (fake.count("GET /config") > checks).then_some(()).ok_or("fewer"))
-        .await;
+    for (_, name) in resources.iter().map(names).filter(|(kind, _)| *kind == "Schema") {
+        stage.until("Schema", name, "migrated", TIMEOUT, is_migrated).await;
+    }
+    for subject in resources.iter().filter_map(|old| old["status"]["subject"].as_str()) {
+        let is_read = async || fake.log().iter().any(|logged| logged.request.subject() == Some(subject));
+        until(&format!("a read of {subject}"), TIMEOUT, async || is_read().await.then_some(()).ok_or("none")).await;
+    }
+    let checks = 3 * resources.iter().filter(|resource| resource["kind"] == "SchemaRegistry").count();
+    fake.until_count("GET /config", fake.count("GET /config") + checks).await;
     let log = fake.log();
     assert_eq!(log.iter().find(|it| it.request.is_write()).map(|it| &it.request.path), None);
     for old in resources {
         let (kind, name) = names(old);
         let now = stage.record.newest(kind, name).unwrap();
-        let is_read = log.iter().any(|it| it.request.subject() == old["status"]["subject"].as_str());
-        assert!(is_read, "{name} was reconciled");
-        // The old fingerprint stays where it is needed to verify an `override` block.
-        let applied = now.text("/status/lastApplied/fingerprint");
-        let may_stay = !old["spec"]["references"].is_null() && applied.starts_with("2:");
-        assert!(applied.is_empty() || applied.starts_with("3:") || may_stay, "not migrated: {now}");
         assert_eq!(now.object["status"]["candidate"].is_null(), old["status"]["candidate"].is_null(), "{now}");
         for field in ["/conditions/0/reason", "/latestVersion", "/id", "/lastApplied/version", "/compatibility/level"] {
             assert_eq!(now.object["status"].pointer(field), old["status"].pointer(field), "{field} of {now}");
@@ -57,6 +58,13 @@ async fn an_upgrade_writes_nothing(#[case] flavour: Flavour, #[case] fixture: &s
         use_the_old_override_block(&stage, old).await;
     }
     stage.end_without_vetting().await;
+}
+
+fn is_migrated(schema: &Snapshot) -> bool {
+    let applied = schema.text("/status/lastApplied/fingerprint");
+    // The old fingerprint stays where it is needed to verify an `override` block.
+    let may_stay = !schema.object["spec"]["references"].is_null() && applied.starts_with("2:");
+    applied.is_empty() || applied.starts_with("3:") || may_stay
 }
 
 fn names(old: &Value) -> (&str, &str) {
@@ -94,7 +102,7 @@ async fn use_the_old_override_block(stage: &Stage<'_>, old: &Value) {
 
 #[tokio::test]
 async fn data_contracts_work_with_a_crd_that_lacks_declared_entries() {
-    let (world, fake) = (World::start("old-definitions").await, Fake::start(Flavour::Confluent).await);
+    let (world, fake) = (World::lease_and_discard("old-definitions").await, Fake::start(Flavour::Confluent).await);
     let field = "/spec/versions/0/schema/openAPIV3Schema/properties/status/properties/declaredEntries";
     let patch = format!("--patch={}", json!([{"op": "remove", "path": field}]));
     world.server.kubectl(&["patch", "crd", "schemas.schemaregistrar.dev", "--type=json", &patch], "").await.ok();

@@ -15,14 +15,13 @@ use axum::response::{IntoResponse, Response};
 use reqwest::Method;
 use serde_json::Value;
 use test_support::fake::Request;
-use test_support::harness::{self, until};
+use test_support::harness::{self, TIMEOUT, until};
 use tokio::net::TcpListener;
 use tokio::sync::{Mutex, oneshot};
 
 use super::registry::State;
 use super::subjects::Scope;
 use crate::fixture::plain::{Answer, Plain};
-use crate::fixture::world::TIMEOUT;
 
 pub struct Gateway {
     address: SocketAddr,

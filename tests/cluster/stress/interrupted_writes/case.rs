@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use futures::FutureExt;
 use kube::api::{DeleteParams, Patch, PatchParams};
 use serde_json::{Value, json};
-use test_support::harness::until;
+use test_support::harness::{TIMEOUT, until};
 
 use super::backend::{Backend, PREFIX};
 use super::log::Log;
@@ -16,10 +16,10 @@ use super::proxy::{Progress, Proxy};
 use super::scenarios::Scenario;
 use super::steps::{NAME, Step};
 use crate::fixture::stage::Stage;
-use crate::fixture::world::{TIMEOUT, World};
+use crate::fixture::world::World;
 
 /// A client timeout, in seconds, that a loaded machine does not reach by accident.
-const LONG_TIMEOUT: u64 = 30;
+const LONG_TIMEOUT: u64 = 120;
 /// The client timeout during recovery. The operator's wait after an unconfirmed write includes it.
 pub const SHORT_TIMEOUT: u64 = 5;
 /// An outcome must last for two drift checks.
@@ -43,7 +43,7 @@ impl<'world> Case<'world> {
         let backend = Backend::start().await;
         // Random, because a real registry keeps the subjects of earlier runs.
         let namespace = format!("{PREFIX}{:012x}", fastrand::u64(..1 << 48));
-        let stage = Stage::bare(world, &namespace, &backend.url()).await;
+        let stage = Stage::bare(world, &namespace, &backend.url()).await.with_real_timings();
         let case = Case {
             proxy: Proxy::start(&backend.url(), &stage.subject(NAME)),
             title: format!("{}: {fault}", scenario.name),

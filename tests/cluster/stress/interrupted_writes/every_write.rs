@@ -1,6 +1,7 @@
 //! Each write of each scenario in turn fails, lands late, or is followed by SIGKILL.
 
 use futures::future::join_all;
+use test_support::harness::TIMEOUT;
 
 use super::backend::in_batches;
 use super::baseline::{self, Baseline};
@@ -8,7 +9,7 @@ use super::case::{Case, SHORT_TIMEOUT};
 use super::outcome::Expected;
 use super::proxy::{Fault, Progress};
 use super::{assert_all_pass, running_world};
-use crate::fixture::world::{TIMEOUT, World};
+use crate::fixture::world::World;
 
 /// One write of a baseline.
 struct Write {

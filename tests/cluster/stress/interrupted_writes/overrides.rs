@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use futures::future::join_all;
 use serde_json::{Value, json};
-use test_support::harness::chart;
+use test_support::harness::{TIMEOUT, chart};
 use tokio::sync::{Mutex, OnceCell};
 
 use super::backend::in_batches;
@@ -14,7 +14,7 @@ use super::proxy::{Fault, Progress};
 use super::scenarios::{Scenario, overridden, override_inherited_level, override_own_level};
 use super::steps::Step;
 use super::{assert_all_pass, running_world};
-use crate::fixture::world::{TIMEOUT, World};
+use crate::fixture::world::World;
 
 fn lowers_the_level(write: &str) -> bool {
     write.starts_with("PUT /config/") && write.contains("NONE")

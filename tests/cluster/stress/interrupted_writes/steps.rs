@@ -2,12 +2,12 @@
 
 use kube::api::DeleteParams;
 use serde_json::{Value, json};
+use test_support::harness::TIMEOUT;
 
 use crate::behaviour::overrides::offered;
 use crate::fixture::orders::{V1, WITH_CURRENCY};
 use crate::fixture::snapshot::Snapshot;
 use crate::fixture::stage::{Stage, with_spec};
-use crate::fixture::world::TIMEOUT;
 
 /// The name of a case's Schema and SubjectConfig.
 pub const NAME: &str = "orders";

@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
 use serde_json::json;
-use test_support::harness::until;
+use test_support::harness::{TIMEOUT, until};
 
 use super::actions::{Change, with};
 use super::gateway::{Gateway, Write};
@@ -20,7 +20,7 @@ use super::steps::{Kind, Round, Step};
 use super::subjects::{Context, Resource, Scope, Subject};
 use crate::fixture::plain::Plain;
 use crate::fixture::stage::Stage;
-use crate::fixture::world::{TIMEOUT, World};
+use crate::fixture::world::World;
 
 /// The shortest drift check interval that a SchemaRegistry allows.
 const DRIFT_CHECK: Duration = Duration::from_secs(5);
@@ -55,7 +55,7 @@ impl<'world> Runner<'world> {
         let registry = Plain::new(url);
         let subjects = registry.get("/subjects?deleted=true").await;
         assert!(subjects == json!([]), "a history needs an empty registry that nobody uses; this one has {subjects}");
-        let stage = Stage::bare(world, "histories", url).await;
+        let stage = Stage::bare(world, "histories", url).await.with_real_timings();
         let gateway = Gateway::start(registry).await;
         let (journal, model, state) = (Journal::new(seed), Model::new(), gateway.take_writes().await.1);
         let (settings, statuses, round) = Default::default();

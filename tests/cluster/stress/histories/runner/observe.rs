@@ -4,9 +4,9 @@ use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
 use serde_json::json;
+use test_support::harness::TIMEOUT;
 
 use super::Runner;
-use crate::fixture::world::TIMEOUT;
 use crate::stress::histories::gateway::Write;
 use crate::stress::histories::invariants::{Invariant, versions};
 use crate::stress::histories::subjects::{Resource, Scope, Subject};

@@ -3,11 +3,10 @@
 use std::time::Duration;
 
 use serde_json::Value;
-use test_support::harness::until;
+use test_support::harness::{TIMEOUT, until};
 
 use super::Runner;
 use crate::fixture::snapshot::Snapshot;
-use crate::fixture::world::TIMEOUT;
 use crate::stress::histories::actions::{self, Change, with};
 use crate::stress::histories::journal::abridged;
 use crate::stress::histories::registry::LEVEL;
