@@ -1,59 +1,66 @@
-# Needs Rust, Go, a JDK and Python; everything else is fetched from package registries
-# and kept in the user's cache folder.
+# Servers and tools are fetched from package registries, and kept in the user's cache folder.
+# scripts/prerequisites.sh names what has to be installed first.
 
 CACHE := $(or $(XDG_CACHE_HOME),$(HOME)/.cache)/schema-registrar
-DENY_VERSION := 0.20.2
-DENY := $(CACHE)/cargo-deny-$(DENY_VERSION)/bin/cargo-deny
+DENY_VERSION := 0.19.0
+DENY_ROOT := $(CACHE)/cargo-deny-$(DENY_VERSION)
+DENY := $(DENY_ROOT)/bin/cargo-deny
 TARGET := $(or $(CARGO_TARGET_DIR),target)
+RELEASE_TESTS := cargo test --locked --no-fail-fast --release --test bombs --test release
 
-.PHONY: test-stress test-harness test-registry test-fakes test-extra test-operations bench-scale test-soak test-long demo sandbox test test-debug test-oauth test-release test-random image release-binary check lint fmt clippy deny unit servers bench fuzz
+.PHONY: demo sandbox test servers check lint fmt clippy deny unit image release-binary bench bench-scale fuzz
+.PHONY: test-extra test-stress test-fakes test-harness test-operations test-oauth test-release
+.PHONY: test-registry test-long test-soak test-random
 
 ## demo: a guided run of the operator on real servers; `make demo KEEP=1` leaves them running
 demo:
+	@scripts/prerequisites.sh demo
 	@DEMO_KEEP=$(KEEP) cargo test --locked --test demo -- demo
 
 ## sandbox: a shell with an empty cluster, a registry and the operator, for docs/tutorial
 sandbox:
+	@scripts/prerequisites.sh demo
 	@cargo test --locked --test demo -- --sandbox
 
-## test: lints and the main suites; installs the servers and tools that it needs
-test: lint test-debug
+## test: the main suites; installs the servers and tools that they need
+test:
+	@scripts/prerequisites.sh test
+	@scripts/run-tests.sh
 
 ## test-registry: the behaviour suite on the empty registry at REGISTRY_URL; ONLY selects tests, RECORD names a file
 test-registry:
 	@test -n "$$REGISTRY_URL" || { echo "usage: make test-registry REGISTRY_URL=http://localhost:8081" >&2; exit 2; }
 	cargo test --locked --test cluster -- --ignored --exact --quiet qualify::any_registry
 
-## test-fakes: the behaviour suite on the fakes of Confluent, Karapace and Redpanda
-test-fakes: servers
-	cargo test --locked --test cluster -- --ignored qualify::the_fake
-
-## test-extra: the further suites that CI runs
+## test-extra: the further suites that CI runs. They mostly wait, so the optimised build runs meanwhile
 test-extra:
-	@$(MAKE) --no-print-directory --keep-going --jobs=1 test-stress test-fakes test-harness test-operations test-oauth test-release
+	@nice -n 19 $(RELEASE_TESTS) --no-run --quiet & \
+	$(MAKE) --no-print-directory --keep-going --jobs=1 test-stress test-fakes test-harness test-operations test-oauth test-release; \
+	status=$$?; wait; exit $$status
 
 ## test-stress: outages, crashes, interrupted writes, random histories and large fleets
 test-stress: servers
 	cargo test --locked --test cluster stress::
 
+## test-fakes: the behaviour suite on the fakes of Confluent, Karapace and Redpanda
+test-fakes: servers
+	cargo test --locked --test cluster -- --ignored qualify::the_fake
+
 ## test-harness: the test servers start, keep their data and leave no process behind
 test-harness: servers
-	cargo test --locked --test harness
+	cargo test --locked --test extra servers::
 
 ## test-operations: replicas, the webhook, API server faults, monitoring, Flux and Argo CD
 test-operations: servers
-	cargo test --locked --test operations
-
-test-debug: servers
-	cargo test --locked --no-fail-fast -- --skip=stress::
+	cargo test --locked --test extra operations::
 
 ## test-oauth: OAuth2 against Keycloak
 test-oauth:
-	cargo test --locked --test oauth
+	cargo test --locked --test extra oauth::
 
 ## test-release: the tests of optimised code, from one build: resource limits, and the image
 test-release:
-	cargo test --locked --no-fail-fast --release --test bombs --test limits --test image
+	$(RELEASE_TESTS)
 
 ## test-long: the export and adoption of 2,000 subjects
 test-long:
@@ -65,8 +72,8 @@ test-soak:
 
 ## test-random: the generated tests with a new, printed seed; REGISTRY_URL runs the histories on an empty Confluent
 test-random:
-	PROPERTY_SEED=$(or $(SEED),$(shell date +%s)) cargo test --locked --test properties --test soundness
-	PROPERTY_SEED=$(or $(SEED),$(shell date +%s)) cargo test --locked --test cli hidden_breaks
+	PROPERTY_SEED=$(or $(SEED),$(shell date +%s)) cargo test --locked --test offline -- properties:: soundness::
+	PROPERTY_SEED=$(or $(SEED),$(shell date +%s)) cargo test --locked --test offline hidden_breaks
 	HISTORY_SEED=$(or $(SEED),$(shell date +%s)) HISTORY_SECONDS=$(or $(HISTORY_SECONDS),1200) HISTORY_REGISTRY="$$REGISTRY_URL" \
 		cargo test --locked --test cluster random_histories -- --nocapture
 
@@ -79,36 +86,35 @@ image: $(if $(BINARY),,release-binary)
 release-binary:
 	cargo build --locked --release
 
-## check: lints and the tests that need no server; run it before each commit
+## check: the lints and the quick tests; run it before each commit
 check: lint unit
 
 lint: fmt clippy deny
 
 fmt:
-	cargo fmt --check
+	cargo fmt --all --check
 	! gofmt -l tests/support/harness/go | grep .
 
-# fuzz/ is a separate workspace. Linting it needs neither libFuzzer nor a C++ compiler.
+# The variable keeps libFuzzer from being built, so linting needs no C++ compiler.
 clippy:
-	cargo clippy --locked --all-targets -- -D warnings
-	cargo clippy --locked --test harness --test oauth --test operations --test bombs --test image -- -D warnings
-	CUSTOM_LIBFUZZER_PATH=target/none.a cargo clippy --locked --all-targets --manifest-path fuzz/Cargo.toml --target-dir $(TARGET) -- -D warnings
+	CUSTOM_LIBFUZZER_PATH=target/none.a cargo clippy --locked --workspace --all-targets --test '*' -- -D warnings
 
 ## deny: licences, sources and bans of the dependencies (deny.toml)
 deny: $(DENY)
 	$(DENY) --locked check bans licenses sources
 
 unit:
-	cargo test --locked --lib --bins --test pure
-	cargo test --locked --test cli -- --skip live::
+	cargo test --locked --lib -- --quiet
+	cargo test --locked --test offline -- --quiet pure::
 
-## servers: build or download every server that the tests and the demo start, and nothing else
+## servers: installs the servers and tools of `make test`, and nothing else
 servers:
-	cargo test --locked --test harness -- --ignored --exact servers::every_server_and_tool_is_in_the_cache
+	cargo test --locked --test cluster -- --ignored --exact --quiet setup::install
 
-# Unoptimised: compiles in a third of the time, and a check takes two seconds either way.
+# From conda-forge, or else compiled. Unoptimised, it compiles in a third of the time and still checks in two seconds.
 $(DENY):
-	env -u CARGO_TARGET_DIR cargo install cargo-deny --version $(DENY_VERSION) --locked --debug --root $(CACHE)/cargo-deny-$(DENY_VERSION)
+	micromamba create --yes --quiet --override-channels --channel=conda-forge --prefix $(DENY_ROOT) cargo-deny=$(DENY_VERSION) || \
+		env -u CARGO_TARGET_DIR cargo install cargo-deny --version $(DENY_VERSION) --locked --debug --root $(DENY_ROOT)
 
 ## bench: the compatibility engine, `check`, and the convergence of 1,000 Schemas against a plain HTTP loop; with REGISTRY_URL only the last, on that registry
 bench:
@@ -132,7 +138,7 @@ FUZZ_TARGETS := parse_avro parse_json parse_protobuf compare
 fuzz: $(addprefix fuzz-,$(FUZZ_TARGETS))
 
 fuzz-%: $(FUZZ)
-	cargo run --quiet --manifest-path fuzz/Cargo.toml --example seeds
+	cargo run --quiet --package schema-registrar-fuzz --example seeds
 	RUSTUP_TOOLCHAIN=nightly $(FUZZ) run $* -- -max_total_time=$$((60 * $(MINUTES))) -timeout=10 -rss_limit_mb=1024 -max_len=20000 -dict=fuzz/dictionaries/$*
 
 $(FUZZ):

@@ -30,7 +30,7 @@ jobs:
           grep -Fx "appVersion: $version" charts/schema-registrar/Chart.yaml
           echo "version=$version" >> "$GITHUB_OUTPUT"
           echo "image=ghcr.io/${GITHUB_REPOSITORY,,}" >> "$GITHUB_OUTPUT"
-      - run: make unit
+      - run: cargo test --locked --lib --test offline
 
   build:
     needs: check

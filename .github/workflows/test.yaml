@@ -22,7 +22,19 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-java@v5
         with: {distribution: temurin, java-version: "21"}
-      - run: make test test-stress test-fakes
+      - uses: Swatinem/rust-cache@v2
+        with:
+          cache-directories: ~/.cache/schema-registrar
+      - name: Let bubblewrap run the image's file system
+        run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
+      - run: bash .ci/run
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: logs
+          path: |
+            target/test-logs
+            target/tmp/**/*.log
 
   registry:
     strategy:
@@ -37,6 +49,7 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+      - uses: Swatinem/rust-cache@v2
       - name: Start Kafka
         if: matrix.registry != 'redpanda'
         run: |

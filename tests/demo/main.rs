@@ -16,6 +16,7 @@ mod tutorial;
 
 use std::path::Path;
 use std::process::ExitCode;
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Instant;
 
 use test_support::harness;
@@ -27,6 +28,9 @@ use servers::Servers;
 use shell::{Failure, Shell};
 
 const TESTS: [&str; 2] = ["tutorial", "demo"];
+
+/// The number of tests that have passed. The run ends at the first failure.
+static PASSED: AtomicUsize = AtomicUsize::new(0);
 
 fn main() -> ExitCode {
     let tests = selected_tests();
@@ -41,10 +45,17 @@ fn main() -> ExitCode {
     harness::install_crypto();
     let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build();
     let result = runtime.map_err(Failure::from).and_then(|runtime| runtime.block_on(run_until_interrupted(&tests)));
-    result.unwrap_or_else(|failure| {
+    let code = result.unwrap_or_else(|failure| {
         eprintln!("\nerror: {failure}");
         ExitCode::FAILURE
-    })
+    });
+    // With both tests this runs as a suite, whose last line is libtest's.
+    if tests == TESTS && !has_flag("--sandbox") {
+        let passed = PASSED.load(Ordering::Relaxed);
+        let (result, failed) = if code == ExitCode::SUCCESS { ("ok", 0) } else { ("FAILED", 1) };
+        println!("\ntest result: {result}. {passed} passed; {failed} failed");
+    }
+    code
 }
 
 /// Applies the name filters that `cargo test` passes even to binaries without libtest.
@@ -91,6 +102,7 @@ async fn run(tests: &[&str]) -> Result<ExitCode, Failure> {
     // The tutorial goes first, because its reader starts with an empty cluster and registry.
     if tests.contains(&"tutorial") {
         tutorial::check(&Sandbox::create(&servers)?, &screen).await?;
+        PASSED.fetch_add(1, Ordering::Relaxed);
     }
     if tests.contains(&"demo") { demo(screen, &mut servers).await } else { Ok(ExitCode::SUCCESS) }
 }
@@ -100,6 +112,7 @@ async fn demo(screen: Screen, servers: &mut Servers) -> Result<ExitCode, Failure
     let start = Instant::now();
     let shell = Shell::open(screen, servers).await?;
     let result = steps::run(&shell, servers).await.and_then(|()| picture::check(&shell.screen.recording()));
+    PASSED.fetch_add(usize::from(result.is_ok()), Ordering::Relaxed);
     match &result {
         Ok(()) => shell.screen.title(&format!(
             "{} steps, {} checks passed in {:.0} s",

@@ -16,6 +16,13 @@ use super::shell::Failure;
 /// Replaces the user's git settings, so that a commit needs no identity or signing key.
 const GIT_CONFIG: &str = "[user]\nname = Sandbox\nemail = sandbox@example.com\n";
 
+/// Raises the default timeout of `kubectl wait` from 30 seconds, which a loaded machine could exceed.
+const KUBECTL_PREFERENCES: &str = "\
+apiVersion: kubectl.config.k8s.io/v1beta1
+kind: Preference
+defaults: [{command: wait, options: [{name: timeout, default: 150s}]}]
+";
+
 /// The tools, settings and working directory of the shell. They are deleted on drop.
 #[derive(Debug)]
 pub struct Sandbox {
@@ -36,6 +43,7 @@ impl Sandbox {
         fs::create_dir(path("work"))?;
         fs::write(path("ca.crt"), &servers.ca)?;
         fs::write(path("gitconfig"), GIT_CONFIG)?;
+        fs::write(path("kuberc"), KUBECTL_PREFERENCES)?;
         // A copy, because the tutorial and the demo each change the current namespace.
         fs::copy(servers.kubernetes.admin(), path("kubeconfig"))?;
 
@@ -71,6 +79,7 @@ impl Sandbox {
     /// Runs a script until its first failing command. Errors are part of stdout, in the order that a terminal shows.
     pub async fn run(&self, script: &str) -> Output {
         let mut bash = self.bash();
+        bash.env("KUBERC", self.root.path().join("kuberc"));
         bash.args(["-e", "-c", &format!("exec 2>&1\n{script}")]);
         tools::run("bash", bash, "").await
     }

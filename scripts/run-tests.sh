@@ -1,0 +1,96 @@
+#!/usr/bin/env bash
+# Runs the suites of `make test`, and prints one line for each. Their full output goes to target/test-logs.
+set -uo pipefail
+cd "$(dirname "$0")/.." || exit
+
+target=${CARGO_TARGET_DIR:-target}
+logs=$target/test-logs
+rm -rf "$logs" "$target/tmp"
+mkdir -p "$logs"
+# Otherwise a suite would delete the server logs of one that has ended.
+export KEEP_SCRATCH=1
+export CARGO_TERM_COLOR=never
+# A failed assertion names its line, and a backtrace would push that off the screen.
+export RUST_BACKTRACE=0
+
+duration() {
+    printf '%d min %02d s' $(($1 / 60)) $(($1 % 60))
+}
+
+# Prints the numbers of passed, failed and skipped tests in these logs. A skipped test says so, and then passes.
+count() {
+    awk '/^test result: / { passed += $4; failed += $6 }
+        /harness: SKIPPED / { skipped += 1 }
+        END { printf "%d passed, %d failed, %d skipped", passed - skipped, failed, skipped }' "$@"
+}
+
+# Usage: step NAME DESCRIPTION CARGO_TEST_ARGUMENT...
+step() {
+    local name=$1 description=$2 start=$SECONDS result=ok
+    shift 2
+    if ! cargo test --locked "$@" >"$logs/$name.log" 2>&1 </dev/null; then
+        result=FAILED
+        touch "$logs/$name.failed"
+    fi
+    local counts=
+    [[ $name == build || $name == install ]] || counts=$(count "$logs/$name.log")
+    printf '%-8s %-6s %11s  %-46s %s\n' "$name" "$result" "$(duration $((SECONDS - start)))" "$description" "$counts"
+    [[ $result == ok ]]
+}
+
+# Prints each failed test with its cause. A step that failed in another way shows the end of its log.
+explain() {
+    local log=$1
+    printf '\n=== %s ===\n' "$log"
+    if grep -q '^failures:$' "$log"; then
+        sed -n '/^failures:$/,$p' "$log"
+    else
+        grep -v '^ *\(Compiling\|Download\)' "$log" | tail -n 60
+    fi
+}
+
+finish() {
+    local marker status=0
+    for marker in "$logs"/*.failed; do
+        [[ -e $marker ]] || continue
+        explain "${marker%.failed}.log"
+        status=1
+    done
+    echo
+    sed -n 's/.*harness: \(SKIPPED .*\)/\1/p' "$logs"/*.log
+    ((status == 0)) || echo "FAILED. The suites' output is in $logs, and the servers' logs are in $target/tmp."
+    local suites=()
+    for log in "$logs"/*.log; do
+        [[ $log == */install.log ]] || suites+=("$log")
+    done
+    echo "total: $(count "${suites[@]}")"
+    echo "time: $(duration $SECONDS)"
+    exit $status
+}
+
+# These suites only compute. They use the time in which the others wait for servers.
+without_servers() {
+    local threads
+    threads=$(nproc)
+    step unit "the library's unit tests" --lib -- --test-threads="$threads"
+    step offline "the engine, the command line and the docs" --test offline -- --test-threads="$threads"
+    step doc "the library's examples" --doc
+}
+
+with_servers() {
+    step install "servers and tools, on first use" --test cluster -- --ignored --exact setup::install || return
+    step demo "the demo and the tutorial" --test demo &
+    step cluster "the operator, CRDs and chart on real servers" --test cluster -- --skip stress::
+    wait
+}
+
+# Background jobs ignore Ctrl-C, so it is passed on to the whole process group.
+trap 'trap - INT; kill -TERM 0' INT
+
+echo "Compiling, which takes minutes the first time. To follow a step, read its log in $logs."
+if step build "the product and its tests" --no-run; then
+    without_servers &
+    with_servers
+    wait
+fi
+finish
