@@ -5,9 +5,8 @@ use std::collections::HashMap;
 use super::cause::{Cause, Need};
 use super::graph::{Graph, NodeId, Part, Source, Step};
 use super::text::{listed, plain, quoted};
-use crate::compat::advice::Code;
-use crate::compat::advice::avro::detect::promotion_loss;
 use crate::compat::advice::avro::logical::{LogicalEffect, describe_logical_type, logical_type_change};
+use crate::compat::advice::avro::promotion::{PromotionLoss, promotion_loss};
 use crate::compat::advice::avro::resolution::{Action, ActionId, ReadProblemKind, actions};
 use crate::compat::check::avro::findings::{self, Breach};
 use crate::compat::check::avro::rules;
@@ -199,10 +198,10 @@ impl<'s> Builder<'s> {
                 Some(lossy("values may have too many digits", precision.unwrap_or_default()))
             }
             (_, Kind::Primitive(reader), Kind::Primitive(writer)) => match promotion_loss(*reader, *writer) {
-                Some(Code::PrecisionLost) => {
+                Some(PromotionLoss::Precision) => {
                     Some(lossy("large integers lose precision", if *writer == Primitive::Long { 64 } else { 32 }))
                 }
-                Some(_) => Some(lossy("non-UTF-8 bytes are rejected or corrupted", 0)),
+                Some(PromotionLoss::InvalidText) => Some(lossy("non-UTF-8 bytes are rejected or corrupted", 0)),
                 None => None,
             },
             _ => None,

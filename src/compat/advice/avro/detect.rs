@@ -5,6 +5,7 @@ use std::collections::{HashMap, HashSet};
 
 use super::lint::MAX_STEPS;
 use super::logical::{LogicalTypeChange, describe_logical_type, logical_type_change};
+use super::promotion::{PromotionLoss, promotion_loss};
 use crate::compat::advice::breaks::Breaks;
 use crate::compat::advice::code::Code;
 use crate::compat::advice::collector::{Collector, Measured};
@@ -330,9 +331,9 @@ impl<'s> RiskDetector<'s> {
             let default = old.default.as_deref().unwrap_or_default().to_owned();
             self.report(Code::EnumGrew, here, Operands::new(element::of_type(self.new, kind), grown, default));
         }
-        let promotion_loss = describe::listed_symbols(rules::missing_symbols(new, old));
-        if let Some(default) = new.default.as_deref().filter(|_| !promotion_loss.is_none()) {
-            let operands = Operands::new(element::of_type(self.new, kind), default.to_owned(), promotion_loss);
+        let missing = describe::listed_symbols(rules::missing_symbols(new, old));
+        if let Some(default) = new.default.as_deref().filter(|_| !missing.is_none()) {
+            let operands = Operands::new(element::of_type(self.new, kind), default.to_owned(), missing);
             self.report(Code::EnumDefaultHides, here, operands);
         }
     }
@@ -350,10 +351,14 @@ impl<'s> RiskDetector<'s> {
 
     /// Detects `Code::PrecisionLost`, and `Code::ValuesMayNotFit` for bytes that are read as a string.
     fn promotion(&mut self, new: Primitive, old: Primitive, readers: Breaks, here: PathId) {
-        let (code, direction) = match (promotion_loss(new, old), promotion_loss(old, new)) {
-            (Some(code), _) if readers.backward => (code, Direction::Backward),
-            (_, Some(code)) if readers.forward => (code, Direction::Forward),
+        let (loss, direction) = match (promotion_loss(new, old), promotion_loss(old, new)) {
+            (Some(loss), _) if readers.backward => (loss, Direction::Backward),
+            (_, Some(loss)) if readers.forward => (loss, Direction::Forward),
             _ => return,
+        };
+        let code = match loss {
+            PromotionLoss::Precision => Code::PrecisionLost,
+            PromotionLoss::InvalidText => Code::ValuesMayNotFit,
         };
         let subject = element::at(self.new, &self.paths.steps(here));
         let operands = Operands::new(subject, new.to_string(), old.to_string());
@@ -543,16 +548,6 @@ fn has_same_members(new: &Kind, old: &Kind) -> bool {
         }
         (Kind::Fixed(new), Kind::Fixed(old)) => new.size == old.size,
         _ => false,
-    }
-}
-
-/// Returns the advice code if reading `writer` as `reader` can lose data.
-pub(crate) fn promotion_loss(reader: Primitive, writer: Primitive) -> Option<Code> {
-    use Primitive::{Bytes, Double, Float, Int, Long, String};
-    match (writer, reader) {
-        (Int | Long, Float) | (Long, Double) => Some(Code::PrecisionLost),
-        (Bytes, String) => Some(Code::ValuesMayNotFit),
-        _ => None,
     }
 }
 

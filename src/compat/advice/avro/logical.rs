@@ -1,4 +1,4 @@
-//! Classifies logical type changes for `Code::LogicalTypeChanged`. The registry compares only the underlying types.
+//! Classifies how a change of logical type alters decoded values. The registry compares only the underlying types.
 
 use crate::compat::advice::breaks::Breaks;
 use crate::compat::check::avro::rules;

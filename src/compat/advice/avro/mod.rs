@@ -1,9 +1,10 @@
 //! Advice for Avro: renames, enums, defaults, logical types, unions, lossy promotions and portability.
 
-pub(crate) mod detect;
+mod detect;
 mod lint;
 pub(crate) mod logical;
 mod missed_breaks;
+pub(crate) mod promotion;
 pub(crate) mod resolution;
 
 use super::breaks::Breaks;

@@ -1,6 +1,6 @@
-//! Reads the list or the object under a keyword.
+//! Reads the list or the object under a keyword, and makes values comparable.
 
-use crate::schema::json::{Object, Value};
+use crate::schema::json::{Number, Object, Value, canonical};
 
 pub(super) fn list<'v>(object: &'v Object<'v>, keyword: &str) -> &'v [Value<'v>] {
     match object.get(keyword) {
@@ -19,4 +19,9 @@ pub(super) fn in_both<'v>(
 
 pub(super) fn members<'v>(object: &'v Object<'v>, keyword: &str) -> Option<&'v Object<'v>> {
     object.get(keyword).and_then(Value::as_object)
+}
+
+/// Returns a comparison key: a string that is the same for equal JSON values.
+pub(super) fn key(value: &Value<'_>) -> Box<str> {
+    canonical(value, Number::plain)
 }

@@ -1,7 +1,8 @@
 //! The state that all JSON Schema advice rules share, and how they record advice.
 
-use std::collections::{HashMap, HashSet};
+use std::collections::HashSet;
 
+use super::schemas::Schemas;
 use super::{declared, vocabulary};
 use crate::compat::advice::breaks::Breaks;
 use crate::compat::advice::code::Code;
@@ -10,7 +11,7 @@ use crate::compat::advice::messages::advice;
 use crate::compat::advice::model::{Advice, Change};
 use crate::compat::model::direction::Direction;
 use crate::compat::model::json_path::{as_segment, subject};
-use crate::schema::json::{Dialect, Patterns, RawSchema, Subschema, Value};
+use crate::schema::json::{RawSchema, Subschema, Value};
 
 /// Returns an advice's code and the location in the data that it covers, to avoid reporting that location twice.
 pub(crate) fn covered(advice: &Advice) -> (Code, String) {
@@ -36,30 +37,14 @@ pub(crate) fn place_in_data(path: &str) -> String {
     place
 }
 
-/// A cache key: the addresses of two subschemas, and whether drafts are considered.
-pub(crate) type Ids<'v> = (*const Value<'v>, *const Value<'v>, bool);
-
 /// The work limit, in subschemas visited or compared.
 pub(super) const MAX_STEPS: usize = 100_000;
 
 /// Building a path costs one step of the work limit per this many bytes.
 pub(super) const BYTES_OF_STEP: usize = 1_024;
 
-/// How many levels of nested allOf, anyOf and oneOf are searched for types.
-pub(super) const MAX_COMBINED: usize = 3;
-
 /// How messages name a sibling keyword of `$ref`. Such keywords apply only from draft 2019-09 on.
 pub(super) const BESIDE_REFERENCE: &str = "a keyword beside $ref";
-
-/// The longest `$ref` chain that is followed.
-pub(super) const MAX_CHAIN: usize = 64;
-
-/// One of the two schemas.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Side {
-    New,
-    Old,
-}
 
 /// Corresponding subschemas of the new and the old schema.
 #[derive(Clone, Copy)]
@@ -93,16 +78,11 @@ pub(super) struct Adviser<'a, 'v> {
     pub(super) change: &'a Change<'a>,
     /// The display name of the old schema, such as `version 3`.
     pub(super) version: String,
-    pub(super) new: RawSchema<'v>,
-    pub(super) old: RawSchema<'v>,
+    pub(super) schemas: Schemas<'v>,
     pub(super) seen: HashSet<(*const Value<'v>, *const Value<'v>, bool)>,
     /// The arena of path nodes.
     pub(super) places: Vec<PathNode<'v>>,
     pub(super) collected: Collector<Advice>,
-    pub(super) steps_left: usize,
-    /// Cached results of equivalence checks.
-    pub(super) known_same: HashMap<Ids<'v>, bool>,
-    pub(super) patterns: Patterns<'v>,
     /// The data paths that already have advice, with its code.
     pub(super) covered: Vec<(Code, String)>,
     /// The data paths where the registry already reports a type change.
@@ -122,53 +102,16 @@ impl<'a, 'v> Adviser<'a, 'v> {
         Adviser {
             change,
             version: change.old_name.to_owned(),
-            new,
-            old,
+            schemas: Schemas::new(new, old, MAX_STEPS),
             seen: HashSet::new(),
             places: vec![PathNode { place: 0, segment: Segment::Key("#"), length: 0 }],
             collected: Collector::new(),
-            steps_left: MAX_STEPS,
-            known_same: HashMap::new(),
-            patterns: Patterns::default(),
             covered: Vec::new(),
             rejected: HashSet::new(),
             is_draft_reported: false,
             is_accepted: false,
             proven: Breaks::NOBODY,
             breaks: Breaks::NOBODY,
-        }
-    }
-
-    /// Follows a chain of `$ref`s, and stops at one whose sibling keywords also apply.
-    pub(super) fn followed(&mut self, side: Side, part: Subschema<'v>) -> Subschema<'v> {
-        let mut part = part;
-        for _ in 0..MAX_CHAIN {
-            let counts_alone = part.dialect() != Dialect::Later
-                || part
-                    .value
-                    .as_object()
-                    .is_some_and(|object| !object.iter().any(|(name, _)| vocabulary::constrains(name)));
-            if !counts_alone {
-                break;
-            }
-            match self.written(side).behind(part) {
-                Some(target) => part = target,
-                None => break,
-            }
-        }
-        part
-    }
-
-    /// Returns the target of a `$ref` in draft 2019-09 or later, where it applies together with its sibling keywords.
-    pub(super) fn beside(&mut self, side: Side, part: Subschema<'v>) -> Option<(Side, Subschema<'v>)> {
-        let counts = part.dialect() == Dialect::Later;
-        counts.then(|| self.written(side).behind(part)).flatten().map(|target| (side, target))
-    }
-
-    pub(super) fn written(&mut self, side: Side) -> &mut RawSchema<'v> {
-        match side {
-            Side::New => &mut self.new,
-            Side::Old => &mut self.old,
         }
     }
 

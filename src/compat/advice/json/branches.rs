@@ -1,11 +1,12 @@
 //! Pairs the branches of allOf, anyOf and oneOf, and detects `Code::BranchesOverlap`.
 
 use super::access::{list, members};
-use super::adviser::{Adviser, MAX_COMBINED, Pair, Segment, Side};
+use super::adviser::{Adviser, Pair, Segment};
 use super::declared::{Rest, declares};
-use super::equivalence::is_anything;
-use super::types::{families, types};
+use super::schemas::{MAX_COMBINED, Side};
+use super::types::{families, limits, types};
 use super::vocabulary;
+use super::vocabulary::is_anything;
 use crate::compat::advice::code::Code;
 use crate::compat::model::direction::Direction;
 use crate::compat::model::json_path::COMBINATIONS;
@@ -13,15 +14,6 @@ use crate::schema::json::{Object, Subschema, Value};
 
 /// Above this many branch pairs, branches are paired by position.
 const MAX_TRIED: usize = 40_000;
-
-/// Whether a keyword restricts values. `uniqueItems: false` and `minLength: 0` limit nothing.
-pub(super) fn limits(keyword: &str, value: &Value<'_>) -> bool {
-    match (keyword, value) {
-        ("uniqueItems", Value::Bool(value)) => *value,
-        ("minProperties" | "minItems" | "minLength", Value::Number(number)) => *number != "0",
-        _ => true,
-    }
-}
 
 /// Whether `one` constrains a property that `other` does not declare.
 fn asks_for_more_properties(one: &Object<'_>, other: &Object<'_>) -> bool {
@@ -70,18 +62,14 @@ impl<'v> Adviser<'_, 'v> {
                 if of.has(keyword) { Some(keyword) } else { other }
             };
             if let (true, Some(old_keyword)) = (new.has(keyword), same_or_other(old, new)) {
-                let new_branches = self.parts(Side::New, pair.new, list(new, keyword));
-                let old_branches = self.parts(Side::Old, pair.old, list(old, old_keyword));
+                let new_branches = self.schemas.parts(Side::New, pair.new, list(new, keyword));
+                let old_branches = self.schemas.parts(Side::Old, pair.old, list(old, old_keyword));
                 self.branches(pair, old_keyword, &new_branches, &old_branches, next);
             }
         }
         self.only_one_is_combined(pair, new, old, next);
         self.overlaps(pair, (Side::New, new), (Side::Old, old));
         self.overlaps(pair, (Side::Old, old), (Side::New, new));
-    }
-
-    pub(super) fn parts(&mut self, side: Side, of: Subschema<'v>, values: &'v [Value<'v>]) -> Vec<Subschema<'v>> {
-        values.iter().map(|value| self.written(side).child(of, value)).collect()
     }
 
     fn branches(
@@ -118,12 +106,12 @@ impl<'v> Adviser<'_, 'v> {
         let combination = |of: &'v Object<'v>| COMBINATIONS.into_iter().find(|keyword| of.has(keyword));
         match (combination(new), combination(old)) {
             (Some(keyword), None) => {
-                let branches = self.parts(Side::New, pair.new, list(new, keyword));
+                let branches = self.schemas.parts(Side::New, pair.new, list(new, keyword));
                 let like = self.like((Side::New, &branches), (Side::Old, pair.old));
                 next.extend(like.into_iter().map(|new| Pair { new, is_branch: true, ..*pair }));
             }
             (None, Some(keyword)) => {
-                let branches = self.parts(Side::Old, pair.old, list(old, keyword));
+                let branches = self.schemas.parts(Side::Old, pair.old, list(old, keyword));
                 let like = self.like((Side::Old, &branches), (Side::New, pair.new));
                 next.extend(like.into_iter().map(|old| Pair { old, is_branch: true, ..*pair }));
             }
@@ -138,7 +126,7 @@ impl<'v> Adviser<'_, 'v> {
         if let [only] = branches {
             return vec![*only];
         }
-        let value = self.followed(other.0, other.1).value;
+        let value = self.schemas.followed(other.0, other.1).value;
         let Some(object) = value.as_object().filter(|_| !is_anything(value)) else {
             // The plain subschema accepts anything, so the registry notices any stricter branch except a nested allOf,
             // anyOf or oneOf.
@@ -148,10 +136,10 @@ impl<'v> Adviser<'_, 'v> {
         let (of_types, rest) = (types(object), Rest::of(object));
         let (mut like, mut subsumption) = (Vec::new(), Vec::new());
         for branch in branches {
-            if self.spent(1) {
+            if self.schemas.spent(1) {
                 break;
             }
-            let Some(it) = self.followed(side, *branch).value.as_object() else { continue };
+            let Some(it) = self.schemas.followed(side, *branch).value.as_object() else { continue };
             let may_hold_them = lists_values && types(it) & of_types != 0;
             if !(may_hold_them || self.is_like((side, *branch), other)) {
                 continue;
@@ -180,7 +168,7 @@ impl<'v> Adviser<'_, 'v> {
     }
 
     fn is_combined(&mut self, (side, part): (Side, Subschema<'v>)) -> bool {
-        let object = self.followed(side, part).value.as_object();
+        let object = self.schemas.followed(side, part).value.as_object();
         object.is_some_and(|object| COMBINATIONS.into_iter().any(|keyword| object.has(keyword)))
     }
 
@@ -208,7 +196,7 @@ impl<'v> Adviser<'_, 'v> {
                     let one = (side, *branch);
                     let is_it = !taken[other]
                         && match only_same {
-                            true => self.same_in(one, (other_side, others[other])),
+                            true => self.schemas.same_in(one, (other_side, others[other])),
                             false => self.is_like(one, (other_side, others[other])),
                         };
                     if is_it {
@@ -240,7 +228,7 @@ impl<'v> Adviser<'_, 'v> {
         if !says_nothing && !families.iter().any(|family| others.contains(family)) {
             return false;
         }
-        let (one, other) = (self.followed(one.0, one.1), self.followed(other.0, other.1));
+        let (one, other) = (self.schemas.followed(one.0, one.1), self.schemas.followed(other.0, other.1));
         let listed = |part: Subschema<'v>| part.value.as_object().and_then(|object| members(object, "properties"));
         match (listed(one), listed(other)) {
             (Some(one), Some(other)) if one.len() > 0 && other.len() > 0 => one.iter().any(|(name, _)| other.has(name)),
@@ -250,14 +238,14 @@ impl<'v> Adviser<'_, 'v> {
 
     /// The types that a subschema or its branches require or constrain.
     pub(super) fn families_of(&mut self, (side, part): (Side, Subschema<'v>), depth: usize) -> Vec<&'v str> {
-        let part = self.followed(side, part);
+        let part = self.schemas.followed(side, part);
         let Some(object) = part.value.as_object() else { return Vec::new() };
         let mut found = families(object);
-        if depth == MAX_COMBINED || self.spent(1) {
+        if depth == MAX_COMBINED || self.schemas.spent(1) {
             return found;
         }
         for keyword in COMBINATIONS {
-            for branch in self.parts(side, part, list(object, keyword)) {
+            for branch in self.schemas.parts(side, part, list(object, keyword)) {
                 found.extend(self.families_of((side, branch), depth + 1));
             }
         }
@@ -281,9 +269,9 @@ impl<'v> Adviser<'_, 'v> {
             Side::New => (pair.new, pair.old),
             Side::Old => (pair.old, pair.new),
         };
-        let branches = self.parts(side, of, list(reader, "oneOf"));
+        let branches = self.schemas.parts(side, of, list(reader, "oneOf"));
         let others = match writer.has("oneOf") {
-            true => self.parts(other_side, other_of, list(writer, "oneOf")),
+            true => self.schemas.parts(other_side, other_of, list(writer, "oneOf")),
             false => vec![other_of],
         };
         let counterparts = self.counterparts((side, &branches), (other_side, &others));
@@ -338,12 +326,12 @@ impl<'v> Adviser<'_, 'v> {
                 Some(Counterpart { is_same: true, .. }) => false,
                 Some(Counterpart { at, .. }) => self.may_accept_more((side, *candidate), (other_side, others[at])),
             };
-            if !grew || self.steps_left == 0 {
+            if !grew || self.schemas.steps_left == 0 {
                 continue;
             }
             let was_there = |at: &usize| *at != other && (is_any_left || counterparts[*at].is_some());
             for at in (0..branches.len()).filter(was_there) {
-                if !self.are_disjoint(side, branches[at], *candidate) {
+                if !self.schemas.are_disjoint(side, branches[at], *candidate) {
                     return Some((at, other));
                 }
             }

@@ -1,7 +1,7 @@
 //! The declared properties of an object, and its rule for undeclared ones.
 
 use super::access::members;
-use super::equivalence::is_anything;
+use super::vocabulary::is_anything;
 use crate::schema::json::{Object, Value};
 
 /// Whether an object lists a property.

@@ -2,10 +2,12 @@
 
 use std::collections::{HashSet, VecDeque};
 
-use super::adviser::{Adviser, Ids, Side};
+use super::access::key;
 use super::drafts;
+use super::schemas::{Ids, Schemas, Side};
+use super::vocabulary::is_anything;
 use super::vocabulary::{Holds, constrains, keyword};
-use crate::schema::json::{Dialect, Number, Object, Subschema, Value, canonical};
+use crate::schema::json::{Dialect, Object, Subschema, Value};
 
 /// The options of an equivalence check.
 #[derive(Clone, Copy)]
@@ -24,7 +26,7 @@ impl Sides {
 
 type Pairs<'v> = VecDeque<(Subschema<'v>, Subschema<'v>)>;
 
-impl<'v> Adviser<'_, 'v> {
+impl<'v> Schemas<'v> {
     /// Whether a new and an old subschema are equivalent, ignoring their drafts.
     pub(super) fn say_the_same(&mut self, new: Subschema<'v>, old: Subschema<'v>) -> bool {
         self.are_same(Sides { one: Side::New, other: Side::Old, by_draft: false }, new, old)
@@ -92,8 +94,8 @@ impl<'v> Adviser<'_, 'v> {
             }
         }
         // Plain `$ref`s were already followed. One remains only beside other keywords, from draft 2019-09 on.
-        let behind = |adviser: &mut Self, side, part: Subschema<'v>| {
-            if part.dialect() == Dialect::Later { adviser.written(side).behind(part) } else { None }
+        let behind = |schemas: &mut Self, side, part: Subschema<'v>| {
+            if part.dialect() == Dialect::Later { schemas.written(side).behind(part) } else { None }
         };
         match (behind(self, sides.one, one), behind(self, sides.other, other)) {
             (Some(one), Some(other)) => next.push_back((one, other)),
@@ -150,20 +152,6 @@ impl<'v> Adviser<'_, 'v> {
         }
         true
     }
-}
-
-/// Whether a schema accepts every value: `true` or `{}`.
-pub(super) fn is_anything(value: &Value<'_>) -> bool {
-    match value {
-        Value::Bool(is) => *is,
-        Value::Object(object) => !object.iter().any(|(name, _)| constrains(name) || name == "$ref"),
-        _ => false,
-    }
-}
-
-/// Returns a comparison key: a string that is the same for equal JSON values.
-pub(super) fn key(value: &Value<'_>) -> Box<str> {
-    canonical(value, Number::plain)
 }
 
 /// Returns the sorted, distinct comparison keys of a list's items, or the key of a single value.

@@ -1,11 +1,13 @@
 //! `Code::IgnoredKeyword`: one function per keyword that the registry ignores.
 
+use super::access::key;
 use super::access::list;
-use super::adviser::{Adviser, BESIDE_REFERENCE, MAX_COMBINED, Pair, Side};
+use super::adviser::{Adviser, BESIDE_REFERENCE, Pair};
 use super::drafts;
-use super::equivalence::{is_anything, key};
-use super::types::{describe_types, families_in, family, type_of, types_in};
+use super::schemas::Side;
+use super::types::{describe_types, families_in, family, type_of};
 use super::vocabulary::constrains;
+use super::vocabulary::is_anything;
 use crate::compat::advice::breaks::Breaks;
 use crate::compat::explain::json::types::ALL;
 use crate::compat::model::direction::Direction;
@@ -128,8 +130,8 @@ impl<'v> Adviser<'_, 'v> {
         if has_most {
             return Breaks::BOTH;
         }
-        let new = (Side::New, self.written(Side::New).child(pair.new, new));
-        let old = (Side::Old, self.written(Side::Old).child(pair.old, old));
+        let new = (Side::New, self.schemas.written(Side::New).child(pair.new, new));
+        let old = (Side::Old, self.schemas.written(Side::Old).child(pair.old, old));
         Breaks { backward: self.may_accept_more(old, new), forward: self.may_accept_more(new, old) }
     }
 
@@ -174,7 +176,7 @@ impl<'v> Adviser<'_, 'v> {
         if !is_asked && !was_asked {
             return;
         }
-        let (is, was) = (self.allowed_types(is_part, 0), self.allowed_types(was_part, 0));
+        let (is, was) = (self.schemas.allowed_types(is_part, 0), self.schemas.allowed_types(was_part, 0));
         let breaks = match (is_asked && was & !is != 0, was_asked && is & !was != 0) {
             (true, _) => Breaks::ADDED,
             (_, true) => Breaks::REMOVED,
@@ -198,28 +200,6 @@ impl<'v> Adviser<'_, 'v> {
         !untyped.is_empty() && self.families_of(one, 0).iter().any(|family| untyped.contains(family))
     }
 
-    /// The types that a subschema and its branches allow.
-    pub(super) fn allowed_types(&mut self, (side, part): (Side, Subschema<'v>), depth: usize) -> u8 {
-        let part = self.followed(side, part);
-        let Some(object) = part.value.as_object() else { return if is_anything(part.value) { ALL } else { 0 } };
-        let mut allowed_types = types_in(part.dialect(), object);
-        if depth == MAX_COMBINED || self.spent(1) {
-            return allowed_types;
-        }
-        if let Some(target) = self.beside(side, part) {
-            allowed_types &= self.allowed_types(target, depth + 1);
-        }
-        for keyword in COMBINATIONS.into_iter().filter(|keyword| object.has(keyword)) {
-            let branches = self.parts(side, part, list(object, keyword));
-            let rooms = branches.into_iter().map(|branch| self.allowed_types((side, branch), depth + 1));
-            allowed_types &= match keyword {
-                "allOf" => rooms.fold(ALL, |all, allowed_types| all & allowed_types),
-                _ => rooms.fold(0, |any, allowed_types| any | allowed_types),
-            };
-        }
-        allowed_types
-    }
-
     /// Reports changes that the registry ignores because both sides have `connect.type: bytes`.
     fn type_of_bytes(&mut self, pair: &Pair<'v>, new: &'v Object<'v>, old: &'v Object<'v>) {
         let is_bytes = |object: &'v Object<'v>| object.get("connect.type").and_then(Value::as_str) == Some("bytes");
@@ -237,7 +217,7 @@ impl<'v> Adviser<'_, 'v> {
     /// Reports changed keywords beside a `$ref`. Drafts before 2019-09 ignore them.
     pub(super) fn siblings(&mut self, pair: &Pair<'v>) {
         let (Some(new), Some(old)) = (pair.new.value.as_object(), pair.old.value.as_object()) else { return };
-        if pair.new.dialect() == Dialect::Later || !new.has("$ref") || self.new.behind(pair.new).is_none() {
+        if pair.new.dialect() == Dialect::Later || !new.has("$ref") || self.schemas.new.behind(pair.new).is_none() {
             return;
         }
         let is_new = |keyword: &str, value: &Value<'_>| {
@@ -264,8 +244,8 @@ impl<'v> Adviser<'_, 'v> {
 
     /// Whether a keyword's subschemas are equivalent. Draft differences are reported separately.
     pub(super) fn same_children(&mut self, pair: &Pair<'v>, new: &'v Value<'v>, old: &'v Value<'v>) -> bool {
-        let new = self.written(Side::New).child(pair.new, new);
-        let old = self.written(Side::Old).child(pair.old, old);
-        self.say_the_same(new, old)
+        let new = self.schemas.written(Side::New).child(pair.new, new);
+        let old = self.schemas.written(Side::Old).child(pair.old, old);
+        self.schemas.say_the_same(new, old)
     }
 }

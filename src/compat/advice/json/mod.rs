@@ -17,9 +17,11 @@ mod overlap;
 mod properties;
 pub(crate) mod prover;
 mod renames;
+mod schemas;
 #[cfg(test)]
 pub(super) mod tests;
 mod types;
+mod unproven;
 mod vocabulary;
 
 use std::collections::HashSet;
@@ -34,7 +36,8 @@ use crate::compat::model::levels::directions;
 use crate::compat::model::rule::json::Rule;
 use crate::schema::json::{Object, RawSchema, Schema, Value};
 use access::{in_both, list, members};
-use adviser::{Adviser, MAX_STEPS, Pair, Segment, Side, covered, place_in_data};
+use adviser::{Adviser, MAX_STEPS, Pair, Segment, covered, place_in_data};
+use schemas::Side;
 
 pub(super) fn of_change(
     change: &Change<'_>,
@@ -59,7 +62,7 @@ pub(super) fn of_change(
             adviser.proven.add(direction.into());
         }
     }
-    adviser.steps_left = MAX_STEPS;
+    adviser.schemas.steps_left = MAX_STEPS;
     adviser.walk();
     // A rename warning says nothing about the property's values, so it must not suppress advice on them.
     let of_data = adviser.collected.iter().filter(|advice| advice.code != Code::RenameWithoutAlias);
@@ -96,14 +99,14 @@ fn rejected(compared: &Compared) -> HashSet<(Direction, String)> {
 
 impl<'v> Adviser<'_, 'v> {
     fn walk(&mut self) {
-        let (new, old) = (self.new.root(), self.old.root());
+        let (new, old) = (self.schemas.new.root(), self.schemas.old.root());
         let mut next = vec![Pair { new, old, place: 0, is_branch: false, is_negated: false }];
         while let Some(pair) = next.pop() {
-            if self.collected.is_full() || self.steps_left == 0 {
+            if self.collected.is_full() || self.schemas.steps_left == 0 {
                 return;
             }
             if self.seen.insert((pair.new.value, pair.old.value, pair.is_negated)) {
-                self.spent(1);
+                self.schemas.spent(1);
                 self.spent_at(pair.place);
                 let found = next.len();
                 self.visit_pair(pair, &mut next);
@@ -116,7 +119,7 @@ impl<'v> Adviser<'_, 'v> {
         self.siblings(&pair);
         // Check the keywords beside a `$ref` first. The second call checks its target.
         self.drafts(&pair);
-        let (new, old) = (self.followed(Side::New, pair.new), self.followed(Side::Old, pair.old));
+        let (new, old) = (self.schemas.followed(Side::New, pair.new), self.schemas.followed(Side::Old, pair.old));
         let pair = Pair { new, old, ..pair };
         let (Some(new), Some(old)) = (new.value.as_object(), old.value.as_object()) else { return };
         self.drafts(&pair);
@@ -153,7 +156,7 @@ impl<'v> Adviser<'_, 'v> {
         self.uncompared(pair, new, old, next);
         self.listed_one_by_one(pair, new, old, next);
         // Plain `$ref`s were already followed. One remains only beside other keywords, from draft 2019-09 on.
-        if let (Some(new), Some(old)) = (self.new.behind(pair.new), self.old.behind(pair.old)) {
+        if let (Some(new), Some(old)) = (self.schemas.new.behind(pair.new), self.schemas.old.behind(pair.old)) {
             next.push(Pair { new, old, ..*pair });
         }
     }
@@ -203,7 +206,7 @@ impl<'v> Adviser<'_, 'v> {
 
     fn child(&mut self, of: &Pair<'v>, key: &'v str, new: &'v Value<'v>, old: &'v Value<'v>, next: &mut Vec<Pair<'v>>) {
         let place = self.step(of.place, Segment::Key(key));
-        let (new, old) = (self.new.child(of.new, new), self.old.child(of.old, old));
+        let (new, old) = (self.schemas.new.child(of.new, new), self.schemas.old.child(of.old, old));
         next.push(Pair { new, old, place, is_branch: false, ..*of });
     }
 
@@ -221,7 +224,7 @@ impl<'v> Adviser<'_, 'v> {
         let around = self.step(of.place, Segment::Key(key));
         for (at, (new, old)) in new.iter().zip(old).enumerate() {
             let place = self.step(around, Segment::Index(at));
-            let (new, old) = (self.new.child(of.new, new), self.old.child(of.old, old));
+            let (new, old) = (self.schemas.new.child(of.new, new), self.schemas.old.child(of.old, old));
             next.push(Pair { new, old, place, is_branch: false, ..*of });
         }
     }

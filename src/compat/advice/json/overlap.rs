@@ -2,10 +2,10 @@
 
 use std::collections::HashSet;
 
+use super::access::key;
 use super::access::{list, members};
-use super::adviser::{Adviser, Side};
 use super::declared::Rest;
-use super::equivalence::key;
+use super::schemas::{Schemas, Side};
 use super::types::{listed, types};
 use crate::compat::explain::json::types::{ARRAY, NUMBER, OBJECT, STRING};
 use crate::schema::json::{Dialect, Object, Subschema, Value};
@@ -13,7 +13,7 @@ use crate::schema::json::{Dialect, Object, Subschema, Value};
 /// The depth limit for nested properties.
 const MAX_DEPTH: usize = 6;
 
-impl<'v> Adviser<'_, 'v> {
+impl<'v> Schemas<'v> {
     /// Whether no value matches both subschemas of one schema.
     pub(super) fn are_disjoint(&mut self, side: Side, one: Subschema<'v>, other: Subschema<'v>) -> bool {
         self.no_common(side, one, other, 0)

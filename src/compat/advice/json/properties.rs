@@ -5,7 +5,7 @@ use std::collections::HashSet;
 use super::access::{list, members};
 use super::adviser::{Adviser, BYTES_OF_STEP, Pair, Segment};
 use super::declared::{Rest, declares};
-use super::equivalence::is_anything;
+use super::vocabulary::is_anything;
 use crate::compat::advice::breaks::Breaks;
 use crate::compat::model::direction::Direction;
 use crate::schema::json::{Object, Value};
@@ -91,7 +91,7 @@ impl<'v> Adviser<'_, 'v> {
     /// Whether the pattern matches the name of a declared property, and so constrains it too.
     fn lists_one_that_matches(&mut self, object: &'v Object<'v>, pattern: &'v str) -> bool {
         let mut listed = members(object, "properties").into_iter().flat_map(Object::iter);
-        listed.any(|(name, _)| self.is_found(pattern, name) == Some(true))
+        listed.any(|(name, _)| self.schemas.is_found(pattern, name) == Some(true))
     }
 
     fn pattern(&mut self, pair: &Pair<'v>, pattern: &'v str, breaks: Breaks, what: &str) {
@@ -121,7 +121,7 @@ impl<'v> Adviser<'_, 'v> {
             let mut patterns = patterns.iter();
             if declares(writer, name)
                 || is_anything(value)
-                || patterns.any(|(pattern, _)| self.is_found(pattern, name) == Some(true))
+                || patterns.any(|(pattern, _)| self.schemas.is_found(pattern, name) == Some(true))
             {
                 continue;
             }
@@ -150,27 +150,8 @@ impl<'v> Adviser<'_, 'v> {
         }
     }
 
-    /// Whether a pattern matches a name. None if it is unsupported or the budget is spent.
-    pub(super) fn is_found(&mut self, pattern: &'v str, name: &str) -> Option<bool> {
-        if self.spent(1) {
-            return None;
-        }
-        let (found, work) = self.patterns.search(pattern, name);
-        self.spent(work / WORK_OF_STEP);
-        found
-    }
-
     /// Charges the work budget for building a path. Returns true if the budget is spent or no more advice fits.
     pub(super) fn spent_at(&mut self, place: usize) -> bool {
-        self.spent(self.places[place].length / BYTES_OF_STEP) || self.collected.is_full()
-    }
-
-    /// Charges steps to the work budget. Returns true if it is spent.
-    pub(super) fn spent(&mut self, steps: usize) -> bool {
-        self.steps_left = self.steps_left.saturating_sub(steps);
-        self.steps_left == 0
+        self.schemas.spent(self.places[place].length / BYTES_OF_STEP) || self.collected.is_full()
     }
 }
-
-/// This many units of pattern matching count as one step of the work budget.
-const WORK_OF_STEP: usize = 16;

@@ -3,7 +3,8 @@
 use std::collections::HashMap;
 
 use super::access::members;
-use super::adviser::{Adviser, Pair, Segment, Side};
+use super::adviser::{Adviser, Pair, Segment};
+use super::schemas::Side;
 use crate::compat::advice::code::Code;
 use crate::compat::model::direction::Direction;
 use crate::compat::model::names::{describe, likeness};
@@ -22,7 +23,7 @@ impl<'v> Adviser<'_, 'v> {
             return;
         }
         let (added, removed) = (only_in(new, old), only_in(old, new));
-        if added.is_empty() || removed.is_empty() || self.spent(added.len() + removed.len()) {
+        if added.is_empty() || removed.is_empty() || self.schemas.spent(added.len() + removed.len()) {
             return;
         }
         let mut spelled: HashMap<String, Listed<'v>> =
@@ -41,8 +42,8 @@ impl<'v> Adviser<'_, 'v> {
 
     /// Whether the new and the old property have a type in common.
     fn may_be_one(&mut self, pair: &Pair<'v>, (_, is): Listed<'v>, (_, was): Listed<'v>) -> bool {
-        let (is, was) = (self.new.child(pair.new, is), self.old.child(pair.old, was));
-        self.allowed_types((Side::New, is), 0) & self.allowed_types((Side::Old, was), 0) != 0
+        let (is, was) = (self.schemas.new.child(pair.new, is), self.schemas.old.child(pair.old, was));
+        self.schemas.allowed_types((Side::New, is), 0) & self.schemas.allowed_types((Side::Old, was), 0) != 0
     }
 
     fn rename(&mut self, pair: &Pair<'v>, is: &'v str, was: &'v str) {

@@ -1,6 +1,6 @@
 //! The types that a schema requires, allows or constrains.
 
-use super::equivalence::key;
+use super::access::key;
 use super::{drafts, vocabulary};
 use crate::compat::explain::json::types::{
     ALL, ARRAY, BOOLEAN, FRACTION, INTEGER, NULL, NUMBER, OBJECT, STRING, Types, names_of,
@@ -109,4 +109,13 @@ pub(super) fn is_about(keyword: &str, types: u8) -> bool {
 /// Returns the type that a keyword constrains, such as `string` for `maxLength`.
 pub(super) fn type_of(keyword: &str) -> Option<&'static str> {
     vocabulary::keyword(keyword)?.of
+}
+
+/// Whether a keyword restricts values. `uniqueItems: false` and `minLength: 0` limit nothing.
+pub(super) fn limits(keyword: &str, value: &Value<'_>) -> bool {
+    match (keyword, value) {
+        ("uniqueItems", Value::Bool(value)) => *value,
+        ("minProperties" | "minItems" | "minLength", Value::Number(number)) => *number != "0",
+        _ => true,
+    }
 }

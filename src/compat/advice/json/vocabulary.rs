@@ -1,5 +1,6 @@
 //! The table of validation keywords.
 
+use crate::schema::json;
 use crate::schema::json::Dialect::{self, Four, Later, Seven, Six};
 use Holds::{Named, Schemas, Set, Value};
 
@@ -63,4 +64,13 @@ pub(super) fn keyword(name: &str) -> Option<Keyword> {
 
 pub(super) fn constrains(name: &str) -> bool {
     keyword(name).is_some()
+}
+
+/// Whether a schema accepts every value: `true` or `{}`.
+pub(super) fn is_anything(value: &json::Value<'_>) -> bool {
+    match value {
+        json::Value::Bool(is) => *is,
+        json::Value::Object(object) => !object.iter().any(|(name, _)| constrains(name) || name == "$ref"),
+        _ => false,
+    }
 }

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::Adviser;
-use super::fields::normalize_name;
+use super::names::normalize_name;
 use super::numbers::{NumberTable, ParentType};
 use crate::compat::advice::breaks::Breaks;
 use crate::compat::advice::code::Code;

@@ -2,7 +2,7 @@
 
 use std::collections::{HashMap, HashSet};
 
-use super::fields::json_name;
+use super::names::json_name;
 use super::scope::Scope;
 use super::{Slot, slots};
 use crate::compat::advice::code::Code;

@@ -5,11 +5,12 @@
 
 mod defaults;
 mod enums;
-pub(crate) mod fields;
+mod fields;
 mod lint;
 #[cfg(test)]
 mod lint_tests;
 mod moved_types;
+pub(crate) mod names;
 mod numbers;
 mod scope;
 #[cfg(test)]

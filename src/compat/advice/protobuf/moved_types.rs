@@ -6,7 +6,7 @@
 use std::collections::{HashMap, HashSet};
 
 use super::Adviser;
-use super::fields::normalize_name;
+use super::names::normalize_name;
 use crate::compat::advice::breaks::Breaks;
 use crate::compat::advice::code::Code;
 use crate::schema::protobuf::{Body, Definition, Field, FieldType, Message, Schema, Target};

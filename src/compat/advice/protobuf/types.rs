@@ -1,4 +1,4 @@
-//! Determines the values that are lost or altered between wire-compatible types (`Code::ValuesMayNotFit`).
+//! Determines the values that are lost or altered between wire-compatible types.
 
 use std::collections::HashMap;
 

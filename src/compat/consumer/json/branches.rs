@@ -31,7 +31,7 @@ impl<'v> Selector<'v> {
     /// any branch applies, and the problems found.
     pub(super) fn select(
         &mut self,
-        prover: &mut ClosedProver<'_, '_, 'v>,
+        prover: &mut ClosedProver<'_, 'v>,
         reader: &Shape<'v>,
         writer: &Shape<'v>,
     ) -> (Option<Shape<'v>>, Vec<Cause>) {
@@ -59,7 +59,7 @@ impl<'v> Selector<'v> {
         (Some(reader), causes)
     }
 
-    fn branches(&mut self, prover: &mut ClosedProver<'_, '_, 'v>, union: Union<'v>) -> Rc<[Branch<'v>]> {
+    fn branches(&mut self, prover: &mut ClosedProver<'_, 'v>, union: Union<'v>) -> Rc<[Branch<'v>]> {
         let branches = self.unions.entry(union.id()).or_insert_with(|| {
             let shapes: Vec<Shape<'v>> = prover.branches(union).into_iter().flatten().collect();
             let has_objects = shapes.iter().filter(|shape| shape.types & OBJECT != 0).count() > 1;
@@ -72,7 +72,7 @@ impl<'v> Selector<'v> {
 
 /// Chooses among the branches that have the writer's type: those that accept it, or else the closest.
 fn choose<'b, 'v>(
-    prover: &mut ClosedProver<'_, '_, 'v>,
+    prover: &mut ClosedProver<'_, 'v>,
     union: Union<'v>,
     options: &[&'b Branch<'v>],
     (reader, writer): (&Shape<'v>, &Shape<'v>),
@@ -157,7 +157,7 @@ fn conflicts<'t, 'v>(one: &'t Tags<'v>, other: &'t Tags<'v>) -> impl Iterator<It
 /// Returns the reader branch that shares the most properties with the writer. If it rejects a value, the other branches
 /// usually do too.
 fn closest<'b, 'v>(
-    prover: &mut ClosedProver<'_, '_, 'v>,
+    prover: &mut ClosedProver<'_, 'v>,
     options: &[&'b Branch<'v>],
     writer: &Shape<'v>,
 ) -> Option<&'b Branch<'v>> {
@@ -179,7 +179,7 @@ fn closest<'b, 'v>(
 /// Describes a case of the writer by its discriminator, such as `an object with "kind": "refund"`, or else by its
 /// values or type.
 fn describe_case<'v>(
-    prover: &mut ClosedProver<'_, '_, 'v>,
+    prover: &mut ClosedProver<'_, 'v>,
     writer: &Shape<'v>,
     tags: &Tags<'v>,
     options: &[&Branch<'v>],
@@ -195,7 +195,7 @@ fn describe_case<'v>(
 
 /// Labels that identify the writer's cases across versions. Objects are known by their constants, or else by their
 /// properties.
-pub(super) fn labels<'v>(prover: &mut ClosedProver<'_, '_, 'v>, cases: &[Shape<'v>]) -> Vec<String> {
+pub(super) fn labels<'v>(prover: &mut ClosedProver<'_, 'v>, cases: &[Shape<'v>]) -> Vec<String> {
     let has_objects = cases.iter().filter(|case| case.types == OBJECT).count() > 1;
     let constants = |case: &Shape<'v>| {
         if !has_objects || case.types != OBJECT {

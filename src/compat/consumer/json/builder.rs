@@ -11,8 +11,8 @@ use crate::compat::consumer::graph::{Graph, NodeId, Part, Step};
 use crate::compat::explain::json::types::{ARRAY, FRACTION, INTEGER, OBJECT};
 use crate::schema::json::Value;
 
-pub(super) struct Builder<'p, 'a, 'v> {
-    pub prover: ClosedProver<'p, 'a, 'v>,
+pub(super) struct Builder<'p, 'v> {
+    pub prover: ClosedProver<'p, 'v>,
     pub graph: Graph,
     /// Whether to also follow properties that the reader does not constrain, in order to list all of the writer's
     /// fields.
@@ -22,7 +22,7 @@ pub(super) struct Builder<'p, 'a, 'v> {
     pending: VecDeque<(NodeId, Option<Shape<'v>>, Vec<Shape<'v>>)>,
 }
 
-pub(super) fn build(mut prover: ClosedProver<'_, '_, '_>, is_outline: bool) -> Graph {
+pub(super) fn build(mut prover: ClosedProver<'_, '_>, is_outline: bool) -> Graph {
     let (reader, writer) = prover.roots();
     let reader = if is_outline { prover.anything() } else { reader };
     let (graph, selector, nodes, pending) = (Graph::default(), Selector::default(), HashMap::new(), VecDeque::new());
@@ -41,7 +41,7 @@ pub(super) fn build(mut prover: ClosedProver<'_, '_, '_>, is_outline: bool) -> G
     builder.graph
 }
 
-impl<'v> Builder<'_, '_, 'v> {
+impl<'v> Builder<'_, 'v> {
     pub(super) fn is_over(&mut self) -> bool {
         self.prover.spend(1) || self.graph.is_full()
     }

@@ -41,17 +41,13 @@ const NARROWER_FORMATS: [(&str, &str); 7] = [
     ("hostname", "idn-hostname"),
 ];
 
-pub(super) fn violations<'v>(
-    prover: &mut ClosedProver<'_, '_, 'v>,
-    reader: &Shape<'v>,
-    writer: &Shape<'v>,
-) -> Vec<Cause> {
+pub(super) fn violations<'v>(prover: &mut ClosedProver<'_, 'v>, reader: &Shape<'v>, writer: &Shape<'v>) -> Vec<Cause> {
     let failed = prover.unproven(reader, writer, |keyword| !FOLLOWED.contains(&keyword));
     failed.into_iter().filter_map(|(keyword, value)| classify(prover, (keyword, value), reader, writer)).collect()
 }
 
 fn classify<'v>(
-    prover: &mut ClosedProver<'_, '_, 'v>,
+    prover: &mut ClosedProver<'_, 'v>,
     (keyword, value): (&str, &'v Value<'v>),
     reader: &Shape<'v>,
     writer: &Shape<'v>,
@@ -104,7 +100,7 @@ fn classify<'v>(
 
 /// A warning about a keyword that is neither proven nor violated.
 pub(super) fn unproven<'v>(
-    prover: &mut ClosedProver<'_, '_, 'v>,
+    prover: &mut ClosedProver<'_, 'v>,
     keyword: &str,
     value: Option<String>,
     writer: &Shape<'v>,

@@ -9,7 +9,7 @@ use crate::compat::advice::json::prover::closed::Shape;
 use crate::compat::consumer::cause::{Cause, Need};
 use crate::compat::consumer::graph::{NodeId, Part, Source, Step};
 
-pub(super) fn compare<'v>(builder: &mut Builder<'_, '_, 'v>, node: NodeId, reader: &Shape<'v>, writer: &Shape<'v>) {
+pub(super) fn compare<'v>(builder: &mut Builder<'_, 'v>, node: NodeId, reader: &Shape<'v>, writer: &Shape<'v>) {
     let is_forbidden = properties(builder, node, reader, writer);
     let is_followed = entries(builder, node, reader, writer);
     let is_asked = |keyword: &str| match keyword {
@@ -25,7 +25,7 @@ pub(super) fn compare<'v>(builder: &mut Builder<'_, '_, 'v>, node: NodeId, reade
 }
 
 /// Adds an edge for each property of the reader or writer. Returns whether the reader forbids one of them.
-fn properties<'v>(builder: &mut Builder<'_, '_, 'v>, node: NodeId, reader: &Shape<'v>, writer: &Shape<'v>) -> bool {
+fn properties<'v>(builder: &mut Builder<'_, 'v>, node: NodeId, reader: &Shape<'v>, writer: &Shape<'v>) -> bool {
     let conditionals = builder.prover.conditionals(writer);
     let declaring: Vec<(&Shape<'v>, HashSet<&str>)> =
         conditionals.iter().map(|shape| (shape, shape.named("properties").collect())).collect();
@@ -82,13 +82,13 @@ fn names<'v>(shape: &Shape<'v>) -> impl Iterator<Item = &'v str> {
 }
 
 /// Whether a map of the writer can have this key.
-fn is_key<'v>(builder: &mut Builder<'_, '_, 'v>, writer: &Shape<'v>, name: &str) -> bool {
+fn is_key<'v>(builder: &mut Builder<'_, 'v>, writer: &Shape<'v>, name: &str) -> bool {
     writer.is_map()
         || writer.named("patternProperties").any(|pattern| builder.prover.matches(pattern, name) == Some(true))
 }
 
 /// Follows the writer's maps. Returns false if it is unclear which of the reader's schemas apply to their keys.
-fn entries<'v>(builder: &mut Builder<'_, '_, 'v>, node: NodeId, reader: &Shape<'v>, writer: &Shape<'v>) -> bool {
+fn entries<'v>(builder: &mut Builder<'_, 'v>, node: NodeId, reader: &Shape<'v>, writer: &Shape<'v>) -> bool {
     let has_rest = writer.is_map() || writer.is_free_form();
     let patterns: HashSet<&str> = writer.named("patternProperties").collect();
     if patterns.is_empty() && !has_rest {

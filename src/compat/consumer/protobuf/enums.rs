@@ -2,7 +2,7 @@
 
 use std::collections::HashMap;
 
-use crate::compat::advice::protobuf::fields::normalize_name;
+use crate::compat::advice::protobuf::names::normalize_name;
 use crate::compat::advice::protobuf::types::ResolvedType;
 use crate::compat::consumer::cause::Cause;
 use crate::compat::consumer::text::quoted;

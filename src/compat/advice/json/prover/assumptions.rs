@@ -5,8 +5,8 @@ use std::collections::HashSet;
 use super::{Prover, SideSchema};
 use crate::compat::advice::json::access::{list, members};
 use crate::compat::advice::json::drafts;
-use crate::compat::advice::json::equivalence::is_anything;
 use crate::compat::advice::json::types::{listed, type_of_value};
+use crate::compat::advice::json::vocabulary::is_anything;
 use crate::compat::explain::json::types::ALL;
 use crate::schema::json::{Dialect, Object, Subschema, Value};
 
@@ -96,7 +96,7 @@ impl<'v> Assumptions<'v> {
     }
 }
 
-impl<'v> Prover<'_, '_, 'v> {
+impl<'v> Prover<'_, 'v> {
     /// Assumes these subschemas. None if they contradict each other.
     pub(crate) fn known(&mut self, fitting: Vec<SideSchema<'v>>) -> Option<Assumptions<'v>> {
         self.with(
@@ -111,7 +111,7 @@ impl<'v> Prover<'_, '_, 'v> {
         for (side, part) in fitting {
             let mut next = vec![part];
             while let Some(part) = next.pop() {
-                let part = self.adviser.followed(side, part);
+                let part = self.schemas.followed(side, part);
                 let object = match part.value {
                     Value::Bool(false) => return None,
                     Value::Object(object) => object,
@@ -121,14 +121,14 @@ impl<'v> Prover<'_, '_, 'v> {
                 if is_known {
                     continue;
                 }
-                if known.parts.len() == MAX_PARTS || self.adviser.spent(1) {
+                if known.parts.len() == MAX_PARTS || self.schemas.spent(1) {
                     known.is_whole = false;
                     continue;
                 }
-                known.types &= self.adviser.allowed_types((side, part), 0);
+                known.types &= self.schemas.allowed_types((side, part), 0);
                 known.parts.push((side, part));
-                next.extend(self.adviser.beside(side, part).map(|(_, target)| target));
-                next.extend(self.adviser.parts(side, part, list(object, "allOf")));
+                next.extend(self.schemas.beside(side, part).map(|(_, target)| target));
+                next.extend(self.schemas.parts(side, part, list(object, "allOf")));
             }
         }
         if self.is_closed(&known) {
@@ -151,7 +151,7 @@ impl<'v> Prover<'_, '_, 'v> {
                 if branches.is_empty() || known.split.contains(&id) {
                     continue;
                 }
-                let branches = self.adviser.parts(side, part, branches);
+                let branches = self.schemas.parts(side, part, branches);
                 let mut cases = Vec::new();
                 for (at, branch) in branches.iter().enumerate() {
                     let mut case = known.clone();
@@ -185,7 +185,7 @@ impl<'v> Prover<'_, '_, 'v> {
             values.extend(members(object, "properties").and_then(|listed| listed.get(name)));
             let mut is_whole = true;
             for (pattern, value) in members(object, "patternProperties").into_iter().flat_map(Object::iter) {
-                match self.adviser.is_found(pattern, name) {
+                match self.schemas.is_found(pattern, name) {
                     Some(true) => values.push(value),
                     Some(false) => {}
                     None => is_whole = false,
@@ -195,7 +195,7 @@ impl<'v> Prover<'_, '_, 'v> {
             if values.is_empty() && is_whole {
                 values.extend(object.get("additionalProperties"));
             }
-            fitting.extend(values.into_iter().map(|value| (*side, self.adviser.written(*side).child(*part, value))));
+            fitting.extend(values.into_iter().map(|value| (*side, self.schemas.written(*side).child(*part, value))));
         }
         if !is_spoken_of {
             fitting.extend(self.unevaluated(known, "unevaluatedProperties"));
@@ -251,7 +251,7 @@ impl<'v> Prover<'_, '_, 'v> {
     ) -> Vec<SideSchema<'v>> {
         let get = |part: &Subschema<'v>| get(part.dialect(), part.value.as_object()?);
         let parts = known.parts.iter().filter_map(|(side, part)| Some((*side, *part, get(part)?)));
-        parts.map(|(side, part, value)| (side, self.adviser.written(side).child(part, value))).collect()
+        parts.map(|(side, part, value)| (side, self.schemas.written(side).child(part, value))).collect()
     }
 
     /// The assumptions for every item of an array that is not a tuple.

@@ -6,18 +6,15 @@
 use std::collections::HashSet;
 
 use super::assumptions::Assumptions;
-use super::{Prover, SideSchema, demands_of};
-use crate::api::Level;
+use super::{Proof, Prover, SideSchema, demands_of};
+use crate::compat::advice::json::access::key;
 use crate::compat::advice::json::access::{list, members};
-use crate::compat::advice::json::adviser::{Adviser, Side};
-use crate::compat::advice::json::equivalence::{is_anything, key};
+use crate::compat::advice::json::schemas::{Schemas, Side};
 use crate::compat::advice::json::types::{listed, type_of_value, types_in};
 use crate::compat::advice::json::vocabulary::constrains;
-use crate::compat::advice::model::Change;
+use crate::compat::advice::json::vocabulary::is_anything;
 use crate::compat::explain::json::types::{ALL, ARRAY, OBJECT, Types};
 use crate::compat::formats::Parsed;
-use crate::compat::model::direction::Direction;
-use crate::compat::model::profile::{CONFLUENT_8_3, Policy};
 use crate::schema::json::{Object, RawSchema, Value};
 
 /// The work limit, in subschemas visited. It is higher than the limit for advice, because every property is visited.
@@ -28,7 +25,7 @@ const MAX_ENUMERATION_DEPTH: usize = 3;
 /// A set of JSON values, described by subschemas of one schema that the values must all satisfy.
 pub(crate) type Shape<'v> = Assumptions<'v>;
 
-pub(crate) struct ClosedProver<'p, 'a, 'v>(Prover<'p, 'a, 'v>);
+pub(crate) struct ClosedProver<'p, 'v>(Prover<'p, 'v>);
 
 /// An `anyOf` or `oneOf` of a shape.
 #[derive(Clone, Copy)]
@@ -45,25 +42,18 @@ pub(crate) struct Listed {
 }
 
 /// Runs `work` with a prover. None unless both are JSON Schemas.
-pub(crate) fn prove<T>(
-    reader: &Parsed,
-    writer: &Parsed,
-    work: impl FnOnce(ClosedProver<'_, '_, '_>) -> T,
-) -> Option<T> {
+pub(crate) fn prove<T>(reader: &Parsed, writer: &Parsed, work: impl FnOnce(ClosedProver<'_, '_>) -> T) -> Option<T> {
     let (Parsed::Json(new), Parsed::Json(old)) = (reader, writer) else { return None };
     let (new, old) = (new.texts()?, old.texts()?);
-    // The adviser needs a `Change`, but these settings do not affect the proof.
-    let (level, profile, policy) = (Level::Backward, &CONFLUENT_8_3, Policy::Strict);
-    let change = Change { old: writer, new: reader, old_name: "", level, profile, policy, is_key: false };
-    let mut adviser = Adviser::new(&change, RawSchema::open(&new)?, RawSchema::open(&old)?);
-    adviser.steps_left = MAX_STEPS;
-    Some(work(ClosedProver(Prover { is_writer_closed: true, ..Prover::new(&mut adviser, Direction::Backward) })))
+    let mut schemas = Schemas::new(RawSchema::open(&new)?, RawSchema::open(&old)?, MAX_STEPS);
+    let mut proof = Proof { is_writer_closed: true, ..Proof::default() };
+    Some(work(ClosedProver(Prover::new(&mut schemas, &mut proof))))
 }
 
-impl<'v> ClosedProver<'_, '_, 'v> {
+impl<'v> ClosedProver<'_, 'v> {
     /// The reader's and the writer's root. None for a schema that accepts nothing.
     pub(crate) fn roots(&mut self) -> (Option<Shape<'v>>, Option<Shape<'v>>) {
-        let (reader, writer) = (self.0.adviser.new.root(), self.0.adviser.old.root());
+        let (reader, writer) = (self.0.schemas.new.root(), self.0.schemas.old.root());
         (self.0.known(vec![(Side::New, reader)]), self.0.known(vec![(Side::Old, writer)]))
     }
 
@@ -74,7 +64,7 @@ impl<'v> ClosedProver<'_, '_, 'v> {
 
     /// Charges steps to the work limit. Returns true once a limit is reached, after which no answer can be trusted.
     pub(crate) fn spend(&mut self, steps: usize) -> bool {
-        self.0.adviser.spent(steps) || self.0.is_cut
+        self.0.schemas.spent(steps) || self.0.proof.is_cut
     }
 
     /// Splits a shape by its first union, or else by type. None if it is one case.
@@ -92,7 +82,7 @@ impl<'v> ClosedProver<'_, '_, 'v> {
     /// The shape of each branch of a union, without the keywords around it.
     pub(crate) fn branches(&mut self, union: Union<'v>) -> Vec<Option<Shape<'v>>> {
         let (side, part) = union.owner;
-        let parts = self.0.adviser.parts(side, part, union.branches);
+        let parts = self.0.schemas.parts(side, part, union.branches);
         parts.into_iter().map(|part| self.0.known(vec![(side, part)])).collect()
     }
 
@@ -111,7 +101,7 @@ impl<'v> ClosedProver<'_, '_, 'v> {
     /// Whether the reader has exactly the writer's constraints. This is a cheap check, and true for most properties.
     pub(crate) fn is_copy(&mut self, reader: &Shape<'v>, writer: &Shape<'v>) -> bool {
         reader.parts.len() == writer.parts.len()
-            && reader.parts.iter().zip(&writer.parts).all(|(read, written)| self.0.adviser.same_in(*written, *read))
+            && reader.parts.iter().zip(&writer.parts).all(|(read, written)| self.0.schemas.same_in(*written, *read))
     }
 
     /// Returns the reader's keywords that the writer is not proven to satisfy, among those that `is_asked` selects.
@@ -151,13 +141,13 @@ impl<'v> ClosedProver<'_, '_, 'v> {
         let mut parts = Vec::new();
         for &(side, part) in &shape.parts {
             let values = part.value.as_object().into_iter().flat_map(conditionals);
-            parts.extend(values.map(|value| (side, self.0.adviser.written(side).child(part, value))));
+            parts.extend(values.map(|value| (side, self.0.schemas.written(side).child(part, value))));
         }
         parts.into_iter().filter_map(|part| self.0.known(vec![part])).collect()
     }
 
     pub(crate) fn matches(&mut self, pattern: &'v str, text: &str) -> Option<bool> {
-        self.0.adviser.is_found(pattern, text)
+        self.0.schemas.is_found(pattern, text)
     }
 
     /// The values of a shape that has `enum` or `const`. Other keywords may exclude some of them.
@@ -199,8 +189,8 @@ impl<'v> ClosedProver<'_, '_, 'v> {
         for &(side, part) in &shape.parts {
             let properties = part.value.as_object().and_then(|object| members(object, "properties"));
             for (name, value) in properties.into_iter().flat_map(Object::iter) {
-                let child = self.0.adviser.written(side).child(part, value);
-                let child = self.0.adviser.followed(side, child);
+                let child = self.0.schemas.written(side).child(part, value);
+                let child = self.0.schemas.followed(side, child);
                 let Some(object) = child.value.as_object().filter(|_| !self.spend(1)) else { continue };
                 let Some(values) = listed(child.dialect(), object) else { continue };
                 let values = self.keyed(values, types_in(child.dialect(), object));
@@ -219,10 +209,10 @@ impl<'v> ClosedProver<'_, '_, 'v> {
     }
 }
 
-impl<'v> Prover<'_, '_, 'v> {
+impl<'v> Prover<'_, 'v> {
     /// Whether the data has only the properties that its schema declares.
     pub(super) fn is_closed(&self, known: &Assumptions<'v>) -> bool {
-        self.is_writer_closed && known.parts.first().is_some_and(|(side, _)| *side == Side::Old)
+        self.proof.is_writer_closed && known.parts.first().is_some_and(|(side, _)| *side == Side::Old)
     }
 
     /// Whether a closed writer may write a property, or, without a name, any undeclared one.
@@ -232,7 +222,7 @@ impl<'v> Prover<'_, '_, 'v> {
             name.is_some_and(|name| {
                 members(object, "properties").is_some_and(|declared| declared.has(name))
                     || list(object, "required").iter().any(|required| required.as_str() == Some(name))
-                    || patterns.any(|(pattern, _)| self.adviser.is_found(pattern, name) != Some(false))
+                    || patterns.any(|(pattern, _)| self.schemas.is_found(pattern, name) != Some(false))
             })
         };
         let is_conditional = |object| conditionals(object).any(|value| value.as_object().is_some());

@@ -6,15 +6,16 @@ use super::assumptions::{Assumptions, Items};
 use super::range::{is_below, lower, number, upper};
 use super::values::are_all;
 use super::{Constraint, Prover, SideSchema};
+use crate::compat::advice::json::access::key;
 use crate::compat::advice::json::access::{list, members};
-use crate::compat::advice::json::branches::limits;
 use crate::compat::advice::json::drafts;
-use crate::compat::advice::json::equivalence::{is_anything, key};
+use crate::compat::advice::json::types::limits;
 use crate::compat::advice::json::types::{is_about, listed, types_in};
+use crate::compat::advice::json::vocabulary::is_anything;
 use crate::compat::explain::json::types::{FRACTION, STRING};
 use crate::schema::json::{Dialect, Number, Object, Value};
 
-impl<'v> Prover<'_, '_, 'v> {
+impl<'v> Prover<'_, 'v> {
     pub(crate) fn meets(&mut self, known: &Assumptions<'v>, constraint: Constraint<'v>) -> bool {
         let Constraint { part, object, keyword, value, .. } = constraint;
         if !limits(keyword, value) || !is_about(keyword, known.types) {
@@ -77,7 +78,7 @@ impl<'v> Prover<'_, '_, 'v> {
     }
 
     fn child(&mut self, of: Constraint<'v>, value: &'v Value<'v>) -> SideSchema<'v> {
-        (of.side, self.adviser.written(of.side).child(of.part, value))
+        (of.side, self.schemas.written(of.side).child(of.part, value))
     }
 
     pub(crate) fn fits_value(&mut self, known: &Assumptions<'v>, of: Constraint<'v>, value: &'v Value<'v>) -> bool {
@@ -109,7 +110,7 @@ impl<'v> Prover<'_, '_, 'v> {
         if !alike.is_empty() && self.known(alike).is_none_or(|known| self.fits_value(&known, constraint, value)) {
             return true;
         }
-        let is_spoken_of = |prover: &mut Self, name: &str| prover.adviser.is_found(pattern, name) != Some(false);
+        let is_spoken_of = |prover: &mut Self, name: &str| prover.schemas.is_found(pattern, name) != Some(false);
         self.all_properties_fit(known, constraint, value, is_spoken_of, |_| true)
     }
 
@@ -121,7 +122,7 @@ impl<'v> Prover<'_, '_, 'v> {
         let is_spoken_of = |prover: &mut Self, name: &str| {
             let mut patterns = patterns.into_iter().flat_map(Object::iter);
             let is_listed = listed.is_some_and(|listed| listed.has(name));
-            !is_listed && !patterns.any(|(pattern, _)| prover.adviser.is_found(pattern, name) == Some(true))
+            !is_listed && !patterns.any(|(pattern, _)| prover.schemas.is_found(pattern, name) == Some(true))
         };
         let has_not = |pattern: &str| !patterns.is_some_and(|patterns| patterns.has(pattern));
         self.all_properties_fit(known, constraint, constraint.value, is_spoken_of, has_not)
@@ -206,20 +207,20 @@ impl<'v> Prover<'_, '_, 'v> {
 
     /// Whether exactly one branch accepts the data.
     fn fits_only_one(&mut self, known: &Assumptions<'v>, constraint: Constraint<'v>) -> bool {
-        let parts = self.adviser.parts(constraint.side, constraint.part, branches(constraint.value));
+        let parts = self.schemas.parts(constraint.side, constraint.part, branches(constraint.value));
         let side = constraint.side;
         (0..parts.len()).any(|at| {
             self.fits(known, (side, parts[at]))
                 && (0..parts.len()).filter(|other| *other != at).all(|other| {
                     self.is_excluded(known, (side, parts[other]))
-                        || self.adviser.are_disjoint(side, parts[at], parts[other])
+                        || self.schemas.are_disjoint(side, parts[at], parts[other])
                 })
         })
     }
 
     /// Whether the data cannot match a subschema, by type or by an excluded branch.
     fn is_excluded(&mut self, known: &Assumptions<'v>, part: SideSchema<'v>) -> bool {
-        if self.adviser.allowed_types(part, 0) & known.types == 0 {
+        if self.schemas.allowed_types(part, 0) & known.types == 0 {
             return true;
         }
         let mut rejected = self.children(known, |object| object.get("not"));
@@ -250,7 +251,7 @@ impl<'v> Prover<'_, '_, 'v> {
     fn contains_such(&mut self, (side, part): SideSchema<'v>, constraint: Constraint<'v>) -> bool {
         let item = part.value.as_object().and_then(|object| object.get("contains"));
         let Some(item) = item.filter(|_| drafts::has(part.dialect(), "contains")) else { return false };
-        let item = (side, self.adviser.written(side).child(part, item));
+        let item = (side, self.schemas.written(side).child(part, item));
         self.known(vec![item]).is_none_or(|known| self.fits_value(&known, constraint, constraint.value))
     }
 
@@ -259,9 +260,9 @@ impl<'v> Prover<'_, '_, 'v> {
         match (object.get(keyword).filter(|_| drafts::has(part.dialect(), keyword)), constraint.object.get(keyword)) {
             (None, None) => true,
             (Some(one), Some(other)) => {
-                let one = (side, self.adviser.written(side).child(part, one));
+                let one = (side, self.schemas.written(side).child(part, one));
                 let other = self.child(constraint, other);
-                self.adviser.same_in(one, other)
+                self.schemas.same_in(one, other)
             }
             _ => false,
         }

@@ -16,7 +16,7 @@ pub(crate) enum Left<'v> {
     Others,
 }
 
-impl<'v> Prover<'_, '_, 'v> {
+impl<'v> Prover<'_, 'v> {
     /// The first possible property that the reader neither evaluates nor accepts.
     pub(crate) fn left_unevaluated(&mut self, known: &Assumptions<'v>, constraint: Constraint<'v>) -> Option<Left<'v>> {
         let named = |keyword| {
@@ -50,26 +50,26 @@ impl<'v> Prover<'_, '_, 'v> {
         left: Left<'v>,
         is_around: bool,
     ) -> bool {
-        let part = self.adviser.followed(side, part);
+        let part = self.schemas.followed(side, part);
         let Some(object) = part.value.as_object() else { return false };
-        if self.is_over() || self.adviser.spent(1) {
+        if self.is_over() || self.schemas.spent(1) {
             return true;
         }
         let has_rest = object.has("additionalProperties") || !is_around && object.has("unevaluatedProperties");
         if has_rest || self.lists(object, left) {
             return true;
         }
-        self.depth += 1;
-        let mut within: Vec<SideSchema<'v>> = self.adviser.beside(side, part).into_iter().collect();
+        self.proof.depth += 1;
+        let mut within: Vec<SideSchema<'v>> = self.schemas.beside(side, part).into_iter().collect();
         for keyword in ["allOf", "anyOf", "oneOf"] {
-            for branch in self.adviser.parts(side, part, list(object, keyword)) {
+            for branch in self.schemas.parts(side, part, list(object, keyword)) {
                 if keyword == "allOf" || self.fits(known, (side, branch)) {
                     within.push((side, branch));
                 }
             }
         }
         let speaks = within.into_iter().any(|part| self.evaluates(known, part, left, false));
-        self.depth -= 1;
+        self.proof.depth -= 1;
         speaks
     }
 
@@ -78,7 +78,7 @@ impl<'v> Prover<'_, '_, 'v> {
         match left {
             Left::Property(name) => {
                 members(object, "properties").is_some_and(|listed| listed.has(name))
-                    || patterns.any(|(pattern, _)| self.adviser.is_found(pattern, name) == Some(true))
+                    || patterns.any(|(pattern, _)| self.schemas.is_found(pattern, name) == Some(true))
             }
             Left::Matching(pattern) => patterns.any(|(known, _)| known == pattern),
             Left::Others => false,

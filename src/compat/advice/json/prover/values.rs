@@ -5,16 +5,16 @@ use std::collections::HashSet;
 use super::assumptions::Assumptions;
 use super::range::{LARGEST_WHOLE, Limit, is_below, lower, upper};
 use super::{Constraint, Prover};
-use crate::compat::advice::json::equivalence::key;
+use crate::compat::advice::json::access::key;
 use crate::compat::explain::json::types::{BOOLEAN, INTEGER, NULL};
 use crate::schema::json::{Number, Object, Value};
 
-impl<'v> Prover<'_, '_, 'v> {
+impl<'v> Prover<'_, 'v> {
     /// Whether the writer enumerates its values, and each satisfies a constraint.
     pub(crate) fn listed_meet(&mut self, known: &Assumptions<'v>, constraint: Constraint<'v>) -> bool {
         let listed: Vec<&'v [Value<'v>]> = known.listed().collect();
         listed.into_iter().any(|values| {
-            !self.adviser.spent(values.len())
+            !self.schemas.spent(values.len())
                 && values.iter().all(|value| !known.may_be(value) || self.value_meets(value, constraint))
         })
     }
@@ -42,7 +42,7 @@ impl<'v> Prover<'_, '_, 'v> {
                 most.parse::<f64>().is_ok_and(|most| length(text) <= most)
             }
             ("pattern", Value::String(text), Value::String(pattern)) => {
-                self.adviser.is_found(pattern, text) == Some(true)
+                self.schemas.is_found(pattern, text) == Some(true)
             }
             _ => false,
         }

@@ -1,34 +1,88 @@
-//! Reports unproven constraints as advice, unless other advice covers the path.
+//! Reports the constraints that the prover cannot prove, unless other advice covers the path.
+//!
+//! The other advice rules cover known gaps in the registry's check. This one covers the rest, as
+//! `Code::AcceptedThoughUnreadable`. A complete proof suppresses the other rules.
 
-use super::assumptions::Assumptions;
-use super::unevaluated::Left;
-use super::{Constraint, Prover, SideSchema, demands_of, question};
+use std::collections::HashSet;
+
+use super::adviser::{Adviser, MAX_STEPS, Segment, place_in_data};
+use super::prover::assumptions::Assumptions;
+use super::prover::unevaluated::Left;
+use super::prover::{Constraint, Goal, Proof, Prover, SideSchema, demands_of, question};
+use super::schemas::Side;
 use crate::compat::advice::code::Code;
-use crate::compat::advice::json::adviser::{Segment, place_in_data};
 use crate::compat::model::direction::Direction;
 use crate::schema::json::Value;
 
-impl<'v> Prover<'_, '_, 'v> {
+impl<'v> Adviser<'_, 'v> {
+    /// Whether readers accept all data in a direction. None if a limit is reached.
+    pub(super) fn is_proven(&mut self, direction: Direction) -> Option<bool> {
+        self.schemas.steps_left = MAX_STEPS;
+        let (reader, writer) = self.reader_and_writer(direction);
+        let mut proof = Proof::default();
+        let mut prover = Prover::new(&mut self.schemas, &mut proof);
+        let is_proven = prover.accepts_all(reader, writer);
+        (!is_proven || !prover.is_over() && !proof.is_cut).then_some(is_proven)
+    }
+
+    /// Reports the unproven constraints of a direction.
+    pub(super) fn report_unproven(&mut self, direction: Direction) {
+        self.schemas.steps_left = MAX_STEPS;
+        let (reader, writer) = self.reader_and_writer(direction);
+        let mut reporter = Reporter { adviser: self, direction, proof: Proof::default(), reported: HashSet::new() };
+        if let Some(known) = reporter.prover().known(vec![writer]) {
+            reporter.report(&known, reader, 0);
+        }
+    }
+
+    /// True unless the counterpart provably accepts all of this subschema's data.
+    pub(super) fn may_accept_more(&mut self, one: SideSchema<'v>, counterpart: SideSchema<'v>) -> bool {
+        !Prover::new(&mut self.schemas, &mut Proof::default()).accepts_all(counterpart, one)
+    }
+
+    fn reader_and_writer(&mut self, direction: Direction) -> (SideSchema<'v>, SideSchema<'v>) {
+        let new = (Side::New, self.schemas.new.root());
+        let old = (Side::Old, self.schemas.old.root());
+        match direction {
+            Direction::Backward => (new, old),
+            Direction::Forward => (old, new),
+        }
+    }
+}
+
+/// Follows a failed proof down to the constraints that fail.
+struct Reporter<'r, 'a, 'v> {
+    adviser: &'r mut Adviser<'a, 'v>,
+    direction: Direction,
+    proof: Proof,
+    reported: HashSet<Goal>,
+}
+
+impl<'v> Reporter<'_, '_, 'v> {
+    fn prover(&mut self) -> Prover<'_, 'v> {
+        Prover::new(&mut self.adviser.schemas, &mut self.proof)
+    }
+
     /// Reports each unproven constraint at its path.
-    pub(crate) fn report(&mut self, known: &Assumptions<'v>, reader: SideSchema<'v>, place: usize) {
-        if self.is_over() || self.adviser.spent_at(place) || self.fits(known, reader) {
+    fn report(&mut self, known: &Assumptions<'v>, reader: SideSchema<'v>, place: usize) {
+        if self.prover().is_over() || self.adviser.spent_at(place) || self.prover().fits(known, reader) {
             return;
         }
-        let part = self.adviser.followed(reader.0, reader.1);
+        let part = self.adviser.schemas.followed(reader.0, reader.1);
         if !self.reported.insert(question(known, part)) {
             return;
         }
         let Some(object) = part.value.as_object() else { return self.add_advice(known, place, "", false) };
-        self.depth += 1;
+        self.proof.depth += 1;
         for constraint in demands_of(reader.0, part, object) {
-            if !self.is_met(known, constraint) {
+            if !self.prover().is_met(known, constraint) {
                 self.report_constraint(known, constraint, place);
             }
         }
-        if let Some(target) = self.adviser.beside(reader.0, part) {
+        if let Some(target) = self.adviser.schemas.beside(reader.0, part) {
             self.report(known, target, place);
         }
-        self.depth -= 1;
+        self.proof.depth -= 1;
     }
 
     /// Descends into a keyword's subschemas, or reports the keyword itself.
@@ -38,9 +92,9 @@ impl<'v> Prover<'_, '_, 'v> {
             ("properties", Value::Object(listed)) => {
                 let around = self.adviser.step(place, Segment::Key(keyword));
                 for (name, value) in listed.iter() {
-                    if let Some(known) = self.property(known, name) {
+                    if let Some(known) = self.prover().property(known, name) {
                         let place = self.adviser.step(around, Segment::Key(name));
-                        let reader = (side, self.adviser.written(side).child(part, value));
+                        let reader = (side, self.adviser.schemas.written(side).child(part, value));
                         self.report(&known, reader, place);
                     }
                 }
@@ -49,14 +103,14 @@ impl<'v> Prover<'_, '_, 'v> {
                 let around = self.adviser.step(place, Segment::Key(keyword));
                 for (at, value) in branches.iter().enumerate() {
                     let place = self.adviser.step(around, Segment::Index(at));
-                    let reader = (side, self.adviser.written(side).child(part, value));
+                    let reader = (side, self.adviser.schemas.written(side).child(part, value));
                     self.report(known, reader, place);
                 }
             }
             ("items", Value::Object(_)) => {
                 let place = self.adviser.step(place, Segment::Key(keyword));
-                let reader = (side, self.adviser.written(side).child(part, value));
-                match self.any_item(known) {
+                let reader = (side, self.adviser.schemas.written(side).child(part, value));
+                match self.prover().any_item(known) {
                     Some(known) => self.report(&known, reader, place),
                     None => self.add_advice(known, place, "", false),
                 }
@@ -69,7 +123,7 @@ impl<'v> Prover<'_, '_, 'v> {
             }
             ("unevaluatedProperties", _) => self.report_unevaluated(known, constraint, place),
             ("oneOf", _) => {
-                let fits_none = !self.is_met(known, Constraint { keyword: "anyOf", ..constraint });
+                let fits_none = !self.prover().is_met(known, Constraint { keyword: "anyOf", ..constraint });
                 self.add_advice(known, place, keyword, fits_none);
             }
             _ => self.add_advice(known, place, keyword, false),
@@ -78,7 +132,7 @@ impl<'v> Prover<'_, '_, 'v> {
 
     /// Reports a property that `unevaluatedProperties` rejects.
     fn report_unevaluated(&mut self, known: &Assumptions<'v>, constraint: Constraint<'v>, place: usize) {
-        let Some(left) = self.left_unevaluated(known, constraint) else { return };
+        let Some(left) = self.prover().left_unevaluated(known, constraint) else { return };
         let Left::Property(name) = left else { return self.add_advice(known, place, constraint.keyword, false) };
         let place = self.adviser.step(place, Segment::Key("properties"));
         let place = self.adviser.step(place, Segment::Key(name));
