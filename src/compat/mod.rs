@@ -9,6 +9,7 @@ pub mod advice;
 pub(crate) mod assess;
 pub(crate) mod check;
 pub mod consumer;
+pub(crate) mod decoding;
 pub(crate) mod diff;
 pub(crate) mod explain;
 pub(crate) mod formats;

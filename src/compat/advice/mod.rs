@@ -8,8 +8,7 @@
 //! - [`standing`], [`of_level`]: informational advice, for the command line.
 //! - [`divergence`]: another registry's verdict, on request.
 
-pub(super) mod avro;
-mod breaks;
+mod avro;
 mod code;
 mod collector;
 mod common_writer;
@@ -18,13 +17,13 @@ mod conflict;
 mod divergence;
 mod frozen;
 mod history;
-pub(super) mod json;
+mod json;
 mod level;
 mod messages;
 mod missed_breaks;
 mod model;
 mod pairs;
-pub(super) mod protobuf;
+mod protobuf;
 mod references;
 
 use super::formats::Parsed;

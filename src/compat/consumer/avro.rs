@@ -5,11 +5,11 @@ use std::collections::HashMap;
 use super::cause::{Cause, Need};
 use super::graph::{Graph, NodeId, Part, Source, Step};
 use super::text::{listed, plain, quoted};
-use crate::compat::advice::avro::logical::{LogicalEffect, describe_logical_type, logical_type_change};
-use crate::compat::advice::avro::promotion::{PromotionLoss, promotion_loss};
-use crate::compat::advice::avro::resolution::{Action, ActionId, ReadProblemKind, actions};
 use crate::compat::check::avro::findings::{self, Breach};
 use crate::compat::check::avro::rules;
+use crate::compat::decoding::avro::logical::{LogicalEffect, describe_logical_type, logical_type_change};
+use crate::compat::decoding::avro::promotion::{PromotionLoss, promotion_loss};
+use crate::compat::decoding::avro::resolution::{Action, ActionId, ReadProblemKind, actions};
 use crate::schema::avro::{Clash, DefaultFit, Field, Kind, Primitive, Record, Schema, TypeId};
 
 /// The work limit for validating the reader's defaults.

@@ -4,14 +4,14 @@
 use std::collections::{HashMap, HashSet};
 
 use super::lint::MAX_STEPS;
-use super::logical::{LogicalTypeChange, describe_logical_type, logical_type_change};
-use super::promotion::{PromotionLoss, promotion_loss};
-use crate::compat::advice::breaks::Breaks;
 use crate::compat::advice::code::Code;
 use crate::compat::advice::collector::{Collector, Measured};
 use crate::compat::check::avro::fast_path;
 use crate::compat::check::avro::findings::{Findings, Path, PathId, Step};
 use crate::compat::check::avro::rules::{self, Source};
+use crate::compat::decoding::avro::logical::{LogicalTypeChange, describe_logical_type, logical_type_change};
+use crate::compat::decoding::avro::promotion::{PromotionLoss, promotion_loss};
+use crate::compat::decoding::breaks::Breaks;
 use crate::compat::explain::avro::renames::{Renamed, renamed};
 use crate::compat::explain::avro::{describe, element};
 use crate::compat::model::budget::Budget;

@@ -4,11 +4,11 @@
 
 use std::collections::HashSet;
 
-use super::resolution::{ReadProblem, ReadProblemKind, Resolution, resolve};
 use crate::compat::advice::code::Code;
 use crate::compat::advice::messages::advice;
 use crate::compat::advice::model::{Advice, Change};
 use crate::compat::check::avro::findings::{Findings, RawFinding};
+use crate::compat::decoding::avro::resolution::{ReadProblem, ReadProblemKind, Resolution, resolve};
 use crate::compat::explain::avro::{describe, element};
 use crate::compat::formats;
 use crate::compat::model::budget::Budget;

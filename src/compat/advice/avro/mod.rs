@@ -2,23 +2,20 @@
 
 mod detect;
 mod lint;
-pub(crate) mod logical;
 mod missed_breaks;
-pub(crate) mod promotion;
-pub(crate) mod resolution;
 
-use super::breaks::Breaks;
 use super::code::Code;
 use super::collector::Collector;
 use super::messages::advice;
 use super::model::{Advice, Change};
+use crate::compat::decoding::avro::logical::LogicalEffect;
+use crate::compat::decoding::breaks::Breaks;
 use crate::compat::model::direction::Direction;
 use crate::compat::model::levels::directions;
 use crate::compat::model::operands::{Operand, Operands};
 use crate::schema::avro::Schema;
 use detect::{Risk, RiskDetail, risks};
 use lint::lint;
-use logical::LogicalEffect;
 
 pub(super) use missed_breaks::find_missed_breaks;
 

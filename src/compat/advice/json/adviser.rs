@@ -2,13 +2,13 @@
 
 use std::collections::HashSet;
 
-use super::schemas::Schemas;
-use super::{declared, vocabulary};
-use crate::compat::advice::breaks::Breaks;
 use crate::compat::advice::code::Code;
 use crate::compat::advice::collector::Collector;
 use crate::compat::advice::messages::advice;
 use crate::compat::advice::model::{Advice, Change};
+use crate::compat::decoding::breaks::Breaks;
+use crate::compat::decoding::json::schemas::Schemas;
+use crate::compat::decoding::json::{declared, vocabulary};
 use crate::compat::model::direction::Direction;
 use crate::compat::model::json_path::{as_segment, subject};
 use crate::schema::json::{RawSchema, Subschema, Value};

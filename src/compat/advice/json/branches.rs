@@ -1,13 +1,13 @@
 //! Pairs the branches of allOf, anyOf and oneOf, and detects `Code::BranchesOverlap`.
 
-use super::access::{list, members};
 use super::adviser::{Adviser, Pair, Segment};
-use super::declared::{Rest, declares};
-use super::schemas::{MAX_COMBINED, Side};
-use super::types::{families, limits, types};
-use super::vocabulary;
-use super::vocabulary::is_anything;
 use crate::compat::advice::code::Code;
+use crate::compat::decoding::json::access::{list, members};
+use crate::compat::decoding::json::declared::{Rest, declares};
+use crate::compat::decoding::json::schemas::{MAX_COMBINED, Side};
+use crate::compat::decoding::json::types::{families, limits, types};
+use crate::compat::decoding::json::vocabulary;
+use crate::compat::decoding::json::vocabulary::is_anything;
 use crate::compat::model::direction::Direction;
 use crate::compat::model::json_path::COMBINATIONS;
 use crate::schema::json::{Object, Subschema, Value};

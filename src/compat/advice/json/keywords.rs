@@ -1,17 +1,14 @@
 //! `Code::IgnoredKeyword`: one function per keyword that the registry ignores.
 
-use super::access::key;
-use super::access::list;
 use super::adviser::{Adviser, BESIDE_REFERENCE, Pair};
-use super::drafts;
-use super::schemas::Side;
-use super::types::{describe_types, families_in, family, type_of};
-use super::vocabulary::constrains;
-use super::vocabulary::is_anything;
-use crate::compat::advice::breaks::Breaks;
-use crate::compat::explain::json::types::ALL;
+use crate::compat::decoding::breaks::Breaks;
+use crate::compat::decoding::json::access::key;
+use crate::compat::decoding::json::access::list;
+use crate::compat::decoding::json::drafts;
+use crate::compat::decoding::json::schemas::Side;
+use crate::compat::decoding::json::types::{describe_types, families_in, family, type_of};
+use crate::compat::decoding::json::vocabulary::constrains;
 use crate::compat::model::direction::Direction;
-use crate::compat::model::json_path::COMBINATIONS;
 use crate::schema::json::{Dialect, Object, Subschema, Value};
 
 impl<'v> Adviser<'_, 'v> {

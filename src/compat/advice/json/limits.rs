@@ -1,7 +1,7 @@
 //! Numeric limits that the registry compares incorrectly.
 
 use super::adviser::{Adviser, Pair};
-use crate::compat::advice::breaks::Breaks;
+use crate::compat::decoding::breaks::Breaks;
 use crate::schema::json::{Dialect, Object, Value};
 
 impl<'v> Adviser<'_, 'v> {

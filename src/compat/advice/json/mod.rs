@@ -2,42 +2,33 @@
 //!
 //! Visits each pair of subschemas once. They are paired by path, and branches by similarity.
 
-mod access;
 mod adviser;
 mod branches;
 mod content_model;
-mod declared;
-mod drafts;
-mod equivalence;
 mod keywords;
 mod limits;
 #[cfg(test)]
 mod messages_tests;
-mod overlap;
 mod properties;
-pub(crate) mod prover;
 mod renames;
-mod schemas;
 #[cfg(test)]
 pub(super) mod tests;
-mod types;
 mod unproven;
-mod vocabulary;
 
 use std::collections::HashSet;
 
 use super::code::Code;
 use super::comparison::{BOTH, Compared};
 use super::model::{Advice, Change};
+use crate::compat::decoding::json::access::{in_both, list, members};
+use crate::compat::decoding::json::schemas::Side;
 use crate::compat::model::direction::Direction;
 use crate::compat::model::finding::Finding;
 use crate::compat::model::impact::Impact;
 use crate::compat::model::levels::directions;
 use crate::compat::model::rule::json::Rule;
 use crate::schema::json::{Object, RawSchema, Schema, Value};
-use access::{in_both, list, members};
 use adviser::{Adviser, MAX_STEPS, Pair, Segment, covered, place_in_data};
-use schemas::Side;
 
 pub(super) fn of_change(
     change: &Change<'_>,

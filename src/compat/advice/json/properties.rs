@@ -2,11 +2,11 @@
 
 use std::collections::HashSet;
 
-use super::access::{list, members};
 use super::adviser::{Adviser, BYTES_OF_STEP, Pair, Segment};
-use super::declared::{Rest, declares};
-use super::vocabulary::is_anything;
-use crate::compat::advice::breaks::Breaks;
+use crate::compat::decoding::breaks::Breaks;
+use crate::compat::decoding::json::access::{list, members};
+use crate::compat::decoding::json::declared::{Rest, declares};
+use crate::compat::decoding::json::vocabulary::is_anything;
 use crate::compat::model::direction::Direction;
 use crate::schema::json::{Object, Value};
 

@@ -2,10 +2,10 @@
 
 use std::collections::HashMap;
 
-use super::access::members;
 use super::adviser::{Adviser, Pair, Segment};
-use super::schemas::Side;
 use crate::compat::advice::code::Code;
+use crate::compat::decoding::json::access::members;
+use crate::compat::decoding::json::schemas::Side;
 use crate::compat::model::direction::Direction;
 use crate::compat::model::names::{describe, likeness};
 use crate::schema::json::{Object, Value};

@@ -6,11 +6,11 @@
 use std::collections::HashSet;
 
 use super::adviser::{Adviser, MAX_STEPS, Segment, place_in_data};
-use super::prover::assumptions::Assumptions;
-use super::prover::unevaluated::Left;
-use super::prover::{Constraint, Goal, Proof, Prover, SideSchema, demands_of, question};
-use super::schemas::Side;
 use crate::compat::advice::code::Code;
+use crate::compat::decoding::json::prover::assumptions::Assumptions;
+use crate::compat::decoding::json::prover::unevaluated::Left;
+use crate::compat::decoding::json::prover::{Constraint, Goal, Proof, Prover, SideSchema, demands_of, question};
+use crate::compat::decoding::json::schemas::Side;
 use crate::compat::model::direction::Direction;
 use crate::schema::json::Value;
 

@@ -2,8 +2,8 @@
 
 use super::Adviser;
 use super::fields::FieldPair;
-use super::types::ResolvedType;
 use crate::compat::advice::code::Code;
+use crate::compat::decoding::protobuf::types::ResolvedType;
 use crate::schema::protobuf::{Field, Label, Scalar, Schema};
 
 /// The value that readers use for an unset field.

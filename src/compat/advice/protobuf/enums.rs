@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 
 use super::Adviser;
-use super::names::normalize_name;
 use super::numbers::{NumberTable, ParentType};
-use crate::compat::advice::breaks::Breaks;
 use crate::compat::advice::code::Code;
+use crate::compat::decoding::breaks::Breaks;
+use crate::compat::decoding::protobuf::names::normalize_name;
 use crate::compat::model::direction::Direction;
 use crate::schema::protobuf::{Constant, Enum};
 

@@ -2,12 +2,12 @@
 
 use std::collections::{HashMap, HashSet};
 
-use super::names::{is_similar_name, json_name};
-use super::types::{ResolvedType, data_loss};
 use super::{Adviser, Slot, Slots};
-use crate::compat::advice::breaks::Breaks;
 use crate::compat::advice::code::Code;
 use crate::compat::advice::messages::listed;
+use crate::compat::decoding::breaks::Breaks;
+use crate::compat::decoding::protobuf::names::{is_similar_name, json_name};
+use crate::compat::decoding::protobuf::types::{ResolvedType, data_loss};
 use crate::compat::model::direction::Direction;
 use crate::schema::protobuf::{Field, FieldType, Label, Message, Oneof};
 

@@ -2,13 +2,13 @@
 
 use std::collections::{HashMap, HashSet};
 
-use super::names::json_name;
 use super::scope::Scope;
 use super::{Slot, slots};
 use crate::compat::advice::code::Code;
 use crate::compat::advice::collector::Collector;
 use crate::compat::advice::messages::advice;
 use crate::compat::advice::model::Advice;
+use crate::compat::decoding::protobuf::names::json_name;
 use crate::schema::protobuf::{Body, Definition, Enum, Field, FieldType, Message, Oneof, Schema, TypeId};
 
 /// The largest valid field number.

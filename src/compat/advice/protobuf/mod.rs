@@ -10,27 +10,25 @@ mod lint;
 #[cfg(test)]
 mod lint_tests;
 mod moved_types;
-pub(crate) mod names;
 mod numbers;
 mod scope;
 #[cfg(test)]
 mod tests;
-pub(crate) mod types;
 mod uncompared;
 
 use std::collections::{HashMap, HashSet};
 
-use super::breaks::Breaks;
 use super::code::Code;
 use super::collector::Collector;
 use super::comparison::Compared;
 use super::messages::{advice, listed};
 use super::model::{Advice, Change};
+use crate::compat::decoding::breaks::Breaks;
+use crate::compat::decoding::protobuf::types::ResolvedType;
 use crate::compat::model::direction::Direction;
 use crate::compat::model::rule::protobuf::Rule;
 use crate::schema::protobuf::{Body, Definition, Field, FieldType, Group, Message, Oneof, Schema, Target, TypeId};
 use moved_types::{DeclaredType, TargetPair};
-use types::ResolvedType;
 
 pub(super) use lint::of_schema;
 

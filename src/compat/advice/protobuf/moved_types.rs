@@ -6,9 +6,9 @@
 use std::collections::{HashMap, HashSet};
 
 use super::Adviser;
-use super::names::normalize_name;
-use crate::compat::advice::breaks::Breaks;
 use crate::compat::advice::code::Code;
+use crate::compat::decoding::breaks::Breaks;
+use crate::compat::decoding::protobuf::names::normalize_name;
 use crate::schema::protobuf::{Body, Definition, Field, FieldType, Message, Schema, Target};
 
 /// A type, and the schema that declares it.

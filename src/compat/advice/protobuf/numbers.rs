@@ -3,9 +3,9 @@
 use std::collections::{HashMap, HashSet};
 
 use super::Adviser;
-use crate::compat::advice::breaks::Breaks;
 use crate::compat::advice::code::Code;
 use crate::compat::advice::messages::listed;
+use crate::compat::decoding::breaks::Breaks;
 use crate::schema::protobuf::Reserved;
 
 /// The used and reserved numbers and names of a message or enum.

@@ -2,10 +2,10 @@
 
 use std::collections::HashMap;
 
-use super::types::ResolvedType;
 use super::{Adviser, Slot};
-use crate::compat::advice::breaks::Breaks;
 use crate::compat::advice::code::Code;
+use crate::compat::decoding::breaks::Breaks;
+use crate::compat::decoding::protobuf::types::ResolvedType;
 use crate::compat::model::direction::Direction;
 use crate::schema::protobuf::{Field, Group, Label};
 

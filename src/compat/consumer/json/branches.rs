@@ -7,9 +7,9 @@ use std::rc::Rc;
 
 use super::keywords::unproven;
 use super::types::{describe_types, describe_value};
-use crate::compat::advice::json::prover::closed::{ClosedProver, Shape, Union};
 use crate::compat::consumer::cause::Cause;
 use crate::compat::consumer::text::quoted;
+use crate::compat::decoding::json::prover::closed::{ClosedProver, Shape, Union};
 use crate::compat::explain::json::types::OBJECT;
 
 /// Properties with their enumerated values.

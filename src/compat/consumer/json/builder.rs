@@ -5,9 +5,9 @@ use std::collections::{HashMap, HashSet, VecDeque};
 use super::branches::{Selector, labels};
 use super::types::{describe_types, describe_value, family};
 use super::{keywords, objects};
-use crate::compat::advice::json::prover::closed::{ClosedProver, Shape};
 use crate::compat::consumer::cause::Cause;
 use crate::compat::consumer::graph::{Graph, NodeId, Part, Step};
+use crate::compat::decoding::json::prover::closed::{ClosedProver, Shape};
 use crate::compat::explain::json::types::{ARRAY, FRACTION, INTEGER, OBJECT};
 use crate::schema::json::Value;
 

@@ -5,9 +5,9 @@ use std::collections::HashSet;
 use std::hash::{DefaultHasher, Hash, Hasher};
 
 use super::types::describe_value;
-use crate::compat::advice::json::prover::closed::{ClosedProver, Shape};
 use crate::compat::consumer::cause::Cause;
 use crate::compat::consumer::text::{plain, quoted};
+use crate::compat::decoding::json::prover::closed::{ClosedProver, Shape};
 use crate::compat::explain::json::types::STRING;
 use crate::schema::json::{Number, Value, canonical};
 

@@ -12,7 +12,7 @@ mod types;
 
 use super::cause::Cause;
 use super::graph::Graph;
-use crate::compat::advice::json::prover::closed::prove;
+use crate::compat::decoding::json::prover::closed::prove;
 use crate::compat::formats::Parsed;
 
 /// Builds the graph. Without a reader, it contains all properties of the writer.

@@ -5,9 +5,9 @@ use std::collections::HashSet;
 use super::builder::Builder;
 use super::keywords::unproven;
 use super::types::describe_types;
-use crate::compat::advice::json::prover::closed::Shape;
 use crate::compat::consumer::cause::{Cause, Need};
 use crate::compat::consumer::graph::{NodeId, Part, Source, Step};
+use crate::compat::decoding::json::prover::closed::Shape;
 
 pub(super) fn compare<'v>(builder: &mut Builder<'_, 'v>, node: NodeId, reader: &Shape<'v>, writer: &Shape<'v>) {
     let is_forbidden = properties(builder, node, reader, writer);

@@ -2,10 +2,10 @@
 
 use std::collections::HashMap;
 
-use crate::compat::advice::protobuf::names::normalize_name;
-use crate::compat::advice::protobuf::types::ResolvedType;
 use crate::compat::consumer::cause::Cause;
 use crate::compat::consumer::text::quoted;
+use crate::compat::decoding::protobuf::names::normalize_name;
+use crate::compat::decoding::protobuf::types::ResolvedType;
 use crate::schema::protobuf::Enum;
 
 /// What a reader does with a number that its enum lacks.

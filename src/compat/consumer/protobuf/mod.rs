@@ -11,7 +11,7 @@ use std::collections::{HashMap, HashSet};
 use super::cause::{Cause, Need};
 use super::graph::{Graph, NodeId, Part, ROOT, Source, Step};
 use super::text::quoted;
-use crate::compat::advice::protobuf::types::ResolvedType;
+use crate::compat::decoding::protobuf::types::ResolvedType;
 use crate::schema::protobuf::{Enum, Schema};
 use enums::UnknownNumber;
 use slots::{Container, Slot, Value};

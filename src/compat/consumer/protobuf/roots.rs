@@ -2,7 +2,7 @@
 
 use std::collections::{HashMap, HashSet};
 
-use crate::compat::advice::protobuf::names::normalize_name;
+use crate::compat::decoding::protobuf::names::normalize_name;
 use crate::schema::protobuf::{Body, Definition, Field, Schema, Target, TypeId};
 
 /// The top-level messages that are not just the type of a field, in the order of the text.

@@ -4,10 +4,10 @@ use std::collections::HashMap;
 use std::mem::discriminant;
 
 use super::slots::{Slot, Value, Wire};
-use crate::compat::advice::protobuf::names::{is_similar_name, json_name, normalize_name};
-use crate::compat::advice::protobuf::types::data_loss;
 use crate::compat::consumer::cause::Cause;
 use crate::compat::consumer::text::quoted;
+use crate::compat::decoding::protobuf::names::{is_similar_name, json_name, normalize_name};
+use crate::compat::decoding::protobuf::types::data_loss;
 use crate::schema::protobuf::Scalar;
 
 /// The rules that depend on the other fields of a message.

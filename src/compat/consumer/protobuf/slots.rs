@@ -1,8 +1,8 @@
 //! One view of messages, groups and map entries, which have the same encoding apart from their framing.
 
-use crate::compat::advice::protobuf::types::ResolvedType;
 use crate::compat::check::protobuf::node::{ScalarKind, scalar_kind};
 use crate::compat::consumer::text::plain;
+use crate::compat::decoding::protobuf::types::ResolvedType;
 use crate::schema::protobuf::{Body, Definition, Field, FieldType, Group, Label, Message, Scalar, Schema, Target};
 
 /// A type with numbered fields.
@@ -167,7 +167,7 @@ impl<'s> Value<'s> {
         })
     }
 
-    /// Converts a scalar or enum to the type that the advice rules use.
+    /// Converts a scalar or enum to the type that the model of decoders uses.
     pub(super) fn resolved(&self) -> Option<ResolvedType<'s>> {
         match self {
             Value::Scalar(scalar) => Some(ResolvedType::Scalar(*scalar)),

@@ -8,12 +8,12 @@ use crate::compat::explain::json::types::{
 use crate::schema::json::{Dialect, Object, Value};
 
 /// The types that a schema allows.
-pub(super) fn types(object: &Object<'_>) -> Types {
+pub(crate) fn types(object: &Object<'_>) -> Types {
     types_in(Dialect::Later, object)
 }
 
 /// The allowed types under a draft, which may lack some keywords.
-pub(super) fn types_in(draft: Dialect, object: &Object<'_>) -> Types {
+pub(crate) fn types_in(draft: Dialect, object: &Object<'_>) -> Types {
     let of_name = |name: &Value<'_>| name.as_str().map_or(ALL, type_of_name);
     let by_type = match object.get("type") {
         None => ALL,
@@ -28,7 +28,7 @@ pub(super) fn types_in(draft: Dialect, object: &Object<'_>) -> Types {
 }
 
 /// The values of `enum` or `const`. Empty if the two contradict each other.
-pub(super) fn listed<'v>(draft: Dialect, object: &'v Object<'v>) -> Option<&'v [Value<'v>]> {
+pub(crate) fn listed<'v>(draft: Dialect, object: &'v Object<'v>) -> Option<&'v [Value<'v>]> {
     match (object.get("const").filter(|_| drafts::has(draft, "const")), object.get("enum")) {
         (Some(value), Some(Value::Array(values))) if !values.iter().any(|one| key(one) == key(value)) => Some(&[]),
         (Some(value), _) => Some(std::slice::from_ref(value)),
@@ -37,7 +37,7 @@ pub(super) fn listed<'v>(draft: Dialect, object: &'v Object<'v>) -> Option<&'v [
     }
 }
 
-pub(super) fn type_of_value(value: &Value<'_>) -> Types {
+pub(crate) fn type_of_value(value: &Value<'_>) -> Types {
     match value {
         Value::Null => NULL,
         Value::Bool(_) => BOOLEAN,
@@ -48,7 +48,7 @@ pub(super) fn type_of_value(value: &Value<'_>) -> Types {
     }
 }
 
-pub(super) fn type_of_name(name: &str) -> Types {
+pub(crate) fn type_of_name(name: &str) -> Types {
     match name {
         "null" => NULL,
         "boolean" => BOOLEAN,
@@ -71,7 +71,7 @@ fn type_of_number(text: &str) -> Types {
 }
 
 /// Names a type for a message, such as `string`, `string or null`, `of any type`.
-pub(super) fn describe_types(types: Types) -> String {
+pub(crate) fn describe_types(types: Types) -> String {
     match types {
         ALL => "of any type".to_owned(),
         0 => "of no type".to_owned(),
@@ -80,14 +80,14 @@ pub(super) fn describe_types(types: Types) -> String {
 }
 
 /// The types that a schema requires or has keywords for.
-pub(super) fn families<'v>(object: &'v Object<'v>) -> Vec<&'v str> {
+pub(crate) fn families<'v>(object: &'v Object<'v>) -> Vec<&'v str> {
     let mut families = object.get("type").map(families_in).unwrap_or_default();
     families.extend(object.iter().filter_map(|(keyword, _)| type_of(keyword)));
     families
 }
 
 /// Returns the type families (see [`family`]) that a `type` keyword names.
-pub(super) fn families_in<'v>(names: &'v Value<'v>) -> Vec<&'v str> {
+pub(crate) fn families_in<'v>(names: &'v Value<'v>) -> Vec<&'v str> {
     type_names(names).into_iter().map(family).collect()
 }
 
@@ -97,22 +97,22 @@ fn type_names<'v>(names: &'v Value<'v>) -> Vec<&'v str> {
 }
 
 /// Returns a type's family. The registry treats `integer` and `number` as one.
-pub(super) fn family(name: &str) -> &str {
+pub(crate) fn family(name: &str) -> &str {
     if name == "integer" { "number" } else { name }
 }
 
 /// Whether a keyword applies to any of these types.
-pub(super) fn is_about(keyword: &str, types: u8) -> bool {
+pub(crate) fn is_about(keyword: &str, types: u8) -> bool {
     type_of(keyword).is_none_or(|family| type_of_name(family) & types != 0)
 }
 
 /// Returns the type that a keyword constrains, such as `string` for `maxLength`.
-pub(super) fn type_of(keyword: &str) -> Option<&'static str> {
+pub(crate) fn type_of(keyword: &str) -> Option<&'static str> {
     vocabulary::keyword(keyword)?.of
 }
 
 /// Whether a keyword restricts values. `uniqueItems: false` and `minLength: 0` limit nothing.
-pub(super) fn limits(keyword: &str, value: &Value<'_>) -> bool {
+pub(crate) fn limits(keyword: &str, value: &Value<'_>) -> bool {
     match (keyword, value) {
         ("uniqueItems", Value::Bool(value)) => *value,
         ("minProperties" | "minItems" | "minLength", Value::Number(number)) => *number != "0",

@@ -5,20 +5,20 @@ use super::vocabulary::is_anything;
 use crate::schema::json::{Object, Value};
 
 /// Whether an object lists a property.
-pub(super) fn declares(object: &Object<'_>, property: &str) -> bool {
+pub(crate) fn declares(object: &Object<'_>, property: &str) -> bool {
     members(object, "properties").is_some_and(|properties| properties.has(property))
 }
 
 /// An object's rule for undeclared properties.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Rest {
+pub(crate) enum Rest {
     Free,
     Refused,
     Covered,
 }
 
 impl Rest {
-    pub(super) fn of(object: &Object<'_>) -> Rest {
+    pub(crate) fn of(object: &Object<'_>) -> Rest {
         let rest = object.get("additionalProperties").or_else(|| object.get("unevaluatedProperties"));
         match rest {
             None => Rest::Free,

@@ -3,10 +3,10 @@
 use std::collections::HashSet;
 
 use super::{Prover, SideSchema};
-use crate::compat::advice::json::access::{list, members};
-use crate::compat::advice::json::drafts;
-use crate::compat::advice::json::types::{listed, type_of_value};
-use crate::compat::advice::json::vocabulary::is_anything;
+use crate::compat::decoding::json::access::{list, members};
+use crate::compat::decoding::json::drafts;
+use crate::compat::decoding::json::types::{listed, type_of_value};
+use crate::compat::decoding::json::vocabulary::is_anything;
 use crate::compat::explain::json::types::ALL;
 use crate::schema::json::{Dialect, Object, Subschema, Value};
 

@@ -10,7 +10,7 @@ use crate::compat::model::json_path::COMBINATIONS;
 use crate::schema::json::{Dialect, Patterns, RawSchema, Subschema, Value};
 
 /// How many levels of nested allOf, anyOf and oneOf are searched for types.
-pub(super) const MAX_COMBINED: usize = 3;
+pub(crate) const MAX_COMBINED: usize = 3;
 
 /// This many units of pattern matching count as one step of the work budget.
 const WORK_OF_STEP: usize = 16;
@@ -29,7 +29,7 @@ pub(crate) enum Side {
 pub(crate) type Ids<'v> = (*const Value<'v>, *const Value<'v>, bool);
 
 /// A new and an old schema, with the work limit and the caches that all questions about them share.
-pub(super) struct Schemas<'v> {
+pub(crate) struct Schemas<'v> {
     pub new: RawSchema<'v>,
     pub old: RawSchema<'v>,
     /// The remaining work, in subschemas visited or compared.
@@ -40,12 +40,12 @@ pub(super) struct Schemas<'v> {
 }
 
 impl<'v> Schemas<'v> {
-    pub(super) fn new(new: RawSchema<'v>, old: RawSchema<'v>, max_steps: usize) -> Schemas<'v> {
+    pub(crate) fn new(new: RawSchema<'v>, old: RawSchema<'v>, max_steps: usize) -> Schemas<'v> {
         Schemas { new, old, steps_left: max_steps, known_same: HashMap::new(), patterns: Patterns::default() }
     }
 
     /// Follows a chain of `$ref`s, and stops at one whose sibling keywords also apply.
-    pub(super) fn followed(&mut self, side: Side, part: Subschema<'v>) -> Subschema<'v> {
+    pub(crate) fn followed(&mut self, side: Side, part: Subschema<'v>) -> Subschema<'v> {
         let mut part = part;
         for _ in 0..MAX_CHAIN {
             let counts_alone = part.dialect() != Dialect::Later
@@ -65,24 +65,24 @@ impl<'v> Schemas<'v> {
     }
 
     /// Returns the target of a `$ref` in draft 2019-09 or later, where it applies together with its sibling keywords.
-    pub(super) fn beside(&mut self, side: Side, part: Subschema<'v>) -> Option<(Side, Subschema<'v>)> {
+    pub(crate) fn beside(&mut self, side: Side, part: Subschema<'v>) -> Option<(Side, Subschema<'v>)> {
         let counts = part.dialect() == Dialect::Later;
         counts.then(|| self.written(side).behind(part)).flatten().map(|target| (side, target))
     }
 
-    pub(super) fn written(&mut self, side: Side) -> &mut RawSchema<'v> {
+    pub(crate) fn written(&mut self, side: Side) -> &mut RawSchema<'v> {
         match side {
             Side::New => &mut self.new,
             Side::Old => &mut self.old,
         }
     }
 
-    pub(super) fn parts(&mut self, side: Side, of: Subschema<'v>, values: &'v [Value<'v>]) -> Vec<Subschema<'v>> {
+    pub(crate) fn parts(&mut self, side: Side, of: Subschema<'v>, values: &'v [Value<'v>]) -> Vec<Subschema<'v>> {
         values.iter().map(|value| self.written(side).child(of, value)).collect()
     }
 
     /// The types that a subschema and its branches allow.
-    pub(super) fn allowed_types(&mut self, (side, part): (Side, Subschema<'v>), depth: usize) -> u8 {
+    pub(crate) fn allowed_types(&mut self, (side, part): (Side, Subschema<'v>), depth: usize) -> u8 {
         let part = self.followed(side, part);
         let Some(object) = part.value.as_object() else { return if is_anything(part.value) { ALL } else { 0 } };
         let mut allowed_types = types_in(part.dialect(), object);
@@ -104,7 +104,7 @@ impl<'v> Schemas<'v> {
     }
 
     /// Whether a pattern matches a name. None if it is unsupported or the budget is spent.
-    pub(super) fn is_found(&mut self, pattern: &'v str, name: &str) -> Option<bool> {
+    pub(crate) fn is_found(&mut self, pattern: &'v str, name: &str) -> Option<bool> {
         if self.spent(1) {
             return None;
         }
@@ -114,7 +114,7 @@ impl<'v> Schemas<'v> {
     }
 
     /// Charges steps to the work budget. Returns true if it is spent.
-    pub(super) fn spent(&mut self, steps: usize) -> bool {
+    pub(crate) fn spent(&mut self, steps: usize) -> bool {
         self.steps_left = self.steps_left.saturating_sub(steps);
         self.steps_left == 0
     }

@@ -6,12 +6,12 @@ use super::assumptions::{Assumptions, Items};
 use super::range::{is_below, lower, number, upper};
 use super::values::are_all;
 use super::{Constraint, Prover, SideSchema};
-use crate::compat::advice::json::access::key;
-use crate::compat::advice::json::access::{list, members};
-use crate::compat::advice::json::drafts;
-use crate::compat::advice::json::types::limits;
-use crate::compat::advice::json::types::{is_about, listed, types_in};
-use crate::compat::advice::json::vocabulary::is_anything;
+use crate::compat::decoding::json::access::key;
+use crate::compat::decoding::json::access::{list, members};
+use crate::compat::decoding::json::drafts;
+use crate::compat::decoding::json::types::limits;
+use crate::compat::decoding::json::types::{is_about, listed, types_in};
+use crate::compat::decoding::json::vocabulary::is_anything;
 use crate::compat::explain::json::types::{FRACTION, STRING};
 use crate::schema::json::{Dialect, Number, Object, Value};
 

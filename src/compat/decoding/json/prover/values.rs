@@ -5,7 +5,7 @@ use std::collections::HashSet;
 use super::assumptions::Assumptions;
 use super::range::{LARGEST_WHOLE, Limit, is_below, lower, upper};
 use super::{Constraint, Prover};
-use crate::compat::advice::json::access::key;
+use crate::compat::decoding::json::access::key;
 use crate::compat::explain::json::types::{BOOLEAN, INTEGER, NULL};
 use crate::schema::json::{Number, Object, Value};
 

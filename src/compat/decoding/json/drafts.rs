@@ -5,12 +5,12 @@ use crate::schema::json::{Dialect, Object, Value};
 
 /// Whether a draft has a keyword. Some validators also apply `dependencies` in later drafts and formats in earlier
 /// ones.
-pub(super) fn has(draft: Dialect, keyword: &str) -> bool {
+pub(crate) fn has(draft: Dialect, keyword: &str) -> bool {
     vocabulary::keyword(keyword).is_none_or(|keyword| draft >= keyword.since)
 }
 
 /// Whether all validators of a draft apply this keyword and value. Unknown formats count in every draft.
-pub(super) fn counts(draft: Dialect, keyword: &str, value: &Value<'_>) -> bool {
+pub(crate) fn counts(draft: Dialect, keyword: &str, value: &Value<'_>) -> bool {
     let format_since = |format: &str| match format {
         "json-pointer" | "uri-reference" | "uri-template" => Dialect::Six,
         "date"
@@ -33,11 +33,11 @@ pub(super) fn counts(draft: Dialect, keyword: &str, value: &Value<'_>) -> bool {
 }
 
 /// Whether data valid under the writer's draft satisfies the keyword under the reader's.
-pub(super) fn is_met_alike(writer: Dialect, reader: Dialect, keyword: &str, value: &Value<'_>) -> bool {
+pub(crate) fn is_met_alike(writer: Dialect, reader: Dialect, keyword: &str, value: &Value<'_>) -> bool {
     if writer == reader { has(writer, keyword) } else { counts(writer, keyword, value) }
 }
 
 /// Whether each keyword of an object applies in both drafts or in neither.
-pub(super) fn mean_the_same(one: Dialect, other: Dialect, object: &Object<'_>) -> bool {
+pub(crate) fn mean_the_same(one: Dialect, other: Dialect, object: &Object<'_>) -> bool {
     one == other || object.iter().all(|(keyword, value)| counts(one, keyword, value) == counts(other, keyword, value))
 }

@@ -1,7 +1,7 @@
 //! Classifies how a change of logical type alters decoded values. The registry compares only the underlying types.
 
-use crate::compat::advice::breaks::Breaks;
 use crate::compat::check::avro::rules;
+use crate::compat::decoding::breaks::Breaks;
 use crate::compat::model::direction::Direction;
 use crate::schema::avro::{Kind, Primitive, Schema, TypeId};
 use crate::schema::json_text::{Json, same_value};
@@ -12,7 +12,7 @@ pub(crate) struct LogicalTypeChange {
     /// The effect on values.
     pub(crate) effect: LogicalEffect,
     /// Directions in which the registry already rejects the change, because the underlying types are incompatible.
-    pub(super) rejected: Breaks,
+    pub(crate) rejected: Breaks,
 }
 
 /// The effect of a logical type change on values.
@@ -32,7 +32,7 @@ pub(crate) enum LogicalEffect {
 
 impl LogicalEffect {
     /// Returns the directions in which readers misread values or receive unexpected ones.
-    pub(super) fn breaks(self) -> Breaks {
+    pub(crate) fn breaks(self) -> Breaks {
         match self {
             LogicalEffect::Reinterpreted => Breaks::BOTH,
             LogicalEffect::MoreDigits => Direction::Forward.into(),

@@ -2,7 +2,7 @@
 
 use super::assumptions::Assumptions;
 use super::{Constraint, Prover, SideSchema};
-use crate::compat::advice::json::access::{list, members};
+use crate::compat::decoding::json::access::{list, members};
 use crate::schema::json::Object;
 
 /// Properties in the data that the reader may leave unevaluated.

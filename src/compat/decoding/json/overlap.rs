@@ -15,7 +15,7 @@ const MAX_DEPTH: usize = 6;
 
 impl<'v> Schemas<'v> {
     /// Whether no value matches both subschemas of one schema.
-    pub(super) fn are_disjoint(&mut self, side: Side, one: Subschema<'v>, other: Subschema<'v>) -> bool {
+    pub(crate) fn are_disjoint(&mut self, side: Side, one: Subschema<'v>, other: Subschema<'v>) -> bool {
         self.no_common(side, one, other, 0)
     }
 

@@ -4,7 +4,7 @@ use crate::schema::json;
 use crate::schema::json::Dialect::{self, Four, Later, Seven, Six};
 use Holds::{Named, Schemas, Set, Value};
 
-pub(super) struct Keyword {
+pub(crate) struct Keyword {
     /// The type that the keyword constrains. `None` if it applies to all types.
     pub of: Option<&'static str>,
     /// The first draft that has the keyword.
@@ -16,7 +16,7 @@ pub(super) struct Keyword {
 
 /// The shape of a keyword's value.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Holds {
+pub(crate) enum Holds {
     /// A schema, or a list of them.
     Schemas,
     /// Schemas by name, or lists of names by name.
@@ -27,7 +27,7 @@ pub(super) enum Holds {
     Value,
 }
 
-pub(super) fn keyword(name: &str) -> Option<Keyword> {
+pub(crate) fn keyword(name: &str) -> Option<Keyword> {
     let (of, since, holds, is_seen) = match name {
         "type" => (None, Four, Set, false),
         "enum" => (None, Four, Set, true),
@@ -62,12 +62,12 @@ pub(super) fn keyword(name: &str) -> Option<Keyword> {
     Some(Keyword { of, since, holds, is_seen })
 }
 
-pub(super) fn constrains(name: &str) -> bool {
+pub(crate) fn constrains(name: &str) -> bool {
     keyword(name).is_some()
 }
 
 /// Whether a schema accepts every value: `true` or `{}`.
-pub(super) fn is_anything(value: &json::Value<'_>) -> bool {
+pub(crate) fn is_anything(value: &json::Value<'_>) -> bool {
     match value {
         json::Value::Bool(is) => *is,
         json::Value::Object(object) => !object.iter().any(|(name, _)| constrains(name) || name == "$ref"),

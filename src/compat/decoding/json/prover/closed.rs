@@ -7,12 +7,12 @@ use std::collections::HashSet;
 
 use super::assumptions::Assumptions;
 use super::{Proof, Prover, SideSchema, demands_of};
-use crate::compat::advice::json::access::key;
-use crate::compat::advice::json::access::{list, members};
-use crate::compat::advice::json::schemas::{Schemas, Side};
-use crate::compat::advice::json::types::{listed, type_of_value, types_in};
-use crate::compat::advice::json::vocabulary::constrains;
-use crate::compat::advice::json::vocabulary::is_anything;
+use crate::compat::decoding::json::access::key;
+use crate::compat::decoding::json::access::{list, members};
+use crate::compat::decoding::json::schemas::{Schemas, Side};
+use crate::compat::decoding::json::types::{listed, type_of_value, types_in};
+use crate::compat::decoding::json::vocabulary::constrains;
+use crate::compat::decoding::json::vocabulary::is_anything;
 use crate::compat::explain::json::types::{ALL, ARRAY, OBJECT, Types};
 use crate::compat::formats::Parsed;
 use crate::schema::json::{Object, RawSchema, Value};

@@ -28,12 +28,12 @@ type Pairs<'v> = VecDeque<(Subschema<'v>, Subschema<'v>)>;
 
 impl<'v> Schemas<'v> {
     /// Whether a new and an old subschema are equivalent, ignoring their drafts.
-    pub(super) fn say_the_same(&mut self, new: Subschema<'v>, old: Subschema<'v>) -> bool {
+    pub(crate) fn say_the_same(&mut self, new: Subschema<'v>, old: Subschema<'v>) -> bool {
         self.are_same(Sides { one: Side::New, other: Side::Old, by_draft: false }, new, old)
     }
 
     /// Whether two subschemas are equivalent.
-    pub(super) fn same_in(&mut self, one: (Side, Subschema<'v>), other: (Side, Subschema<'v>)) -> bool {
+    pub(crate) fn same_in(&mut self, one: (Side, Subschema<'v>), other: (Side, Subschema<'v>)) -> bool {
         self.are_same(Sides { one: one.0, other: other.0, by_draft: true }, one.1, other.1)
     }
 
@@ -155,7 +155,7 @@ impl<'v> Schemas<'v> {
 }
 
 /// Returns the sorted, distinct comparison keys of a list's items, or the key of a single value.
-pub(super) fn set(value: &Value<'_>) -> Vec<Box<str>> {
+pub(crate) fn set(value: &Value<'_>) -> Vec<Box<str>> {
     let mut keys: Vec<Box<str>> = match value {
         Value::Array(items) => items.iter().map(key).collect(),
         other => vec![key(other)],
