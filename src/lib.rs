@@ -1,5 +1,8 @@
 //! Schema Registrar: a Kubernetes operator for Kafka schema registries. See docs/architecture.md.
 //!
+//! To parse and compare schemas without Kubernetes or a registry, start at [`compat::Engine`]; [`compat`] has an
+//! example.
+//!
 //! A module imports only those listed before it:
 //!
 //! - [`api`]: the custom resources, with their CEL rules, columns and conditions.

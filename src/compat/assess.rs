@@ -75,12 +75,16 @@ impl Assessment {
 
 /// Assesses a candidate.
 pub fn assess(request: &Request<'_>) -> Assessment {
-    let schema = request.parse(request.terms.profile);
+    assess_parsed(request, &request.parse(request.terms.profile))
+}
+
+/// Like [`assess`], for a caller that has already parsed the candidate.
+pub fn assess_parsed(request: &Request<'_>, schema: &Result<Parsed, Unreadable>) -> Assessment {
     let newest = request.history.numbers().pop();
     let in_detail =
-        newest.filter(|_| request.detail == Detail::Everything).and_then(|it| request.compare_one(&schema, it));
-    let (mut assessment, differences, budget) = in_detail.unwrap_or_else(|| request.compare_all(&schema));
-    let Advised { advice, order } = request.advice(&schema, newest);
+        newest.filter(|_| request.detail == Detail::Everything).and_then(|it| request.compare_one(schema, it));
+    let (mut assessment, differences, budget) = in_detail.unwrap_or_else(|| request.compare_all(schema));
+    let Advised { advice, order } = request.advice(schema, newest);
     let mut known = HashSet::new();
     for one in differences {
         // If all data is proven readable in this direction, mark the difference as harmless.

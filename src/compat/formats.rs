@@ -135,19 +135,41 @@ pub fn differences_within(
     policy: Policy,
     budget: &mut Budget,
 ) -> Result<Vec<Finding>, Failure> {
+    compare(reader, writer, profile, policy, budget).map(|comparison| comparison.differences)
+}
+
+/// The result of comparing a reader's schema with a writer's.
+pub struct Comparison {
+    pub differences: Vec<Finding>,
+    /// Whether the registry's non-breaking differences vary between runs.
+    pub is_nondeterministic: bool,
+}
+
+/// Runs the checker of the schemas' format.
+pub fn compare(
+    reader: &Parsed,
+    writer: &Parsed,
+    profile: &Profile,
+    policy: Policy,
+    budget: &mut Budget,
+) -> Result<Comparison, Failure> {
     let without_rules = || Failure::Unsupported(format!("{} has no rules for this format", profile.name));
+    let deterministic = |differences| Comparison { differences, is_nondeterministic: false };
     match (reader, writer) {
         (Parsed::Avro(reader), Parsed::Avro(writer)) => {
-            avro::differences(reader, writer, &profile.avro.ok_or_else(without_rules)?, budget)
+            avro::differences(reader, writer, &profile.avro.ok_or_else(without_rules)?, budget).map(deterministic)
         }
         (Parsed::Json(reader), Parsed::Json(writer)) => {
             let rules = profile.json.ok_or_else(without_rules)?;
-            json::compare(reader, writer, &rules, policy, budget).map(|compared| compared.differences)
+            let json::Compared { differences, is_nondeterministic, .. } =
+                json::compare(reader, writer, &rules, policy, budget)?;
+            Ok(Comparison { differences, is_nondeterministic })
         }
         (Parsed::Protobuf(reader), Parsed::Protobuf(writer)) => {
             protobuf::differences(reader, writer, &profile.protobuf.ok_or_else(without_rules)?, budget)
+                .map(deterministic)
         }
-        _ => Ok(vec![another_type(reader, writer)]),
+        _ => Ok(deterministic(vec![another_type(reader, writer)])),
     }
 }
 

@@ -10,14 +10,8 @@ pub mod protobuf;
 
 pub use super::findings::Difference;
 pub use super::findings::facts::Facts;
-pub use crate::compat::model::direction::Direction;
-pub use crate::compat::model::finding::Failure;
 pub use crate::compat::model::impact::{Coverage as Taken, Impact as Harm};
-pub use crate::compat::model::profile::{
-    ALL as PROFILES, APICURIO_3, AmbiguousField, AvroRules, CONFLUENT_7_9, CONFLUENT_8_3, CONFLUENT_NEXT, JsonRules,
-    KARAPACE_6, Oneof, Policy, Profile, ProtobufRules, REDPANDA_25,
-};
-pub use crate::compat::model::rule::Rule;
+pub use crate::compat::model::profile::{AmbiguousField, AvroRules, JsonRules, Oneof, ProtobufRules};
 
 /// Structural diff.
 pub mod content {
