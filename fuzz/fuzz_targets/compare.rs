@@ -1,4 +1,4 @@
-//! Fuzzes comparison, explanations, source locations and advice.
+//! Fuzzes comparison, explanations, hints, source locations and advice.
 //!
 //! The first line names the format. Lines of three dashes separate the old text, the new text, and a text that both
 //! reference as `r`.
@@ -7,17 +7,14 @@
 
 use libfuzzer_sys::fuzz_target;
 use schema_registrar::api::{Level, SchemaType};
-use schema_registrar::compat::advice::{Change, of_change, standing};
-use schema_registrar::compat::engine;
-use schema_registrar::compat::hint::{Candidate, Older, Terms, hints};
-use schema_registrar::compat::history::{Past, judge_candidate};
-use schema_registrar::compat::levels::{Verdict, Violation};
-use schema_registrar::compat::locate::{Side, locate_all};
-use schema_registrar::compat::{CONFLUENT_7_9, CONFLUENT_8_3, CONFLUENT_NEXT, Policy, Profile};
+use schema_registrar::compat::advice::{Change, standing};
+use schema_registrar::compat::{
+    CONFLUENT_7_9, CONFLUENT_8_3, CONFLUENT_NEXT, Engine, Policy, Profile, SchemaText, Side, Verdict, locate_findings,
+};
 use schema_registrar::schema::{Reading, Reference, Version};
 
 /// The maximum number of violations that a status lists.
-const MOST_TOLD: usize = 20;
+const MAX_LISTED: usize = 20;
 
 fuzz_target!(|input: &str| {
     let Some((schema_type, texts)) = input.split_once('\n') else { return };
@@ -40,29 +37,23 @@ fn compare(
     profile: &Profile,
     policy: Policy,
 ) {
-    let read = |text: &str, reading| engine::read(schema_type, text, references, reading, profile);
-    let candidate = read(new, Reading::New);
-    let history = [Past { version: Version::FIRST, schema: read(old, Reading::Stored) }];
-    let judged = judge_candidate(&candidate, &history, Level::FullTransitive, profile, policy);
-    let (Ok(after), Ok(before)) = (&candidate, &history[0].schema) else { return };
-    let candidate = Candidate { schema_type, text: new, references };
-    let older = Older { version: Version::FIRST, schema: before, text: old, name: "version 1" };
-    let mut effort = judged.effort;
-    if let Verdict::Incompatible(violations) = &judged.verdict {
-        let told: Vec<_> = violations.iter().take(MOST_TOLD).map(|one| (one.direction, &one.difference)).collect();
-        for place in locate_all(schema_type, old, new, &told).into_iter().flatten() {
+    let engine = Engine::new(profile).with_policy(policy).for_keys();
+    let level = Level::FullTransitive;
+    let old_text = SchemaText::new(schema_type, old).with_references(references);
+    let new_text = SchemaText::new(schema_type, new).with_references(references);
+    let old_schema = engine.parse(old_text, Reading::Stored);
+    // This also renders the messages, verifies the hints and collects the advice.
+    let Ok(report) = engine.check(new_text, &[(Version::FIRST, old_text)], level) else { return };
+    if let Verdict::Incompatible(violations) = &report.verdict {
+        let findings = violations.iter().take(MAX_LISTED).map(|violation| &violation.finding);
+        for place in locate_findings(findings, old_text, new_text).into_iter().flatten() {
             let (text, before) = if place.side == Side::New { (new, old) } else { (old, new) };
             assert!(text.get(place.span).is_some(), "a place is within its text");
             assert!(place.before.is_none_or(|span| before.get(span).is_some()), "so is what stood there before");
         }
-        for violation in violations.iter().take(MOST_TOLD) {
-            let Violation { difference, direction, version } = violation;
-            let _ = engine::sentence(difference, *direction, *version);
-        }
-        let terms = Terms { level: Level::FullTransitive, profile, policy };
-        let _ = hints(&candidate, &[older], violations, MOST_TOLD, &terms, &mut effort);
     }
-    let (level, old_name) = (Level::FullTransitive, "version 1");
-    let change = Change { old: before, new: after, old_name, level, profile, policy, is_key: true };
-    let _ = (of_change(&change), standing(&change));
+    // A report has no informational advice, which only the command line shows.
+    if let (Ok(old), Ok(new)) = (&old_schema, &engine.parse(new_text, Reading::New)) {
+        let _ = standing(&Change { old, new, old_name: "version 1", level, profile, policy, is_key: true });
+    }
 }

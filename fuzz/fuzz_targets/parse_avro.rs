@@ -4,14 +4,14 @@
 
 use libfuzzer_sys::fuzz_target;
 use schema_registrar::api::SchemaType;
-use schema_registrar::compat::{PROFILES, engine};
+use schema_registrar::compat::{Engine, PROFILES, SchemaText};
 use schema_registrar::schema::{Form, Reading};
 
 fuzz_target!(|text: &str| {
     let _ = Form::read(SchemaType::Avro, text);
     for profile in PROFILES {
         for reading in [Reading::New, Reading::Stored] {
-            let _ = engine::read(SchemaType::Avro, text, &[], reading, profile);
+            let _ = Engine::new(profile).parse(SchemaText::new(SchemaType::Avro, text), reading);
         }
     }
 });

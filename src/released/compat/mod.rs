@@ -24,3 +24,6 @@ pub mod content {
 pub mod effort {
     pub use crate::compat::model::budget::Budget as Effort;
 }
+
+#[cfg(test)]
+mod tests;

@@ -1,9 +1,9 @@
 //! Avro verdicts, differences and their order, for both releases and directions.
 
-use schema_registrar::compat::avro::differences;
-use schema_registrar::compat::effort::Effort;
-use schema_registrar::compat::{AvroRules, CONFLUENT_8_3, CONFLUENT_NEXT};
-use schema_registrar::schema::avro::{ParseError, Schema, parse};
+use schema_registrar::api::SchemaType;
+use schema_registrar::compat::{
+    CONFLUENT_8_3, CONFLUENT_NEXT, Direction, Engine, Finding, Parsed, SchemaText, Unreadable,
+};
 use schema_registrar::schema::{Reading, Reference};
 use serde_json::{Value, json};
 
@@ -17,9 +17,9 @@ fn avro_verdicts_match_confluent() {
     for case in &cases {
         for (release, profile) in [("8.3.1", CONFLUENT_8_3), ("head", CONFLUENT_NEXT)] {
             ran += 1;
-            let rules = profile.avro.expect("the profile knows Avro");
+            let engine = Engine::new(&profile);
             misses.extend(
-                miss(case, &case.verdicts[release], &rules).map(|miss| format!("{} at {release}: {miss}", case.id)),
+                miss(case, &case.verdicts[release], &engine).map(|miss| format!("{} at {release}: {miss}", case.id)),
             );
         }
     }
@@ -29,8 +29,8 @@ fn avro_verdicts_match_confluent() {
 }
 
 /// Describes any mismatch with the recorded result.
-fn miss(case: &Case, said: &Recorded, rules: &AvroRules) -> Option<String> {
-    let ours = answer(case, rules);
+fn miss(case: &Case, said: &Recorded, engine: &Engine) -> Option<String> {
+    let ours = answer(case, engine);
     let theirs = json!({
         "backward": said.backward,
         "backward_diffs": said.backward_diffs,
@@ -41,13 +41,13 @@ fn miss(case: &Case, said: &Recorded, rules: &AvroRules) -> Option<String> {
     (ours != theirs).then(|| format!("{:?}\n  ours:   {ours}\n  theirs: {theirs}\n  said: {}", case.id, said.errors))
 }
 
-fn answer(case: &Case, rules: &AvroRules) -> Value {
-    let pair = read(&case.new, &case.new_references, Reading::New, rules)
-        .and_then(|new| Ok((new, read(&case.old, &case.old_references, Reading::Stored, rules)?)));
+fn answer(case: &Case, engine: &Engine) -> Value {
+    let pair = read(&case.new, &case.new_references, Reading::New, engine)
+        .and_then(|new| Ok((new, read(&case.old, &case.old_references, Reading::Stored, engine)?)));
     match pair {
         Ok((new, old)) => {
-            let backward = reported(&new, &old, rules);
-            let forward = reported(&old, &new, rules);
+            let backward = reported(&old, &new, Direction::Backward, engine);
+            let forward = reported(&old, &new, Direction::Forward, engine);
             let mut types: Vec<&str> = backward.iter().filter_map(|line| line.split(' ').next()).collect();
             types.sort_unstable();
             types.dedup();
@@ -70,15 +70,15 @@ fn read(
     text: &str,
     references: &[vectors::Reference],
     reading: Reading,
-    rules: &AvroRules,
-) -> Result<Schema, ParseError> {
+    engine: &Engine,
+) -> Result<Parsed, Unreadable> {
     let references: Vec<Reference> =
         references.iter().map(|reference| Reference { name: &reference.name, text: &reference.schema }).collect();
-    parse(text, &references, reading, &rules.parsing)
+    engine.parse(SchemaText::new(SchemaType::Avro, text).with_references(&references), reading)
 }
 
-fn reported(reader: &Schema, writer: &Schema, rules: &AvroRules) -> Vec<String> {
-    let found = differences(reader, writer, rules, &mut Effort::default()).expect("the pair can be compared");
-    assert!(found.iter().all(|difference| difference.breaks), "the library tells only what breaks");
-    found.iter().map(|difference| format!("{} {}", difference.rule, difference.path)).collect()
+fn reported(old: &Parsed, new: &Parsed, direction: Direction, engine: &Engine) -> Vec<String> {
+    let findings = engine.diff(old, new, direction).expect("the pair can be compared").findings;
+    assert!(findings.iter().all(Finding::is_breaking), "the library tells only what breaks");
+    findings.iter().map(|finding| format!("{} {}", finding.rule(), finding.path())).collect()
 }

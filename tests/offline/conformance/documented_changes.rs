@@ -4,51 +4,42 @@ use std::path::Path;
 
 use rstest::rstest;
 use schema_registrar::api::{Level, SchemaType};
-use schema_registrar::compat::advice::{Change, of_change};
-use schema_registrar::compat::engine;
-use schema_registrar::compat::history::{Answer, Judgement, Past, judge_candidate};
-use schema_registrar::compat::levels::{Direction, UpgradeOrder, compared, directions};
-use schema_registrar::compat::{CONFLUENT_8_3, Policy};
-use schema_registrar::schema::{Reading, Version};
+use schema_registrar::compat::{Answer, CONFLUENT_8_3, Direction, Engine, Report, SchemaText, UpgradeOrder, Verdict};
+use schema_registrar::schema::Version;
 
 use Answer::{Compatible as Passes, Incompatible as Refused};
 use test_support::tables::{order, rows};
 
-fn judge(schema_type: SchemaType, old: &[&str], new: &str) -> Judgement {
-    let read = |text: &str, reading| engine::read(schema_type, text, &[], reading, &CONFLUENT_8_3);
-    let past = |(number, text): (i64, &&str)| Past { version: version(number), schema: read(text, Reading::Stored) };
-    let history: Vec<Past> = (1..).zip(old).map(past).collect();
-    judge_candidate(&read(new, Reading::New), &history, Level::Full, &CONFLUENT_8_3, Policy::Strict)
+fn check(schema_type: SchemaType, old: &[&str], new: &str, level: Level) -> Report {
+    let schema = |text| SchemaText::new(schema_type, text);
+    let versions: Vec<_> = (1..).map(version).zip(old.iter().copied().map(schema)).collect();
+    Engine::new(&CONFLUENT_8_3).check(schema(new), &versions, level).expect("the candidate is valid")
 }
 
 fn version(number: i64) -> Version {
     Version::new(number).expect("versions count from 1")
 }
 
-fn under(judgement: &Judgement, level: Level) -> Answer {
-    let at = Level::ALL.iter().position(|one| *one == level).expect("every level is there");
-    judgement.levels[at]
-}
-
 /// Returns the verdicts under BACKWARD, FORWARD and FULL.
 fn answers(schema_type: SchemaType, old: &str, new: &str) -> [Answer; 3] {
-    let judgement = judge(schema_type, &[old], new);
-    [Level::Backward, Level::Forward, Level::Full].map(|level| under(&judgement, level))
+    let report = check(schema_type, &[old], new, Level::Full);
+    [Level::Backward, Level::Forward, Level::Full].map(|level| report.under(level))
 }
 
 /// The upgrade order for an Avro change.
 fn upgraded_first(old: &str, new: &str) -> Option<UpgradeOrder> {
-    let read = |text| engine::read(SchemaType::Avro, text, &[], Reading::Stored, &CONFLUENT_8_3).expect("it is Avro");
-    let change = Change {
-        old: &read(old),
-        new: &read(new),
-        old_name: "version 1",
-        level: Level::None,
-        profile: &CONFLUENT_8_3,
-        policy: Policy::Strict,
-        is_key: false,
-    };
-    of_change(&change).order
+    check(SchemaType::Avro, &[old], new, Level::None).upgrade_order
+}
+
+/// The comparisons that a level makes with three live versions, in order. Each one fails, and so shows as a violation.
+fn comparisons(level: Level) -> Vec<(i64, Direction)> {
+    match check(SchemaType::Avro, &[r#""int""#; 3], r#""string""#, level).verdict {
+        Verdict::Compatible => Vec::new(),
+        Verdict::Incompatible(violations) => {
+            violations.iter().map(|violation| (violation.version.number(), violation.finding.direction())).collect()
+        }
+        other => unreachable!("{other:?}"),
+    }
 }
 
 #[test]
@@ -124,9 +115,8 @@ fn each_level_checks_its_documented_directions_and_versions(
     #[case] who_reads: &[Direction],
     #[case] with: &[i64],
 ) {
-    assert_eq!(directions(level), who_reads);
-    let with: Vec<Version> = with.iter().map(|number| version(*number)).collect();
-    assert_eq!(compared(level, &[version(1), version(2), version(3)]), with);
+    let expected = with.iter().flat_map(|number| who_reads.iter().map(|direction| (*number, *direction)));
+    assert_eq!(comparisons(level), expected.collect::<Vec<_>>());
 }
 
 /// The upgrade order of changes that pass only one level.
@@ -141,20 +131,21 @@ fn upgrade_order_matches_the_levels_that_accept_the_change(
     #[case] first: UpgradeOrder,
 ) {
     let (old, new) = (order("id: string; amount: double"), order(new));
-    let judgement = judge(SchemaType::Avro, &[&old], &new);
-    assert_eq!([Level::Backward, Level::Forward, Level::Full].map(|level| under(&judgement, level)), expected);
-    assert_eq!(under(&judgement, Level::None), Passes);
+    let report = check(SchemaType::Avro, &[&old], &new, Level::Full);
+    assert_eq!([Level::Backward, Level::Forward, Level::Full].map(|level| report.under(level)), expected);
+    assert_eq!(report.under(Level::None), Passes);
     assert_eq!(upgraded_first(&old, &new), Some(first));
 }
 
 #[test]
 fn backward_compatible_steps_can_fail_backward_transitive() {
     let versions = [order("a: int"), order("a: int; b: int = 0")];
-    let judgement = judge(SchemaType::Avro, &versions.each_ref().map(String::as_str), &order("a: int; b: int"));
-    assert_eq!(under(&judgement, Level::Backward), Passes);
-    assert_eq!(under(&judgement, Level::BackwardTransitive), Refused);
-    let step = judge(SchemaType::Avro, &[&versions[0]], &versions[1]);
-    assert_eq!(under(&step, Level::Backward), Passes);
+    let report =
+        check(SchemaType::Avro, &versions.each_ref().map(String::as_str), &order("a: int; b: int"), Level::Full);
+    assert_eq!(report.under(Level::Backward), Passes);
+    assert_eq!(report.under(Level::BackwardTransitive), Refused);
+    let step = check(SchemaType::Avro, &[&versions[0]], &versions[1], Level::Full);
+    assert_eq!(step.under(Level::Backward), Passes);
 }
 
 const NOTHING: [Answer; 3] = [Refused, Refused, Refused];
@@ -192,14 +183,14 @@ fn protobuf_scalars_are_interchangeable_only_within_their_group() {
 #[case(Level::ForwardTransitive, false)]
 #[case(Level::None, false)]
 fn only_backward_and_full_levels_are_safe_for_kafka_streams(#[case] level: Level, #[case] is_safe: bool) {
-    assert_eq!(directions(level).contains(&Direction::Backward), is_safe);
+    assert_eq!(comparisons(level).iter().any(|(_, direction)| *direction == Direction::Backward), is_safe);
 }
 
 /// A change accepted under NONE may break both directions, so all clients must upgrade together.
 #[test]
 fn level_none_accepts_a_change_that_breaks_both_directions() {
     let (old, new) = (order("a: int"), order("b: string"));
-    let judgement = judge(SchemaType::Avro, &[&old], &new);
-    assert_eq!((under(&judgement, Level::None), under(&judgement, Level::Full)), (Passes, Refused));
+    let report = check(SchemaType::Avro, &[&old], &new, Level::Full);
+    assert_eq!((report.under(Level::None), report.under(Level::Full)), (Passes, Refused));
     assert_eq!(upgraded_first(&old, &new), Some(UpgradeOrder::Coordinated));
 }

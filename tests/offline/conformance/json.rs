@@ -2,10 +2,10 @@
 
 use std::collections::{BTreeSet, HashSet};
 
-use schema_registrar::compat::effort::Effort;
-use schema_registrar::compat::json::{Compared, compare};
-use schema_registrar::compat::{CONFLUENT_8_3, CONFLUENT_NEXT, Failure, JsonRules, Policy};
-use schema_registrar::schema::json::{ParseError, Schema, parse};
+use schema_registrar::api::SchemaType;
+use schema_registrar::compat::{
+    CONFLUENT_8_3, CONFLUENT_NEXT, Diff, Direction, Engine, Failure, Parsed, Policy, SchemaText, Unreadable,
+};
 use schema_registrar::schema::{Reading, Reference};
 use serde_json::Value;
 
@@ -24,10 +24,10 @@ fn json_schema_verdicts_match_confluent() {
     for case in &cases {
         for (release, profile) in [("8.3.1", CONFLUENT_8_3), ("head", CONFLUENT_NEXT)] {
             let answer = case.verdicts.get(release).expect("both releases judged");
-            let rules = profile.json.expect("it judges JSON Schema");
+            let engine = Engine::new(&profile);
             checked += 1;
             let mut tally = Tally::default();
-            judge(case, answer, &rules, &harmless, &mut tally);
+            judge(case, answer, &engine, &harmless, &mut tally);
             unsettled += usize::from(tally.is_unsettled);
             differ += usize::from(tally.differs);
             let prefix = format!("{} {release}: ", case.id);
@@ -68,12 +68,12 @@ fn harmless_rules(cases: &[Case]) -> HashSet<&str> {
     listed.flatten().flatten().map(|line| rule(line)).collect()
 }
 
-fn judge(case: &Case, answer: &Recorded, rules: &JsonRules, harmless: &HashSet<&str>, tally: &mut Tally) {
-    let (old, new) = match (read(case, true), read(case, false)) {
+fn judge(case: &Case, answer: &Recorded, engine: &Engine, harmless: &HashSet<&str>, tally: &mut Tally) {
+    let (old, new) = match (read(engine, case, true), read(engine, case, false)) {
         (Ok(old), Ok(new)) => (old, new),
         (old, new) => {
-            let errors: Vec<ParseError> = [old.err(), new.err()].into_iter().flatten().collect();
-            if !errors.iter().all(ParseError::is_refusal) || !answer.errors.to_string().contains("parse-") {
+            let errors: Vec<Unreadable> = [old.err(), new.err()].into_iter().flatten().collect();
+            if !errors.iter().all(Unreadable::is_refusal) || !answer.errors.to_string().contains("parse-") {
                 tally.wrong.push(format!("cannot be read: {errors:?}, said {}", answer.errors));
             }
             return;
@@ -82,22 +82,23 @@ fn judge(case: &Case, answer: &Recorded, rules: &JsonRules, harmless: &HashSet<&
     let none = Vec::new();
     let backward = answer.backward_diffs.as_ref().unwrap_or(&none);
     let forward = answer.forward_diffs.as_ref().unwrap_or(&none);
-    for (direction, reader, writer, verdict, lenient, list) in [
-        ("backward", &new, &old, &answer.backward, &answer.backward_lenient, backward),
-        ("forward", &old, &new, &answer.forward, &answer.forward_lenient, forward),
+    for (direction, compared, verdict, lenient, list) in [
+        ("backward", Direction::Backward, &answer.backward, &answer.backward_lenient, backward),
+        ("forward", Direction::Forward, &answer.forward, &answer.forward_lenient, forward),
     ] {
-        let ours = compare(reader, writer, rules, Policy::Strict, &mut Effort::default());
+        let ours = engine.with_policy(Policy::Strict).diff(&old, &new, compared);
         if &verdict_of(&ours) != verdict {
             tally.wrong.push(format!("{direction} {} instead of {verdict}", verdict_of(&ours)));
         }
-        let ours_lenient = compare(reader, writer, rules, Policy::Lenient, &mut Effort::default());
+        let ours_lenient = engine.with_policy(Policy::Lenient).diff(&old, &new, compared);
         if &verdict_of(&ours_lenient) != lenient {
             tally.wrong.push(format!("{direction} LENIENT {} instead of {lenient}", verdict_of(&ours_lenient)));
         }
         let Ok(ours) = ours else { continue };
-        tally.is_unsettled |= ours.is_unsettled;
-        let listed: Vec<String> = ours.differences.iter().map(|d| format!("{} {}", d.rule, d.path)).collect();
-        if ours.is_unsettled || answer.diff_paths_unstable {
+        tally.is_unsettled |= ours.is_nondeterministic;
+        let listed: Vec<String> =
+            ours.findings.iter().map(|finding| format!("{} {}", finding.rule(), finding.path())).collect();
+        if ours.is_nondeterministic || answer.diff_paths_unstable {
             // Compare only rules if the paths are non-deterministic.
             let reported = |line: &str| if answer.diff_paths_unstable { rule(line) } else { line }.to_owned();
             let breaking = |list: &[String]| {
@@ -131,19 +132,19 @@ fn rule(line: &str) -> &str {
     line.split(' ').next().unwrap_or_default()
 }
 
-fn read(case: &Case, old: bool) -> Result<Schema, ParseError> {
+fn read(engine: &Engine, case: &Case, old: bool) -> Result<Parsed, Unreadable> {
     let (text, references, reading) = match old {
         true => (&case.old, &case.old_references, Reading::Stored),
         false => (&case.new, &case.new_references, Reading::New),
     };
     let references: Vec<Reference> =
         references.iter().map(|reference| Reference { name: &reference.name, text: &reference.schema }).collect();
-    parse(text, &references, reading)
+    engine.parse(SchemaText::new(SchemaType::Json, text).with_references(&references), reading)
 }
 
-fn verdict_of(compared: &Result<Compared, Failure>) -> Value {
-    match compared {
-        Ok(compared) => Value::Bool(!compared.differences.iter().any(|difference| difference.breaks)),
+fn verdict_of(diff: &Result<Diff, Failure>) -> Value {
+    match diff {
+        Ok(diff) => Value::Bool(diff.is_compatible()),
         Err(Failure::RegistryError(_)) => Value::String("error".to_owned()),
         Err(Failure::Unsupported(why)) => Value::String(format!("unsupported: {why}")),
     }

@@ -2,10 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use schema_registrar::api::SchemaType;
-use schema_registrar::compat::engine::{self, Parsed, Unreadable};
-use schema_registrar::compat::{APICURIO_3, Failure, KARAPACE_6, Policy, Profile};
-use schema_registrar::schema::{Reading, Reference};
+use schema_registrar::api::{Level, SchemaType};
+use schema_registrar::compat::{APICURIO_3, Answer, Engine, KARAPACE_6, Profile, SchemaText};
+use schema_registrar::schema::{Reference, Version};
 use serde::Deserialize;
 use serde_json::Value;
 
@@ -84,27 +83,19 @@ fn is_judged(schema_type: SchemaType, profile: &Profile) -> bool {
 
 /// Describes any mismatch with the recorded result.
 fn miss(case: &Case, schema_type: SchemaType, answer: &Recorded, profile: &Profile) -> Option<String> {
-    let (own, candidates) = (references(&case.old_references), references(&case.new_references));
-    let old = engine::read_stored(schema_type, &case.old, &own, &candidates, profile);
-    let new = engine::read(schema_type, &case.new, &candidates, Reading::New, profile);
-    let ours = [verdict(&new, &old, profile), verdict(&old, &new, profile)];
+    let old_references = references(&case.old_references);
+    let new_references = references(&case.new_references);
+    let old = SchemaText::new(schema_type, &case.old).with_references(&old_references);
+    let new = SchemaText::new(schema_type, &case.new).with_references(&new_references);
+    let report = Engine::new(profile).check(new, &[(Version::FIRST, old)], Level::None);
+    let ours = [Level::Backward, Level::Forward].map(|level| match report.as_ref().map(|report| report.under(level)) {
+        Ok(Answer::Compatible) => Value::Bool(true),
+        Ok(Answer::Incompatible) => Value::Bool(false),
+        Ok(Answer::RegistryError) | Err(_) => Value::from("error"),
+        Ok(Answer::Unknown) => Value::from("unsupported"),
+    });
     let theirs = [answer.backward.clone(), answer.forward.clone()];
     (ours != theirs).then(|| format!("{ours:?} instead of {theirs:?}"))
-}
-
-fn verdict(reader: &Result<Parsed, Unreadable>, writer: &Result<Parsed, Unreadable>, profile: &Profile) -> Value {
-    let (reader, writer) = match (reader, writer) {
-        (Ok(reader), Ok(writer)) => (reader, writer),
-        (Err(Unreadable::Unsupported(why)), _) | (_, Err(Unreadable::Unsupported(why))) => {
-            return Value::String(format!("unsupported: {why}"));
-        }
-        _ => return Value::String("error".to_owned()),
-    };
-    match engine::differences(reader, writer, profile, Policy::Strict) {
-        Ok(all) => Value::Bool(!all.iter().any(|difference| difference.breaks)),
-        Err(Failure::RegistryError(_)) => Value::String("error".to_owned()),
-        Err(Failure::Unsupported(why)) => Value::String(format!("unsupported: {why}")),
-    }
 }
 
 fn references(named: &[vectors::Reference]) -> Vec<Reference<'_>> {

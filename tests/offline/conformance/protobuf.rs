@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use schema_registrar::compat::effort::Effort;
-use schema_registrar::compat::{CONFLUENT_8_3, CONFLUENT_NEXT, Difference, Failure, Profile, protobuf as checker};
-use schema_registrar::schema::{Reading, Reference, protobuf};
+use schema_registrar::api::SchemaType;
+use schema_registrar::compat::{CONFLUENT_8_3, CONFLUENT_NEXT, Diff, Direction, Engine, Profile, SchemaText};
+use schema_registrar::schema::{Reading, Reference};
 use serde::Deserialize;
 
 use crate::conformance::vectors::{self, Recorded};
@@ -13,33 +13,28 @@ const RELEASES: [(&str, &Profile); 2] = [("8.3.1", &CONFLUENT_8_3), ("head", &CO
 
 /// The engine's differences in each direction; absent if a text is invalid.
 struct Ours {
-    backward: Vec<Difference>,
-    forward: Vec<Difference>,
+    backward: Diff,
+    forward: Diff,
 }
 
 type Texts<'a> = (&'a str, Vec<Reference<'a>>);
 
 fn compare(profile: &Profile, old: &Texts<'_>, new: &Texts<'_>) -> Result<Option<Ours>, String> {
-    let rules = profile.protobuf.expect("the profile compares Protobuf");
-    let read = |(text, references): &Texts<'_>, reading| match protobuf::parse(text, references, reading) {
+    let engine = Engine::new(profile);
+    let read = |(text, references): &Texts<'_>, reading| match engine
+        .parse(SchemaText::new(SchemaType::Protobuf, text).with_references(references), reading)
+    {
         Ok(schema) => Ok(Some(schema)),
         Err(error) if error.is_refusal() => Ok(None),
         Err(error) => Err(format!("not read: {error}")),
     };
     let (Some(old), Some(new)) = (read(old, Reading::Stored)?, read(new, Reading::New)?) else { return Ok(None) };
-    let differences = |reader, writer| {
-        let found: Result<_, Failure> = checker::differences(reader, writer, &rules, &mut Effort::default());
-        found.map_err(|failure| failure.to_string())
-    };
-    Ok(Some(Ours { backward: differences(&new, &old)?, forward: differences(&old, &new)? }))
+    let diff = |direction| engine.diff(&old, &new, direction).map_err(|failure| failure.to_string());
+    Ok(Some(Ours { backward: diff(Direction::Backward)?, forward: diff(Direction::Forward)? }))
 }
 
-fn listed(differences: &[Difference]) -> Vec<String> {
-    differences.iter().map(|difference| format!("{} {}", difference.rule, difference.path)).collect()
-}
-
-fn compatible(differences: &[Difference]) -> bool {
-    !differences.iter().any(|difference| difference.breaks)
+fn listed(diff: &Diff) -> Vec<String> {
+    diff.findings.iter().map(|finding| format!("{} {}", finding.rule(), finding.path())).collect()
 }
 
 /// Describes any mismatch with the recorded result.
@@ -56,20 +51,20 @@ fn miss(answer: &Recorded, ours: Result<Option<Ours>, String>) -> Option<String>
         return Some(format!("we take it, the registry says {}", answer.errors));
     }
     let mut wrong = Vec::new();
-    for (direction, differences, verdict, list) in [
+    for (direction, diff, verdict, list) in [
         ("backward", &ours.backward, &answer.backward, &answer.backward_diffs),
         ("forward", &ours.forward, &answer.forward, &answer.forward_diffs),
     ] {
-        if *verdict != compatible(differences) {
+        if *verdict != diff.is_compatible() {
             wrong.push(format!("{direction} is {verdict}"));
         }
         let expected = list.clone().unwrap_or_default();
-        let ours = listed(differences);
+        let ours = listed(diff);
         if ours != expected {
             wrong.push(format!("{direction}: {ours:?}, not {expected:?}"));
         }
     }
-    let mut types: Vec<&str> = ours.backward.iter().map(|difference| difference.rule.name()).collect();
+    let mut types: Vec<&str> = ours.backward.findings.iter().map(|finding| finding.rule().name()).collect();
     types.sort_unstable();
     types.dedup();
     if answer.types.as_ref().is_some_and(|answer| *answer != types) {
@@ -162,8 +157,12 @@ impl Listed {
         let answer = self.verdicts.get(release)?;
         let expected: Vec<_> =
             answer.differences.iter().map(|answer| (&*answer.r#type, &*answer.path, answer.ok)).collect();
-        let listed: Vec<_> = ours.iter().map(|ours| (ours.rule.name(), &*ours.path, !ours.breaks)).collect();
-        let agrees = listed == expected && compatible(&ours) == answer.compatible;
+        let listed: Vec<_> = ours
+            .findings
+            .iter()
+            .map(|finding| (finding.rule().name(), finding.path(), !finding.is_breaking()))
+            .collect();
+        let agrees = listed == expected && ours.is_compatible() == answer.compatible;
         (!agrees).then(|| format!("{listed:?}, not {expected:?}"))
     }
 }

@@ -3,10 +3,7 @@
 use std::collections::BTreeSet;
 
 use schema_registrar::api::{Level, SchemaType};
-use schema_registrar::compat::engine::{self, Unreadable};
-use schema_registrar::compat::history::{Past, judge_candidate};
-use schema_registrar::compat::levels::{Verdict, Violation};
-use schema_registrar::compat::{Direction, Policy, Profile};
+use schema_registrar::compat::{Direction, Engine, Profile, SchemaText, Unreadable, Verdict, Violation};
 use schema_registrar::schema::{Form, Reading, Version};
 use serde_json::{Value, json};
 
@@ -17,6 +14,12 @@ const DEFAULT_LEVEL: Level = Level::Backward;
 pub struct Text<'t> {
     pub schema_type: SchemaType,
     pub text: &'t str,
+}
+
+impl<'t> Text<'t> {
+    fn schema(self) -> SchemaText<'t> {
+        SchemaText::new(self.schema_type, self.text)
+    }
 }
 
 /// What a candidate is compared with.
@@ -50,14 +53,14 @@ impl Kept {
 }
 
 pub struct Subject {
-    profile: &'static Profile,
+    engine: Engine,
     versions: Vec<Kept>,
     level: Option<Level>,
 }
 
 impl Subject {
-    pub fn new(profile: &'static Profile) -> Subject {
-        Subject { profile, versions: Vec::new(), level: None }
+    pub fn new(profile: &Profile) -> Subject {
+        Subject { engine: Engine::new(profile), versions: Vec::new(), level: None }
     }
 
     pub fn set_level(&mut self, level: Level) -> Value {
@@ -67,19 +70,16 @@ impl Subject {
 
     /// Returns the live version with this text, whatever the level. Otherwise checks it against the live versions.
     pub fn register(&mut self, new: Text<'_>) -> Value {
-        let candidate = self.read(new, Reading::New);
-        if candidate.as_ref().is_err_and(Unreadable::is_refusal) {
-            return failure(422, 42201);
-        }
+        let live: Vec<i64> = self.live().collect();
+        let Ok(verdict) = self.judge(new, &live) else { return failure(422, 42201) };
         if let Some(number) = self.find(new) {
             return json!({ "status": 200, "version": number });
         }
-        let live: Vec<i64> = self.live().collect();
-        match self.judge(new, &live) {
+        match verdict {
             Verdict::Compatible => {}
             Verdict::Incompatible(violations) => return self.reported(failure(409, 40901), &violations),
             Verdict::RegistryError(_) => return failure(500, 500),
-            Verdict::Unsupported(why) => return json!({ "cannot be told": why }),
+            other => return json!({ "cannot be told": format!("{other:?}") }),
         }
         let number = self.versions.iter().map(|kept| kept.number).max().unwrap_or(0) + 1;
         let Text { schema_type, text } = new;
@@ -89,7 +89,7 @@ impl Subject {
 
     /// Always compares, even if the text is already registered.
     pub fn check(&self, new: Text<'_>, against: Against) -> Value {
-        if self.read(new, Reading::New).is_err_and(|error| error.is_refusal()) {
+        if self.engine.parse(new.schema(), Reading::New).is_err_and(|error| error.is_refusal()) {
             return json!({ "status": 200, "is_compatible": false });
         }
         let live: Vec<i64> = self.live().collect();
@@ -99,13 +99,13 @@ impl Subject {
             Against::Number(number) if live.contains(&number) => vec![number],
             Against::Number(_) => return failure(404, 40402),
         };
-        match self.judge(new, &versions) {
+        match self.judge(new, &versions).expect("the candidate is valid") {
             Verdict::Compatible => json!({ "status": 200, "is_compatible": true }),
             Verdict::Incompatible(violations) => {
                 self.reported(json!({ "status": 200, "is_compatible": false }), &violations)
             }
             Verdict::RegistryError(_) => failure(500, 500),
-            Verdict::Unsupported(why) => json!({ "cannot be told": why }),
+            other => json!({ "cannot be told": format!("{other:?}") }),
         }
     }
 
@@ -166,19 +166,12 @@ impl Subject {
         self.level.unwrap_or(DEFAULT_LEVEL)
     }
 
-    fn read(&self, text: Text<'_>, reading: Reading) -> Result<engine::Parsed, Unreadable> {
-        engine::read(text.schema_type, text.text, &[], reading, self.profile)
-    }
-
-    fn judge(&self, new: Text<'_>, versions: &[i64]) -> Verdict {
-        let candidate = self.read(new, Reading::New);
-        let named = self.versions.iter().filter(|kept| versions.contains(&kept.number));
-        let past = |kept: &Kept| Past {
-            version: Version::new(kept.number).expect("versions count from 1"),
-            schema: self.read(kept.text(), Reading::Stored),
-        };
-        let history: Vec<Past> = named.map(past).collect();
-        judge_candidate(&candidate, &history, self.level(), self.profile, Policy::Strict).verdict
+    fn judge(&self, new: Text<'_>, numbers: &[i64]) -> Result<Verdict, Unreadable> {
+        let named = self.versions.iter().filter(|kept| numbers.contains(&kept.number));
+        let versions: Vec<_> = named
+            .map(|kept| (Version::new(kept.number).expect("versions count from 1"), kept.text().schema()))
+            .collect();
+        self.engine.check(new.schema(), &versions, self.level()).map(|report| report.verdict)
     }
 
     /// Adds the first failing version and its differences, as the registry reports them. Confluent omits the version if
@@ -186,13 +179,13 @@ impl Subject {
     fn reported(&self, mut answer: Value, violations: &[Violation]) -> Value {
         let stopped_at = violations[0].version;
         let there = || violations.iter().filter(|violation| violation.version == stopped_at);
-        let types: BTreeSet<&str> = there().map(|violation| violation.difference.rule.name()).collect();
+        let types: BTreeSet<&str> = there().map(|violation| violation.finding.rule().name()).collect();
         if types.contains("SCHEMA_TYPE_CHANGED") {
             return answer;
         }
         answer["error_types"] = json!(types);
         let asks_both = matches!(self.level(), Level::Full | Level::FullTransitive);
-        if !asks_both || there().any(|violation| violation.direction == Direction::Backward) {
+        if !asks_both || there().any(|violation| violation.finding.direction() == Direction::Backward) {
             answer["blamed_version"] = json!(stopped_at.number());
         }
         answer

@@ -1,10 +1,9 @@
 //! Cases from public bug reports about Avro.
 
 use schema_registrar::api::{Level, SchemaType};
-use schema_registrar::compat::advice::{Change, Code, of_change};
-use schema_registrar::compat::engine::{self, Parsed};
-use schema_registrar::compat::{CONFLUENT_8_3, Policy};
-use schema_registrar::schema::{Form, Reading};
+use schema_registrar::compat::advice::Code;
+use schema_registrar::compat::{CONFLUENT_8_3, Engine, SchemaText};
+use schema_registrar::schema::{Form, Version};
 
 use super::table::{self, Row, row};
 
@@ -125,10 +124,6 @@ const REMEMBERED_NEW: &str = r#"{"type":"record","name":"R","fields":[
         {"type":"record","name":"b.L","fields":[]}]},
     {"name":"q","type":"a.M"}]}"#;
 
-fn stored(text: &str) -> Parsed {
-    engine::read(SchemaType::Avro, text, &[], Reading::Stored, &CONFLUENT_8_3).expect("the text is Avro")
-}
-
 /// Accepted changes with surprising effects produce advice.
 #[test]
 fn surprising_changes_that_the_registry_accepts_get_advice() {
@@ -137,16 +132,9 @@ fn surprising_changes_that_the_registry_accepts_get_advice() {
         (17, TWO_RECORDS, ONE_RECORD, Code::AcceptedThoughUnreadable),
         (23, REMEMBERED_OLD, REMEMBERED_NEW, Code::AcceptedThoughUnreadable),
     ] {
-        let change = Change {
-            old: &stored(old),
-            new: &stored(new),
-            old_name: "version 1",
-            level: Level::Backward,
-            profile: &CONFLUENT_8_3,
-            policy: Policy::Strict,
-            is_key: false,
-        };
-        let given = of_change(&change).advice;
+        let [old, new] = [old, new].map(|text| SchemaText::new(SchemaType::Avro, text));
+        let report = Engine::new(&CONFLUENT_8_3).check(new, &[(Version::FIRST, old)], Level::Backward);
+        let given = report.expect("the text is Avro").advice;
         assert!(given.iter().any(|advice| advice.code == code), "report {number}: {given:?}");
     }
 }

@@ -1,11 +1,10 @@
 //! Runs tables of schema changes and expected verdicts through the engine.
 
 use schema_registrar::api::{Level, SchemaType};
-use schema_registrar::compat::engine::{self, Parsed, Unreadable};
-use schema_registrar::compat::history::{Past, judge_candidate};
-use schema_registrar::compat::levels::{Verdict, Violation};
-use schema_registrar::compat::{CONFLUENT_7_9, CONFLUENT_8_3, CONFLUENT_NEXT, Policy, Profile};
-use schema_registrar::schema::{Reading, Reference, Version};
+use schema_registrar::compat::{
+    CONFLUENT_7_9, CONFLUENT_8_3, CONFLUENT_NEXT, Engine, Policy, SchemaText, Verdict, Violation,
+};
+use schema_registrar::schema::{Reference, Version};
 
 /// A change and its expected verdicts.
 pub struct Row {
@@ -56,26 +55,27 @@ pub fn check(schema_type: SchemaType, rows: &[Row]) {
 
 impl Row {
     fn ask(&self, schema_type: SchemaType, question: &str) -> String {
-        let (level, profile, policy) = understand(question);
-        let read = |text: &str, references: &[(&str, &str)], reading| -> Result<Parsed, Unreadable> {
-            let references: Vec<Reference<'_>> =
-                references.iter().map(|&(name, text)| Reference { name, text }).collect();
-            engine::read(schema_type, text, &references, reading, profile)
+        let (level, engine) = understand(question);
+        let old_references = references(self.old_references);
+        let new_references = references(self.new_references);
+        let stored = |(number, text): (i64, &&'static str)| {
+            let version = Version::new(number).expect("versions count from 1");
+            (version, SchemaText::new(schema_type, text).with_references(&old_references))
         };
-        let candidate = read(self.new, self.new_references, Reading::New);
-        if candidate.as_ref().is_err_and(Unreadable::is_refusal) {
-            return "42201".to_owned();
+        let versions: Vec<_> = (1..).zip(self.old).map(stored).collect();
+        let candidate = SchemaText::new(schema_type, self.new).with_references(&new_references);
+        match engine.check(candidate, &versions, level) {
+            Ok(report) => reported(&report.verdict, versions.len() > 1),
+            Err(_) => "42201".to_owned(),
         }
-        let past = |(version, text): (i64, &&str)| Past {
-            version: Version::new(version).expect("versions count from 1"),
-            schema: read(text, self.old_references, Reading::Stored),
-        };
-        let history: Vec<Past> = (1..).zip(self.old).map(past).collect();
-        reported(&judge_candidate(&candidate, &history, level, profile, policy).verdict, history.len() > 1)
     }
 }
 
-fn understand(question: &str) -> (Level, &'static Profile, Policy) {
+fn references<'a>(named: &[(&'a str, &'a str)]) -> Vec<Reference<'a>> {
+    named.iter().map(|&(name, text)| Reference { name, text }).collect()
+}
+
+fn understand(question: &str) -> (Level, Engine) {
     let (mut profile, mut policy) = (&CONFLUENT_8_3, Policy::Strict);
     let mut words = question.split(' ');
     let level = words.next().and_then(|word| word.parse().ok()).unwrap_or_else(|| unreachable!("{question}"));
@@ -87,18 +87,18 @@ fn understand(question: &str) -> (Level, &'static Profile, Policy) {
             _ => unreachable!("{question}"),
         }
     }
-    (level, profile, policy)
+    (level, Engine::new(profile).with_policy(policy))
 }
 
 fn reported(verdict: &Verdict, names_versions: bool) -> String {
     let line = |violation: &Violation| {
         let version = if names_versions { format!("v{} ", violation.version) } else { String::new() };
-        format!("{version}{} {}", violation.difference.rule, violation.difference.path)
+        format!("{version}{} {}", violation.finding.rule(), violation.finding.path())
     };
     match verdict {
         Verdict::Compatible => "ok".to_owned(),
         Verdict::Incompatible(violations) => violations.iter().map(line).collect::<Vec<_>>().join(", "),
         Verdict::RegistryError(_) => "500".to_owned(),
-        Verdict::Unsupported(why) => format!("cannot be told: {why}"),
+        other => format!("cannot be told: {other:?}"),
     }
 }
