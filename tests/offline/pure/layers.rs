@@ -1,4 +1,4 @@
-//! Imports follow the layers of docs/architecture.md, and cycles stay small and inside one folder.
+//! Imports follow the layers of docs/architecture.md, and form no cycle that is not listed here.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -7,12 +7,127 @@ use syn::visit::{self, Visit};
 
 /// A module may import only those before it.
 const LAYERS: &str = "sync backoff api schema compat::model compat::check compat::source compat::explain compat::formats \
-    compat::verdicts compat::hint compat::diff compat::advice compat::consumer compat::assess compat \
-    registry reconcile telemetry controller cli released";
+    compat::verdicts compat::hint compat::diff compat::decoding compat::consumer compat::advice compat::assess \
+    compat::facade compat registry reconcile telemetry controller cli released";
+
+/// Modules of one folder that import each other, directly or indirectly.
+struct Cycle {
+    folder: &'static str,
+    /// Separated by spaces. `mod` is the folder's own module.
+    members: &'static str,
+    reason: &'static str,
+}
+
+/// Break a new cycle if you can. Otherwise add it here, and say why it is needed.
+const ACCEPTED_CYCLES: &[Cycle] = &[
+    Cycle {
+        folder: "cli",
+        members: "mod operator",
+        reason: "`run` takes its flags from the root, which dispatches to it",
+    },
+    Cycle {
+        folder: "compat::advice::protobuf",
+        members: "mod lint moved_types numbers",
+        reason: "the rules extend the root's `Adviser` or use its `Slot`, and the root runs them",
+    },
+    Cycle {
+        folder: "compat::check::json",
+        members: "branch_dedup checker fixpoint",
+        reason: "these are parts of one recursive `Checker`",
+    },
+    Cycle {
+        folder: "compat::check::protobuf",
+        members: "checker oneofs_by_name oneofs_by_origin",
+        reason: "the checker picks a oneof algorithm, which calls back into it",
+    },
+    Cycle {
+        folder: "compat::check::protobuf",
+        members: "impact operands",
+        reason: "operands depend on the impact, which needs their type names",
+    },
+    Cycle {
+        folder: "compat::consumer::json",
+        members: "builder objects",
+        reason: "values contain objects, and objects contain values",
+    },
+    Cycle {
+        folder: "compat::decoding::json::prover",
+        members: "mod assumptions",
+        reason: "the prover consumes assumptions, and also derives them",
+    },
+    Cycle {
+        folder: "compat::diff",
+        members: "mod avro json protobuf",
+        reason: "the root dispatches by format, and each format fills its `Content`",
+    },
+    Cycle {
+        folder: "compat::model::rule::json",
+        members: "mod bound content_model",
+        reason: "the root's rules contain these, which return its `Verdict`",
+    },
+    Cycle {
+        folder: "reconcile::schema",
+        members: "evaluate rejection state target timeouts",
+        reason: "the state caches the results of steps that take the state or the target",
+    },
+    Cycle {
+        folder: "reconcile::settings",
+        members: "global task",
+        reason: "`spec.global` is applied by a task, which checks its owner",
+    },
+    Cycle {
+        folder: "registry",
+        members: "client config features probe server_info settings subjects transport wire",
+        reason: "the methods of one `Client` are split by topic, and it holds their types",
+    },
+    Cycle {
+        folder: "registry::rejection",
+        members: "mod apicurio avro confluent karapace",
+        reason: "the root dispatches by registry, and each parser returns its `Violation`",
+    },
+    Cycle {
+        folder: "schema::avro",
+        members: "copies defaults parse types",
+        reason: "the passes of one `Parser` share its state",
+    },
+    Cycle {
+        folder: "schema::canonical::protobuf",
+        members: "mod names normalize options statements",
+        reason: "the root runs the passes, which use its tokenizer",
+    },
+    Cycle {
+        folder: "schema::json",
+        members: "everit keywords lookup",
+        reason: "the loader's parts depend on its `Draft`",
+    },
+    Cycle {
+        folder: "schema::json::pattern",
+        members: "mod compiled matcher parser",
+        reason: "the root's `Pattern` is built, cached and run by these",
+    },
+    Cycle {
+        folder: "schema::json_text",
+        members: "mod members",
+        reason: "a JSON value contains members, which contain values",
+    },
+    Cycle {
+        folder: "schema::protobuf",
+        members: "mod elements imports parser resolve well_known",
+        reason: "the root's `Schema` consists of these parts, which look names up in it",
+    },
+];
+
+impl Cycle {
+    fn modules(&self) -> BTreeSet<String> {
+        let module =
+            |member| if member == "mod" { self.folder.to_owned() } else { format!("{}::{member}", self.folder) };
+        self.members.split(' ').map(module).collect()
+    }
+}
 
 struct Module {
     file: PathBuf,
-    /// The paths that it names outside tests, as written.
+    /// The paths that it names or re-exports outside tests, as written.
     paths: Vec<String>,
     children: Vec<String>,
     /// The paths that it re-exports.
@@ -27,16 +142,17 @@ impl Visit<'_> for Module {
         }
     }
 
-    /// A re-export is no dependency; an import through it is one on the defining module.
+    /// A re-export is a dependency like any import. The exception is a hidden one from `released`, which only puts a
+    /// released path back in its place.
     fn visit_item_use(&mut self, item: &syn::ItemUse) {
-        match item.vis {
-            syn::Visibility::Inherited => visit::visit_item_use(self, item),
-            _ => self.exports.extend(flatten(&item.tree)),
+        let paths = flatten(&item.tree);
+        if !matches!(item.vis, syn::Visibility::Inherited) {
+            if item.attrs.iter().any(is_doc_hidden) && paths.iter().all(|path| path.starts_with("crate::released::")) {
+                return;
+            }
+            self.exports.extend(paths.iter().cloned());
         }
-    }
-
-    fn visit_use_tree(&mut self, tree: &syn::UseTree) {
-        self.paths.extend(flatten(tree));
+        self.paths.extend(paths);
     }
 
     fn visit_path(&mut self, path: &syn::Path) {
@@ -46,6 +162,10 @@ impl Visit<'_> for Module {
     }
 
     fn visit_visibility(&mut self, _: &syn::Visibility) {}
+}
+
+fn is_doc_hidden(attribute: &syn::Attribute) -> bool {
+    attribute.path().is_ident("doc") && attribute.parse_args::<syn::Ident>().is_ok_and(|word| word == "hidden")
 }
 
 fn flatten(tree: &syn::UseTree) -> Vec<String> {
@@ -77,8 +197,8 @@ fn modules() -> BTreeMap<String, Module> {
     all
 }
 
-/// The module of this crate that a path leads into.
-fn resolve<'a>(all: &'a BTreeMap<String, Module>, from: &str, path: &str) -> Option<&'a str> {
+/// The module of this crate that a path leads into, and the item that it names there.
+fn named<'a>(all: &'a BTreeMap<String, Module>, from: &str, path: &str) -> Option<(&'a str, Option<String>)> {
     let mut full: Vec<&str> = from.split("::").collect();
     for segment in path.split("::") {
         match segment {
@@ -88,18 +208,22 @@ fn resolve<'a>(all: &'a BTreeMap<String, Module>, from: &str, path: &str) -> Opt
             name => full.push(name),
         }
     }
-    let found = (1..=full.len()).rev().find_map(|length| all.get_key_value(&full[..length].join("::")));
-    let (name, module) = found?;
-    let item = full.get(name.split("::").count());
-    let export = module.exports.iter().find(|path| path.rsplit("::").next().as_ref() == item);
-    let defining = export.and_then(|path| resolve(all, name, path)).filter(|_| name.starts_with("reconcile"));
-    Some(defining.unwrap_or(name)).filter(|name| *name != from)
+    let (name, _) = (1..=full.len()).rev().find_map(|length| all.get_key_value(&full[..length].join("::")))?;
+    let item = full.get(name.split("::").count()).map(|item| item.to_string());
+    (name != from).then_some((name, item))
+}
+
+/// The module that defines a path's item, after following re-exports.
+fn defining<'a>(all: &'a BTreeMap<String, Module>, from: &str, path: &str) -> Option<&'a str> {
+    let (name, item) = named(all, from, path)?;
+    let export = all[name].exports.iter().find(|export| export.rsplit("::").next() == item.as_deref());
+    Some(export.and_then(|export| defining(all, name, export)).unwrap_or(name)).filter(|name| *name != from)
 }
 
 fn imports(all: &BTreeMap<String, Module>) -> BTreeMap<&str, BTreeSet<&str>> {
     all.iter()
         .map(|(name, module)| {
-            (name.as_str(), module.paths.iter().filter_map(|path| resolve(all, name, path)).collect())
+            (name.as_str(), module.paths.iter().filter_map(|path| defining(all, name, path)).collect())
         })
         .collect()
 }
@@ -112,28 +236,40 @@ fn imports_point_down_the_layers() {
     let edges: Vec<_> =
         imports(&all).into_iter().flat_map(|(from, all)| all.into_iter().map(move |to| (from, to))).collect();
     assert!(edges.len() > 1_000, "only {} imports were found", edges.len());
-    // Everything in the root of `compat` is a re-export for released paths, which the crate itself must not use.
-    let wrong: Vec<_> = edges.iter().filter(|(from, to)| layer(from) < layer(to) || *to == "compat").collect();
+    let wrong: Vec<_> = edges.iter().filter(|(from, to)| layer(from) < layer(to)).collect();
     assert!(wrong.is_empty(), "{wrong:?}");
+    // The root of `compat` has only re-exports for the library's users, among them the released adapters.
+    for (name, module) in &all {
+        let is_of_root = |path: &&String| named(&all, name, path).is_some_and(|(target, _)| target == "compat");
+        assert_eq!(module.paths.iter().find(is_of_root), None, "{name} imports from the root of compat");
+    }
 }
 
 #[test]
-fn no_cycle_crosses_a_folder_or_has_more_than_nine_files() {
+fn import_cycles_are_exactly_the_accepted_ones() {
     let all = modules();
     let direct = imports(&all);
     let reachable = |start| {
-        let (mut found, mut queue) = (BTreeSet::new(), vec![start]);
+        let mut found = BTreeSet::new();
+        let mut queue = vec![start];
         while let Some(name) = queue.pop() {
             queue.extend(direct[name].iter().copied().filter(|next| found.insert(*next)));
         }
         found
     };
     let closure: BTreeMap<_, _> = direct.keys().map(|name| (*name, reachable(*name))).collect();
-    for (name, reached) in &closure {
-        let cycle: Vec<_> = reached.iter().filter(|other| closure[*other].contains(name)).collect();
-        let folders: BTreeSet<_> = cycle.iter().map(|it| all[**it].file.parent()).collect();
-        assert!(cycle.len() <= 9 && folders.len() <= 1, "{cycle:?}");
-    }
+    let cycle_of = |name: &&str| -> BTreeSet<String> {
+        closure[name].iter().filter(|other| closure[*other].contains(name)).map(|other| other.to_string()).collect()
+    };
+    let cycles: BTreeSet<_> = closure.keys().map(cycle_of).filter(|cycle| !cycle.is_empty()).collect();
+
+    let accepted: BTreeSet<_> = ACCEPTED_CYCLES.iter().map(Cycle::modules).collect();
+    let unlisted = cycles.difference(&accepted).map(|cycle| format!("not in ACCEPTED_CYCLES: {cycle:?}"));
+    let outdated = ACCEPTED_CYCLES.iter().filter(|cycle| !cycles.contains(&cycle.modules()));
+    let outdated =
+        outdated.map(|cycle| format!("changed or gone: {} in {} ({})", cycle.members, cycle.folder, cycle.reason));
+    let wrong: Vec<String> = unlisted.chain(outdated).collect();
+    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
 }
 
 #[test]
