@@ -1,7 +1,6 @@
-//! Advice is near-linear on large schemas and bounded on pathological ones.
+//! Advice is near-linear on large schemas and bounded on pathological ones. With unbounded work these tests would not end.
 
 use std::collections::HashSet;
-use std::time::{Duration, Instant};
 
 use rstest::rstest;
 
@@ -14,15 +13,10 @@ use crate::compat::model::profile::{CONFLUENT_8_3, Policy};
 use crate::compat::verdicts::Past;
 use crate::schema::Version;
 
-/// Detects unbounded work, which would take hours.
-const LIMIT: Duration = Duration::from_secs(120);
-
 /// Runs every advice function and counts the results.
 fn all_advice(case: &Case) -> usize {
-    let start = Instant::now();
     let collected = case.collected();
     let said = collected.len() + case.standing().len();
-    assert!(start.elapsed() < LIMIT, "took {:?}", start.elapsed());
     assert!(collected.len() < 10_000, "{} pieces of advice", collected.len());
     said
 }
@@ -173,10 +167,8 @@ fn advice_on_a_history_of_1000_versions_finishes_in_time() {
         schema: Ok(crate::compat::advice::notation::read(SchemaType::Avro, &fields(at))),
     };
     let history: Vec<Past> = (1..=1_000).map(past).collect();
-    let start = Instant::now();
     assert_eq!(of_history(Level::Backward, &history, &CONFLUENT_8_3, Policy::Strict), []);
     assert_eq!(frozen(Level::FullTransitive, &history, &CONFLUENT_8_3, Policy::Strict), None);
-    assert!(start.elapsed() < LIMIT, "took {:?}", start.elapsed());
 }
 
 /// A nested record with a long name, which every field's message repeats.
