@@ -13,16 +13,24 @@ use super::schema::Schema;
 use super::schema_registry::SchemaRegistry;
 use super::subject_config::SubjectConfig;
 
-/// Every CustomResourceDefinition, in the order of their names.
-pub fn crds() -> Vec<CustomResourceDefinition> {
-    let mut all = vec![
-        SchemaRegistry::crd(),
-        crate::api::cluster_registry::crd(),
-        Schema::crd(),
-        SubjectConfig::crd(),
-        SchemaConsumer::crd(),
-    ];
-    for schema in all.iter_mut().flat_map(|crd| &mut crd.spec.versions).filter_map(|version| version.schema.as_mut()) {
+/// Each kind, and the definition that its type derives.
+const KINDS: [(&str, fn() -> CustomResourceDefinition); 5] = [
+    ("SchemaRegistry", SchemaRegistry::crd),
+    ("ClusterSchemaRegistry", crate::api::cluster_registry::crd),
+    ("Schema", Schema::crd),
+    ("SubjectConfig", SubjectConfig::crd),
+    ("SchemaConsumer", SchemaConsumer::crd),
+];
+
+pub(crate) fn kind_names() -> impl Iterator<Item = &'static str> {
+    KINDS.into_iter().map(|(name, _)| name)
+}
+
+/// The CustomResourceDefinition of one kind.
+pub(crate) fn crd_of(kind: &str) -> Option<CustomResourceDefinition> {
+    let (_, derive) = KINDS.into_iter().find(|(name, _)| *name == kind)?;
+    let mut crd = derive();
+    for schema in crd.spec.versions.iter_mut().filter_map(|version| version.schema.as_mut()) {
         if let Some(root) = &mut schema.open_api_v3_schema {
             default_the_status(root);
             walk(root, &mut |schema| {
@@ -36,9 +44,13 @@ pub fn crds() -> Vec<CustomResourceDefinition> {
         ("argocd.argoproj.io/sync-options", "Prune=false,Delete=false"),
         ("kustomize.toolkit.fluxcd.io/prune", "disabled"),
     ];
-    for crd in &mut all {
-        crd.metadata.annotations = Some(protection.map(|(key, value)| (key.into(), value.into())).into());
-    }
+    crd.metadata.annotations = Some(protection.map(|(key, value)| (key.into(), value.into())).into());
+    Some(crd)
+}
+
+/// Every CustomResourceDefinition, in the order of their names.
+pub fn crds() -> Vec<CustomResourceDefinition> {
+    let mut all: Vec<_> = kind_names().filter_map(crd_of).collect();
     all.sort_by(|a, b| a.metadata.name.cmp(&b.metadata.name));
     all
 }

@@ -29,6 +29,7 @@ pub use common::{
 };
 pub use consumer::{ReadProblemStatus, SchemaConsumer, SchemaConsumerSpec, SchemaConsumerStatus, WaitingChange};
 pub use contract::{ContractRule, Metadata, RuleSet};
+pub(crate) use crds::{crd_of, kind_names};
 pub use crds::{crds, to_yaml};
 pub use credentials::{Auth, BasicAuth, BearerAuth, CaRef, ClientAuthentication, DataKind, Header, OAuth2, Tls};
 pub use enforcement::{BrokenConsumer, ConsumersStatus, Enforcement};

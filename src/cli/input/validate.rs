@@ -6,7 +6,7 @@ use kube_cel::CompiledSchema;
 use regex::Regex;
 use serde_json::{Value, json};
 
-use crate::api::crds;
+use crate::api::{crd_of, kind_names};
 
 pub const API_VERSION: &str = "schemaregistrar.dev/v1alpha1";
 
@@ -14,7 +14,7 @@ pub const API_VERSION: &str = "schemaregistrar.dev/v1alpha1";
 pub type Problem = (String, String);
 
 pub struct Validator {
-    /// The schema of each kind's spec, and its compiled CEL rules.
+    /// The schema of each kind's spec, and its compiled CEL rules. Filled on demand, because compiling is slow.
     kinds: HashMap<String, (Value, CompiledSchema)>,
     rules: kube_cel::Validator,
     patterns: HashMap<String, Option<Regex>>,
@@ -44,19 +44,17 @@ pub fn prune(value: &mut Value) {
 
 impl Validator {
     pub fn new() -> Validator {
-        let kinds = crds().into_iter().map(|crd| {
-            let schema = json!(crd.spec.versions)[0]["schema"]["openAPIV3Schema"]["properties"]["spec"].take();
-            let rules = kube_cel::compile_schema(&schema);
-            (crd.spec.names.kind, (schema, rules))
-        });
-        Validator { kinds: kinds.collect(), rules: kube_cel::Validator::new(), patterns: HashMap::new() }
+        Validator { kinds: HashMap::new(), rules: kube_cel::Validator::new(), patterns: HashMap::new() }
     }
 
     pub fn validate(&mut self, resource: &Value) -> Vec<Problem> {
         let one = |pointer: &str, why: String| vec![(pointer.to_owned(), why)];
         let kind = resource["kind"].as_str().unwrap_or_default();
+        if !self.kinds.contains_key(kind) {
+            self.kinds.extend(compile_spec(kind).map(|compiled| (kind.to_owned(), compiled)));
+        }
         let Some((schema, rules)) = self.kinds.get(kind) else {
-            return one("/kind", format!("unknown kind {kind:?}{}", suggestion(kind, self.kinds.keys())));
+            return one("/kind", format!("unknown kind {kind:?}{}", suggestion(kind, kind_names())));
         };
         if resource["apiVersion"] != API_VERSION {
             let mut keys = resource.as_object().into_iter().flat_map(|it| it.keys());
@@ -91,6 +89,13 @@ impl Validator {
         };
         failed.map(|it| (pointer(&it.field_path), it.message)).collect()
     }
+}
+
+fn compile_spec(kind: &str) -> Option<(Value, CompiledSchema)> {
+    let version = crd_of(kind)?.spec.versions.into_iter().next()?;
+    let schema = json!(version.schema?.open_api_v3_schema?.properties?.get("spec")?);
+    let rules = kube_cel::compile_schema(&schema);
+    Some((schema, rules))
 }
 
 /// `; did you mean …?` for the closest known word, if one is close.
