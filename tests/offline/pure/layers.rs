@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
+use std::sync::LazyLock;
 
 use syn::visit::{self, Visit};
 
@@ -179,7 +180,12 @@ fn flatten(tree: &syn::UseTree) -> Vec<String> {
     }
 }
 
-fn modules() -> BTreeMap<String, Module> {
+fn modules() -> &'static BTreeMap<String, Module> {
+    static MODULES: LazyLock<BTreeMap<String, Module>> = LazyLock::new(parse_modules);
+    &MODULES
+}
+
+fn parse_modules() -> BTreeMap<String, Module> {
     let (mut all, mut queue) = (BTreeMap::new(), vec!["lib".to_owned()]);
     while let Some(name) = queue.pop() {
         let stem = Path::new(env!("CARGO_MANIFEST_DIR")).join("src").join(name.replace("::", "/"));
@@ -234,13 +240,13 @@ fn imports_point_down_the_layers() {
         |name: &str| LAYERS.split(' ').position(|it| format!("{name}::").starts_with(&format!("{it}::"))).expect(name);
     let all = modules();
     let edges: Vec<_> =
-        imports(&all).into_iter().flat_map(|(from, all)| all.into_iter().map(move |to| (from, to))).collect();
+        imports(all).into_iter().flat_map(|(from, all)| all.into_iter().map(move |to| (from, to))).collect();
     assert!(edges.len() > 1_000, "only {} imports were found", edges.len());
     let wrong: Vec<_> = edges.iter().filter(|(from, to)| layer(from) < layer(to)).collect();
     assert!(wrong.is_empty(), "{wrong:?}");
     // The root of `compat` has only re-exports for the library's users, among them the released adapters.
-    for (name, module) in &all {
-        let is_of_root = |path: &&String| named(&all, name, path).is_some_and(|(target, _)| target == "compat");
+    for (name, module) in all {
+        let is_of_root = |path: &&String| named(all, name, path).is_some_and(|(target, _)| target == "compat");
         assert_eq!(module.paths.iter().find(is_of_root), None, "{name} imports from the root of compat");
     }
 }
@@ -248,7 +254,7 @@ fn imports_point_down_the_layers() {
 #[test]
 fn import_cycles_are_exactly_the_accepted_ones() {
     let all = modules();
-    let direct = imports(&all);
+    let direct = imports(all);
     let reachable = |start| {
         let mut found = BTreeSet::new();
         let mut queue = vec![start];
@@ -292,7 +298,7 @@ fn only_apply_steps_write_and_only_one_function_changes_the_observation() {
             needles.iter().any(|needle| text.split("#[cfg(test)]").next().is_some_and(|code| code.contains(needle)))
         };
         let is_live = |name: &str| ["reconcile", "controller", "cli"].iter().any(|layer| name.starts_with(layer));
-        modules().into_iter().filter(|(name, module)| is_live(name) && has(module)).map(|(name, _)| name).collect()
+        modules().iter().filter(|(name, module)| is_live(name) && has(module)).map(|(name, _)| name.clone()).collect()
     };
     let client_writes = [
         ".register_submission(",

@@ -201,12 +201,14 @@ async fn a_changed_patch_of_a_schema_is_a_warning() {
 #[tokio::test]
 async fn exponentially_many_symlinks_are_an_error() {
     let it = committed(&[("a.avsc", &avro(GOOD))]);
-    for level in 0..8 {
+    // 64 to the power of 4 paths lead to the last directory.
+    for level in 0..4 {
         it.write(&format!("d{level}/keep"), "");
-        (0..8).for_each(|at| it.link(&format!("d{level}/{at}"), &format!("../d{}", level + 1)));
+        (0..64).for_each(|at| it.link(&format!("d{level}/{at}"), &format!("../d{}", level + 1)));
     }
+    it.write("d4/keep", "");
     it.expect("check", 2, "more than 20000 symbolic links").await;
     it.commit();
-    it.git("rm --quiet -r d0 d1 d2 d3 d4 d5 d6 d7");
+    it.git("rm --quiet -r d0 d1 d2 d3 d4");
     it.expect(CHECK, 2, "more than 20000 symbolic links").await;
 }
