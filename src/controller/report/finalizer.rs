@@ -87,16 +87,19 @@ pub async fn finalize<K: Finalized>(cached: &K, context: &Context, state: &mut O
             .into())
     };
     let (subject, before) = object.reported().unwrap_or((&key.name, &[]));
-    let result = match timeout(limit, object.clean_up(context, state)).await.unwrap_or_else(timed_out) {
-        // Keep the finalizer while a failed write may still arrive, because it would affect a recreated resource.
-        Ok(Some(_)) if context.env.late_writes.is_expected(subject) && !is_terminating() => {
+    let result = timeout(limit, object.clean_up(context, state)).await.unwrap_or_else(timed_out);
+    let waited = since.elapsed();
+    let may_wait = !is_terminating() || waited < timings.deletion_short_wait;
+    let result = match result {
+        // Keep the finalizer while a failed write may still arrive, because it would undo the cleanup.
+        Ok(Some(_)) if may_wait && context.env.late_writes.is_expected(subject) => {
             Err(Obstacle::waiting("a request failed and may still arrive; waiting up to 30 s for that"))
         }
         result => result,
     };
     let event = match result {
         Ok(done) => done.map(|note| Transition::normal("CleanedUp", note)),
-        Err(obstacle) if obstacle.is_final(since.elapsed(), is_terminating(), &timings) => Some(Transition {
+        Err(obstacle) if obstacle.is_final(waited, is_terminating(), &timings) => Some(Transition {
             warning: true,
             reason: "LeftInRegistry",
             note: format!("did not carry out the deletion policy for subject {subject:?}: {obstacle}"),
@@ -104,7 +107,7 @@ pub async fn finalize<K: Finalized>(cached: &K, context: &Context, state: &mut O
         Err(obstacle) => {
             report_blocked(&object, subject, before, &obstacle, context).await;
             let is_confirming = context.env.late_writes.is_expected(subject);
-            return Action::requeue(if is_confirming { RETRY } else { (since.elapsed() / 8).clamp(RETRY, RETRY * 15) });
+            return Action::requeue(if is_confirming { RETRY } else { (waited / 8).clamp(RETRY, RETRY * 15) });
         }
     };
     if let Some(mut event) = event {

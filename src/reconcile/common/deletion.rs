@@ -122,4 +122,11 @@ mod tests {
         };
         assert_eq!((release(false), release(true)), (alone, with_namespace));
     }
+
+    /// Kubernetes needs the other half of the minute to notice the deletion, and then the namespace's emptiness.
+    #[test]
+    fn last_attempt_in_a_terminating_namespace_ends_within_half_a_minute() {
+        let Timings { deletion_short_wait, terminating_attempt, .. } = Timings::REAL;
+        assert!(deletion_short_wait + terminating_attempt <= Duration::from_secs(30));
+    }
 }

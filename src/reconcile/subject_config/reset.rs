@@ -2,6 +2,8 @@
 
 use std::sync::Arc;
 
+use tokio::time::Instant;
+
 use super::state::ConfigState;
 use crate::api::{Reason, SubjectConfig, condition, find_condition};
 use crate::reconcile::common::deletion::{Obstacle, open_as_owner};
@@ -25,13 +27,14 @@ pub async fn drive(
     };
     let (session, mut writer, _guard) = open_as_owner(env, config, &subject, state.deleting_since).await?;
     let goal = Goal::Reset(declared(&config.spec), status.inherited_settings.unwrap_or_default());
-    let (task, since, state) = (Task::of(&session, &subject, goal), state.deleting_since, &mut state.own);
+    let (task, state) = (Task::of(&session, &subject, goal), &mut state.own);
     let assessment = task.assess(&mut state.settings).await?;
     let names = assessment.changes.requested.keys().cloned().collect::<Vec<_>>().join(", ");
     state.resetting = state.resetting.take().or(Some(names).filter(|names| !names.is_empty()));
     // A node that is still loading its storage also reports no config, so wait before trusting that.
     let readback_timeout = Timings::of(&config.metadata).readback_timeout;
-    let may_be_stale = assessment.found.own.is_none() && since.is_some_and(|since| since.elapsed() < readback_timeout);
+    state.absent_since = assessment.found.own.is_none().then(|| state.absent_since.unwrap_or_else(Instant::now));
+    let may_be_stale = state.absent_since.is_some_and(|since| since.elapsed() < readback_timeout);
     let names = match state.resetting.clone() {
         Some(names) => names,
         None if may_be_stale => return Err(Obstacle::waiting("the registry has no config for it; confirming that")),

@@ -1,6 +1,7 @@
 //! The in-memory state of one SubjectConfig between reconciles.
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
+use tokio::time::Instant;
 
 use crate::api::{Level, SubjectConfigStatus};
 use crate::reconcile::Written;
@@ -19,6 +20,8 @@ pub struct ConfigState {
     pub(crate) put_backs: Vec<Time>,
     /// The settings that the deletion policy has begun to reset.
     pub(crate) resetting: Option<String>,
+    /// Since when the deletion policy has found no config.
+    pub(crate) absent_since: Option<Instant>,
 }
 
 /// A write of the declared level.

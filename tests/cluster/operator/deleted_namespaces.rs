@@ -1,6 +1,6 @@
 //! Deletion policies never keep a namespace from being deleted.
 //!
-//! The unit tests of the finalizer check its time limits, on a paused clock.
+//! Unit tests check the time limits: those of `reconcile::common::deletion` and `controller::report::termination`.
 
 use serde_json::json;
 use test_support::fake::{Fake, Fault, Flavour};
@@ -8,7 +8,7 @@ use test_support::fake::{Fake, Fault, Flavour};
 use crate::behaviour::deletion::register_pair;
 use crate::fixture::orders::{V1, WITH_COUPON};
 use crate::fixture::stage::{Stage, with_spec};
-use crate::fixture::timings::BRIEF;
+use crate::fixture::timings::{BRIEF, NEVER};
 use crate::fixture::world::shared;
 
 async fn delete_namespace(policy: &str, outage: &str) {
@@ -21,6 +21,7 @@ async fn delete_namespace(policy: &str, outage: &str) {
     if outage != "up" {
         stage.set_timings(|timings| {
             timings.deletion_short_wait = BRIEF;
+            timings.deletion_attempt = BRIEF;
             timings.terminating_attempt = BRIEF;
         });
     }
@@ -42,8 +43,7 @@ async fn delete_namespace(policy: &str, outage: &str) {
         stage.namespace
     );
     if outage != "up" {
-        let events =
-            stage.kubectl(&format!("get events -A --field-selector=involvedObject.name={}", stage.namespace)).await;
+        let events = events_of_namespace(&stage).await;
         assert!(events.contains("LeftInRegistry") && events.contains(&stage.subject("orders")), "{events}");
     }
     stage.end_without_vetting().await;
@@ -82,4 +82,53 @@ async fn running_reconcile_does_not_delay_the_deletion_of_its_namespace() {
     assert!(timed_out.is_none(), "{}", timed_out.unwrap());
     assert!(fake.backup().is_live(&stage.subject("orders")));
     stage.end_without_vetting().await;
+}
+
+#[tokio::test]
+async fn abandoned_registration_that_arrives_after_the_cleanup_is_reported() {
+    const REGISTER: &str = "POST /subjects/{}/versions";
+    let (stage, fake) = Stage::with_fake("delete-late-write", Flavour::Confluent).await;
+    stage.set_timings(|timings| {
+        timings.terminating_attempt = BRIEF * 3;
+        timings.late_write_window = NEVER;
+    });
+    stage.apply_schema("orders", V1, json!({"deletionPolicy": "SoftDelete"})).await;
+    stage.until_version("orders", 1).await;
+    fake.fail(REGISTER, 1, Fault::NeverAnswer);
+    stage.patch("Schema", "orders", json!({"spec": {"schema": WITH_COUPON}})).await;
+    fake.until_count(REGISTER, 2).await;
+
+    let arrive_late = async {
+        stage.until_message("Schema", "orders", "may still arrive").await;
+        fake.behind("POST", &format!("/subjects/{}/versions", stage.subject("orders")), json!({"schema": WITH_COUPON}));
+    };
+    tokio::join!(stage.delete_namespace(), arrive_late);
+
+    let events = events_of_namespace(&stage).await;
+    assert!(events.contains("LeftInRegistry") && !events.contains("CleanedUp"), "{events}");
+    stage.end_without_vetting().await;
+}
+
+#[tokio::test]
+async fn reset_confirms_a_missing_config_after_an_abandoned_reconcile() {
+    const CONFIG: &str = "GET /config/{}";
+    let (stage, fake) = Stage::with_fake("delete-stale-config", Flavour::Confluent).await;
+    stage.set_timings(|timings| timings.terminating_attempt = BRIEF * 3);
+    stage.apply_config("orders", json!({"compatibility": "FULL", "deletionPolicy": "Reset"})).await;
+    stage.until_config_is("orders", "True", "InSync").await;
+    fake.clear_log();
+    fake.fail(CONFIG, 1, Fault::NeverAnswer);
+    stage.patch("SubjectConfig", "orders", json!({"spec": {"compatibility": "FORWARD"}})).await;
+    fake.until_count(CONFIG, 1).await;
+    fake.behind("DELETE", &format!("/config/{}", stage.subject("orders")), json!(null));
+
+    stage.delete_namespace().await;
+
+    let snapshots = stage.record.all();
+    assert!(snapshots.iter().any(|snapshot| snapshot.message().contains("no config for it; confirming that")));
+    stage.end_without_vetting().await;
+}
+
+async fn events_of_namespace(stage: &Stage<'_>) -> String {
+    stage.kubectl(&format!("get events -A --field-selector=involvedObject.name={}", stage.namespace)).await
 }
