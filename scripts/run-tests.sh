@@ -5,8 +5,13 @@ cd "$(dirname "$0")/.." || exit
 
 target=${CARGO_TARGET_DIR:-target}
 logs=$target/test-logs
-rm -rf "$logs" "$target/tmp"
-mkdir -p "$logs"
+rm -rf "$logs" || exit
+mkdir -p "$logs" || exit
+
+# A scratch folder ends with its process id. Those of a running sandbox stay.
+for folder in "$target"/tmp/*.*; do
+    [[ -d /proc/${folder##*.} ]] || rm -rf "$folder"
+done
 # Otherwise a suite would delete the server logs of one that has ended.
 export KEEP_SCRATCH=1
 export CARGO_TERM_COLOR=never
@@ -28,10 +33,7 @@ count() {
 step() {
     local name=$1 description=$2 start=$SECONDS result=ok
     shift 2
-    if ! cargo test --locked "$@" >"$logs/$name.log" 2>&1 </dev/null; then
-        result=FAILED
-        touch "$logs/$name.failed"
-    fi
+    cargo test --locked "$@" >"$logs/$name.log" 2>&1 </dev/null && touch "$logs/$name.passed" || result=FAILED
     local counts=
     [[ $name == build || $name == install ]] || counts=$(count "$logs/$name.log")
     printf '%-8s %-6s %11s  %-46s %s\n' "$name" "$result" "$(duration $((SECONDS - start)))" "$description" "$counts"
@@ -50,11 +52,11 @@ explain() {
 }
 
 finish() {
-    local marker status=0
-    for marker in "$logs"/*.failed; do
-        [[ -e $marker ]] || continue
-        explain "${marker%.failed}.log"
+    local name status=0
+    for name in build unit offline doc install demo cluster; do
+        [[ -e $logs/$name.passed ]] && continue
         status=1
+        [[ -e $logs/$name.log ]] && explain "$logs/$name.log"
     done
     echo
     sed -n 's/.*harness: \(SKIPPED .*\)/\1/p' "$logs"/*.log
