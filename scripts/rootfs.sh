@@ -14,6 +14,9 @@ binary=$1 root=$2
 [ "$(uname -s)" = Linux ] || fail "this needs Linux; use the Dockerfile on other systems"
 libraries=$(ldd "$binary") || fail "\"$binary\" is not a dynamically linked executable for this machine"
 [[ $libraries != *"not found"* ]] || fail "a library is missing: $libraries"
+if grep -qF test.schemaregistrar.dev/timings "$binary"; then
+    echo "rootfs.sh: warning: \"$binary\" was built for tests, so resources can change its timings; rebuild it with cargo build --release" >&2
+fi
 
 bundle=${CA_BUNDLE:-}
 for candidate in /etc/ssl/certs/ca-certificates.crt /etc/pki/tls/certs/ca-bundle.crt /etc/ssl/ca-bundle.pem; do
