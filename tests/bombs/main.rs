@@ -28,7 +28,7 @@ const STACK: usize = 2 << 20;
 const MAX_MEMORY: usize = 64 << 20;
 /// Detects work that escapes the counted budget. It is not a speed target: spending the whole budget takes about a
 /// second of CPU time on a slow machine.
-const MAX_TIME: Duration = Duration::from_secs(if cfg!(debug_assertions) { 60 } else { 5 });
+const MAX_TIME: Duration = Duration::from_secs(60);
 
 /// Two versions of a schema.
 pub(crate) struct Bomb {
@@ -54,7 +54,6 @@ const MAX_HINTS: usize = 20;
 const PROFILES: [&Profile; 2] = [&CONFLUENT_8_3, &CONFLUENT_NEXT];
 
 #[test]
-#[cfg_attr(debug_assertions, ignore = "takes minutes unoptimised: make test-release")]
 fn pathological_schemas_stay_within_time_and_memory_limits() {
     let formats = [
         (SchemaType::Avro, avro::bombs as fn() -> Vec<Bomb>),

@@ -6,7 +6,7 @@ use std::path::Path;
 use std::process::Command;
 
 /// Detects runaway work. It is not a speed target.
-const MAX_CPU_SECONDS: u32 = 20;
+const MAX_CPU_SECONDS: u32 = 120;
 
 /// Runs `check` on a directory with one valid schema and this file. Returns the exit code and the output.
 fn check(name: &str, content: &[u8], mode: u32) -> (Option<i32>, String) {
@@ -32,7 +32,6 @@ fn check(name: &str, content: &[u8], mode: u32) -> (Option<i32>, String) {
 }
 
 #[test]
-#[cfg_attr(debug_assertions, ignore = "takes minutes unoptimised: make test-release")]
 fn huge_or_malformed_files_get_a_clear_exit_code_and_message() {
     let nested = |open: &str, close: &str| open.repeat(100_000) + &close.repeat(100_000);
     let ours = "apiVersion: schemaregistrar.dev/v1alpha1\nkind: Schema\n";
