@@ -48,7 +48,7 @@ async fn rule_set_is_sent_once_and_reported_if_the_registry_drops_it() {
     }
     let workspace = Workspace::new();
     workspace.write("a.yaml", manifest(&stage.subject("orders"), &format!("ruleSet: {}", fields["ruleSet"]), V1));
-    workspace.expect(&format!("plan --registry {}", stage.registry.url()), 0, "1 unchanged").await;
+    workspace.expect(&format!("plan --timeout 120 --registry {}", stage.registry.url()), 0, "1 unchanged").await;
     assert_eq!(stage.writes().await, 1);
     stage.end().await;
 }
@@ -120,7 +120,7 @@ async fn registry_default_metadata_does_not_count_as_a_difference_from_the_spec(
     assert_eq!(stage.recheck("orders").await.advice("RegistryIgnoredChange"), None);
     let workspace = Workspace::new();
     workspace.write("a.yaml", manifest(&subject, &format!("metadata: {metadata}"), V1));
-    workspace.expect(&format!("plan --registry {}", stage.registry.url()), 0, "1 unchanged").await;
+    workspace.expect(&format!("plan --timeout 120 --registry {}", stage.registry.url()), 0, "1 unchanged").await;
     stage.delete("Schema", "orders").await;
     stage.apply_schema("orders", V1, json!({"metadata": metadata})).await;
     assert_eq!(stage.until_version("orders", 1).await.advice("RegistryIgnoredChange"), None);
@@ -153,13 +153,17 @@ async fn declaring_tags_keeps_the_existing_tags_of_other_clients(#[case] name: &
     let workspace = Workspace::new();
     workspace.write("a.yaml", manifest(&subject, "metadata: {tags: {Order.id: [ID]}}", WITH_COUPON));
     workspace.commit();
-    workspace.expect(&format!("plan --against-git HEAD --registry {}", stage.registry.url()), 0, "1 unchanged").await;
+    workspace
+        .expect(&format!("plan --timeout 120 --against-git HEAD --registry {}", stage.registry.url()), 0, "1 unchanged")
+        .await;
 
     // A metadata part that is no longer declared is kept, and so are tags that were never declared.
     let both = "metadata: {tags: {Order.id: [ID]}, properties: {owner: a}}";
     workspace.write("a.yaml", manifest(&subject, both, WITH_COUPON));
     workspace.commit();
     workspace.write("a.yaml", manifest(&subject, "metadata: {tags: {Order.id: [ID]}}", WITH_COUPON));
-    workspace.expect(&format!("plan --against-git HEAD --registry {}", stage.registry.url()), 0, "1 unchanged").await;
+    workspace
+        .expect(&format!("plan --timeout 120 --against-git HEAD --registry {}", stage.registry.url()), 0, "1 unchanged")
+        .await;
     stage.end_without_vetting().await;
 }

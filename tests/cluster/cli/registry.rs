@@ -2,10 +2,11 @@
 
 use serde_json::{Value, json};
 use test_support::fake::{Fake, Flavour};
+use test_support::harness::TIMEOUT;
 use test_support::harness::workspace::{Workspace, manifest};
-use test_support::harness::{Auth, Pki, Registry, Role, Security, TIMEOUT, User};
 
 use crate::fixture::control_planes::without_operator;
+use crate::fixture::registries::{WRITER, secured_registry};
 use crate::fixture::snapshot::Snapshot;
 use crate::fixture::stage::Stage;
 
@@ -149,14 +150,13 @@ async fn two_hundred_proto_files_become_ready() {
 
 #[tokio::test]
 async fn credentials_and_tls_come_from_files() {
-    let (pki, it) = (Pki::new(), Workspace::new());
-    let auth = Auth::Basic(&[User { name: "ci", password: "s3cret", role: Role::Developer }]);
-    let registry =
-        Registry::start_secured("commands-secured", Security { tls: Some(&pki), client_ca: None, auth }).await;
-    for (name, text) in [("ca", pki.ca()), ("right", "s3cret\n"), ("wrong", "guess"), ("a.avsc", "\"int\"")] {
+    let (registry, pki) = secured_registry().await;
+    let it = Workspace::new();
+    let password = format!("{}\n", WRITER.password);
+    for (name, text) in [("ca", pki.ca()), ("right", &password), ("wrong", "guess"), ("a.avsc", "\"int\"")] {
         it.write(name, text);
     }
-    let line = format!("plan --timeout 120 --registry {} --username ci --password-file", registry.url());
+    let line = format!("plan --timeout 120 --registry {} --username {} --password-file", registry.url(), WRITER.name);
     it.expect(&format!("{line} right"), 2, "--ca-file").await;
     it.expect(&format!("{line} wrong --ca-file ca"), 2, "rejected the credentials").await;
     it.expect(&format!("{line} right --ca-file ca"), 3, "1 new").await;

@@ -5,12 +5,13 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 
 use serde_json::json;
 use test_support::fake::{Answer, Fake, Fault, Flavour, Logged};
-use test_support::harness::{Pki, Registry, Security, free_port};
+use test_support::harness::free_port;
 use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufStream};
 use tokio::net::{TcpListener, TcpStream};
 
 use crate::fixture::orders::V1;
 use crate::fixture::plain::Plain;
+use crate::fixture::registries::{WRITER, secured_registry};
 use crate::fixture::stage::Stage;
 use crate::fixture::world::{World, shared};
 
@@ -54,13 +55,15 @@ async fn rate_limiting_delays_a_write_without_showing_in_status() {
 
 #[tokio::test]
 async fn https_uses_the_proxy_unless_excluded_and_nothing_needs_a_system_ca_bundle() {
-    let (world, pki) = (World::lease("proxy").await, Pki::new());
-    let registry = Registry::start_secured("proxy-registry", Security { tls: Some(&pki), ..Security::default() }).await;
+    let (registry, pki) = secured_registry().await;
+    let world = World::lease("proxy").await;
     let plain = Fake::start(Flavour::Confluent).await;
     let mut stage = Stage::bare(&world, "proxy", &registry.url()).await;
     stage.registry = Plain::with_client(&registry.url(), registry.http());
     stage.apply_secret("ca", json!({"ca.crt": pki.ca()})).await;
-    stage.connect(json!({"tls": {"caRef": {"name": "ca"}}})).await;
+    stage.apply_secret("login", json!({"username": WRITER.name, "password": WRITER.password})).await;
+    let auth = json!({"basic": {"secretRef": {"name": "login"}}});
+    stage.connect(json!({"tls": {"caRef": {"name": "ca"}}, "auth": auth})).await;
     for (name, no_proxy) in [("proxied", ".svc"), ("direct", "localhost,127.0.0.0/8")] {
         let (proxy, tunnels) = proxy_to(url::Url::parse(&registry.url()).unwrap().port().unwrap()).await;
         let env = [

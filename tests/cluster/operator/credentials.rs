@@ -4,21 +4,19 @@ use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
 use serde_json::{Value, json};
 use test_support::fake::{Answer, Fake, Fault, Flavour};
-use test_support::harness::{
-    AuditEntry, Auth, Pki, Registry, Role, Security, TIMEOUT, TokenIssuer, User, chart, until,
-};
+use test_support::harness::{AuditEntry, Auth, Pki, Registry, Role, Security, TIMEOUT, TokenIssuer, chart, until};
 
 use crate::fixture::orders::{V1, WITH_COUPON, WITH_CURRENCY};
 use crate::fixture::plain::Plain;
+use crate::fixture::registries::{READER, WRITER, secured_registry};
 use crate::fixture::stage::{Stage, with_spec};
 use crate::fixture::world::{World, shared};
 
-async fn secured(name: &str, security: Security<'_>) -> (Stage<'static>, Registry) {
-    let registry = Registry::start_secured(name, security).await;
+async fn stage_with_schema(name: &str, registry: &Registry) -> Stage<'static> {
     let mut stage = Stage::bare(shared().await, name, &registry.url()).await;
     stage.registry = Plain::with_client(&registry.url(), registry.http());
     stage.apply(&stage.schema("orders", V1)).await;
-    (stage, registry)
+    stage
 }
 
 async fn until_registry_says(stage: &Stage<'_>, reason: &str, part: &str) {
@@ -48,11 +46,8 @@ fn secret_reads(stage: &Stage<'_>) -> usize {
 
 #[tokio::test]
 async fn basic_auth_works_over_tls_with_a_private_ca() {
-    let pki = Pki::new();
-    let writer = User { name: "canary-writer", password: "canary-password", role: Role::Developer };
-    let reader = User { name: "canary-reader", role: Role::ReadOnly, ..writer };
-    let security = Security { tls: Some(&pki), auth: Auth::Basic(&[writer, reader]), ..Security::default() };
-    let (stage, registry) = secured("auth-basic", security).await;
+    let (registry, pki) = secured_registry().await;
+    let stage = stage_with_schema("auth-basic", registry).await;
     let login = async |name, password| stage.apply_secret("sr", json!({"username": name, "password": password})).await;
 
     stage.connect(json!({"urls": [registry.url().replace("https:", "http:")]})).await;
@@ -66,12 +61,12 @@ async fn basic_auth_works_over_tls_with_a_private_ca() {
     stage.connect(json!({"tls": {"caRef": ca, "serverName": "other"}})).await;
     until_registry_says(&stage, "RegistryUnavailable", "certificate is for another host name").await;
 
-    login(writer.name, "canary-wrong").await;
+    login(WRITER.name, "canary-wrong").await;
     stage.connect(json!({"tls": {"caRef": ca}, "auth": basic()})).await;
     until_registry_says(&stage, "RegistryUnauthorized", "rejected the credentials (401)").await;
-    login(reader.name, reader.password).await;
+    login(READER.name, READER.password).await;
     stage.until_message("Schema", "orders", "denied access (403)").await;
-    login(writer.name, writer.password).await;
+    login(WRITER.name, WRITER.password).await;
     stage.until_version("orders", 1).await;
     assert!(!stage.until_registry_is("default", "True", "Connected").await.is("Insecure"));
     end_without_leaks(stage, &[]).await;
@@ -81,7 +76,8 @@ async fn basic_auth_works_over_tls_with_a_private_ca() {
 async fn bearer_token_works_over_mutual_tls() {
     let (pki, issuer) = (Pki::new(), TokenIssuer::new());
     let security = Security { tls: Some(&pki), client_ca: Some(&pki), auth: Auth::Bearer(&issuer) };
-    let (stage, _registry) = secured("auth-mutual", security).await;
+    let registry = Registry::start_secured("auth-mutual", security).await;
+    let stage = stage_with_schema("auth-mutual", &registry).await;
     let (trusted, untrusted) = (pki.client("operator"), Pki::new().client("operator"));
     let token = issuer.token("operator", Role::Developer);
     let mut data = json!({"ca.crt": Pki::new().ca(), "token": "canary-token"});

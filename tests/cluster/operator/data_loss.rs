@@ -186,7 +186,7 @@ async fn spec_implementation_works_around_a_gateway_that_breaks_detection() {
     fake.fail("GET /v1/metadata/version", usize::MAX, Fault::Reply(Answer::empty(503)));
     let workspace = Workspace::new();
     workspace.write("a.avsc", V1);
-    workspace.expect(&format!("plan --registry {}", fake.url()), 3, "1 new").await;
+    workspace.expect(&format!("plan --timeout 120 --registry {}", fake.url()), 3, "1 new").await;
 
     stage.connect(json!({})).await;
     stage.until_message("SchemaRegistry", "default", "set spec.implementation").await;

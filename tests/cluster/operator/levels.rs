@@ -6,10 +6,11 @@ use std::fmt;
 
 use futures::future::join_all;
 use serde_json::json;
-use test_support::harness::{Registry, Release, Storage, TIMEOUT};
+use test_support::harness::{Release, TIMEOUT};
 use test_support::tables::{Row, rows};
 
 use crate::fixture::plain::Plain;
+use crate::fixture::registries::older_registry;
 use crate::fixture::stage::Stage;
 use crate::fixture::world::shared;
 
@@ -159,7 +160,7 @@ async fn verdicts_match_apicurio_3_3_3_under_every_level() {
 
 #[tokio::test]
 async fn verdicts_match_apicurio_3_0_9_under_every_level() {
-    let (world, registry) = tokio::join!(shared(), Registry::start("cluster-levels", Release::V3_0_9, Storage::Memory));
+    let (world, registry) = tokio::join!(shared(), older_registry("NONE"));
     let stage = Stage::bare(world, "levels-3-0-9", &registry.url()).await;
     stage.apply(&stage.default_registry()).await;
     follow(&stage, &avro_cases().into_iter().chain(other_cases(Release::V3_0_9)).collect::<Vec<_>>()).await;
@@ -257,9 +258,7 @@ impl fmt::Display for Tried<'_> {
 /// Apicurio 3.0.9 accepts NONE for a subject but keeps enforcing the global level.
 #[tokio::test]
 async fn level_that_the_registry_accepts_but_does_not_enforce_is_reported() {
-    let (world, registry) =
-        tokio::join!(shared(), Registry::start("cluster-not-held", Release::V3_0_9, Storage::Memory));
-    registry.set_global_level("BACKWARD").await;
+    let (world, registry) = tokio::join!(shared(), older_registry("BACKWARD"));
     let stage = Stage::bare(world, "not-held", &registry.url()).await;
     stage.apply(&stage.default_registry()).await;
     stage.apply(&stage.schema("orders", &record(""))).await;

@@ -145,7 +145,7 @@ async fn metadata_that_an_older_release_rejects_is_sent_with_the_first_change_af
 
     fake.deploy(Deployment::default());
     // A changed connection is probed again.
-    stage.connect(json!({"limits": {"timeoutSeconds": 20}})).await;
+    stage.connect(json!({"limits": {"timeoutSeconds": 119}})).await;
     stage.until_registry_is("default", "True", "Connected").await;
 
     assert_eq!(stage.recheck("orders").await.latest(), Some(1));

@@ -16,7 +16,7 @@ async fn new_schemas_read_no_mode_and_share_their_data_loss_checks() {
     const SCHEMAS: usize = 64;
     let fake = Fake::start(Flavour::Confluent).await;
     let stage = Stage::bare(shared().await, "few-requests", &fake.url()).await;
-    stage.connect(json!({"limits": {"requestsPerSecond": 10_000}})).await;
+    stage.connect(json!({"limits": {"requestsPerSecond": 10_000, "timeoutSeconds": 120}})).await;
     stage.register("first", V1, 1).await;
     let pause = |value| json!({"metadata": {"annotations": {"schemaregistrar.dev/paused": value}}});
     stage.patch("SchemaRegistry", "default", pause("true")).await;

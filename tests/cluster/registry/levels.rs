@@ -5,8 +5,9 @@ use futures::StreamExt;
 use rstest::rstest;
 use schema_registrar::api::{Level, SchemaType};
 use schema_registrar::registry::{Candidate, Check, Client, Placement, Register};
-use test_support::harness::{Registry, Release, Storage};
+use test_support::harness::{Registry, Release};
 
+use crate::fixture::registries::{older_registry, shared_registry};
 use crate::registry::support::*;
 
 /// A change, and whether it passes BACKWARD, FORWARD and FULL.
@@ -25,7 +26,13 @@ const LEVELS: [Level; 3] = [Level::Backward, Level::Forward, Level::Full];
 #[case::release_3_0_9(Release::V3_0_9)]
 #[tokio::test]
 async fn real_registry_gives_the_expected_verdict_under_each_level(#[case] release: Release) {
-    let registry = Registry::start("registry-levels", release, Storage::Memory).await;
+    match release {
+        Release::V3_3_3 => assert_verdicts(shared_registry().await).await,
+        Release::V3_0_9 => assert_verdicts(&*older_registry("NONE").await).await,
+    }
+}
+
+async fn assert_verdicts(registry: &Registry) {
     let client = Client::new(config(&registry.url(), TIMEOUT)).expect("a client");
     client.learn(&client.probe().await.expect("facts"));
     let changes = [avro_changes(), json_changes(), protobuf_changes()];

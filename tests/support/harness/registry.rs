@@ -13,6 +13,24 @@ use super::{Process, Scratch, TIMEOUT, free_port, java, until};
 /// Marks a line of the access log among the others.
 const ACCESS: &str = "harness-access ";
 
+/// A test registers a few thousand schemas at most. These options save memory, and more than half of the start-up time.
+const FRUGAL_OPTIONS: [&str; 12] = [
+    "-Xms512m",
+    "-Xmx512m",
+    "-XX:MetaspaceSize=256m",
+    "-XX:+UseSerialGC",
+    "-XX:+UseTransparentHugePages",
+    "-XX:TieredStopAtLevel=1",
+    // The archive's checksum is pinned, so its classes need no verification.
+    "-XX:+UnlockDiagnosticVMOptions",
+    "-XX:-BytecodeVerificationRemote",
+    "-Dapicurio.datasource.jdbc.initial-size=2",
+    "-Dapicurio.datasource.jdbc.min-size=2",
+    "-Dapicurio.log.level=WARN",
+    // The default format walks the stack for each line.
+    "-Dquarkus.log.console.format=%d{HH:mm:ss,SSS} %p %s%e%n",
+];
+
 /// A release of Apicurio Registry.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Release {
@@ -212,8 +230,7 @@ fn command(
 ) -> Command {
     let apicurio = java::apicurio(release);
     let mut command = Command::new(apicurio.java);
-    // A test registers a few thousand schemas at most. These options save memory, and more than half of the start-up time.
-    command.args(["-Xms512m", "-Xmx512m", "-XX:MetaspaceSize=256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"]);
+    command.args(FRUGAL_OPTIONS);
     command.arg("-Dquarkus.http.host=127.0.0.1").args(properties.iter().map(|property| format!("-D{property}")));
     if release == Release::V3_3_3 {
         command.arg("-Dquarkus.management.host=127.0.0.1").arg(format!("-Dquarkus.management.port={management_port}"));
@@ -221,14 +238,14 @@ fn command(
     command
         .arg("-Dquarkus.http.access-log.enabled=true")
         .arg(format!("-Dquarkus.http.access-log.pattern={ACCESS}%m %U %s"));
-    if storage == Storage::File {
+    let database = match storage {
+        Storage::Memory => "mem:registry".to_owned(),
         // Disable the database's 500 ms write delay, which would lose acknowledged writes on SIGKILL. Also disable
         // close-on-exit: during a registration it leaves a partial version that can be neither read nor recreated.
         // Production uses a separate database server, which outlives the registry.
-        let file = scratch.join("storage");
-        let options = "WRITE_DELAY=0;DB_CLOSE_ON_EXIT=FALSE";
-        command.arg(format!("-Dapicurio.datasource.url=jdbc:h2:file:{};{options}", file.display()));
-    }
+        Storage::File => format!("file:{};WRITE_DELAY=0;DB_CLOSE_ON_EXIT=FALSE", scratch.join("storage").display()),
+    };
+    command.arg(format!("-Dapicurio.datasource.url=jdbc:h2:{database};QUERY_CACHE_SIZE=256"));
     command.arg("-jar").arg(apicurio.jar);
     command
 }
