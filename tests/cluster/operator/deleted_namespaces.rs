@@ -1,5 +1,6 @@
 //! Deletion policies never keep a namespace from being deleted.
 //!
+//! Kubernetes deletes a namespace with dozens of requests in turn, so these tests keep off the busy shared control plane.
 //! Unit tests check the time limits: those of `reconcile::common::deletion` and `controller::report::termination`.
 
 use serde_json::json;
@@ -9,11 +10,17 @@ use crate::behaviour::deletion::register_pair;
 use crate::fixture::orders::{V1, WITH_COUPON};
 use crate::fixture::stage::{Stage, with_spec};
 use crate::fixture::timings::{BRIEF, NEVER};
-use crate::fixture::world::shared;
+use crate::fixture::world::World;
 
-async fn delete_namespace(policy: &str, outage: &str) {
-    let (stage, fake) =
-        Stage::with_fake(&format!("delete-{}-{outage}", policy.to_lowercase()), Flavour::Confluent).await;
+async fn connected<'world>(world: &'world World, namespace: &str) -> (Stage<'world>, Fake) {
+    let fake = Fake::start(Flavour::Confluent).await;
+    let stage = Stage::bare(world, namespace, &fake.url()).await;
+    stage.connect_and_wait(json!({})).await;
+    (stage, fake)
+}
+
+async fn delete_namespace(world: &World, policy: &str, outage: &str) {
+    let (stage, fake) = connected(world, &format!("delete-{}-{outage}", policy.to_lowercase())).await;
     stage.apply_secret("key", json!({"key": "value"})).await;
     stage
         .connect_and_wait(json!({"headers": [{"name": "X-Key", "secretKeyRef": {"name": "key", "key": "key"}}]}))
@@ -51,8 +58,9 @@ async fn delete_namespace(policy: &str, outage: &str) {
 
 #[tokio::test]
 async fn namespace_is_deleted_under_any_policy_and_outage() {
+    let world = World::lease("deleted-namespaces").await;
     let cases = ["Retain", "SoftDelete", "HardDelete"]
-        .map(|policy| ["up", "down", "hanging"].map(|outage| Box::pin(delete_namespace(policy, outage))));
+        .map(|policy| ["up", "down", "hanging"].map(|outage| Box::pin(delete_namespace(&world, policy, outage))));
     futures::future::join_all(cases.into_iter().flatten()).await;
 }
 
@@ -62,8 +70,9 @@ async fn namespace_is_deleted_under_any_policy_and_outage() {
 async fn running_reconcile_does_not_delay_the_deletion_of_its_namespace() {
     const LATEST: &str = "GET /subjects/{}/versions/latest";
     const CONFIG: &str = "GET /config/{}";
+    let world = World::lease("delete-while-running").await;
     let fake = Fake::start(Flavour::Confluent).await;
-    let stage = Stage::bare(shared().await, "delete-while-running", &fake.url()).await.with_real_timings();
+    let stage = Stage::bare(&world, "delete-while-running", &fake.url()).await.with_real_timings();
     stage.connect_and_wait(json!({})).await;
     stage.apply_schema("orders", V1, json!({"deletionPolicy": "SoftDelete"})).await;
     stage.apply_config("payments", json!({"compatibility": "FULL", "deletionPolicy": "Reset"})).await;
@@ -87,7 +96,8 @@ async fn running_reconcile_does_not_delay_the_deletion_of_its_namespace() {
 #[tokio::test]
 async fn abandoned_registration_that_arrives_after_the_cleanup_is_reported() {
     const REGISTER: &str = "POST /subjects/{}/versions";
-    let (stage, fake) = Stage::with_fake("delete-late-write", Flavour::Confluent).await;
+    let world = World::lease("delete-late-write").await;
+    let (stage, fake) = connected(&world, "delete-late-write").await;
     stage.set_timings(|timings| {
         timings.terminating_attempt = BRIEF * 3;
         timings.late_write_window = NEVER;
@@ -112,7 +122,8 @@ async fn abandoned_registration_that_arrives_after_the_cleanup_is_reported() {
 #[tokio::test]
 async fn reset_confirms_a_missing_config_after_an_abandoned_reconcile() {
     const CONFIG: &str = "GET /config/{}";
-    let (stage, fake) = Stage::with_fake("delete-stale-config", Flavour::Confluent).await;
+    let world = World::lease("delete-stale-config").await;
+    let (stage, fake) = connected(&world, "delete-stale-config").await;
     stage.set_timings(|timings| timings.terminating_attempt = BRIEF * 3);
     stage.apply_config("orders", json!({"compatibility": "FULL", "deletionPolicy": "Reset"})).await;
     stage.until_config_is("orders", "True", "InSync").await;

@@ -32,6 +32,16 @@ rules:
 const CONTROLLERS: &str =
     "namespace-controller,garbage-collector-controller,serviceaccount-controller,clusterrole-aggregation-controller";
 
+/// Resources that no test uses. Each would slow down the start, kubectl's discovery and every namespace deletion.
+const UNUSED_RESOURCES: &str = "/v1/limitranges /v1/persistentvolumeclaims /v1/persistentvolumes /v1/podtemplates \
+    /v1/replicationcontrollers /v1/resourcequotas apps/v1/controllerrevisions apps/v1/daemonsets apps/v1/statefulsets \
+    autoscaling/v1 autoscaling/v2 batch/v1/cronjobs certificates.k8s.io/v1 networking.k8s.io/v1/ingressclasses \
+    networking.k8s.io/v1/ingresses node.k8s.io/v1 resource.k8s.io/v1 storage.k8s.io/v1";
+
+/// These admission plugins would wait for the unused resources.
+const UNUSED_PLUGINS: &str = "DefaultIngressClass,DefaultStorageClass,LimitRanger,PersistentVolumeClaimResize,\
+    ResourceQuota,RuntimeClass,StorageObjectInUseProtection";
+
 /// A running control plane. Stopped when dropped.
 #[derive(Debug)]
 pub struct ApiServer {
@@ -207,6 +217,9 @@ fn apiserver_command(scratch: &Scratch, port: u16, etcd_port: u16) -> Command {
     command.arg(format!("--audit-log-path={}", path("audit.log")));
     // Fair queuing would make a loaded server reject requests, and costs CPU time.
     command.args(["--enable-priority-and-fairness=false", "--profiling=false"]);
+    let disabled: Vec<_> = UNUSED_RESOURCES.split(' ').map(|resource| format!("{resource}=false")).collect();
+    command.arg(format!("--runtime-config={}", disabled.join(",")));
+    command.arg(format!("--disable-admission-plugins={UNUSED_PLUGINS}"));
     // Without rotation, so that the log can be read from an offset.
     command.arg("--audit-log-maxsize=100000").envs(go::LONG_RUN);
     command
