@@ -5,7 +5,6 @@ mod installed;
 mod names;
 mod pod_security;
 mod rendered;
-mod upgrades;
 mod values;
 
 use std::path::PathBuf;
@@ -13,7 +12,7 @@ use std::path::PathBuf;
 use serde_json::Value;
 use test_support::harness;
 
-fn chart() -> String {
+pub fn chart() -> String {
     PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("charts/schema-registrar").display().to_string()
 }
 

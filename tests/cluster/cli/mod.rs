@@ -3,7 +3,7 @@
 mod cluster;
 mod oauth;
 mod output_formats;
-mod registry;
+pub mod registry;
 
 /// The Python packages that read the output formats.
 pub const REQUIREMENTS: &str = "tests/cluster/cli/requirements.txt";

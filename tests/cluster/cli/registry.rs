@@ -10,12 +10,12 @@ use crate::fixture::registries::{WRITER, secured_registry};
 use crate::fixture::snapshot::Snapshot;
 use crate::fixture::stage::Stage;
 
-fn flags(stage: &Stage<'_>) -> String {
+pub fn flags(stage: &Stage<'_>) -> String {
     format!("--requests-per-second 5000 --timeout 120 --registry {}", stage.registry.url())
 }
 
 /// Applies the directory `out`, and waits until exactly `failing` resources are Incompatible and the others are InSync.
-async fn apply(stage: &Stage<'_>, workspace: &Workspace, failing: usize) {
+pub async fn apply(stage: &Stage<'_>, workspace: &Workspace, failing: usize) {
     let line = format!("apply --server-side --force-conflicts --output=json -f {}", workspace.0.join("out").display());
     let applied: Value = stage.kubectl(&line).await.parse().expect("JSON");
     let applied = applied["items"].as_array().map_or(std::slice::from_ref(&applied), Vec::as_slice);
@@ -120,32 +120,6 @@ async fn check_validates_manifests_as_the_api_server_does() {
             (server.kubectl(&["create", "--dry-run=server", "-f-"], text).await, it.pipe("check -", text).await);
         assert_eq!(ours.code, theirs.code, "{text}\n{}{}", ours.stdout, theirs.stderr);
     }
-}
-
-#[tokio::test]
-async fn two_hundred_proto_files_become_ready() {
-    let stage = Stage::new("many").await;
-    let it = Workspace::new();
-    let file = |at: usize, more: &str| {
-        let used = if at < 10 { vec![0; usize::from(at > 0)] } else { vec![0, 1 + at % 9] };
-        let imports: String = used.iter().map(|it| format!("import \"many/m{it}.proto\";\n")).collect();
-        let fields: String = used.iter().map(|it| format!("  M{it} f{it} = {};\n", it + 2)).collect();
-        it.write(
-            &format!("p/many/m{at}.proto"),
-            format!(
-                "syntax = \"proto3\";\npackage many;\n{imports}message M{at} {{\n  string id = 1;\n{fields}{more}}}\n"
-            ),
-        );
-    };
-    (0..200).for_each(|at| file(at, ""));
-    it.expect("generate p -d out", 0, "up to date: 200").await;
-    it.expect(&format!("plan out {}", flags(&stage)), 3, "200 new").await;
-    apply(&stage, &it, 0).await;
-    file(1, "  string note = 20;\n");
-    it.expect(&format!("plan p {}", flags(&stage)), 3, "22 changed, 178 unchanged").await;
-    it.write("p/many/m1.proto", it.read("p/many/m1.proto").replace("string id", "double id"));
-    it.expect(&format!("check p {}", flags(&stage)), 1, "p/many/m1.proto:5:3: error[FIELD_SCALAR_KIND_CHANGED]").await;
-    stage.end_without_vetting().await;
 }
 
 #[tokio::test]

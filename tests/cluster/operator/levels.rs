@@ -127,7 +127,7 @@ const APICURIO_DIFFERS: &[(&str, [Verdict; 3])] = &[
 ];
 
 /// The textbook cases of `tests/support/tables`.
-fn field_tables() -> Vec<Case> {
+pub fn field_tables() -> Vec<Case> {
     let verdict = |passes: bool| if passes { Accepted } else { Rejected };
     let expected = |name: &str, passes: [bool; 3]| {
         let differs = APICURIO_DIFFERS.iter().find(|(row, _)| *row == name);
@@ -144,13 +144,6 @@ fn field_tables() -> Vec<Case> {
 }
 
 #[tokio::test]
-async fn textbook_compatibility_cases_hold_on_a_real_registry() {
-    let stage = Stage::new("field-tables").await;
-    follow(&stage, &field_tables()).await;
-    stage.end().await;
-}
-
-#[tokio::test]
 async fn verdicts_match_apicurio_3_3_3_under_every_level() {
     let stage = Stage::new("levels").await;
     // The Avro cases are part of the behaviour suite.
@@ -158,16 +151,7 @@ async fn verdicts_match_apicurio_3_3_3_under_every_level() {
     stage.end().await;
 }
 
-#[tokio::test]
-async fn verdicts_match_apicurio_3_0_9_under_every_level() {
-    let (world, registry) = tokio::join!(shared(), older_registry("NONE"));
-    let stage = Stage::bare(world, "levels-3-0-9", &registry.url()).await;
-    stage.apply(&stage.default_registry()).await;
-    follow(&stage, &avro_cases().into_iter().chain(other_cases(Release::V3_0_9)).collect::<Vec<_>>()).await;
-    stage.end().await;
-}
-
-fn other_cases(release: Release) -> Vec<Case> {
+pub fn other_cases(release: Release) -> Vec<Case> {
     json_cases().into_iter().chain(protobuf_cases(release)).collect()
 }
 

@@ -20,7 +20,6 @@ mod older_confluent;
 mod predicted_access;
 mod quota;
 mod rbac;
-mod recreated_objects;
 mod redpanda;
 mod referrers;
 mod replicas;

@@ -1,38 +1,10 @@
 //! A schema is recognised among a subject's versions, however the registry stores or looks it up.
 
-use serde_json::{Value, json};
+use serde_json::json;
 use test_support::fake::Flavour;
 
 use crate::fixture::orders::{V1, WITH_COUPON};
-use crate::fixture::stage::{Stage, with_spec};
-
-#[tokio::test]
-async fn protobuf_that_confluent_rewrote_is_adopted() {
-    let (stage, fake) = Stage::with_fake("rewritten", Flavour::Confluent).await;
-    stage.connect(json!({})).await;
-    let mut all = Vec::new();
-    for (at, line) in
-        include_str!("../../offline/conformance/slice/confluent-protobuf-stored.jsonl").lines().enumerate()
-    {
-        let case: Value = serde_json::from_str(line).unwrap();
-        for form in ["stored", "normalized"] {
-            let name = format!("{form}-{at}");
-            fake.store_verbatim(&stage.subject(&name), "PROTOBUF", case[form].as_str().unwrap());
-            all.push(with_spec(
-                stage.schema(&name, case["source"].as_str().unwrap()),
-                json!({"schemaType": "PROTOBUF"}),
-            ));
-        }
-    }
-    assert_eq!(all.len(), 500);
-    stage.apply_all(&all).await;
-    for schema in &all {
-        let adopted = stage.until_version(schema["metadata"]["name"].as_str().unwrap(), 1).await;
-        assert_eq!(adopted.advice("RegistryIgnoredChange"), None, "{adopted}");
-    }
-    assert_eq!(fake.count("POST /subjects/{}/versions"), 0);
-    stage.end_without_vetting().await;
-}
+use crate::fixture::stage::Stage;
 
 #[tokio::test]
 async fn an_older_version_that_the_lookup_misses_is_not_registered_again() {

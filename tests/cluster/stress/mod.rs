@@ -1,8 +1,13 @@
-//! The tests that take minutes each: outages, crashes, random histories and large fleets. `make test-stress` runs them.
+//! The tests that take minutes each: outages, crashes, random histories, chart upgrades and large fleets.
+//!
+//! `make test-stress` runs them.
 
+mod chart_upgrades;
 mod crash;
 mod histories;
 mod idle;
 mod interrupted_writes;
+mod many_subjects;
 mod outage;
+mod recreated_objects;
 mod scale;
