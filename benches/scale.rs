@@ -8,7 +8,7 @@ use kube::api::Patch;
 use schema_registrar::api::{Schema, SchemaConsumer};
 use serde_json::json;
 use test_support::fake::{Fake, Flavour};
-use test_support::harness::{ApiServer, Operator, chart};
+use test_support::harness::{self, ApiServer, Operator, chart};
 
 const FIELDS: usize = 64;
 const LEADER: &str = "schema_registrar_leader ";

@@ -21,7 +21,7 @@ use kube::core::PartialObjectMeta;
 use kube::{Api, Client, ResourceExt};
 use schema_registrar::api::{Schema, condition, find_condition};
 use serde_json::json;
-use test_support::harness::{ApiServer, Operator, Registry, Release, Storage};
+use test_support::harness::{self, ApiServer, Operator, Registry, Release, Storage};
 
 use calls::Calls;
 use cost::{Cost, print_table};

@@ -13,8 +13,10 @@ use super::schema::Schema;
 use super::schema_registry::SchemaRegistry;
 use super::subject_config::SubjectConfig;
 
+type Derive = fn() -> CustomResourceDefinition;
+
 /// Each kind, and the definition that its type derives.
-const KINDS: [(&str, fn() -> CustomResourceDefinition); 5] = [
+const KINDS: [(&str, Derive); 5] = [
     ("SchemaRegistry", SchemaRegistry::crd),
     ("ClusterSchemaRegistry", crate::api::cluster_registry::crd),
     ("Schema", Schema::crd),

@@ -11,6 +11,12 @@ const KUBECONFIG: &str = ".git/kubeconfig";
 
 pub struct Workspace(pub Scratch);
 
+impl Default for Workspace {
+    fn default() -> Self {
+        Self::new()
+    }
+}
+
 impl Workspace {
     pub fn new() -> Workspace {
         let workspace = Workspace(Scratch::new("workspace"));
