@@ -38,7 +38,7 @@ test-extra:
 	$(MAKE) --no-print-directory --keep-going --jobs=1 test-stress test-fakes test-harness test-operations test-oauth test-release; \
 	status=$$?; wait; exit $$status
 
-## test-stress: outages, crashes, interrupted writes, random histories and large fleets
+## test-stress: outages, crashes, interrupted writes, random histories, chart upgrades and large fleets
 test-stress: servers
 	cargo test --locked --test cluster stress::
 
