@@ -97,7 +97,7 @@ fmt:
 
 # The variable keeps libFuzzer from being built, so linting needs no C++ compiler.
 clippy:
-	CUSTOM_LIBFUZZER_PATH=target/none.a cargo clippy --locked --workspace --all-targets --test '*' -- -D warnings
+	CUSTOM_LIBFUZZER_PATH=target/none.a cargo clippy --locked --workspace --lib --bins --examples --bench '*' --test '*' -- -D warnings
 
 ## deny: licences, sources and bans of the dependencies (deny.toml)
 deny: $(DENY)

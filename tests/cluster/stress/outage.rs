@@ -18,6 +18,9 @@ use crate::fixture::world::{World, shared};
 /// The number of Schemas edited during an outage.
 const SCHEMAS: usize = 40;
 
+/// The length of an observation, in retries of all watches together.
+const WATCH_RETRIES: usize = 12;
+
 /// A shared cluster, locked so that these tests run serially.
 async fn world() -> (&'static World, MutexGuard<'static, ()>) {
     static WORLD: OnceCell<World> = OnceCell::const_new();
@@ -152,19 +155,16 @@ async fn operator_recovers_from_an_api_server_outage_without_a_hot_loop() {
     .await;
     stage.registry.register(&stage.subject(&names[0]), "AVRO", &version(3)).await.ok();
 
+    // Watches retry after at most 0.8, 1.6, 3.2 and 5 s; status writes after 1, 2 and 4 s.
+    let earlier_tries = tries(world, "");
+    wait_for_watch_retries(world).await;
+    let all = tries(world, "") - earlier_tries;
+    assert!(all <= WATCH_RETRIES + 5 * SCHEMAS, "{all} tries for {SCHEMAS} statuses and the watches");
+    // Until now, the operator was also finishing the edits that it had received.
     let start = Instant::now();
     let cpu = world.operator().await.cpu();
-    // Watches retry after at most 0.8, 1.6, 3.2 and 5 s; status writes after 1, 2 and 4 s.
-    let (watches, all) = (tries(world, "watch failed"), tries(world, ""));
-    until("each watch to be tried four times", TIMEOUT, async || match tries(world, "watch failed") - watches {
-        tried if tried >= 12 => Ok(()),
-        tried => Err(format!("{tried} tries")),
-    })
-    .await;
-    let (all, cpu) = (tries(world, "") - all, world.operator().await.cpu() - cpu);
-    println!("{all} tries, {cpu:?} of processor time");
-    assert!(all <= 12 + 5 * SCHEMAS, "{all} tries for {SCHEMAS} statuses and three watches");
-    assert_mostly_idle(cpu, start);
+    wait_for_watch_retries(world).await;
+    assert_mostly_idle(world.operator().await.cpu() - cpu, start);
 
     world.server.restart().await;
     let drifted = |it: &Snapshot| it.reason() == "Drifted" && it.latest() == Some(3);
@@ -181,6 +181,15 @@ async fn operator_recovers_from_an_api_server_outage_without_a_hot_loop() {
     }
     world.assert_operator_runs().await;
     stage.end().await;
+}
+
+async fn wait_for_watch_retries(world: &World) {
+    let before = tries(world, "watch failed");
+    until("the watches to be retried", TIMEOUT, async || match tries(world, "watch failed") - before {
+        tried if tried >= WATCH_RETRIES => Ok(()),
+        tried => Err(format!("{tried} tries")),
+    })
+    .await;
 }
 
 /// Counts logged retries of API server requests.

@@ -1,6 +1,5 @@
 //! Smoke tests of the control plane.
 
-use std::time::Duration;
 
 use k8s_openapi::api::core::v1::{ConfigMap, Namespace, ServiceAccount};
 use kube::api::{DeleteParams, ObjectMeta, PostParams};
