@@ -21,7 +21,7 @@ use kube::core::PartialObjectMeta;
 use kube::{Api, Client, ResourceExt};
 use schema_registrar::api::{Schema, condition, find_condition};
 use serde_json::json;
-use test_support::harness::{self, ApiServer, Operator, Registry, Release, Storage};
+use test_support::harness::{self, ApiServer, Operator, Registry};
 
 use calls::Calls;
 use cost::{Cost, print_table};
@@ -69,7 +69,7 @@ async fn start() -> Servers {
     let (apicurio, url) = match std::env::var("REGISTRY_URL").ok().filter(|url| !url.is_empty()) {
         Some(url) => (None, url.trim_end_matches('/').to_owned()),
         None => {
-            let registry = Registry::start("bench", Release::V3_3_3, Storage::Memory).await;
+            let registry = Registry::start_at_full_speed("bench").await;
             registry.set_global_level("BACKWARD").await;
             let url = registry.url();
             (Some(registry), url)

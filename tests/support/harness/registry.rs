@@ -6,12 +6,15 @@ use std::path::Path;
 use std::process::Command;
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicUsize, Ordering};
+use std::time::Duration;
 
 use super::security::{AdminAccess, Security};
 use super::{Process, Scratch, TIMEOUT, free_port, java, until};
 
 /// Marks a line of the access log among the others.
 const ACCESS: &str = "harness-access ";
+
+const PROBE_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// A test registers a few thousand schemas at most. These options save memory, and more than half of the start-up time.
 const FRUGAL_OPTIONS: [&str; 12] = [
@@ -98,17 +101,31 @@ impl fmt::Display for Release {
 impl Registry {
     /// Starts an empty registry with level NONE and waits until it is ready. `name` names its scratch directory.
     pub async fn start(name: &str, release: Release, storage: Storage) -> Self {
-        Self::launch(name, release, storage, Security::default(), &[]).await
+        Self::launch(name, release, storage, Security::default(), &[]).await.without_lost_responses()
+    }
+
+    /// Release 3.3.3 with in-memory storage, on every CPU. It [can lose a response](Self::without_lost_responses).
+    pub async fn start_at_full_speed(name: &str) -> Self {
+        Self::launch(name, Release::V3_3_3, Storage::Memory, Security::default(), &[]).await
     }
 
     /// Release 3.3.3 with in-memory storage and extra system properties, as `name=value`.
     pub async fn start_with(name: &str, properties: &[&str]) -> Self {
-        Self::launch(name, Release::V3_3_3, Storage::Memory, Security::default(), properties).await
+        Self::launch(name, Release::V3_3_3, Storage::Memory, Security::default(), properties)
+            .await
+            .without_lost_responses()
     }
 
     /// Like [`start`](Self::start), for release 3.3.3 with in-memory storage, with TLS or authentication.
     pub async fn start_secured(name: &str, security: Security<'_>) -> Self {
-        Self::launch(name, Release::V3_3_3, Storage::Memory, security, &[]).await
+        Self::launch(name, Release::V3_3_3, Storage::Memory, security, &[]).await.without_lost_responses()
+    }
+
+    /// Apicurio's workers change a response's headers while another thread encodes them. The encoder then fails silently,
+    /// and the client waits for ever. On one CPU, the two threads do not run at the same time.
+    fn without_lost_responses(self) -> Self {
+        self.process().confine_to_one_cpu();
+        self
     }
 
     async fn launch(name: &str, release: Release, storage: Storage, security: Security<'_>, extra: &[&str]) -> Self {
@@ -153,6 +170,7 @@ impl Registry {
         let command = command(&self.scratch, self.release, self.storage, self.management_port, &self.properties);
         *self.process() = Process::start("Apicurio Registry", command, &self.scratch.join("registry.log"));
         self.wait_ready().await;
+        self.process().confine_to_one_cpu();
     }
 
     /// SIGSTOP: it still accepts connections, and answers none until [`resume`](Self::resume).
@@ -206,16 +224,16 @@ impl Registry {
 
     async fn wait_ready(&self) {
         let url = format!("http://127.0.0.1:{}/health/ready", self.management_port);
-        let client = self.http();
+        // A probe whose response is lost must not use up the whole wait.
+        let probe = async |url: &str| {
+            let answer = self.http().get(url).timeout(PROBE_TIMEOUT).send().await;
+            answer.and_then(reqwest::Response::error_for_status)
+        };
         until(&format!("Apicurio Registry {} to be ready", self.release), TIMEOUT, async || {
             self.process().assert_running();
-            client.get(&url).send().await.and_then(reqwest::Response::error_for_status)?;
+            probe(&url).await?;
             // The management port opens before the main one.
-            self.http()
-                .get(self.url() + "/schemas/types?ready")
-                .send()
-                .await
-                .and_then(reqwest::Response::error_for_status)
+            probe(&(self.url() + "/schemas/types?ready")).await
         })
         .await;
     }
