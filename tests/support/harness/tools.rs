@@ -1,10 +1,16 @@
 //! Wrappers for kubectl, Helm and kstatus.
 
-use std::io::Write;
 use std::path::Path;
 use std::process::{Command, Stdio};
+use std::time::Duration;
+
+use futures::future::join;
+use tokio::io::AsyncWriteExt;
 
 use super::{Scratch, TIMEOUT, go, programs};
+
+/// Longer than the waits that tests pass to a tool, so that the tool's own message comes first.
+const LONGEST_RUN: Duration = TIMEOUT.saturating_mul(4);
 
 /// A tool's output and exit code.
 #[derive(Debug, Clone)]
@@ -67,23 +73,19 @@ pub async fn kstatus(objects: &[serde_json::Value]) -> Vec<String> {
     answers.iter().map(|answer| answer["status"].as_str().expect("kstatus answers with a status").to_owned()).collect()
 }
 
-/// Runs a command to its end without blocking the caller's runtime.
-pub async fn run(name: &str, mut command: Command, stdin: &str) -> Output {
+/// Runs a command to its end without blocking the caller's runtime. A command that hangs is killed, and fails the test.
+pub async fn run(name: &str, command: Command, stdin: &str) -> Output {
     let arguments: Vec<_> = command.get_args().map(|argument| argument.to_string_lossy().into_owned()).collect();
     let line = format!("{name} {}", arguments.join(" "));
-    let input = stdin.to_owned();
-    let output = tokio::task::spawn_blocking(move || {
-        command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
-        let mut child = command.spawn()?;
-        let mut pipe = child.stdin.take().expect("standard input is a pipe");
-        // Write on another thread to avoid a pipe deadlock. The tool may exit without reading all input.
-        let writer = std::thread::spawn(move || drop(pipe.write_all(input.as_bytes())));
-        let output = child.wait_with_output();
-        writer.join().expect("the writer does not panic");
-        output
-    });
-    let output =
-        output.await.expect("the runtime is running").unwrap_or_else(|error| panic!("cannot run {line}: {error}"));
+    let mut command = tokio::process::Command::from(command);
+    command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).kill_on_drop(true);
+    let mut child = command.spawn().unwrap_or_else(|error| panic!("cannot run {line}: {error}"));
+    let mut pipe = child.stdin.take().expect("standard input is a pipe");
+    // The tool may exit without reading all input.
+    let write = async move { drop(pipe.write_all(stdin.as_bytes()).await) };
+    let ended = tokio::time::timeout(LONGEST_RUN, join(write, child.wait_with_output())).await;
+    let ((), output) = ended.unwrap_or_else(|_| panic!("`{line}` did not end within {LONGEST_RUN:?}"));
+    let output = output.unwrap_or_else(|error| panic!("cannot read the output of {line}: {error}"));
     Output {
         command: line,
         stdout: String::from_utf8_lossy(&output.stdout).into_owned(),
