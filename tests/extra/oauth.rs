@@ -4,7 +4,9 @@ use std::time::Duration;
 
 use reqwest::StatusCode;
 use serde_json::{Value, json};
-use test_support::harness::{self, ApiServer, Auth, Keycloak, OAuthClient, Registry, Role, Security, TIMEOUT, chart, until};
+use test_support::harness::{
+    self, ApiServer, Auth, Keycloak, OAuthClient, Registry, Role, Security, TIMEOUT, chart, until,
+};
 
 #[tokio::test]
 async fn the_operator_renews_expired_tokens_and_follows_a_corrected_secret() {

@@ -1,5 +1,5 @@
 # Each fault starts at minute 30. Its alert must be silent at first, and fire later.
-rule_files: [../../charts/schema-registrar/files/alerts.yaml]
+rule_files: [../../../charts/schema-registrar/files/alerts.yaml]
 tests:
 - interval: 1m
   input_series:

@@ -1,8 +1,7 @@
 //! Smoke tests of the control plane.
 
-
 use k8s_openapi::api::core::v1::{ConfigMap, Namespace, ServiceAccount};
-use kube::api::{DeleteParams, ObjectMeta, PostParams};
+use kube::api::{DeleteParams, ObjectMeta, PostParams, WatchParams};
 use kube::{Api, Resource};
 use serde_json::json;
 use test_support::harness::{self, ApiServer, TIMEOUT, until};
@@ -105,9 +104,12 @@ async fn a_service_account_may_do_what_a_role_grants_and_no_more() {
 
 #[tokio::test]
 async fn a_watch_is_in_the_audit_log_while_it_lasts() {
+    let namespaces: Api<Namespace> = Api::all(server().await.client().await);
+    let _open_watch = namespaces.watch(&WatchParams::default(), "0").await.unwrap();
+
     let watches_namespaces =
         |entry: &harness::AuditEntry| entry.verb == "watch" && entry.resource == "namespaces" && entry.code == 200;
-    until("the controllers to watch namespaces", TIMEOUT, async || {
+    until("the watch to be logged", TIMEOUT, async || {
         if server().await.audit().iter().any(watches_namespaces) { Ok(()) } else { Err("no such entry") }
     })
     .await;

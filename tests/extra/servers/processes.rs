@@ -46,7 +46,8 @@ async fn a_test_that_dies_leaves_nothing_running() {
     }
     let file = scratch.join("pid");
     let mut copy = Command::new(std::env::current_exe().unwrap());
-    copy.args(["--exact", "processes::a_test_that_dies_leaves_nothing_running", "--nocapture"]).env(DIE, &file);
+    copy.args(["--exact", "servers::processes::a_test_that_dies_leaves_nothing_running", "--nocapture"])
+        .env(DIE, &file);
     let output = copy.output().unwrap();
     assert!(!output.status.success(), "it should have died");
     wait_until_gone(&fs::read_to_string(&file).unwrap()).await;

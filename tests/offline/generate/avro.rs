@@ -91,7 +91,6 @@ pub fn changes() -> impl Strategy<Value = (Avro, Avro)> {
 }
 
 /// Changes with colliding names and aliases: the aliased name still exists or has moved to another namespace.
-#[allow(dead_code, reason = "not every suite needs it")]
 pub fn crossed() -> impl Strategy<Value = (Avro, Avro)> {
     (changes(), vec(any::<(u8, u16, u16)>(), 1..3)).prop_map(|((old, mut new), crossings)| {
         crossings.iter().for_each(|crossing| new.cross(*crossing));
