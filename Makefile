@@ -6,7 +6,7 @@ DENY_VERSION := 0.19.0
 DENY_ROOT := $(CACHE)/cargo-deny-$(DENY_VERSION)
 DENY := $(DENY_ROOT)/bin/cargo-deny
 TARGET := $(or $(CARGO_TARGET_DIR),target)
-RELEASE_TESTS := cargo test --locked --no-fail-fast --release --test bombs --test release
+RELEASE_TESTS := cargo test --locked --no-fail-fast --profile limits --test bombs --test release
 
 .PHONY: demo sandbox test servers check lint fmt clippy deny unit image release-binary bench bench-scale fuzz
 .PHONY: test-extra test-stress test-fakes test-harness test-operations test-oauth test-release
@@ -96,6 +96,7 @@ fmt:
 	! gofmt -l tests/support/harness/go | grep .
 
 # The variable keeps libFuzzer from being built, so linting needs no C++ compiler.
+# --all-targets would leave out the suites that a plain `cargo test` leaves out.
 clippy:
 	CUSTOM_LIBFUZZER_PATH=target/none.a cargo clippy --locked --workspace --lib --bins --examples --bench '*' --test '*' -- -D warnings
 
