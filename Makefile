@@ -96,9 +96,12 @@ fmt:
 	! gofmt -l tests/support/harness/go | grep .
 
 # The variable keeps libFuzzer from being built, so linting needs no C++ compiler.
-# --all-targets would leave out the suites that a plain `cargo test` leaves out.
+CLIPPY := CUSTOM_LIBFUZZER_PATH=target/none.a cargo clippy --locked --workspace
+
+# The first command leaves out the suites that a plain `cargo test` leaves out.
 clippy:
-	CUSTOM_LIBFUZZER_PATH=target/none.a cargo clippy --locked --workspace --lib --bins --examples --bench '*' --test '*' -- -D warnings
+	$(CLIPPY) --all-targets -- -D warnings
+	$(CLIPPY) --test '*' -- -D warnings
 
 ## deny: licences, sources and bans of the dependencies (deny.toml)
 deny: $(DENY)
