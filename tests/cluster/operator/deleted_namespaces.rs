@@ -86,9 +86,9 @@ async fn running_reconcile_does_not_delay_the_deletion_of_its_namespace() {
 
     stage.delete_namespace().await;
 
-    // A reconcile that had run to its end would have reported the timeout.
-    let timed_out = stage.record.all().into_iter().find(|snapshot| snapshot.reason() == "RegistryUnavailable");
-    assert!(timed_out.is_none(), "{}", timed_out.unwrap());
+    // A request that had run into its timeout would be in the log. An abandoned one is not.
+    let log = world.log();
+    assert_eq!(log.lines().find(|line| line.contains("registry call: no_answer")), None);
     assert!(fake.backup().is_live(&stage.subject("orders")));
     stage.end_without_vetting().await;
 }
