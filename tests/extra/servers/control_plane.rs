@@ -1,5 +1,8 @@
 //! Smoke tests of the control plane.
 
+use std::time::Duration;
+
+use futures::future::{join, join_all};
 use k8s_openapi::api::core::v1::{ConfigMap, Namespace, ServiceAccount};
 use kube::api::{DeleteParams, ObjectMeta, PostParams, WatchParams};
 use kube::{Api, Resource};
@@ -160,4 +163,30 @@ async fn kstatus_distinguishes_in_progress_current_and_failed() {
     let stalled = json!([{"type": "Ready", "status": "False"}, {"type": "Stalled", "status": "True", "message": "a person is needed"}]);
     let answers = harness::kstatus(&[object(1, ready.clone()), object(2, ready), object(2, stalled)]).await;
     assert_eq!(answers, ["InProgress", "Current", "Failed"]);
+}
+
+/// A burst of requests opens connections that end up unused, and the API server closes those after 32 seconds.
+#[tokio::test]
+async fn a_busy_client_does_not_use_connections_that_the_server_has_closed() {
+    let burst = async |namespaces: &Api<Namespace>, requests: usize| {
+        for answer in join_all((0..requests).map(|_| namespaces.get("default"))).await {
+            answer.expect("the request is answered");
+        }
+    };
+    // A request takes an open connection or a new one, whichever is free first. So some of these clients have a spare.
+    let mut clients = Vec::new();
+    for _ in 0..10 {
+        let namespaces = Api::all(server().await.client().await);
+        burst(&namespaces, 1).await;
+        burst(&namespaces, 2).await;
+        clients.push(namespaces);
+    }
+    tokio::time::sleep(Duration::from_secs(2)).await;
+
+    // A thread that stalls just before it sends, as on a loaded machine, does not see the connections close.
+    let stall = async {
+        tokio::task::yield_now().await;
+        std::thread::sleep(Duration::from_secs(35));
+    };
+    join(stall, join_all(clients.iter().map(|namespaces| burst(namespaces, 2)))).await;
 }

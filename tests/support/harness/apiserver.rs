@@ -6,17 +6,26 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::sync::Mutex;
+use std::time::Duration;
 
+use hyper_util::rt::TokioExecutor;
 use k8s_openapi::api::authentication::v1::{TokenRequest, TokenRequestSpec};
 use k8s_openapi::api::core::v1::ServiceAccount;
+use kube::client::ConfigExt;
+use kube::client::retry::RetryPolicy;
 use kube::config::{KubeConfigOptions, Kubeconfig};
 use kube::{Api, Client, Config};
+use tower::{BoxError, ServiceBuilder};
 
 use super::audit::AuditLog;
 use super::{AuditEntry, Output, Process, Scratch, TIMEOUT, free_port, go, programs, tools, until};
 
 const ADMIN_TOKEN: &str = "admin-of-this-test-harness";
 const CONTROLLERS_TOKEN: &str = "controllers-of-this-test-harness";
+
+/// The API server closes a connection that has had no request after 32 seconds, and any other after 90 idle seconds.
+/// A request that is sent at that moment fails, so a client gives its connections up much earlier.
+const IDLE_CONNECTION_LIMIT: Duration = Duration::from_secs(10);
 
 const AUDIT_POLICY: &str = "\
 apiVersion: audit.k8s.io/v1
@@ -185,7 +194,19 @@ pub async fn client(kubeconfig: &Path) -> Client {
     super::install_crypto();
     let file = Kubeconfig::read_from(kubeconfig).expect("the kubeconfig is readable");
     let config = Config::from_custom_kubeconfig(file, &KubeConfigOptions::default()).await;
-    Client::try_from(config.expect("the kubeconfig is complete")).expect("the kubeconfig makes a client")
+    let config = config.expect("the kubeconfig is complete");
+    // kube's own builder has no setting for the connection pool.
+    let connections = hyper_util::client::legacy::Client::builder(TokioExecutor::new())
+        .pool_idle_timeout(IDLE_CONNECTION_LIMIT)
+        .build(config.rustls_https_connector().expect("the certificate is valid"));
+    let service = ServiceBuilder::new()
+        .layer(config.base_uri_layer())
+        // The API server answers 429 while it fills the cache of a new CRD.
+        .retry(RetryPolicy::server_retry())
+        .option_layer(config.auth_layer().expect("the token is valid"))
+        .map_err(BoxError::from)
+        .service(connections);
+    Client::new(service, config.default_namespace)
 }
 
 fn etcd_command(scratch: &Scratch, port: u16) -> Command {
