@@ -34,8 +34,15 @@ impl Env {
     }
 
     /// For how long a subject still waits for a deleted blocking consumer to be created again.
+    ///
+    /// Call it after reading the consumers. In the other order, one that is deleted in between is missed by both.
     pub fn replacement_wait(&self, subject: &Subject) -> Option<Duration> {
-        self.index().consumers.replacement_wait(subject.without_default_context(), Instant::now())
+        let subject = subject.without_default_context();
+        // A deletion reaches the cache a moment before it reaches the index.
+        let indexed = self.index().consumers.subjects.of_subject(subject);
+        let is_deletion_unindexed = indexed.iter().any(|key| self.resources.consumer(key).is_none());
+        let wait = self.index().consumers.replacement_wait(subject, Instant::now());
+        wait.or(is_deletion_unindexed.then_some(Duration::ZERO))
     }
 
     /// Access rules do not restrict reading, so a namespace that a registry admits may declare any consumer.

@@ -60,7 +60,8 @@ pub async fn of_candidate(
     state: &mut SchemaState,
 ) -> Result<ConsumerVerdicts> {
     let all = find(schema, &target.subject, &target.session);
-    let needs_risk = observed.may_be_tightened.is_some() || observed.consumers.are_hidden;
+    let awaits_replacement = target.session.env.replacement_wait(&target.subject).is_some();
+    let needs_risk = awaits_replacement || observed.may_be_tightened.is_some() || observed.consumers.are_hidden;
     match observed.latest().filter(|_| needs_risk || !all.is_empty()) {
         Some(latest) => judge(all, (latest.version, Reading::New), target, &mut state.texts).await,
         None => Ok(ConsumerVerdicts::default()),

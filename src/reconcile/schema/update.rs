@@ -39,6 +39,8 @@ pub enum Update {
     Overridden(bool, Option<RegistryFailure>),
     Dependents(Vec<BrokenDependent>),
     Consumers(ConsumerVerdicts),
+    /// For how long a deleted blocking consumer may still be created again.
+    ReplacementWait(Option<Duration>),
 }
 
 /// What follows from the registry's product, role and identity.
@@ -50,8 +52,6 @@ pub struct SessionFacts {
     pub override_denied: Option<RegistryFailure>,
     pub consumer_count: usize,
     pub hides_consumers: bool,
-    /// For how long a deleted blocking consumer may still be created again.
-    pub replacement_wait: Option<Duration>,
 }
 
 /// The outcome of resolving references.
@@ -107,7 +107,6 @@ impl Observed {
                 (inputs.has_unsupported_draft, settings.override_denied) =
                     (facts.has_unsupported_draft, facts.override_denied);
                 (self.consumers.count, self.consumers.are_hidden) = (Some(facts.consumer_count), facts.hides_consumers);
-                self.may_be_tightened = self.may_be_tightened.max(facts.replacement_wait);
                 // The version is looked up in every reconcile, as for a new resource.
                 if facts.is_replica {
                     (settings.is_replica, self.spec.drift_policy, self.last_applied) =
@@ -169,6 +168,7 @@ impl Observed {
                 self.answer = None;
             }
             (Update::Consumers(verdicts), _) => self.consumers.verdicts = Some(verdicts),
+            (Update::ReplacementWait(left), _) => self.may_be_tightened = self.may_be_tightened.max(left),
             (Update::Dependents(broken), _) => inputs.broken_dependents = Some(broken),
             (Update::NoSession(NoSession::Outdated), _) | (_, None) => {}
         }

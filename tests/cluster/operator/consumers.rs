@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use serde_json::json;
-use test_support::fake::{Fake, Flavour};
+use test_support::fake::{Fake, Fault, Flavour};
 use test_support::harness::{TIMEOUT, chart, until};
 
 use crate::behaviour::consumers::{
@@ -275,4 +275,34 @@ async fn recreated_consumer_keeps_blocking_a_change_and_a_deletion() {
     stage.delete("SchemaConsumer", "invoicing").await;
     stage.until_gone("Schema", "orders").await;
     stage.end_without_vetting().await;
+}
+
+#[tokio::test]
+async fn consumer_that_is_deleted_during_a_reconcile_still_gets_time_to_be_recreated() {
+    const LOOKUP: &str = "POST /subjects/{}";
+    let (stage, fake) = Stage::with_fake("consumers-replaced-meanwhile", Flavour::Confluent).await;
+    fake.judge(engine(Flavour::Confluent));
+    stage.register("orders", &order(ORIGINAL), 1).await;
+    stage.set_timings(|timings| timings.grace = NEVER);
+    stage.apply(&reading(&stage, "invoicing", READS_USER_ID, "Block")).await;
+    until_consumer(&stage, "invoicing", "blocking", |consumer| consumer.text("/status/enforcement") == "Block").await;
+    stage.set_timings(|timings| timings.grace = BRIEF);
+    stage.apply(&stage.schema("orders", &order(RENAMED))).await;
+    until_held(&stage, "orders").await;
+
+    fake.clear_log();
+    fake.fail(LOOKUP, usize::MAX, Fault::Hold);
+    stage.retime(&[("Schema", "orders")], |timings| timings.grace = Duration::ZERO).await;
+    fake.until_count(LOOKUP, 1).await;
+    stage.delete("SchemaConsumer", "invoicing").await;
+    // One watch delivers both, so the operator has seen the deletion once it reports on this consumer.
+    let witness = json!({"subject": stage.subject("other"), "schema": order(ORIGINAL)});
+    stage.apply(&stage.resource("SchemaConsumer", "witness", witness)).await;
+    stage.until("SchemaConsumer", "witness", "observed", TIMEOUT, |_| true).await;
+    fake.heal();
+    fake.release();
+
+    stage.pass_drift_checks().await;
+    assert_eq!(stage.registry.versions(&stage.subject("orders")).await, [1]);
+    stage.end().await;
 }

@@ -40,10 +40,12 @@ impl Application<'_> {
         updates
     }
 
-    /// Evaluates the level and the consumers. Returns both results or neither, so that consumers cannot be skipped.
-    async fn judge(&mut self) -> Result<[Update; 2]> {
+    /// Evaluates the level and the consumers. Returns all results or none, so that consumers cannot be skipped.
+    async fn judge(&mut self) -> Result<[Update; 3]> {
         let consumers = consumers::of_candidate(self.schema, self.observed, self.target, self.state).await?;
-        Ok([evaluate::evaluate(self.observed, self.target, self.state).await?, Update::Consumers(consumers)])
+        let replacement_wait = self.target.session.env.replacement_wait(&self.target.subject);
+        let evaluation = evaluate::evaluate(self.observed, self.target, self.state).await?;
+        Ok([evaluation, Update::Consumers(consumers), Update::ReplacementWait(replacement_wait)])
     }
 
     async fn read_back(&mut self, mut updates: Vec<Update>) -> Vec<Update> {

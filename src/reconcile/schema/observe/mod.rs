@@ -78,7 +78,6 @@ pub async fn observe(
         override_denied: overrides::denial(schema, &target.session),
         consumer_count: env.consumers(target.subject.without_default_context(), &target.session.registry_id()).len(),
         hides_consumers: env.resources.hides_consumers(),
-        replacement_wait: env.replacement_wait(&target.subject),
     }));
     let stages = async {
         let resolution = resolve::resolve(&observed, &mut target, &before.references, age, state).await?;
