@@ -228,7 +228,8 @@ impl Rewritable {
         self.references.iter().map(|(_, schema)| schema.clone()).chain([self.schema.clone()]).collect()
     }
 
-    /// Whether an instance is valid after applying the rewrites, either inside or outside `not`.
+    /// Whether an instance is valid after applying the rewrites, either inside or outside `not`. None if they change
+    /// nothing, and so explain nothing.
     fn accepts_after(&self, instance: &Value, rewrites: &[Rewrite], loose: &Loose, within_not: bool) -> Option<bool> {
         // Rewrite the definitions too if the rewritten region refers to any.
         let defined_is_here = self.all().iter().any(|schema| refers(schema, !within_not));
@@ -239,10 +240,14 @@ impl Rewritable {
             }
             schema
         };
-        let references =
-            self.references.iter().map(|(name, schema)| (name.clone(), rewritten(schema).to_string())).collect();
-        let texts = Texts { text: String::new(), references };
-        Some(validator(&rewritten(&self.schema), &texts)?.is_valid(instance))
+        let schema = rewritten(&self.schema);
+        let references: Vec<_> =
+            self.references.iter().map(|(name, schema)| (name.clone(), rewritten(schema))).collect();
+        if schema == self.schema && references == self.references {
+            return None;
+        }
+        let references = references.into_iter().map(|(name, schema)| (name, schema.to_string())).collect();
+        Some(validator(&schema, &Texts { text: String::new(), references })?.is_valid(instance))
     }
 }
 
