@@ -53,11 +53,11 @@ pub fn install_crypto() {
 
 /// A client for plain HTTP on loopback. It belongs to the runtime of the caller.
 pub fn http() -> reqwest::Client {
-    // Without certificates, because loading the system's would take longer than most requests.
-    http_builder().tls_certs_only([]).build().expect("the default client can be built")
+    http_builder().build().expect("the default client can be built")
 }
 
 fn http_builder() -> reqwest::ClientBuilder {
     install_crypto();
-    reqwest::Client::builder().no_proxy().timeout(TIMEOUT)
+    // Without certificates, because loading the system's would take longer than most requests.
+    reqwest::Client::builder().no_proxy().timeout(TIMEOUT).tls_certs_only([])
 }
