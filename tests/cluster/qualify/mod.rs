@@ -12,6 +12,7 @@ use std::path::Path;
 use serde_json::json;
 use test_support::fake::{Fake, Flavour};
 
+use crate::fixture::control_planes::ControlPlane;
 use crate::fixture::judge::engine;
 use crate::fixture::orders::V1;
 use crate::fixture::plain::Plain;
@@ -80,9 +81,12 @@ async fn run(url: &str, filter: &str, recording: Option<&Path>) -> Result<Result
     let registry = Plain::new(&proxy.url());
     let initial = Initial::of_empty(&registry).await?;
     let mut results = Results::default();
+    // A test that runs alone is shorter than the start of a control plane, so those tests take turns on one.
+    let control_plane = ControlPlane::start("qualify").await;
     for batch in runner::batches(filter).await {
         registry.put("/config", json!({"compatibility": "BACKWARD"})).await;
-        results.add(&batch, &proxy.url()).await;
+        let lent = (batch.len() == 1).then_some(&*control_plane);
+        results.add(&batch, &proxy.url(), lent).await;
         initial.restore(&registry, proxy.take_written()).await;
         // Discard the clean-up's own writes, which need no clean-up.
         proxy.take_written();

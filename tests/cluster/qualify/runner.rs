@@ -2,13 +2,14 @@
 
 use std::process::Stdio;
 
-use test_support::harness::Scratch;
+use test_support::harness::{ApiServer, Scratch};
 use tokio::io::{AsyncBufReadExt, BufReader};
 use tokio::process::Command;
 use tokio::signal::unix::{SignalKind, signal};
 
 use super::say;
 use crate::fixture::backend::{REGISTRY_VARIABLE, SKIPPED};
+use crate::fixture::control_planes::LENT_VARIABLE;
 
 #[derive(Debug, Default)]
 pub struct Results {
@@ -33,12 +34,13 @@ pub async fn batches(filter: &str) -> Vec<Vec<String>> {
 }
 
 impl Results {
-    /// Runs these tests, and prints each result as it arrives.
-    pub async fn add(&mut self, tests: &[String], url: &str) {
+    /// Runs these tests, and prints each result as it arrives. Without a control plane, they start their own.
+    pub async fn add(&mut self, tests: &[String], url: &str, control_plane: Option<&ApiServer>) {
         let log = Scratch::new("qualify").join("stderr.log");
         let stderr = std::fs::File::create(&log).expect("the scratch directory is writable");
         let mut command = this_program();
         command.args(["--exact", "--color=never"]).args(tests).env(REGISTRY_VARIABLE, url);
+        command.envs(control_plane.map(|server| (LENT_VARIABLE, server.handle())));
         command.env_remove("RUST_TEST_NOCAPTURE").stdout(Stdio::piped()).stderr(stderr).kill_on_drop(true);
         let mut child = command.spawn().expect("it starts");
         let mut lines = BufReader::new(child.stdout.take().expect("it is piped")).lines();

@@ -20,6 +20,7 @@ use tower::{BoxError, ServiceBuilder};
 use super::audit::AuditLog;
 use super::{AuditEntry, Output, Process, Scratch, TIMEOUT, free_port, go, programs, tools, until};
 
+const ADMIN_KUBECONFIG: &str = "admin.kubeconfig";
 const ADMIN_TOKEN: &str = "admin-of-this-test-harness";
 const CONTROLLERS_TOKEN: &str = "controllers-of-this-test-harness";
 
@@ -54,15 +55,21 @@ const UNUSED_PLUGINS: &str = "DefaultIngressClass,DefaultStorageClass,LimitRange
 /// A running control plane. Stopped when dropped.
 #[derive(Debug)]
 pub struct ApiServer {
-    // Fields are in drop order: clients before their servers.
-    _controller_manager: Process,
-    apiserver: Mutex<Process>,
-    _etcd: Process,
+    /// None if another process runs it.
+    processes: Option<Processes>,
     admin: PathBuf,
     audit: Mutex<AuditLog>,
     port: u16,
-    etcd_port: u16,
     scratch: Scratch,
+}
+
+/// In drop order: clients before their servers.
+#[derive(Debug)]
+struct Processes {
+    _controller_manager: Process,
+    apiserver: Mutex<Process>,
+    _etcd: Process,
+    etcd_port: u16,
 }
 
 impl ApiServer {
@@ -96,7 +103,7 @@ impl ApiServer {
             if text.trim_end().ends_with("-----END CERTIFICATE-----") { Ok(()) } else { Err("half written".to_owned()) }
         })
         .await;
-        let admin = scratch.write("admin.kubeconfig", &kubeconfig(port, &certificate, ADMIN_TOKEN));
+        let admin = scratch.write(ADMIN_KUBECONFIG, &kubeconfig(port, &certificate, ADMIN_TOKEN));
         wait_ready(&apiserver, &admin).await;
 
         let mut command = Command::new(kubernetes.controller_manager);
@@ -113,8 +120,24 @@ impl ApiServer {
             accounts.get("default").await
         })
         .await;
+        let processes = Processes { _controller_manager: controller_manager, apiserver, _etcd: etcd, etcd_port };
+        Self::new(Some(processes), port, scratch)
+    }
+
+    fn new(processes: Option<Processes>, port: u16, scratch: Scratch) -> Self {
         let audit = Mutex::new(AuditLog::new(scratch.join("audit.log")));
-        Self { _controller_manager: controller_manager, apiserver, _etcd: etcd, admin, audit, port, etcd_port, scratch }
+        Self { processes, admin: scratch.join(ADMIN_KUBECONFIG), audit, port, scratch }
+    }
+
+    /// What another process needs to [`attach`](Self::attach) to this control plane.
+    pub fn handle(&self) -> String {
+        format!("{}:{}", self.port, self.scratch.path().display())
+    }
+
+    /// Uses a control plane that another process keeps running.
+    pub fn attach(handle: &str) -> Self {
+        let (port, folder) = handle.split_once(':').expect("a handle has a port and a folder");
+        Self::new(None, port.parse().expect("a port is a number"), Scratch::existing(folder.into()))
     }
 
     pub fn url(&self) -> String {
@@ -155,16 +178,21 @@ impl ApiServer {
 
     /// Kills kube-apiserver alone (SIGKILL); etcd keeps the data.
     pub fn kill(&self) {
-        self.apiserver.lock().expect("no panic while it was locked").kill();
+        self.processes().apiserver.lock().expect("no panic while it was locked").kill();
     }
 
     /// Starts a killed kube-apiserver again, on the same port, and waits until it is ready.
     pub async fn restart(&self) {
         self.kill();
-        let command = apiserver_command(&self.scratch, self.port, self.etcd_port);
+        let Processes { apiserver, etcd_port, .. } = self.processes();
+        let command = apiserver_command(&self.scratch, self.port, *etcd_port);
         let process = Process::start("kube-apiserver", command, &self.scratch.join("kube-apiserver.log"));
-        *self.apiserver.lock().expect("no panic while it was locked") = process;
-        wait_ready(&self.apiserver, &self.admin).await;
+        *apiserver.lock().expect("no panic while it was locked") = process;
+        wait_ready(apiserver, &self.admin).await;
+    }
+
+    fn processes(&self) -> &Processes {
+        self.processes.as_ref().expect("only the process that started a control plane may stop it")
     }
 
     /// All completed requests in the audit log.

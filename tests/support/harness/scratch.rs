@@ -30,6 +30,11 @@ impl Scratch {
         }
     }
 
+    /// A folder that another process has made.
+    pub(super) fn existing(folder: PathBuf) -> Self {
+        Self(folder)
+    }
+
     pub fn path(&self) -> &Path {
         &self.0
     }
