@@ -6,10 +6,9 @@ DENY_VERSION := 0.19.0
 DENY_ROOT := $(CACHE)/cargo-deny-$(DENY_VERSION)
 DENY := $(DENY_ROOT)/bin/cargo-deny
 TARGET := $(or $(CARGO_TARGET_DIR),target)
-RELEASE_TESTS := cargo test --locked --no-fail-fast --profile limits --test bombs --test release
 
 .PHONY: demo sandbox test servers check lint fmt clippy deny unit image release-binary bench bench-scale fuzz
-.PHONY: test-extra test-stress test-fakes test-harness test-operations test-oauth test-release
+.PHONY: test-extra extra-binary test-stress test-fakes test-harness test-operations test-oauth test-release
 .PHONY: test-registry test-long test-soak test-random
 
 ## demo: a guided run of the operator on real servers; `make demo KEEP=1` leaves them running
@@ -32,11 +31,15 @@ test-registry:
 	@test -n "$$REGISTRY_URL" || { echo "usage: make test-registry REGISTRY_URL=http://localhost:8081" >&2; exit 2; }
 	cargo test --locked --test cluster -- --ignored --exact --quiet qualify::any_registry
 
-## test-extra: the further suites that CI runs. They mostly wait, so the optimised build runs meanwhile
+## test-extra: the further suites that CI runs. The fakes leave a core free for the optimised build
 test-extra:
-	@nice -n 19 $(RELEASE_TESTS) --no-run --quiet & \
-	$(MAKE) --no-print-directory --keep-going --jobs=1 test-stress test-fakes test-harness test-operations test-oauth test-release; \
-	status=$$?; wait; exit $$status
+	@status=0; for suites in test-stress "test-fakes test-release" extra-binary; do \
+		$(MAKE) --no-print-directory --keep-going --jobs=2 $$suites || status=$$?; \
+	done; exit $$status
+
+# test-harness, test-operations and test-oauth in one run, so that each computes while the others wait.
+extra-binary: servers
+	cargo test --locked --test extra
 
 ## test-stress: outages, crashes, interrupted writes, random histories, chart upgrades and large fleets
 test-stress: servers
@@ -58,9 +61,15 @@ test-operations: servers
 test-oauth:
 	cargo test --locked --test extra oauth::
 
-## test-release: the tests of optimised code, from one build: resource limits, and the image
-test-release:
-	$(RELEASE_TESTS)
+# The limits concern our own parsers and comparisons, so the dependencies are those of the other suites, unoptimised.
+# The binary goes to a folder of its own, where it cannot replace the one that a running suite uses.
+OWN_CODE := profile.dev.package.schema-registrar
+OPTIMISED := --config $(OWN_CODE).opt-level=3 --config $(OWN_CODE).incremental=false \
+	--config 'build.build-dir="$(abspath $(TARGET))"' --target-dir $(TARGET)/optimised
+
+## test-release: resource limits and the image, with our own code optimised
+test-release: servers
+	cargo test --locked --no-fail-fast $(OPTIMISED) --test bombs --test release
 
 ## test-long: the export and adoption of 2,000 subjects
 test-long:
