@@ -77,7 +77,7 @@ pub struct RegistryFlags {
 }
 
 /// An open connection, and the credentials for more of them.
-pub struct Remote {
+pub struct RegistryConnection {
     pub session: Session,
     pub secrets: Objects,
 }
@@ -87,13 +87,13 @@ pub fn block_on<T>(work: impl Future<Output = Result<T, CliError>>) -> Result<T,
 }
 
 impl RegistryFlags {
-    pub async fn connect(&self) -> Result<Remote, CliError> {
+    pub async fn connect(&self) -> Result<RegistryConnection, CliError> {
         Ok(self.connect_as(Management::Observe).await?.0)
     }
 
     /// The writer refuses every write, except those of a restore under `Management::Full`.
-    pub async fn connect_as(&self, management: Management) -> Result<(Remote, Writer), CliError> {
-        let (spec, secrets) = self.spec()?;
+    pub async fn connect_as(&self, management: Management) -> Result<(RegistryConnection, Writer), CliError> {
+        let (spec, secrets) = self.registry_spec_and_secrets()?;
         let spec = SchemaRegistrySpec { management, ..spec };
         let mut resource = SchemaRegistry::new("--registry", spec);
         resource.metadata.namespace = Some("default".into());
@@ -114,7 +114,7 @@ impl RegistryFlags {
             ))
         };
         match opened.map_err(late)? {
-            Ok((session, writer)) => Ok((Remote { session, secrets }, writer)),
+            Ok((session, writer)) => Ok((RegistryConnection { session, secrets }, writer)),
             Err(failure) if uses_oauth2 && failure.reason == Reason::RegistryUnauthorized => {
                 Err(CliError::OAuth2(failure))
             }
@@ -123,10 +123,10 @@ impl RegistryFlags {
     }
 
     /// The flags as a spec and its Secrets, so that the operator's code validates and uses them.
-    fn spec(&self) -> Result<(SchemaRegistrySpec, Objects), CliError> {
+    fn registry_spec_and_secrets(&self) -> Result<(SchemaRegistrySpec, Objects), CliError> {
         let url = self.registry.as_ref().ok_or_else(|| CliError::Usage("this command needs --registry URL".into()))?;
         crate::registry::BaseUrl::parse(url).map_err(|error| CliError::Usage(format!("--registry: {error}")))?;
-        let headers = pairs("--header", &self.header)?;
+        let headers = split_name_value_pairs("--header", &self.header)?;
         let mut spec = json!({
             "urls": [url],
             "headers": headers.iter().map(|(name, value)| json!({"name": name, "value": value})).collect::<Vec<_>>(),
@@ -156,7 +156,7 @@ impl RegistryFlags {
                     "clientSecretRef": key("password"),
                     "scopes": self.oauth2_scope,
                     "audience": self.oauth2_audience.clone().filter(|audience| !audience.is_empty()).or(variable("SCHEMA_REGISTRAR_OAUTH2_AUDIENCE")),
-                    "parameters": BTreeMap::from_iter(pairs("--oauth2-parameter", &self.oauth2_parameter)?),
+                    "parameters": BTreeMap::from_iter(split_name_value_pairs("--oauth2-parameter", &self.oauth2_parameter)?),
                     "clientAuthentication": self.oauth2_client_authentication.clone().or(variable("SCHEMA_REGISTRAR_OAUTH2_CLIENT_AUTHENTICATION")),
                 }}),
                 None => json!({"basic": {"secretRef": both}}),
@@ -176,7 +176,7 @@ impl RegistryFlags {
 }
 
 /// Splits the values of a repeated NAME=VALUE flag.
-fn pairs<'a>(flag: &str, values: &'a [String]) -> Result<Vec<(&'a str, &'a str)>, CliError> {
+fn split_name_value_pairs<'a>(flag: &str, values: &'a [String]) -> Result<Vec<(&'a str, &'a str)>, CliError> {
     let all: Option<_> = values.iter().map(|value| value.split_once('=')).collect();
     all.ok_or_else(|| CliError::Usage(format!("write {flag} as NAME=VALUE")))
 }

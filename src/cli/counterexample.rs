@@ -39,16 +39,30 @@ pub struct SearchBudget(usize);
 
 impl SearchBudget {
     /// A record that cannot be decoded in this direction.
-    pub fn failure(&mut self, old: &DecodingSide, new: &DecodingSide, direction: Direction) -> Option<String> {
-        if direction == Direction::Backward { self.spawn(old, new, false) } else { self.spawn(new, old, false) }
+    pub fn find_undecodable_record(
+        &mut self,
+        old: &DecodingSide,
+        new: &DecodingSide,
+        direction: Direction,
+    ) -> Option<String> {
+        if direction == Direction::Backward {
+            self.run_search_with_timeout(old, new, false)
+        } else {
+            self.run_search_with_timeout(new, old, false)
+        }
     }
 
     /// A record that is decoded without one of its values.
-    pub fn lost_value(&mut self, old: &DecodingSide, new: &DecodingSide) -> Option<String> {
-        self.spawn(old, new, true)
+    pub fn find_lost_value(&mut self, old: &DecodingSide, new: &DecodingSide) -> Option<String> {
+        self.run_search_with_timeout(old, new, true)
     }
 
-    fn spawn(&mut self, writer: &DecodingSide, reader: &DecodingSide, wants_loss: bool) -> Option<String> {
+    fn run_search_with_timeout(
+        &mut self,
+        writer: &DecodingSide,
+        reader: &DecodingSide,
+        wants_loss: bool,
+    ) -> Option<String> {
         self.0 += 1;
         // The decoder ignores aliases, and would fail where Java does not.
         if self.0 > MAX_SEARCHES || reader.texts.iter().any(|text| text.contains("\"aliases\"")) {
@@ -74,7 +88,9 @@ pub fn run() -> String {
     let (send, receive) = std::sync::mpsc::channel();
     let input = serde_json::from_reader(std::io::stdin().lock()).ok();
     std::thread::spawn(move || {
-        send.send(input.and_then(|(writer, reader, wants_loss)| search(&writer, &reader, wants_loss)))
+        send.send(
+            input.and_then(|(writer, reader, wants_loss)| search_undecodable_record(&writer, &reader, wants_loss)),
+        )
     });
     Json::from(receive.recv_timeout(TIMEOUT).ok().flatten()).to_string()
 }
@@ -103,35 +119,36 @@ fn decoder<'a>(writer: &'a [Schema], reader: &'a [Schema]) -> Option<GenericDatu
     builder.reader_schema(reader.last()?).reader_schemata(reader.iter().collect()).ok()?.build().ok()
 }
 
-fn search(writer: &DecodingSide, reader: &DecodingSide, wants_loss: bool) -> Option<String> {
+fn search_undecodable_record(writer: &DecodingSide, reader: &DecodingSide, wants_loss: bool) -> Option<String> {
     let (from, to) = (writer.parse()?, reader.parse()?);
     let resolved = ResolvedSchema::try_from(from.iter().collect::<Vec<_>>()).ok()?;
     let encoder = GenericDatumWriter::builder(from.last()?).schemata(from.iter().collect()).ok()?.build().ok()?;
     let (control, decoder) = (decoder(&from, &from)?, decoder(&from, &to)?);
     let attempt = |seed| {
-        let value = Generator { names: resolved.get_names(), rng: fastrand::Rng::with_seed(seed), nodes: MAX_NODES }
-            .value(from.last()?, None)?;
+        let value =
+            ValueGenerator { names: resolved.get_names(), rng: fastrand::Rng::with_seed(seed), nodes: MAX_NODES }
+                .generate_value(from.last()?, None)?;
         let bytes = encoder.write_value_to_vec(value).ok()?;
         let written = Json::try_from(control.read_value(&mut &bytes[..]).ok()?).ok()?;
         let result = match (decoder.read_value(&mut &bytes[..]), wants_loss) {
-            (Err(error), false) => format!("fails to decode with {}: {}", reader.name, short(&error)),
+            (Err(error), false) => format!("fails to decode with {}: {}", reader.name, abbreviated_value(&error)),
             (Ok(read), true) => {
                 let read = Json::try_from(read).ok()?;
                 format!(
                     "is decoded with {} as {}, without {}",
                     reader.name,
-                    short(&read),
+                    abbreviated_value(&read),
                     first_lost_field(&written, &read)?
                 )
             }
             _ => return None,
         };
-        Some((bytes.len(), format!("{}, written with {}, {result}", short(&written), writer.name)))
+        Some((bytes.len(), format!("{}, written with {}, {result}", abbreviated_value(&written), writer.name)))
     };
     (0..RECORDS_TO_TRY).filter_map(attempt).min().map(|(_, example)| example)
 }
 
-fn short(text: &impl ToString) -> String {
+fn abbreviated_value(text: &impl ToString) -> String {
     one_line(&text.to_string(), MAX_SHOWN_LENGTH)
 }
 
@@ -144,19 +161,19 @@ fn first_lost_field(written: &Json, read: &Json) -> Option<String> {
     let has_gained = read.as_object()?.keys().any(|key| written.get(key).is_none());
     written.as_object()?.iter().find_map(|(name, value)| match read.get(name) {
         Some(read) => first_lost_field(value, read),
-        None => (has_gained && !value.is_null()).then(|| format!("{name} = {}", short(value))),
+        None => (has_gained && !value.is_null()).then(|| format!("{name} = {}", abbreviated_value(value))),
     })
 }
 
-struct Generator<'a> {
+struct ValueGenerator<'a> {
     names: &'a NamesRef<'a>,
     rng: fastrand::Rng,
     /// The remaining size budget.
     nodes: usize,
 }
 
-impl Generator<'_> {
-    fn value(&mut self, schema: &Schema, namespace: Option<&str>) -> Option<Value> {
+impl ValueGenerator<'_> {
+    fn generate_value(&mut self, schema: &Schema, namespace: Option<&str>) -> Option<Value> {
         self.nodes = self.nodes.checked_sub(1)?;
         let (items, number) = (0..self.rng.u8(..2), if self.rng.bool() { 42 } else { 5_000_000_000 });
         Some(match schema {
@@ -174,14 +191,16 @@ impl Generator<'_> {
                 .choice(enumeration.symbols.iter().enumerate())
                 .map(|(at, symbol)| Value::Enum(at as u32, symbol.clone()))?,
             Schema::Array(array) => {
-                Value::Array(items.map(|_| self.value(&array.items, namespace)).collect::<Option<_>>()?)
+                Value::Array(items.map(|_| self.generate_value(&array.items, namespace)).collect::<Option<_>>()?)
             }
             Schema::Map(map) => Value::Map(
-                items.map(|_| Some(("key".into(), self.value(&map.types, namespace)?))).collect::<Option<_>>()?,
+                items
+                    .map(|_| Some(("key".into(), self.generate_value(&map.types, namespace)?)))
+                    .collect::<Option<_>>()?,
             ),
             Schema::Union(union) => {
                 let (at, branch) = self.rng.choice(union.variants().iter().enumerate())?;
-                Value::Union(at as u32, Box::new(self.value(branch, namespace)?))
+                Value::Union(at as u32, Box::new(self.generate_value(branch, namespace)?))
             }
             Schema::Record(record) => {
                 let namespace = record.name.namespace().or(namespace);
@@ -189,11 +208,13 @@ impl Generator<'_> {
                     record
                         .fields
                         .iter()
-                        .map(|field| Some((field.name.clone(), self.value(&field.schema, namespace)?)))
+                        .map(|field| Some((field.name.clone(), self.generate_value(&field.schema, namespace)?)))
                         .collect::<Option<_>>()?,
                 )
             }
-            Schema::Ref { name } => self.value(self.names.get(&*name.fully_qualified_name(namespace))?, namespace)?,
+            Schema::Ref { name } => {
+                self.generate_value(self.names.get(&*name.fully_qualified_name(namespace))?, namespace)?
+            }
             _ => return None,
         })
     }

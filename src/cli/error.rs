@@ -12,7 +12,7 @@ pub enum CliError {
     Input(#[from] InputError),
     #[error("{file}: {why}")]
     File { file: String, why: String },
-    #[error("{}", describe(.0))]
+    #[error("{}", describe_registry_error(.0))]
     Registry(RegistryFailure),
     /// Its message says whether the token endpoint rejected the client, or the registry rejected the token.
     #[error("{}", .0.message)]
@@ -33,14 +33,14 @@ pub enum CliError {
 
 impl CliError {
     /// One line for each error.
-    pub fn lines(&self) -> Vec<String> {
+    pub fn message_lines(&self) -> Vec<String> {
         match self {
-            CliError::Several(all) => all.iter().flat_map(CliError::lines).collect(),
+            CliError::Several(all) => all.iter().flat_map(CliError::message_lines).collect(),
             one => vec![one.to_string()],
         }
     }
 
-    pub fn file(path: impl AsRef<Path>, why: impl ToString) -> CliError {
+    pub fn for_file(path: impl AsRef<Path>, why: impl ToString) -> CliError {
         CliError::File { file: path.as_ref().display().to_string(), why: why.to_string() }
     }
 }
@@ -52,7 +52,7 @@ impl From<RegistryFailure> for CliError {
 }
 
 /// The message for a registry error. It names command-line flags where the operator's names Secrets and spec fields.
-fn describe(failure: &RegistryFailure) -> String {
+fn describe_registry_error(failure: &RegistryFailure) -> String {
     match failure.reason {
         Reason::RegistryUnauthorized if !failure.is_of_subject => "the registry rejected the credentials, or needs some; check --username and --password-file, --token-file or --oauth2-token-url".to_owned(),
         Reason::RegistryUnavailable if !failure.passes => format!("{} (on the command line: --ca-file, --cert-file and --key-file)", failure.message),

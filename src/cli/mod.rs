@@ -135,17 +135,17 @@ pub fn main(arguments: Arguments) -> ExitCode {
         Command::Restore(arguments) => connect::block_on(backup::restore::run(&arguments)),
         Command::History(arguments) => connect::block_on(history::run(&arguments)),
         Command::Usage(arguments) => connect::block_on(usage::run(&arguments)),
-        Command::Explain { code } => explain::explain(&code).and_then(print),
-        Command::Completions { shell } => print(completions(shell)),
+        Command::Explain { code } => explain::explain_code(&code).and_then(print),
+        Command::Completions { shell } => print(completion_script(shell)),
         Command::Counterexample => print(counterexample::run()),
     };
     ExitCode::from(result.unwrap_or_else(|error| {
-        error.lines().iter().for_each(|line| eprintln!("schema-registrar: {}", output::message_line(line)));
+        error.message_lines().iter().for_each(|line| eprintln!("schema-registrar: {}", output::message_line(line)));
         2
     }))
 }
 
-fn completions(shell: clap_complete::Shell) -> String {
+fn completion_script(shell: clap_complete::Shell) -> String {
     let mut script = Vec::new();
     clap_complete::generate(
         shell,

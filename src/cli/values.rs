@@ -4,33 +4,33 @@ use super::repository::resources::validate::is_object_name;
 use crate::api::{Level, SchemaType};
 use crate::compat::model::profile::{Policy, Profile};
 
-pub fn schema_type(word: &str) -> Result<SchemaType, String> {
+pub fn parse_schema_type(word: &str) -> Result<SchemaType, String> {
     word.to_ascii_uppercase().parse().map_err(|_| format!("unknown type {word:?}; expected AVRO, JSON or PROTOBUF"))
 }
 
-pub fn level(word: &str) -> Result<Level, String> {
+pub fn parse_level(word: &str) -> Result<Level, String> {
     let names = Level::ALL.map(|level| level.to_string()).join(", ");
     word.parse().map_err(|_| format!("unknown level {word:?}; expected one of {names}"))
 }
 
-pub fn profile(name: &str) -> Result<&'static Profile, String> {
+pub fn parse_profile(name: &str) -> Result<&'static Profile, String> {
     let names = crate::compat::model::profile::ALL.map(|profile| profile.name).join(", ");
     Profile::named(name).ok_or_else(|| format!("unknown profile {name:?}; expected one of {names}"))
 }
 
-pub fn policy(word: &str) -> Result<Policy, String> {
+pub fn parse_policy(word: &str) -> Result<Policy, String> {
     let names = Policy::ALL.map(Policy::spelling).join(", ");
     Policy::named(&word.to_ascii_uppercase()).ok_or_else(|| format!("unknown policy {word:?}; expected one of {names}"))
 }
 
-pub fn fail_on(word: &str) -> Result<String, String> {
+pub fn parse_fail_on(word: &str) -> Result<String, String> {
     if matches!(word, "error" | "advice") {
         Ok(word.to_owned())
     } else {
-        super::commands::explain::code(word).map(str::to_owned)
+        super::commands::explain::canonical_warning_code(word).map(str::to_owned)
     }
 }
 
-pub fn object_name(name: &str) -> Result<String, &'static str> {
+pub fn parse_object_name(name: &str) -> Result<String, &'static str> {
     is_object_name(name).then(|| name.to_owned()).ok_or("expected lower-case letters, digits and hyphens")
 }

@@ -5,7 +5,7 @@ use wildmatch::WildMatch;
 use crate::api::Level;
 use crate::cli::error::CliError;
 use crate::cli::output::message_line;
-use crate::cli::repository::resources::validate::suggestion;
+use crate::cli::repository::resources::validate::did_you_mean;
 
 const RULES: &str = include_str!("../../../docs/reference/compatibility-rules.md");
 const WARNINGS: [&str; 2] =
@@ -28,7 +28,7 @@ impl Row {
     }
 }
 
-fn rows(pages: &[&'static str]) -> Vec<Row> {
+fn documentation_rows(pages: &[&'static str]) -> Vec<Row> {
     let cells = |line: &'static str| line.trim_matches('|').split(" |").map(str::trim).collect();
     let tables = pages
         .iter()
@@ -41,26 +41,26 @@ fn rows(pages: &[&'static str]) -> Vec<Row> {
 }
 
 /// The spelling of a warning's code.
-pub fn code(word: &str) -> Result<&'static str, String> {
-    let all: Vec<_> = rows(&WARNINGS).iter().flat_map(Row::codes).collect();
+pub fn canonical_warning_code(word: &str) -> Result<&'static str, String> {
+    let all: Vec<_> = documentation_rows(&WARNINGS).iter().flat_map(Row::codes).collect();
     let found = all.iter().find(|known| known.eq_ignore_ascii_case(word)).copied();
     found.ok_or_else(|| {
         format!(
             "expected error, advice, or the code of a warning{}",
-            suggestion(word, all.iter().chain(&["error", "advice"]))
+            did_you_mean(word, all.iter().chain(&["error", "advice"]))
         )
     })
 }
 
-pub fn explain(code: &str) -> Result<String, CliError> {
+pub fn explain_code(code: &str) -> Result<String, CliError> {
     if code.eq_ignore_ascii_case("levels") || code.parse::<Level>().is_ok() {
         let section = RULES.split("\n## ").find_map(|part| part.strip_prefix("Levels\n\n"));
         return Ok(plain_text(section.unwrap_or_default()).replace('*', ""));
     }
-    let Some(Explanation(parts)) = Explanation::of(code) else {
+    let Some(Explanation(parts)) = Explanation::for_code(code) else {
         return Err(CliError::Usage(format!(
             "{code:?} is not a breaking rule, an advice code, a reason or \"levels\"{}",
-            suggestion(code, rows(&PAGES).iter().flat_map(Row::codes))
+            did_you_mean(code, documentation_rows(&PAGES).iter().flat_map(Row::codes))
         )));
     };
     Ok(parts.iter().fold(message_line(code) + "\n", |text, (title, cell)| text + &format!("  {title}: {cell}\n")))
@@ -70,8 +70,8 @@ pub fn explain(code: &str) -> Result<String, CliError> {
 pub struct Explanation(Vec<(String, String)>);
 
 impl Explanation {
-    pub fn of(code: &str) -> Option<Explanation> {
-        let rows = rows(&PAGES);
+    pub fn for_code(code: &str) -> Option<Explanation> {
+        let rows = documentation_rows(&PAGES);
         let row = rows
             .iter()
             .find(|row| row.codes().any(|pattern| WildMatch::new_case_insensitive(pattern).matches(code)))?;
@@ -108,7 +108,7 @@ mod tests {
             .into_iter()
             .chain(crate::cli::codes::COMMAND_LINE_WARNINGS)
         {
-            assert!(explain(code).unwrap().contains("what to do: "), "{code}");
+            assert!(explain_code(code).unwrap().contains("what to do: "), "{code}");
         }
     }
 

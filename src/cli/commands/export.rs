@@ -12,7 +12,7 @@ use crate::cli::connect::RegistryFlags;
 use crate::cli::error::CliError;
 use crate::cli::output::{self, files, message_line};
 use crate::cli::repository::project::resource_name;
-use crate::cli::repository::resources::validate::{API_VERSION, Validator, prune};
+use crate::cli::repository::resources::validate::{API_VERSION, Validator, remove_null_fields};
 use crate::reconcile::connection::session::Session;
 use crate::reconcile::failure::RegistryFailure;
 use crate::reconcile::settings::found;
@@ -42,45 +42,48 @@ pub struct ExportArguments {
     connection: RegistryFlags,
 }
 
-struct Exported {
+struct ExportedSubject {
     subject: Subject,
     latest: Stored,
     settings: Settings,
 }
 
 pub async fn run(arguments: &ExportArguments) -> Result<u8, CliError> {
-    let (all, mut skipped) = read_all(&arguments.connection.connect().await?.session, &arguments.subject).await?;
+    let (all, mut skipped) =
+        read_all_subjects(&arguments.connection.connect().await?.session, &arguments.subject).await?;
     let versions: HashMap<_, _> =
         all.iter().map(|exported| (exported.subject.as_str(), exported.latest.version)).collect();
     let (mut validator, mut texts) = (Validator::new(), BTreeMap::new());
     for one in &all {
-        let resources = resources(one, &versions, arguments);
+        let resources = resources_for_subject(one, &versions, arguments);
         if let Some((field, why)) = resources.iter().find_map(|resource| validator.validate(resource).pop()) {
             skipped.push(format!("{:?}: {field}: {why}", one.subject.as_str()));
             continue;
         }
         texts.insert(
             arguments.dir.join(resource_name(one.subject.as_str()) + ".yaml"),
-            resources.iter().map(files::yaml).collect::<Vec<_>>().join("---\n"),
+            resources.iter().map(files::to_lossless_yaml).collect::<Vec<_>>().join("---\n"),
         );
     }
-    if let Some((path, _)) = texts
-        .iter()
-        .find(|(path, text)| !arguments.force && files::existing(path).is_some_and(|existing| existing != **text))
-    {
-        return Err(CliError::file(
+    if let Some((path, _)) = texts.iter().find(|(path, text)| {
+        !arguments.force && files::read_existing_file(path).is_some_and(|existing| existing != **text)
+    }) {
+        return Err(CliError::for_file(
             path,
             "exists with other content, so nothing was written; add --force to overwrite it",
         ));
     }
-    texts.iter().try_for_each(|(path, text)| files::write(path, text))?;
+    texts.iter().try_for_each(|(path, text)| files::write_atomically(path, text))?;
     skipped.iter().for_each(|why| eprintln!("schema-registrar: skipped subject {}", message_line(why)));
     output::print(&format!("Subjects exported to {}: {}.\n", arguments.dir.display(), texts.len()))?;
     Ok(u8::from(!skipped.is_empty()))
 }
 
 /// The matching subjects, and the errors of those that cannot be read.
-async fn read_all(session: &Session, patterns: &[String]) -> Result<(Vec<Exported>, Vec<String>), CliError> {
+async fn read_all_subjects(
+    session: &Session,
+    patterns: &[String],
+) -> Result<(Vec<ExportedSubject>, Vec<String>), CliError> {
     let truncated = || {
         CliError::Usage("the registry truncates its subject list; on Apicurio, expose /apis/registry or raise apicurio.ccompat.max-subjects".into())
     };
@@ -90,8 +93,8 @@ async fn read_all(session: &Session, patterns: &[String]) -> Result<(Vec<Exporte
     if names.is_empty() && total > 0 {
         return Err(CliError::Usage(format!("none of the registry's {total} subjects matches --subject")));
     }
-    let (bar, mut all, mut skipped) = (output::progress(names.len()), Vec::new(), Vec::new());
-    let mut results = stream::iter(&names).map(async |name| (name, read(session, name).await)).buffered(16);
+    let (bar, mut all, mut skipped) = (output::progress_bar(names.len()), Vec::new(), Vec::new());
+    let mut results = stream::iter(&names).map(async |name| (name, read_subject(session, name).await)).buffered(16);
     while let Some((name, result)) = results.next().await {
         match result {
             Ok(one) => all.extend(one),
@@ -103,7 +106,7 @@ async fn read_all(session: &Session, patterns: &[String]) -> Result<(Vec<Exporte
     Ok((all, skipped))
 }
 
-async fn read(session: &Session, name: &str) -> Result<Option<Exported>, RegistryFailure> {
+async fn read_subject(session: &Session, name: &str) -> Result<Option<ExportedSubject>, RegistryFailure> {
     let subject =
         Subject::parse(name).map_err(|error| RegistryFailure::permanent(Reason::InvalidSubject, error.to_string()))?;
     let (connection, scope) = (&session.connection, Scope::Subject(&subject));
@@ -116,12 +119,16 @@ async fn read(session: &Session, name: &str) -> Result<Option<Exported>, Registr
     // Drops the settings that a SubjectConfig has no field for.
     let known =
         serde_json::from_value::<SubjectConfigSpec>(json!(settings)).map_or(settings, |spec| found::declared(&spec));
-    Ok(Some(Exported { subject, latest, settings: known }))
+    Ok(Some(ExportedSubject { subject, latest, settings: known }))
 }
 
 /// The resources for one subject. `versions` has the latest version of each exported subject.
-fn resources(one: &Exported, versions: &HashMap<&str, Version>, arguments: &ExportArguments) -> Vec<Value> {
-    let Exported { subject, latest, settings } = one;
+fn resources_for_subject(
+    one: &ExportedSubject,
+    versions: &HashMap<&str, Version>,
+    arguments: &ExportArguments,
+) -> Vec<Value> {
+    let ExportedSubject { subject, latest, settings } = one;
     let reference = |stored: &StoredReference| match (subject.qualify(&stored.subject), stored.version) {
         (target, Some(version)) if versions.get(&*target) == Some(&version) => {
             json!({"name": stored.name, "schemaRef": {"name": resource_name(&target)}})
@@ -145,7 +152,7 @@ fn resources(one: &Exported, versions: &HashMap<&str, Version>, arguments: &Expo
             .into();
         let metadata = json!({"name": resource_name(subject.as_str()), "namespace": arguments.namespace});
         let mut resource = json!({"apiVersion": API_VERSION, "kind": kind, "metadata": metadata, "spec": spec});
-        prune(&mut resource);
+        remove_null_fields(&mut resource);
         resource
     };
     [schema]

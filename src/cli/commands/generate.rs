@@ -11,13 +11,13 @@ use crate::cli::output::{self, files, message_line};
 use crate::cli::repository::base::revision::Revision;
 use crate::cli::repository::formats::document;
 use crate::cli::repository::formats::source::extension;
-use crate::cli::repository::inventory::{Inventory, State};
+use crate::cli::repository::inventory::{FileState, Inventory};
 use crate::cli::repository::paths;
 use crate::cli::repository::project::{GENERATED, Project, is_generated};
 use crate::cli::repository::resources::resource::{Resource, Role};
 use crate::cli::repository::scope::Scope;
 use crate::cli::repository::tree::disk::Disk;
-use crate::cli::verdict::invalid::{self, Cause};
+use crate::cli::verdict::invalid::{self, SchemaErrorCause};
 use crate::cli::verdict::judge::Judge;
 use crate::cli::verdict::offline::Assumptions;
 use crate::cli::verdict::preflight::CheckedResources;
@@ -47,26 +47,30 @@ pub fn run(arguments: &GenerateArguments) -> Result<u8, CliError> {
         Rc::make_mut(&mut project).output = Some(paths::absolute(directory));
     }
     // Only the whole project shows which generated files are obsolete.
-    let is_whole = scope.paths.iter().all(|path| path.exists() && project.root_of(path).is_some());
+    let is_whole = scope.paths.iter().all(|path| path.exists() && project.include_directory_of(path).is_some());
     if is_whole {
         scope.paths = project.include.clone();
     }
-    let resources = resources(&scope, &project, is_whole)?;
+    let resources = generate_manifests(&scope, &project, is_whole)?;
     match &project.output {
-        Some(directory) => synchronize(directory, resources, is_whole, arguments.check),
+        Some(directory) => synchronize_output_directory(directory, resources, is_whole, arguments.check),
         None if arguments.check => Err(CliError::Usage("--check needs --dir, or output in registrar.yaml".into())),
         None => Ok(output::print(&resources.into_values().collect::<Vec<_>>().join("---\n")).map(|()| 0)?),
     }
 }
 
 /// The YAML of each resource, by name. Fails with every file that the operator would reject.
-fn resources(scope: &Scope, project: &Rc<Project>, is_whole: bool) -> Result<BTreeMap<String, String>, CliError> {
+fn generate_manifests(
+    scope: &Scope,
+    project: &Rc<Project>,
+    is_whole: bool,
+) -> Result<BTreeMap<String, String>, CliError> {
     let mut inventory = Inventory::of_plain_files(&Disk::default(), scope, project.clone())?;
     let mut errors = inventory.take_errors();
 
     for file in inventory.files.values() {
-        if let State::Skipped(why) = &file.state {
-            warn(&format!("{}: skipped: {why}", file.name));
+        if let FileState::Skipped(why) = &file.state {
+            print_warning(&format!("{}: skipped: {why}", file.name));
         }
     }
     inventory.resources.retain(|resource| resource.source.role != Role::Incidental);
@@ -77,11 +81,12 @@ fn resources(scope: &Scope, project: &Rc<Project>, is_whole: bool) -> Result<BTr
         ));
     }
     let assumptions = Assumptions { level: Some(Level::None), profile: &CONFLUENT_8_3 };
-    let (mut checked, _) = Judge::new(&revision, None, assumptions).offline();
+    let (mut checked, _) = Judge::new(&revision, None, assumptions).check_offline();
     skip_own_file_references(&mut checked, &revision, project);
     let findings =
         checked.iter().flat_map(|(_, entry)| &entry.findings).filter(|finding| finding.severity == Severity::Error);
-    errors.extend(findings.map(|finding| CliError::file(finding.location.to_string(), finding.text())));
+    errors
+        .extend(findings.map(|finding| CliError::for_file(finding.location.to_string(), finding.message_with_hint())));
     if !errors.is_empty() {
         return Err(CliError::Several(errors));
     }
@@ -90,20 +95,25 @@ fn resources(scope: &Scope, project: &Rc<Project>, is_whole: bool) -> Result<BTr
         .iter()
         .flat_map(|(_, entry)| &entry.findings)
         .filter(|finding| finding.code == crate::cli::codes::REMOTE_REFERENCE);
-    remote.chain(&unused).for_each(|finding| warn(&format!("{}: {}", finding.location, finding.text())));
-    Ok(checked.iter().map(|(resource, _)| (resource.key.name.clone(), files::yaml(&resource.document.value))).collect())
+    remote
+        .chain(&unused)
+        .for_each(|finding| print_warning(&format!("{}: {}", finding.location, finding.message_with_hint())));
+    Ok(checked
+        .iter()
+        .map(|(resource, _)| (resource.key.name.clone(), files::to_lossless_yaml(&resource.document.value)))
+        .collect())
 }
 
 /// Leaves out each new file that names itself in a `$ref`, and the files that reference it. Other tools accept such a
 /// file, so it does not stop the rest from being generated.
 fn skip_own_file_references(checked: &mut CheckedResources, revision: &Revision, project: &Project) {
-    let catalogs = revision.catalogs();
+    let catalogs = revision.catalogs_by_resource();
     let has_output = |name: &str| project.output.iter().any(|output| output.join(format!("{name}.yaml")).exists());
     let mut causes = HashMap::new();
     for (resource, _) in checked.iter().filter(|(_, entry)| entry.action == Action::Rejected) {
         let snapshot = resource.schema().and_then(|schema| catalogs[&resource.id].snapshot(resource, schema).ok());
-        let invalid = snapshot.and_then(|snapshot| invalid::find(&snapshot, &CONFLUENT_8_3, true));
-        if let Some(invalid) = invalid.filter(|invalid| invalid.cause == Cause::OwnFileReference) {
+        let invalid = snapshot.and_then(|snapshot| invalid::find_first_error(&snapshot, &CONFLUENT_8_3, true));
+        if let Some(invalid) = invalid.filter(|invalid| invalid.cause == SchemaErrorCause::OwnFileReference) {
             let place = details::location_in_text(catalogs[&resource.id], resource, invalid.offset);
             causes.insert(resource.id, format!("{place}: {}", invalid.message));
         }
@@ -121,28 +131,29 @@ fn skip_own_file_references(checked: &mut CheckedResources, revision: &Revision,
     if skipped.iter().any(|(_, name, _)| has_output(name)) {
         return;
     }
-    skipped.iter().for_each(|(.., warning)| warn(warning));
+    skipped.iter().for_each(|(.., warning)| print_warning(warning));
     let skipped: HashSet<_> = skipped.into_iter().map(|(id, ..)| id).collect();
     checked.retain(|(resource, _)| !skipped.contains(&resource.id));
 }
 
-fn warn(text: &str) {
+fn print_warning(text: &str) {
     eprintln!("warning: {}", message_line(text));
 }
 
 /// Compares values, so that a formatter's changes stay.
 fn is_current(existing: &str, generated: &str) -> bool {
-    existing == generated || (is_generated(existing) && document::values(existing) == document::values(generated))
+    existing == generated
+        || (is_generated(existing) && document::parse_values(existing) == document::parse_values(generated))
 }
 
-fn synchronize(
+fn synchronize_output_directory(
     directory: &Path,
     resources: BTreeMap<String, String>,
     prunes: bool,
     only_checks: bool,
 ) -> Result<u8, CliError> {
     let count = resources.len();
-    let is_ours = |path: &Path| files::existing(path).is_none_or(|text| is_generated(&text));
+    let is_ours = |path: &Path| files::read_existing_file(path).is_none_or(|text| is_generated(&text));
     let present = std::fs::read_dir(directory).into_iter().flatten().flatten().map(|entry| entry.path());
     let mut due: BTreeMap<_, _> = present
         .filter(|path| path.is_file() && extension(path) == "yaml" && is_ours(path))
@@ -153,9 +164,11 @@ fn synchronize(
             .into_iter()
             .map(|(name, yaml)| (directory.join(name + ".yaml"), Some(format!("{GENERATED}\n{yaml}")))),
     );
-    due.retain(|path, text| !files::existing(path).zip(text.as_ref()).is_some_and(|(old, new)| is_current(&old, new)));
+    due.retain(|path, text| {
+        !files::read_existing_file(path).zip(text.as_ref()).is_some_and(|(old, new)| is_current(&old, new))
+    });
     if let Some(path) = due.keys().find(|path| !is_ours(path)) {
-        return Err(CliError::file(
+        return Err(CliError::for_file(
             paths::display(path),
             "exists and was not generated; move it, or use another directory",
         ));
@@ -170,10 +183,10 @@ fn synchronize(
     for (path, text) in &due {
         let done = match text {
             _ if only_checks => "out of date",
-            Some(text) => files::write(path, text).map(|()| "written")?,
+            Some(text) => files::write_atomically(path, text).map(|()| "written")?,
             None => std::fs::remove_file(path)
                 .map(|()| "removed")
-                .map_err(|error| CliError::file(paths::display(path), error))?,
+                .map_err(|error| CliError::for_file(paths::display(path), error))?,
         };
         output::print(&format!("{}: {done}\n", message_line(&paths::display(path))))?;
     }

@@ -35,8 +35,8 @@ pub struct RunArguments {
     /// Allow registry and token URLs with link-local addresses (169.254.0.0/16, fe80::/10).
     #[arg(long, env = "SCHEMA_REGISTRAR_ALLOW_LINK_LOCAL")]
     allow_link_local: bool,
-    /// SearchIndex only these namespaces. Default: all.
-    #[arg(long, value_name = "NAME", value_delimiter = ',', value_parser = values::object_name, env = "SCHEMA_REGISTRAR_WATCH_NAMESPACE")]
+    /// Watch only these namespaces. Default: all.
+    #[arg(long, value_name = "NAME", value_delimiter = ',', value_parser = values::parse_object_name, env = "SCHEMA_REGISTRAR_WATCH_NAMESPACE")]
     watch_namespace: Vec<String>,
     /// Ignore ClusterSchemaRegistries and Namespace objects, for an account without cluster rights.
     #[arg(long, requires = "watch_namespace", env = "SCHEMA_REGISTRAR_NAMESPACED")]
@@ -48,7 +48,7 @@ pub struct RunArguments {
     #[arg(long, env = "SCHEMA_REGISTRAR_LEADER_ELECT")]
     leader_elect: bool,
     /// The name of that Lease.
-    #[arg(long, default_value = "schema-registrar", value_parser = values::object_name, env = "SCHEMA_REGISTRAR_LEASE_NAME")]
+    #[arg(long, default_value = "schema-registrar", value_parser = values::parse_object_name, env = "SCHEMA_REGISTRAR_LEASE_NAME")]
     lease_name: String,
     /// Serve the validating webhook, with the tls.crt and tls.key in this directory.
     #[arg(long, value_name = "DIR", env = "SCHEMA_REGISTRAR_WEBHOOK_CERT_DIR")]
@@ -80,7 +80,7 @@ enum RunError {
 pub fn run(arguments: &RunArguments) -> ExitCode {
     telemetry::start_logs(arguments.log_format, &arguments.log);
     let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build();
-    match runtime.map_err(RunError::from).and_then(|runtime| runtime.block_on(operate(arguments))) {
+    match runtime.map_err(RunError::from).and_then(|runtime| runtime.block_on(run_operator(arguments))) {
         Ok(()) => ExitCode::SUCCESS,
         Err(error) => {
             eprintln!("schema-registrar: {error}");
@@ -89,7 +89,7 @@ pub fn run(arguments: &RunArguments) -> ExitCode {
     }
 }
 
-async fn operate(arguments: &RunArguments) -> Result<(), RunError> {
+async fn run_operator(arguments: &RunArguments) -> Result<(), RunError> {
     let mut config = kube::Config::infer().await?;
     // Turn off kube's retries, because each caller has its own timeout and retries.
     config.default_retry = false;
@@ -98,7 +98,7 @@ async fn operate(arguments: &RunArguments) -> Result<(), RunError> {
         (Some(Duration::from_secs(u64::from(controller::WATCH_SECONDS) + 5)), true);
     config.proxy_url = api_server_proxy(&config.cluster_url);
     let client = Client::try_from(config)?;
-    let listener = bind(arguments.listen).await?;
+    let listener = bind_listener(arguments.listen).await?;
     let address = listener.local_addr()?;
     let (stop, stopped) = watch::channel(false);
     let (metrics, readiness) = (Arc::new(Metrics::default()), Readiness::default());
@@ -144,7 +144,7 @@ async fn operate(arguments: &RunArguments) -> Result<(), RunError> {
 }
 
 /// `[::]` serves both IP families, or only IPv4 on a host without IPv6.
-async fn bind(address: std::net::SocketAddr) -> Result<TcpListener, RunError> {
+async fn bind_listener(address: std::net::SocketAddr) -> Result<TcpListener, RunError> {
     let ipv4 = (std::net::Ipv4Addr::UNSPECIFIED, address.port()).into();
     let candidates = if address.ip().is_unspecified() { vec![address, ipv4] } else { vec![address] };
     TcpListener::bind(&candidates[..]).await.map_err(|error| RunError::Listen { address, error })
@@ -155,7 +155,7 @@ async fn start_webhook(arguments: &RunArguments, operator: Readiness) -> Result<
     tls_config(&certificates).map_err(RunError::Certificate)?;
     tokio::spawn(
         Webhook {
-            listener: bind(arguments.webhook_listen).await?,
+            listener: bind_listener(arguments.webhook_listen).await?,
             certificates,
             denies_incompatible: arguments.webhook_deny_incompatible,
         }

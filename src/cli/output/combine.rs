@@ -6,14 +6,14 @@ use std::collections::{BTreeMap, HashMap};
 use super::report::{Action, Entry, FileEntry, Report, Status};
 
 /// Marks everything in a report as found in this environment.
-pub fn label(report: &mut Report, environment: &str) {
+pub fn label_with_environment(report: &mut Report, environment: &str) {
     for entry in report.entries.iter_mut().chain(&mut report.removed) {
         entry.environments = vec![environment.to_owned()];
         entry.findings.iter_mut().for_each(|finding| finding.environments = vec![environment.to_owned()]);
     }
 }
 
-pub fn combine(mut reports: Vec<Report>) -> Report {
+pub fn combine_reports(mut reports: Vec<Report>) -> Report {
     if reports.len() == 1 {
         return reports.remove(0);
     }
@@ -24,7 +24,12 @@ pub fn combine(mut reports: Vec<Report>) -> Report {
         all.files.extend(report.files);
         extend_without_repeats(&mut all.notes, report.notes);
     }
-    Report { entries: entries(all.entries), removed: entries(all.removed), files: files(all.files), ..all }
+    Report {
+        entries: merge_entries(all.entries),
+        removed: merge_entries(all.removed),
+        files: merge_file_entries(all.files),
+        ..all
+    }
 }
 
 fn extend_without_repeats(list: &mut Vec<String>, more: Vec<String>) {
@@ -35,12 +40,12 @@ fn extend_without_repeats(list: &mut Vec<String>, more: Vec<String>) {
     }
 }
 
-fn entries(separate: Vec<Entry>) -> Vec<Entry> {
+fn merge_entries(separate: Vec<Entry>) -> Vec<Entry> {
     let mut merged: Vec<Entry> = Vec::new();
     let mut positions: HashMap<_, Vec<usize>> = HashMap::new();
     for entry in separate {
         let same_origin = positions.entry((entry.file.clone(), entry.kind.clone(), entry.subject.clone())).or_default();
-        match same_origin.iter().find(|at| has_same_result(&merged[**at], &entry)) {
+        match same_origin.iter().find(|at| is_same_entry_apart_from_environment(&merged[**at], &entry)) {
             Some(at) => merge_into(&mut merged[*at], entry),
             None => {
                 same_origin.push(merged.len());
@@ -56,7 +61,7 @@ fn entries(separate: Vec<Entry>) -> Vec<Entry> {
 }
 
 /// Whether two entries of one file are the same resource in other environments, with the same result.
-fn has_same_result(known: &Entry, new: &Entry) -> bool {
+fn is_same_entry_apart_from_environment(known: &Entry, new: &Entry) -> bool {
     // Only a subject's Schema and SubjectConfig can be recognised under another name.
     let is_same_resource = known.name == new.name || matches!(&*new.kind, "Schema" | "SubjectConfig");
     let offer = |entry: &'_ Entry| entry.offer.as_ref().map(|offer| offer.block.clone());
@@ -89,7 +94,7 @@ fn drop_repeated_findings(entries: &mut [Entry]) {
                 finding.location.to_string(),
                 finding.severity.as_str(),
                 finding.code.clone(),
-                finding.text(),
+                finding.message_with_hint(),
             );
             match first.entry(key) {
                 Slot::Vacant(slot) => {
@@ -106,7 +111,7 @@ fn drop_repeated_findings(entries: &mut [Entry]) {
 }
 
 /// A file has the most eventful of its outcomes.
-fn files(separate: Vec<FileEntry>) -> Vec<FileEntry> {
+fn merge_file_entries(separate: Vec<FileEntry>) -> Vec<FileEntry> {
     let order = [Status::Skipped, Status::Removed, Status::Unchanged, Status::New, Status::Checked];
     let rank = |file: &FileEntry| order.iter().position(|status| *status == file.status);
     let mut merged: BTreeMap<String, FileEntry> = BTreeMap::new();

@@ -4,36 +4,40 @@ use std::path::Path;
 
 use serde_json::Value;
 
-use super::escape_json;
+use super::escape_controls_in_json;
 use crate::cli::error::CliError;
 use crate::cli::repository::formats::source::read_text;
 
 /// YAML that is read back as the same value; otherwise JSON, which is YAML too.
-pub fn yaml(resource: &Value) -> String {
+pub fn to_lossless_yaml(resource: &Value) -> String {
     let is_exact = |text: &String| {
         !text.contains(['\u{85}', '\u{2028}', '\u{2029}'])
             && serde_saphyr::from_str::<Value>(text).is_ok_and(|parsed| parsed == *resource)
     };
-    serde_saphyr::to_string(resource).ok().filter(is_exact).unwrap_or_else(|| escape_json(&format!("{resource:#}\n")))
+    serde_saphyr::to_string(resource)
+        .ok()
+        .filter(is_exact)
+        .unwrap_or_else(|| escape_controls_in_json(&format!("{resource:#}\n")))
 }
 
 /// The content of a file, whatever line endings git gave it. None if it does not exist.
-pub fn existing(path: &Path) -> Option<String> {
+pub fn read_existing_file(path: &Path) -> Option<String> {
     path.symlink_metadata().ok().map(|_| read_text(path, 8).unwrap_or_default().replace("\r\n", "\n"))
 }
 
 /// Renders an HTML template into a file. Refuses to overwrite a file that is not such a page.
 pub fn write_page(path: &Path, template: &str, data: &impl serde::Serialize) -> Result<(), CliError> {
-    if existing(path).is_some_and(|existing| !existing.is_empty() && !existing.starts_with("<!doctype html>")) {
-        return Err(CliError::file(path, "exists and is not a page of this program; name another file"));
+    if read_existing_file(path).is_some_and(|existing| !existing.is_empty() && !existing.starts_with("<!doctype html>"))
+    {
+        return Err(CliError::for_file(path, "exists and is not a page of this program; name another file"));
     }
     // The template's `.html` extension turns on escaping.
     let page = minijinja::Environment::new().render_named_str("page.html", template, data);
-    write(path, &page.map_err(|error| CliError::file(path, error))?)
+    write_atomically(path, &page.map_err(|error| CliError::for_file(path, error))?)
 }
 
 /// Replaces a file atomically.
-pub fn write(path: &Path, text: &str) -> Result<(), CliError> {
+pub fn write_atomically(path: &Path, text: &str) -> Result<(), CliError> {
     let temporary = path.with_extension(format!("tmp{}", std::process::id()));
     let written = path
         .parent()
@@ -42,6 +46,6 @@ pub fn write(path: &Path, text: &str) -> Result<(), CliError> {
         .and_then(|()| std::fs::rename(&temporary, path));
     written.map_err(|error| {
         let _ = std::fs::remove_file(&temporary);
-        CliError::file(path, format!("cannot write it: {error}"))
+        CliError::for_file(path, format!("cannot write it: {error}"))
     })
 }

@@ -6,45 +6,45 @@ use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use quick_junit::{NonSuccessKind, TestCase, TestCaseStatus, TestSuite};
 use serde_json::{Value, json};
 
-use super::report::{Action, Diagnostic, Entry, FileEntry, Report, Severity, in_context};
-use super::root::Root;
-use super::{escape_json, message_line};
+use super::report::{Action, Diagnostic, Entry, FileEntry, Report, Severity, finding_with_resource_name};
+use super::root::RepositoryRoot;
+use super::{escape_controls_in_json, message_line};
 use crate::cli::commands::explain::Explanation;
 
 const TOOL: &str = "schema-registrar";
 const SARIF_SCHEMA: &str = "https://schemastore.azurewebsites.net/schemas/json/sarif-2.1.0.json";
 const URI: &AsciiSet = &NON_ALPHANUMERIC.remove(b'/').remove(b'.').remove(b'-').remove(b'_');
 
-pub fn json(report: &Report) -> String {
+pub fn render_json(report: &Report) -> String {
     let all = json!({
         "version": 1,
         "resources": report.entries,
         "removed": report.removed,
         "files": report.files,
-        "totals": BTreeMap::from(report.totals()),
+        "totals": BTreeMap::from(report.action_totals()),
         "notes": report.notes,
     });
-    escape_json(&format!("{all:#}"))
+    escape_controls_in_json(&format!("{all:#}"))
 }
 
-pub fn sarif(report: &Report, root: &Root) -> String {
+pub fn render_sarif(report: &Report, root: &RepositoryRoot) -> String {
     let codes: BTreeSet<_> = report.findings().map(|(_, finding)| finding.code.as_str()).collect();
-    let rules: Vec<_> = codes.into_iter().map(rule).collect();
-    let artifact = |file: &FileEntry| json!({"location": artifact_location(&file.file, root), "description": message(&file.outcome())});
+    let rules: Vec<_> = codes.into_iter().map(sarif_rule).collect();
+    let artifact = |file: &FileEntry| json!({"location": artifact_location(&file.file, root), "description": sarif_message(&file.status_with_reason())});
     let run = json!({
         "tool": {"driver": {"name": TOOL, "version": env!("CARGO_PKG_VERSION"), "rules": rules}},
         "artifacts": report.related_files().map(artifact).collect::<Value>(),
         "columnKind": "unicodeCodePoints",
-        "results": report.findings().map(|(entry, finding)| result(entry, finding, root)).collect::<Value>(),
+        "results": report.findings().map(|(entry, finding)| sarif_result(entry, finding, root)).collect::<Value>(),
     });
     let log = json!({"$schema": SARIF_SCHEMA, "version": "2.1.0", "runs": [run]});
-    escape_json(&format!("{log:#}"))
+    escape_controls_in_json(&format!("{log:#}"))
 }
 
 /// GitHub code scanning requires all three texts. It shows the short one as an alert's title, where the field names
 /// of the manual's examples would mislead.
-fn rule(code: &str) -> Value {
-    let lines: Vec<_> = match Explanation::of(code) {
+fn sarif_rule(code: &str) -> Value {
+    let lines: Vec<_> = match Explanation::for_code(code) {
         Some(explanation) => explanation.lines().collect(),
         None => vec![format!("the registry reported {code}; see the message of the result")],
     };
@@ -56,16 +56,16 @@ fn rule(code: &str) -> Value {
     })
 }
 
-fn artifact_location(file: &str, root: &Root) -> Value {
-    json!({"uri": utf8_percent_encode(&root.path_of(file), URI).to_string()})
+fn artifact_location(file: &str, root: &RepositoryRoot) -> Value {
+    json!({"uri": utf8_percent_encode(&root.path_from_root(file), URI).to_string()})
 }
 
-fn message(text: &str) -> Value {
+fn sarif_message(text: &str) -> Value {
     // Brackets would start an embedded link.
     json!({"text": message_line(text).replace('[', "\\[").replace(']', "\\]")})
 }
 
-fn result(entry: Option<&Entry>, finding: &Diagnostic, root: &Root) -> Value {
+fn sarif_result(entry: Option<&Entry>, finding: &Diagnostic, root: &RepositoryRoot) -> Value {
     let location = &finding.location;
     let physical_location = json!({
         "artifactLocation": artifact_location(&location.file, root),
@@ -74,24 +74,26 @@ fn result(entry: Option<&Entry>, finding: &Diagnostic, root: &Root) -> Value {
     json!({
         "ruleId": finding.code,
         "level": if finding.severity == Severity::Error { "error" } else { "warning" },
-        "message": message(&in_context(entry, finding)),
+        "message": sarif_message(&finding_with_resource_name(entry, finding)),
         "locations": [{"physicalLocation": physical_location}],
     })
 }
 
 /// One test case for each resource, and for each file with a finding of its own.
-pub fn junit(report: &Report) -> std::io::Result<String> {
+pub fn render_junit(report: &Report) -> std::io::Result<String> {
     let case = |name: &str, file: &str, findings: &[Diagnostic], kind| {
         let details: String = findings
             .iter()
-            .map(|finding| message_line(&format!("{}: {}: {}", finding.location, finding.code, finding.text())) + "\n")
+            .map(|finding| {
+                message_line(&format!("{}: {}: {}", finding.location, finding.code, finding.message_with_hint())) + "\n"
+            })
             .collect();
         let mut status = TestCaseStatus::success();
-        if let Some(first) = findings.iter().find(|finding| report.fails(finding)) {
+        if let Some(first) = findings.iter().find(|finding| report.has_failing_findings(finding)) {
             status = TestCaseStatus::non_success(kind);
             status
                 .set_type(message_line(&first.code))
-                .set_message(message_line(&first.text()))
+                .set_message(message_line(&first.message_with_hint()))
                 .set_description(details.clone());
         }
         let mut case = TestCase::new(message_line(name), status);
@@ -102,14 +104,14 @@ pub fn junit(report: &Report) -> std::io::Result<String> {
         |entry: &Entry| if entry.action == Action::Unknown { NonSuccessKind::Error } else { NonSuccessKind::Failure };
     let mut suite = TestSuite::new(TOOL);
     suite.add_test_cases(
-        report.resources().map(|entry| case(&entry.title(), &entry.file, &entry.findings, kind(entry))),
+        report.all_entries().map(|entry| case(&entry.title(), &entry.file, &entry.findings, kind(entry))),
     );
     let files = report.files.iter().filter(|file| !file.findings.is_empty());
     suite.add_test_cases(files.map(|file| case(&file.file, &file.file, &file.findings, NonSuccessKind::Failure)));
     suite.set_system_out(
         report
             .related_files()
-            .map(|file| message_line(&format!("{}: {}", file.file, file.outcome())) + "\n")
+            .map(|file| message_line(&format!("{}: {}", file.file, file.status_with_reason())) + "\n")
             .collect::<String>(),
     );
     quick_junit::Report::new(TOOL).add_test_suite(suite).to_string().map_err(std::io::Error::other)

@@ -29,7 +29,7 @@ impl Terminal {
         let is_terminal = io::stdout().is_terminal();
         Terminal {
             is_coloured: has_colours(is_terminal, variable("NO_COLOR").is_some(), variable("TERM").as_deref()),
-            width: width(variable("COLUMNS").as_deref()),
+            width: terminal_width(variable("COLUMNS").as_deref()),
         }
     }
 }
@@ -38,7 +38,7 @@ fn has_colours(is_terminal: bool, no_color: bool, terminal: Option<&str>) -> boo
     is_terminal && !no_color && terminal != Some("dumb")
 }
 
-fn width(columns: Option<&str>) -> usize {
+fn terminal_width(columns: Option<&str>) -> usize {
     columns.and_then(|columns| columns.parse().ok()).unwrap_or(WIDTH).clamp(60, 200)
 }
 
@@ -68,13 +68,13 @@ pub fn message_line(text: &str) -> String {
 }
 
 /// Replaces control characters without changing byte offsets.
-pub fn without_controls(text: &str) -> String {
+pub fn replace_control_characters(text: &str) -> String {
     // The renderer handles ASCII controls. A C1 control is two bytes long in UTF-8, like its replacement.
     text.chars().map(|character| if is_c1_control(character) { '·' } else { character }).collect()
 }
 
 /// Escapes the control characters that JSON allows but a terminal would interpret.
-pub fn escape_json(json: &str) -> String {
+pub fn escape_controls_in_json(json: &str) -> String {
     let mut text = String::with_capacity(json.len());
     for character in json.chars() {
         match character {
@@ -87,7 +87,7 @@ pub fn escape_json(json: &str) -> String {
 }
 
 /// A progress bar on standard error. Hidden unless that is a terminal.
-pub fn progress(steps: usize) -> indicatif::ProgressBar {
+pub fn progress_bar(steps: usize) -> indicatif::ProgressBar {
     indicatif::ProgressBar::new(steps as u64).with_finish(indicatif::ProgressFinish::AndClear)
 }
 
@@ -133,7 +133,7 @@ mod tests {
     #[case(Some("100000"), 200)]
     #[case(Some("wide"), 120)]
     fn terminal_width_is_clamped(#[case] columns: Option<&str>, #[case] expected: usize) {
-        assert_eq!(width(columns), expected);
+        assert_eq!(terminal_width(columns), expected);
     }
 
     #[test]
@@ -146,7 +146,7 @@ mod tests {
     #[test]
     fn replacing_control_characters_preserves_byte_offsets() {
         let text = "a\u{9b}31m\u{85}b";
-        assert_eq!(without_controls(text), "a·31m·b");
-        assert_eq!(without_controls(text).len(), text.len());
+        assert_eq!(replace_control_characters(text), "a·31m·b");
+        assert_eq!(replace_control_characters(text).len(), text.len());
     }
 }

@@ -2,8 +2,8 @@
 
 use annotate_snippets::renderer::{AnsiColor, Style};
 
-use super::report::{Action, Diagnostic, Entry, OverrideOffer, Report, Severity, Status, in_context};
-use super::root::Root;
+use super::report::{Action, Diagnostic, Entry, OverrideOffer, Report, Severity, Status, finding_with_resource_name};
+use super::root::RepositoryRoot;
 use super::{Terminal, machine, message_line};
 use crate::compat::advice::Code;
 
@@ -18,19 +18,19 @@ pub enum Format {
     Markdown,
 }
 
-pub fn render(report: &Report, format: Format) -> std::io::Result<String> {
+pub fn render_report(report: &Report, format: Format) -> std::io::Result<String> {
     let lines = match format {
-        Format::Human => human(report, Terminal::of_standard_output().is_coloured),
-        Format::Github => github(report, &Root::find()),
-        Format::Markdown => markdown(report),
-        Format::Json => vec![machine::json(report)],
-        Format::Sarif => vec![machine::sarif(report, &Root::find())],
-        Format::Junit => vec![machine::junit(report)?],
+        Format::Human => human_lines(report, Terminal::of_standard_output().is_coloured),
+        Format::Github => github_annotations(report, &RepositoryRoot::find()),
+        Format::Markdown => markdown_lines(report),
+        Format::Json => vec![machine::render_json(report)],
+        Format::Sarif => vec![machine::render_sarif(report, &RepositoryRoot::find())],
+        Format::Junit => vec![machine::render_junit(report)?],
     };
     Ok(lines.join("\n") + "\n")
 }
 
-fn counted(count: usize, noun: &str) -> String {
+fn count_with_noun(count: usize, noun: &str) -> String {
     format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
 }
 
@@ -43,48 +43,56 @@ fn nonzero_counts(totals: &[(&str, usize)]) -> String {
         .join(", ")
 }
 
-fn totals(report: &Report) -> String {
+fn totals_line(report: &Report) -> String {
     let warnings: Vec<_> =
         report.findings().map(|(_, finding)| finding).filter(|finding| finding.severity == Severity::Warning).collect();
-    let failing = warnings.iter().filter(|warning| report.fails(warning)).count();
+    let failing = warnings.iter().filter(|warning| report.has_failing_findings(warning)).count();
     let failing = if failing == 0 { String::new() } else { format!(" ({failing} selected by --fail-on)") };
-    let (resources, parts) = (counted(report.resources().count(), "resource"), nonzero_counts(&report.totals()));
+    let (resources, parts) =
+        (count_with_noun(report.all_entries().count(), "resource"), nonzero_counts(&report.action_totals()));
     format!(
         "{resources}{}{parts}; {}{failing}.",
         if parts.is_empty() { "" } else { ": " },
-        counted(warnings.len(), "warning")
+        count_with_noun(warnings.len(), "warning")
     )
 }
 
 /// With --verbose, a line for each file. Then their totals.
 fn file_lines(report: &Report) -> Vec<String> {
-    let listed =
-        report.files.iter().filter(|_| report.is_verbose).map(|file| format!("{}: {}", file.file, file.outcome()));
+    let listed = report
+        .files
+        .iter()
+        .filter(|_| report.is_verbose)
+        .map(|file| format!("{}: {}", file.file, file.status_with_reason()));
     let has_hidden = !report.is_verbose && report.files.iter().any(|file| file.status == Status::Skipped);
     let more = if has_hidden { "; --verbose says why" } else { "" };
     listed
-        .chain([format!("{}: {}{more}.", counted(report.files.len(), "file"), nonzero_counts(&report.file_totals()))])
+        .chain([format!(
+            "{}: {}{more}.",
+            count_with_noun(report.files.len(), "file"),
+            nonzero_counts(&report.file_totals())
+        )])
         .collect()
 }
 
 fn entries_to_print(report: &Report) -> impl Iterator<Item = &Entry> {
     report
-        .resources()
+        .all_entries()
         .filter(|entry| !entry.findings.is_empty() || !matches!(entry.action, Action::Unchanged | Action::Valid))
 }
 
-fn heading(entry: &Entry) -> String {
+fn entry_heading(entry: &Entry) -> String {
     let parts = [&entry.file, &entry.title(), &entry.summary];
     parts.into_iter().filter(|part| !part.is_empty()).cloned().collect::<Vec<_>>().join(": ")
 }
 
 /// Most compatible changes get this advice, and most clients do not have the setting that it is about.
 fn is_folded(report: &Report, finding: &Diagnostic) -> bool {
-    finding.code == Code::LatestClients.as_str() && !report.is_verbose && !report.fails(finding)
+    finding.code == Code::LatestClients.as_str() && !report.is_verbose && !report.has_failing_findings(finding)
 }
 
 /// For each resource: its file and verdict, the causes, the diff, and last the override.
-fn human(report: &Report, is_coloured: bool) -> Vec<String> {
+fn human_lines(report: &Report, is_coloured: bool) -> Vec<String> {
     let paint =
         |style: Style, text: &str| if is_coloured { format!("{style}{text}{style:#}") } else { text.to_owned() };
     let finding = |diagnostic: &Diagnostic| {
@@ -105,7 +113,7 @@ fn human(report: &Report, is_coloured: bool) -> Vec<String> {
     };
     let mut lines = Vec::new();
     for entry in entries_to_print(report) {
-        lines.push(paint(Style::new().bold(), &message_line(&heading(entry))));
+        lines.push(paint(Style::new().bold(), &message_line(&entry_heading(entry))));
         for diagnostic in entry.findings.iter().filter(|finding| !is_folded(report, finding)) {
             lines.push(format!("  {}{}", finding(diagnostic), message_line(&diagnostic.own_environments(entry))));
             lines.extend(diagnostic.hint.iter().map(|hint| format!("    help: {}", message_line(hint))));
@@ -120,28 +128,28 @@ fn human(report: &Report, is_coloured: bool) -> Vec<String> {
     lines.extend(
         report.files.iter().flat_map(|file| &file.findings).flat_map(|diagnostic| [finding(diagnostic), String::new()]),
     );
-    let folded = report.resources().filter(|entry| entry.findings.iter().any(|finding| is_folded(report, finding)));
+    let folded = report.all_entries().filter(|entry| entry.findings.iter().any(|finding| is_folded(report, finding)));
     if let count @ 1.. = folded.count() {
         let label = paint(AnsiColor::Yellow.on_default().bold(), &format!("warning[{}]", Code::LatestClients.as_str()));
-        let schemas = counted(count, "Schema");
+        let schemas = count_with_noun(count, "Schema");
         lines.push(format!(
             "{label}: clients with use.latest.version must be upgraded in order for {schemas}; --verbose says how"
         ));
     }
     lines.extend(report.notes.iter().map(|note| format!("note: {}", message_line(note))));
-    lines.extend(file_lines(report).iter().map(|line| message_line(line)).chain([totals(report)]));
+    lines.extend(file_lines(report).iter().map(|line| message_line(line)).chain([totals_line(report)]));
     lines
 }
 
 /// Workflow commands, which GitHub shows as annotations.
-fn github(report: &Report, root: &Root) -> Vec<String> {
+fn github_annotations(report: &Report, root: &RepositoryRoot) -> Vec<String> {
     let data = |text: &str| message_line(&text.replace('%', "%25").replace('\r', "%0D").replace('\n', "%0A"));
     let property = |text: &str| data(text).replace(':', "%3A").replace(',', "%2C");
     let annotations = report.findings().map(|(entry, finding)| {
         let (file, at, message) = (
-            property(&root.path_of(&finding.location.file)),
+            property(&root.path_from_root(&finding.location.file)),
             &finding.location.position,
-            data(&in_context(entry, finding)),
+            data(&finding_with_resource_name(entry, finding)),
         );
         format!(
             "::{} file={file},line={},col={},title={}::{message}",
@@ -157,10 +165,10 @@ fn github(report: &Report, root: &Root) -> Vec<String> {
     });
     // A log line that starts with `::` or contains `##[` would be a command.
     let log = offers.chain(file_lines(report)).map(|line| format!("| {}", message_line(&line).replace("##[", "# #[")));
-    annotations.chain(notes).chain(log).chain([totals(report)]).collect()
+    annotations.chain(notes).chain(log).chain([totals_line(report)]).collect()
 }
 
-fn markdown(report: &Report) -> Vec<String> {
+fn markdown_lines(report: &Report) -> Vec<String> {
     let escape = |c: char| match c {
         '<' | '>' | '&' => format!("&#{};", u32::from(c)),
         // An invisible joiner keeps a name from becoming a mention.
@@ -173,12 +181,12 @@ fn markdown(report: &Report) -> Vec<String> {
         format!(
             "- **{}** {}",
             diagnostic.severity.as_str(),
-            text(&format!("{} at {}: {}", diagnostic.code, diagnostic.location, diagnostic.text()))
+            text(&format!("{} at {}: {}", diagnostic.code, diagnostic.location, diagnostic.message_with_hint()))
         )
     };
-    let mut lines = vec![format!("### {}", text(&totals(report)).replace("\\:", ":"))];
+    let mut lines = vec![format!("### {}", text(&totals_line(report)).replace("\\:", ":"))];
     for entry in entries_to_print(report) {
-        lines.push(format!("\n#### {}\n", text(&heading(entry))));
+        lines.push(format!("\n#### {}\n", text(&entry_heading(entry))));
         lines.extend(entry.findings.iter().map(|one| finding(one) + &text(&one.own_environments(entry))));
         lines.extend(entry.counterexamples.iter().map(|example| format!("- Example: {}", text(example))));
         lines.extend(entry.changes.iter().map(|change| format!("- {}", text(change))));

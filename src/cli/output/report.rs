@@ -144,7 +144,7 @@ impl FileEntry {
     }
 
     /// The status with its reason.
-    pub fn outcome(&self) -> String {
+    pub fn status_with_reason(&self) -> String {
         let word = Status::ALL.iter().find(|known| known.0 == self.status).map_or("", |known| known.1);
         self.reason.as_ref().map_or_else(|| word.to_owned(), |why| format!("{word} ({why})"))
     }
@@ -164,25 +164,25 @@ impl Diagnostic {
 
     /// A suffix that names its environments, unless they are those of its resource.
     pub fn own_environments(&self, entry: &Entry) -> String {
-        if self.environments == entry.environments { String::new() } else { in_environments(&self.environments) }
+        if self.environments == entry.environments { String::new() } else { environments_suffix(&self.environments) }
     }
 
     /// The message with its hint.
-    pub fn text(&self) -> String {
+    pub fn message_with_hint(&self) -> String {
         self.hint.as_ref().map_or_else(|| self.message.clone(), |hint| format!("{}; {hint}", self.message))
     }
 }
 
 impl Entry {
     pub fn title(&self) -> String {
-        self.title_in(&self.environments)
+        self.title_with_environments(&self.environments)
     }
 
-    fn title_in(&self, environments: &[String]) -> String {
+    fn title_with_environments(&self, environments: &[String]) -> String {
         let namespace =
             if matches!(&*self.namespace, "" | "default") { String::new() } else { format!("{}/", self.namespace) };
         let name = self.subject.as_ref().filter(|_| self.is_plain).unwrap_or(&self.name);
-        format!("{} {namespace}{name}{}", self.kind, in_environments(environments))
+        format!("{} {namespace}{name}{}", self.kind, environments_suffix(environments))
     }
 
     pub fn reject(&mut self, code: impl ToString, message: impl ToString, location: Location) {
@@ -197,15 +197,15 @@ impl Entry {
 
 impl Report {
     /// The entries, and then the removed resources.
-    pub fn resources(&self) -> impl Iterator<Item = &Entry> {
+    pub fn all_entries(&self) -> impl Iterator<Item = &Entry> {
         self.entries.iter().chain(&self.removed)
     }
 
-    pub fn count(&self, action: Action) -> usize {
-        self.resources().filter(|entry| entry.action == action).count()
+    pub fn count_with_action(&self, action: Action) -> usize {
+        self.all_entries().filter(|entry| entry.action == action).count()
     }
 
-    pub fn totals(&self) -> [(&'static str, usize); 7] {
+    pub fn action_totals(&self) -> [(&'static str, usize); 7] {
         use Action::{Create, Rejected, Remove, Unchanged, Unknown, Update, Valid};
         [
             ("new", Create),
@@ -216,7 +216,7 @@ impl Report {
             ("rejected", Rejected),
             ("unknown", Unknown),
         ]
-        .map(|(word, action)| (word, self.count(action)))
+        .map(|(word, action)| (word, self.count_with_action(action)))
     }
 
     pub fn file_totals(&self) -> [(&'static str, usize); 5] {
@@ -231,22 +231,26 @@ impl Report {
     /// Each finding, with the resource that it concerns.
     pub fn findings(&self) -> impl Iterator<Item = (Option<&Entry>, &Diagnostic)> {
         let of_resources =
-            self.resources().flat_map(|entry| entry.findings.iter().map(move |finding| (Some(entry), finding)));
+            self.all_entries().flat_map(|entry| entry.findings.iter().map(move |finding| (Some(entry), finding)));
         of_resources.chain(self.files.iter().flat_map(|file| &file.findings).map(|finding| (None, finding)))
     }
 
-    pub fn fails(&self, finding: &Diagnostic) -> bool {
+    pub fn has_failing_findings(&self, finding: &Diagnostic) -> bool {
         finding.severity == Severity::Error
             || self.fail_on.iter().any(|selected| selected == "advice" || *selected == finding.code)
     }
 
     pub fn exit_code(&self, is_plan: bool) -> u8 {
         let deletes = self.removed.iter().any(|entry| !entry.findings.is_empty());
-        if self.count(Action::Unknown) > 0 {
+        if self.count_with_action(Action::Unknown) > 0 {
             2
-        } else if self.count(Action::Rejected) > 0 || self.findings().any(|(_, finding)| self.fails(finding)) {
+        } else if self.count_with_action(Action::Rejected) > 0
+            || self.findings().any(|(_, finding)| self.has_failing_findings(finding))
+        {
             1
-        } else if is_plan && (deletes || self.count(Action::Create) + self.count(Action::Update) > 0) {
+        } else if is_plan
+            && (deletes || self.count_with_action(Action::Create) + self.count_with_action(Action::Update) > 0)
+        {
             3
         } else {
             0
@@ -255,14 +259,14 @@ impl Report {
 }
 
 /// A finding's text for a format that shows it away from its resource.
-pub fn in_context(entry: Option<&Entry>, finding: &Diagnostic) -> String {
+pub fn finding_with_resource_name(entry: Option<&Entry>, finding: &Diagnostic) -> String {
     entry.map_or_else(
-        || finding.text(),
-        |entry| format!("{}: {}", entry.title_in(&finding.environments), finding.text()),
+        || finding.message_with_hint(),
+        |entry| format!("{}: {}", entry.title_with_environments(&finding.environments), finding.message_with_hint()),
     )
 }
 
 /// A suffix that names environments. Empty without any.
-fn in_environments(names: &[String]) -> String {
+fn environments_suffix(names: &[String]) -> String {
     if names.is_empty() { String::new() } else { format!(" (in {})", names.join(", ")) }
 }

@@ -7,15 +7,15 @@ use crate::cli::repository::paths;
 use crate::cli::repository::tree::git;
 
 /// The top directory of the current repository, if there is one.
-pub struct Root(Option<PathBuf>);
+pub struct RepositoryRoot(Option<PathBuf>);
 
-impl Root {
-    pub fn find() -> Root {
-        Root(git::top(paths::current()).ok())
+impl RepositoryRoot {
+    pub fn find() -> RepositoryRoot {
+        RepositoryRoot(git::repository_root(paths::current_directory()).ok())
     }
 
     /// `file` is a name in the report. Standard input and a file outside the repository keep theirs.
-    pub fn path_of(&self, file: &str) -> String {
+    pub fn path_from_root(&self, file: &str) -> String {
         let absolute = paths::absolute(Path::new(file));
         let top = self.0.as_ref().filter(|_| file != source::STANDARD_INPUT);
         top.and_then(|top| absolute.strip_prefix(top).ok())

@@ -5,7 +5,7 @@ use std::sync::LazyLock;
 
 static CURRENT: LazyLock<PathBuf> = LazyLock::new(|| std::env::current_dir().unwrap_or_default());
 
-pub fn current() -> &'static Path {
+pub fn current_directory() -> &'static Path {
     &CURRENT
 }
 
@@ -23,7 +23,7 @@ pub fn normalize(path: &Path) -> PathBuf {
 }
 
 pub fn absolute(path: &Path) -> PathBuf {
-    normalize(&current().join(path))
+    normalize(&current_directory().join(path))
 }
 
 pub fn parent(path: &Path) -> &Path {
@@ -34,7 +34,7 @@ pub fn file_name(path: &Path) -> &str {
     path.file_name().and_then(|name| name.to_str()).unwrap_or_default()
 }
 
-pub fn overlap(one: &Path, other: &Path) -> bool {
+pub fn one_contains_the_other(one: &Path, other: &Path) -> bool {
     one.starts_with(other) || other.starts_with(one)
 }
 
@@ -45,8 +45,8 @@ pub fn common_prefix_length(one: &Path, other: &Path) -> usize {
 
 /// An absolute path for messages: relative to the current directory, unless that takes more than three `..`.
 pub fn display(path: &Path) -> String {
-    let common = common_prefix_length(path, current());
-    let steps_up = current().components().count() - common;
+    let common = common_prefix_length(path, current_directory());
+    let steps_up = current_directory().components().count() - common;
     if path.is_relative() || steps_up > 3 || (steps_up > 0 && common <= 1) {
         return path.display().to_string();
     }

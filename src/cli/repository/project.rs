@@ -113,7 +113,7 @@ struct SubjectAcknowledgement {
 }
 
 /// One subject of a plain file.
-pub struct Placement {
+pub struct SubjectPlacement {
     /// None if the template needs a record name that the file does not have.
     pub subject: Option<String>,
     pub level: Option<Level>,
@@ -131,7 +131,7 @@ impl FileRule {
 }
 
 /// Fills in the placeholders of a subject's template, or of the default one.
-fn expand(template: Option<&str>, file: &PlainFile) -> Option<String> {
+fn expand_subject_template(template: Option<&str>, file: &PlainFile) -> Option<String> {
     let own_stem = file.path.file_stem().unwrap_or_default().to_string_lossy();
     let stem = file.part.as_deref().and_then(|record| record.rsplit('.').next()).unwrap_or(&own_stem);
     let template = template.unwrap_or(if names_a_subject(stem) { "{stem}" } else { "{path}" });
@@ -164,11 +164,11 @@ pub fn resource_name(subject: &str) -> String {
         .join("-")
 }
 
-fn matches(glob: &str, name: &str) -> bool {
+fn glob_matches(glob: &str, name: &str) -> bool {
     WildMatch::new(glob).matches(name)
 }
 
-fn depth(text: &str) -> usize {
+fn bracket_nesting_depth(text: &str) -> usize {
     let step = |depth: &mut usize, byte| {
         *depth = if matches!(byte, b'[' | b'{') {
             *depth + 1
@@ -183,25 +183,25 @@ fn depth(text: &str) -> usize {
 impl Project {
     /// Parses a project file. The paths in the text are relative to `file`.
     pub fn parse(file: &Path, text: &str) -> Result<Project, CliError> {
-        let invalid = |why: String| CliError::file(paths::display(file), why);
+        let invalid = |why: String| CliError::for_file(paths::display(file), why);
         // Brackets in strings can mislead `depth`, so a text with many brackets also goes through a depth-limited
         // parser.
         let is_large = text.matches(['[', '{']).count() > 10 * MAX_DEPTH;
-        if depth(text) > MAX_DEPTH {
+        if bracket_nesting_depth(text) > MAX_DEPTH {
             return Err(invalid(format!("nests deeper than {MAX_DEPTH} levels; check its brackets")));
         } else if is_large {
-            super::formats::document::values(text).map_err(invalid)?;
+            super::formats::document::parse_values(text).map_err(invalid)?;
         }
         let project: Option<Project> = serde_yaml::from_str(text).map_err(|error| invalid(error.to_string()))?;
         let mut project = Project { file: file.to_owned(), text: text.to_owned(), ..project.unwrap_or_default() };
         for path in project.include.iter_mut().chain(&mut project.output) {
             *path = paths::normalize(&file.with_file_name(&*path));
         }
-        project.environments.iter_mut().for_each(|environment| environment.place_in(file));
-        project.problem().map_or(Ok(project), |why| Err(invalid(why)))
+        project.environments.iter_mut().for_each(|environment| environment.make_paths_absolute(file));
+        project.validation_error().map_or(Ok(project), |why| Err(invalid(why)))
     }
 
-    fn problem(&self) -> Option<String> {
+    fn validation_error(&self) -> Option<String> {
         let is_unknown = |template: &&String| {
             ["{stem}", "{path}", "{record}"]
                 .iter()
@@ -220,7 +220,7 @@ impl Project {
         for environment in &self.environments {
             if !names.insert(&environment.name) {
                 return Some(format!("environments lists {:?} twice; give each another name", environment.name));
-            } else if let Some(problem) = environment.problem() {
+            } else if let Some(problem) = environment.validation_error() {
                 return Some(problem);
             }
         }
@@ -234,12 +234,12 @@ impl Project {
     }
 
     /// The first include directory that contains a path.
-    pub fn root_of(&self, path: &Path) -> Option<&Path> {
+    pub fn include_directory_of(&self, path: &Path) -> Option<&Path> {
         self.include.iter().map(|root| &**root).find(|root| path.starts_with(root))
     }
 
     /// A file's path below its root, and below the project's directory.
-    fn names(&self, path: &Path, root: &Path) -> Vec<String> {
+    fn relative_paths_of(&self, path: &Path, root: &Path) -> Vec<String> {
         [root, self.directory()]
             .iter()
             .filter_map(|directory| Some(path.strip_prefix(directory).ok()?.display().to_string()))
@@ -248,20 +248,23 @@ impl Project {
 
     pub fn excludes(&self, path: &Path, root: &Path) -> bool {
         let mut names =
-            std::iter::once_with(|| [self.names(path, root), vec![paths::display(path)]].concat()).flatten();
-        !self.exclude.is_empty() && names.any(|name| self.exclude.iter().any(|glob| matches(glob, &name)))
+            std::iter::once_with(|| [self.relative_paths_of(path, root), vec![paths::display(path)]].concat())
+                .flatten();
+        !self.exclude.is_empty() && names.any(|name| self.exclude.iter().any(|glob| glob_matches(glob, &name)))
     }
 
     /// The type that a rule gives a file, whatever its extension.
     pub fn schema_type(&self, path: &Path, root: &Path) -> Option<SchemaType> {
         let mut typed = self.rules.iter().filter(|rule| rule.schema_type.is_some());
-        typed.find(|rule| self.names(path, root).iter().any(|name| matches(&rule.files, name)))?.schema_type
+        typed
+            .find(|rule| self.relative_paths_of(path, root).iter().any(|name| glob_matches(&rule.files, name)))?
+            .schema_type
     }
 
-    fn rules(&self, file: &PlainFile) -> impl Iterator<Item = &FileRule> {
+    fn matching_rules(&self, file: &PlainFile) -> impl Iterator<Item = &FileRule> {
         let mut names = Vec::new();
         if !self.rules.is_empty() {
-            names = [self.names(&file.path, self.directory()), vec![file.name.clone()]].concat();
+            names = [self.relative_paths_of(&file.path, self.directory()), vec![file.name.clone()]].concat();
             names.extend(
                 file.part
                     .iter()
@@ -269,18 +272,18 @@ impl Project {
                     .collect::<Vec<_>>(),
             );
         }
-        self.rules.iter().filter(move |rule| names.iter().any(|name| matches(&rule.files, name)))
+        self.rules.iter().filter(move |rule| names.iter().any(|name| glob_matches(&rule.files, name)))
     }
 
     /// The subjects of a file, each with its level. There is at least one.
-    pub fn placements(&self, file: &PlainFile) -> Vec<Placement> {
-        let mut placements: Vec<Placement> = Vec::new();
+    pub fn placements(&self, file: &PlainFile) -> Vec<SubjectPlacement> {
+        let mut placements: Vec<SubjectPlacement> = Vec::new();
         for (subject_rule, level_rule) in self.effective_rules(file) {
             let template = subject_rule.and_then(|rule| rule.subject.as_deref()).or(self.subject.as_deref());
-            let subject = expand(template, file);
+            let subject = expand_subject_template(template, file);
             if placements.iter().all(|known| known.subject != subject) {
                 let level = level_rule.and_then(|rule| rule.compatibility).or(self.compatibility);
-                placements.push(Placement { subject, level });
+                placements.push(SubjectPlacement { subject, level });
             }
         }
         placements
@@ -288,7 +291,7 @@ impl Project {
 
     /// For each subject of a file, the rule that names it and the rule that gives it a level.
     fn effective_rules(&self, file: &PlainFile) -> Vec<(Option<&FileRule>, Option<&FileRule>)> {
-        let matching: Vec<_> = self.rules(file).collect();
+        let matching: Vec<_> = self.matching_rules(file).collect();
         let mut with_level = matching.iter().copied().filter(|rule| rule.compatibility.is_some());
         let Some(first) = matching.iter().find(|rule| rule.subject.is_some()) else {
             return vec![(None, with_level.next())];
@@ -325,8 +328,8 @@ impl Project {
         Some(Override { fingerprint, replaces_fingerprint, reason })
     }
 
-    pub fn acknowledged(&self, subject: &str) -> impl Iterator<Item = Acknowledgement> {
-        let all = self.acknowledge.iter().filter(move |entry| matches(&entry.subject, subject)).cloned();
+    pub fn acknowledgements_of(&self, subject: &str) -> impl Iterator<Item = Acknowledgement> {
+        let all = self.acknowledge.iter().filter(move |entry| glob_matches(&entry.subject, subject)).cloned();
         all.map(|SubjectAcknowledgement { code, path, reason, .. }| Acknowledgement { code, path, reason })
     }
 
@@ -336,7 +339,8 @@ impl Project {
 
     /// The globs in `rules` that match none of these files.
     pub fn unused_rules(&self, files: &[&PlainFile]) -> Vec<&str> {
-        let used: HashSet<_> = files.iter().flat_map(|file| self.rules(file)).map(|rule| &rule.files).collect();
+        let used: HashSet<_> =
+            files.iter().flat_map(|file| self.matching_rules(file)).map(|rule| &rule.files).collect();
         self.rules.iter().filter(|rule| !used.contains(&rule.files)).map(|rule| &*rule.files).collect()
     }
 
@@ -347,13 +351,13 @@ impl Project {
             .acknowledge
             .iter()
             .map(|entry| &entry.subject)
-            .filter(|glob| !subjects.iter().any(|subject| matches(glob, subject)));
+            .filter(|glob| !subjects.iter().any(|subject| glob_matches(glob, subject)));
         overrides.chain(globs).map(|subject| &**subject).collect()
     }
 
     /// The location of a value's first occurrence in the project file.
-    pub fn locate(&self, value: &str) -> Location {
-        let position = Lines::of(&self.text).position(self.text.find(value).unwrap_or_default());
+    pub fn locate_value(&self, value: &str) -> Location {
+        let position = Lines::of(&self.text).position_of(self.text.find(value).unwrap_or_default());
         Location { file: paths::display(&self.file), position }
     }
 }

@@ -38,8 +38,8 @@ impl Scope {
     /// The project of `generate`: the nearest one above the first path or the current directory.
     pub fn single_project(&self, tree: &dyn Tree) -> Result<Rc<Project>, CliError> {
         self.refuse_misnamed_file(tree, &Listing::new())?;
-        let mut starts = self.paths.first().map(|first| &**first).into_iter().chain([paths::current()]);
-        let nearest = || starts.find_map(|start| file_above(tree, start)).map(|file| load(tree, &file));
+        let mut starts = self.paths.first().map(|first| &**first).into_iter().chain([paths::current_directory()]);
+        let nearest = || starts.find_map(|start| file_above(tree, start)).map(|file| load_project(tree, &file));
         self.config.clone().map(Ok).or_else(nearest).unwrap_or_else(|| Ok(Rc::default()))
     }
 
@@ -50,7 +50,12 @@ impl Scope {
         }
         let mut candidates: Vec<_> =
             listing.keys().filter(|file| paths::file_name(file) == MISNAMED_FILE).cloned().collect();
-        for start in self.paths.iter().map(PathBuf::as_path).filter(|path| path.is_absolute()).chain([paths::current()])
+        for start in self
+            .paths
+            .iter()
+            .map(PathBuf::as_path)
+            .filter(|path| path.is_absolute())
+            .chain([paths::current_directory()])
         {
             for directory in start.ancestors() {
                 candidates.push(directory.join(MISNAMED_FILE));
@@ -65,7 +70,7 @@ impl Scope {
             ["include:", "output:", "compatibility:", "rules:", "exclude:", "environments:"].into_iter().any(has_key)
         };
         let why = format!("the project file must be named {FILE_NAME}; rename it, or name it with --config");
-        candidates.into_iter().find(is_project).map_or(Ok(()), |file| Err(CliError::file(tree.name(&file), why)))
+        candidates.into_iter().find(is_project).map_or(Ok(()), |file| Err(CliError::for_file(tree.name(&file), why)))
     }
 }
 
@@ -88,8 +93,8 @@ fn file_above(tree: &dyn Tree, path: &Path) -> Option<PathBuf> {
     has_file(directory).then(|| directory.join(FILE_NAME))
 }
 
-fn load(tree: &dyn Tree, file: &Path) -> Result<Rc<Project>, CliError> {
-    let text = tree.text(file, 1).ok_or_else(|| CliError::file(tree.name(file), "no such file"))??;
+fn load_project(tree: &dyn Tree, file: &Path) -> Result<Rc<Project>, CliError> {
+    let text = tree.text(file, 1).ok_or_else(|| CliError::for_file(tree.name(file), "no such file"))??;
     Project::parse(file, &text).map(Rc::new)
 }
 
@@ -116,7 +121,7 @@ impl Projects {
             None => {
                 files.extend(scope.paths.iter().filter_map(|path| file_above(tree, path)));
                 let is_needed = scope.paths.iter().any(|path| file_above(tree, path).is_none());
-                file_above(tree, paths::current()).filter(|_| is_needed)
+                file_above(tree, paths::current_directory()).filter(|_| is_needed)
             }
         };
         files.extend(fallback.clone());
@@ -128,9 +133,9 @@ impl Projects {
             let given = scope.config.clone().filter(|config| config.file == *file && scope.later.is_none());
             let is_excluded = all.iter().any(|outer| {
                 file.starts_with(outer.directory())
-                    && outer.excludes(file, outer.root_of(file).unwrap_or(outer.directory()))
+                    && outer.excludes(file, outer.include_directory_of(file).unwrap_or(outer.directory()))
             });
-            match (given.map_or_else(|| load(tree, file), Ok), &scope.later) {
+            match (given.map_or_else(|| load_project(tree, file), Ok), &scope.later) {
                 _ if is_excluded && !scope.paths.iter().any(|path| path.starts_with(paths::parent(file))) => {}
                 (Ok(project), _) => all.push(project),
                 (Err(error), None) => return Err(error),
@@ -139,7 +144,9 @@ impl Projects {
         }
         let later_projects = scope.later.iter().flat_map(|later| &later.all);
         let borrowed_from_later: Vec<_> = later_projects
-            .filter(|later| !all.iter().any(|project| paths::overlap(project.directory(), later.directory())))
+            .filter(|later| {
+                !all.iter().any(|project| paths::one_contains_the_other(project.directory(), later.directory()))
+            })
             .cloned()
             .collect();
         all.extend(borrowed_from_later);
@@ -157,7 +164,7 @@ impl Projects {
         Ok(Projects { fallback: fallback.cloned().unwrap_or_default(), active, all })
     }
 
-    pub fn nearest(&self, path: &Path) -> &Rc<Project> {
+    pub fn nearest_project(&self, path: &Path) -> &Rc<Project> {
         self.all.iter().find(|project| path.starts_with(project.directory())).unwrap_or(&self.fallback)
     }
 
@@ -169,13 +176,14 @@ impl Projects {
 /// Whether naming a path selects the project's sources.
 pub fn is_selected_by(project: &Project, path: &Path) -> bool {
     !project.include.is_empty()
-        && (project.file.starts_with(path) || project.include.iter().any(|root| paths::overlap(root, path)))
+        && (project.file.starts_with(path)
+            || project.include.iter().any(|root| paths::one_contains_the_other(root, path)))
 }
 
 /// Whether a named path has resources that the project generated.
 fn has_output(project: &Project, path: &Path, tree: &dyn Tree, listing: &Listing) -> bool {
     if let Some(output) = &project.output {
-        return paths::overlap(output, path);
+        return paths::one_contains_the_other(output, path);
     }
     let is_output = |file: &PathBuf| tree.text(file, 8).and_then(Result::ok).is_some_and(|text| is_generated(&text));
     let mut manifests = listing.keys().filter(|file| file.starts_with(path) && extension(file) == "yaml");

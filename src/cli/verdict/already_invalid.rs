@@ -25,18 +25,18 @@ pub fn excuse_unchanged_failures(
         return;
     }
     let counterparts = Counterparts::new(&base.inventory.resources);
-    let (head_catalogs, base_catalogs) = (head.catalogs(), base.catalogs());
+    let (head_catalogs, base_catalogs) = (head.catalogs_by_resource(), base.catalogs_by_resource());
     let unchanged = |resource: &Rc<Resource>| {
-        let old = counterparts.of(resource)?;
+        let old = counterparts.counterpart_of(resource)?;
         let (now, before) = (head_catalogs.get(&resource.id)?, base_catalogs.get(&old.id)?);
         has_same_inputs((now, resource), (before, old)).then_some(old.id)
     };
     let old_ids: HashMap<_, _> = invalid.iter().filter_map(|(new, _)| Some((new.id, unchanged(new)?))).collect();
-    let earlier = Judge::new(base, None, assumptions).validate(&old_ids.values().copied().collect());
+    let earlier = Judge::new(base, None, assumptions).validate_only(&old_ids.values().copied().collect());
     let earlier: HashMap<ResourceId, _> = earlier.iter().map(|(old, entry)| (old.id, error_codes(entry))).collect();
     for (resource, entry) in &mut invalid {
         if old_ids.get(&resource.id).and_then(|old| earlier.get(old)) == Some(&error_codes(entry)) {
-            downgrade(entry);
+            downgrade_errors_to_warnings(entry);
         }
     }
 }
@@ -55,7 +55,7 @@ fn has_same_inputs((now, new): (&Catalog, &Rc<Resource>), (before, old): (&Catal
     new.iter().map(|input| &input.document.value).eq(old.iter().map(|input| &input.document.value))
 }
 
-fn downgrade(entry: &mut Entry) {
+fn downgrade_errors_to_warnings(entry: &mut Entry) {
     entry.action = Action::Unchanged;
     entry.summary = "unchanged, and not valid in the base either".to_owned();
     for error in entry.findings.iter_mut().filter(|finding| finding.severity == Severity::Error) {

@@ -22,7 +22,7 @@ use crate::schema::Version;
 pub type LatestVersion = (Snapshot, String);
 
 /// Checks a consumer without a registry. Returns whether it was compared with all its versions.
-pub fn review(
+pub fn review_consumer(
     catalog: &Catalog,
     earlier: Option<&Catalog>,
     resource: &Rc<Resource>,
@@ -31,7 +31,7 @@ pub fn review(
 ) -> bool {
     add_advice(catalog, resource, resource.consumer().map(|own| advice::of_spec(&own.spec)).unwrap_or_default(), entry);
     let latest = latest.filter(|(snapshot, _)| catalog.external_reference(snapshot).is_none());
-    let checked = match catalog.reader(resource, earlier, None) {
+    let checked = match catalog.reader_schema(resource, earlier, None) {
         Err(NoReader::Elsewhere(_)) => return false,
         Err(NoReader::Invalid(fault)) => Err(fault),
         Ok(reader) => match latest {
@@ -46,7 +46,7 @@ pub fn review(
         Ok(None) => return false,
         Ok(Some(found)) => {
             found.problems.iter().for_each(|problem| {
-                not_ready(
+                report_not_ready(
                     catalog,
                     resource,
                     (Reason::Unreadable, &format!("{}; {}", problem.message, problem.fix)),
@@ -55,16 +55,21 @@ pub fn review(
             });
             add_advice(catalog, resource, found.advice, entry);
         }
-        Err(fault) => not_ready(catalog, resource, (Fault::reason(&fault), &fault.to_string()), entry),
+        Err(fault) => report_not_ready(catalog, resource, (Fault::reason(&fault), &fault.to_string()), entry),
     }
     resource.consumer().is_some_and(|consumer| consumer.spec.oldest_version.is_none())
 }
 
 /// Reports that the operator would not make the consumer Ready.
-pub fn not_ready(catalog: &Catalog, resource: &Rc<Resource>, (reason, message): (Reason, &str), entry: &mut Entry) {
+pub fn report_not_ready(
+    catalog: &Catalog,
+    resource: &Rc<Resource>,
+    (reason, message): (Reason, &str),
+    entry: &mut Entry,
+) {
     let location = match reason {
-        Reason::SubjectMissing => resource.document.locate("/spec/subject"),
-        Reason::VersionMissing => resource.document.locate("/spec"),
+        Reason::SubjectMissing => resource.document.locate_field("/spec/subject"),
+        Reason::VersionMissing => resource.document.locate_field("/spec"),
         _ => location_of_reason(catalog, resource, reason.as_str()),
     };
     entry.reject(reason, message, location);
@@ -87,7 +92,7 @@ pub fn check_enforcement(catalog: &Catalog, resource: &Resource, producer: &Reso
         && effective.is_some_and(|consumer| consumer.enforcement != Enforcement::Block)
     {
         let AdviceStatus { code, message, .. } = block_not_allowed();
-        entry.warn(&code, message, resource.document.locate("/spec/enforcement"));
+        entry.warn(&code, message, resource.document.locate_field("/spec/enforcement"));
     }
 }
 

@@ -1,6 +1,6 @@
 //! Judges a Schema's change against the consumers of its subject, and reports each affected one. No IO.
 
-use super::details::{Details, location_in_text};
+use super::details::{EntryDetails, location_in_text};
 use crate::api::{Enforcement, Reason};
 use crate::cli::codes;
 use crate::cli::output::report::Action;
@@ -20,7 +20,7 @@ const MAX_LISTED: usize = 50;
 
 /// The consumer verdicts that can be reached from manifests alone.
 #[derive(Default)]
-pub struct Verdicts {
+pub struct ConsumerVerdicts {
     pub affected: Vec<Affected>,
     /// The consumers whose schema only the operator knows, with the reason.
     unknown: Vec<(Consumer, String)>,
@@ -29,12 +29,12 @@ pub struct Verdicts {
 }
 
 /// Checks a change against the subject's consumers. `predecessor` is the Schema in the base.
-pub fn judge(
+pub fn judge_change_for_consumers(
     placed: &PlacedSchema,
     predecessor: Option<&PlacedSchema>,
     (old, new): (&Snapshot, &Snapshot),
-) -> Verdicts {
-    let (PlacedSchema { catalog, resource, subject, .. }, mut verdicts) = (placed, Verdicts::default());
+) -> ConsumerVerdicts {
+    let (PlacedSchema { catalog, resource, subject, .. }, mut verdicts) = (placed, ConsumerVerdicts::default());
     let all: Vec<_> = catalog.consumers_of(resource, subject).collect();
     if all.is_empty() {
         return verdicts;
@@ -45,7 +45,7 @@ pub fn judge(
     let (change, external) = (Change::new(&predecessors, &candidate), catalog.external_reference(new));
     for declared in all {
         let Some(consumer) = catalog.with_effective_enforcement(declared, Some(resource), subject) else { continue };
-        match (catalog.reader(declared, predecessor.map(|old| &*old.catalog), Some(old)), &external) {
+        match (catalog.reader_schema(declared, predecessor.map(|old| &*old.catalog), Some(old)), &external) {
             (Err(NoReader::Elsewhere(why)), _) => verdicts.unknown.push((consumer, why)),
             (_, Some(name)) => verdicts
                 .unknown
@@ -64,7 +64,7 @@ pub fn judge(
 
 /// The verdicts if the cluster shows that the base lacks the subject's latest version. A consumer is then known to be
 /// safe only if it has no problem with the new text at all.
-pub fn judge_without_latest(placed: &PlacedSchema, has_base: bool, new: &Snapshot) -> Option<Verdicts> {
+pub fn judge_without_latest(placed: &PlacedSchema, has_base: bool, new: &Snapshot) -> Option<ConsumerVerdicts> {
     let PlacedSchema { catalog, resource, subject, .. } = placed;
     let all: Vec<_> = catalog.consumers_of(resource, subject).collect();
     let is_unknown = match resource.schema()?.status.as_ref().filter(|status| status.latest_version.is_some()) {
@@ -79,7 +79,7 @@ pub fn judge_without_latest(placed: &PlacedSchema, has_base: bool, new: &Snapsho
     };
     let writer = is_unknown.then(|| Source::stored(&new.stored, new.references.clone()).parse().ok())?;
     let is_safe = |declared| {
-        let reader = catalog.reader(declared, None, None).ok().and_then(|source| source.parse().ok());
+        let reader = catalog.reader_schema(declared, None, None).ok().and_then(|source| source.parse().ok());
         reader.zip(writer.as_ref()).is_some_and(|(reader, writer)| problems(&reader, writer).is_empty())
     };
     let why = "it does not fully match this text, and the base lacks the subject's latest version; add --registry";
@@ -89,10 +89,10 @@ pub fn judge_without_latest(placed: &PlacedSchema, has_base: bool, new: &Snapsho
         .filter_map(|declared| catalog.with_effective_enforcement(declared, Some(resource), subject));
     let mut unknown: Vec<_> = doubtful.map(|consumer| (consumer, why.to_owned())).collect();
     unknown.sort_by_key(|(consumer, _)| consumer.enforcement != Enforcement::Block);
-    Some(Verdicts { affected: Vec::new(), unknown, is_risky: true })
+    Some(ConsumerVerdicts { affected: Vec::new(), unknown, is_risky: true })
 }
 
-impl Details<'_> {
+impl EntryDetails<'_> {
     /// Adds a finding for each affected consumer. Returns whether one of them blocks the change.
     pub fn add_consumers(&mut self, all: &[Affected], is_overridden: bool) -> bool {
         let location = || location_in_text(self.catalog, self.resource, None);
@@ -125,7 +125,7 @@ impl Details<'_> {
     }
 
     /// A change must not pass if it could break a blocking consumer that was not checked.
-    pub fn add_unknown_consumers(&mut self, verdicts: &Verdicts, is_overridden: bool) {
+    pub fn add_unknown_consumers(&mut self, verdicts: &ConsumerVerdicts, is_overridden: bool) {
         for (consumer, why) in verdicts.unknown.iter().take(MAX_LISTED) {
             let (message, action) = (format!("{} was not checked: {why}", consumer.name()), self.entry.action);
             let location = location_in_text(self.catalog, self.resource, None);

@@ -24,7 +24,7 @@ use crate::schema::Version;
 /// The limit on violations of one resource.
 const MAX_LISTED: usize = 50;
 
-pub struct Details<'a> {
+pub struct EntryDetails<'a> {
     pub catalog: &'a Catalog,
     pub resource: &'a Rc<Resource>,
     pub work: Option<&'a Work>,
@@ -35,7 +35,10 @@ pub struct Details<'a> {
 /// The location of a byte of a Schema's text, or else of the field that holds it.
 pub fn location_in_text(catalog: &Catalog, resource: &Resource, offset: Option<usize>) -> Location {
     let (holder, pointer) = catalog.text_holder(resource);
-    offset.map_or_else(|| holder.document.locate(&pointer), |offset| holder.document.locate_within(&pointer, offset))
+    offset.map_or_else(
+        || holder.document.locate_field(&pointer),
+        |offset| holder.document.locate_within(&pointer, offset),
+    )
 }
 
 /// The location for an error with this reason.
@@ -44,28 +47,28 @@ pub fn location_of_reason(catalog: &Catalog, resource: &Rc<Resource>, reason: &s
         .iter()
         .any(|known| known.as_str() == reason);
     if is_about_references {
-        resource.document.locate("/spec/references")
+        resource.document.locate_field("/spec/references")
     } else {
-        let snapshot = resource.body().and_then(|body| catalog.snapshot(resource, body).ok());
+        let snapshot = resource.text_and_references().and_then(|body| catalog.snapshot(resource, body).ok());
         location_in_text(
             catalog,
             resource,
-            snapshot.and_then(|snapshot| super::invalid::find(&snapshot, &CONFLUENT_8_3, true)?.offset),
+            snapshot.and_then(|snapshot| super::invalid::find_first_error(&snapshot, &CONFLUENT_8_3, true)?.offset),
         )
     }
 }
 
-impl Details<'_> {
+impl EntryDetails<'_> {
     pub fn add_changes(&mut self) {
-        self.entry.changes = self.work.and_then(changes).unwrap_or_default();
+        self.entry.changes = self.work.and_then(diff_lines).unwrap_or_default();
     }
 
     /// Like [`add_changes`](Self::add_changes), with canonical forms that are already known.
     pub fn add_changes_between(&mut self, old: &Snapshot, new: &Snapshot) {
-        let Some((old_form, new_form)) = old.form().zip(new.form()) else { return };
+        let Some((old_form, new_form)) = old.canonical_form().zip(new.canonical_form()) else { return };
         let old = diff::Side { form: &old_form, references: &old.references };
         let new = diff::Side { form: &new_form, references: &new.references };
-        self.entry.changes = diff::between(&old, &new).unwrap_or_default();
+        self.entry.changes = diff::diff_between(&old, &new).unwrap_or_default();
     }
 
     pub fn add_violations(&mut self, all: Vec<Explained>) {
@@ -75,12 +78,12 @@ impl Details<'_> {
             self.entry.summary += &format!(" (the first {MAX_LISTED} of {} violations)", all.len());
         }
         for violation in all.into_iter().take(MAX_LISTED) {
-            let found = self.work.and_then(|work| find(work, &violation));
+            let found = self.work.and_then(|work| locate_violation(work, &violation));
             if let Some((direction, _)) = found.filter(|(direction, _)| !shown.contains(direction))
                 && let Some((old, new)) = self.decoding_sides(violation.version)
             {
                 shown.push(direction);
-                self.entry.counterexamples.extend(self.searches.failure(&old, &new, direction));
+                self.entry.counterexamples.extend(self.searches.find_undecodable_record(&old, &new, direction));
             }
             let (Explained { rule, message, hint, .. }, location) =
                 (violation, location_in_text(self.catalog, self.resource, found.and_then(|(_, offset)| offset)));
@@ -98,11 +101,15 @@ impl Details<'_> {
         if all.iter().any(|advice| advice.code == Code::RenameWithoutAlias.as_str())
             && let Some((old, new)) = self.decoding_sides(None)
         {
-            self.entry.counterexamples.extend(self.searches.lost_value(&old, &new));
+            self.entry.counterexamples.extend(self.searches.find_lost_value(&old, &new));
         }
         for AdviceStatus { code, message, path } in all.into_iter().take(MAX_LISTED) {
             let offset = self.resource.schema().and_then(|schema| {
-                pinpoint::offset(schema.spec.schema_type, &self.catalog.text(self.resource, schema).ok()?, &path?)
+                pinpoint::offset_of_path(
+                    schema.spec.schema_type,
+                    &self.catalog.schema_text(self.resource, schema).ok()?,
+                    &path?,
+                )
             });
             let location = location_in_text(self.catalog, self.resource, offset);
             self.entry.warn(&code, message, location);
@@ -126,7 +133,7 @@ impl Details<'_> {
 }
 
 /// The direction of a violation, and its offset in the candidate.
-fn find(work: &Work, violation: &Explained) -> Option<(Direction, Option<usize>)> {
+fn locate_violation(work: &Work, violation: &Explained) -> Option<(Direction, Option<usize>)> {
     let (version, profile) =
         (violation.version?, if work.profile.judges(work.schema_type) { work.profile } else { &CONFLUENT_7_9 });
     let old = work.history.parse(version, profile)?.schema.ok()?;
@@ -145,7 +152,7 @@ fn find(work: &Work, violation: &Explained) -> Option<(Direction, Option<usize>)
     })
 }
 
-fn changes(work: &Work) -> Option<Vec<String>> {
+fn diff_lines(work: &Work) -> Option<Vec<String>> {
     let latest = work.history.numbers().pop()?;
-    diff::since(&work.history, latest, work.schema_type, &work.text, &work.references)
+    diff::diff_since_version(&work.history, latest, work.schema_type, &work.text, &work.references)
 }

@@ -10,7 +10,7 @@ use crate::cli::commands::explain;
 use crate::cli::output::report::{Action, Diagnostic, FileEntry, Severity, Status};
 use crate::cli::repository::base::revision::Revision;
 use crate::cli::repository::formats::pinpoint::Location;
-use crate::cli::repository::inventory::{File, Inventory, State};
+use crate::cli::repository::inventory::{File, FileState, Inventory};
 use crate::cli::repository::paths;
 use crate::cli::repository::project::{Project, ShadowedRule};
 use crate::cli::repository::resources::resource::Role;
@@ -20,7 +20,7 @@ const RENDER_ADVICE: &str = "check its environment with --render";
 
 /// The outcome of each file. `before` has the files without the change. `skipped` has the files whose resources got no
 /// verdict, with the reason.
-pub fn files(
+pub fn file_entries(
     head: &Revision,
     before: Option<&Inventory>,
     checked: &CheckedResources,
@@ -46,37 +46,37 @@ pub fn files(
         let state = skipped
             .get(&**path)
             .filter(|_| !actions.contains_key(&**path))
-            .map_or(file.state.clone(), |why| State::Skipped(why.clone()));
+            .map_or(file.state.clone(), |why| FileState::Skipped(why.clone()));
         match &state {
-            State::Used => {
+            FileState::Used => {
                 entry.status =
-                    status(actions.get(&**path).map_or(&[], |actions| actions), before.map(|_| old), is_changed)
+                    file_status(actions.get(&**path).map_or(&[], |actions| actions), before.map(|_| old), is_changed)
             }
-            State::Covered(other) => {
+            FileState::Covered(other) => {
                 entry.status =
-                    status(actions.get(&**other).map_or(&[], |actions| actions), before.map(|_| old), is_changed);
+                    file_status(actions.get(&**other).map_or(&[], |actions| actions), before.map(|_| old), is_changed);
                 entry.reason = Some(format!("as {}", paths::display(other)));
             }
-            State::Unrelated(why) => (entry.reason, entry.is_unrelated) = (Some(why.clone()), true),
-            State::Excluded(file) => entry.reason = Some(format!("excluded in {file}")),
-            State::Incomplete(why) => entry.reason = Some(format!("{why}; {RENDER_ADVICE}")),
-            State::Rendered => entry.reason = Some("it is checked in its environments".to_owned()),
-            State::AlreadyFailed(why) => entry.reason = Some(why.clone()),
-            State::Skipped(why) => entry.reason = Some(why.clone()),
-            State::Invalid { error, .. } => entry.reason = Some(error.to_string()),
-            State::Omitted(why) => (entry.reason, entry.is_unrelated) = (Some(why.to_string()), true),
-            State::Failed(_) => entry.reason = Some("cannot be read".to_owned()),
+            FileState::Unrelated(why) => (entry.reason, entry.is_unrelated) = (Some(why.clone()), true),
+            FileState::Excluded(file) => entry.reason = Some(format!("excluded in {file}")),
+            FileState::Incomplete(why) => entry.reason = Some(format!("{why}; {RENDER_ADVICE}")),
+            FileState::Rendered => entry.reason = Some("it is checked in its environments".to_owned()),
+            FileState::AlreadyFailed(why) => entry.reason = Some(why.clone()),
+            FileState::Skipped(why) => entry.reason = Some(why.clone()),
+            FileState::Invalid { error, .. } => entry.reason = Some(error.to_string()),
+            FileState::Omitted(why) => (entry.reason, entry.is_unrelated) = (Some(why.to_string()), true),
+            FileState::Failed(_) => entry.reason = Some("cannot be read".to_owned()),
         }
-        let was_used = old.is_some_and(|old| old.state == State::Used);
+        let was_used = old.is_some_and(|old| old.state == FileState::Used);
         let skipping = |severity, code, lead: &str| {
             let message = format!("{lead}: {}", entry.reason.as_deref().unwrap_or_default());
             Some(Diagnostic { severity, ..Diagnostic::warning(code, message, Location::start_of(&file.name)) })
         };
         let finding = match state {
-            State::Unrelated(_) | State::Omitted(_) if were_plain.contains(&**path) => {
+            FileState::Unrelated(_) | FileState::Omitted(_) if were_plain.contains(&**path) => {
                 skipping(Severity::Error, codes::NOT_CHECKED, "this file was a schema in the base, but is now skipped")
             }
-            State::Invalid { error, is_declared }
+            FileState::Invalid { error, is_declared }
                 if were_plain.contains(&**path) || (is_declared && (is_changed || before.is_none())) =>
             {
                 (entry.status, entry.reason) = (Status::Checked, None);
@@ -85,13 +85,13 @@ pub fn files(
                     ..Diagnostic::warning(Reason::InvalidSchema, error.why, error.location)
                 })
             }
-            State::Skipped(_) | State::Incomplete(_) | State::Invalid { .. } if is_changed => {
+            FileState::Skipped(_) | FileState::Incomplete(_) | FileState::Invalid { .. } if is_changed => {
                 skipping(Severity::Warning, codes::FILE_SKIPPED, "this file changed, but is not checked")
             }
-            State::AlreadyFailed(_) => {
+            FileState::AlreadyFailed(_) => {
                 skipping(Severity::Warning, codes::ALREADY_INVALID, "this file cannot be read in the base either")
             }
-            State::Excluded(_) if is_changed && was_used => {
+            FileState::Excluded(_) if is_changed && was_used => {
                 skipping(Severity::Warning, codes::FILE_SKIPPED, "this file changed, but is no longer checked")
             }
             _ => None,
@@ -103,7 +103,7 @@ pub fn files(
         .iter()
         .flat_map(|inventory| &inventory.resources)
         .filter(|resource| resource.is_reported())
-        .map(|resource| (&resource.source.path, resource.document.file()));
+        .map(|resource| (&resource.source.path, resource.document.file_name()));
     for (path, name) in earlier {
         all.entry(path.clone()).or_insert_with(|| FileEntry::new(name, Status::Removed));
     }
@@ -111,14 +111,14 @@ pub fn files(
 }
 
 /// The warnings about generated files and project files. `rendered_subjects` are those of the environments.
-pub fn of_projects(head: &Revision, rendered_subjects: &[String]) -> Vec<Diagnostic> {
+pub fn project_warnings(head: &Revision, rendered_subjects: &[String]) -> Vec<Diagnostic> {
     let projects = head.inventory.projects.active.iter();
     let unused = projects.flat_map(|project| unused_entries(project, head, rendered_subjects));
     stale_output(&head.inventory).into_iter().chain(unused).collect()
 }
 
 /// Adds findings to the files that they are about. A `FileSkipped` replaces an earlier, less exact one.
-pub fn attach(files: &mut Vec<FileEntry>, findings: Vec<Diagnostic>) {
+pub fn attach_findings(files: &mut Vec<FileEntry>, findings: Vec<Diagnostic>) {
     let mut positions: HashMap<_, _> = files.iter().enumerate().map(|(at, entry)| (entry.file.clone(), at)).collect();
     for finding in findings {
         let is_skipped = finding.code == codes::FILE_SKIPPED;
@@ -136,7 +136,7 @@ pub fn attach(files: &mut Vec<FileEntry>, findings: Vec<Diagnostic>) {
 }
 
 /// A file's status. `old` is None without a base, and Some(None) if the base lacks the file.
-fn status(actions: &[Action], old: Option<Option<&File>>, is_changed: bool) -> Status {
+fn file_status(actions: &[Action], old: Option<Option<&File>>, is_changed: bool) -> Status {
     let all_are = |action| !actions.is_empty() && actions.iter().all(|own| *own == action);
     match old {
         _ if all_are(Action::Create) => Status::New,
@@ -158,7 +158,7 @@ fn stale_output(head: &Inventory) -> Vec<Diagnostic> {
             None => format!(" --dir {}", output.strip_prefix(project.directory()).unwrap_or(output).display()),
             Some(_) => String::new(),
         };
-        match project.directory() == paths::current() {
+        match project.directory() == paths::current_directory() {
             true => format!("run schema-registrar generate{flag}"),
             false => format!("run schema-registrar generate{flag} in {}", paths::display(project.directory())),
         }
@@ -166,7 +166,7 @@ fn stale_output(head: &Inventory) -> Vec<Diagnostic> {
     // An outer project also generates the files that a nested one owns.
     let shadowed = head.resources.iter().filter(|resource| resource.source.role == Role::Shadowed);
     let shadowed: HashMap<_, _> =
-        shadowed.map(|resource| ((resource.group().1, &resource.key), &resource.document.value)).collect();
+        shadowed.map(|resource| ((resource.deployment_group().1, &resource.key), &resource.document.value)).collect();
     let generated: HashSet<_> = head
         .resources
         .iter()
@@ -175,14 +175,15 @@ fn stale_output(head: &Inventory) -> Vec<Diagnostic> {
         .collect();
     let mut all = Vec::new();
     for resource in &head.resources {
-        let (source, file) = (&resource.source, resource.document.file());
+        let (source, file) = (&resource.source, resource.document.file_name());
         let Some(project) = &source.project else { continue };
-        let is_generated = |path: &Path| matches!(head.state(path), Some(State::Used | State::Covered(_)));
+        let is_generated =
+            |path: &Path| matches!(head.state_of_file(path), Some(FileState::Used | FileState::Covered(_)));
         let has_output = |directory: &&std::path::PathBuf| {
             head.files
                 .range((*directory).clone()..)
                 .take_while(|(file, _)| file.starts_with(directory))
-                .any(|(path, file)| generated.contains(path) || matches!(file.state, State::Covered(_)))
+                .any(|(path, file)| generated.contains(path) || matches!(file.state, FileState::Covered(_)))
         };
         let message = match source.role {
             Role::Generated if shadowed.get(&(&*project.file, &resource.key)) == Some(&&resource.document.value) => {
@@ -223,7 +224,7 @@ pub fn unused_entries(project: &Project, head: &Revision, other_subjects: &[Stri
         .chain(other_subjects.iter().cloned())
         .collect();
     let warning =
-        |value: &str, message: String| Diagnostic::warning(codes::UNUSED_RULE, message, project.locate(value));
+        |value: &str, message: String| Diagnostic::warning(codes::UNUSED_RULE, message, project.locate_value(value));
     let unused = |value: &str, why: String| warning(value, format!("{why}; correct or remove the entry"));
     let mut all = Vec::new();
     for glob in project.unused_rules(&files) {
@@ -236,7 +237,7 @@ pub fn unused_entries(project: &Project, head: &Revision, other_subjects: &[Stri
     for subject in project.unused_subjects(&subjects) {
         all.push(unused(subject, format!("no Schema has the subject {subject:?}")));
     }
-    for code in project.acknowledged_codes().filter(|code| explain::code(code).ok() != Some(code)) {
+    for code in project.acknowledged_codes().filter(|code| explain::canonical_warning_code(code).ok() != Some(code)) {
         all.push(unused(code, format!("{code:?} is not an advice code")));
     }
     all

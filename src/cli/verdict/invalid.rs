@@ -16,15 +16,15 @@ use crate::schema::{CanonicalForm, Reading, avro, comment_hides_definitions, is_
 /// The import prefixes of the Protobuf files that registries have built in.
 const BUILT_IN: [&str; 3] = ["google/protobuf/", "google/type/", "confluent/"];
 
-pub struct Invalid {
+pub struct SchemaError {
     pub message: String,
     /// The byte offset of the error in the schema's text.
     pub offset: Option<usize>,
-    pub cause: Cause,
+    pub cause: SchemaErrorCause,
 }
 
 #[derive(Clone, Copy, PartialEq)]
-pub enum Cause {
+pub enum SchemaErrorCause {
     /// A `$ref` to a URL, which the registry may be able to fetch.
     RemoteReference,
     /// A `$ref` that names its own file. That is valid JSON Schema, but a registry knows no file names.
@@ -33,9 +33,9 @@ pub enum Cause {
 }
 
 /// Finds the first error. Unless `is_complete`, some references are missing and only the syntax is checked.
-pub fn find(snapshot: &Snapshot, profile: &Profile, is_complete: bool) -> Option<Invalid> {
+pub fn find_first_error(snapshot: &Snapshot, profile: &Profile, is_complete: bool) -> Option<SchemaError> {
     let (schema_type, text) = (snapshot.stored.schema_type, &*snapshot.stored.text);
-    let invalid = |message: String, offset| Invalid { message, offset, cause: Cause::Other };
+    let invalid = |message: String, offset| SchemaError { message, offset, cause: SchemaErrorCause::Other };
     if schema_type == SchemaType::Protobuf && comment_hides_definitions(text) {
         return Some(invalid(InputError::FoldedComment.to_string(), None));
     }
@@ -57,11 +57,11 @@ pub fn find(snapshot: &Snapshot, profile: &Profile, is_complete: bool) -> Option
         Unreadable::Invalid(why) if is_complete => why,
         _ => CanonicalForm::read(schema_type, text).err()?.to_string(),
     };
-    Some(invalid(message, offset(snapshot, profile)))
+    Some(invalid(message, error_offset(snapshot, profile)))
 }
 
 /// The imports that no reference provides. They are the likely cause of an unknown type.
-fn missing_import(snapshot: &Snapshot) -> Option<Invalid> {
+fn missing_import(snapshot: &Snapshot) -> Option<SchemaError> {
     let text = Some(&*snapshot.stored.text).filter(|_| snapshot.stored.schema_type == SchemaType::Protobuf)?;
     let outline = protobuf::outline(text).ok()?;
     let is_missing = |path: &&str| {
@@ -82,15 +82,15 @@ fn missing_import(snapshot: &Snapshot) -> Option<Invalid> {
         None => "add it to spec.references",
     };
     let imports = missing.iter().map(|path| format!("{path:?}")).collect::<Vec<_>>().join(" or ");
-    Some(Invalid {
+    Some(SchemaError {
         message: format!("import {imports} was not found, so type {name:?} is unknown; {remedy}"),
         offset: Some(offset),
-        cause: Cause::Other,
+        cause: SchemaErrorCause::Other,
     })
 }
 
 /// The `$ref` that no reference provides.
-fn missing_document(snapshot: &Snapshot) -> Option<Invalid> {
+fn missing_document(snapshot: &Snapshot) -> Option<SchemaError> {
     let text = Some(&*snapshot.stored.text).filter(|_| snapshot.stored.schema_type == SchemaType::Json)?;
     let (name, is_url) = match json::parse(text, &borrowed(&snapshot.references), Reading::New).err()? {
         json::ParseError::NotReferred { name, .. } => (name, false),
@@ -125,16 +125,16 @@ fn missing_document(snapshot: &Snapshot) -> Option<Invalid> {
         false => format!("$ref {written} matches no reference; correct it, or {remedy}"),
     };
     let cause = match is_remote {
-        true => Cause::RemoteReference,
-        false if is_own => Cause::OwnFileReference,
-        false => Cause::Other,
+        true => SchemaErrorCause::RemoteReference,
+        false if is_own => SchemaErrorCause::OwnFileReference,
+        false => SchemaErrorCause::Other,
     };
-    Some(Invalid { message, offset: link.map(|link| link.offset), cause })
+    Some(SchemaError { message, offset: link.map(|link| link.offset), cause })
 }
 
-fn offset(snapshot: &Snapshot, profile: &Profile) -> Option<usize> {
+fn error_offset(snapshot: &Snapshot, profile: &Profile) -> Option<usize> {
     let (text, references) = (&*snapshot.stored.text, borrowed(&snapshot.references));
-    let at = |line, column| Lines::of(text).offset(Position { line, column });
+    let at = |line, column| Lines::of(text).offset_of(Position { line, column });
     match snapshot.stored.schema_type {
         SchemaType::Protobuf => match protobuf::parse(text, &references, Reading::New).err()? {
             protobuf::ParseError::Reference { name, .. } => text.find(&name),
@@ -147,7 +147,7 @@ fn offset(snapshot: &Snapshot, profile: &Profile) -> Option<usize> {
             json::ParseError::NotASchema { at, .. } | json::ParseError::NotReferred { at, .. } => {
                 // The pointer may continue in another document.
                 let ends = [at.len()].into_iter().chain(at.rmatch_indices('/').map(|slash| slash.0));
-                ends.take(8).find_map(|end| pinpoint::offset(SchemaType::Json, text, &at[..end]))
+                ends.take(8).find_map(|end| pinpoint::offset_of_path(SchemaType::Json, text, &at[..end]))
             }
             _ => None,
         },

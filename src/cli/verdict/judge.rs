@@ -7,10 +7,10 @@ use super::offline::{self, Assumptions};
 use super::preflight::{self, CheckedResources};
 use super::{consumer_entries, live, warnings};
 use crate::api::Reason;
-use crate::cli::connect::Remote;
+use crate::cli::connect::RegistryConnection;
 use crate::cli::counterexample::SearchBudget;
 use crate::cli::error::CliError;
-use crate::cli::output::progress;
+use crate::cli::output::progress_bar;
 use crate::cli::output::report::{Action, Entry};
 use crate::cli::repository::base::SchemaPast;
 use crate::cli::repository::base::merge::Counterparts;
@@ -18,7 +18,7 @@ use crate::cli::repository::base::revision::Revision;
 use crate::cli::repository::cluster;
 use crate::cli::repository::resources::catalog::Catalog;
 use crate::cli::repository::resources::resource::{Resource, ResourceId, Role};
-use crate::cli::repository::resources::sets::Set;
+use crate::cli::repository::resources::sets::DeploymentSet;
 use crate::cli::repository::resources::validate::Validator;
 
 pub struct Judge<'a> {
@@ -42,26 +42,26 @@ impl<'a> Judge<'a> {
         Judge { head, base, assumptions, positions, validator: Validator::new(), searches: SearchBudget::default() }
     }
 
-    pub fn past(&self, resource: &Rc<Resource>) -> Option<&'a SchemaPast> {
+    pub fn past_of(&self, resource: &Rc<Resource>) -> Option<&'a SchemaPast> {
         self.base?.1.get(*self.positions.get(&resource.id)?)
     }
 
     /// Checks all resources without a registry. Also returns the notes for the report.
-    pub fn offline(&mut self) -> (CheckedResources, Vec<String>) {
-        let mut all: CheckedResources = self.head.sets.iter().flat_map(|set| self.offline_set(set)).collect();
+    pub fn check_offline(&mut self) -> (CheckedResources, Vec<String>) {
+        let mut all: CheckedResources = self.head.sets.iter().flat_map(|set| self.check_set_offline(set)).collect();
         let unchecked = self.review_consumers(&mut all);
         let whom = if unchecked == 1 { "1 consumer".to_owned() } else { format!("{unchecked} consumers") };
         let note = (unchecked > 0)
             .then(|| format!("the versions that {whom} must read are not all known; add --registry to check them"));
-        (self.finish(all), Vec::from_iter(note))
+        (self.add_warnings_and_drop_unreported(all), Vec::from_iter(note))
     }
 
     /// Checks only these resources, and each for itself.
-    pub fn validate(&mut self, wanted: &HashSet<ResourceId>) -> CheckedResources {
+    pub fn validate_only(&mut self, wanted: &HashSet<ResourceId>) -> CheckedResources {
         let mut all = CheckedResources::new();
-        for Set { catalog, own } in &self.head.sets {
+        for DeploymentSet { catalog, own } in &self.head.sets {
             let own = own.iter().filter(|resource| wanted.contains(&resource.id)).cloned().collect();
-            all.extend(self.offline_set(&Set { catalog: catalog.clone(), own }));
+            all.extend(self.check_set_offline(&DeploymentSet { catalog: catalog.clone(), own }));
         }
         all
     }
@@ -73,31 +73,39 @@ impl<'a> Judge<'a> {
             all.iter().filter(|(_, entry)| entry.action == Action::Rejected).map(|(resource, _)| resource.id).collect();
         let latest = |(catalog, schema): (&Catalog, &Rc<Resource>)| match rejected.contains(&schema.id) {
             true => self
-                .past(schema)?
+                .past_of(schema)?
                 .versions
                 .last()
                 .map(|latest| (latest.snapshot.clone(), format!("the version in {}", latest.label))),
             false => {
-                let snapshot =
-                    catalog.snapshot(schema, schema.schema()?).ok().filter(|_| cluster::doubt(schema).is_none())?;
-                Some((snapshot, schema.document.file().to_owned()))
+                let snapshot = catalog
+                    .snapshot(schema, schema.schema()?)
+                    .ok()
+                    .filter(|_| cluster::why_text_may_be_outdated(schema).is_none())?;
+                Some((snapshot, schema.document.file_name().to_owned()))
             }
         };
         let mut unchecked = 0;
         for (resource, entry) in all.iter_mut().filter(|(resource, entry)| {
             resource.consumer().is_some() && resource.is_reported() && entry.action == Action::Valid
         }) {
-            let latest = self.producer(resource, entry).and_then(latest);
-            unchecked +=
-                usize::from(!consumer_entries::review(&main.catalog, self.earlier_catalog(), resource, latest, entry));
+            let latest = self.producer_schema(resource, entry).and_then(latest);
+            unchecked += usize::from(!consumer_entries::review_consumer(
+                &main.catalog,
+                self.earlier_catalog(),
+                resource,
+                latest,
+                entry,
+            ));
         }
         unchecked
     }
 
     /// The Schema of a consumer's subject, with its catalog. A resource takes precedence over a plain file beside it.
-    fn producer(&self, consumer: &Resource, entry: &Entry) -> Option<(&'a Catalog, &'a Rc<Resource>)> {
+    fn producer_schema(&self, consumer: &Resource, entry: &Entry) -> Option<(&'a Catalog, &'a Rc<Resource>)> {
         let (subject, main) = (entry.subject.as_ref()?, &*self.head.sets.first()?.catalog);
-        let own = self.head.of_subject(subject).filter(|placed| placed.resource.source.role != Role::Incidental);
+        let own =
+            self.head.schemas_of_subject(subject).filter(|placed| placed.resource.source.role != Role::Incidental);
         let mut all = own
             .map(|placed| (&*placed.catalog, &placed.resource))
             .chain(main.of_subject("Schema", subject).map(|schema| (main, schema)));
@@ -108,15 +116,15 @@ impl<'a> Judge<'a> {
         Some(&self.base?.0.sets.first()?.catalog)
     }
 
-    fn offline_set(&mut self, set: &Set) -> CheckedResources {
+    fn check_set_offline(&mut self, set: &DeploymentSet) -> CheckedResources {
         let mut checked = self.preflight(set, &set.own);
         for (resource, entry) in
-            progress(checked.len()).wrap_iter(checked.iter_mut()).filter(|(_, entry)| entry.action == Action::Valid)
+            progress_bar(checked.len()).wrap_iter(checked.iter_mut()).filter(|(_, entry)| entry.action == Action::Valid)
         {
             if let Some(at) = self.positions.get(&resource.id) {
-                offline::review(
+                offline::review_schema(
                     &self.head.schemas[*at],
-                    self.past(resource),
+                    self.past_of(resource),
                     self.assumptions,
                     entry,
                     &mut self.searches,
@@ -127,15 +135,18 @@ impl<'a> Judge<'a> {
     }
 
     /// Checks all resources against a registry. Also returns the notes for the report.
-    pub async fn live(&mut self, remote: &Remote) -> Result<(CheckedResources, Vec<String>), CliError> {
+    pub async fn check_against_registry(
+        &mut self,
+        remote: &RegistryConnection,
+    ) -> Result<(CheckedResources, Vec<String>), CliError> {
         let (mut all, mut notes) = (CheckedResources::new(), Vec::new());
         for set in self.head.sets.iter().filter(|set| set.own.iter().any(|resource| resource.is_reported())) {
             // These files are not deployed, so compare them with the base. The registry can only add rejections.
             if self.base.is_some() && set.own.iter().all(|resource| resource.source.role == Role::Incidental) {
-                let mut checked = self.offline_set(set);
+                let mut checked = self.check_set_offline(set);
                 if checked.iter().any(|(_, entry)| matches!(entry.action, Action::Create | Action::Update)) {
                     let mut asked = self.preflight(set, &set.catalog.resources);
-                    live::review(&set.catalog, &mut asked, None, remote).await?;
+                    live::review_against_registry(&set.catalog, &mut asked, None, remote).await?;
                     let answers = checked
                         .iter_mut()
                         .zip(asked)
@@ -146,11 +157,11 @@ impl<'a> Judge<'a> {
                 continue;
             }
             let mut checked = self.preflight(set, &set.catalog.resources);
-            let earlier = self
-                .earlier(set)
-                .map(|catalog| (preflight::check(&mut self.validator, &catalog, &catalog.resources), catalog));
+            let earlier = self.base_catalog(set).map(|catalog| {
+                (preflight::check_resources(&mut self.validator, &catalog, &catalog.resources), catalog)
+            });
             notes.extend(
-                live::review(
+                live::review_against_registry(
                     &set.catalog,
                     &mut checked,
                     earlier.as_ref().map(|(checked, catalog)| (catalog, checked)),
@@ -162,13 +173,13 @@ impl<'a> Judge<'a> {
             all.extend(checked.into_iter().filter(|(resource, _)| own.contains(&resource.id)));
         }
         notes.dedup();
-        Ok((self.finish(all), notes))
+        Ok((self.add_warnings_and_drop_unreported(all), notes))
     }
 
     /// A catalog of the base: the predecessors of a set's Schemas, and the base's resources of other kinds.
-    fn earlier(&self, set: &Set) -> Option<Catalog> {
+    fn base_catalog(&self, set: &DeploymentSet) -> Option<Catalog> {
         let predecessors =
-            set.catalog.resources.iter().filter_map(|resource| self.past(resource)?.predecessors.first());
+            set.catalog.resources.iter().filter_map(|resource| self.past_of(resource)?.predecessors.first());
         let main = self.base?.0.sets.first()?.own.iter().filter(|resource| {
             resource.kind != "Schema" || matches!(resource.source.role, Role::Shadowed | Role::Cluster | Role::Context)
         });
@@ -181,31 +192,31 @@ impl<'a> Judge<'a> {
         ))
     }
 
-    fn preflight(&mut self, set: &Set, resources: &[Rc<Resource>]) -> CheckedResources {
-        let mut checked = preflight::check(&mut self.validator, &set.catalog, resources);
+    fn preflight(&mut self, set: &DeploymentSet, resources: &[Rc<Resource>]) -> CheckedResources {
+        let mut checked = preflight::check_resources(&mut self.validator, &set.catalog, resources);
         let Some((base, _)) = self.base else { return checked };
         let before = Counterparts::new(&base.inventory.resources);
-        let catalogs = base.catalogs();
+        let catalogs = base.catalogs_by_resource();
         for (resource, entry) in checked.iter_mut().filter(|(resource, _)| resource.source.role != Role::Incidental) {
-            let Some(old) = before.of(resource).cloned() else { continue };
+            let Some(old) = before.counterpart_of(resource).cloned() else { continue };
             if let Some(why) = preflight::immutable_change((&set.catalog, resource), (catalogs[&old.id], &old)) {
-                entry.reject(Reason::InvalidSubject, why, resource.document.locate("/spec/subject"));
+                entry.reject(Reason::InvalidSubject, why, resource.document.locate_field("/spec/subject"));
             }
-            warnings::of_setting(resource, &old, entry);
+            warnings::add_setting_warnings(resource, &old, entry);
         }
         checked
     }
 
-    fn finish(&self, mut all: CheckedResources) -> CheckedResources {
+    fn add_warnings_and_drop_unreported(&self, mut all: CheckedResources) -> CheckedResources {
         all.retain(|(resource, _)| resource.is_reported());
         for (resource, entry) in &mut all {
-            if let Some((at, past)) = self.positions.get(&resource.id).zip(self.past(resource)) {
-                warnings::of_schema(&self.head.schemas[*at], past, self.assumptions, entry);
+            if let Some((at, past)) = self.positions.get(&resource.id).zip(self.past_of(resource)) {
+                warnings::add_schema_warnings(&self.head.schemas[*at], past, self.assumptions, entry);
             }
         }
         if let Some(main) = self.head.sets.first().map(|set| &*set.catalog) {
             for (resource, entry) in all.iter_mut().filter(|(resource, _)| resource.consumer().is_some()) {
-                if let Some((catalog, schema)) = self.producer(resource, entry) {
+                if let Some((catalog, schema)) = self.producer_schema(resource, entry) {
                     consumer_entries::check_enforcement(catalog, resource, schema, entry);
                 }
             }
@@ -222,7 +233,7 @@ impl<'a> Judge<'a> {
             let is_unchanged = |new: &Resource| {
                 let old = self
                     .earlier_catalog()
-                    .and_then(|base| Some((base, &**base.named(&new.kind, new.key.clone()).next()?)));
+                    .and_then(|base| Some((base, &**base.resources_named(&new.kind, new.key.clone()).next()?)));
                 old.is_some_and(|old| spec(new) == spec(old.1) && main.has_same_reader(new, old))
             };
             consumer_entries::drop_known_advice(&mut all, is_unchanged);

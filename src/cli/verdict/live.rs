@@ -6,17 +6,17 @@ use std::rc::Rc;
 use k8s_openapi::api::core::v1::ConfigMap;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 
-use super::details::{Details, location_of_reason};
+use super::details::{EntryDetails, location_of_reason};
 use super::preflight::CheckedResources;
 use super::{consumer_entries, offer};
 use crate::api::{
     AdviceStatus, DriftPolicy, ManagedKind, Reason, Schema, SchemaConsumer, SchemaRegistry, SchemaRegistrySpec,
     SubjectConfig, ViolationStatus,
 };
-use crate::cli::connect::Remote;
+use crate::cli::connect::RegistryConnection;
 use crate::cli::counterexample::SearchBudget;
 use crate::cli::error::CliError;
-use crate::cli::output::progress;
+use crate::cli::output::progress_bar;
 use crate::cli::output::report::{Action, Entry};
 use crate::cli::repository::resources::catalog::Catalog;
 use crate::cli::repository::resources::resource::{Object, Resource, Role};
@@ -36,23 +36,23 @@ use crate::schema::Version;
 
 /// Checks resources against a registry, and returns the notes for the report. `base` has the earlier revision of each
 /// resource.
-pub async fn review(
+pub async fn review_against_registry(
     catalog: &Catalog,
     checked: &mut CheckedResources,
     base: Option<(&Catalog, &CheckedResources)>,
-    remote: &Remote,
+    remote: &RegistryConnection,
 ) -> Result<Vec<String>, CliError> {
     let mut used: Vec<Address> = Vec::new();
     // Ignore a consumer that has a producer, because it may reach the same registry through another URL.
     let selects_registry = |resource: &&Rc<Resource>| {
         !matches!(resource.source.role, Role::Cluster | Role::Context)
-            && (resource.consumer().is_none() || producer(catalog, resource).is_none())
+            && (resource.consumer().is_none() || producer_schema(catalog, resource).is_none())
     };
     for address in checked
         .iter()
         .map(|(resource, _)| resource)
         .filter(selects_registry)
-        .filter_map(|resource| catalog.registry(resource))
+        .filter_map(|resource| catalog.registry_of(resource))
         .map(|registry| Address::unprobed(&registry.spec))
     {
         if !used.iter().any(|known| known.is_same_tenant(&address)) {
@@ -66,12 +66,12 @@ pub async fn review(
         )));
     }
 
-    let mut input = manifests(catalog, checked, remote);
+    let mut input = valid_manifests(catalog, checked, remote);
     if let Some(base) = base {
         take_statuses(&mut input, base, remote).await?;
     }
     let has_status = input.schemas.iter().all(|schema| schema.status.is_some());
-    let Planned { predictions, .. } = plan(input, remote, base.is_none()).await?;
+    let Planned { predictions, .. } = plan_resources(input, remote, base.is_none()).await?;
     let (mut searches, mut notes) = (SearchBudget::default(), Vec::new());
     for (resource, entry) in checked.iter_mut().filter(|(_, entry)| entry.action == Action::Valid) {
         let prediction = match &resource.object {
@@ -91,9 +91,9 @@ pub async fn review(
         };
         if let Some(prediction) = prediction {
             let work = prediction.compared.clone();
-            report(
+            report_planned_outcome(
                 prediction,
-                &mut Details { catalog, resource, work: work.as_deref(), entry, searches: &mut searches },
+                &mut EntryDetails { catalog, resource, work: work.as_deref(), entry, searches: &mut searches },
             );
         }
     }
@@ -103,15 +103,19 @@ pub async fn review(
     Ok(notes)
 }
 
-async fn plan(input: Manifests, remote: &Remote, assumes_ownership: bool) -> Result<Planned, CliError> {
-    let bar = progress(input.schemas.len() + input.configs.len() + input.consumers.len());
+async fn plan_resources(
+    input: Manifests,
+    remote: &RegistryConnection,
+    assumes_ownership: bool,
+) -> Result<Planned, CliError> {
+    let bar = progress_bar(input.schemas.len() + input.configs.len() + input.consumers.len());
     one_shot::plan_with(input, remote.secrets.clone(), assumes_ownership, &|| bar.inc(1))
         .await
         .map_err(|error| CliError::Usage(error.to_string()))
 }
 
 /// The valid resources. Every registry resource keeps its behaviour, but gets the connection from the flags.
-fn manifests(catalog: &Catalog, checked: &CheckedResources, remote: &Remote) -> Manifests {
+fn valid_manifests(catalog: &Catalog, checked: &CheckedResources, remote: &RegistryConnection) -> Manifests {
     let (mut all, mut registries) = (Manifests::default(), BTreeMap::new());
     let valid = checked.iter().filter(|(_, entry)| entry.action == Action::Valid).map(|(resource, _)| resource);
     // Skip a plain copy of a declared subject, because it would only conflict with the resource.
@@ -124,14 +128,14 @@ fn manifests(catalog: &Catalog, checked: &CheckedResources, remote: &Remote) -> 
         .chain(catalog.resources.iter().filter(|resource| !resource.document.is_ours()))
     {
         // Drop the annotations, so that a paused resource is checked as if it were resumed.
-        let metadata = metadata(&resource.key);
+        let metadata = object_metadata(&resource.key);
         match &resource.object {
             Object::Schema(schema) => all.schemas.push(Schema { metadata, ..*schema.clone() }),
             Object::Config(config) => all.configs.push(SubjectConfig { metadata, ..*config.clone() }),
             Object::Consumer(declared, _) => {
                 let (producer, mut consumer) =
-                    (producer(catalog, resource), SchemaConsumer { metadata, ..*declared.clone() });
-                let subject = catalog.subject(resource).and_then(Result::ok).unwrap_or_default();
+                    (producer_schema(catalog, resource), SchemaConsumer { metadata, ..*declared.clone() });
+                let subject = catalog.subject_of(resource).and_then(Result::ok).unwrap_or_default();
                 let seen = catalog.with_effective_enforcement(resource, producer.map(|schema| &**schema), &subject);
                 consumer.spec.enforcement = seen.map(|consumer| consumer.enforcement).unwrap_or_default();
                 all.consumers.extend((producer.is_some() || resource.is_reported()).then_some(consumer));
@@ -139,7 +143,7 @@ fn manifests(catalog: &Catalog, checked: &CheckedResources, remote: &Remote) -> 
             Object::ConfigMap(config_map) => all.config_maps.push(ConfigMap { metadata, ..*config_map.clone() }),
             _ => {}
         }
-        registries.extend(resource.registry().map(|key| (key, catalog.registry(resource))));
+        registries.extend(resource.registry_key().map(|key| (key, catalog.registry_of(resource))));
     }
     let flags = &remote.session.connection.resource.spec;
     for (key, declared) in registries {
@@ -150,18 +154,18 @@ fn manifests(catalog: &Catalog, checked: &CheckedResources, remote: &Remote) -> 
         });
         headers.extend(flags.headers.clone());
         let spec = SchemaRegistrySpec { global, context, role, verdict, implementation, headers, ..flags.clone() };
-        all.registries.push(SchemaRegistry { metadata: metadata(&key), spec, status: None });
+        all.registries.push(SchemaRegistry { metadata: object_metadata(&key), spec, status: None });
     }
     all
 }
 
 /// The Schema of a consumer's subject.
-fn producer<'a>(catalog: &'a Catalog, consumer: &Rc<Resource>) -> Option<&'a Rc<Resource>> {
-    let subject = catalog.subject(consumer)?.ok()?;
+fn producer_schema<'a>(catalog: &'a Catalog, consumer: &Rc<Resource>) -> Option<&'a Rc<Resource>> {
+    let subject = catalog.subject_of(consumer)?.ok()?;
     catalog.of_subject("Schema", &subject).find(|schema| catalog.is_consumer_of(consumer, schema, &subject))
 }
 
-fn metadata(key: &ObjectKey) -> ObjectMeta {
+fn object_metadata(key: &ObjectKey) -> ObjectMeta {
     ObjectMeta { namespace: Some(key.namespace.clone()), name: Some(key.name.clone()), ..ObjectMeta::default() }
 }
 
@@ -169,9 +173,9 @@ fn metadata(key: &ObjectKey) -> ObjectMeta {
 async fn take_statuses(
     input: &mut Manifests,
     (base, checked): (&Catalog, &CheckedResources),
-    remote: &Remote,
+    remote: &RegistryConnection,
 ) -> Result<(), CliError> {
-    let mut before = manifests(base, checked, remote);
+    let mut before = valid_manifests(base, checked, remote);
     before.configs.clear();
     before.consumers.retain(|consumer| !consumer.spec.references.is_empty());
     before.consumers.iter_mut().for_each(|consumer| consumer.spec.enforcement = Default::default());
@@ -180,7 +184,7 @@ async fn take_statuses(
         input.schemas.iter().filter(|schema| specs.get(&key_of(*schema)) == Some(&&schema.spec)).map(key_of).collect();
     // With this policy, the dry run also finds the text among older versions.
     before.schemas.iter_mut().for_each(|schema| schema.spec.drift_policy = DriftPolicy::Ignore);
-    let Planned { schemas, consumers, .. } = plan(before, remote, true).await?;
+    let Planned { schemas, consumers, .. } = plan_resources(before, remote, true).await?;
     let mut of_consumers: HashMap<_, _> =
         consumers.into_iter().map(|consumer| (key_of(&consumer), consumer.status)).collect();
     for consumer in input.consumers.iter_mut().filter(|consumer| consumer.status.is_none()) {
@@ -193,7 +197,7 @@ async fn take_statuses(
     Ok(())
 }
 
-fn report(prediction: Prediction, details: &mut Details<'_>) {
+fn report_planned_outcome(prediction: Prediction, details: &mut EntryDetails<'_>) {
     let Verdict { reason, message, .. } = &prediction.verdict;
     let action = match prediction.expected {
         Expected::Unchanged => Action::Unchanged,
@@ -208,8 +212,8 @@ fn report(prediction: Prediction, details: &mut Details<'_>) {
         let offered = prediction.offer.as_ref().and_then(|(pair, text)| Some((pair, message.strip_suffix(text)?)));
         details.entry.summary = offered.map_or(message, |(_, rest)| rest).to_owned();
         details.entry.offer = offered.and_then(|(pair, _)| {
-            let pair = details.work.and_then(offer::with_references).unwrap_or_else(|| pair.clone());
-            offer::offer(details.resource, details.entry.subject.as_deref()?, pair)
+            let pair = details.work.and_then(offer::fingerprints_with_references).unwrap_or_else(|| pair.clone());
+            offer::build_override_offer(details.resource, details.entry.subject.as_deref()?, pair)
         });
         let explained = |violation: ViolationStatus| Explained {
             rule: violation.rule,
@@ -253,7 +257,12 @@ fn remote_advice(catalog: &Catalog, resource: &Rc<Resource>) -> Option<AdviceSta
 
 fn report_consumer(prediction: &Prediction, catalog: &Catalog, resource: &Rc<Resource>, entry: &mut Entry) {
     if prediction.expected != Expected::Unchanged {
-        consumer_entries::not_ready(catalog, resource, (prediction.verdict.reason, &prediction.verdict.message), entry);
+        consumer_entries::report_not_ready(
+            catalog,
+            resource,
+            (prediction.verdict.reason, &prediction.verdict.message),
+            entry,
+        );
     }
     if prediction.expected == Expected::Unknown {
         entry.action = Action::Unknown;
@@ -264,7 +273,7 @@ fn report_consumer(prediction: &Prediction, catalog: &Catalog, resource: &Rc<Res
 }
 
 /// A change that the registry cannot check in advance must not pass if Confluent's rules reject it.
-fn report_estimate(work: &crate::reconcile::schema::evaluate::Work, details: &mut Details<'_>) {
+fn report_estimate(work: &crate::reconcile::schema::evaluate::Work, details: &mut EntryDetails<'_>) {
     let violations = work.evaluate().violations;
     if !violations.is_empty() {
         details.entry.summary = format!(
@@ -278,7 +287,7 @@ fn report_estimate(work: &crate::reconcile::schema::evaluate::Work, details: &mu
 async fn predict_global(
     spec: &SchemaRegistrySpec,
     entry: &mut Entry,
-    remote: &Remote,
+    remote: &RegistryConnection,
 ) -> Result<Option<Prediction>, CliError> {
     if spec.global.is_none() {
         return Ok(None);

@@ -15,13 +15,13 @@ use crate::schema::{CanonicalForm, Fingerprint};
 pub type Fingerprints = (String, String);
 
 /// The canonical form. None if there are references, because the operator's fingerprint includes their version numbers.
-fn form(of: &Snapshot) -> Option<CanonicalForm> {
+fn canonical_form(of: &Snapshot) -> Option<CanonicalForm> {
     let form = CanonicalForm::read(of.stored.schema_type, &of.stored.text).ok()?;
     of.references.is_empty().then_some(form.with_contract(contract::declared(&of.resource.schema()?.spec)))
 }
 
 /// The content fingerprints of the candidate and the latest version of a comparison.
-fn by_content(work: &Work) -> Option<Fingerprints> {
+fn content_fingerprints(work: &Work) -> Option<Fingerprints> {
     let hash = |schema_type, text, references: &[Named]| {
         Some(CanonicalForm::content_fingerprint(schema_type, text, &borrowed(references))?.as_str().to_owned())
     };
@@ -34,27 +34,32 @@ fn by_content(work: &Work) -> Option<Fingerprints> {
 }
 
 /// The content fingerprints, if either schema has references. Unlike the usual ones, they contain no version numbers.
-pub fn with_references(work: &Work) -> Option<Fingerprints> {
+pub fn fingerprints_with_references(work: &Work) -> Option<Fingerprints> {
     let has_references =
         !work.references.is_empty() || !work.history.references(work.history.numbers().pop()?).is_empty();
-    has_references.then(|| by_content(work))?
+    has_references.then(|| content_fingerprints(work))?
 }
 
-pub fn fingerprints(new: &Snapshot, old: &Snapshot, work: &Work) -> Option<Fingerprints> {
-    let own = |snapshot| Some(form(snapshot)?.fingerprint().as_str().to_owned());
-    with_references(work).or_else(|| own(new).zip(own(old)))
+pub fn fingerprints_of_change(new: &Snapshot, old: &Snapshot, work: &Work) -> Option<Fingerprints> {
+    let own = |snapshot| Some(canonical_form(snapshot)?.fingerprint().as_str().to_owned());
+    fingerprints_with_references(work).or_else(|| own(new).zip(own(old)))
 }
 
 /// Whether an override names this change. None if only the registry can tell.
-pub fn permits(request: &Override, new: &Snapshot, old: &Snapshot, work: &Work) -> Option<bool> {
+pub fn override_names_change(request: &Override, new: &Snapshot, old: &Snapshot, work: &Work) -> Option<bool> {
     if Fingerprint::is_by_content(&request.fingerprint) {
-        return Some(by_content(work)? == (request.fingerprint.clone(), request.replaces_fingerprint.clone()));
+        return Some(
+            content_fingerprints(work)? == (request.fingerprint.clone(), request.replaces_fingerprint.clone()),
+        );
     }
-    Some(form(new)?.has_fingerprint(&request.fingerprint) && form(old)?.has_fingerprint(&request.replaces_fingerprint))
+    Some(
+        canonical_form(new)?.has_fingerprint(&request.fingerprint)
+            && canonical_form(old)?.has_fingerprint(&request.replaces_fingerprint),
+    )
 }
 
 /// Builds the override block and says where to put it. None for generated files, which are not edited.
-pub fn offer(
+pub fn build_override_offer(
     resource: &Resource,
     subject: &str,
     (fingerprint, replaces_fingerprint): Fingerprints,

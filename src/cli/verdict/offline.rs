@@ -1,6 +1,6 @@
 //! Evaluates a Schema against earlier manifests with the operator's functions, and reports the verdict of the rules.
 
-use super::details::{Details, location_in_text, location_of_reason};
+use super::details::{EntryDetails, location_in_text, location_of_reason};
 use super::rules::{self, EarlierVersions, Facts, Obstacle, OverrideEffect, Verdict};
 use super::{consumer_impact, invalid, levels, offer, preflight};
 use crate::api::{Level, Reason, RecordRole, Schema};
@@ -33,7 +33,7 @@ pub struct Assumptions {
 }
 
 /// One Schema to evaluate. Without a base it has no earlier versions, and is only validated.
-pub struct Case<'a> {
+pub struct SchemaReview<'a> {
     placed: &'a PlacedSchema,
     schema: &'a Schema,
     snapshot: Snapshot,
@@ -48,7 +48,7 @@ struct EngineResult<'a> {
     evaluation: Evaluation,
 }
 
-pub fn review(
+pub fn review_schema(
     placed: &PlacedSchema,
     past: Option<&SchemaPast>,
     assumptions: Assumptions,
@@ -58,16 +58,16 @@ pub fn review(
     let PlacedSchema { catalog, resource, .. } = placed;
     let Some(schema) = resource.schema() else { return };
     match catalog.snapshot(resource, schema) {
-        Ok(snapshot) => Case { placed, schema, snapshot, past, assumptions }.review(entry, searches),
+        Ok(snapshot) => SchemaReview { placed, schema, snapshot, past, assumptions }.decide_and_record(entry, searches),
         Err(error) => {
             entry.reject(error.reason(), &error, location_of_reason(catalog, resource, error.reason().as_str()))
         }
     }
 }
 
-impl<'a> Case<'a> {
-    pub fn new(placed: &'a PlacedSchema, past: &'a SchemaPast, assumptions: Assumptions) -> Option<Case<'a>> {
-        Some(Case {
+impl<'a> SchemaReview<'a> {
+    pub fn new(placed: &'a PlacedSchema, past: &'a SchemaPast, assumptions: Assumptions) -> Option<SchemaReview<'a>> {
+        Some(SchemaReview {
             placed,
             schema: placed.resource.schema()?,
             snapshot: placed.snapshot()?,
@@ -76,7 +76,7 @@ impl<'a> Case<'a> {
         })
     }
 
-    fn versions(&self) -> &'a [Version] {
+    fn earlier_versions(&self) -> &'a [Version] {
         self.past.map_or(&[], |past| &past.versions)
     }
 
@@ -84,24 +84,25 @@ impl<'a> Case<'a> {
         self.past?.predecessors.first()
     }
 
-    fn levels(&self) -> Vec<Level> {
-        levels::to_pass(self.placed, self.predecessor(), self.assumptions.level)
+    fn levels_to_pass(&self) -> Vec<Level> {
+        levels::levels_to_pass(self.placed, self.predecessor(), self.assumptions.level)
     }
 
     pub fn is_unchanged(&self) -> bool {
-        self.versions().last().is_some_and(|latest| !is_new_version(&latest.snapshot, &self.snapshot))
+        self.earlier_versions().last().is_some_and(|latest| !is_new_version(&latest.snapshot, &self.snapshot))
     }
 
     /// Whether its level, or the one that it had, compares the change with all versions.
     pub fn needs_history(&self) -> bool {
         let former =
             levels::loosened_level(self.placed, self.predecessor(), self.assumptions.level).map(|(old, _)| old);
-        self.levels().into_iter().chain(former).any(Level::is_transitive) && !self.is_unchanged()
+        self.levels_to_pass().into_iter().chain(former).any(Level::is_transitive) && !self.is_unchanged()
     }
 
     /// The first violation against these versions, at the given level or else its own. None if there is no verdict.
     pub fn first_violation(&self, versions: &[Version], level: Option<Level>) -> Option<Option<String>> {
-        let evaluation = self.evaluate(versions, level.map_or_else(|| self.levels(), |level| vec![level])).evaluation;
+        let evaluation =
+            self.evaluate_levels(versions, level.map_or_else(|| self.levels_to_pass(), |level| vec![level])).evaluation;
         matches!(evaluation.answer, Answer::Compatible | Answer::Incompatible)
             .then(|| evaluation.violations.into_iter().next().map(|violation| violation.message))
     }
@@ -111,10 +112,10 @@ impl<'a> Case<'a> {
         let is_declared = self
             .predecessor()
             .is_some_and(|old| !old.resource.is_outside_project() || self.placed.resource.is_outside_project());
-        is_declared && self.versions().last().is_some_and(|latest| self.placed.has_subject_of(&latest.snapshot))
+        is_declared && self.earlier_versions().last().is_some_and(|latest| self.placed.has_subject_of(&latest.snapshot))
     }
 
-    fn review(&self, entry: &mut Entry, searches: &mut SearchBudget) {
+    fn decide_and_record(&self, entry: &mut Entry, searches: &mut SearchBudget) {
         let PlacedSchema { catalog, resource, .. } = self.placed;
         if self.is_unchanged() {
             (entry.action, entry.summary) = match self.is_registered() {
@@ -124,26 +125,26 @@ impl<'a> Case<'a> {
             return;
         }
         let external = catalog.external_reference(&self.snapshot);
-        if let Some(invalid) = invalid::find(&self.snapshot, self.assumptions.profile, external.is_none()) {
+        if let Some(invalid) = invalid::find_first_error(&self.snapshot, self.assumptions.profile, external.is_none()) {
             let location = location_in_text(catalog, resource, invalid.offset);
-            if invalid.cause != invalid::Cause::RemoteReference {
+            if invalid.cause != invalid::SchemaErrorCause::RemoteReference {
                 return entry.reject(Reason::InvalidSchema, invalid.message, location);
             }
             entry.warn(codes::REMOTE_REFERENCE, invalid.message, location);
         }
         let EngineResult { latest, work, evaluation } = self.evaluate_each_candidate();
-        let permission = self.permission(latest, &work);
+        let permission = self.override_effect(latest, &work);
         let verdict = rules::decide(&Facts {
-            earlier: self.earlier(),
+            earlier: self.earlier_version_facts(),
             level: work.level,
             answer: evaluation.answer,
             external_reference: external.as_deref(),
             permission,
         });
 
-        let mut details = Details { catalog, resource, work: Some(&work), entry, searches };
+        let mut details = EntryDetails { catalog, resource, work: Some(&work), entry, searches };
         latest.into_iter().for_each(|old| details.add_changes_between(&old.snapshot, &self.snapshot));
-        self.record(verdict, &work, details.entry);
+        self.record_verdict(verdict, &work, details.entry);
         match verdict {
             Verdict::OverrideDenied => return,
             Verdict::Incompatible => {
@@ -158,7 +159,7 @@ impl<'a> Case<'a> {
         details.add_advice(advice);
     }
 
-    fn earlier(&self) -> EarlierVersions<'a> {
+    fn earlier_version_facts(&self) -> EarlierVersions<'a> {
         match self.past {
             None => EarlierVersions::NoBase,
             Some(past) if !past.versions.is_empty() => EarlierVersions::Version,
@@ -168,12 +169,12 @@ impl<'a> Case<'a> {
         }
     }
 
-    fn permission(&self, latest: Option<&Version>, work: &Work) -> OverrideEffect {
+    fn override_effect(&self, latest: Option<&Version>, work: &Work) -> OverrideEffect {
         let PlacedSchema { catalog, resource, subject, .. } = self.placed;
         let Some((request, old)) = self.schema.spec.breaking_change.as_ref().zip(latest) else {
             return OverrideEffect::Absent;
         };
-        match offer::permits(request, &self.snapshot, &old.snapshot, work) {
+        match offer::override_names_change(request, &self.snapshot, &old.snapshot, work) {
             None => OverrideEffect::Unknown,
             Some(false) => OverrideEffect::Absent,
             Some(true) if preflight::overrides_foreign_level(catalog, resource, subject) => OverrideEffect::Denied,
@@ -182,7 +183,7 @@ impl<'a> Case<'a> {
     }
 
     /// Sets an entry's action and summary, and adds the error of a verdict that has no violations.
-    fn record(&self, verdict: Verdict<'_>, work: &Work, entry: &mut Entry) {
+    fn record_verdict(&self, verdict: Verdict<'_>, work: &Work, entry: &mut Entry) {
         let PlacedSchema { catalog, resource, .. } = self.placed;
         let level = work.level;
         (entry.action, entry.summary) = match verdict {
@@ -196,12 +197,16 @@ impl<'a> Case<'a> {
             }
             Verdict::Incompatible => (Action::Rejected, format!("not {level} compatible")),
             Verdict::OverrideDenied => {
-                return entry.reject(Reason::AccessDenied, FOREIGN_LEVEL, resource.document.locate("/spec/override"));
+                return entry.reject(
+                    Reason::AccessDenied,
+                    FOREIGN_LEVEL,
+                    resource.document.locate_field("/spec/override"),
+                );
             }
             Verdict::NotChecked(obstacle) => {
                 entry.reject(
                     codes::NOT_CHECKED,
-                    explain(obstacle, work.profile),
+                    describe_obstacle(obstacle, work.profile),
                     location_in_text(catalog, resource, None),
                 );
                 (Action::Unknown, format!("not checked at {level}"))
@@ -214,17 +219,18 @@ impl<'a> Case<'a> {
         if self.is_registered() {
             return (Action::Update, verdict.to_owned());
         }
-        let label = self.versions().last().map_or("", |latest| &latest.label);
+        let label = self.earlier_versions().last().map_or("", |latest| &latest.label);
         let summary = match self.predecessor() {
-            Some(old) => format!("new; compared with {}: {verdict}", old.resource.document.file()),
+            Some(old) => format!("new; compared with {}: {verdict}", old.resource.document.file_name()),
             None => format!("added again; compared with {label}: {verdict}"),
         };
         (Action::Create, summary)
     }
 
     fn offer_override(&self, old: &Version, work: &Work, entry: &mut Entry) {
-        let fingerprints = offer::fingerprints(&self.snapshot, &old.snapshot, work);
-        entry.offer = fingerprints.and_then(|pair| offer::offer(&self.placed.resource, &self.placed.subject, pair));
+        let fingerprints = offer::fingerprints_of_change(&self.snapshot, &old.snapshot, work);
+        entry.offer = fingerprints
+            .and_then(|pair| offer::build_override_offer(&self.placed.resource, &self.placed.subject, pair));
     }
 
     fn review_consumers(
@@ -232,11 +238,15 @@ impl<'a> Case<'a> {
         latest: Option<&Version>,
         permission: OverrideEffect,
         work: &Work,
-        details: &mut Details<'_>,
+        details: &mut EntryDetails<'_>,
     ) {
         let latest = latest.filter(|old| self.placed.has_subject_of(&old.snapshot));
         if let Some(old) = latest.filter(|_| details.entry.action != Action::Unknown) {
-            let verdicts = consumer_impact::judge(self.placed, self.predecessor(), (&old.snapshot, &self.snapshot));
+            let verdicts = consumer_impact::judge_change_for_consumers(
+                self.placed,
+                self.predecessor(),
+                (&old.snapshot, &self.snapshot),
+            );
             // An override that only passes consumers lowers no level, so a foreign level does not deny it.
             let is_overridden = matches!(permission, OverrideEffect::Granted | OverrideEffect::Denied);
             if details.add_consumers(&verdicts.affected, is_overridden) {
@@ -253,17 +263,17 @@ impl<'a> Case<'a> {
 
     /// Evaluates against each possible latest version, and stops at the first that the change does not pass.
     fn evaluate_each_candidate(&self) -> EngineResult<'a> {
-        let mut compared = self.evaluate(self.versions(), self.levels());
+        let mut compared = self.evaluate_levels(self.earlier_versions(), self.levels_to_pass());
         for rival in self.past.into_iter().flat_map(|past| &past.rivals) {
             if compared.evaluation.answer == Answer::Compatible {
-                compared = self.evaluate(std::slice::from_ref(rival), self.levels());
+                compared = self.evaluate_levels(std::slice::from_ref(rival), self.levels_to_pass());
             }
         }
         compared
     }
 
     /// Evaluates at each level, and stops at the first that the change does not pass.
-    fn evaluate<'v>(&self, versions: &'v [Version], levels: Vec<Level>) -> EngineResult<'v> {
+    fn evaluate_levels<'v>(&self, versions: &'v [Version], levels: Vec<Level>) -> EngineResult<'v> {
         let Snapshot { stored, references, .. } = self.snapshot.clone();
         let naming = self.schema.spec.subject_naming.as_ref();
         let mut work = Work {
@@ -272,7 +282,7 @@ impl<'a> Case<'a> {
             text: stored.text,
             references,
             reading: Reading::New,
-            history: self.history(versions),
+            history: self.registry_history(versions),
             level: Level::None,
             profile: self.assumptions.profile,
         };
@@ -287,15 +297,15 @@ impl<'a> Case<'a> {
     }
 
     /// The versions that the registry would compare this Schema with.
-    fn history(&self, versions: &[Version]) -> History {
-        let settings = levels::settings(self.placed, self.predecessor());
+    fn registry_history(&self, versions: &[Version]) -> History {
+        let settings = levels::subject_settings(self.placed, self.predecessor());
         let property = Comparison::of(&settings).group;
         let mut group = None;
         let registered = versions.iter().map(|version| {
             let Snapshot { mut stored, references, .. } = version.snapshot.clone();
             // A version has the group that the settings of its own revision gave it.
             if let Some(property) = &property {
-                let settings = levels::settings(&version.placed, None);
+                let settings = levels::subject_settings(&version.placed, None);
                 let metadata = version.placed.resource.schema().and_then(declared_metadata);
                 group = next_group(&settings, property, metadata.as_ref(), group.take());
                 stored.properties.remove(property);
@@ -311,7 +321,7 @@ fn declared_metadata(schema: &Schema) -> Option<serde_json::Value> {
     contract::declared(&schema.spec).remove("metadata")
 }
 
-fn explain(obstacle: Obstacle<'_>, profile: &Profile) -> String {
+fn describe_obstacle(obstacle: Obstacle<'_>, profile: &Profile) -> String {
     let cause = match obstacle {
         Obstacle::IncompleteBase(why) => return why.to_owned(),
         Obstacle::ExternalReference(name) => format!("only the registry has the text of reference {name:?}"),

@@ -65,7 +65,8 @@ pub enum Obstacle<'a> {
 
 type Rule = for<'a> fn(&Facts<'a>) -> Option<Verdict<'a>>;
 
-const RULES: [Rule; 5] = [nothing_to_compare, level_is_none, reference_is_external, compatible, incompatible];
+const RULES: [Rule; 5] =
+    [nothing_to_compare, level_is_none, reference_is_external, change_is_compatible, change_is_incompatible];
 
 pub fn decide<'a>(facts: &Facts<'a>) -> Verdict<'a> {
     RULES.iter().find_map(|rule| rule(facts)).unwrap_or(Verdict::NotChecked(Obstacle::UnknownRules))
@@ -92,12 +93,12 @@ fn reference_is_external<'a>(facts: &Facts<'a>) -> Option<Verdict<'a>> {
     facts.external_reference.map(|name| Verdict::NotChecked(Obstacle::ExternalReference(name)))
 }
 
-fn compatible<'a>(facts: &Facts<'a>) -> Option<Verdict<'a>> {
+fn change_is_compatible<'a>(facts: &Facts<'a>) -> Option<Verdict<'a>> {
     (facts.answer == Answer::Compatible).then_some(Verdict::Compatible)
 }
 
 /// Only an override for exactly this change lets it pass.
-fn incompatible<'a>(facts: &Facts<'a>) -> Option<Verdict<'a>> {
+fn change_is_incompatible<'a>(facts: &Facts<'a>) -> Option<Verdict<'a>> {
     (facts.answer == Answer::Incompatible).then_some(match facts.permission {
         OverrideEffect::Absent => Verdict::Incompatible,
         OverrideEffect::Granted => Verdict::Overridden,

@@ -17,21 +17,21 @@ use crate::compat::model::profile::CONFLUENT_8_3;
 use crate::schema::Reading;
 
 /// Returns the reason for each file whose entry was removed because it is invalid.
-pub fn drop(
+pub fn drop_invalid_undeclared_files(
     head: &Revision,
     before: Option<&Inventory>,
     judge: &Judge<'_>,
     checked: &mut CheckedResources,
     is_plan: bool,
 ) -> HashMap<PathBuf, String> {
-    let latest = |resource: &Rc<Resource>| judge.past(resource)?.versions.last().map(|version| &version.snapshot);
+    let latest = |resource: &Rc<Resource>| judge.past_of(resource)?.versions.last().map(|version| &version.snapshot);
     let mut declared: HashMap<&str, Vec<_>> = HashMap::new();
     for placed in head.schemas.iter().filter(|placed| placed.resource.source.role != Role::Incidental) {
-        declared.entry(text(&placed.resource)).or_default().extend(latest(&placed.resource));
+        declared.entry(schema_text(&placed.resource)).or_default().extend(latest(&placed.resource));
     }
     // Drop a plain copy of a resource's text: the resource gets the verdict, under its own level and override.
     let is_copy = |resource: &Rc<Resource>, entry: &Entry| {
-        let mut others = declared.get(text(resource)).into_iter().flatten();
+        let mut others = declared.get(schema_text(resource)).into_iter().flatten();
         others.any(|other| {
             entry.subject.as_ref() == Some(&other.stored.subject)
                 || latest(resource).is_none_or(|own| own.stored.text.trim() == other.stored.text.trim())
@@ -56,7 +56,10 @@ pub fn drop(
             {
                 let first = entry.findings.iter().find(|finding| finding.severity == Severity::Error);
                 skipped.extend(first.map(|error| {
-                    (resource.source.path.clone(), format!("it cannot be used as a schema: {}", error.text()))
+                    (
+                        resource.source.path.clone(),
+                        format!("it cannot be used as a schema: {}", error.message_with_hint()),
+                    )
                 }));
                 return false;
             }
@@ -70,7 +73,7 @@ pub fn drop(
     skipped
 }
 
-fn text(resource: &Resource) -> &str {
+fn schema_text(resource: &Resource) -> &str {
     resource.document.text("/spec/schema").trim()
 }
 
@@ -78,7 +81,7 @@ fn text(resource: &Resource) -> &str {
 /// has.
 fn is_redundant(head: &Revision, resource: &Resource, entry: &Entry) -> bool {
     let has_source = resource.source.role == Role::Generated
-        && entry.subject.as_ref().is_some_and(|subject| head.of_subject(subject).count() > 1);
+        && entry.subject.as_ref().is_some_and(|subject| head.schemas_of_subject(subject).count() > 1);
     let is_uneventful = matches!(entry.action, Action::Unchanged | Action::Valid) && entry.findings.is_empty();
     is_uneventful && (has_source || !head.inventory.files.contains_key(&resource.source.path))
 }

@@ -3,7 +3,7 @@
 use std::collections::HashSet;
 use std::rc::Rc;
 
-use super::offline::{Assumptions, Case};
+use super::offline::{Assumptions, SchemaReview};
 use super::preflight::{self, CheckedResources};
 use super::{details, levels};
 use crate::api::{DeletionPolicy, Level};
@@ -12,13 +12,13 @@ use crate::cli::output::report::{Action, Diagnostic, Entry, Report};
 use crate::cli::repository::base::SchemaPast;
 use crate::cli::repository::base::merge::Counterparts;
 use crate::cli::repository::base::revision::{PlacedSchema, Revision};
-use crate::cli::repository::inventory::State;
+use crate::cli::repository::inventory::FileState;
 use crate::cli::repository::resources::flux;
 use crate::cli::repository::resources::resource::{Object, Resource, Role};
 
-pub fn of_schema(placed: &PlacedSchema, past: &SchemaPast, assumptions: Assumptions, entry: &mut Entry) {
+pub fn add_schema_warnings(placed: &PlacedSchema, past: &SchemaPast, assumptions: Assumptions, entry: &mut Entry) {
     let (document, predecessor) = (&placed.resource.document, past.predecessors.first());
-    let case = std::cell::LazyCell::new(|| Case::new(placed, past, assumptions));
+    let case = std::cell::LazyCell::new(|| SchemaReview::new(placed, past, assumptions));
     if let Some((old, new)) =
         levels::loosened_level(placed, predecessor, assumptions.level).filter(|_| !past.versions.is_empty())
         && let Some(case) = &*case
@@ -28,7 +28,7 @@ pub fn of_schema(placed: &PlacedSchema, past: &SchemaPast, assumptions: Assumpti
             (
                 side.resource.schema().and_then(|schema| schema.spec.compatibility),
                 side.project_level,
-                levels::configs(side).len(),
+                levels::subject_configs_for(side).len(),
             )
         };
         let verdict = match case.is_unchanged() {
@@ -43,7 +43,7 @@ pub fn of_schema(placed: &PlacedSchema, past: &SchemaPast, assumptions: Assumpti
             entry.warn(
                 codes::LEVEL_LOOSENED,
                 format!("the level changes from {old} to {new}; {verdict}"),
-                document.locate("/spec/compatibility"),
+                document.locate_field("/spec/compatibility"),
             )
         });
     }
@@ -51,7 +51,7 @@ pub fn of_schema(placed: &PlacedSchema, past: &SchemaPast, assumptions: Assumpti
     if let Some(old) =
         predecessor.filter(|_| past.versions.last().is_some_and(|latest| !placed.has_subject_of(&latest.snapshot)))
     {
-        let (from, to, file) = (&old.subject, &placed.subject, old.resource.document.file());
+        let (from, to, file) = (&old.subject, &placed.subject, old.resource.document.file_name());
         let message = format!(
             "the subject of this file changes from {from:?} (in {file}) to {to:?}, which starts without versions; to keep the old one, set it in a rule in registrar.yaml"
         );
@@ -71,7 +71,7 @@ pub fn of_schema(placed: &PlacedSchema, past: &SchemaPast, assumptions: Assumpti
 }
 
 /// The level that a SubjectConfig or a registry resource sets, and its field.
-fn level_of(resource: &Resource) -> Option<(Level, &'static str)> {
+fn declared_level(resource: &Resource) -> Option<(Level, &'static str)> {
     match &resource.object {
         Object::Config(config) => Some((config.spec.compatibility?, "/spec/compatibility")),
         Object::Registry(registry) => {
@@ -81,17 +81,17 @@ fn level_of(resource: &Resource) -> Option<(Level, &'static str)> {
     }
 }
 
-pub fn of_setting(resource: &Resource, old: &Resource, entry: &mut Entry) {
+pub fn add_setting_warnings(resource: &Resource, old: &Resource, entry: &mut Entry) {
     if let Some(((new, field), (old, _))) =
-        level_of(resource).zip(level_of(old)).filter(|(new, old)| !new.0.implies(old.0))
+        declared_level(resource).zip(declared_level(old)).filter(|(new, old)| !new.0.implies(old.0))
     {
         let message = format!("the level changes from {old} to {new}, so changes that {old} rejects can be registered");
-        entry.warn(codes::LEVEL_LOOSENED, message, resource.document.locate(field));
+        entry.warn(codes::LEVEL_LOOSENED, message, resource.document.locate_field(field));
     }
 }
 
 /// Warns of each deletion policy that a typo could run under Flux. Any Kustomization is assumed to apply any resource.
-pub fn of_forced_deletions(input: &[Rc<Resource>], checked: &mut CheckedResources) {
+pub fn warn_of_forced_deletions(input: &[Rc<Resource>], checked: &mut CheckedResources) {
     let kustomization = input.iter().find(|resource| flux::forces_all(&resource.document));
     for (resource, entry) in checked {
         // The text is used because a resource with the very typo cannot be decoded.
@@ -99,28 +99,32 @@ pub fn of_forced_deletions(input: &[Rc<Resource>], checked: &mut CheckedResource
         let policy @ ("SoftDelete" | "HardDelete" | "Reset") = document.text(field) else { continue };
         let cause = match kustomization {
             _ if flux::is_forced(&document.value["metadata"]) => "its metadata".to_owned(),
-            Some(flux) => format!("Kustomization {:?} in {}", flux.key.name, flux.document.file()),
+            Some(flux) => format!("Kustomization {:?} in {}", flux.key.name, flux.document.file_name()),
             None => continue,
         };
         let message = format!(
             "{cause} enables force, so an invalid edit would make Flux delete this resource and run {policy}; disable force, or set deletionPolicy: Retain"
         );
-        entry.warn(codes::FORCED_DELETION, message, document.locate(field));
+        entry.warn(codes::FORCED_DELETION, message, document.locate_field(field));
     }
 }
 
 /// Warns of each Flux Kustomization whose patches could give a changed Schema another verdict. Nothing renders them.
-pub fn of_flux_patches(input: &[Rc<Resource>], report: &Report) -> Vec<Diagnostic> {
-    let has_changes = report.count(Action::Update) > 0;
+pub fn flux_patch_warnings(input: &[Rc<Resource>], report: &Report) -> Vec<Diagnostic> {
+    let has_changes = report.count_with_action(Action::Update) > 0;
     let patching = input.iter().filter(|resource| has_changes && flux::patches_our_resources(&resource.document));
     let message = "Flux applies these patches after rendering, so they are not checked; move them into an overlay, or list this file under exclude in registrar.yaml";
     patching
-        .map(|flux| Diagnostic::warning(codes::FILE_SKIPPED, message, flux.document.locate("/spec/patches")))
+        .map(|flux| Diagnostic::warning(codes::FILE_SKIPPED, message, flux.document.locate_field("/spec/patches")))
         .collect()
 }
 
 /// The resources of the base that are gone, and notes on renamed ones.
-pub fn removed(base: &Revision, head: &Revision, pasts: &[SchemaPast]) -> (Vec<(Rc<Resource>, Entry)>, Vec<String>) {
+pub fn removed_resources(
+    base: &Revision,
+    head: &Revision,
+    pasts: &[SchemaPast],
+) -> (Vec<(Rc<Resource>, Entry)>, Vec<String>) {
     let continued = head
         .schemas
         .iter()
@@ -129,17 +133,19 @@ pub fn removed(base: &Revision, head: &Revision, pasts: &[SchemaPast]) -> (Vec<(
     let continued: HashSet<_> = continued.flat_map(|(_, past)| &past.predecessors).map(|old| old.resource.id).collect();
     let (now, mut all, mut notes) = (Counterparts::new(&head.inventory.resources), Vec::new(), Vec::new());
     for (set, old) in base.sets.iter().flat_map(|set| set.own.iter().map(move |old| (set, old))) {
-        let is_unreadable =
-            matches!(head.inventory.state(&old.source.path), Some(State::Invalid { .. } | State::Incomplete(_)));
-        if !old.is_reported() || is_unreadable || now.of(old).is_some() {
+        let is_unreadable = matches!(
+            head.inventory.state_of_file(&old.source.path),
+            Some(FileState::Invalid { .. } | FileState::Incomplete(_))
+        );
+        if !old.is_reported() || is_unreadable || now.counterpart_of(old).is_some() {
             continue;
         }
         let mut entry =
-            Entry { action: Action::Remove, summary: "removed".into(), ..preflight::entry(&set.catalog, old) };
+            Entry { action: Action::Remove, summary: "removed".into(), ..preflight::empty_entry(&set.catalog, old) };
         if let Some((schema, subject)) = old.schema().zip(entry.subject.clone()) {
             let policy = schema.spec.deletion_policy.unwrap_or_default();
             let is_renamed = continued.contains(&old.id)
-                || (old.source.role >= Role::Generated && head.of_subject(&subject).next().is_some());
+                || (old.source.role >= Role::Generated && head.schemas_of_subject(&subject).next().is_some());
             if is_renamed {
                 let note = format!(
                     "Schema {:?} is renamed; if it is pruned first, subject {subject:?} will be deleted ({policy:?}), so set Retain in an earlier commit",
@@ -151,7 +157,7 @@ pub fn removed(base: &Revision, head: &Revision, pasts: &[SchemaPast]) -> (Vec<(
                 let message = format!(
                     "when this Schema is pruned, subject {subject:?} will be deleted ({policy:?}); to keep it, set deletionPolicy: Retain in an earlier commit"
                 );
-                entry.warn(codes::SUBJECT_DELETED, message, old.document.locate("/spec/deletionPolicy"));
+                entry.warn(codes::SUBJECT_DELETED, message, old.document.locate_field("/spec/deletionPolicy"));
             } else if old.source.role != Role::Incidental {
                 entry.summary = format!("removed; subject {subject:?} stays in the registry");
             }

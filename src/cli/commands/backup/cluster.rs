@@ -8,7 +8,7 @@ use serde::de::DeserializeOwned;
 use crate::api::{Schema, SchemaRegistry};
 use crate::backup::contents::{Contents, Summary, id_space};
 use crate::cli::error::CliError;
-use crate::cli::repository::cluster::api::{Kind, Server};
+use crate::cli::repository::cluster::api::{ApiServer, Kind};
 use crate::reconcile::index::dependencies::config_map_of;
 use crate::reconcile::resources::schema_text;
 use crate::reconcile::schema::{contract, with_references};
@@ -17,7 +17,7 @@ use crate::registry::BaseUrl;
 use crate::registry::archive::model::{Archived, ArchivedReference};
 use crate::schema::CanonicalForm;
 
-pub struct Recorded {
+pub struct RecordedVersions {
     pub contents: Contents,
     /// Names the cluster and its registry resources.
     pub origin: String,
@@ -33,14 +33,18 @@ pub struct SkippedVersion {
 }
 
 /// Reads the Schemas of the registry at `url`, or of the registry resource that `connection` names.
-pub async fn read(url: &str, connection: Option<&str>, has_contexts: bool) -> Result<Recorded, CliError> {
-    let server = Server::connect().await?;
-    let mut registries: Vec<SchemaRegistry> = list(&server, ("SchemaRegistry", "schemaregistries")).await?;
-    registries.extend(list(&server, ("ClusterSchemaRegistry", "clusterschemaregistries")).await?);
+pub async fn read_recorded_versions(
+    url: &str,
+    connection: Option<&str>,
+    has_contexts: bool,
+) -> Result<RecordedVersions, CliError> {
+    let server = ApiServer::connect().await?;
+    let mut registries: Vec<SchemaRegistry> = list_resources(&server, ("SchemaRegistry", "schemaregistries")).await?;
+    registries.extend(list_resources(&server, ("ClusterSchemaRegistry", "clusterschemaregistries")).await?);
     let selected = registries_for_url(&registries, url, connection).map_err(CliError::Cluster)?;
 
     let (mut versions, mut skipped, mut highest_ids) = (BTreeMap::new(), Vec::new(), BTreeMap::<_, i64>::new());
-    for schema in list::<Schema>(&server, ("Schema", "schemas")).await? {
+    for schema in list_resources::<Schema>(&server, ("Schema", "schemas")).await? {
         let (Some(status), Some(subject)) = (&schema.status, subject_of(&schema)) else { continue };
         if !selected.contains(&key_of(&schema).registry(&schema.spec.registry_ref)) {
             continue;
@@ -52,7 +56,7 @@ pub async fn read(url: &str, connection: Option<&str>, has_contexts: bool) -> Re
             *highest = id.max(*highest);
         }
         let Some(applied) = &status.last_applied else { continue };
-        match text(&server, &schema).await?.and_then(|text| last_applied(&schema, text)) {
+        match declared_text(&server, &schema).await?.and_then(|text| last_applied_version(&schema, text)) {
             Ok(version) => _ = versions.insert((version.key(), version.id), Arc::new(version)),
             Err(why) => {
                 let (id, subject) = (applied.id, subject.without_default_context().to_owned());
@@ -69,15 +73,15 @@ pub async fn read(url: &str, connection: Option<&str>, has_contexts: bool) -> Re
     }
     let subjects = versions.keys().map(|(key, _)| &key.subject).collect::<BTreeSet<_>>().len();
     let summary = Summary { has_contexts, subjects, versions: versions.len(), highest_ids, ..Summary::default() };
-    let resources: Vec<_> = selected.iter().map(name_of).collect();
-    Ok(Recorded {
+    let resources: Vec<_> = selected.iter().map(namespaced_name).collect();
+    Ok(RecordedVersions {
         origin: format!("The Schemas of {} in the cluster at {}", resources.join(", "), server.url),
         contents: Contents { summary, versions: versions.into_values().collect(), ..Contents::default() },
         skipped,
     })
 }
 
-async fn list<K: DeserializeOwned>(server: &Server, kind: Kind) -> Result<Vec<K>, CliError> {
+async fn list_resources<K: DeserializeOwned>(server: &ApiServer, kind: Kind) -> Result<Vec<K>, CliError> {
     let decode = |value: serde_json::Value| {
         let name = value["metadata"]["name"].clone();
         // Leaving it out would let its id be issued again.
@@ -85,7 +89,7 @@ async fn list<K: DeserializeOwned>(server: &Server, kind: Kind) -> Result<Vec<K>
             |_| format!("cannot decode {} {name}; use the release of schema-registrar that the cluster runs", kind.0);
         serde_json::from_value(value).map_err(undecodable).map_err(CliError::Cluster)
     };
-    server.list(kind).await?.into_iter().flatten().map(decode).collect()
+    server.list_objects(kind).await?.into_iter().flatten().map(decode).collect()
 }
 
 /// The registry resources that point to one registry. Another URL is never assumed to be the same registry: with the
@@ -106,7 +110,7 @@ fn registries_for_url(
         };
         all.iter().filter(is_peer).map(key_of).collect()
     };
-    let name = |registry: &SchemaRegistry| name_of(&key_of(registry));
+    let name = |registry: &SchemaRegistry| namespaced_name(&key_of(registry));
     let names = || all.iter().map(name).collect::<Vec<_>>().join(", ");
     if all.is_empty() {
         return Err(
@@ -124,12 +128,12 @@ fn registries_for_url(
     })
 }
 
-fn name_of(registry: &ObjectKey) -> String {
+fn namespaced_name(registry: &ObjectKey) -> String {
     registry.qualified().trim_start_matches('/').to_owned()
 }
 
 /// The text in a Schema's spec. The inner error says why it has none.
-async fn text(server: &Server, schema: &Schema) -> Result<Result<String, String>, CliError> {
+async fn declared_text(server: &ApiServer, schema: &Schema) -> Result<Result<String, String>, CliError> {
     let (Some(source), Some(key)) = (&schema.spec.schema_from, config_map_of(schema)) else {
         return Ok(Ok(schema.spec.schema.clone()));
     };
@@ -141,7 +145,7 @@ async fn text(server: &Server, schema: &Schema) -> Result<Result<String, String>
 }
 
 /// The version in `status.lastApplied`, if the spec still is that version.
-fn last_applied(schema: &Schema, text: String) -> Result<Archived, String> {
+fn last_applied_version(schema: &Schema, text: String) -> Result<Archived, String> {
     let edited =
         || "its spec has changed since; put that version's text back in the spec, and run this again".to_owned();
     let (spec, subject) = (&schema.spec, subject_of(schema).ok_or_else(edited)?);

@@ -44,7 +44,7 @@ impl From<StoreError> for CliError {
 }
 
 impl StoreFlags {
-    pub fn locate(&self, name: &str) -> Result<Location, CliError> {
+    pub fn resolve_location(&self, name: &str) -> Result<Location, CliError> {
         if name.contains("://") {
             let address = Address { url: name, endpoint: self.endpoint.as_deref(), region: self.region.as_deref() };
             // The URL is not repeated, because it may be refused for holding a password.
@@ -54,11 +54,11 @@ impl StoreFlags {
         }
         if !Path::new(name).is_dir() {
             return match name.ends_with('/') {
-                true => Err(CliError::file(name, "no such directory; create it, or name a file")),
+                true => Err(CliError::for_file(name, "no such directory; create it, or name a file")),
                 false => Ok(Location::File(name.to_owned())),
             };
         }
-        let store = LocalFileSystem::new_with_prefix(name).map_err(|error| CliError::file(name, error))?;
+        let store = LocalFileSystem::new_with_prefix(name).map_err(|error| CliError::for_file(name, error))?;
         let root = name.trim_end_matches('/').to_owned();
         Ok(Location::Prefix(Series(Opened { store: Arc::new(store.with_fsync(true)), root, path: Default::default() })))
     }
@@ -66,11 +66,12 @@ impl StoreFlags {
 
 impl Location {
     /// The backup and its exact location. Prints what the user should know about the other backups of a prefix.
-    pub async fn load(&self) -> Result<(Contents, String), CliError> {
+    pub async fn load_backup(&self) -> Result<(Contents, String), CliError> {
         let mut highest_ids = None;
         let (bytes, location) = match self {
             Location::File(name) => {
-                let bytes = read(name)?.ok_or_else(|| CliError::file(name, "no such file or directory"))?;
+                let bytes =
+                    read_backup_file(name)?.ok_or_else(|| CliError::for_file(name, "no such file or directory"))?;
                 (bytes, name.clone())
             }
             Location::Object(series) => (series.read(&series.0.path).await?, series.prefix()),
@@ -99,9 +100,9 @@ impl Location {
     }
 
     /// Stores a backup whole or not at all. Returns its location, and false if a prefix had the same content already.
-    pub async fn store(&self, backup: &Backup) -> Result<(String, bool), CliError> {
+    pub async fn store_backup(&self, backup: &Backup) -> Result<(String, bool), CliError> {
         match self {
-            Location::File(name) => replace(name, &backup.bytes).map(|()| (name.clone(), true)),
+            Location::File(name) => replace_backup_file(name, &backup.bytes).map(|()| (name.clone(), true)),
             Location::Object(series) | Location::Prefix(series) => {
                 let (name, is_new) = series.add(backup, WRITER_NAME).await?;
                 Ok((series.location(&name), is_new))
@@ -111,25 +112,26 @@ impl Location {
 }
 
 /// At most one byte more than a backup may have. None if the file does not exist.
-fn read(name: &str) -> Result<Option<Vec<u8>>, CliError> {
+fn read_backup_file(name: &str) -> Result<Option<Vec<u8>>, CliError> {
     let mut bytes = Vec::new();
     match File::open(name).and_then(|file| file.take(MAX_FILE_BYTES as u64 + 1).read_to_end(&mut bytes)) {
         Ok(_) => Ok(Some(bytes)),
         Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
-        Err(error) => Err(CliError::file(name, format!("cannot read it: {error}"))),
+        Err(error) => Err(CliError::for_file(name, format!("cannot read it: {error}"))),
     }
 }
 
 /// Replaces a file only if it is a backup whose ids the new one also has.
-fn replace(name: &str, bytes: &[u8]) -> Result<(), CliError> {
-    let refuse =
-        |why: String| CliError::file(name, format!("{why}, so it is not replaced; name another file, or a directory"));
+fn replace_backup_file(name: &str, bytes: &[u8]) -> Result<(), CliError> {
+    let refuse = |why: String| {
+        CliError::for_file(name, format!("{why}, so it is not replaced; name another file, or a directory"))
+    };
     // A link is followed, so that its target is replaced.
     let path = &Path::new(name).canonicalize().unwrap_or_else(|_| name.into());
     if path.exists() && !path.is_file() {
         return Err(refuse("is not a regular file".to_owned()));
     }
-    if let Some(existing) = read(name)?.filter(|existing| !existing.is_empty()) {
+    if let Some(existing) = read_backup_file(name)?.filter(|existing| !existing.is_empty()) {
         let earlier = Holdings::of(&existing).map_err(|_| refuse("is not a readable backup".to_owned()))?;
         let lost = Holdings::of(bytes).unwrap_or_default().lacks_of(&earlier);
         if lost > 0 {
@@ -145,5 +147,5 @@ fn replace(name: &str, bytes: &[u8]) -> Result<(), CliError> {
         temporary.persist(path)?;
         File::open(directory)?.sync_all()
     };
-    write().map_err(|error| CliError::file(name, format!("cannot write it: {error}")))
+    write().map_err(|error| CliError::for_file(name, format!("cannot write it: {error}")))
 }

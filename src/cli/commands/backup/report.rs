@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use serde_json::{Value, json};
 
-use super::shared::{Text, count_versions_and_subjects, counted};
+use super::shared::{TextReport, count_versions_and_subjects, count_with_noun};
 use crate::backup::compare::Conflict;
 use crate::backup::contents::Summary;
 use crate::backup::restore::plan::Plan;
@@ -14,12 +14,12 @@ use crate::registry::import::write::Write;
 /// The characters of a schema that the text output shows.
 const MAX_SCHEMA: usize = 400;
 
-pub fn describe(text: &mut Text, location: &str, summary: &Summary) {
+pub fn describe_version(text: &mut TextReport, location: &str, summary: &Summary) {
     let product =
         [Some(summary.product.as_str()), summary.release.as_deref()].into_iter().flatten().collect::<Vec<_>>();
     match summary.product.is_empty() {
-        true => text.line(format_args!("{location}: {}.", count_versions_and_subjects(summary))),
-        false => text.line(format_args!(
+        true => text.add_line(format_args!("{location}: {}.", count_versions_and_subjects(summary))),
+        false => text.add_line(format_args!(
             "{location}: {}, from {} at {}.",
             count_versions_and_subjects(summary),
             product.join(" "),
@@ -28,26 +28,28 @@ pub fn describe(text: &mut Text, location: &str, summary: &Summary) {
     }
 }
 
-pub fn versions(text: &mut Text, heading: &str, versions: &[Arc<Archived>]) {
-    text.list(heading, versions, |text, version| text.line(format_args!("  id {}: {}", version.id, version.key())));
+pub fn list_versions(text: &mut TextReport, heading: &str, versions: &[Arc<Archived>]) {
+    text.add_list(heading, versions, |text, version| {
+        text.add_line(format_args!("  id {}: {}", version.id, version.key()))
+    });
 }
 
 pub fn version_json(version: &Arc<Archived>) -> Value {
     json!({"subject": version.subject, "version": version.version, "id": version.id})
 }
 
-pub fn conflicts(text: &mut Text, conflicts: &[Conflict]) {
+pub fn list_conflicts(text: &mut TextReport, conflicts: &[Conflict]) {
     let schema = |version: &Archived| {
         let line = version.schema.split_whitespace().collect::<Vec<_>>().join(" ");
         let cut = line.char_indices().nth(MAX_SCHEMA).map(|(at, _)| format!("{}…", &line[..at]));
         let references = version.referenced().map(|key| format!(", references {key}")).collect::<String>();
         format!("{}{references}", cut.unwrap_or(line))
     };
-    text.list("Conflicts", conflicts, |text, conflict| {
-        text.line(format_args!("  {conflict}"));
+    text.add_list("Conflicts", conflicts, |text, conflict| {
+        text.add_line(format_args!("  {conflict}"));
         if let Some(found) = &conflict.found {
-            text.line(format_args!("    before:   {}", schema(&conflict.wanted)));
-            text.line(format_args!("    registry: {}", schema(found)));
+            text.add_line(format_args!("    before:   {}", schema(&conflict.wanted)));
+            text.add_line(format_args!("    registry: {}", schema(found)));
         }
     });
 }
@@ -56,31 +58,33 @@ pub fn conflict_json(conflict: &Conflict) -> Value {
     json!({"message": conflict.to_string(), "backup": *conflict.wanted, "registry": conflict.found.as_deref()})
 }
 
-pub fn plan(text: &mut Text, plan: &Plan) {
+pub fn describe_plan(text: &mut TextReport, plan: &Plan) {
     if plan.present > 0 {
-        text.line(format_args!("The registry has {} of them already.", plan.present));
+        text.add_line(format_args!("The registry has {} of them already.", plan.present));
     }
-    versions(text, "To import", &plan.imports);
+    list_versions(text, "To import", &plan.imports);
     let deletes = plan.writes().filter(|write| matches!(write, Write::SoftDelete(_))).count();
     let deletes = deletes.saturating_sub(plan.reservations.len());
     if deletes > 0 {
-        text.line(format_args!("To soft-delete again: {}.", counted(deletes, "version")));
+        text.add_line(format_args!("To soft-delete again: {}.", count_with_noun(deletes, "version")));
     }
     let configs: Vec<_> = plan.writes().filter(|write| matches!(write, Write::Config { .. })).collect();
-    text.items("Settings", &configs);
-    text.items("Modes in the end", &plan.final_modes);
+    text.add_items("Settings", &configs);
+    text.add_items("Modes in the end", &plan.final_modes);
     for placeholder in &plan.reservations {
         match context_scope(&placeholder.subject) {
-            GLOBAL => text.line(format_args!("New schemas get ids above {}.", placeholder.id)),
-            context => text.line(format_args!("New schemas in context {context:?} get ids above {}.", placeholder.id)),
+            GLOBAL => text.add_line(format_args!("New schemas get ids above {}.", placeholder.id)),
+            context => {
+                text.add_line(format_args!("New schemas in context {context:?} get ids above {}.", placeholder.id))
+            }
         }
     }
     for (loss, affected) in &plan.losses {
-        text.items(&format!("Loss: {}", loss.explanation()), affected);
+        text.add_items(&format!("Loss: {}", loss.explanation()), affected);
     }
-    text.items("Not restored", &plan.skipped);
-    text.items("Left as the registry has it", &plan.kept);
-    conflicts(text, &plan.conflicts);
+    text.add_items("Not restored", &plan.skipped);
+    text.add_items("Left as the registry has it", &plan.kept);
+    list_conflicts(text, &plan.conflicts);
 }
 
 pub fn plan_json(plan: &Plan) -> Value {

@@ -2,10 +2,10 @@
 
 use serde_json::json;
 
-use super::cluster::{self, Recorded};
+use super::cluster::{self, RecordedVersions};
 use super::location::StoreFlags;
 use super::report;
-use super::shared::{CONCURRENT_REQUESTS, Counter, Format, Text, counted, print, read_error};
+use super::shared::{CONCURRENT_REQUESTS, Format, ProgressCounter, TextReport, count_with_noun, print, read_error};
 use crate::api::Management;
 use crate::backup::contents::matches_any;
 use crate::backup::restore::apply::{RestoreError, apply, read_settings, read_target};
@@ -72,7 +72,7 @@ pub struct RestoreArguments {
 }
 
 impl RestoreArguments {
-    fn is_part(&self) -> bool {
+    fn selects_part_of_backup(&self) -> bool {
         !self.id.is_empty() || !self.subject.is_empty()
     }
 }
@@ -82,7 +82,7 @@ pub async fn run(arguments: &RestoreArguments) -> Result<u8, CliError> {
         return Err(CliError::Usage("-o topic prints records for you to produce; remove --apply".into()));
     }
     let backup = match &arguments.backup {
-        Some(name) => Some(arguments.store.locate(name)?.load().await?),
+        Some(name) => Some(arguments.store.resolve_location(name)?.load_backup().await?),
         None => None,
     };
     let management = if arguments.apply { Management::Full } else { Management::Observe };
@@ -90,15 +90,15 @@ pub async fn run(arguments: &RestoreArguments) -> Result<u8, CliError> {
     let (connection, reader) = (&remote.session.connection, remote.session.connection.reader());
     let method = choose_method(&reader, arguments.output)?;
     let recorded = match backup {
-        Some((contents, origin)) => Recorded { contents, origin, skipped: Vec::new() },
+        Some((contents, origin)) => RecordedVersions { contents, origin, skipped: Vec::new() },
         None => {
             let url = arguments.registry.registry.as_deref().unwrap_or_default();
-            cluster::read(url, arguments.connection.as_deref(), reader.has_contexts()).await?
+            cluster::read_recorded_versions(url, arguments.connection.as_deref(), reader.has_contexts()).await?
         }
     };
-    let Recorded { contents: wanted, origin: location, skipped } = select(recorded, arguments)?;
+    let RecordedVersions { contents: wanted, origin: location, skipped } = select_versions(recorded, arguments)?;
 
-    let counter = Counter::new();
+    let counter = ProgressCounter::new();
     counter.begin("Reading");
     let scan = Scan {
         reader: &reader,
@@ -117,30 +117,30 @@ pub async fn run(arguments: &RestoreArguments) -> Result<u8, CliError> {
     let mut first = plan(&wanted, &target, options);
     first.skipped.extend(skipped.into_iter().map(|skipped| skipped.message));
 
-    let mut text = Text::default();
-    report::describe(&mut text, &location, &wanted.summary);
-    report::plan(&mut text, &first);
+    let mut text = TextReport::default();
+    report::describe_version(&mut text, &location, &wanted.summary);
+    report::describe_plan(&mut text, &first);
     let mut json = json!({"location": location, "backup": wanted.summary, "applied": false});
     if arguments.output == RestoreFormat::Json {
         json["plan"] = report::plan_json(&first);
     }
     let mut code = if first.is_blocked(options) {
-        text.line(format_args!("Nothing was written. {}", unblocking_advice(&first, options)));
+        text.add_line(format_args!("Nothing was written. {}", unblocking_advice(&first, options)));
         EXIT_BLOCKED
     } else if first.writes().next().is_none() {
-        text.line("Nothing to restore.");
+        text.add_line("Nothing to restore.");
         EXIT_DONE
     } else if method == Method::Topic {
         output::print(&topic::records(&first))?;
-        text.line("Nothing was written. Produce these records to Karapace's topic while no client registers, then run verify.");
+        text.add_line("Nothing was written. Produce these records to Karapace's topic while no client registers, then run verify.");
         EXIT_DONE
     } else if !arguments.apply {
-        text.line("Nothing was written. Add --apply to carry this out.");
+        text.add_line("Nothing was written. Add --apply to carry this out.");
         EXIT_WORK_TO_DO
     } else {
         counter.begin("Restoring");
         let last = apply(&writer, scan, &wanted, &mut target, options).await;
-        let last = last.map_err(|error| interrupted(connection, error, method))?;
+        let last = last.map_err(|error| interruption_error(connection, error, method))?;
         json["applied"] = json!(true);
         json["rejections"] = json!(target.rejections);
         json["remaining"] = report::plan_json(&last);
@@ -149,9 +149,9 @@ pub async fn run(arguments: &RestoreArguments) -> Result<u8, CliError> {
     counter.clear();
     let unrestored = first.skipped.len() + first.conflicts.len();
     if code == EXIT_DONE && unrestored > 0 {
-        text.line(format_args!("{} cannot be restored; see above.", counted(unrestored, "version")));
+        text.add_line(format_args!("{} cannot be restored; see above.", count_with_noun(unrestored, "version")));
         // Skipping a conflict is a success only for a whole restore. A part was asked for by name.
-        if arguments.is_part() || !first.skipped.is_empty() {
+        if arguments.selects_part_of_backup() || !first.skipped.is_empty() {
             code = EXIT_BLOCKED;
         }
     }
@@ -181,9 +181,9 @@ fn choose_method(reader: &Reader, format: RestoreFormat) -> Result<Method, CliEr
 }
 
 /// The part that `--id` and `--subject` name.
-fn select(mut all: Recorded, arguments: &RestoreArguments) -> Result<Recorded, CliError> {
+fn select_versions(mut all: RecordedVersions, arguments: &RestoreArguments) -> Result<RecordedVersions, CliError> {
     let (ids, patterns) = (&arguments.id, &arguments.subject);
-    if !arguments.is_part() {
+    if !arguments.selects_part_of_backup() {
         return Ok(all);
     }
     let restorable = all.contents.versions.iter().map(|version| (version.id, &version.subject));
@@ -197,7 +197,7 @@ fn select(mut all: Recorded, arguments: &RestoreArguments) -> Result<Recorded, C
         return Err(CliError::Usage(format!("there is no subject to restore that matches {:?}", pattern.concat())));
     }
     all.skipped.retain(|skipped| ids.contains(&skipped.id) || matches_any(patterns, &skipped.subject));
-    Ok(Recorded { contents: all.contents.select(ids, patterns), ..all })
+    Ok(RecordedVersions { contents: all.contents.select(ids, patterns), ..all })
 }
 
 fn unblocking_advice(plan: &Plan, options: Options) -> String {
@@ -210,14 +210,14 @@ fn unblocking_advice(plan: &Plan, options: Options) -> String {
 }
 
 /// Adds the result of an applied restore, and returns the exit code.
-fn report_outcome(text: &mut Text, (first, last): (&Plan, &Plan), target: &Target, options: Options) -> u8 {
+fn report_outcome(text: &mut TextReport, (first, last): (&Plan, &Plan), target: &Target, options: Options) -> u8 {
     let rejections: Vec<_> = target.rejections.iter().map(|(write, why)| format!("{write}: {why}")).collect();
-    text.items("The registry rejected these writes", &rejections);
+    text.add_items("The registry rejected these writes", &rejections);
     let is_new = |conflict: &&_| !first.conflicts.contains(conflict);
     let new_conflicts: Vec<_> = last.conflicts.iter().filter(is_new).cloned().collect();
-    report::conflicts(text, &new_conflicts);
+    report::list_conflicts(text, &new_conflicts);
     if last.is_blocked(options) {
-        text.line(format_args!(
+        text.add_line(format_args!(
             "The restore stopped, because the registry no longer matches the plan. {} {}",
             advice_after_interruption(target.method),
             unblocking_advice(last, options)
@@ -225,7 +225,7 @@ fn report_outcome(text: &mut Text, (first, last): (&Plan, &Plan), target: &Targe
         return EXIT_BLOCKED;
     }
     let restored = last.present.saturating_sub(first.present);
-    text.line(format_args!("Restored {}, and read everything back.", counted(restored, "version")));
+    text.add_line(format_args!("Restored {}, and read everything back.", count_with_noun(restored, "version")));
     if rejections.is_empty() && new_conflicts.is_empty() { EXIT_DONE } else { EXIT_BLOCKED }
 }
 
@@ -236,7 +236,7 @@ fn advice_after_interruption(method: Method) -> &'static str {
     }
 }
 
-fn interrupted(connection: &Connection, error: RestoreError, method: Method) -> CliError {
+fn interruption_error(connection: &Connection, error: RestoreError, method: Method) -> CliError {
     let cause = match error {
         RestoreError::Read(error) => read_error(connection, error),
         error => CliError::Usage(error.to_string()),

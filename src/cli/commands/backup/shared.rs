@@ -8,7 +8,7 @@ use serde_json::Value;
 use crate::backup::contents::Summary;
 use crate::backup::versions::ReadError;
 use crate::cli::error::CliError;
-use crate::cli::output::{self, escape_json, message_line};
+use crate::cli::output::{self, escape_controls_in_json, message_line};
 use crate::reconcile::Connection;
 
 /// The number of concurrent requests.
@@ -26,28 +26,28 @@ pub enum Format {
 
 /// Lines of text output. Names and schemas come from a file or a registry, so each line is sanitized.
 #[derive(Default)]
-pub struct Text(String);
+pub struct TextReport(String);
 
-impl Text {
-    pub fn line(&mut self, line: impl Display) {
+impl TextReport {
+    pub fn add_line(&mut self, line: impl Display) {
         self.0 += &message_line(&line.to_string());
         self.0.push('\n');
     }
 
     /// A heading with the number of items, and the first items. Nothing if there are none.
-    pub fn list<T>(&mut self, heading: &str, items: &[T], show: impl Fn(&mut Text, &T)) {
+    pub fn add_list<T>(&mut self, heading: &str, items: &[T], show: impl Fn(&mut TextReport, &T)) {
         if items.is_empty() {
             return;
         }
-        self.line(format_args!("{heading} ({}):", items.len()));
+        self.add_line(format_args!("{heading} ({}):", items.len()));
         items.iter().take(MAX_ITEMS).for_each(|item| show(self, item));
         if items.len() > MAX_ITEMS {
-            self.line(format_args!("  and {} more, which -o json lists", items.len() - MAX_ITEMS));
+            self.add_line(format_args!("  and {} more, which -o json lists", items.len() - MAX_ITEMS));
         }
     }
 
-    pub fn items(&mut self, heading: &str, items: &[impl Display]) {
-        self.list(heading, items, |text, item| text.line(format_args!("  {item}")));
+    pub fn add_items(&mut self, heading: &str, items: &[impl Display]) {
+        self.add_list(heading, items, |text, item| text.add_line(format_args!("  {item}")));
     }
 
     pub fn as_str(&self) -> &str {
@@ -55,14 +55,14 @@ impl Text {
     }
 }
 
-pub fn print(format: Format, text: &Text, json: &Value) -> Result<(), CliError> {
+pub fn print(format: Format, text: &TextReport, json: &Value) -> Result<(), CliError> {
     match format {
         Format::Text => Ok(output::print(text.as_str())?),
-        Format::Json => Ok(output::print(&escape_json(&format!("{json:#}\n")))?),
+        Format::Json => Ok(output::print(&escape_controls_in_json(&format!("{json:#}\n")))?),
     }
 }
 
-pub fn counted(count: usize, noun: &str) -> String {
+pub fn count_with_noun(count: usize, noun: &str) -> String {
     format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
 }
 
@@ -72,16 +72,20 @@ pub fn count_versions_and_subjects(summary: &Summary) -> String {
         Some(patterns) if !patterns.is_empty() => format!(", only {} and their references", patterns.join(", ")),
         _ => String::new(),
     };
-    format!("{} of {}{part}", counted(summary.versions, "version"), counted(summary.subjects, "subject"))
+    format!(
+        "{} of {}{part}",
+        count_with_noun(summary.versions, "version"),
+        count_with_noun(summary.subjects, "subject")
+    )
 }
 
 /// A counter on standard error, if that is a terminal.
-pub struct Counter(ProgressBar);
+pub struct ProgressCounter(ProgressBar);
 
-impl Counter {
-    pub fn new() -> Counter {
+impl ProgressCounter {
+    pub fn new() -> ProgressCounter {
         let style = ProgressStyle::with_template("{spinner} {prefix}: {msg}");
-        Counter(output::progress(0).with_style(style.unwrap_or_else(|_| ProgressStyle::default_spinner())))
+        ProgressCounter(output::progress_bar(0).with_style(style.unwrap_or_else(|_| ProgressStyle::default_spinner())))
     }
 
     pub fn begin(&self, activity: &'static str) {
@@ -89,7 +93,7 @@ impl Counter {
     }
 
     pub fn show(&self, done: usize, total: usize) {
-        self.0.set_message(if total == 0 { counted(done, "version") } else { format!("{done} of {total}") });
+        self.0.set_message(if total == 0 { count_with_noun(done, "version") } else { format!("{done} of {total}") });
     }
 
     pub fn clear(&self) {

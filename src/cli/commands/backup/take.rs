@@ -3,7 +3,9 @@
 use serde_json::json;
 
 use super::location::StoreFlags;
-use super::shared::{CONCURRENT_REQUESTS, Counter, Format, Text, count_versions_and_subjects, print, read_error};
+use super::shared::{
+    CONCURRENT_REQUESTS, Format, ProgressCounter, TextReport, count_versions_and_subjects, print, read_error,
+};
 use crate::backup::capture::capture;
 use crate::backup::versions::Scan;
 use crate::cli::connect::RegistryFlags;
@@ -27,11 +29,11 @@ pub struct BackupArguments {
 }
 
 pub async fn run(arguments: &BackupArguments) -> Result<u8, CliError> {
-    let destination = arguments.store.locate(&arguments.to)?;
+    let destination = arguments.store.resolve_location(&arguments.to)?;
     let session = arguments.connection.connect().await?.session;
     destination.check_destination().await?;
 
-    let (reader, counter) = (session.connection.reader(), Counter::new());
+    let (reader, counter) = (session.connection.reader(), ProgressCounter::new());
     counter.begin("Reading");
     let only = Some(arguments.subject.as_slice()).filter(|patterns| !patterns.is_empty());
     let scan =
@@ -43,18 +45,18 @@ pub async fn run(arguments: &BackupArguments) -> Result<u8, CliError> {
     if only.is_some() && summary.versions == 0 {
         return Err(CliError::Usage("no subject of the registry matches --subject".into()));
     }
-    let (location, is_new) = destination.store(&backup).await?;
+    let (location, is_new) = destination.store_backup(&backup).await?;
 
-    let mut text = Text::default();
+    let mut text = TextReport::default();
     match is_new {
-        true => text.line(format_args!("Backed up {} to {location}.", count_versions_and_subjects(summary))),
-        false => text.line(format_args!(
+        true => text.add_line(format_args!("Backed up {} to {location}.", count_versions_and_subjects(summary))),
+        false => text.add_line(format_args!(
             "Nothing has changed since {location}, which has {}.",
             count_versions_and_subjects(summary)
         )),
     }
-    text.line(format_args!("The highest id is {}.", summary.highest_id()));
-    text.items("Not in the backup", &summary.unknown);
+    text.add_line(format_args!("The highest id is {}.", summary.highest_id()));
+    text.add_items("Not in the backup", &summary.unknown);
     print(arguments.output, &text, &json!({"location": location, "written": is_new, "backup": summary}))?;
     Ok(0)
 }

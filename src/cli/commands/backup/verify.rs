@@ -4,7 +4,7 @@ use serde_json::{Value, json};
 
 use super::location::StoreFlags;
 use super::report;
-use super::shared::{CONCURRENT_REQUESTS, Counter, Format, Text, counted, print, read_error};
+use super::shared::{CONCURRENT_REQUESTS, Format, ProgressCounter, TextReport, count_with_noun, print, read_error};
 use crate::backup::compare::Comparison;
 use crate::backup::restore::apply::read_target;
 use crate::backup::restore::target::Method;
@@ -26,16 +26,16 @@ pub struct VerifyArguments {
 }
 
 pub async fn run(arguments: &VerifyArguments) -> Result<u8, CliError> {
-    let (contents, location) = arguments.store.locate(&arguments.backup)?.load().await?;
-    let (mut text, mut json) = (Text::default(), json!({"location": location, "backup": contents.summary}));
-    report::describe(&mut text, &location, &contents.summary);
+    let (contents, location) = arguments.store.resolve_location(&arguments.backup)?.load_backup().await?;
+    let (mut text, mut json) = (TextReport::default(), json!({"location": location, "backup": contents.summary}));
+    report::describe_version(&mut text, &location, &contents.summary);
     if arguments.connection.registry.is_none() {
-        text.line("The file is intact. Add --registry to compare it with a registry.");
+        text.add_line("The file is intact. Add --registry to compare it with a registry.");
         return print(arguments.output, &text, &json).map(|()| 0);
     }
 
     let connection = arguments.connection.connect().await?.session.connection;
-    let (reader, counter) = (connection.reader(), Counter::new());
+    let (reader, counter) = (connection.reader(), ProgressCounter::new());
     counter.begin("Reading");
     let only = contents.summary.only.as_deref();
     let scan =
@@ -45,13 +45,16 @@ pub async fn run(arguments: &VerifyArguments) -> Result<u8, CliError> {
     let target = target.map_err(|error| read_error(&connection, error))?;
     let Comparison { missing, conflicts, differences } = Comparison::of(&contents, &target.index());
 
-    report::versions(&mut text, "Missing", &missing);
-    report::conflicts(&mut text, &conflicts);
-    text.items("Same schema, with differences", &differences);
+    report::list_versions(&mut text, "Missing", &missing);
+    report::list_conflicts(&mut text, &conflicts);
+    text.add_items("Same schema, with differences", &differences);
     let wrong = missing.len() + conflicts.len();
     match wrong {
-        0 => text.line("Every id and version means the same schema in the registry."),
-        _ => text.line(format_args!("The registry does not have {} as the backup has it.", counted(wrong, "version"))),
+        0 => text.add_line("Every id and version means the same schema in the registry."),
+        _ => text.add_line(format_args!(
+            "The registry does not have {} as the backup has it.",
+            count_with_noun(wrong, "version")
+        )),
     }
     json["verified"] = json!(wrong == 0);
     json["missing"] = missing.iter().map(report::version_json).collect();

@@ -9,7 +9,7 @@ use crate::cli::output::report::Diagnostic;
 use crate::cli::repository::base::origin::Origin;
 use crate::cli::repository::environments::definition::Environment;
 use crate::cli::repository::environments::discovery::{self, FoundEnvironments};
-use crate::cli::repository::environments::render::{Renderer, Request};
+use crate::cli::repository::environments::render::{RenderRequest, Renderer};
 use crate::cli::repository::environments::unchecked::{self, UncheckedChange};
 use crate::cli::repository::formats::pinpoint::Location;
 use crate::cli::repository::inventory::Inventory;
@@ -28,7 +28,7 @@ pub struct Environments<'a> {
     found: FoundEnvironments,
 }
 
-pub struct Rendered {
+pub struct RenderedEnvironment {
     pub environment: Environment,
     pub head: Inventory,
     /// None unless the base is a copy of the repository.
@@ -46,23 +46,23 @@ impl<'a> Environments<'a> {
         let outputs = projects.active.iter().filter_map(|project| project.output.clone());
         let paths = checked.iter().cloned().chain(outputs).collect();
         let mut all = Environments { arguments, disk, origin, projects, paths, found: FoundEnvironments::default() };
-        if arguments.render || origin.is_some_and(|origin| origin.files().is_some()) {
-            all.found = all.find_in(disk);
+        if arguments.render || origin.is_some_and(|origin| origin.tree_and_root().is_some()) {
+            all.found = all.find_in_tree(disk);
         }
         all
     }
 
-    fn find_in(&self, tree: &dyn Tree) -> FoundEnvironments {
+    fn find_in_tree(&self, tree: &dyn Tree) -> FoundEnvironments {
         let project_files: Vec<_> = self.projects.all().iter().map(|project| project.file.clone()).collect();
-        discovery::find(tree, &self.paths, &project_files)
+        discovery::find_environments(tree, &self.paths, &project_files)
     }
 
     fn base_files(&self) -> Option<&'a dyn Tree> {
-        self.origin?.files().map(|(tree, _)| tree)
+        self.origin?.tree_and_root().map(|(tree, _)| tree)
     }
 
     /// Those that the flags select.
-    fn selected(&self) -> Result<Vec<&Environment>, CliError> {
+    fn selected_by_flags(&self) -> Result<Vec<&Environment>, CliError> {
         let all: Vec<_> = self.found.selected.iter().filter(|_| self.arguments.render).collect();
         let names = all.iter().map(|environment| format!("{:?}", environment.name)).collect::<Vec<_>>().join(", ");
         let Some(name) = &self.arguments.environment else {
@@ -88,11 +88,13 @@ impl<'a> Environments<'a> {
     }
 
     /// Renders the change and the base. Fails if the change cannot be rendered.
-    pub fn render(&self, renderer: &Renderer) -> Result<Vec<Rendered>, CliError> {
-        let selected = self.selected()?;
+    pub fn render_change_and_base(&self, renderer: &Renderer) -> Result<Vec<RenderedEnvironment>, CliError> {
+        let selected = self.selected_by_flags()?;
         let trees = [(Some(self.disk), false), (self.base_files(), true)];
         let requests = trees.into_iter().filter_map(|(tree, is_earlier)| Some((tree?, is_earlier))).flat_map(
-            |(tree, is_earlier)| selected.iter().map(move |environment| Request { environment, tree, is_earlier }),
+            |(tree, is_earlier)| {
+                selected.iter().map(move |environment| RenderRequest { environment, tree, is_earlier })
+            },
         );
         let mut heads = renderer.render_all(&requests.collect::<Vec<_>>());
         let mut bases = heads.split_off(selected.len()).into_iter();
@@ -100,7 +102,7 @@ impl<'a> Environments<'a> {
         if !errors.is_empty() {
             return Err(CliError::Several(errors));
         }
-        let rendered = |(environment, head): (&Environment, _)| Rendered {
+        let rendered = |(environment, head): (&Environment, _)| RenderedEnvironment {
             environment: environment.clone(),
             head,
             base: bases.next(),
@@ -109,17 +111,18 @@ impl<'a> Environments<'a> {
     }
 
     /// Renders the environments that the change removes or renames. Warns of those that the base has gained since.
-    pub fn render_former(&self, renderer: &Renderer) -> (Vec<Inventory>, Vec<Diagnostic>) {
+    pub fn render_removed_environments(&self, renderer: &Renderer) -> (Vec<Inventory>, Vec<Diagnostic>) {
         let Some(tree) = self.base_files().filter(|_| self.arguments.render) else { return Default::default() };
         let current = self.found.selected.iter().chain(&self.found.unlisted);
-        let continued: Vec<_> = current.filter_map(|environment| discovery::in_revision(environment, tree)).collect();
-        let mut others = self.find_in(tree).selected;
+        let continued: Vec<_> =
+            current.filter_map(|environment| discovery::environment_in_revision(environment, tree)).collect();
+        let mut others = self.find_in_tree(tree).selected;
         others.retain(|environment| !continued.iter().any(|other| other.has_same_sources(environment)));
         let before = self.origin.and_then(Origin::files_before).unwrap_or(tree);
         let (former, added): (Vec<_>, Vec<_>) =
-            others.iter().partition(|environment| discovery::in_revision(environment, before).is_some());
+            others.iter().partition(|environment| discovery::environment_in_revision(environment, before).is_some());
         let requests: Vec<_> =
-            former.into_iter().map(|environment| Request { environment, tree, is_earlier: true }).collect();
+            former.into_iter().map(|environment| RenderRequest { environment, tree, is_earlier: true }).collect();
         let warning = |environment: &Environment| {
             let message = format!(
                 "environment {:?} is not checked, because only the base has it; merge the base into this branch",
@@ -128,7 +131,7 @@ impl<'a> Environments<'a> {
             Diagnostic::warning(
                 codes::FILE_SKIPPED,
                 message,
-                Location::start_of(&paths::display(&discovery::root_file(tree, environment))),
+                Location::start_of(&paths::display(&discovery::kustomization_or_chart_file(tree, environment))),
             )
         };
         (renderer.render_all(&requests), added.into_iter().map(warning).collect())
@@ -143,7 +146,8 @@ impl<'a> Environments<'a> {
         let unlisted =
             unlisted.map(|environment| (environment, "list it under environments in registrar.yaml, and use --render"));
         let warning = |(environment, remedy): (&Environment, &str)| {
-            let UncheckedChange { changed, transformation } = unchecked::find(environment, self.disk, before)?;
+            let UncheckedChange { changed, transformation } =
+                unchecked::find_unchecked_change(environment, self.disk, before)?;
             let cause = match changed == transformation {
                 true => "this file changed".to_owned(),
                 false => format!("{} changed, and this file affects what is deployed", paths::display(&changed)),

@@ -33,10 +33,10 @@ pub struct CheckArguments {
     #[arg(long, value_name = "SECONDS", default_value_t = 60, value_parser = clap::value_parser!(u32).range(1..))]
     pub render_timeout: u32,
     /// Without --registry: the level of subjects that declare none. Default: registrar.yaml's, or BACKWARD.
-    #[arg(long, value_parser = values::level, conflicts_with = "registry")]
+    #[arg(long, value_parser = values::parse_level, conflicts_with = "registry")]
     pub level: Option<Level>,
     /// Without --registry: the registry rules to apply.
-    #[arg(long, default_value = "confluent-8.3", value_parser = values::profile, conflicts_with = "registry")]
+    #[arg(long, default_value = "confluent-8.3", value_parser = values::parse_profile, conflicts_with = "registry")]
     pub profile: &'static Profile,
     /// Only the resources whose registryRef has this name.
     #[arg(long, value_name = "NAME")]
@@ -48,7 +48,7 @@ pub struct CheckArguments {
     #[arg(long, short, value_enum, default_value_t, value_name = "FORMAT")]
     pub output: Format,
     /// The findings that cause exit code 1: error, advice for all warnings too, or the codes of some warnings.
-    #[arg(long, value_name = "WHAT", value_delimiter = ',', value_parser = values::fail_on, default_value = "error")]
+    #[arg(long, value_name = "WHAT", value_delimiter = ',', value_parser = values::parse_fail_on, default_value = "error")]
     pub fail_on: Vec<String>,
     /// Lists every candidate file with its outcome.
     #[arg(long, short)]

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use super::flags::CheckArguments;
-use super::units::{Input, Unit};
+use super::units::{CheckInput, ReviewUnit};
 use crate::cli::codes;
 use crate::cli::connect::block_on;
 use crate::cli::error::CliError;
@@ -16,7 +16,7 @@ use crate::cli::repository::project::Project;
 use crate::cli::repository::resources::resource::Resource;
 use crate::cli::repository::tree::disk::Disk;
 use crate::cli::verdict::judge::Judge;
-use crate::cli::verdict::offline::{Assumptions, Case};
+use crate::cli::verdict::offline::{Assumptions, SchemaReview};
 use crate::cli::verdict::preflight::CheckedResources;
 use crate::cli::verdict::{already_invalid, file_outcomes, undeclared, warnings};
 
@@ -24,44 +24,50 @@ pub struct Review<'a> {
     pub arguments: &'a CheckArguments,
     pub is_plan: bool,
     pub disk: &'a Disk,
-    pub input: &'a Input,
+    pub input: &'a CheckInput,
 }
 
 impl Review<'_> {
-    pub fn of(&self, unit: &Unit) -> Result<Report, CliError> {
+    pub fn report_on(&self, unit: &ReviewUnit) -> Result<Report, CliError> {
         let (head, base) = (&unit.head, unit.base.as_ref());
         let mut notes = unit.notes.clone();
-        let pasts = self.pasts(unit, &mut notes)?;
+        let pasts = self.schema_pasts(unit, &mut notes)?;
         let mut judge = Judge::new(head, base.map(|base| (&base.tip, &pasts[..])), self.assumptions());
         let (mut checked, of_verdicts) = match self.is_live() {
-            true => block_on(async { judge.live(&self.arguments.connection.connect().await?).await })?,
-            false => judge.offline(),
+            true => {
+                block_on(async { judge.check_against_registry(&self.arguments.connection.connect().await?).await })?
+            }
+            false => judge.check_offline(),
         };
-        let before = base.and_then(Base::before);
-        let skipped = undeclared::drop(head, before, &judge, &mut checked, self.is_plan);
+        let before = base.and_then(Base::inventory_before_change);
+        let skipped = undeclared::drop_invalid_undeclared_files(head, before, &judge, &mut checked, self.is_plan);
         if let Some(base) = base.filter(|_| before.is_some()) {
             already_invalid::excuse_unchanged_failures(&mut checked, head, &base.tip, self.assumptions());
         }
-        warnings::of_forced_deletions(&self.input.forcing_or_patching_kustomizations(), &mut checked);
-        let (mut removed, renamed) = base.map(|base| warnings::removed(&base.tip, head, &pasts)).unwrap_or_default();
+        warnings::warn_of_forced_deletions(&self.input.forcing_or_patching_kustomizations(), &mut checked);
+        let (mut removed, renamed) =
+            base.map(|base| warnings::removed_resources(&base.tip, head, &pasts)).unwrap_or_default();
         removed
             .retain(|(resource, entry)| unit.environment.is_some() || !self.input.is_in_environment(resource, entry));
         notes.extend(of_verdicts.into_iter().chain(renamed));
         if !self.is_live() {
-            notes.extend(assumption(base, &checked).map(str::to_owned));
+            notes.extend(note_on_assumptions(base, &checked).map(str::to_owned));
             notes.extend(head.inventory.projects.all().iter().filter_map(|project| self.level_note(project)));
         }
 
-        let mut files = file_outcomes::files(head, before, &checked, &removed, &skipped);
+        let mut files = file_outcomes::file_entries(head, before, &checked, &removed, &skipped);
         if unit.environment.is_none() {
-            file_outcomes::attach(&mut files, file_outcomes::of_projects(head, &self.input.rendered_subjects()));
+            file_outcomes::attach_findings(
+                &mut files,
+                file_outcomes::project_warnings(head, &self.input.rendered_subjects()),
+            );
         }
         let entries = |all: CheckedResources| {
             all.into_iter().map(|(resource, entry)| without_acknowledged(head, &resource, entry)).collect()
         };
         let mut report =
             Report { entries: entries(checked), removed: entries(removed), files, notes, ..Report::default() };
-        unit.environment.iter().for_each(|name| combine::label(&mut report, name));
+        unit.environment.iter().for_each(|name| combine::label_with_environment(&mut report, name));
         Ok(report)
     }
 
@@ -74,13 +80,13 @@ impl Review<'_> {
     }
 
     /// What the base knows about each Schema. Empty without a base.
-    fn pasts(&self, unit: &Unit, notes: &mut Vec<String>) -> Result<Vec<SchemaPast>, CliError> {
+    fn schema_pasts(&self, unit: &ReviewUnit, notes: &mut Vec<String>) -> Result<Vec<SchemaPast>, CliError> {
         let Some(base) = &unit.base else { return Ok(Vec::new()) };
-        let mut pasts = base.pasts(&unit.head, self.disk, &self.input.left_an_environment)?;
+        let mut pasts = base.schema_pasts(&unit.head, self.disk, &self.input.left_an_environment)?;
         notes.extend(base.note.clone());
         if !self.is_live() {
             let is_transitive = |placed: &_, past: &SchemaPast| {
-                Case::new(placed, past, self.assumptions()).is_some_and(|case| case.needs_history())
+                SchemaReview::new(placed, past, self.assumptions()).is_some_and(|case| case.needs_history())
             };
             notes.extend(base.add_history(&unit.head, &mut pasts, is_transitive)?);
             base.mark_unreliable_bases(&unit.head, &mut pasts, self.arguments.allow_empty_base);
@@ -101,11 +107,11 @@ impl Review<'_> {
     }
 }
 
-fn assumption(base: Option<&Base>, checked: &CheckedResources) -> Option<&'static str> {
+fn note_on_assumptions(base: Option<&Base>, checked: &CheckedResources) -> Option<&'static str> {
     let are_all_new = !checked.is_empty() && checked.iter().all(|(_, entry)| entry.action == Action::Create);
     match base {
         None => Some("compatibility was not checked; add --registry, --against or --against-git"),
-        Some(base) if base.before().is_none() => None,
+        Some(base) if base.inventory_before_change().is_none() => None,
         Some(_) if checked.iter().any(|(_, entry)| entry.is_incompatible) => Some(
             "the base's versions are assumed to be registered; if the operator rejected one, check with --registry",
         ),
@@ -118,10 +124,10 @@ fn assumption(base: Option<&Base>, checked: &CheckedResources) -> Option<&'stati
 
 /// Applies `acknowledge` from registrar.yaml to the warnings that only the command line reports.
 fn without_acknowledged(head: &Revision, resource: &Resource, mut entry: Entry) -> Entry {
-    let nearest = || head.inventory.projects.nearest(&resource.source.path);
+    let nearest = || head.inventory.projects.nearest_project(&resource.source.path);
     let project = resource.source.project.as_ref().unwrap_or_else(nearest);
     let subject = entry.subject.clone().unwrap_or_else(|| entry.name.clone());
-    let is_acknowledged = |code: &str| project.acknowledged(&subject).any(|known| known.code == code);
+    let is_acknowledged = |code: &str| project.acknowledgements_of(&subject).any(|known| known.code == code);
     entry
         .findings
         .retain(|finding| !codes::COMMAND_LINE_WARNINGS.contains(&&*finding.code) || !is_acknowledged(&finding.code));

@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use std::rc::Rc;
 use std::time::Duration;
 
-use super::environments::{Environments, Rendered};
+use super::environments::{Environments, RenderedEnvironment};
 use super::flags::CheckArguments;
 use crate::cli::connect::block_on;
 use crate::cli::error::CliError;
@@ -16,17 +16,17 @@ use crate::cli::repository::base::origin::Origin;
 use crate::cli::repository::base::revision::{PlacedSchema, Revision, require_registry};
 use crate::cli::repository::base::{Base, merge};
 use crate::cli::repository::environments::render::Renderer;
-use crate::cli::repository::formats::source::shown;
-use crate::cli::repository::inventory::reader::Reader;
-use crate::cli::repository::inventory::{Inventory, State};
+use crate::cli::repository::formats::source::display_name;
+use crate::cli::repository::inventory::reader::FileClassifier;
+use crate::cli::repository::inventory::{FileState, Inventory};
 use crate::cli::repository::paths;
 use crate::cli::repository::resources::context::{self, Group};
 use crate::cli::repository::resources::resource::{Object, Resource, Role};
 use crate::cli::repository::scope::Scope;
 use crate::cli::repository::tree::disk::Disk;
 
-pub struct Input {
-    pub units: Vec<Unit>,
+pub struct CheckInput {
+    pub units: Vec<ReviewUnit>,
     /// The Schemas of the base whose environment no longer has their subject. They may have moved to another unit.
     pub left_an_environment: Vec<PlacedSchema>,
     /// The files of the environments that only the base has.
@@ -36,7 +36,7 @@ pub struct Input {
 }
 
 /// One rendered environment, or the files outside all of them.
-pub struct Unit {
+pub struct ReviewUnit {
     pub environment: Option<String>,
     /// The working tree as it will be after the merge.
     pub head: Revision,
@@ -47,16 +47,16 @@ pub struct Unit {
     pub notes: Vec<String>,
 }
 
-pub fn read(arguments: &CheckArguments, disk: &Disk) -> Result<Input, CliError> {
+pub fn read_input(arguments: &CheckArguments, disk: &Disk) -> Result<CheckInput, CliError> {
     let mut scope = Scope::new(&arguments.paths, arguments.config.as_deref())?;
-    let reader = Rc::new(RefCell::new(Reader::default()));
+    let reader = Rc::new(RefCell::new(FileClassifier::default()));
     let mut files = Inventory::load(disk, &mut reader.borrow_mut(), &scope)?;
     if !files.errors.is_empty() {
         return Err(CliError::Several(files.take_errors()));
     }
     let origin = match (&arguments.against, &arguments.against_git) {
-        (Some(directory), _) => Some(Origin::directory(directory, &files, &scope.paths)?),
-        (_, Some(revision)) => Some(Origin::git(revision, &scope.paths)?),
+        (Some(directory), _) => Some(Origin::from_directory(directory, &files, &scope.paths)?),
+        (_, Some(revision)) => Some(Origin::from_git_revision(revision, &scope.paths)?),
         _ => None,
     };
     let projects = files.projects.clone();
@@ -72,7 +72,7 @@ pub fn read(arguments: &CheckArguments, disk: &Disk) -> Result<Input, CliError> 
             .cloned()
             .collect(),
     });
-    let rendered = environments.render(&renderer)?;
+    let rendered = environments.render_change_and_base(&renderer)?;
     if rendered.is_empty() {
         require_schemas(arguments, &files)?;
     } else {
@@ -81,7 +81,7 @@ pub fn read(arguments: &CheckArguments, disk: &Disk) -> Result<Input, CliError> 
     }
     origin.iter().try_for_each(|origin| origin.report_missing_submodules(&scope.paths, &mut files))?;
     let of_environments: Vec<_> =
-        rendered.iter().map(|one| (one.environment.stage(), one.head.resources.clone())).collect();
+        rendered.iter().map(|one| (one.environment.stage_name(), one.head.resources.clone())).collect();
     let all: Vec<_> =
         of_environments.iter().flat_map(|(_, resources)| resources).chain(&files.resources).cloned().collect();
     require_registry(&all, arguments.registry_name.as_deref())?;
@@ -95,43 +95,43 @@ pub fn read(arguments: &CheckArguments, disk: &Disk) -> Result<Input, CliError> 
     let builder = UnitBuilder { arguments, origin: origin.as_ref(), of_environments: &of_environments };
     let mut units = Vec::new();
     if arguments.environment.is_none() {
-        units.push(builder.unit(files, None, loader.clone(), &outside)?);
+        units.push(builder.build_unit(files, None, loader.clone(), &outside)?);
     }
-    for Rendered { environment, head, base } in rendered {
+    for RenderedEnvironment { environment, head, base } in rendered {
         let scope = Scope { rendered: Rc::default(), ..loader.scope.clone() };
         let loader = Loader { scope, environment: Some((environment, renderer.clone())), ..loader.clone() };
-        units.push(builder.unit(head, base, loader, &shared)?);
+        units.push(builder.build_unit(head, base, loader, &shared)?);
     }
-    let (former, mut unchecked) = environments.render_former(&renderer);
+    let (former, mut unchecked) = environments.render_removed_environments(&renderer);
     unchecked.extend(environments.unchecked_changes());
     let former_files = former.iter().flat_map(|inventory| inventory.files.keys()).cloned().collect();
-    let former = former.into_iter().flat_map(|inventory| loader.revision(inventory).schemas);
-    let left_an_environment = units.iter().flat_map(Unit::schemas_that_left).chain(former).collect();
-    Ok(Input { units, left_an_environment, former_files, unchecked })
+    let former = former.into_iter().flat_map(|inventory| loader.revision_of_inventory(inventory).schemas);
+    let left_an_environment = units.iter().flat_map(ReviewUnit::schemas_that_left).chain(former).collect();
+    Ok(CheckInput { units, left_an_environment, former_files, unchecked })
 }
 
 /// Fails if the paths have nothing that concerns schemas, because that is usually a wrong path.
 fn require_schemas(arguments: &CheckArguments, files: &Inventory) -> Result<(), CliError> {
-    let is_reported = |state: &State| {
-        matches!(state, State::Invalid { is_declared: true, .. } | State::Failed(_) | State::Incomplete(_))
+    let is_reported = |state: &FileState| {
+        matches!(state, FileState::Invalid { is_declared: true, .. } | FileState::Failed(_) | FileState::Incomplete(_))
     };
     if files.resources.iter().any(|resource| resource.is_reported())
         || files.files.values().any(|file| is_reported(&file.state))
     {
         return Ok(());
     }
-    let names: Vec<_> = arguments.paths.iter().map(|path| shown(path)).collect();
+    let names: Vec<_> = arguments.paths.iter().map(|path| display_name(path)).collect();
     let skipped = files.files.values().find_map(|file| match &file.state {
-        State::Skipped(why) => Some(format!("; skipped {}: {why}", file.name)),
+        FileState::Skipped(why) => Some(format!("; skipped {}: {why}", file.name)),
         _ => None,
     });
     let why = "found no schemaregistrar.dev resource and no Avro, Protobuf or JSON Schema file";
-    Err(CliError::file(names.join(", "), format!("{why}{}", skipped.unwrap_or_default())))
+    Err(CliError::for_file(names.join(", "), format!("{why}{}", skipped.unwrap_or_default())))
 }
 
 /// The resources of the projects around the checked paths that those paths leave out.
-fn rest_of_projects(disk: &Disk, reader: &mut Reader, scope: &Scope, checked: &Inventory) -> Vec<Rc<Resource>> {
-    let around = scope.paths.iter().map(|path| (path, checked.projects.nearest(path)));
+fn rest_of_projects(disk: &Disk, reader: &mut FileClassifier, scope: &Scope, checked: &Inventory) -> Vec<Rc<Resource>> {
+    let around = scope.paths.iter().map(|path| (path, checked.projects.nearest_project(path)));
     let around = around.filter(|(path, project)| project.file.is_absolute() && path.starts_with(project.directory()));
     let mut directories: Vec<_> = around.map(|(_, project)| project.directory().to_owned()).collect();
     directories.retain(|directory| !scope.paths.iter().any(|path| directory.starts_with(path)));
@@ -154,69 +154,71 @@ struct UnitBuilder<'a> {
 }
 
 impl UnitBuilder<'_> {
-    fn unit(
+    fn build_unit(
         &self,
         mut head: Inventory,
         rendered_base: Option<Inventory>,
         mut loader: Loader,
         files_beside: &[Rc<Resource>],
-    ) -> Result<Unit, CliError> {
+    ) -> Result<ReviewUnit, CliError> {
         let environment = loader.environment.as_ref().map(|(environment, _)| environment.name.clone());
-        let stage = loader.environment.as_ref().map(|(environment, _)| environment.stage());
+        let stage = loader.environment.as_ref().map(|(environment, _)| environment.stage_name());
         let environments =
             self.of_environments.iter().map(|(stage, resources)| Group { resources, stage: Some(stage) });
         let neighbours: Vec<_> = environments.chain([Group { resources: files_beside, stage: None }]).collect();
-        loader.context = context::related(Group { resources: &head.resources, stage: stage.as_deref() }, &neighbours);
+        loader.context =
+            context::related_resources(Group { resources: &head.resources, stage: stage.as_deref() }, &neighbours);
         head.resources.extend(loader.context.iter().cloned());
         if self.arguments.cluster.cluster {
             let cluster = block_on(self.arguments.cluster.read(&head.resources, None))?;
-            head.resources = cluster.place(&head.resources);
+            head.resources = cluster.apply_cluster_state(&head.resources);
             loader.cluster = Some(Rc::new(cluster));
         }
-        let mut deployed = loader.cluster.as_ref().map(|cluster| Base::cluster(cluster, &head, loader.clone()));
+        let mut deployed = loader.cluster.as_ref().map(|cluster| Base::of_cluster(cluster, &head, loader.clone()));
         let mut base = match (self.origin.cloned(), rendered_base) {
             (Some(origin), Some(rendered)) => Some(Base::of_environment(origin, loader.clone(), rendered, &head)?),
             (Some(origin), None) => Some(Base::of_files(origin, loader.clone())?),
             (None, _) => deployed.take(),
         };
-        if let Some(before) = base.as_ref().and_then(Base::before) {
+        if let Some(before) = base.as_ref().and_then(Base::inventory_before_change) {
             head.excuse_failures(|path, file| {
                 before.has_failed(path) && before.files[path].digest == file.digest && file.digest != 0
             });
         }
-        let mut head = head.complete()?;
+        let mut head = head.require_complete()?;
         base.iter_mut().try_for_each(|base| base.require_complete(&head, self.arguments.allow_empty_base))?;
         if let Some(Base { fork: Some(fork), tip, .. }) = &base {
-            head.resources = merge::merge(&head.resources, &fork.resources, &tip.inventory.resources);
+            head.resources = merge::merge_three_way(&head.resources, &fork.resources, &tip.inventory.resources);
         }
         if let Some(cluster) = &loader.cluster {
             // A consumer that is no longer under the named paths may only have moved, so it does not count as removed.
-            let is_whole = loader.scope.paths.iter().any(|path| paths::current().starts_with(path));
+            let is_whole = loader.scope.paths.iter().any(|path| paths::current_directory().starts_with(path));
             let before = base.iter().flat_map(|base| &base.tip.inventory.resources);
             let removed: Vec<_> = before.filter(|old| is_whole || old.consumer().is_none()).cloned().collect();
-            cluster.complete(&mut head.resources, &removed);
+            cluster.add_cluster_resources(&mut head.resources, &removed);
         }
         let notes = loader.cluster.map(|cluster| cluster.notes.clone()).unwrap_or_default();
-        Ok(Unit { environment, head: Revision::new(head, loader.registry.as_deref()), base, deployed, notes })
+        Ok(ReviewUnit { environment, head: Revision::new(head, loader.registry.as_deref()), base, deployed, notes })
     }
 }
 
-impl Unit {
+impl ReviewUnit {
     fn schemas_that_left(&self) -> impl Iterator<Item = PlacedSchema> {
-        let base = self.base.iter().filter(|base| self.environment.is_some() && base.before().is_some());
+        let base =
+            self.base.iter().filter(|base| self.environment.is_some() && base.inventory_before_change().is_some());
         base.flat_map(|base| &base.tip.schemas)
-            .filter(|old| self.head.of_subject(&old.subject).next().is_none())
+            .filter(|old| self.head.schemas_of_subject(&old.subject).next().is_none())
             .cloned()
     }
 }
 
-impl Input {
-    fn environments(&self) -> impl Iterator<Item = &Unit> {
+impl CheckInput {
+    fn environment_units(&self) -> impl Iterator<Item = &ReviewUnit> {
         self.units.iter().filter(|unit| unit.environment.is_some())
     }
 
     pub fn rendered_subjects(&self) -> Vec<String> {
-        let schemas = self.environments().flat_map(|unit| &unit.head.schemas);
+        let schemas = self.environment_units().flat_map(|unit| &unit.head.schemas);
         schemas.map(|placed| placed.subject.clone()).collect::<HashSet<_>>().into_iter().collect()
     }
 
@@ -230,15 +232,14 @@ impl Input {
     pub fn is_in_environment(&self, old: &Resource, entry: &Entry) -> bool {
         let was_only_a_text = old.is_outside_project() && self.former_files.contains(&old.source.path);
         was_only_a_text
-            || self.environments().any(|unit| {
+            || self.environment_units().any(|unit| {
                 let is_continued =
                     |new: &Rc<Resource>| new.is_reported() && new.kind == old.kind && new.key.name == old.key.name;
                 unit.base.iter().any(|base| base.tip.inventory.files.contains_key(&old.source.path))
                     || unit.head.inventory.resources.iter().any(is_continued)
-                    || entry
-                        .subject
-                        .as_ref()
-                        .is_some_and(|subject| old.schema().is_some() && unit.head.of_subject(subject).next().is_some())
+                    || entry.subject.as_ref().is_some_and(|subject| {
+                        old.schema().is_some() && unit.head.schemas_of_subject(subject).next().is_some()
+                    })
             })
     }
 }

@@ -20,7 +20,7 @@ pub fn run(profile: &Profile) -> io::Result<()> {
         let answer = if line.len() > MAX_LINE {
             pair::malformed_line_output(None, format!("the line is longer than {MAX_LINE} bytes"))
         } else {
-            pair::answer(line, profile)
+            pair::compare_input_line(line, profile)
         };
         serde_json::to_writer(&mut output, &answer)?;
         output.write_all(b"\n")?;

@@ -83,7 +83,7 @@ pub struct ParseFailure {
 }
 
 /// Suggests `--type` or `--reference` for a parse error.
-fn hint(source: &Source, error: &Unreadable) -> String {
+fn parse_error_hint(source: &Source, error: &Unreadable) -> String {
     match (is_plainly_another_type(source.schema_type, &source.text), error) {
         (Some(TextError::OfAnotherType(other)), _) => format!("; if it is {other}, add --type {other}"),
         (_, Unreadable::Undefined(_) | Unreadable::Elsewhere(_)) => {
@@ -116,8 +116,8 @@ fn missing_imports(source: &Source) -> Vec<String> {
 }
 
 /// Compares two schemas.
-pub fn compare(old: &Source, new: &Source, terms: &ComparisonOptions<'_>) -> Result<Comparison, ParseFailure> {
-    let is_same_text = old.schema_type == new.schema_type && is_same(new.schema_type, &old.text, &new.text);
+pub fn compare_schemas(old: &Source, new: &Source, terms: &ComparisonOptions<'_>) -> Result<Comparison, ParseFailure> {
+    let is_same_text = old.schema_type == new.schema_type && is_same_schema(new.schema_type, &old.text, &new.text);
     let referred = changed_references(old, new);
     // Skip the advice on keys if the schema is unchanged, because it then keeps its id.
     let is_key = terms.is_key && !(is_same_text && referred.is_empty());
@@ -137,8 +137,8 @@ pub fn compare(old: &Source, new: &Source, terms: &ComparisonOptions<'_>) -> Res
         in_reference: None,
     };
     let mut differences: Vec<ExplainedFinding> = findings.into_iter().map(reported).collect();
-    pair.place(&mut differences);
-    let advice = pinpoint::advice(new, advice);
+    pair.locate_findings(&mut differences);
+    let advice = pinpoint::locate_advice(new, advice);
     Ok(Comparison {
         verdict: Answer::from(&verdict),
         backward,
@@ -195,7 +195,7 @@ impl Pair<'_> {
             max_hints,
         };
         let parse_failure = |source: &Source, error| {
-            let hint = pinpoint::avro_error(source, profile).unwrap_or_default() + &hint(source, &error);
+            let hint = pinpoint::avro_error(source, profile).unwrap_or_default() + &parse_error_hint(source, &error);
             ParseFailure { file: source.name.clone(), hint, error }
         };
         if let Some(Past { schema: Err(error), .. }) = self.parse(ONLY_VERSION, profile) {
@@ -212,7 +212,7 @@ impl Pair<'_> {
         Ok(assess(&request))
     }
 
-    fn place(&self, reported: &mut [ExplainedFinding]) {
+    fn locate_findings(&self, reported: &mut [ExplainedFinding]) {
         if self.old.schema_type != self.new.schema_type {
             return;
         }
@@ -224,19 +224,20 @@ impl Pair<'_> {
             wanted.iter().map(|one| (one.direction, &one.difference)).collect();
         let places = locate_all(self.new.schema_type, &self.old.text, &self.new.text, &differences);
         for (one, place) in wanted.into_iter().zip(places) {
-            one.place = place.map(|place| self.in_files(place));
+            one.place = place.map(|place| self.map_spans_to_files(place));
         }
         for one in reported.iter_mut().filter(|one| one.place.is_none() && one.difference.breaks).take(MAX_HINTS) {
-            one.in_reference = pinpoint::in_reference(self.old, self.new, one.direction, &one.difference);
+            one.in_reference =
+                pinpoint::locate_in_changed_references(self.old, self.new, one.direction, &one.difference);
         }
     }
 
-    fn in_files(&self, Located { side, span, before }: Located) -> Located {
+    fn map_spans_to_files(&self, Located { side, span, before }: Located) -> Located {
         let span = match side {
-            Side::Old => self.old.in_file(span),
-            Side::New => self.new.in_file(span),
+            Side::Old => self.old.span_in_file(span),
+            Side::New => self.new.span_in_file(span),
         };
-        Located { side, span, before: before.map(|before| self.old.in_file(before)) }
+        Located { side, span, before: before.map(|before| self.old.span_in_file(before)) }
     }
 
     /// Advice for each `--also` registry with a different verdict.
@@ -255,7 +256,7 @@ impl Pair<'_> {
 }
 
 /// Whether two texts differ only in formatting.
-fn is_same(schema_type: SchemaType, one: &str, other: &str) -> bool {
+fn is_same_schema(schema_type: SchemaType, one: &str, other: &str) -> bool {
     let form = |text| CanonicalForm::read(schema_type, text).ok();
     one == other || form(one).zip(form(other)).is_some_and(|(one, other)| one == other)
 }
@@ -264,7 +265,7 @@ fn is_same(schema_type: SchemaType, one: &str, other: &str) -> bool {
 fn changed_references<'a>(old: &Source, new: &'a Source) -> Vec<&'a str> {
     let before = old.references();
     let is_kept = |now: &Reference<'_>| {
-        before.iter().any(|one| one.name == now.name && is_same(new.schema_type, one.text, now.text))
+        before.iter().any(|one| one.name == now.name && is_same_schema(new.schema_type, one.text, now.text))
     };
     new.references().into_iter().filter(|now| !is_kept(now)).map(|now| now.name).collect()
 }

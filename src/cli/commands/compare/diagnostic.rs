@@ -5,7 +5,7 @@ use std::ops::Range;
 use annotate_snippets::{Annotation, AnnotationKind, Group, Level, Renderer, Snippet};
 
 use super::comparison::ExplainedFinding;
-use crate::cli::output::{Terminal, message_line, without_controls};
+use crate::cli::output::{Terminal, message_line, replace_control_characters};
 use crate::cli::repository::formats::pinpoint::Location;
 use crate::cli::repository::formats::source::Source;
 use crate::compat::advice::Advice;
@@ -15,7 +15,7 @@ use crate::compat::explain::locate::{Located, Side};
 const MAX_UNDERLINED: usize = 80;
 
 /// Lays out diagnostics about two texts.
-pub struct Display {
+pub struct ExcerptRenderer {
     renderer: Renderer,
     /// The terminal width, in characters.
     width: usize,
@@ -30,24 +30,26 @@ struct SourceFile {
     text: String,
 }
 
-impl Display {
-    pub fn new(old: &Source, new: &Source, terminal: Terminal) -> Display {
+impl ExcerptRenderer {
+    pub fn new(old: &Source, new: &Source, terminal: Terminal) -> ExcerptRenderer {
         let renderer = if terminal.is_coloured { Renderer::styled().hyperlink(false) } else { Renderer::plain() };
-        let shown =
-            |source: &Source| SourceFile { name: message_line(&source.name), text: without_controls(source.file()) };
+        let shown = |source: &Source| SourceFile {
+            name: message_line(&source.name),
+            text: replace_control_characters(source.file_text()),
+        };
         let have_references = [old, new].iter().any(|source| !source.references().is_empty());
         let (renderer, width) = (renderer.term_width(terminal.width), terminal.width);
-        Display { renderer, width, old: shown(old), new: shown(new), have_references }
+        ExcerptRenderer { renderer, width, old: shown(old), new: shown(new), have_references }
     }
 
-    pub fn difference(&self, level: Level<'_>, reported: &ExplainedFinding) -> String {
+    pub fn render_difference(&self, level: Level<'_>, reported: &ExplainedFinding) -> String {
         let mut group =
             Group::with_title(level.primary_title(message_line(&reported.message)).id(reported.difference.rule.name()));
-        let parts = reported.place.as_ref().map(|place| self.parts(place)).unwrap_or_default();
+        let parts = reported.place.as_ref().map(|place| self.excerpts(place)).unwrap_or_default();
         group = match &reported.place {
             Some(_) => group.elements(parts.iter().map(Excerpt::snippet)),
             None if reported.difference.path.is_empty() => group,
-            None => group.element(Level::NOTE.message(self.elsewhere(reported))),
+            None => group.element(Level::NOTE.message(self.location_outside_excerpt(reported))),
         };
         if let Some(more @ 1..) = reported.difference.places.checked_sub(1) {
             let places = if more == 1 { "1 more location".to_owned() } else { format!("{more} more locations") };
@@ -56,10 +58,10 @@ impl Display {
         if let Some(hint) = &reported.hint {
             group = group.element(Level::HELP.message(message_line(hint)));
         }
-        parts.iter().fold(self.renderer.render(&[group]), |rendered, part| part.with_column(rendered))
+        parts.iter().fold(self.renderer.render(&[group]), |rendered, part| part.with_corrected_column(rendered))
     }
 
-    fn elsewhere(&self, reported: &ExplainedFinding) -> String {
+    fn location_outside_excerpt(&self, reported: &ExplainedFinding) -> String {
         if let Some(location) = &reported.in_reference {
             return format!("at {location}");
         }
@@ -67,23 +69,24 @@ impl Display {
         format!("at {}{where_else}", message_line(&reported.difference.path))
     }
 
-    fn parts(&self, place: &Located) -> Vec<Excerpt<'_>> {
+    fn excerpts(&self, place: &Located) -> Vec<Excerpt<'_>> {
         match place.side {
             Side::Old => self
                 .old
-                .part(&place.span, self.width, AnnotationKind::Primary, "only in the old schema")
+                .excerpt_around(&place.span, self.width, AnnotationKind::Primary, "only in the old schema")
                 .into_iter()
                 .collect(),
             Side::New => {
                 let before = place.before.as_ref();
-                let before = before.and_then(|span| self.old.part(span, self.width, AnnotationKind::Context, "before"));
-                let now = self.new.part(&place.span, self.width, AnnotationKind::Primary, "");
+                let before = before
+                    .and_then(|span| self.old.excerpt_around(span, self.width, AnnotationKind::Context, "before"));
+                let now = self.new.excerpt_around(&place.span, self.width, AnnotationKind::Primary, "");
                 now.into_iter().chain(before).collect()
             }
         }
     }
 
-    pub fn advice(&self, level: Level<'_>, advice: &Advice, location: Option<&Location>) -> String {
+    pub fn render_advice(&self, level: Level<'_>, advice: &Advice, location: Option<&Location>) -> String {
         let mut group = Group::with_title(level.primary_title(message_line(&advice.message)).id(advice.code.as_str()));
         group = group.elements(location.map(|location| Level::NOTE.message(format!("at {location}"))));
         if let Some(remedy) = &advice.remedy {
@@ -109,14 +112,14 @@ struct Excerpt<'t> {
 
 impl SourceFile {
     /// The span with up to `width` characters of context on each side.
-    fn part(
+    fn excerpt_around(
         &self,
         span: &Range<usize>,
         width: usize,
         kind: AnnotationKind,
         label: &'static str,
     ) -> Option<Excerpt<'_>> {
-        let span = clipped(&self.text, span);
+        let span = clip_span(&self.text, span);
         let (before, after) = (self.text.get(..span.start)?, self.text.get(span.end..)?);
         let line_start = before.rfind('\n').map_or(0, |at| at + 1);
         let start = before[line_start..].char_indices().rev().take(width).last().map_or(0, |(at, _)| at) + line_start;
@@ -144,7 +147,7 @@ impl Excerpt<'_> {
     }
 
     /// Corrects the column, which the renderer counts from the start of the excerpt.
-    fn with_column(&self, rendered: String) -> String {
+    fn with_corrected_column(&self, rendered: String) -> String {
         let column = 1 + self.text[..self.span.start].chars().count();
         let place = |column: usize| format!("{}:{}:{column}", self.name, self.line);
         let is_first = self.kind == AnnotationKind::Primary;
@@ -160,7 +163,7 @@ impl Excerpt<'_> {
 }
 
 /// Shortens a span to its first line and to `MAX_UNDERLINED` characters.
-fn clipped(text: &str, span: &Range<usize>) -> Range<usize> {
+fn clip_span(text: &str, span: &Range<usize>) -> Range<usize> {
     let part = text.get(span.clone()).unwrap_or_default();
     let line = part.lines().next().unwrap_or_default().trim_end();
     let end = line.char_indices().nth(MAX_UNDERLINED).map_or(line.len(), |(at, _)| at);

@@ -6,7 +6,7 @@ use annotate_snippets::Level as Grade;
 use annotate_snippets::renderer::{AnsiColor, Style};
 
 use super::comparison::{Comparison, ComparisonOptions, ExplainedFinding};
-use super::diagnostic::Display;
+use super::diagnostic::ExcerptRenderer;
 use crate::api::Level;
 use crate::cli::output::{Terminal, message_line};
 use crate::cli::repository::formats::source::Source;
@@ -34,20 +34,20 @@ pub struct Report<'a> {
 
 impl Report<'_> {
     pub fn render(&self) -> String {
-        let display = Display::new(self.old, self.new, self.terminal);
-        let mut parts = vec![self.verdict()];
-        parts.extend(self.differences(&display));
+        let display = ExcerptRenderer::new(self.old, self.new, self.terminal);
+        let mut parts = vec![self.verdict_line()];
+        parts.extend(self.render_differences(&display));
         parts.extend(
             self.comparison.counterexamples.iter().map(|example| format!("Example: {}", message_line(example))),
         );
-        parts.extend(self.left_out());
-        parts.push(self.levels());
+        parts.extend(self.omitted_findings_note());
+        parts.push(self.table_of_levels());
         parts.extend(self.comparison.order.map(|order| format!("Upgrade order: {}.", upgrade_order(order))));
-        parts.extend(self.advice(&display));
+        parts.extend(self.render_advice(&display));
         parts.join("\n\n") + "\n"
     }
 
-    fn verdict(&self) -> String {
+    fn verdict_line(&self) -> String {
         let ComparisonOptions { level, profile, .. } = self.terms;
         let (old, new) = (message_line(&self.old.name), message_line(&self.new.name));
         let by = format!("{level} compatible with {old} ({})", profile.name);
@@ -55,7 +55,7 @@ impl Report<'_> {
         let (word, rest) = match self.comparison.verdict {
             Answer::Compatible => ("Compatible", format!("{new} is {by}.")),
             Answer::Incompatible => {
-                let breaking = self.causes().filter(|reported| self.breaks_the_level(reported)).count();
+                let breaking = self.root_causes().filter(|reported| self.breaks_the_level(reported)).count();
                 let counted = if breaking == 1 { "1 violation".to_owned() } else { format!("{breaking} violations") };
                 ("Incompatible", format!("{new} is not {by}: {counted}."))
             }
@@ -69,7 +69,7 @@ impl Report<'_> {
     }
 
     /// The differences, without those that another one already covers.
-    fn causes(&self) -> impl Iterator<Item = &ExplainedFinding> {
+    fn root_causes(&self) -> impl Iterator<Item = &ExplainedFinding> {
         self.comparison.differences.iter().filter(|reported| !reported.difference.is_duplicate())
     }
 
@@ -77,21 +77,25 @@ impl Report<'_> {
         reported.difference.breaks && directions(self.terms.level).contains(&reported.direction)
     }
 
-    fn differences(&self, display: &Display) -> Vec<String> {
+    fn render_differences(&self, display: &ExcerptRenderer) -> Vec<String> {
         let mut shown: Vec<&ExplainedFinding> =
-            self.causes().filter(|reported| self.shows_all || self.breaks_the_level(reported)).collect();
-        shown.sort_by_key(|reported| (!self.breaks_the_level(reported), position(reported)));
+            self.root_causes().filter(|reported| self.shows_all || self.breaks_the_level(reported)).collect();
+        shown.sort_by_key(|reported| (!self.breaks_the_level(reported), sort_key(reported)));
         let grade = |reported: &ExplainedFinding| match reported.difference.breaks {
             true if self.breaks_the_level(reported) => Grade::ERROR,
             true => Grade::WARNING,
             false => Grade::NOTE,
         };
-        shown.into_iter().take(MAX_SHOWN_LENGTH).map(|reported| display.difference(grade(reported), reported)).collect()
+        shown
+            .into_iter()
+            .take(MAX_SHOWN_LENGTH)
+            .map(|reported| display.render_difference(grade(reported), reported))
+            .collect()
     }
 
     /// How many differences are not shown.
-    fn left_out(&self) -> Option<String> {
-        let all: Vec<&ExplainedFinding> = self.causes().collect();
+    fn omitted_findings_note(&self) -> Option<String> {
+        let all: Vec<&ExplainedFinding> = self.root_causes().collect();
         let (of_level, others) = (all.iter().filter(|reported| self.breaks_the_level(reported)).count(), all.len());
         let shown = if self.shows_all { others } else { of_level };
         if shown > MAX_SHOWN_LENGTH {
@@ -110,18 +114,18 @@ impl Report<'_> {
         is_shown.then(|| format!("{}, which was not requested; --all shows the details.", reported.join(" and ")))
     }
 
-    fn levels(&self) -> String {
+    fn table_of_levels(&self) -> String {
         let mut table = "Levels:".to_owned();
         for (level, answer) in Level::ALL.iter().zip(self.comparison.levels) {
             let style = self.style(answer);
             let asked = if *level == self.terms.level { "  (requested)" } else { "" };
             // Writing to a String cannot fail.
-            let _ = write!(table, "\n  {:<19}  {style}{}{style:#}{asked}", level.to_string(), word(answer));
+            let _ = write!(table, "\n  {:<19}  {style}{}{style:#}{asked}", level.to_string(), verdict_label(answer));
         }
         table
     }
 
-    fn advice(&self, display: &Display) -> Vec<String> {
+    fn render_advice(&self, display: &ExcerptRenderer) -> Vec<String> {
         // Skip the upgrade-order advice, because the output has its own line for that.
         let remaining = self.comparison.advice.iter().filter(|(advice, _)| advice.code != Code::UpgradeOrder);
         let mut remaining: Vec<_> = remaining.collect();
@@ -133,7 +137,9 @@ impl Report<'_> {
             let group: Vec<_> = remaining.extract_if(.., |(advice, _)| advice.code == code).collect();
             let shown = group.len().min(if self.shows_all { MAX_SHOWN_LENGTH } else { MAX_PER_CODE });
             parts.extend(
-                group[..shown].iter().map(|(advice, location)| display.advice(grade(code), advice, location.as_ref())),
+                group[..shown]
+                    .iter()
+                    .map(|(advice, location)| display.render_advice(grade(code), advice, location.as_ref())),
             );
             if shown < group.len() {
                 parts.push(format!("… and {} more of {}; -o json lists them all.", group.len() - shown, code.as_str()));
@@ -153,14 +159,14 @@ impl Report<'_> {
 }
 
 /// The sort key of a finding: its position in the new text, then in the old one.
-fn position(reported: &ExplainedFinding) -> (bool, bool, usize) {
+fn sort_key(reported: &ExplainedFinding) -> (bool, bool, usize) {
     match &reported.place {
         Some(place) => (false, place.side == Side::Old, place.span.start),
         None => (true, false, 0),
     }
 }
 
-fn word(answer: Answer) -> &'static str {
+fn verdict_label(answer: Answer) -> &'static str {
     match answer {
         Answer::Compatible => "compatible",
         Answer::Incompatible => "incompatible",

@@ -7,7 +7,7 @@ use serde::Serialize;
 use super::comparison::{Comparison, ComparisonOptions, ExplainedFinding};
 use super::verdict::{self, VerdictName};
 use crate::api::{Level, SchemaType};
-use crate::cli::output::{escape_json, message_line};
+use crate::cli::output::{escape_controls_in_json, message_line};
 use crate::cli::repository::formats::pinpoint::Location;
 use crate::cli::repository::formats::position::Lines;
 use crate::cli::repository::formats::source::Source;
@@ -63,7 +63,7 @@ struct AdviceEntry<'a> {
     location: Option<Location>,
 }
 
-pub fn render(comparison: &Comparison, old: &Source, new: &Source, terms: &ComparisonOptions<'_>) -> String {
+pub fn render_json(comparison: &Comparison, old: &Source, new: &Source, terms: &ComparisonOptions<'_>) -> String {
     let words = comparison.levels.map(VerdictName::from);
     let report = Report {
         old: &old.name,
@@ -78,21 +78,26 @@ pub fn render(comparison: &Comparison, old: &Source, new: &Source, terms: &Compa
         levels: Level::ALL.iter().map(ToString::to_string).zip(words).collect(),
         upgrade_order: comparison.order.map(UpgradeOrder::as_str),
         reason: comparison.reason.as_deref().map(message_line),
-        differences: differences(comparison, old, new),
+        differences: difference_findings(comparison, old, new),
         // Skip the upgrade-order advice, because the report has its own field for that.
-        advice: comparison.advice.iter().filter(|(advice, _)| advice.code != Code::UpgradeOrder).map(known).collect(),
+        advice: comparison
+            .advice
+            .iter()
+            .filter(|(advice, _)| advice.code != Code::UpgradeOrder)
+            .map(advice_entry)
+            .collect(),
     };
     // Serializing strings and numbers cannot fail.
     let text = serde_json::to_string_pretty(&report).unwrap_or_default();
-    escape_json(&text) + "\n"
+    escape_controls_in_json(&text) + "\n"
 }
 
-fn differences<'a>(comparison: &'a Comparison, old: &'a Source, new: &'a Source) -> Vec<Finding<'a>> {
-    let (in_old, in_new) = (Lines::of(old.file()), Lines::of(new.file()));
-    let at_old = |at: usize| Location { file: old.name.clone(), position: in_old.position(at) };
-    let at_new = |at: usize| Location { file: new.name.clone(), position: in_new.position(at) };
+fn difference_findings<'a>(comparison: &'a Comparison, old: &'a Source, new: &'a Source) -> Vec<Finding<'a>> {
+    let (in_old, in_new) = (Lines::of(old.file_text()), Lines::of(new.file_text()));
+    let at_old = |at: usize| Location { file: old.name.clone(), position: in_old.position_of(at) };
+    let at_new = |at: usize| Location { file: new.name.clone(), position: in_new.position_of(at) };
     let one = |reported: &'a ExplainedFinding| Finding {
-        direction: verdict::direction(reported.direction),
+        direction: verdict::direction_name(reported.direction),
         rule: reported.difference.rule.name(),
         path: &reported.difference.path,
         breaks: reported.difference.breaks,
@@ -111,7 +116,7 @@ fn differences<'a>(comparison: &'a Comparison, old: &'a Source, new: &'a Source)
     comparison.differences.iter().map(one).collect()
 }
 
-fn known((advice, location): &(Advice, Option<Location>)) -> AdviceEntry<'_> {
+fn advice_entry((advice, location): &(Advice, Option<Location>)) -> AdviceEntry<'_> {
     let Advice { code, path, message, remedy } = advice;
     AdviceEntry { code: code.as_str(), path, message, remedy: remedy.as_deref(), location: location.clone() }
 }

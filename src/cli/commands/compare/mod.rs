@@ -16,11 +16,11 @@ use clap::ValueEnum;
 
 use crate::cli::counterexample::{DecodingSide, SearchBudget};
 use crate::cli::output::{self, Terminal, message_line};
-use crate::cli::repository::formats::plain::{Body, PlainFile};
-use crate::cli::repository::formats::source::{self, Files, NamedFile, Source};
+use crate::cli::repository::formats::plain::{PlainFile, SchemaBody};
+use crate::cli::repository::formats::source::{self, ComparedFiles, NamedFile, Source};
 use crate::cli::repository::inventory::Inventory;
 use crate::cli::repository::paths;
-use crate::cli::repository::references::imports::Index;
+use crate::cli::repository::references::imports::ImportIndex;
 use crate::cli::repository::scope::Scope;
 use crate::cli::repository::tree::disk::Disk;
 use crate::cli::values;
@@ -47,18 +47,18 @@ pub struct CompareArguments {
     #[arg(required_unless_present = "batch")]
     new: Option<PathBuf>,
     /// AVRO, JSON or PROTOBUF. Default: inferred from the file names (.avsc, .json, .proto).
-    #[arg(long = "type", value_name = "TYPE", value_parser = values::schema_type)]
+    #[arg(long = "type", value_name = "TYPE", value_parser = values::parse_schema_type)]
     schema_type: Option<SchemaType>,
     /// The level that NEW must pass: NONE, BACKWARD, FORWARD, FULL, or one of them with _TRANSITIVE. Default: the level
     /// that NEW's manifest declares, or else BACKWARD.
-    #[arg(long, value_parser = values::level)]
+    #[arg(long, value_parser = values::parse_level)]
     level: Option<Level>,
     /// The registry rules to apply: confluent-8.3, confluent-7.9, confluent-next, karapace-6, redpanda-25 or
     /// apicurio-3.
-    #[arg(long, default_value = "confluent-8.3", value_parser = values::profile)]
+    #[arg(long, default_value = "confluent-8.3", value_parser = values::parse_profile)]
     profile: &'static Profile,
     /// STRICT, or LENIENT to let JSON Schemas open and close their content models.
-    #[arg(long, default_value = "STRICT", value_parser = values::policy)]
+    #[arg(long, default_value = "STRICT", value_parser = values::parse_policy)]
     policy: Policy,
     /// A schema that both reference as NAME (an import, $ref or full name). List dependencies first.
     #[arg(long = "reference", value_name = "NAME=FILE")]
@@ -76,7 +76,7 @@ pub struct CompareArguments {
     #[arg(long)]
     key: bool,
     /// Other registry profiles to check. Warns if their verdict differs.
-    #[arg(long, value_name = "PROFILE", value_delimiter = ',', value_parser = values::profile)]
+    #[arg(long, value_name = "PROFILE", value_delimiter = ',', value_parser = values::parse_profile)]
     also: Vec<&'static Profile>,
     /// Shows every difference, including those that do not violate the level.
     #[arg(long)]
@@ -120,8 +120,8 @@ const EXIT_ERROR: u8 = 2;
 
 pub fn run(arguments: &CompareArguments) -> ExitCode {
     let result = match (&arguments.old, &arguments.new) {
-        (Some(old), Some(new)) => compare(arguments, [old, new]),
-        _ => batch(arguments.profile),
+        (Some(old), Some(new)) => compare_files(arguments, [old, new]),
+        _ => run_batch(arguments.profile),
     };
     result.unwrap_or_else(|error| {
         eprintln!("schema-registrar: {}", message_line(&error.to_string()));
@@ -129,28 +129,29 @@ pub fn run(arguments: &CompareArguments) -> ExitCode {
     })
 }
 
-fn batch(profile: &Profile) -> Result<ExitCode, Box<dyn std::error::Error>> {
+fn run_batch(profile: &Profile) -> Result<ExitCode, Box<dyn std::error::Error>> {
     output::ignore_closed_pipe(batch::run(profile))?;
     Ok(ExitCode::SUCCESS)
 }
 
-fn compare(arguments: &CompareArguments, schemas: [&Path; 2]) -> Result<ExitCode, Box<dyn std::error::Error>> {
+fn compare_files(arguments: &CompareArguments, schemas: [&Path; 2]) -> Result<ExitCode, Box<dyn std::error::Error>> {
     let with_own = |own| arguments.references.iter().chain(own).collect();
     let references = [with_own(&arguments.old_references), with_own(&arguments.new_references)];
-    let [mut old, mut new] = source::read(&Files { schemas, references, schema_type: arguments.schema_type })?;
-    add_included(&arguments.include, [&mut old, &mut new])?;
+    let [mut old, mut new] =
+        source::read_old_and_new(&ComparedFiles { schemas, references, schema_type: arguments.schema_type })?;
+    add_included_references(&arguments.include, [&mut old, &mut new])?;
     let CompareArguments { level, profile, policy, key: is_key, ref also, .. } = *arguments;
     if profile.json.is_some_and(|rules| rules.policy(policy) != policy) {
         return Err(format!("{} does not support the policy {}; omit --policy", profile.name, policy.spelling()).into());
     }
     let level = level.or(new.declared.level).unwrap_or(Level::Backward);
     let terms = ComparisonOptions { level, profile, policy, is_key, also };
-    let mut comparison = comparison::compare(&old, &new, &terms)?;
+    let mut comparison = comparison::compare_schemas(&old, &new, &terms)?;
 
     let text = match arguments.output {
-        Output::Json => json::render(&comparison, &old, &new, &terms),
+        Output::Json => json::render_json(&comparison, &old, &new, &terms),
         Output::Human => {
-            comparison.counterexamples = counterexamples(&comparison, &old, &new, level);
+            comparison.counterexamples = find_counterexamples(&comparison, &old, &new, level);
             let terminal = Terminal::of_standard_output();
             let (comparison, shows_all) = (&comparison, arguments.all);
             human::Report { comparison, old: &old, new: &new, terms: &terms, shows_all, terminal }.render()
@@ -161,14 +162,14 @@ fn compare(arguments: &CompareArguments, schemas: [&Path; 2]) -> Result<ExitCode
 }
 
 /// Adds the files that each schema needs and that no flag has named.
-fn add_included(roots: &[PathBuf], sources: [&mut Source; 2]) -> Result<(), Box<dyn std::error::Error>> {
+fn add_included_references(roots: &[PathBuf], sources: [&mut Source; 2]) -> Result<(), Box<dyn std::error::Error>> {
     if roots.is_empty() {
         return Ok(());
     }
-    let inventory =
-        Inventory::of_plain_files(&Disk::default(), &Scope::new(roots, None)?, Default::default())?.complete()?;
+    let inventory = Inventory::of_plain_files(&Disk::default(), &Scope::new(roots, None)?, Default::default())?
+        .require_complete()?;
     let files: Vec<_> = inventory.plain_files().collect();
-    let index = Index::new(&files, &[]);
+    let index = ImportIndex::new(&files, &[]);
     // Resolve the relative references of OLD from NEW's directory.
     let new = paths::absolute(Path::new(&sources[1].name));
     let name = files.iter().find(|file| file.path == new).map(|file| file.name.clone()).unwrap_or_default();
@@ -181,7 +182,7 @@ fn add_included(roots: &[PathBuf], sources: [&mut Source; 2]) -> Result<(), Box<
                     path: PathBuf::new(),
                     name: name.to_owned(),
                     part: None,
-                    body: Body::new(of.schema_type, &of.text, None).into(),
+                    body: SchemaBody::new(of.schema_type, &of.text, None).into(),
                 },
                 &mut seen,
             )?;
@@ -190,7 +191,7 @@ fn add_included(roots: &[PathBuf], sources: [&mut Source; 2]) -> Result<(), Box<
                     .map(|(name, file)| {
                         (
                             name,
-                            Source::plain(
+                            Source::from_whole_file(
                                 paths::display(&file.path),
                                 file.body.schema_type,
                                 file.body.text.to_string(),
@@ -211,7 +212,7 @@ fn add_included(roots: &[PathBuf], sources: [&mut Source; 2]) -> Result<(), Box<
     Ok(())
 }
 
-fn counterexamples(comparison: &Comparison, old: &Source, new: &Source, level: Level) -> Vec<String> {
+fn find_counterexamples(comparison: &Comparison, old: &Source, new: &Source, level: Level) -> Vec<String> {
     if (old.schema_type, new.schema_type) != (SchemaType::Avro, SchemaType::Avro) {
         return Vec::new();
     }
@@ -223,9 +224,10 @@ fn counterexamples(comparison: &Comparison, old: &Source, new: &Source, level: L
     let broken = directions(level).iter().filter(|direction| {
         comparison.differences.iter().any(|one| one.difference.breaks && one.direction == **direction)
     });
-    let mut all: Vec<_> = broken.filter_map(|direction| search.failure(&old, &new, *direction)).collect();
+    let mut all: Vec<_> =
+        broken.filter_map(|direction| search.find_undecodable_record(&old, &new, *direction)).collect();
     if comparison.advice.iter().any(|(advice, _)| advice.code == Code::RenameWithoutAlias) {
-        all.extend(search.lost_value(&old, &new));
+        all.extend(search.find_lost_value(&old, &new));
     }
     all
 }

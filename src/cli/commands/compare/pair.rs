@@ -75,10 +75,12 @@ struct DifferenceEntry {
 }
 
 /// Compares the pair in one input line.
-pub fn answer<'a>(line: &'a [u8], profile: &Profile) -> OutputLine<'a> {
+pub fn compare_input_line<'a>(line: &'a [u8], profile: &Profile) -> OutputLine<'a> {
     let pair = match serde_json::from_slice::<Object<Pair>>(line) {
         Ok(Object(pair)) => pair,
-        Err(error) => return malformed_line_output(id_of(line), format!("the line is not a valid pair: {error}")),
+        Err(error) => {
+            return malformed_line_output(id_of_malformed_pair(line), format!("the line is not a valid pair: {error}"));
+        }
     };
     let policy = pair.policy.as_deref().unwrap_or(Policy::Strict.spelling());
     let Some(policy) = Policy::named(policy) else {
@@ -86,12 +88,13 @@ pub fn answer<'a>(line: &'a [u8], profile: &Profile) -> OutputLine<'a> {
     };
     let schema_type = pair.schema_type.unwrap_or_default();
     let listed = |references| Option::as_deref(references).unwrap_or_default();
-    let (own, candidates) = (references(listed(&pair.old_references)), references(listed(&pair.new_references)));
+    let (own, candidates) =
+        (borrow_references(listed(&pair.old_references)), borrow_references(listed(&pair.new_references)));
     let old = formats::read_stored(schema_type, &pair.old, &own, &candidates, profile);
     let new = formats::read(schema_type, &pair.new, &candidates, Reading::New, profile);
     match (old, new) {
         (Ok(old), Ok(new)) => {
-            let mut answer = compared(pair.id, &old, &new, profile, policy);
+            let mut answer = comparison_output(pair.id, &old, &new, profile, policy);
             // The verdict stays the registry's, which does not check a stored schema's imports.
             if schema_type == SchemaType::Protobuf
                 && pair.old.contains("import")
@@ -102,16 +105,16 @@ pub fn answer<'a>(line: &'a [u8], profile: &Profile) -> OutputLine<'a> {
             }
             answer
         }
-        (Err(error), _) => unreadable(pair.id, "old", error),
-        (_, Err(error)) => unreadable(pair.id, "new", error),
+        (Err(error), _) => parse_failure_output(pair.id, "old", error),
+        (_, Err(error)) => parse_failure_output(pair.id, "new", error),
     }
 }
 
-fn references<'a>(named: &'a [Object<Named<'_>>]) -> Vec<Reference<'a>> {
+fn borrow_references<'a>(named: &'a [Object<Named<'_>>]) -> Vec<Reference<'a>> {
     named.iter().map(|Object(one)| Reference { name: &one.name, text: &one.schema }).collect()
 }
 
-fn compared<'a>(
+fn comparison_output<'a>(
     id: Option<&'a RawValue>,
     old: &Parsed,
     new: &Parsed,
@@ -123,13 +126,13 @@ fn compared<'a>(
         reader, writer, profile, policy,
     ) {
         Ok(all) => {
-            let word = VerdictName::of(&Ok(all.as_slice()));
-            differences.extend(all.into_iter().map(|difference| entry(direction, difference)));
+            let word = VerdictName::for_direction(&Ok(all.as_slice()));
+            differences.extend(all.into_iter().map(|difference| difference_entry(direction, difference)));
             word
         }
         Err(failure) => {
             reason = Some(failure.to_string());
-            VerdictName::of(&Err(&failure))
+            VerdictName::for_direction(&Err(&failure))
         }
     };
     let backward = word(Direction::Backward, new, old);
@@ -138,11 +141,11 @@ fn compared<'a>(
 }
 
 /// Leaves the data impact unknown, which is too expensive to compute in a batch.
-fn entry(direction: Direction, difference: Finding) -> DifferenceEntry {
+fn difference_entry(direction: Direction, difference: Finding) -> DifferenceEntry {
     let difference = difference.with_coverage(Coverage::Unknown);
     let message = formats::render(&difference, direction, OLD_VERSION);
     DifferenceEntry {
-        direction: verdict::direction(direction),
+        direction: verdict::direction_name(direction),
         rule: difference.rule.name(),
         path: difference.path,
         message,
@@ -150,7 +153,7 @@ fn entry(direction: Direction, difference: Finding) -> DifferenceEntry {
     }
 }
 
-fn unreadable<'a>(id: Option<&'a RawValue>, which: &str, error: Unreadable) -> OutputLine<'a> {
+fn parse_failure_output<'a>(id: Option<&'a RawValue>, which: &str, error: Unreadable) -> OutputLine<'a> {
     // The registry returns an error for a schema that it cannot parse.
     let word = if error.is_refusal() { VerdictName::RegistryError } else { VerdictName::Unsupported };
     OutputLine { id, backward: word, forward: word, differences: Vec::new(), reason: Some(format!("{which}: {error}")) }
@@ -163,7 +166,7 @@ pub fn malformed_line_output(id: Option<&RawValue>, reason: String) -> OutputLin
 }
 
 /// The id of a line that is valid JSON but not a valid pair.
-fn id_of(line: &[u8]) -> Option<&RawValue> {
+fn id_of_malformed_pair(line: &[u8]) -> Option<&RawValue> {
     #[derive(Deserialize)]
     struct Named<'a> {
         #[serde(borrow)]
@@ -181,7 +184,7 @@ mod tests {
     fn batch_reason_names_a_missing_import_of_the_old_schema() {
         let old = r#"import "m.proto"; message A { optional Money a = 1; }"#;
         let line = serde_json::json!({"schemaType": "PROTOBUF", "old": old, "new": "message A {}"}).to_string();
-        assert!(answer(line.as_bytes(), &CONFLUENT_8_3).reason.unwrap().contains("Money"));
+        assert!(compare_input_line(line.as_bytes(), &CONFLUENT_8_3).reason.unwrap().contains("Money"));
     }
 
     /// All old data has property `c`, so a full `compare` finds that no data is affected.
@@ -190,7 +193,7 @@ mod tests {
         let old = r#"{"properties":{"b":{},"c":{}},"required":["c"]}"#;
         let new = r#"{"properties":{"b":{},"c":{}},"required":["c"],"dependencies":{"b":["c"]}}"#;
         let line = serde_json::json!({"schemaType": "JSON", "old": old, "new": new}).to_string();
-        let answer = answer(line.as_bytes(), &CONFLUENT_8_3);
+        let answer = compare_input_line(line.as_bytes(), &CONFLUENT_8_3);
         let entry: Vec<&str> = answer.differences.iter().filter(|one| one.breaks).map(|one| &*one.message).collect();
         let expected = r#"property "b" requires "c" in this schema but not in version 1, so this schema may reject data that version 1 allows"#;
         assert_eq!(entry, [expected]);

@@ -20,7 +20,7 @@ pub enum VerdictName {
 
 impl VerdictName {
     /// The verdict for one direction.
-    pub fn of(compared: &Result<&[Finding], &Failure>) -> VerdictName {
+    pub fn for_direction(compared: &Result<&[Finding], &Failure>) -> VerdictName {
         match compared {
             Ok(all) if all.iter().any(|difference| difference.breaks) => VerdictName::Incompatible,
             Ok(_) => VerdictName::Compatible,
@@ -41,7 +41,7 @@ impl From<Answer> for VerdictName {
     }
 }
 
-pub fn direction(direction: Direction) -> &'static str {
+pub fn direction_name(direction: Direction) -> &'static str {
     match direction {
         Direction::Backward => "backward",
         Direction::Forward => "forward",

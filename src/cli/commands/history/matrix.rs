@@ -57,19 +57,19 @@ impl Matrix {
                 .unwrap_or_default(),
             number: reader.version.number(),
             label: history.name(reader.version),
-            cells: all.iter().map(|writer| cell(history, reader, writer, profile)).collect(),
+            cells: all.iter().map(|writer| compare_versions(history, reader, writer, profile)).collect(),
         };
         let rows: Vec<_> = all.iter().enumerate().map(row).collect();
         let scope = format!("{} of {total} versions, by the rules of {}", rows.len(), profile.name);
         Matrix {
             title: message_line(title),
             scope,
-            levels: Level::ALL.map(|level| (level, satisfies(&rows, total, level))).into(),
+            levels: Level::ALL.map(|level| (level, describe_level_result(&rows, total, level))).into(),
             rows,
         }
     }
 
-    pub fn text(&self) -> String {
+    pub fn render_text(&self) -> String {
         let header: String = self.rows.iter().map(|row| format!("{:>4}", row.number)).collect();
         let mut text = format!(
             "{}: {}\n\nCan the reader (row) read data from the writer (column)?\n\n    {header}\n",
@@ -90,7 +90,7 @@ impl Matrix {
     }
 }
 
-fn cell(history: &History, reader: &Past, writer: &Past, profile: &Profile) -> Cell {
+fn compare_versions(history: &History, reader: &Past, writer: &Past, profile: &Profile) -> Cell {
     let (old, new) = (reader.version.min(writer.version), reader.version.max(writer.version));
     let direction = if reader.version == new { Direction::Backward } else { Direction::Forward };
     let found = match (&reader.schema, &writer.schema) {
@@ -111,9 +111,9 @@ fn cell(history: &History, reader: &Past, writer: &Past, profile: &Profile) -> C
             })
             .collect()
     };
-    let changes = history
-        .stored(new)
-        .and_then(|later| diff::since(history, old, later.schema_type, &later.text, history.references(new)));
+    let changes = history.stored(new).and_then(|later| {
+        diff::diff_since_version(history, old, later.schema_type, &later.text, history.references(new))
+    });
     Cell {
         reads: found.as_ref().ok().map(|all| all.iter().all(|finding| !finding.breaks)),
         violations: found.map_or_else(|why| vec![why], render),
@@ -122,7 +122,7 @@ fn cell(history: &History, reader: &Past, writer: &Past, profile: &Profile) -> C
 }
 
 /// Whether every version would have passed a level, or else the first pair that does not.
-fn satisfies(rows: &[Row], total: usize, level: Level) -> String {
+fn describe_level_result(rows: &[Row], total: usize, level: Level) -> String {
     let pairs = (1..rows.len())
         .flat_map(|new| (if level.is_transitive() { 0 } else { new - 1 }..new).map(move |old| (new, old)));
     let checks = pairs.flat_map(|(new, old)| {

@@ -10,11 +10,11 @@ use crate::cli::connect::RegistryFlags;
 use crate::cli::error::CliError;
 use crate::cli::output::{self, files};
 use crate::cli::repository::base::SHALLOW_CLONE_ERROR;
-use crate::cli::repository::base::lineage::{self, Depth, HistorySearch};
+use crate::cli::repository::base::lineage::{self, HistoryDepth, HistorySearch};
 use crate::cli::repository::base::loader::Loader;
 use crate::cli::repository::base::revision::{Revision, RevisionPair};
 use crate::cli::repository::inventory::Inventory;
-use crate::cli::repository::inventory::reader::Reader;
+use crate::cli::repository::inventory::reader::FileClassifier;
 use crate::cli::repository::paths;
 use crate::cli::repository::scope::Scope;
 use crate::cli::repository::tree::commit::Commit;
@@ -44,7 +44,7 @@ pub struct HistoryArguments {
     #[arg(long, value_name = "N", default_value_t = 25, value_parser = clap::value_parser!(u8).range(1..=100))]
     last: u8,
     /// The registry rules to apply. Default: the registry's if they are known, or else confluent-8.3.
-    #[arg(long, value_parser = values::profile)]
+    #[arg(long, value_parser = values::parse_profile)]
     profile: Option<&'static Profile>,
     /// Also writes a self-contained page, where a click on a cell shows the differences.
     #[arg(long, value_name = "FILE")]
@@ -54,7 +54,7 @@ pub struct HistoryArguments {
 }
 
 pub async fn run(arguments: &HistoryArguments) -> Result<u8, CliError> {
-    let Found { history, descriptions, total, detected } =
+    let SubjectHistory { history, descriptions, total, detected } =
         if arguments.connection.registry.is_some() { from_registry(arguments).await? } else { from_git(arguments)? };
     let Some(newest) = history.numbers().pop() else {
         return Err(CliError::Usage(format!("{:?} has no versions", arguments.target)));
@@ -71,11 +71,11 @@ pub async fn run(arguments: &HistoryArguments) -> Result<u8, CliError> {
     if let Some(file) = &arguments.html {
         files::write_page(file, include_str!("page.html"), &matrix)?;
     }
-    output::print(&matrix.text())?;
+    output::print(&matrix.render_text())?;
     Ok(0)
 }
 
-struct Found {
+struct SubjectHistory {
     /// The newest versions.
     history: History,
     /// The date and commit subject of each, if they come from git.
@@ -85,7 +85,7 @@ struct Found {
     detected: &'static Profile,
 }
 
-async fn from_registry(arguments: &HistoryArguments) -> Result<Found, CliError> {
+async fn from_registry(arguments: &HistoryArguments) -> Result<SubjectHistory, CliError> {
     let subject = Subject::parse(&arguments.target).map_err(|error| CliError::Usage(error.to_string()))?;
     let session = arguments.connection.connect().await?.session;
     let all = session.connection.versions(&subject).await?;
@@ -99,17 +99,17 @@ async fn from_registry(arguments: &HistoryArguments) -> Result<Found, CliError> 
     .await?;
     let detected =
         crate::registry::profile::choose(session.server.implementation, session.server.version.as_deref()).profile;
-    Ok(Found { history, descriptions: Vec::new(), total: all.len(), detected })
+    Ok(SubjectHistory { history, descriptions: Vec::new(), total: all.len(), detected })
 }
 
-fn from_git(arguments: &HistoryArguments) -> Result<Found, CliError> {
+fn from_git(arguments: &HistoryArguments) -> Result<SubjectHistory, CliError> {
     let file = Path::new(&arguments.target);
     if !file.is_file() {
-        return Err(CliError::file(file, "no such file; for a subject, add --registry URL"));
+        return Err(CliError::for_file(file, "no such file; for a subject, add --registry URL"));
     }
-    let (disk, mut reader) = (Disk::default(), Reader::default());
+    let (disk, mut reader) = (Disk::default(), FileClassifier::default());
     let scope = Scope::new(&[&arguments.include[..], &[file.to_owned()]].concat(), None)?;
-    let now = Revision::new(Inventory::load(&disk, &mut reader, &scope)?.complete()?, None);
+    let now = Revision::new(Inventory::load(&disk, &mut reader, &scope)?.require_complete()?, None);
     let in_file = now.schemas.iter().filter(|placed| placed.path().canonicalize().ok() == file.canonicalize().ok());
     let subjects: Vec<_> = in_file.clone().map(|placed| format!("{:?}", placed.subject)).collect();
     let found: Vec<_> =
@@ -122,17 +122,18 @@ fn from_git(arguments: &HistoryArguments) -> Result<Found, CliError> {
                 format!("has {} matching Schemas; select one with --subject: {}", found.len(), subjects.join(", "))
             }
         };
-        return Err(CliError::file(file, why));
+        return Err(CliError::for_file(file, why));
     };
-    let incomplete = |why: String| CliError::file(file, format!("{why} (-I DIR adds the files that it references)"));
+    let incomplete =
+        |why: String| CliError::for_file(file, format!("{why} (-I DIR adds the files that it references)"));
     let snapshot = placed.catalog.snapshot(&placed.resource, schema).map_err(|error| incomplete(error.to_string()))?;
     snapshot.parse(Reading::New, &CONFLUENT_8_3).map_err(|error| incomplete(error.to_string()))?;
 
-    let top = git::top(placed.path())?;
+    let top = git::repository_root(placed.path())?;
     if git::is_shallow(&top) {
         return Err(CliError::Git(SHALLOW_CLONE_ERROR.into()));
     }
-    let hash = git::resolve(&top, &arguments.rev)?;
+    let hash = git::resolve_revision(&top, &arguments.rev)?;
     let commit = Commit::open(&top, hash.as_deref())?;
     let scope = Scope { later: Some(now.inventory.projects.clone()), ..scope };
     let loader = Loader { reader: Rc::new(reader.into()), scope, ..Loader::default() };
@@ -148,8 +149,8 @@ fn from_git(arguments: &HistoryArguments) -> Result<Found, CliError> {
         None => start(&loader.load_all(&commit, &top)?),
         found => found,
     };
-    let mut searches = [HistorySearch::new(placed, start.as_ref(), Depth::File)];
-    hash.map_or(Ok(()), |hash| lineage::follow(&mut searches, commit, &hash, &tip, &loader))?;
+    let mut searches = [HistorySearch::new(placed, start.as_ref(), HistoryDepth::File)];
+    hash.map_or(Ok(()), |hash| lineage::follow_git_history(&mut searches, commit, &hash, &tip, &loader))?;
 
     let [HistorySearch { versions, .. }] = searches;
     let newest: Vec<_> = versions.iter().take(arguments.last.into()).rev().cloned().collect();
@@ -157,5 +158,5 @@ fn from_git(arguments: &HistoryArguments) -> Result<Found, CliError> {
     let history = History::from_versions(
         newest.into_iter().map(|version| (version.label, version.snapshot.stored, version.snapshot.references)),
     );
-    Ok(Found { history, descriptions, total: versions.len(), detected: &CONFLUENT_8_3 })
+    Ok(SubjectHistory { history, descriptions, total: versions.len(), detected: &CONFLUENT_8_3 })
 }

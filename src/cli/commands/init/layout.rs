@@ -75,7 +75,7 @@ struct Omission {
 }
 
 impl SourceCriteria<'_> {
-    fn omission(&self, file: &Path) -> Option<Omission> {
+    fn reason_to_omit(&self, file: &Path) -> Option<Omission> {
         let is_declared = self.declarations.subjects.contains_key(file) || self.existing.subjects.contains_key(file);
         let outside_module = self.modules.left_out(file).filter(|_| extension(file) == "proto");
         let omission = |part: &Path| {
@@ -102,9 +102,9 @@ impl SourceCriteria<'_> {
         file.ancestors().take_while(|part| *part != self.top).filter_map(omission).last()
     }
 
-    fn omissions(&self) -> HashMap<PathBuf, Omission> {
+    fn files_to_omit(&self) -> HashMap<PathBuf, Omission> {
         let mut all: HashMap<_, _> =
-            self.files.iter().filter_map(|file| Some((file.path.clone(), self.omission(&file.path)?))).collect();
+            self.files.iter().filter_map(|file| Some((file.path.clone(), self.reason_to_omit(&file.path)?))).collect();
         if all.len() == self.files.len() {
             all.retain(|file, omission| !omission.is_guess || self.existing.declared.contains(file));
         }
@@ -119,10 +119,10 @@ impl Layout {
         listing.retain(|path, entry| entry.omission.is_none() && !is_hidden(path, top));
         let mut files = schema_files(&disk, &listing, top);
         let protobuf = files.iter().map(|file| &*file.path).filter(|path| extension(path) == "proto");
-        let modules = Modules::above(&disk, protobuf);
+        let modules = Modules::read_above(&disk, protobuf);
         let existing = ExistingResources::find(&disk, top, &files);
-        let declarations = Declarations::read(&disk, &listing);
-        let environments = discovery::suggest(&disk, top);
+        let declarations = Declarations::read_build_files(&disk, &listing);
+        let environments = discovery::suggest_environments(&disk, top);
         let project_files = listing.keys().filter(|file| paths::file_name(file) == FILE_NAME);
         let criteria = SourceCriteria {
             top,
@@ -132,39 +132,40 @@ impl Layout {
             declarations: &declarations,
             projects: project_files.map(|file| paths::parent(file)).collect(),
             charts: environments.iter().filter_map(|environment| environment.chart.as_deref()).collect(),
-            api_fragments: openapi::fragments(&disk, &listing, &files, top).unwrap_or_default(),
+            api_fragments: openapi::openapi_fragment_files(&disk, &listing, &files, top).unwrap_or_default(),
         };
-        let omitted = criteria.omissions();
+        let omitted = criteria.files_to_omit();
         files.retain(|file| !omitted.contains_key(&file.path));
-        let roots = roots(top, &files, &modules, &disk);
+        let roots = include_directories(top, &files, &modules, &disk);
         let root_of = |path: &Path| roots.iter().map(|(root, _)| root).find(|root| path.starts_with(root));
 
         let default_output = if top.join("manifests").exists() { "manifests/schemas" } else { "manifests" };
-        let output = existing.output.as_ref().map_or(default_output.to_owned(), |output| relative(output, top));
+        let output =
+            existing.output.as_ref().map_or(default_output.to_owned(), |output| relative_path_text(output, top));
         let mut layout = Layout { output, environments, level: declarations.global_level, ..Layout::default() };
         for Omission { part, why, .. } in omitted.into_values() {
-            let glob = relative(&part, top) + if part.is_dir() { "/*" } else { "" };
+            let glob = relative_path_text(&part, top) + if part.is_dir() { "/*" } else { "" };
             layout.exclude.extend(root_of(&part).map(|_| glob));
-            layout.left_out.insert(relative(&part, top), why);
+            layout.left_out.insert(relative_path_text(&part, top), why);
         }
         for (root, origin) in &roots {
             let count = files.iter().filter(|file| root_of(&file.path) == Some(root)).count();
             let description = format!("{count} schema file{}{origin}", if count == 1 { "" } else { "s" });
-            layout.roots.push(Root { path: relative(root, top), description });
+            layout.roots.push(Root { path: relative_path_text(root, top), description });
         }
 
         let member = |File { path, body }: &File| {
             let generated = existing.subjects.get(path).map(|subject| vec![subject.clone()]);
             Member {
-                path: relative(path, top),
-                name: relative(path, root_of(path).map_or(top, |root| root)),
+                path: relative_path_text(path, top),
+                name: relative_path_text(path, root_of(path).map_or(top, |root| root)),
                 schema_type: body.as_ref().map(|body| body.schema_type),
                 subjects: generated.or_else(|| declarations.subjects.get(path).cloned()).unwrap_or_default(),
             }
         };
         let members: Vec<_> = files.iter().map(member).collect();
         let sources: HashSet<_> = files.iter().map(|file| &file.path).collect();
-        let others = listing.keys().filter(|path| !sources.contains(path)).map(|path| relative(path, top));
+        let others = listing.keys().filter(|path| !sources.contains(path)).map(|path| relative_path_text(path, top));
         layout.formats = format_rules(&members, &others.collect::<Vec<_>>());
         layout.subjects = subject_rules(&members, &declarations.levels);
         layout.unresolved_subjects = declarations.unresolved;
@@ -174,7 +175,7 @@ impl Layout {
     }
 }
 
-pub fn relative(path: &Path, directory: &Path) -> String {
+pub fn relative_path_text(path: &Path, directory: &Path) -> String {
     let rest = path.strip_prefix(directory).unwrap_or(path);
     if rest.as_os_str().is_empty() { ".".to_owned() } else { rest.display().to_string() }
 }
@@ -212,7 +213,7 @@ fn package_root(file: &File) -> Option<&Path> {
 }
 
 /// The include directories, inner ones first, each with where it comes from.
-fn roots(top: &Path, files: &[File], modules: &Modules, disk: &Disk) -> Vec<(PathBuf, &'static str)> {
+fn include_directories(top: &Path, files: &[File], modules: &Modules, disk: &Disk) -> Vec<(PathBuf, &'static str)> {
     let mut roots: BTreeMap<PathBuf, &'static str> = BTreeMap::new();
     let mut folders: BTreeMap<_, PathBuf> = BTreeMap::new();
     for file in files {

@@ -31,22 +31,26 @@ pub fn run(arguments: &InitArguments) -> Result<u8, CliError> {
     let (file, place) = (directory.join(FILE_NAME), paths::display(&directory));
     let name = paths::display(&file);
     if !directory.is_dir() {
-        return Err(CliError::file(&arguments.directory, "is not a directory"));
+        return Err(CliError::for_file(&arguments.directory, "is not a directory"));
     } else if file.symlink_metadata().is_ok() {
-        return Err(CliError::file(&name, "exists already; edit it, or move it away to start again"));
+        return Err(CliError::for_file(&name, "exists already; edit it, or move it away to start again"));
     }
     Scope { paths: vec![directory.clone()], ..Scope::default() }
         .refuse_misnamed_file(&Disk::default(), &Listing::new())?;
     let layout = Layout::inspect(&directory)?;
     let created = std::fs::File::create_new(&file)
-        .and_then(|mut created| created.write_all(template::render(&layout, &directory).as_bytes()));
-    created.map_err(|error| CliError::file(&name, format!("cannot write it: {error}")))?;
+        .and_then(|mut created| created.write_all(template::render_project_file(&layout, &directory).as_bytes()));
+    created.map_err(|error| CliError::for_file(&name, format!("cannot write it: {error}")))?;
 
     let mut lines = vec![format!("Wrote {name}.")];
     lines.extend(layout.roots.iter().map(|root| format!("  {}: {}", root.path, root.description)));
     lines.extend(layout.left_out.iter().map(|(path, why)| format!("  {path}: left out, because {why}")));
     lines.extend(layout.environments.iter().map(|environment| {
-        format!("  {}: environment {}", layout::relative(environment.directory(), &directory), environment.name)
+        format!(
+            "  {}: environment {}",
+            layout::relative_path_text(environment.directory(), &directory),
+            environment.name
+        )
     }));
     lines.extend(layout.unresolved_subjects.iter().map(|(subject, path)| {
         format!("  {subject}: this subject was not copied, because {path} was not found; add a rule with its file")

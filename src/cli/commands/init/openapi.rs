@@ -15,7 +15,7 @@ use crate::cli::repository::tree::{Listing, Tree};
 
 /// The files that a description reaches by `$ref`, and the YAML in its folder. A file that names a draft of JSON Schema
 /// or a subject is not among them.
-pub fn fragments(disk: &Disk, listing: &Listing, files: &[File], top: &Path) -> Option<HashSet<PathBuf>> {
+pub fn openapi_fragment_files(disk: &Disk, listing: &Listing, files: &[File], top: &Path) -> Option<HashSet<PathBuf>> {
     let is_vague = |file: &&File| {
         let stem = file.path.file_stem().unwrap_or_default().to_string_lossy();
         let body = file.body.as_ref().filter(|body| body.schema_type == SchemaType::Json);

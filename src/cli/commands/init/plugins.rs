@@ -24,7 +24,7 @@ pub struct Declarations {
 }
 
 impl Declarations {
-    pub fn read(disk: &Disk, listing: &Listing) -> Declarations {
+    pub fn read_build_files(disk: &Disk, listing: &Listing) -> Declarations {
         let mut all = Declarations::default();
         for build_file in listing.keys() {
             let text = || disk.text(build_file, 1).and_then(Result::ok).unwrap_or_default();
@@ -36,7 +36,7 @@ impl Declarations {
             for (subject, value) in pairs.unwrap_or_default() {
                 if let Ok(level) = value.parse() {
                     all.levels.entry(subject).or_insert(level);
-                } else if let Some(file) = resolve(build_file, &value, listing) {
+                } else if let Some(file) = resolve_declared_path(build_file, &value, listing) {
                     let subjects = all.subjects.entry(file).or_default();
                     subjects.extend(Some(subject).filter(|subject| !subjects.contains(subject)));
                 } else if value.starts_with("${") || is_candidate(Path::new(&value)) {
@@ -84,7 +84,7 @@ fn gradle_pairs(script: &str) -> Option<Vec<(String, String)>> {
 }
 
 /// A path is relative to the build file's project or to one above it, and may start with a variable for that directory.
-fn resolve(build_file: &Path, written: &str, listing: &Listing) -> Option<PathBuf> {
+fn resolve_declared_path(build_file: &Path, written: &str, listing: &Listing) -> Option<PathBuf> {
     let relative = if written.starts_with('$') { written.split_once('/')?.1 } else { written };
     let candidates = build_file.ancestors().skip(1).map(|directory| paths::normalize(&directory.join(relative)));
     let mut existing = candidates.filter(|file| listing.contains_key(file));

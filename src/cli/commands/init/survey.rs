@@ -4,10 +4,10 @@ use std::collections::{HashMap, HashSet};
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
-use crate::cli::repository::formats::classify::{Content, Hint, is_candidate};
-use crate::cli::repository::formats::plain::Body;
+use crate::cli::repository::formats::classify::{FileContent, Hint, is_candidate};
+use crate::cli::repository::formats::plain::SchemaBody;
 use crate::cli::repository::inventory::Inventory;
-use crate::cli::repository::inventory::reader::Reader;
+use crate::cli::repository::inventory::reader::FileClassifier;
 use crate::cli::repository::paths;
 use crate::cli::repository::project::is_generated;
 use crate::cli::repository::resources::resource::Role;
@@ -19,7 +19,7 @@ use crate::cli::repository::tree::{Listing, Tree};
 pub struct File {
     pub path: PathBuf,
     /// None for Avro IDL, and for a file that cannot be decoded.
-    pub body: Option<Rc<Body>>,
+    pub body: Option<Rc<SchemaBody>>,
 }
 
 /// The Schema resources that exist already.
@@ -35,8 +35,10 @@ pub struct ExistingResources {
 impl ExistingResources {
     pub fn find(disk: &Disk, top: &Path, files: &[File]) -> ExistingResources {
         let scope = Scope { paths: vec![top.to_owned()], ..Scope::default() };
-        let (inventory, mut existing) =
-            (Inventory::load(disk, &mut Reader::default(), &scope).unwrap_or_default(), ExistingResources::default());
+        let (inventory, mut existing) = (
+            Inventory::load(disk, &mut FileClassifier::default(), &scope).unwrap_or_default(),
+            ExistingResources::default(),
+        );
         let (mut by_text, mut by_stem) = (HashMap::<_, Vec<_>>::new(), HashMap::<_, Vec<_>>::new());
         for File { path, body } in files {
             body.iter().for_each(|body| by_text.entry(body.text.trim()).or_default().push(path.clone()));
@@ -65,7 +67,7 @@ impl ExistingResources {
 }
 
 pub fn schema_files(disk: &Disk, listing: &Listing, top: &Path) -> Vec<File> {
-    let (mut reader, real_top) = (Reader::default(), top.canonicalize().unwrap_or_default());
+    let (mut reader, real_top) = (FileClassifier::default(), top.canonicalize().unwrap_or_default());
     let mut all = Vec::new();
     for (path, entry) in listing {
         let is_linked_directory =
@@ -77,9 +79,9 @@ pub fn schema_files(disk: &Disk, listing: &Listing, top: &Path) -> Vec<File> {
         if is_linked_directory || !(is_candidate(path) || is_json()) {
             continue;
         }
-        match &reader.read(disk, path, entry, Hint::default()).content {
-            Content::Schema(body) => all.push(File { path: path.clone(), body: Some(body.clone()) }),
-            Content::Idl | Content::InvalidSchema(_) => all.push(File { path: path.clone(), body: None }),
+        match &reader.read_and_classify(disk, path, entry, Hint::default()).content {
+            FileContent::Schema(body) => all.push(File { path: path.clone(), body: Some(body.clone()) }),
+            FileContent::Idl | FileContent::InvalidSchema(_) => all.push(File { path: path.clone(), body: None }),
             _ => {}
         }
     }

@@ -2,33 +2,33 @@
 
 use std::path::Path;
 
-use super::layout::{Layout, relative};
+use super::layout::{Layout, relative_path_text};
 use super::rules::SubjectRule;
-use crate::cli::output::escape_json;
+use crate::cli::output::escape_controls_in_json;
 use crate::cli::repository::environments::definition::Environment;
 
 /// Quotes text as a JSON string, which is valid YAML, so that no file name is read as syntax.
 fn quoted(text: &str) -> String {
-    escape_json(&serde_json::Value::from(text).to_string())
+    escape_controls_in_json(&serde_json::Value::from(text).to_string())
 }
 
 /// A key with its items, or with a commented example if there are none.
-fn list(key: &str, items: impl Iterator<Item = String>, example: &str) -> String {
+fn yaml_list(key: &str, items: impl Iterator<Item = String>, example: &str) -> String {
     let items: String = items.map(|item| format!("\n  - {item}")).collect();
     if items.is_empty() { format!("# {key}:\n#   - {example}") } else { format!("{key}:{items}") }
 }
 
-fn describe(environment: &Environment, directory: &Path) -> String {
-    let path = |path: &Path| quoted(&relative(path, directory));
+fn environment_as_yaml(environment: &Environment, directory: &Path) -> String {
+    let path = |path: &Path| quoted(&relative_path_text(path, directory));
     let key = if environment.chart.is_some() { "chart" } else { "kustomize" };
     let values: Vec<_> = environment.values.iter().map(|file| path(file)).collect();
     let values = if values.is_empty() { String::new() } else { format!(", values: [{}]", values.join(", ")) };
     format!("{{name: {}, {key}: {}{values}}}", quoted(&environment.name), path(environment.directory()))
 }
 
-pub fn render(layout: &Layout, directory: &Path) -> String {
-    let include = list("include", layout.roots.iter().map(|root| quoted(&root.path)), "schemas");
-    let exclude = list("exclude", layout.exclude.iter().map(|glob| quoted(glob)), r#""drafts/*""#);
+pub fn render_project_file(layout: &Layout, directory: &Path) -> String {
+    let include = yaml_list("include", layout.roots.iter().map(|root| quoted(&root.path)), "schemas");
+    let exclude = yaml_list("exclude", layout.exclude.iter().map(|glob| quoted(glob)), r#""drafts/*""#);
     let subjects = layout.subjects.iter().map(|SubjectRule { path, subject, level }| {
         let level = level.map(|level| format!(", compatibility: {level}")).unwrap_or_default();
         format!("{{files: {}, subject: {}{level}}}", quoted(path), quoted(subject))
@@ -36,9 +36,9 @@ pub fn render(layout: &Layout, directory: &Path) -> String {
     let formats =
         layout.formats.iter().map(|(glob, format)| format!("{{files: {}, schemaType: {format}}}", quoted(glob)));
     let level = layout.level.map_or("# compatibility: BACKWARD".to_owned(), |level| format!("compatibility: {level}"));
-    let environments = layout.environments.iter().map(|environment| describe(environment, directory));
-    let environments = list("environments", environments, "{name: production, kustomize: envs/production}");
-    let rules = list(
+    let environments = layout.environments.iter().map(|environment| environment_as_yaml(environment, directory));
+    let environments = yaml_list("environments", environments, "{name: production, kustomize: envs/production}");
+    let rules = yaml_list(
         "rules",
         subjects.chain(formats),
         r#"{files: "*/Order.avsc", subject: orders-value, compatibility: FULL}"#,

@@ -13,8 +13,8 @@ use crate::cli::output::{self, files};
 use crate::cli::repository::base::revision::{Revision, require_registry, select_registry};
 use crate::cli::repository::cluster::{self, ClusterFlags};
 use crate::cli::repository::formats::document::KINDS;
-use crate::cli::repository::inventory::reader::Reader;
-use crate::cli::repository::inventory::{Inventory, State};
+use crate::cli::repository::inventory::reader::FileClassifier;
+use crate::cli::repository::inventory::{FileState, Inventory};
 use crate::cli::repository::resources::catalog::{Catalog, Snapshot};
 use crate::cli::repository::resources::consumers::NoReader;
 use crate::cli::repository::resources::resource::{Resource, Role};
@@ -56,26 +56,26 @@ enum Format {
 pub async fn run(arguments: &UsageArguments) -> Result<u8, CliError> {
     let subject = Subject::parse(&arguments.subject).map_err(|error| CliError::Usage(error.to_string()))?;
     let name = subject.without_default_context();
-    let (revision, mut notes) = arguments.read(name).await?;
+    let (revision, mut notes) = arguments.read_input(name).await?;
     let catalog = &*revision.sets[0].catalog;
-    let producer = producer(&revision, name)?;
-    let snapshot = producer.map(|(catalog, schema)| snapshot(catalog, schema));
+    let producer = producer_schema(&revision, name)?;
+    let snapshot = producer.map(|(catalog, schema)| producer_snapshot(catalog, schema));
     let remote = match arguments.connection.registry {
         Some(_) => Some(arguments.connection.connect().await?),
         None => None,
     };
     let (writer, origin) = match (&remote, producer, &snapshot) {
-        (Some(remote), ..) => registered::latest(&subject, &remote.session).await?,
+        (Some(remote), ..) => registered::fetch_latest_version(&subject, &remote.session).await?,
         (None, Some((_, schema)), Some(Ok(snapshot))) => {
-            notes.extend(cluster::doubt(schema).map(|_| {
+            notes.extend(cluster::why_text_may_be_outdated(schema).map(|_| {
                 format!(
                     "{} is not in sync, so these may not be the fields of the latest version; add --registry",
-                    schema.document.file()
+                    schema.document.file_name()
                 )
             }));
-            (Source::stored(&snapshot.stored, snapshot.references.clone()), schema.document.file().to_owned())
+            (Source::stored(&snapshot.stored, snapshot.references.clone()), schema.document.file_name().to_owned())
         }
-        (None, Some((_, schema)), Some(Err(why))) => return Err(CliError::file(schema.document.file(), why)),
+        (None, Some((_, schema)), Some(Err(why))) => return Err(CliError::for_file(schema.document.file_name(), why)),
         _ => {
             return Err(CliError::Usage(format!(
                 "found no Schema for subject {name:?}; check the name, which includes its context, or add {}",
@@ -84,12 +84,12 @@ pub async fn run(arguments: &UsageArguments) -> Result<u8, CliError> {
         }
     };
     let mut columns = Vec::new();
-    for resource in consumers(catalog, producer.map(|found| found.1), name) {
+    for resource in consumers_of_subject(catalog, producer.map(|found| found.1), name) {
         let Some(consumer) = catalog.with_effective_enforcement(resource, producer.map(|found| &**found.1), name)
         else {
             continue;
         };
-        let known = catalog.reader(
+        let known = catalog.reader_schema(
             resource,
             Some(catalog),
             snapshot.as_ref().and_then(|result| result.as_ref().ok()).filter(|_| remote.is_none()),
@@ -99,13 +99,13 @@ pub async fn run(arguments: &UsageArguments) -> Result<u8, CliError> {
         let reader = match (known, &remote) {
             // The input may have a newer text of a reference than the registry.
             (Ok(_), Some(remote)) if has_references => {
-                registered::reader(catalog, resource, &subject, &remote.session).await?
+                registered::fetch_reader_schema(catalog, resource, &subject, &remote.session).await?
             }
 
             (Ok(reader), _) => Ok(reader),
             (Err(NoReader::Invalid(fault)), _) => Err(fault.to_string()),
             (Err(NoReader::Elsewhere(_)), Some(remote)) => {
-                registered::reader(catalog, resource, &subject, &remote.session).await?
+                registered::fetch_reader_schema(catalog, resource, &subject, &remote.session).await?
             }
             (Err(NoReader::Elsewhere(why)), None) => Err(why),
         };
@@ -123,24 +123,23 @@ pub async fn run(arguments: &UsageArguments) -> Result<u8, CliError> {
         files::write_page(file, include_str!("page.html"), &table)?;
     }
     output::print(&match arguments.output {
-        Format::Human => table.text(),
-        Format::Json => output::escape_json(&format!("{:#}\n", serde_json::json!(table))),
+        Format::Human => table.render_text(),
+        Format::Json => output::escape_controls_in_json(&format!("{:#}\n", serde_json::json!(table))),
     })?;
     Ok(u8::from(!table.complete))
 }
 
 impl UsageArguments {
-    async fn read(&self, subject: &str) -> Result<(Revision, Vec<String>), CliError> {
+    async fn read_input(&self, subject: &str) -> Result<(Revision, Vec<String>), CliError> {
         let (here, mut notes) = ([PathBuf::from(".")], Vec::new());
         let paths = if self.paths.is_empty() && !self.cluster.cluster { &here[..] } else { &self.paths };
         let mut inventory = match paths.is_empty() {
             true => Inventory::default(),
-            false => {
-                Inventory::load(&Disk::default(), &mut Reader::default(), &Scope::new(paths, None)?)?.complete()?
-            }
+            false => Inventory::load(&Disk::default(), &mut FileClassifier::default(), &Scope::new(paths, None)?)?
+                .require_complete()?,
         };
         validate_consumers(&inventory.resources)?;
-        if let Some(file) = inventory.files.values().find(|file| matches!(file.state, State::Incomplete(_))) {
+        if let Some(file) = inventory.files.values().find(|file| matches!(file.state, FileState::Incomplete(_))) {
             notes.push(format!(
                 "templates and patches such as {} are not counted; render them, and pass - as the path",
                 file.name
@@ -148,8 +147,8 @@ impl UsageArguments {
         }
         if self.cluster.cluster {
             let cluster = self.cluster.read(&inventory.resources, Some(subject)).await?;
-            inventory.resources = cluster.place(&inventory.resources);
-            cluster.complete(&mut inventory.resources, &[]);
+            inventory.resources = cluster.apply_cluster_state(&inventory.resources);
+            cluster.add_cluster_resources(&mut inventory.resources, &[]);
             notes.extend(cluster.notes);
         }
         require_registry(&inventory.resources, self.registry_name.as_deref())?;
@@ -167,8 +166,8 @@ fn validate_consumers(resources: &[Rc<Resource>]) -> Result<(), CliError> {
         resources.iter().filter(|resource| resource.is_reported()).filter(may_be_consumer).map(|resource| &**resource)
     {
         if let Some((pointer, why)) = validator.validate(&document.value).into_iter().next() {
-            return Err(CliError::file(
-                document.locate(&pointer).to_string(),
+            return Err(CliError::for_file(
+                document.locate_field(&pointer).to_string(),
                 format!("{}: {why}", pointer[1..].replace('/', ".")),
             ));
         }
@@ -177,9 +176,13 @@ fn validate_consumers(resources: &[Rc<Resource>]) -> Result<(), CliError> {
 }
 
 /// The Schema of the subject. One in the input takes precedence over one in the cluster.
-fn producer<'a>(revision: &'a Revision, subject: &str) -> Result<Option<(&'a Catalog, &'a Rc<Resource>)>, CliError> {
+fn producer_schema<'a>(
+    revision: &'a Revision,
+    subject: &str,
+) -> Result<Option<(&'a Catalog, &'a Rc<Resource>)>, CliError> {
     let main = &*revision.sets[0].catalog;
-    let mut all: Vec<_> = revision.of_subject(subject).map(|placed| (&*placed.catalog, &placed.resource)).collect();
+    let mut all: Vec<_> =
+        revision.schemas_of_subject(subject).map(|placed| (&*placed.catalog, &placed.resource)).collect();
     all.extend(
         main.of_subject("Schema", subject)
             .filter(|schema| schema.source.role == Role::Cluster)
@@ -193,14 +196,14 @@ fn producer<'a>(revision: &'a Revision, subject: &str) -> Result<Option<(&'a Cat
     match all.iter().find(|(_, schema)| is_rival(schema) && catalog.reach_same_registry(first, schema) != Some(true)) {
         Some((_, other)) => Err(CliError::Usage(format!(
             "subject {subject:?} is in several registries ({} and {}); select one with --registry-name, or name the path of its Schema",
-            first.document.file(),
-            other.document.file()
+            first.document.file_name(),
+            other.document.file_name()
         ))),
         None => Ok(Some((catalog, first))),
     }
 }
 
-fn snapshot(catalog: &Catalog, resource: &Rc<Resource>) -> Result<Snapshot, String> {
+fn producer_snapshot(catalog: &Catalog, resource: &Rc<Resource>) -> Result<Snapshot, String> {
     let schema = resource.schema().ok_or("the Schema is invalid; schema-registrar check says why")?;
     let snapshot = catalog.snapshot(resource, schema).map_err(|error| error.to_string())?;
     match catalog.external_reference(&snapshot) {
@@ -209,7 +212,11 @@ fn snapshot(catalog: &Catalog, resource: &Rc<Resource>) -> Result<Snapshot, Stri
     }
 }
 
-fn consumers<'a>(catalog: &'a Catalog, producer: Option<&'a Rc<Resource>>, subject: &'a str) -> Vec<&'a Rc<Resource>> {
+fn consumers_of_subject<'a>(
+    catalog: &'a Catalog,
+    producer: Option<&'a Rc<Resource>>,
+    subject: &'a str,
+) -> Vec<&'a Rc<Resource>> {
     match producer {
         Some(producer) => catalog.consumers_of(producer, subject).collect(),
         None => catalog.of_subject("SchemaConsumer", subject).collect(),

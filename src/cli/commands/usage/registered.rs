@@ -13,14 +13,17 @@ use crate::registry::{Stored, StoredReference};
 use crate::schema::{CanonicalForm, Reading, Subject, Version};
 
 /// The subject's latest version, and its name.
-pub async fn latest(subject: &Subject, session: &Session) -> Result<(Source, String), CliError> {
+pub async fn fetch_latest_version(subject: &Subject, session: &Session) -> Result<(Source, String), CliError> {
     let missing = || CliError::Usage(format!("the registry has no subject {:?}", subject.as_str()));
     let stored = session.connection.latest(subject).await?.ok_or_else(missing)?;
-    Ok((with_references(&stored, session).await?.map_err(CliError::Usage)?, format!("version {}", stored.version)))
+    Ok((
+        source_with_registered_references(&stored, session).await?.map_err(CliError::Usage)?,
+        format!("version {}", stored.version),
+    ))
 }
 
 /// The schema of a consumer that names a version or has references, or why it has none.
-pub async fn reader(
+pub async fn fetch_reader_schema(
     catalog: &Catalog,
     resource: &Rc<Resource>,
     subject: &Subject,
@@ -28,22 +31,22 @@ pub async fn reader(
 ) -> Result<Result<Source, String>, CliError> {
     if let Some(number) = resource.consumer().and_then(|consumer| consumer.spec.version) {
         return match session.connection.version(subject, Version::new(number.into()).unwrap_or(Version::FIRST)).await? {
-            Some(stored) => with_references(&stored, session).await,
+            Some(stored) => source_with_registered_references(&stored, session).await,
             None => Ok(Err(format!("the registry has no version {number} of this subject"))),
         };
     }
     match consumer_with_references(catalog, resource) {
-        Ok(stored) => {
-            Ok(with_references(&stored, session).await?.map(|source| Source { reading: Reading::New, ..source }))
-        }
+        Ok(stored) => Ok(source_with_registered_references(&stored, session)
+            .await?
+            .map(|source| Source { reading: Reading::New, ..source })),
         Err(why) => Ok(Err(why)),
     }
 }
 
 /// A consumer's text with the versions that it references: those in its status, or else the declared or latest ones.
 fn consumer_with_references(catalog: &Catalog, resource: &Rc<Resource>) -> Result<Stored, String> {
-    let (consumer, body) = resource.consumer().zip(resource.body()).ok_or("it is invalid")?;
-    let stored = catalog.stored(resource, body).map_err(|error| error.to_string())?;
+    let (consumer, body) = resource.consumer().zip(resource.text_and_references()).ok_or("it is invalid")?;
+    let stored = catalog.as_stored_version(resource, body).map_err(|error| error.to_string())?;
     let form = CanonicalForm::read(stored.schema_type, &stored.text).map_err(|error| error.to_string())?;
     let status =
         consumer.status.as_ref().filter(|status| status.fingerprint.as_deref() == Some(form.fingerprint().as_str()));
@@ -52,7 +55,11 @@ fn consumer_with_references(catalog: &Catalog, resource: &Rc<Resource>) -> Resul
         let recorded = status.and_then(|status| status.references.iter().find(|used| used.name == reference.name));
         let of_schema = || {
             catalog
-                .subject(catalog.named("Schema", resource.key.sibling(&reference.schema_ref.as_ref()?.name)).next()?)?
+                .subject_of(
+                    catalog
+                        .resources_named("Schema", resource.key.sibling(&reference.schema_ref.as_ref()?.name))
+                        .next()?,
+                )?
                 .ok()
         };
         let subject = reference.subject.clone().or_else(of_schema).or(recorded.map(|used| used.subject.clone()));
@@ -67,7 +74,10 @@ fn consumer_with_references(catalog: &Catalog, resource: &Rc<Resource>) -> Resul
     Ok(Stored { references, ..stored })
 }
 
-async fn with_references(stored: &Stored, session: &Session) -> Result<Result<Source, String>, CliError> {
+async fn source_with_registered_references(
+    stored: &Stored,
+    session: &Session,
+) -> Result<Result<Source, String>, CliError> {
     let all = references::resolve(&stored.subject, &stored.references, &session.connection, None).await?;
     Ok(all.map(|references| Source::stored(stored, references)).map_err(|why| why.to_string()))
 }

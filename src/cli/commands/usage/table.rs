@@ -74,7 +74,7 @@ impl Table {
         let parsed = writer.parse()?;
         let all = fields(&parsed);
         let (consumers, read): (Vec<_>, Vec<_>) =
-            columns.iter().map(|column| check(column, (writer, &parsed), &all)).unzip();
+            columns.iter().map(|column| check_consumer(column, (writer, &parsed), &all)).unzip();
         let complete = consumers.iter().all(|consumer| consumer.checked);
         let entry = |field: Field| {
             let readers = consumers.iter().zip(&read).filter(|(_, paths)| paths.contains(&field.path));
@@ -99,7 +99,7 @@ impl Table {
         })
     }
 
-    pub fn text(&self) -> String {
+    pub fn render_text(&self) -> String {
         let shown = if self.consumers.len() <= MAX_COLUMNS { &self.consumers[..] } else { &[] };
         let header =
             ["FIELD", "TYPE"].map(str::to_owned).into_iter().chain((1..=shown.len()).map(|number| number.to_string()));
@@ -144,13 +144,14 @@ impl Table {
         };
         let title = message_line(&format!("Subject {:?} ({}), from {}", self.subject, self.schema_type, self.source));
         let notes = self.notes.iter().map(|note| format!("note: {}\n", message_line(note))).collect::<String>();
-        let parts = [title + "\n", aligned(&rows), aligned(&legend.collect::<Vec<_>>()), notes + &total + "\n"];
+        let parts =
+            [title + "\n", align_columns(&rows), align_columns(&legend.collect::<Vec<_>>()), notes + &total + "\n"];
         parts.into_iter().filter(|part| !part.is_empty()).collect::<Vec<_>>().join("\n")
     }
 }
 
 /// A consumer's entry, and the paths that it reads.
-fn check(
+fn check_consumer(
     Column { consumer, reader, is_known_elsewhere }: &Column,
     (source, writer): (&Source, &Parsed),
     written: &Fields,
@@ -183,7 +184,7 @@ fn check(
     (entry, read)
 }
 
-fn aligned(rows: &[Vec<String>]) -> String {
+fn align_columns(rows: &[Vec<String>]) -> String {
     let width = |at: usize| {
         rows.iter()
             .filter_map(|row| row.get(at))

@@ -11,19 +11,19 @@ use crate::cli::repository::tree::commit::{Commit, SUBMODULE_MODE};
 use crate::cli::repository::tree::{MAX_MIB, Omission, Tree, git};
 
 /// The paths in git's index.
-pub struct Index {
+pub struct GitIndex {
     files: HashSet<PathBuf>,
     submodules: Vec<(PathBuf, String)>,
 }
 
-impl Index {
+impl GitIndex {
     /// Also true below a link or a submodule.
     pub fn tracks(&self, path: &Path) -> bool {
         path.ancestors().any(|ancestor| self.files.contains(ancestor))
     }
 
-    pub fn read(top: &Path) -> Result<Index, CliError> {
-        let mut index = Index { files: HashSet::new(), submodules: Vec::new() };
+    pub fn read(top: &Path) -> Result<GitIndex, CliError> {
+        let mut index = GitIndex { files: HashSet::new(), submodules: Vec::new() };
         for (entry, name) in
             git::run(top, &["ls-files", "--stage", "-z"])?.split('\0').filter_map(|line| line.split_once('\t'))
         {
@@ -45,12 +45,12 @@ impl Index {
         let projects = head.projects.clone();
         let roots: Vec<_> = named.iter().chain(projects.active.iter().flat_map(|project| &project.include)).collect();
         for (path, id) in self.submodules.iter().filter(|(path, _)| !path.join(".git").exists()) {
-            let Some(root) = roots.iter().find(|root| paths::overlap(path, root)) else { continue };
-            if base.submodules.get(path) != Some(id) && !projects.nearest(path).excludes(path, root) {
+            let Some(root) = roots.iter().find(|root| paths::one_contains_the_other(path, root)) else { continue };
+            if base.submodules.get(path) != Some(id) && !projects.nearest_project(path).excludes(path, root) {
                 let why = "this submodule changed, but is not checked out; run git submodule update --init, or list it under exclude in registrar.yaml";
-                return Err(CliError::file(paths::display(path), why));
+                return Err(CliError::for_file(paths::display(path), why));
             }
-            head.omit(path, Omission::Submodule);
+            head.record_omission(path, Omission::Submodule);
         }
         Ok(())
     }

@@ -15,7 +15,7 @@ use crate::cli::repository::paths;
 use crate::cli::repository::project::FILE_NAME;
 use crate::cli::repository::resources::catalog::Snapshot;
 use crate::cli::repository::tree::commit::Commit;
-use crate::cli::repository::tree::git::{Change, Log, LogEntry};
+use crate::cli::repository::tree::git::{ChangedPath, Log, LogEntry};
 use crate::cli::repository::tree::{MAX_MIB, Tree};
 use crate::compat::formats::Unreadable;
 use crate::compat::model::profile::CONFLUENT_8_3;
@@ -36,7 +36,7 @@ pub struct Version {
 impl Version {
     /// The version that a Schema declares. None if no registry would accept its text. References that its revision
     /// lacks are taken from `later`.
-    pub fn of(placed: &PlacedSchema, later: &PlacedSchema, label: &str) -> Option<Version> {
+    pub fn declared_by(placed: &PlacedSchema, later: &PlacedSchema, label: &str) -> Option<Version> {
         let borrowed_from_later = || {
             let references = later.snapshot()?.references;
             Some(Snapshot { references, ..placed.catalog.snapshot_without_references(&placed.resource)? })
@@ -54,7 +54,7 @@ impl Version {
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Depth {
+pub enum HistoryDepth {
     /// Load only the latest version of the subject.
     Latest,
     /// Load all versions of the subject.
@@ -67,14 +67,14 @@ pub enum Depth {
 pub struct HistorySearch {
     /// The Schema in the earliest revision in which it was found.
     current: PlacedSchema,
-    depth: Depth,
-    position: Position,
+    depth: HistoryDepth,
+    position: SearchPosition,
     /// The versions found so far, newest first.
     pub versions: Vec<Version>,
 }
 
 #[derive(PartialEq, Eq)]
-enum Position {
+enum SearchPosition {
     /// `current` is the last of `versions`. Only a change to these files changes it.
     Valid(Vec<PathBuf>),
     /// `current` was never registered.
@@ -85,21 +85,21 @@ enum Position {
 
 impl HistorySearch {
     /// Starts a search. `found` is the Schema in the commit where the search starts.
-    pub fn new(wanted: &PlacedSchema, found: Option<&PlacedSchema>, depth: Depth) -> HistorySearch {
+    pub fn new(wanted: &PlacedSchema, found: Option<&PlacedSchema>, depth: HistoryDepth) -> HistorySearch {
         let mut search =
-            HistorySearch { current: wanted.clone(), depth, position: Position::Absent, versions: Vec::new() };
-        found.into_iter().for_each(|placed| search.visit(placed));
+            HistorySearch { current: wanted.clone(), depth, position: SearchPosition::Absent, versions: Vec::new() };
+        found.into_iter().for_each(|placed| search.visit_commit(placed));
         search
     }
 
-    fn visit(&mut self, placed: &PlacedSchema) {
-        self.position = match Version::of(placed, &self.current, "") {
+    fn visit_commit(&mut self, placed: &PlacedSchema) {
+        self.position = match Version::declared_by(placed, &self.current, "") {
             Some(version) => {
                 if self.versions.last().is_none_or(|newer| is_new_version(&version.snapshot, &newer.snapshot)) {
                     self.versions.push(version);
                 }
                 let sources = placed.catalog.dependency_closure(&placed.resource);
-                Position::Valid(
+                SearchPosition::Valid(
                     sources
                         .iter()
                         .flat_map(|input| input.source.inputs.iter().chain([&input.source.path]))
@@ -107,14 +107,14 @@ impl HistorySearch {
                         .collect(),
                 )
             }
-            None => Position::Invalid,
+            None => SearchPosition::Invalid,
         };
         self.current = placed.clone();
     }
 
     /// Attributes the oldest known version to this commit, until an earlier commit shows the same text.
-    fn attribute_to(&mut self, step: &LogEntry) {
-        if let (Position::Valid(_), Some(version)) = (&self.position, self.versions.last_mut()) {
+    fn attribute_to_commit(&mut self, step: &LogEntry) {
+        if let (SearchPosition::Valid(_), Some(version)) = (&self.position, self.versions.last_mut()) {
             (version.label, version.description) = (format!("commit {}", step.commit), step.description.clone());
         }
     }
@@ -129,14 +129,17 @@ impl HistorySearch {
                     .is_some_and(|schema| schema.spec.deletion_policy.unwrap_or_default() != DeletionPolicy::Retain)
         };
         match found {
-            Some(old) if self.position == Position::Absent && is_deleted(old) => self.position = Position::Finished,
-            Some(old) => self.visit(old),
-            None => self.position = Position::Absent,
+            Some(old) if self.position == SearchPosition::Absent && is_deleted(old) => {
+                self.position = SearchPosition::Finished
+            }
+            Some(old) => self.visit_commit(old),
+            None => self.position = SearchPosition::Absent,
         }
     }
 
     fn follows_moves(&self) -> bool {
-        self.position != Position::Absent && (self.depth == Depth::File || self.current.resource.is_outside_project())
+        self.position != SearchPosition::Absent
+            && (self.depth == HistoryDepth::File || self.current.resource.is_outside_project())
     }
 }
 
@@ -157,20 +160,20 @@ fn last_word(subject: &str) -> &str {
 }
 
 impl SearchIndex {
-    fn of(searches: &[HistorySearch]) -> SearchIndex {
+    fn of_searches(searches: &[HistorySearch]) -> SearchIndex {
         let mut index = SearchIndex::default();
         for (at, HistorySearch { current, position, .. }) in searches.iter().enumerate() {
             match position {
-                Position::Valid(inputs) => {
+                SearchPosition::Valid(inputs) => {
                     let all: HashSet<_> = inputs.iter().flat_map(|input| input.ancestors()).collect();
                     all.into_iter().for_each(|path| index.by_path.entry(path.to_owned()).or_default().push(at));
                     index.present.push(at);
                 }
-                Position::Invalid => {
+                SearchPosition::Invalid => {
                     index.by_path.entry(current.path().to_owned()).or_default().push(at);
                     index.invalid.push(at);
                 }
-                Position::Absent => {
+                SearchPosition::Absent => {
                     // Watch its last path too, because the file may only have been invalid for a few commits.
                     index.by_path.entry(current.path().to_owned()).or_default().push(at);
                     let (subject, own) =
@@ -187,7 +190,7 @@ impl SearchIndex {
                         .filter(|word| !word.is_empty())
                         .for_each(|word| index.by_word.entry(word.to_owned()).or_default().push(at));
                 }
-                Position::Finished => {}
+                SearchPosition::Finished => {}
             }
         }
         index
@@ -198,17 +201,17 @@ impl SearchIndex {
     }
 
     /// The searches that a change may affect. `parent` already has the files as they were before the change.
-    fn affected_searches(&self, change: &Change, parent: &Commit, loader: &Loader) -> Vec<usize> {
+    fn affected_searches(&self, change: &ChangedPath, parent: &Commit, loader: &Loader) -> Vec<usize> {
         let (path, name) = (&change.path, paths::file_name(&change.path));
         let mut all = self.by_path.get(path).cloned().unwrap_or_default();
         let is_setting = name == FILE_NAME || name.starts_with("buf.");
         all.extend(self.present.iter().filter(|_| is_setting));
-        let may_be_referenced = change.before.is_some() && is_candidate(path) && loader.covers(path);
+        let may_be_referenced = change.before.is_some() && is_candidate(path) && loader.loads_everything_at(path);
         all.extend(self.invalid.iter().filter(|_| is_setting || may_be_referenced));
         if self.by_word.is_empty()
             || change.before.is_none()
             || !is_candidate(path)
-            || !(change.is_deleted || loader.covers(path))
+            || !(change.is_deleted || loader.loads_everything_at(path))
         {
             return all;
         }
@@ -225,7 +228,7 @@ impl SearchIndex {
 }
 
 /// Fills in the versions of each search. `commit` has the files of `hash`, and `tip` was loaded from them.
-pub fn follow(
+pub fn follow_git_history(
     searches: &mut [HistorySearch],
     mut commit: Commit,
     hash: &str,
@@ -233,27 +236,29 @@ pub fn follow(
     loader: &Loader,
 ) -> Result<(), CliError> {
     let mut tip_if_later = Some(tip);
-    let (mut log, mut index, top) = (Log::open(&commit.top, hash)?, SearchIndex::of(searches), commit.top.clone());
+    let (mut log, mut index, top) =
+        (Log::open(&commit.top, hash)?, SearchIndex::of_searches(searches), commit.top.clone());
     // The child of `commit`. It is loaded only to find a Schema that has moved.
     let mut later_commit = commit.clone();
-    while let Some(step) = log.step()?.filter(|_| !index.is_empty()) {
-        commit.undo(&step.changes);
+    while let Some(step) = log.next_commit()?.filter(|_| !index.is_empty()) {
+        commit.revert_to_parent(&step.changes);
         let concerned: BTreeSet<_> =
             step.changes.iter().flat_map(|change| index.affected_searches(change, &commit, loader)).collect();
         if !concerned.is_empty() {
-            concerned.iter().for_each(|at| searches[*at].attribute_to(&step));
+            concerned.iter().for_each(|at| searches[*at].attribute_to_commit(&step));
             let mut pending: Vec<_> = concerned.into_iter().collect();
             for at in pending
-                .extract_if(.., |at| searches[*at].depth == Depth::Latest && !searches[*at].versions.is_empty())
+                .extract_if(.., |at| searches[*at].depth == HistoryDepth::Latest && !searches[*at].versions.is_empty())
                 .collect::<Vec<_>>()
             {
-                searches[at].position = Position::Finished;
+                searches[at].position = SearchPosition::Finished;
             }
             let earlier = loader.load(&commit)?;
             pending.retain(|at| {
-                let found =
-                    earlier.in_same_file(&searches[*at].current).filter(|_| searches[*at].position != Position::Absent);
-                found.inspect(|placed| searches[*at].visit(placed)).is_none()
+                let found = earlier
+                    .counterpart_in_same_file(&searches[*at].current)
+                    .filter(|_| searches[*at].position != SearchPosition::Absent);
+                found.inspect(|placed| searches[*at].visit_commit(placed)).is_none()
             });
             if !pending.is_empty() {
                 let loaded;
@@ -265,10 +270,11 @@ pub fn follow(
                     }
                 };
                 find_predecessors(searches, &mut pending, &RevisionPair { earlier: &earlier, later, later_tree: None });
-                let is_outside = |change: &Change| change.before.is_some() && !loader.covers(&change.path);
+                let is_outside =
+                    |change: &ChangedPath| change.before.is_some() && !loader.loads_everything_at(&change.path);
                 if !pending.is_empty()
                     && (step.changes.iter().any(is_outside)
-                        || pending.iter().any(|at| !loader.covers(searches[*at].current.path())))
+                        || pending.iter().any(|at| !loader.loads_everything_at(searches[*at].current.path())))
                 {
                     let earlier = loader.load_all(&commit, &top)?;
                     find_predecessors(
@@ -279,9 +285,9 @@ pub fn follow(
                 }
                 pending.iter().for_each(|at| searches[*at].step_back(None, None));
             }
-            index = SearchIndex::of(searches);
+            index = SearchIndex::of_searches(searches);
         }
-        later_commit.undo(&step.changes);
+        later_commit.revert_to_parent(&step.changes);
         tip_if_later = None;
     }
     Ok(())
@@ -290,8 +296,9 @@ pub fn follow(
 /// Moves each pending search to its predecessor in `pair.earlier`. Those without one stay in `pending`.
 fn find_predecessors(searches: &mut [HistorySearch], pending: &mut Vec<usize>, pair: &RevisionPair<'_>) {
     let pending_searches = || pending.iter().map(|at| &searches[*at]);
-    let wanted: Vec<_> =
-        pending_searches().map(|search| pair.later.in_same_file(&search.current).unwrap_or(&search.current)).collect();
+    let wanted: Vec<_> = pending_searches()
+        .map(|search| pair.later.counterpart_in_same_file(&search.current).unwrap_or(&search.current))
+        .collect();
     let movable = wanted.iter().zip(pending_searches()).filter(|(_, search)| search.follows_moves());
     let movable: HashSet<_> = movable.map(|(placed, _)| placed.resource.id).collect();
     let mut found = pair.relatives(&wanted, |placed| movable.contains(&placed.resource.id)).into_iter();

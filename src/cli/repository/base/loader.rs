@@ -10,14 +10,14 @@ use crate::cli::repository::cluster::Cluster;
 use crate::cli::repository::environments::definition::Environment;
 use crate::cli::repository::environments::render::Renderer;
 use crate::cli::repository::inventory::Inventory;
-use crate::cli::repository::inventory::reader::Reader;
+use crate::cli::repository::inventory::reader::FileClassifier;
 use crate::cli::repository::resources::resource::Resource;
 use crate::cli::repository::scope::Scope;
 use crate::cli::repository::tree::Tree;
 
 #[derive(Clone, Default)]
 pub struct Loader {
-    pub reader: Rc<RefCell<Reader>>,
+    pub reader: Rc<RefCell<FileClassifier>>,
     pub scope: Scope,
     /// The value of `--registry-name`.
     pub registry: Option<String>,
@@ -34,31 +34,31 @@ impl Loader {
             Some((environment, renderer)) => renderer.render_earlier(environment, tree),
             None => Inventory::load(tree, &mut self.reader.borrow_mut(), &self.scope)?,
         };
-        Ok(self.revision(inventory))
+        Ok(self.revision_of_inventory(inventory))
     }
 
     /// All the files below `top`, whatever the scope is, and without rendering.
     pub fn load_all(&self, tree: &dyn Tree, top: &Path) -> Result<Revision, CliError> {
         let scope = Scope { paths: vec![top.to_owned()], ..self.scope.clone() };
         let inventory = Inventory::load(tree, &mut self.reader.borrow_mut(), &scope)?;
-        Ok(self.revision(inventory))
+        Ok(self.revision_of_inventory(inventory))
     }
 
-    pub fn revision(&self, mut inventory: Inventory) -> Revision {
+    pub fn revision_of_inventory(&self, mut inventory: Inventory) -> Revision {
         let is_missing = |other: &&Rc<Resource>| {
             !inventory.resources.iter().any(|own| own.kind == other.kind && own.key == other.key)
         };
         let context: Vec<_> = self.context.iter().filter(is_missing).cloned().collect();
         inventory.resources.extend(context);
         if let Some(cluster) = &self.cluster {
-            inventory.resources = cluster.place(&inventory.resources);
-            cluster.complete(&mut inventory.resources, &[]);
+            inventory.resources = cluster.apply_cluster_state(&inventory.resources);
+            cluster.add_cluster_resources(&mut inventory.resources, &[]);
         }
         Revision::new(inventory, self.registry.as_deref())
     }
 
-    /// Whether [`load`](Self::load) reads everything at a path.
-    pub fn covers(&self, path: &Path) -> bool {
+    /// Whether [``](Self::) reads everything at a path.
+    pub fn loads_everything_at(&self, path: &Path) -> bool {
         let projects = self.scope.later.iter().flat_map(|projects| &projects.active);
         let mut roots = self.scope.paths.iter().chain(projects.flat_map(|project| &project.include));
         self.environment.is_none() && roots.any(|root| path.starts_with(root))

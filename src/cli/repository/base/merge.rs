@@ -21,17 +21,22 @@ impl<'a> Counterparts<'a> {
     }
 
     /// A hand-written resource may have become a plain file, or the reverse.
-    pub fn of(&self, resource: &'a Resource) -> Option<&'a Rc<Resource>> {
+    pub fn counterpart_of(&self, resource: &'a Resource) -> Option<&'a Rc<Resource>> {
         let is_replaced = |other: &Resource| {
             let roles = [other, resource].map(|side| side.source.role);
             roles.contains(&Role::Manifest) && !other.is_outside_project() && !resource.is_outside_project()
         };
         let all = self.0.get(&(&*resource.kind, &resource.key))?.iter().copied();
         let all = all.filter(|other| {
-            other.source.path == resource.source.path || other.group() == resource.group() || is_replaced(other)
+            other.source.path == resource.source.path
+                || other.deployment_group() == resource.deployment_group()
+                || is_replaced(other)
         });
         paths::highest_scoring(all.collect(), |other| {
-            (paths::common_prefix_length(&other.source.path, &resource.source.path), other.group() == resource.group())
+            (
+                paths::common_prefix_length(&other.source.path, &resource.source.path),
+                other.deployment_group() == resource.deployment_group(),
+            )
         })
         .first()
         .copied()
@@ -39,19 +44,22 @@ impl<'a> Counterparts<'a> {
 }
 
 /// Takes from `tip` what `head` has not changed since `fork`, field by field and line by line. In a conflict `head` wins.
-pub fn merge(head: &[Rc<Resource>], fork: &[Rc<Resource>], tip: &[Rc<Resource>]) -> Vec<Rc<Resource>> {
+pub fn merge_three_way(head: &[Rc<Resource>], fork: &[Rc<Resource>], tip: &[Rc<Resource>]) -> Vec<Rc<Resource>> {
     let [in_head, in_fork, in_tip] = [head, fork, tip].map(Counterparts::new);
     let merged = |ours: &Rc<Resource>| {
-        let Some(original) = in_fork.of(ours) else { return Some(ours.clone()) };
+        let Some(original) = in_fork.counterpart_of(ours) else { return Some(ours.clone()) };
         let is_edited = ours.document.value != original.document.value;
-        match in_tip.of(original) {
+        match in_tip.counterpart_of(original) {
             None => is_edited.then(|| ours.clone()),
             Some(theirs) if theirs.document.value == original.document.value => Some(ours.clone()),
             Some(theirs) if !is_edited => Some(theirs.clone()),
             Some(theirs) => Some(merge_fields(ours, original, theirs)),
         }
     };
-    let added = tip.iter().filter(|added| in_fork.of(added).is_none() && in_head.of(added).is_none()).cloned();
+    let added = tip
+        .iter()
+        .filter(|added| in_fork.counterpart_of(added).is_none() && in_head.counterpart_of(added).is_none())
+        .cloned();
     head.iter().filter_map(merged).chain(added).collect()
 }
 

@@ -10,12 +10,12 @@ pub mod revision;
 use std::cmp::Reverse;
 use std::collections::{BTreeSet, HashMap};
 
-use self::lineage::{Depth, HistorySearch, Version};
+use self::lineage::{HistoryDepth, HistorySearch, Version};
 use self::loader::Loader;
 use self::origin::{Branch, Origin};
 use self::revision::{PlacedSchema, Relatives, Revision, RevisionPair};
 use super::cluster::{self, Cluster};
-use super::inventory::{Inventory, State};
+use super::inventory::{FileState, Inventory};
 use super::paths;
 use super::resources::resource::Role;
 use super::tree::disk::Disk;
@@ -56,11 +56,11 @@ impl Base {
         loader.environment = None;
         let tip = match &origin {
             Origin::Directory(directory) => {
-                loader.scope.paths = directory.counterparts(&loader.scope.paths);
+                loader.scope.paths = directory.corresponding_paths(&loader.scope.paths);
                 loader.load(&directory.tree)?
             }
             Origin::Git(branch) => loader.load(&branch.tip)?,
-            Origin::Cluster => loader.revision(Inventory::default()),
+            Origin::Cluster => loader.revision_of_inventory(Inventory::default()),
         };
         Base::new(origin, loader, tip)
     }
@@ -72,7 +72,7 @@ impl Base {
         rendered: Inventory,
         head: &Inventory,
     ) -> Result<Base, CliError> {
-        let tip = loader.revision(rendered);
+        let tip = loader.revision_of_inventory(rendered);
         if let (Origin::Git(branch), Some((environment, _)), [error, ..]) =
             (&origin, &loader.environment, &tip.inventory.errors[..])
         {
@@ -101,7 +101,7 @@ impl Base {
     }
 
     /// The counterparts of `head` in the cluster.
-    pub fn cluster(cluster: &Cluster, head: &Inventory, loader: Loader) -> Base {
+    pub fn of_cluster(cluster: &Cluster, head: &Inventory, loader: Loader) -> Base {
         let resources = cluster.as_base(&head.resources);
         let tip = Revision::new(Inventory { resources, projects: head.projects.clone(), ..Inventory::default() }, None);
         Base { label: Origin::Cluster.label(), tip, fork: None, note: None, loader, origin: Origin::Cluster }
@@ -119,7 +119,7 @@ impl Base {
     }
 
     /// The files as they were before the change. A cluster has none.
-    pub fn before(&self) -> Option<&Inventory> {
+    pub fn inventory_before_change(&self) -> Option<&Inventory> {
         (!matches!(self.origin, Origin::Cluster)).then(|| self.fork.as_ref().unwrap_or(&self.tip.inventory))
     }
 
@@ -131,7 +131,12 @@ impl Base {
 
     /// The past of each Schema in `head`. One that the base lacks may be among the Schemas that have `left` an
     /// environment, or anywhere else in the base.
-    pub fn pasts(&self, head: &Revision, disk: &Disk, left: &[PlacedSchema]) -> Result<Vec<SchemaPast>, CliError> {
+    pub fn schema_pasts(
+        &self,
+        head: &Revision,
+        disk: &Disk,
+        left: &[PlacedSchema],
+    ) -> Result<Vec<SchemaPast>, CliError> {
         let wanted: Vec<_> = head.schemas.iter().collect();
         if let Some(why) = self.render_failure() {
             return Ok(wanted
@@ -147,19 +152,19 @@ impl Base {
         }
         let missing: Vec<_> = (0..found.len()).filter(|at| found[*at].predecessors.is_empty()).collect();
         if let Some((tree, top)) =
-            self.origin.files().filter(|(_, top)| !missing.is_empty() && !self.loader.covers(top))
+            self.origin.tree_and_root().filter(|(_, top)| !missing.is_empty() && !self.loader.loads_everything_at(top))
         {
             let earlier = self.loader.load_all(tree, top)?;
             let wanted: Vec<_> = missing.iter().map(|at| wanted[*at]).collect();
             let pair = RevisionPair { earlier: &earlier, later: head, later_tree: Some(disk) };
             missing.iter().zip(pair.relatives(&wanted, |_| true)).for_each(|(at, relatives)| found[*at] = relatives);
         }
-        Ok(wanted.into_iter().zip(found).map(|(placed, relatives)| self.past(placed, relatives)).collect())
+        Ok(wanted.into_iter().zip(found).map(|(placed, relatives)| self.schema_past(placed, relatives)).collect())
     }
 
     /// Fills in `pasts` from this base for the Schemas that the main base lacks.
     pub fn fill_missing_pasts(&self, head: &Revision, disk: &Disk, pasts: &mut [SchemaPast]) -> Result<(), CliError> {
-        let mut own = self.pasts(head, disk, &[])?;
+        let mut own = self.schema_pasts(head, disk, &[])?;
         self.mark_unreliable_bases(head, &mut own, false);
         for (past, own) in pasts.iter_mut().zip(own) {
             if past.versions.is_empty() && !own.predecessors.is_empty() {
@@ -169,7 +174,7 @@ impl Base {
         Ok(())
     }
 
-    fn past(&self, placed: &PlacedSchema, Relatives { mut predecessors, mut others }: Relatives) -> SchemaPast {
+    fn schema_past(&self, placed: &PlacedSchema, Relatives { mut predecessors, mut others }: Relatives) -> SchemaPast {
         // An uncommitted file may be rendered from a committed source, so treat that source as its predecessor.
         if predecessors.is_empty() && self.is_uncommitted(placed) {
             predecessors = paths::highest_scoring(std::mem::take(&mut others), |other| other.has_same_registry(placed));
@@ -182,12 +187,12 @@ impl Base {
         let versions = |all: &[PlacedSchema], is_named: bool| -> Vec<_> {
             let label = |old: &PlacedSchema| {
                 if is_named {
-                    format!("{} of {}", old.resource.document.file(), self.label)
+                    format!("{} of {}", old.resource.document.file_name(), self.label)
                 } else {
                     self.label.clone()
                 }
             };
-            all.iter().filter_map(|old| Version::of(old, placed, &label(old))).collect()
+            all.iter().filter_map(|old| Version::declared_by(old, placed, &label(old))).collect()
         };
         let mut latest = versions(&predecessors, predecessors.len() > 1);
         let rivals = latest.split_off(latest.len().min(1));
@@ -224,12 +229,15 @@ impl Base {
         };
         let (mut searches, mut owners) = (Vec::new(), Vec::new());
         for (at, (placed, past)) in head.schemas.iter().zip(&*pasts).enumerate() {
-            let depth = if is_transitive(placed, past) { Depth::Subject } else { Depth::Latest };
+            let depth = if is_transitive(placed, past) { HistoryDepth::Subject } else { HistoryDepth::Latest };
             let is_unknown = past.versions.is_empty();
             let is_skipped =
                 is_unknown && placed.resource.source.role == Role::Incidental && !past.predecessors.is_empty();
             // An invalid Schema is rejected whatever its history is.
-            if (depth == Depth::Subject || is_unknown) && !is_skipped && Version::of(placed, placed, "").is_some() {
+            if (depth == HistoryDepth::Subject || is_unknown)
+                && !is_skipped
+                && Version::declared_by(placed, placed, "").is_some()
+            {
                 searches.push(HistorySearch::new(placed, past.predecessors.first(), depth));
                 owners.push(at);
             }
@@ -243,7 +251,7 @@ impl Base {
         if is_shallow && owners.iter().any(is_known) {
             return Err(CliError::Git(SHALLOW_CLONE_ERROR.into()));
         }
-        lineage::follow(&mut searches, commit.clone(), hash, &self.tip, &self.loader)?;
+        lineage::follow_git_history(&mut searches, commit.clone(), hash, &self.tip, &self.loader)?;
         for (at, search) in owners.into_iter().zip(searches) {
             pasts[at].versions = search.versions.into_iter().rev().collect();
         }
@@ -258,7 +266,7 @@ impl Base {
             let Some((old, doubt)) = past
                 .predecessors
                 .first()
-                .and_then(|old| Some((old.resource.schema()?, cluster::doubt(&old.resource)?)))
+                .and_then(|old| Some((old.resource.schema()?, cluster::why_text_may_be_outdated(&old.resource)?)))
             else {
                 continue;
             };
@@ -275,12 +283,13 @@ impl Base {
         for (placed, past) in
             head.schemas.iter().zip(pasts).filter(|(_, past)| past.versions.is_empty() && past.doubt.is_none())
         {
-            let omitted = placed.path().ancestors().find_map(|ancestor| match self.tip.inventory.state(ancestor)? {
-                State::Omitted(why @ (Omission::Outside | Omission::Submodule)) => {
-                    Some((paths::display(ancestor), *why))
-                }
-                _ => None,
-            });
+            let omitted =
+                placed.path().ancestors().find_map(|ancestor| match self.tip.inventory.state_of_file(ancestor)? {
+                    FileState::Omitted(why @ (Omission::Outside | Omission::Submodule)) => {
+                        Some((paths::display(ancestor), *why))
+                    }
+                    _ => None,
+                });
             let mut is_rendered = || {
                 !past.predecessors.is_empty()
                     || *has_templates

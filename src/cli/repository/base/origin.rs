@@ -3,12 +3,12 @@
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
-use super::checkout::Index;
+use super::checkout::GitIndex;
 use crate::cli::error::CliError;
 use crate::cli::repository::formats::classify::OTHER_KINDS;
 use crate::cli::repository::formats::kustomization;
-use crate::cli::repository::formats::source::{is_standard_input, shown};
-use crate::cli::repository::inventory::{Inventory, State};
+use crate::cli::repository::formats::source::{display_name, is_standard_input};
+use crate::cli::repository::inventory::{FileState, Inventory};
 use crate::cli::repository::paths;
 use crate::cli::repository::tree::commit::Commit;
 use crate::cli::repository::tree::disk::Disk;
@@ -43,53 +43,53 @@ pub struct Branch {
     pub hash: Option<String>,
     /// The merge base, if that is an earlier commit.
     pub fork: Option<Commit>,
-    pub index: Rc<Index>,
+    pub index: Rc<GitIndex>,
 }
 
 impl Origin {
-    pub fn directory(named: &Path, head: &Inventory, checked: &[PathBuf]) -> Result<Origin, CliError> {
+    pub fn from_directory(named: &Path, head: &Inventory, checked: &[PathBuf]) -> Result<Origin, CliError> {
         let path = if is_standard_input(named) { named.to_owned() } else { paths::absolute(named) };
         let has_only_plain_files =
             !head.resources.is_empty() && head.resources.iter().all(|resource| resource.is_outside_project());
-        let has_templates = head.files.values().any(|file| matches!(file.state, State::Incomplete(_)));
+        let has_templates = head.files.values().any(|file| matches!(file.state, FileState::Incomplete(_)));
         if !path.exists() && !is_standard_input(named) {
-            return Err(CliError::file(named, "no such file or directory"));
+            return Err(CliError::for_file(named, "no such file or directory"));
         } else if !path.is_dir() && has_only_plain_files && !has_templates {
             return Err(CliError::Usage(
                 "plain files are matched by name, so --against needs a directory; use compare for two files".into(),
             ));
         }
-        let original = original_of(&path, head, checked);
+        let original = directory_copied_from(&path, head, checked);
         let tree = Disk::mounted(original.clone().unwrap_or_else(|| path.clone()), path.clone());
         Ok(Origin::Directory(Directory { named: named.to_owned(), path, original, tree }))
     }
 
-    pub fn git(revision: &str, checked: &[PathBuf]) -> Result<Origin, CliError> {
+    pub fn from_git_revision(revision: &str, checked: &[PathBuf]) -> Result<Origin, CliError> {
         if checked.iter().any(|path| is_standard_input(path)) {
             return Err(CliError::Usage(
                 "standard input has no git history; render the base revision too, and use --against".into(),
             ));
         }
-        let top = git::top(checked.first().map_or(paths::current(), |path| path))?;
-        let hash = git::resolve(&top, revision)?;
+        let top = git::repository_root(checked.first().map_or(paths::current_directory(), |path| path))?;
+        let hash = git::resolve_revision(&top, revision)?;
         // A shallow clone may lack the merge base. Then every difference from the revision counts as a change.
         let merge_base = |hash: &String| git::run(&top, &["merge-base", "HEAD", hash]).ok().filter(|fork| fork != hash);
         let fork = hash.as_ref().and_then(merge_base).map(|fork| Commit::open(&top, Some(&fork))).transpose()?;
         let tip = Commit::open(&top, hash.as_deref())?;
-        Ok(Origin::Git(Branch { name: revision.to_owned(), tip, hash, fork, index: Rc::new(Index::read(&top)?) }))
+        Ok(Origin::Git(Branch { name: revision.to_owned(), tip, hash, fork, index: Rc::new(GitIndex::read(&top)?) }))
     }
 
     /// Its name in messages.
     pub fn label(&self) -> String {
         match self {
-            Origin::Directory(directory) => shown(&directory.named),
+            Origin::Directory(directory) => display_name(&directory.named),
             Origin::Git(branch) => branch.name.clone(),
             Origin::Cluster => "the cluster".to_owned(),
         }
     }
 
     /// Its files under the working tree's paths, and the directory that has them all. None if it is no copy of that tree.
-    pub fn files(&self) -> Option<(&dyn Tree, &Path)> {
+    pub fn tree_and_root(&self) -> Option<(&dyn Tree, &Path)> {
         match self {
             Origin::Directory(directory) => Some((&directory.tree, directory.original.as_deref()?)),
             Origin::Git(branch) => Some((&branch.tip, &branch.tip.top)),
@@ -97,11 +97,11 @@ impl Origin {
         }
     }
 
-    /// Like [`files`](Self::files), as they were before the change.
+    /// Like [`tree_and_root`](Self::tree_and_root), as they were before the change.
     pub fn files_before(&self) -> Option<&dyn Tree> {
         match self {
             Origin::Git(Branch { fork: Some(fork), .. }) => Some(fork),
-            _ => self.files().map(|(tree, _)| tree),
+            _ => self.tree_and_root().map(|(tree, _)| tree),
         }
     }
 
@@ -121,7 +121,7 @@ impl Branch {
         arguments.extend(changed.iter().filter(|path| path.starts_with(top)).filter_map(|path| path.to_str()));
         let commits: Vec<_> = git::run(top, &arguments).unwrap_or_default().lines().map(str::to_owned).collect();
         commits.into_iter().filter_map(move |commit| {
-            let hash = git::resolve(top, &format!("{commit}^")).ok()??;
+            let hash = git::resolve_revision(top, &format!("{commit}^")).ok()??;
             let tip = Commit::open(top, Some(&hash)).ok()?;
             Some(Branch {
                 name: format!("commit {hash:.8}"),
@@ -136,7 +136,7 @@ impl Branch {
 
 impl Directory {
     /// The paths in it that correspond to the checked ones.
-    pub fn counterparts(&self, checked: &[PathBuf]) -> Vec<PathBuf> {
+    pub fn corresponding_paths(&self, checked: &[PathBuf]) -> Vec<PathBuf> {
         let Some(original) = &self.original else { return vec![self.path.clone()] };
         checked.iter().map(|path| if original.starts_with(path) { original } else { path }).cloned().collect()
     }
@@ -148,22 +148,24 @@ impl Directory {
             true => {
                 Disk::default().list(&self.path)?.keys().all(|file| file.metadata().is_ok_and(|file| file.len() == 0))
             }
-            false => inventory.state(&self.path) != Some(&State::Unrelated(OTHER_KINDS.into())),
+            false => inventory.state_of_file(&self.path) != Some(&FileState::Unrelated(OTHER_KINDS.into())),
         };
         let why =
             "the base is empty, so every Schema would pass as new; check how it was made, or add --allow-empty-base";
-        if is_empty { Err(CliError::file(&self.named, why)) } else { Ok(()) }
+        if is_empty { Err(CliError::for_file(&self.named, why)) } else { Ok(()) }
     }
 }
 
 /// The directory of the working tree that `copy` is a copy of: the one that has the most files in common with it.
-fn original_of(copy: &Path, head: &Inventory, named: &[PathBuf]) -> Option<PathBuf> {
+fn directory_copied_from(copy: &Path, head: &Inventory, named: &[PathBuf]) -> Option<PathBuf> {
     if !copy.is_dir() || named.iter().any(|path| is_standard_input(path)) {
         return None;
     }
     let roots = head.projects.active.iter().flat_map(|project| &project.include).chain(named).map(PathBuf::as_path);
-    let candidates: Vec<_> = [paths::current()].into_iter().chain(roots).filter(|path| path.is_dir()).collect();
-    let is_read = |state: &State| matches!(state, State::Used | State::Covered(_) | State::Incomplete(_));
+    let candidates: Vec<_> =
+        [paths::current_directory()].into_iter().chain(roots).filter(|path| path.is_dir()).collect();
+    let is_read =
+        |state: &FileState| matches!(state, FileState::Used | FileState::Covered(_) | FileState::Incomplete(_));
     let is_kustomization = |path: &Path| kustomization::FILE_NAMES.contains(&paths::file_name(path));
     let used: Vec<_> = head
         .files
@@ -175,6 +177,6 @@ fn original_of(copy: &Path, head: &Inventory, named: &[PathBuf]) -> Option<PathB
         |original: &Path, path: &Path| path.strip_prefix(original).is_ok_and(|rest| copy.join(rest).exists());
     let common = |original: &&Path| used.iter().filter(|path| is_copied(original, path)).count();
     let best = paths::highest_scoring(candidates, common).first().copied().filter(|original| common(original) > 0);
-    let has_paths = named.iter().any(|path| is_copied(paths::current(), path));
-    best.or(has_paths.then(paths::current)).map(Path::to_owned)
+    let has_paths = named.iter().any(|path| is_copied(paths::current_directory(), path));
+    best.or(has_paths.then(paths::current_directory)).map(Path::to_owned)
 }

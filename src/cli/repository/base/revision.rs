@@ -9,12 +9,12 @@ use crate::api::{Follow, Level};
 use crate::cli::error::CliError;
 use crate::cli::repository::formats::document;
 use crate::cli::repository::formats::plain::PlainFile;
-use crate::cli::repository::inventory::{Inventory, State};
+use crate::cli::repository::inventory::{FileState, Inventory};
 use crate::cli::repository::paths;
 use crate::cli::repository::project::names_a_subject;
 use crate::cli::repository::resources::catalog::{Catalog, Snapshot};
 use crate::cli::repository::resources::resource::{Resource, ResourceId, Role};
-use crate::cli::repository::resources::sets::{self, Set};
+use crate::cli::repository::resources::sets::{self, DeploymentSet};
 use crate::cli::repository::tree::{MAX_MIB, Tree};
 
 /// Words of the schema languages, which say nothing about whether two files are related.
@@ -24,7 +24,7 @@ const SCHEMA_KEYWORDS: &str = "type name namespace record fields default null do
 
 pub struct Revision {
     pub inventory: Inventory,
-    pub sets: Vec<Set>,
+    pub sets: Vec<DeploymentSet>,
     /// The Schemas that are reported.
     pub schemas: Vec<PlacedSchema>,
     by_subject: HashMap<String, Vec<usize>>,
@@ -70,12 +70,12 @@ impl PlacedSchema {
                 && is_same_file())
     }
 
-    fn plain(&self) -> Option<&PlainFile> {
+    fn plain_file(&self) -> Option<&PlainFile> {
         self.resource.source.plain.as_deref()
     }
 
     pub fn has_same_registry(&self, other: &PlacedSchema) -> bool {
-        self.resource.registry() == other.resource.registry()
+        self.resource.registry_key() == other.resource.registry_key()
     }
 }
 
@@ -95,13 +95,13 @@ impl Revision {
         if let Some(name) = registry {
             select_registry(&mut inventory.resources, name);
         }
-        let (sets, mut schemas) = (sets::split(&inventory.resources), Vec::new());
+        let (sets, mut schemas) = (sets::split_into_sets(&inventory.resources), Vec::new());
         let mut by_subject: HashMap<_, Vec<_>> = HashMap::new();
-        for Set { catalog, own } in &sets {
+        for DeploymentSet { catalog, own } in &sets {
             for resource in own.iter().filter(|resource| resource.kind == "Schema" && resource.is_reported()) {
                 let declared = Some(resource.document.text("/spec/subject")).filter(|subject| !subject.is_empty());
                 let subject = catalog
-                    .subject(resource)
+                    .subject_of(resource)
                     .and_then(Result::ok)
                     .unwrap_or_else(|| declared.unwrap_or(&resource.key.name).to_owned());
                 by_subject.entry(subject.clone()).or_default().push(schemas.len());
@@ -109,7 +109,7 @@ impl Revision {
                     .source
                     .project
                     .as_ref()
-                    .unwrap_or_else(|| inventory.projects.nearest(&resource.source.path));
+                    .unwrap_or_else(|| inventory.projects.nearest_project(&resource.source.path));
                 // A plain file beside its resource is judged at that resource's level.
                 let twin = sets[0]
                     .catalog
@@ -127,25 +127,26 @@ impl Revision {
         Revision { inventory, sets, schemas, by_subject }
     }
 
-    pub fn of_subject(&self, subject: &str) -> impl Iterator<Item = &PlacedSchema> + use<'_> {
+    pub fn schemas_of_subject(&self, subject: &str) -> impl Iterator<Item = &PlacedSchema> + use<'_> {
         self.by_subject.get(subject).into_iter().flatten().map(|at| &self.schemas[*at])
     }
 
     /// The catalog in which each resource is checked.
-    pub fn catalogs(&self) -> HashMap<ResourceId, &Catalog> {
+    pub fn catalogs_by_resource(&self) -> HashMap<ResourceId, &Catalog> {
         self.sets.iter().flat_map(|set| set.own.iter().map(|resource| (resource.id, &*set.catalog))).collect()
     }
 
     /// The Schema with the same subject and registry in the same file.
-    pub fn in_same_file(&self, wanted: &PlacedSchema) -> Option<&PlacedSchema> {
-        self.of_subject(&wanted.subject)
+    pub fn counterpart_in_same_file(&self, wanted: &PlacedSchema) -> Option<&PlacedSchema> {
+        self.schemas_of_subject(&wanted.subject)
             .find(|placed| placed.path() == wanted.path() && placed.has_same_registry(wanted))
     }
 }
 
 /// Fails if `--registry-name` selects no resource.
 pub fn require_registry(resources: &[Rc<Resource>], name: Option<&str>) -> Result<(), CliError> {
-    match name.filter(|name| !resources.iter().any(|resource| resource.registry().is_some_and(|key| key.name == *name)))
+    match name
+        .filter(|name| !resources.iter().any(|resource| resource.registry_key().is_some_and(|key| key.name == *name)))
     {
         Some(name) => {
             Err(CliError::Usage(format!("no resource has the registryRef {name:?}; correct --registry-name")))
@@ -156,10 +157,10 @@ pub fn require_registry(resources: &[Rc<Resource>], name: Option<&str>) -> Resul
 
 /// Keeps the resources whose registryRef has this name, and the consumers that reach their registries under another one.
 pub fn select_registry(resources: &mut Vec<Rc<Resource>>, name: &str) {
-    let is_named = |resource: &Resource| resource.registry().is_none_or(|key| key.name == name);
+    let is_named = |resource: &Resource| resource.registry_key().is_none_or(|key| key.name == name);
     let catalog = Catalog::new(resources.clone());
     let is_reader = |resource: &Resource| {
-        let subject = resource.consumer().and_then(|_| catalog.subject(resource)?.ok()).unwrap_or_default();
+        let subject = resource.consumer().and_then(|_| catalog.subject_of(resource)?.ok()).unwrap_or_default();
         catalog
             .of_subject("Schema", &subject)
             .any(|schema| is_named(schema) && catalog.reach_same_registry(resource, schema) == Some(true))
@@ -181,23 +182,26 @@ impl<'a> RevisionPair<'a> {
     pub fn relatives(&self, wanted: &[&PlacedSchema], follows_moves: impl Fn(&PlacedSchema) -> bool) -> Vec<Relatives> {
         let removed_files = LazyCell::new(|| self.removed_files());
         let find = |wanted: &&PlacedSchema| {
-            let mut found = self.by_subject(wanted);
-            if found.predecessors.is_empty() && wanted.plain().is_some() && follows_moves(wanted) {
-                found.predecessors = former_files_of(wanted, &removed_files);
+            let mut found = self.relatives_by_subject(wanted);
+            if found.predecessors.is_empty() && wanted.plain_file().is_some() && follows_moves(wanted) {
+                found.predecessors = predecessors_of_moved_file(wanted, &removed_files);
             }
             found
         };
         wanted.iter().map(find).collect()
     }
 
-    fn by_subject(&self, wanted: &PlacedSchema) -> Relatives {
+    fn relatives_by_subject(&self, wanted: &PlacedSchema) -> Relatives {
         // If the earlier generated file was stale, it is still what was deployed, so it is the predecessor.
         let is_replaced = |old: &&PlacedSchema| {
             old.resource.source.role == Role::Generated
-                && matches!(self.later.inventory.state(old.path()), Some(State::Covered(source)) if source == wanted.path())
+                && matches!(self.later.inventory.state_of_file(old.path()), Some(FileState::Covered(source)) if source == wanted.path())
         };
-        if let Some(same) =
-            self.earlier.of_subject(&wanted.subject).find(is_replaced).or_else(|| self.earlier.in_same_file(wanted))
+        if let Some(same) = self
+            .earlier
+            .schemas_of_subject(&wanted.subject)
+            .find(is_replaced)
+            .or_else(|| self.earlier.counterpart_in_same_file(wanted))
         {
             return Relatives { predecessors: vec![same.clone()], others: Vec::new() };
         }
@@ -207,7 +211,7 @@ impl<'a> RevisionPair<'a> {
         };
         let (mut gone, others): (Vec<_>, Vec<_>) = self
             .earlier
-            .of_subject(&wanted.subject)
+            .schemas_of_subject(&wanted.subject)
             .cloned()
             .partition(|old| is_output(old) || !self.is_continued_by_another(old, wanted));
         gone = paths::highest_scoring(gone, |old| {
@@ -231,7 +235,7 @@ impl<'a> RevisionPair<'a> {
                 && heir.has_same_registry(old)
                 && (heir.path() == old.path() || !wanted.has_same_registry(old))
         };
-        self.later.of_subject(&old.subject).any(is_heir) || self.exists_outside_scope(old)
+        self.later.schemas_of_subject(&old.subject).any(is_heir) || self.exists_outside_scope(old)
     }
 
     fn exists_outside_scope(&self, old: &PlacedSchema) -> bool {
@@ -240,7 +244,7 @@ impl<'a> RevisionPair<'a> {
         let is_same = |document: &document::Document| {
             document.is_ours() && document.text("/metadata/name") == old.resource.key.name
         };
-        old.plain().is_some() || document::parse("", &text).is_ok_and(|all| all.iter().any(is_same))
+        old.plain_file().is_some() || document::parse("", &text).is_ok_and(|all| all.iter().any(is_same))
     }
 
     /// The plain files whose subject has disappeared.
@@ -249,15 +253,15 @@ impl<'a> RevisionPair<'a> {
             .later
             .schemas
             .iter()
-            .filter(|placed| self.earlier.in_same_file(placed).is_none())
-            .filter_map(PlacedSchema::plain)
+            .filter(|placed| self.earlier.counterpart_in_same_file(placed).is_none())
+            .filter_map(PlacedSchema::plain_file)
             .collect();
         let records: HashSet<_> = later.iter().filter_map(|plain| plain.body.record.as_deref()).collect();
         let names: HashSet<_> = later.iter().map(|plain| paths::file_name(&plain.path)).collect();
         let removed_files = |placed: &'a PlacedSchema| {
-            let plain = placed.plain()?;
+            let plain = placed.plain_file()?;
             let is_gone =
-                self.later.of_subject(&placed.subject).all(|heir| heir.resource.source.role == Role::Generated)
+                self.later.schemas_of_subject(&placed.subject).all(|heir| heir.resource.source.role == Role::Generated)
                     && !self.exists_outside_scope(placed);
             let record_returns = plain.body.record.as_deref().is_some_and(|record| records.contains(record));
             let is_taken = record_returns || (plain.part.is_none() && names.contains(paths::file_name(&plain.path)));
@@ -268,7 +272,7 @@ impl<'a> RevisionPair<'a> {
                 plain,
                 record_returns,
                 is_only_record: plain.part.is_some() && has_one_record(self.earlier) && has_one_record(self.later),
-                words: if is_taken { BTreeSet::new() } else { identifiers(plain) },
+                words: if is_taken { BTreeSet::new() } else { identifiers_in_text(plain) },
             })
         };
         self.earlier.schemas.iter().filter_map(removed_files).collect()
@@ -291,16 +295,16 @@ fn short_name(file: &PlainFile) -> Option<&str> {
     file.part.as_ref()?.rsplit('.').next()
 }
 
-fn identifiers(file: &PlainFile) -> BTreeSet<&str> {
+fn identifiers_in_text(file: &PlainFile) -> BTreeSet<&str> {
     let all = file.body.text.split(|c: char| !c.is_alphanumeric() && c != '_');
     let all: BTreeSet<_> = all.filter(|word| word.starts_with(char::is_alphabetic)).collect();
     all.into_iter().filter(|word| !SCHEMA_KEYWORDS.split_whitespace().any(|common| common == *word)).collect()
 }
 
 /// Finds a moved plain file's predecessor: by path, record name, file name or similar text.
-fn former_files_of(wanted: &PlacedSchema, removed_files: &[RemovedFile<'_>]) -> Vec<PlacedSchema> {
-    let Some(new) = wanted.plain() else { return Vec::new() };
-    let new_words = LazyCell::new(|| identifiers(new));
+fn predecessors_of_moved_file(wanted: &PlacedSchema, removed_files: &[RemovedFile<'_>]) -> Vec<PlacedSchema> {
+    let Some(new) = wanted.plain_file() else { return Vec::new() };
+    let new_words = LazyCell::new(|| identifiers_in_text(new));
     let score = |old: &RemovedFile<'_>| {
         let is_file = old.plain.part.is_none() && new.part.is_none();
         let has_record = new.body.record.is_some() && old.plain.body.record == new.body.record;

@@ -20,15 +20,15 @@ pub type Kind = (&'static str, &'static str);
 
 pub struct Forbidden;
 
-pub struct Server {
+pub struct ApiServer {
     client: Client,
     pub url: String,
     /// The namespace of the kubeconfig context.
     pub namespace: String,
 }
 
-impl Server {
-    pub async fn connect() -> Result<Server, CliError> {
+impl ApiServer {
+    pub async fn connect() -> Result<ApiServer, CliError> {
         let mut config = Config::infer().await.map_err(|_| {
             CliError::Cluster(
                 "found no kubeconfig with a current context; set KUBECONFIG, or run kubectl config use-context".into(),
@@ -44,18 +44,21 @@ impl Server {
         );
         let client = Client::try_from(config)
             .map_err(|error| CliError::Cluster(format!("cannot use the current kubeconfig context: {error}")))?;
-        Ok(Server { client, url: url.unwrap_or_default(), namespace })
+        Ok(ApiServer { client, url: url.unwrap_or_default(), namespace })
     }
 
     /// All objects of a kind, in all namespaces. None if the kind is not installed.
-    pub async fn list(&self, kind: Kind) -> Result<Option<Vec<Value>>, CliError> {
-        let api = Api::<DynamicObject>::all_with(self.client.clone(), &resource(kind));
+    pub async fn list_objects(&self, kind: Kind) -> Result<Option<Vec<Value>>, CliError> {
+        let api = Api::<DynamicObject>::all_with(self.client.clone(), &api_resource(kind));
         let (mut all, mut params) = (Vec::new(), ListParams::default().limit(PAGE));
         loop {
             let page = match tokio::time::timeout(TIMEOUT, api.list(&params)).await.map_err(|_| self.timed_out())? {
                 Ok(page) => page,
                 Err(kube::Error::Api(status)) if status.code == 404 => return Ok(None),
-                Err(error) => return Err(self.failed(&format!("list {} in all namespaces", qualified(kind)), &error)),
+                Err(error) => {
+                    return Err(self
+                        .request_error(&format!("list {} in all namespaces", qualified_resource_name(kind)), &error));
+                }
             };
             all.extend(page.items.into_iter().map(|item| to_value(item, kind)));
             params.continue_token = page.metadata.continue_.filter(|token| !token.is_empty());
@@ -67,11 +70,11 @@ impl Server {
 
     pub async fn config_map(&self, key: &ObjectKey) -> Result<Result<Option<Value>, Forbidden>, CliError> {
         const KIND: Kind = ("ConfigMap", "configmaps");
-        let api = Api::<DynamicObject>::namespaced_with(self.client.clone(), &key.namespace, &resource(KIND));
+        let api = Api::<DynamicObject>::namespaced_with(self.client.clone(), &key.namespace, &api_resource(KIND));
         match tokio::time::timeout(TIMEOUT, api.get_opt(&key.name)).await.map_err(|_| self.timed_out())? {
             Ok(found) => Ok(Ok(found.map(|object| to_value(object, KIND)))),
             Err(kube::Error::Api(status)) if status.code == 403 => Ok(Err(Forbidden)),
-            Err(error) => Err(self.failed(&format!("get configmap {:?}", key.qualified()), &error)),
+            Err(error) => Err(self.request_error(&format!("get configmap {:?}", key.qualified()), &error)),
         }
     }
 
@@ -83,7 +86,7 @@ impl Server {
         ))
     }
 
-    fn failed(&self, action: &str, error: &kube::Error) -> CliError {
+    fn request_error(&self, action: &str, error: &kube::Error) -> CliError {
         CliError::Cluster(match error {
             kube::Error::Api(status) if status.code == 403 => {
                 format!(
@@ -104,22 +107,22 @@ impl Server {
     }
 }
 
-fn is_built_in((kind, _): Kind) -> bool {
+fn is_built_in_kind((kind, _): Kind) -> bool {
     matches!(kind, "ConfigMap" | "Namespace")
 }
 
-fn resource(kind: Kind) -> ApiResource {
-    let (group, version) = if is_built_in(kind) { ("", "v1") } else { (GROUP, "v1alpha1") };
+fn api_resource(kind: Kind) -> ApiResource {
+    let (group, version) = if is_built_in_kind(kind) { ("", "v1") } else { (GROUP, "v1alpha1") };
     ApiResource::from_gvk_with_plural(&GroupVersionKind::gvk(group, version, kind.0), kind.1)
 }
 
-fn qualified(kind: Kind) -> String {
-    if is_built_in(kind) { kind.1.to_owned() } else { format!("{}.{GROUP}", kind.1) }
+fn qualified_resource_name(kind: Kind) -> String {
+    if is_built_in_kind(kind) { kind.1.to_owned() } else { format!("{}.{GROUP}", kind.1) }
 }
 
 /// Converts an object, keeping only the metadata that checks use. Sets the kind, which list items may lack.
 fn to_value(DynamicObject { metadata, mut data, .. }: DynamicObject, kind: Kind) -> Value {
-    data["apiVersion"] = resource(kind).api_version.into();
+    data["apiVersion"] = api_resource(kind).api_version.into();
     data["kind"] = kind.0.into();
     data["metadata"] = json!({
         "name": metadata.name,

@@ -8,7 +8,7 @@ use std::rc::Rc;
 
 use serde_json::Value;
 
-use self::api::{Forbidden, Kind, Server};
+use self::api::{ApiServer, Forbidden, Kind};
 use super::formats::document::Document;
 use super::resources::catalog::Catalog;
 use super::resources::resource::{Object, Resource, Role, Source};
@@ -34,7 +34,7 @@ pub struct ClusterFlags {
     #[arg(long)]
     pub cluster: bool,
     /// The namespace of resources that name none. Default: the one that they have in the cluster, or else the context's.
-    #[arg(long, short, value_name = "NAME", requires = "cluster", value_parser = values::object_name)]
+    #[arg(long, short, value_name = "NAME", requires = "cluster", value_parser = values::parse_object_name)]
     namespace: Option<String>,
 }
 
@@ -48,7 +48,7 @@ pub struct Cluster {
 
 type Identity = (String, ObjectKey);
 
-fn identity(resource: &Resource) -> Identity {
+fn identity_of(resource: &Resource) -> Identity {
     (resource.kind.clone(), resource.key.clone())
 }
 
@@ -56,7 +56,7 @@ pub fn is_from_cluster(resource: &Resource) -> bool {
     resource.source.path == Path::new(CLUSTER_PATH)
 }
 
-fn resource(value: Value) -> Rc<Resource> {
+fn resource_from_object(value: Value) -> Rc<Resource> {
     let text = |pointer| value.pointer(pointer).and_then(Value::as_str).unwrap_or_default();
     let name = [text("/metadata/namespace"), text("/metadata/name")].join("/");
     let name = format!("{} {} in the cluster", text("/kind"), name.trim_start_matches('/'));
@@ -66,10 +66,10 @@ fn resource(value: Value) -> Rc<Resource> {
 impl ClusterFlags {
     /// Reads the cluster's resources that are related to `input`, or to the subject `also` in any registry.
     pub async fn read(&self, input: &[Rc<Resource>], also: Option<&str>) -> Result<Cluster, CliError> {
-        let (server, mut all, mut notes) = (Server::connect().await?, Vec::new(), Vec::new());
+        let (server, mut all, mut notes) = (ApiServer::connect().await?, Vec::new(), Vec::new());
         for kind in KINDS_WITH_SUBJECT.into_iter().chain(REGISTRIES) {
-            match server.list(kind).await? {
-                Some(listed) => all.extend(listed.into_iter().map(resource)),
+            match server.list_objects(kind).await? {
+                Some(listed) => all.extend(listed.into_iter().map(resource_from_object)),
                 None if kind.0 == "Schema" => {
                     return Err(CliError::Cluster(format!(
                         "Schema Registrar is not installed in the cluster at {}; check the current kubeconfig context",
@@ -87,7 +87,7 @@ impl ClusterFlags {
         {
             return Err(CliError::Cluster(format!(
                 "cannot decode {}; use the release of schema-registrar that the cluster runs",
-                unknown.document.file()
+                unknown.document.file_name()
             )));
         }
         if all
@@ -95,7 +95,9 @@ impl ClusterFlags {
             .chain(input)
             .any(|resource| matches!(&resource.object, Object::Registry(registry) if registry.spec.access.is_some()))
         {
-            all.extend(server.list(("Namespace", "namespaces")).await?.into_iter().flatten().map(resource));
+            all.extend(
+                server.list_objects(("Namespace", "namespaces")).await?.into_iter().flatten().map(resource_from_object),
+            );
         }
         let namespace = match &self.namespace {
             Some(namespace) => namespace.clone(),
@@ -108,8 +110,8 @@ impl ClusterFlags {
             ));
         }
         let mut cluster = Cluster { namespace, resources: all, notes };
-        let placed = cluster.place(input);
-        cluster.resources = cluster.related(&placed, also);
+        let placed = cluster.apply_cluster_state(input);
+        cluster.resources = cluster.related_resources(&placed, also);
         cluster.add_config_maps(&placed, &server).await?;
         Ok(cluster)
     }
@@ -130,19 +132,19 @@ pub fn is_active(resource: &Resource) -> bool {
     let Some(spec) = resource.consumer().map(|consumer| &consumer.spec) else { return true };
     // For a ClusterSchemaRegistry, this reason also means that the namespace is not admitted.
     let may_hold =
-        spec.enforcement == Enforcement::Block && resource.registry().is_some_and(|key| !key.is_cluster_scoped());
-    !reports(resource, Reason::AccessDenied) && (may_hold || !reports(resource, Reason::RegistryNotFound))
+        spec.enforcement == Enforcement::Block && resource.registry_key().is_some_and(|key| !key.is_cluster_scoped());
+    !reports_reason(resource, Reason::AccessDenied) && (may_hold || !reports_reason(resource, Reason::RegistryNotFound))
 }
 
 /// Whether a consumer of the cluster has this reason.
-pub fn reports(resource: &Resource, reason: Reason) -> bool {
+pub fn reports_reason(resource: &Resource, reason: Reason) -> bool {
     let status = resource.consumer().and_then(|consumer| consumer.status.as_ref());
     is_from_cluster(resource) && status.is_some_and(|status| has_reason(&status.conditions, reason))
 }
 
 /// The ConfigMap that holds a resource's text. The names are validated, because they become part of a URL.
 fn config_map_of(resource: &Resource) -> Option<ObjectKey> {
-    let key = resource.key.sibling(&resource.body()?.spec.schema_from.as_ref()?.config_map_key_ref.name);
+    let key = resource.key.sibling(&resource.text_and_references()?.spec.schema_from.as_ref()?.config_map_key_ref.name);
     (is_object_name(&key.namespace) && is_object_name(&key.name)).then_some(key)
 }
 
@@ -155,7 +157,7 @@ fn deployed_namespace(input: &[Rc<Resource>], all: &[Rc<Resource>], of_context: 
     let names = |resource: &Resource| (resource.kind.clone(), resource.key.name.clone());
     let wanted: HashSet<_> = input
         .iter()
-        .filter(|resource| resource.registry().is_some() && lacks_namespace(resource))
+        .filter(|resource| resource.registry_key().is_some() && lacks_namespace(resource))
         .map(|resource| names(resource))
         .collect();
     let mut found: BTreeSet<_> = all
@@ -166,7 +168,7 @@ fn deployed_namespace(input: &[Rc<Resource>], all: &[Rc<Resource>], of_context: 
     // Another team may have a resource of the same name.
     let named = input
         .iter()
-        .filter(|resource| resource.registry().is_some() && !lacks_namespace(resource))
+        .filter(|resource| resource.registry_key().is_some() && !lacks_namespace(resource))
         .map(|resource| resource.key.namespace.as_str());
     if !found.is_empty() {
         found.extend(named);
@@ -184,10 +186,10 @@ fn deployed_namespace(input: &[Rc<Resource>], all: &[Rc<Resource>], of_context: 
 impl Cluster {
     /// Reads the ConfigMaps that hold schema texts. A denied read for a non-blocking consumer is only a note, so that
     /// it does not fail another team's check.
-    async fn add_config_maps(&mut self, input: &[Rc<Resource>], server: &Server) -> Result<(), CliError> {
+    async fn add_config_maps(&mut self, input: &[Rc<Resource>], server: &ApiServer) -> Result<(), CliError> {
         let given: HashSet<_> =
             input.iter().filter(|resource| resource.kind == "ConfigMap").map(|config_map| &config_map.key).collect();
-        let replaced: HashSet<_> = input.iter().map(|resource| identity(resource)).collect();
+        let replaced: HashSet<_> = input.iter().map(|resource| identity_of(resource)).collect();
         let mut needed = BTreeMap::<_, bool>::new();
         for user in input.iter().chain(&self.resources) {
             let Some(key) = config_map_of(user).filter(|key| is_from_cluster(user) || !given.contains(key)) else {
@@ -195,13 +197,13 @@ impl Cluster {
             };
             let is_optional = is_from_cluster(user)
                 && user.consumer().is_some()
-                && (replaced.contains(&identity(user)) || !blocks_in_cluster(user));
+                && (replaced.contains(&identity_of(user)) || !blocks_in_cluster(user));
             *needed.entry(key).or_default() |= !is_optional;
         }
         for (key, is_required) in needed {
             let missing = || format!("this account may not get configmap {:?}", key.qualified());
             match server.config_map(&key).await? {
-                Ok(found) => self.resources.extend(found.map(resource)),
+                Ok(found) => self.resources.extend(found.map(resource_from_object)),
                 Err(Forbidden) if is_required => {
                     return Err(CliError::Cluster(format!(
                         "{}, which holds a schema that the check needs; grant it that right",
@@ -217,8 +219,8 @@ impl Cluster {
     }
 
     /// Gives resources the namespace, the status and the namespace labels that they have in the cluster.
-    pub fn place(&self, input: &[Rc<Resource>]) -> Vec<Rc<Resource>> {
-        let live: HashMap<_, _> = self.resources.iter().map(|resource| (identity(resource), resource)).collect();
+    pub fn apply_cluster_state(&self, input: &[Rc<Resource>]) -> Vec<Rc<Resource>> {
+        let live: HashMap<_, _> = self.resources.iter().map(|resource| (identity_of(resource), resource)).collect();
         let place = |resource: &Rc<Resource>| {
             let (mut value, mut key) = (resource.document.value.clone(), resource.key.clone());
             if lacks_namespace(resource) && value["metadata"].is_object() {
@@ -242,50 +244,50 @@ impl Cluster {
     }
 
     /// The resources of the input's subjects, those that they reference, and the registries and namespaces of all these.
-    fn related(&self, input: &[Rc<Resource>], also: Option<&str>) -> Vec<Rc<Resource>> {
+    fn related_resources(&self, input: &[Rc<Resource>], also: Option<&str>) -> Vec<Rc<Resource>> {
         let catalog = Catalog::new(input.iter().chain(&self.resources).cloned().collect());
         let of_subject = |subject: &str| {
             KINDS_WITH_SUBJECT.map(|(kind, _)| catalog.of_subject(kind, subject).cloned().collect::<Vec<_>>()).concat()
         };
         let mut wanted: Vec<_> = also.map(of_subject).unwrap_or_default();
         for own in input {
-            wanted.extend(catalog.named(&own.kind, own.key.clone()).cloned());
+            wanted.extend(catalog.resources_named(&own.kind, own.key.clone()).cloned());
             let mut all =
-                catalog.subject(own).and_then(Result::ok).map(|subject| of_subject(&subject)).unwrap_or_default();
+                catalog.subject_of(own).and_then(Result::ok).map(|subject| of_subject(&subject)).unwrap_or_default();
             all.retain(|other| own.is_outside_project() || catalog.reach_same_registry(own, other) != Some(false));
             wanted.extend(all);
         }
         let mut seen = HashSet::new();
         wanted.retain(|resource| seen.insert(resource.id));
         let wanted: Vec<_> = wanted.iter().flat_map(|resource| catalog.dependency_closure(resource)).collect();
-        let names: HashSet<_> = wanted.iter().map(|resource| identity(resource)).collect();
-        let registries: HashSet<_> = wanted.iter().filter_map(|resource| resource.registry()).collect();
+        let names: HashSet<_> = wanted.iter().map(|resource| identity_of(resource)).collect();
+        let registries: HashSet<_> = wanted.iter().filter_map(|resource| resource.registry_key()).collect();
         let is_related = |resource: &&Rc<Resource>| match &*resource.kind {
             "Namespace" | "ClusterSchemaRegistry" => true,
-            "SchemaRegistry" => registries.contains(&resource.key) || names.contains(&identity(resource)),
-            _ => names.contains(&identity(resource)),
+            "SchemaRegistry" => registries.contains(&resource.key) || names.contains(&identity_of(resource)),
+            _ => names.contains(&identity_of(resource)),
         };
         self.resources.iter().filter(is_related).cloned().collect()
     }
 
     /// Adds the cluster's resources to `resources`, except those that the input replaces and those in `removed`.
-    pub fn complete(&self, resources: &mut Vec<Rc<Resource>>, removed: &[Rc<Resource>]) {
+    pub fn add_cluster_resources(&self, resources: &mut Vec<Rc<Resource>>, removed: &[Rc<Resource>]) {
         resources.retain(|resource| resource.source.role != Role::Cluster);
         let is_deployed = |resource: &&Rc<Resource>| {
             !resource.is_outside_project() && resource.source.role != Role::Cluster && !is_from_cluster(resource)
         };
         let replaced: HashSet<_> =
-            resources.iter().chain(removed).filter(is_deployed).map(|resource| identity(resource)).collect();
-        let live: HashSet<_> = self.resources.iter().map(|resource| identity(resource)).collect();
+            resources.iter().chain(removed).filter(is_deployed).map(|resource| identity_of(resource)).collect();
+        let live: HashSet<_> = self.resources.iter().map(|resource| identity_of(resource)).collect();
         let mut others: Vec<_> =
-            self.resources.iter().filter(|resource| !replaced.contains(&identity(resource))).cloned().collect();
+            self.resources.iter().filter(|resource| !replaced.contains(&identity_of(resource))).cloned().collect();
         // A new resource for the same subject is a rename in the same namespace, but a conflict in another one.
         let catalog = Catalog::new(resources.iter().chain(&others).cloned().collect());
         let takes_over = |new: &Rc<Resource>, old: &Resource| {
-            is_deployed(&new) && (new.key.namespace == old.key.namespace || live.contains(&identity(new)))
+            is_deployed(&new) && (new.key.namespace == old.key.namespace || live.contains(&identity_of(new)))
         };
         others.retain(|old| {
-            let subject = catalog.subject(old).and_then(Result::ok).filter(|_| old.consumer().is_none());
+            let subject = catalog.subject_of(old).and_then(Result::ok).filter(|_| old.consumer().is_none());
             subject.is_none_or(|subject| !catalog.of_subject(&old.kind, &subject).any(|new| takes_over(new, old)))
         });
         resources.extend(others);
@@ -294,16 +296,19 @@ impl Cluster {
     /// The cluster's resources as the base for `head`. Counterparts of `head` are compared; the rest is only context.
     pub fn as_base(&self, head: &[Rc<Resource>]) -> Vec<Rc<Resource>> {
         let catalog = Catalog::new(head.iter().chain(&self.resources).cloned().collect());
-        let names: HashSet<_> =
-            head.iter().filter(|resource| !resource.is_outside_project()).map(|resource| identity(resource)).collect();
+        let names: HashSet<_> = head
+            .iter()
+            .filter(|resource| !resource.is_outside_project())
+            .map(|resource| identity_of(resource))
+            .collect();
         let is_continued = |old: &Resource| {
-            let subject = catalog.subject(old).and_then(Result::ok).filter(|_| old.kind == "Schema");
+            let subject = catalog.subject_of(old).and_then(Result::ok).filter(|_| old.kind == "Schema");
             let is_new = |new: &Rc<Resource>| {
                 new.is_reported()
                     && !catalog.is_consumers_schema_file(new)
                     && (new.is_outside_project() || catalog.reach_same_registry(new, old) != Some(false))
             };
-            names.contains(&identity(old))
+            names.contains(&identity_of(old))
                 || subject.is_some_and(|subject| catalog.of_subject("Schema", &subject).any(is_new))
         };
         let convert = |old: &Rc<Resource>| match is_continued(old) {
@@ -321,13 +326,16 @@ pub fn is_latest(status: &SchemaStatus) -> bool {
 }
 
 /// Why the text of a Schema in the cluster may not be its subject's latest version.
-pub fn doubt(resource: &Resource) -> Option<String> {
+pub fn why_text_may_be_outdated(resource: &Resource) -> Option<String> {
     let schema = resource.schema().filter(|_| is_from_cluster(resource))?;
     let status = schema.status.as_ref();
     let is_latest =
         status.is_some_and(|status| status.observed_generation == schema.metadata.generation && is_latest(status));
     let reason = status.and_then(|status| status.conditions.first()).map_or("not reconciled", |ready| &ready.reason);
     (!is_latest).then(|| {
-        format!("{} is {reason}, so its text may not be the latest version; add --registry", resource.document.file())
+        format!(
+            "{} is {reason}, so its text may not be the latest version; add --registry",
+            resource.document.file_name()
+        )
     })
 }

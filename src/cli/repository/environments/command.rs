@@ -19,7 +19,7 @@ use crate::cli::repository::tree::{Entry, MAX_MIB, Tree};
 /// Helm's limit on the name of a release.
 const MAX_RELEASE_NAME: usize = 53;
 
-pub struct Job {
+pub struct RenderJob {
     /// Commands with the same output. The first one that is installed is used.
     pub alternatives: Vec<Command>,
     scratch: ScratchDirectory,
@@ -31,40 +31,45 @@ struct ScratchDirectory {
     _guard: TempDir,
 }
 
-impl Job {
+impl RenderJob {
     /// `is_trusted` is false for the change under review.
-    pub fn new(environment: &Environment, inputs: &Inputs<'_>, tree: &dyn Tree, is_trusted: bool) -> io::Result<Job> {
+    pub fn new(
+        environment: &Environment,
+        inputs: &Inputs<'_>,
+        tree: &dyn Tree,
+        is_trusted: bool,
+    ) -> io::Result<RenderJob> {
         let guard = tempfile::tempdir()?;
         let scratch = ScratchDirectory { root: guard.path().canonicalize()?, _guard: guard };
         if tree.on_disk(environment.directory()).is_none() {
-            inputs.files.iter().try_for_each(|(path, entry)| scratch.copy(tree, entry, path))?;
+            inputs.files.iter().try_for_each(|(path, entry)| scratch.copy_files(tree, entry, path))?;
             environment.chart.iter().try_for_each(|chart| scratch.add_dependencies(chart, inputs, tree))?;
         }
-        let place = |path: &Path| tree.on_disk(path).unwrap_or_else(|| scratch.path_of(path));
+        let place = |path: &Path| tree.on_disk(path).unwrap_or_else(|| scratch.scratch_path_of(path));
         let alternatives = match &environment.chart {
             Some(chart) => {
-                let mut helm = helm(environment, &chart::metadata(tree, chart), place);
+                let mut helm = helm_command(environment, &chart::read_metadata(tree, chart), place);
                 helm.env("HELM_PLUGINS", scratch.root.join("no-plugins"));
                 vec![helm]
             }
             None => {
                 let leaves_roots =
                     names_files_outside_its_root(inputs) && (is_trusted || stays_in_repository(inputs, tree));
-                kustomize(&place(environment.directory()), leaves_roots)
+                kustomize_commands(&place(environment.directory()), leaves_roots)
             }
         };
-        Ok(Job { alternatives, scratch })
+        Ok(RenderJob { alternatives, scratch })
     }
 
     /// A program's message, with the paths that the user knows.
-    pub fn with_own_paths(&self, message: &str) -> String {
+    pub fn restore_repository_paths(&self, message: &str) -> String {
         let message = message.replace(&*self.scratch.root.to_string_lossy(), "");
-        let has_name = paths::current().file_name().is_some();
-        if has_name { message.replace(&format!("{}/", paths::current().display()), "") } else { message }
+        let has_name = paths::current_directory().file_name().is_some();
+        if has_name { message.replace(&format!("{}/", paths::current_directory().display()), "") } else { message }
     }
 }
 
-fn helm(environment: &Environment, metadata: &serde_json::Value, place: impl Fn(&Path) -> PathBuf) -> Command {
+fn helm_command(environment: &Environment, metadata: &serde_json::Value, place: impl Fn(&Path) -> PathBuf) -> Command {
     let own_name = metadata["name"].as_str().filter(|name| is_object_name(name) && name.len() <= MAX_RELEASE_NAME);
     let mut helm = Command::new("helm");
     helm.args(["template", environment.release.as_deref().or(own_name).unwrap_or("release")]);
@@ -80,7 +85,7 @@ fn helm(environment: &Environment, metadata: &serde_json::Value, place: impl Fn(
     helm
 }
 
-fn kustomize(directory: &Path, leaves_roots: bool) -> Vec<Command> {
+fn kustomize_commands(directory: &Path, leaves_roots: bool) -> Vec<Command> {
     let command = |(program, verb)| {
         let mut command = Command::new(program);
         command.arg(verb).arg(directory).env("GIT_TERMINAL_PROMPT", "0");
@@ -100,24 +105,24 @@ fn names_files_outside_its_root(inputs: &Inputs<'_>) -> bool {
 
 fn stays_in_repository(inputs: &Inputs<'_>, tree: &dyn Tree) -> bool {
     let own = inputs.kustomizations.first().and_then(|kustomization| tree.top_of(kustomization.directory()));
-    let top = own.unwrap_or(paths::current()).canonicalize();
+    let top = own.unwrap_or(paths::current_directory()).canonicalize();
     top.is_ok_and(|top| inputs.files.values().all(|entry| entry.real.starts_with(&top)))
 }
 
 impl ScratchDirectory {
-    fn path_of(&self, path: &Path) -> PathBuf {
+    fn scratch_path_of(&self, path: &Path) -> PathBuf {
         self.root
             .join(path.components().filter(|part| matches!(part, std::path::Component::Normal(_))).collect::<PathBuf>())
     }
 
-    fn write(&self, path: &Path, bytes: &[u8]) -> io::Result<()> {
-        let target = self.path_of(path);
+    fn write_file(&self, path: &Path, bytes: &[u8]) -> io::Result<()> {
+        let target = self.scratch_path_of(path);
         std::fs::create_dir_all(paths::parent(&target))?;
         std::fs::write(target, bytes)
     }
 
-    fn copy(&self, tree: &dyn Tree, entry: &Entry, path: &Path) -> io::Result<()> {
-        self.write(path, &tree.read(entry, MAX_MIB << 20)?)
+    fn copy_files(&self, tree: &dyn Tree, entry: &Entry, path: &Path) -> io::Result<()> {
+        self.write_file(path, &tree.read(entry, MAX_MIB << 20)?)
     }
 
     /// Stands in for `helm dependency build`, whose archives are rarely committed. A dependency that has our resources
@@ -139,16 +144,17 @@ impl ScratchDirectory {
                 continue;
             } else if let Some(directory) = &dependency.directory {
                 for (path, entry) in &inputs.files {
-                    path.strip_prefix(directory).map_or(Ok(()), |rest| self.copy(tree, entry, &target.join(rest)))?;
+                    path.strip_prefix(directory)
+                        .map_or(Ok(()), |rest| self.copy_files(tree, entry, &target.join(rest)))?;
                 }
             } else if let Some((path, entry)) = archives.iter().find(|(path, _)| is_archive(path)) {
                 let is_same = current.contains(&dependency) && lock(tree) == lock(&disk);
                 if is_same || !chart::has_our_resources(&disk, entry) {
-                    self.copy(&disk, entry, path)?;
+                    self.copy_files(&disk, entry, path)?;
                 }
             } else if current.iter().all(|kept| kept.name != dependency.name) {
                 let empty = serde_json::json!({"apiVersion": "v2", "name": dependency.name, "version": "0.0.0"});
-                self.write(&target.join(chart::FILE_NAME), empty.to_string().as_bytes())?;
+                self.write_file(&target.join(chart::FILE_NAME), empty.to_string().as_bytes())?;
             }
         }
         Ok(())

@@ -36,7 +36,7 @@ impl Environment {
     }
 
     /// The word that usually tells staging from production: the end of its last values file's name, or its folder's.
-    pub fn stage(&self) -> String {
+    pub fn stage_name(&self) -> String {
         let stem = self.values.last().and_then(|file| file.file_stem()).map(|stem| stem.to_string_lossy());
         let of_values =
             stem.as_deref().and_then(|stem| stem.rsplit(['-', '.', '_']).next()).filter(|word| *word != "values");
@@ -49,7 +49,7 @@ impl Environment {
     }
 
     /// Makes its paths absolute.
-    pub fn place_in(&mut self, project_file: &Path) {
+    pub fn make_paths_absolute(&mut self, project_file: &Path) {
         for path in self.kustomize.iter_mut().chain(&mut self.chart).chain(&mut self.values) {
             *path = paths::normalize(&project_file.with_file_name(&*path));
         }
@@ -57,7 +57,7 @@ impl Environment {
     }
 
     /// What is wrong with an entry of registrar.yaml.
-    pub fn problem(&self) -> Option<String> {
+    pub fn validation_error(&self) -> Option<String> {
         let why = if self.name.trim().is_empty() {
             "needs a name"
         } else if self.kustomize.is_some() == self.chart.is_some() {

@@ -21,22 +21,22 @@ pub struct FoundEnvironments {
     pub unlisted: Vec<Environment>,
 }
 
-pub fn find(tree: &dyn Tree, named: &[PathBuf], project_files: &[PathBuf]) -> FoundEnvironments {
+pub fn find_environments(tree: &dyn Tree, named: &[PathBuf], project_files: &[PathBuf]) -> FoundEnvironments {
     let projects: Vec<_> = project_files.iter().filter_map(|file| read_project(tree, file)).collect();
     let listed = projects.iter().flat_map(|project| &project.environments);
     let is_named = |environment: &&Environment| {
         let is_below = |file: &Path| named.iter().any(|path| file.starts_with(path));
         environment.project_file.as_deref().is_some_and(is_below)
             || is_below(environment.directory())
-            || Inputs::of(environment, tree).files.keys().any(|file| is_below(file))
+            || Inputs::of_environment(environment, tree).files.keys().any(|file| is_below(file))
     };
     let mut found =
         FoundEnvironments { selected: listed.clone().filter(is_named).cloned().collect(), unlisted: Vec::new() };
-    for environment in discover(tree, named) {
+    for environment in discover_environments(tree, named) {
         let directory = environment.directory();
         let around = || projects.iter().filter(|project| directory.starts_with(project.directory()));
         let is_excluded = |file: &Path| around().any(|project| project.excludes(file, project.directory()));
-        if is_excluded(&root_file(tree, &environment)) {
+        if is_excluded(&kustomization_or_chart_file(tree, &environment)) {
             continue;
         }
         let is_unused = |variant: &Environment| {
@@ -56,13 +56,14 @@ pub fn find(tree: &dyn Tree, named: &[PathBuf], project_files: &[PathBuf]) -> Fo
 
 /// The environments for a new registrar.yaml. A chart gets one for each of its further values files, and one for its
 /// default values unless production has a file of its own.
-pub fn suggest(tree: &dyn Tree, directory: &Path) -> Vec<Environment> {
+pub fn suggest_environments(tree: &dyn Tree, directory: &Path) -> Vec<Environment> {
     let mut all = Vec::new();
-    let discovered = discover(tree, &[directory.to_owned()]);
+    let discovered = discover_environments(tree, &[directory.to_owned()]);
     for environment in discovered.into_iter().filter(|environment| environment.directory().starts_with(directory)) {
         let variants = values_variants(tree, &environment);
-        let has_production =
-            variants.iter().any(|variant| ["prod", "prd", "live"].iter().any(|word| variant.stage().starts_with(word)));
+        let has_production = variants
+            .iter()
+            .any(|variant| ["prod", "prd", "live"].iter().any(|word| variant.stage_name().starts_with(word)));
         all.extend(Some(environment).filter(|_| !has_production).into_iter().chain(variants));
     }
     all
@@ -81,22 +82,23 @@ fn values_variants(tree: &dyn Tree, environment: &Environment) -> Vec<Environmen
             ..environment.clone()
         })
     };
-    Inputs::of(environment, tree).files.into_keys().filter_map(variant).collect()
+    Inputs::of_environment(environment, tree).files.into_keys().filter_map(variant).collect()
 }
 
 /// An environment as an earlier revision defines it. None if it did not exist yet.
-pub fn in_revision(environment: &Environment, tree: &dyn Tree) -> Option<Environment> {
+pub fn environment_in_revision(environment: &Environment, tree: &dyn Tree) -> Option<Environment> {
     let project = environment.project_file.as_ref().and_then(|file| read_project(tree, file));
     let listed = project.into_iter().flat_map(|project| project.environments).find(|old| old.name == environment.name);
     let mut earlier = listed.unwrap_or_else(|| environment.clone());
     let has_values = !earlier.values.is_empty();
     earlier.values.retain(|file| tree.file(file).is_some());
-    let exists = tree.file(&root_file(tree, &earlier)).is_some() && has_values != earlier.values.is_empty();
+    let exists =
+        tree.file(&kustomization_or_chart_file(tree, &earlier)).is_some() && has_values != earlier.values.is_empty();
     exists.then_some(earlier)
 }
 
 /// Its kustomization file or its Chart.yaml.
-pub fn root_file(tree: &dyn Tree, environment: &Environment) -> PathBuf {
+pub fn kustomization_or_chart_file(tree: &dyn Tree, environment: &Environment) -> PathBuf {
     let directory = environment.directory();
     match environment.chart {
         Some(_) => directory.join(chart::FILE_NAME),
@@ -110,7 +112,7 @@ fn read_project(tree: &dyn Tree, file: &Path) -> Option<Project> {
 
 /// The outermost kustomizations and charts that have one of our kinds, and read a file below the named paths. An
 /// overlay may lie anywhere in the repository.
-fn discover(tree: &dyn Tree, named: &[PathBuf]) -> Vec<Environment> {
+fn discover_environments(tree: &dyn Tree, named: &[PathBuf]) -> Vec<Environment> {
     let named: Vec<_> = named.iter().filter(|path| path.is_absolute()).collect();
     let names = [&kustomization::FILE_NAMES[..], &[chart::FILE_NAME]].concat();
     let tops: BTreeSet<_> = named.iter().map(|path| tree.top_of(path).unwrap_or(path)).collect();
@@ -123,11 +125,11 @@ fn discover(tree: &dyn Tree, named: &[PathBuf]) -> Vec<Environment> {
     let mut all = outermost_kustomizations(tree, &kustomizations);
     all.extend(outermost_charts(tree, &charts));
     all.retain(|environment| {
-        let inputs = Inputs::of(environment, tree);
+        let inputs = Inputs::of_environment(environment, tree);
         inputs.files.keys().any(|file| named.iter().any(|path| file.starts_with(path)))
-            && inputs.with_our_resources().next().is_some()
+            && inputs.files_with_our_resources().next().is_some()
     });
-    give_names(&mut all);
+    assign_unique_names(&mut all);
     all
 }
 
@@ -135,11 +137,11 @@ fn outermost_kustomizations(tree: &dyn Tree, files: &[&PathBuf]) -> Vec<Environm
     let directories: BTreeSet<_> = files.iter().map(|file| paths::parent(file)).collect();
     let all: Vec<_> = directories.iter().filter_map(|directory| Kustomization::read(tree, directory).ok()?).collect();
     let is_overlay = |kustomization: &&Kustomization| {
-        let has_base = kustomization.resources().iter().any(|path| directories.contains(&**path));
+        let has_base = kustomization.resource_paths().iter().any(|path| directories.contains(&**path));
         has_base
             && (kustomization.sets_namespace()
                 || kustomization.may_change_our_resources()
-                || !kustomization.patches().is_empty())
+                || !kustomization.patch_paths().is_empty())
     };
     let overlays: HashSet<_> = all.iter().filter(is_overlay).map(Kustomization::directory).collect();
     let mut included = HashSet::new();
@@ -148,7 +150,7 @@ fn outermost_kustomizations(tree: &dyn Tree, files: &[&PathBuf]) -> Vec<Environm
         let is_peer = |path: &PathBuf| {
             overlays.contains(&**path) && path.parent() == kustomization.directory().parent() && !is_shared_layer(path)
         };
-        let parts = kustomization.resources().into_iter().filter(|path| !is_peer(path));
+        let parts = kustomization.resource_paths().into_iter().filter(|path| !is_peer(path));
         included.extend(parts.chain(kustomization.plugin_configurations()));
         included.extend(kustomization.is_component().then(|| kustomization.directory().to_owned()));
     }
@@ -167,14 +169,14 @@ fn outermost_charts(tree: &dyn Tree, files: &[&PathBuf]) -> Vec<Environment> {
     let is_part = |chart: &Path| {
         local.contains(chart)
             || charts.iter().any(|outer| chart.starts_with(outer.join("charts")))
-            || chart::metadata(tree, chart)["type"] == "library"
+            || chart::read_metadata(tree, chart)["type"] == "library"
     };
     let outermost = charts.iter().filter(|chart| !is_part(chart));
     outermost.map(|chart| Environment { chart: Some(chart.to_path_buf()), ..Environment::default() }).collect()
 }
 
 /// Names each environment after its directory, with as many parents as make the name unique.
-fn give_names(all: &mut [Environment]) {
+fn assign_unique_names(all: &mut [Environment]) {
     let directories: Vec<_> = all.iter().map(|environment| environment.directory().to_owned()).collect();
     for (environment, directory) in all.iter_mut().zip(&directories) {
         let mut endings = directory.ancestors().skip(1).filter_map(|parent| directory.strip_prefix(parent).ok());

@@ -23,7 +23,7 @@ pub struct Inputs<'a> {
 
 impl<'a> Inputs<'a> {
     /// A missing or invalid file is left for the program to report.
-    pub fn of(environment: &Environment, tree: &'a dyn Tree) -> Inputs<'a> {
+    pub fn of_environment(environment: &Environment, tree: &'a dyn Tree) -> Inputs<'a> {
         let is_chart = environment.chart.is_some();
         let mut inputs =
             Inputs { tree, files: Listing::new(), kustomizations: Vec::new(), is_chart, texts: RefCell::default() };
@@ -64,39 +64,40 @@ impl<'a> Inputs<'a> {
             };
             self.add_files(kustomization.possible_paths());
             for configuration in kustomization.plugin_configurations() {
-                let documents = document::values(&self.text(&configuration)).unwrap_or_default();
+                let documents = document::parse_values(&self.file_text(&configuration)).unwrap_or_default();
                 self.add_files(documents.iter().flat_map(|value| kustomization.possible_paths_in(value)));
             }
-            let included = kustomization.resources().into_iter().chain(kustomization.plugin_configurations());
+            let included = kustomization.resource_paths().into_iter().chain(kustomization.plugin_configurations());
             pending.extend(included.filter(|path| !self.files.contains_key(path)));
             self.kustomizations.push(kustomization);
         }
     }
 
     /// Empty if the file is not text.
-    pub fn text(&self, path: &Path) -> Rc<str> {
+    pub fn file_text(&self, path: &Path) -> Rc<str> {
         let read = || self.tree.text(path, MAX_MIB).and_then(Result::ok).unwrap_or_default().into();
         self.texts.borrow_mut().entry(path.to_owned()).or_insert_with(read).clone()
     }
 
     /// The files that declare or name one of our resources.
-    pub fn with_our_resources(&self) -> impl Iterator<Item = &PathBuf> {
+    pub fn files_with_our_resources(&self) -> impl Iterator<Item = &PathBuf> {
         let found = self.files.iter().filter(|(path, entry)| match self.is_chart {
             true => chart::has_our_resources(self.tree, entry),
-            false => self.text(path).contains(API_GROUP_PREFIX),
+            false => self.file_text(path).contains(API_GROUP_PREFIX),
         });
         found.map(|(path, _)| path)
     }
 
     /// The templates, patches and kustomizations whose effect on our resources only rendering shows.
-    pub fn transformations(&self) -> Vec<PathBuf> {
+    pub fn transforming_files(&self) -> Vec<PathBuf> {
         if self.is_chart {
-            let is_static =
-                |path: &Path| chart::of_template(self.tree, path).is_some() && !self.text(path).contains("{{");
-            return self.with_our_resources().filter(|path| !is_static(path)).cloned().collect();
+            let is_static = |path: &Path| {
+                chart::chart_of_template(self.tree, path).is_some() && !self.file_text(path).contains("{{")
+            };
+            return self.files_with_our_resources().filter(|path| !is_static(path)).cloned().collect();
         }
-        let patches = self.kustomizations.iter().flat_map(Kustomization::patches);
-        let patches = patches.filter(|path| may_patch_our_resources(&self.text(path)));
+        let patches = self.kustomizations.iter().flat_map(Kustomization::patch_paths);
+        let patches = patches.filter(|path| may_patch_our_resources(&self.file_text(path)));
         let inline = self.kustomizations.iter().filter(|kustomization| kustomization.may_change_our_resources());
         patches.chain(inline.map(|kustomization| kustomization.file.clone())).collect()
     }

@@ -36,7 +36,7 @@ pub fn run(alternatives: &mut [Command], timeout: Duration) -> Result<String, Pr
     for command in alternatives.iter_mut() {
         let program = name(command);
         match command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn() {
-            Ok(child) => return RunningProcess { child, program }.finish(timeout),
+            Ok(child) => return RunningProcess { child, program }.wait_for_output(timeout),
             Err(error) if error.kind() == io::ErrorKind::NotFound => {}
             Err(error) => return Err(ProgramError::Io { program, error }),
         }
@@ -51,7 +51,7 @@ struct RunningProcess {
 }
 
 impl RunningProcess {
-    fn finish(mut self, timeout: Duration) -> Result<String, ProgramError> {
+    fn wait_for_output(mut self, timeout: Duration) -> Result<String, ProgramError> {
         let (start, program) = (Instant::now(), self.program.clone());
         let output = read_in_background(self.child.stdout.take(), (MAX_MIB << 20) + 1);
         let errors = read_in_background(self.child.stderr.take(), MAX_ERROR_BYTES);

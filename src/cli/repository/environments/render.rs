@@ -5,16 +5,16 @@ use std::rc::Rc;
 use std::sync::Mutex;
 use std::time::Duration;
 
-use super::command::Job;
+use super::command::RenderJob;
 use super::definition::Environment;
-use super::discovery::in_revision;
+use super::discovery::environment_in_revision;
 use super::inputs::Inputs;
 use super::program;
 use super::sources::Sources;
 use crate::cli::error::CliError;
 use crate::cli::repository::formats::document;
 use crate::cli::repository::inventory::Inventory;
-use crate::cli::repository::inventory::reader::Reader;
+use crate::cli::repository::inventory::reader::FileClassifier;
 use crate::cli::repository::resources::resource::Resource;
 use crate::cli::repository::scope::Projects;
 use crate::cli::repository::tree::Tree;
@@ -27,77 +27,80 @@ const MAX_PARALLEL: usize = 4;
 
 pub struct Renderer {
     pub timeout: Duration,
-    pub reader: Rc<RefCell<Reader>>,
+    pub reader: Rc<RefCell<FileClassifier>>,
     pub projects: Rc<Projects>,
     /// The Schemas that projects derive from plain files. A finding in a generated manifest points to these.
     pub project_sources: Vec<Rc<Resource>>,
 }
 
-pub struct Request<'a> {
+pub struct RenderRequest<'a> {
     pub environment: &'a Environment,
     pub tree: &'a dyn Tree,
     /// Whether the tree is an earlier revision, which may define the environment differently, or lack it.
     pub is_earlier: bool,
 }
 
-struct Prepared<'a> {
+struct PreparedRender<'a> {
     environment: Environment,
     inputs: Inputs<'a>,
 }
 
 impl Renderer {
     pub fn render_earlier(&self, environment: &Environment, tree: &dyn Tree) -> Inventory {
-        self.render_all(&[Request { environment, tree, is_earlier: true }]).pop().unwrap_or_default()
+        self.render_all(&[RenderRequest { environment, tree, is_earlier: true }]).pop().unwrap_or_default()
     }
 
     /// One inventory for each request. That of a failed rendering has only the error.
-    pub fn render_all(&self, requests: &[Request<'_>]) -> Vec<Inventory> {
-        let prepared: Vec<_> = requests.iter().map(prepare).collect();
-        let job = |(request, prepared): (&Request<'_>, &Option<Prepared<'_>>)| {
-            let Prepared { environment, inputs } = prepared.as_ref()?;
-            Some(Job::new(environment, inputs, request.tree, request.is_earlier))
+    pub fn render_all(&self, requests: &[RenderRequest<'_>]) -> Vec<Inventory> {
+        let prepared: Vec<_> = requests.iter().map(prepare_job).collect();
+        let job = |(request, prepared): (&RenderRequest<'_>, &Option<PreparedRender<'_>>)| {
+            let PreparedRender { environment, inputs } = prepared.as_ref()?;
+            Some(RenderJob::new(environment, inputs, request.tree, request.is_earlier))
         };
         let outputs = run_all(requests.iter().zip(&prepared).map(job).collect(), self.timeout);
-        let inventory = |((request, prepared), output): ((&Request<'_>, Option<Prepared<'_>>), Option<_>)| {
-            let read = prepared.zip(output).map(|(prepared, output)| self.read(&prepared, request.tree, output));
-            let mut inventory = read.unwrap_or_else(|| Ok(Inventory::default())).unwrap_or_else(|why| {
-                let environment = request.environment.name.clone();
-                let is_discovered = request.environment.project_file.is_none() && !request.is_earlier;
-                let why = if is_discovered { format!("{why} ({SELECTION_ADVICE})") } else { why };
-                Inventory { errors: vec![CliError::Render { environment, why }], ..Inventory::default() }
-            });
-            inventory.projects = self.projects.clone();
-            inventory
-        };
+        let inventory =
+            |((request, prepared), output): ((&RenderRequest<'_>, Option<PreparedRender<'_>>), Option<_>)| {
+                let read = prepared
+                    .zip(output)
+                    .map(|(prepared, output)| self.read_rendered_output(&prepared, request.tree, output));
+                let mut inventory = read.unwrap_or_else(|| Ok(Inventory::default())).unwrap_or_else(|why| {
+                    let environment = request.environment.name.clone();
+                    let is_discovered = request.environment.project_file.is_none() && !request.is_earlier;
+                    let why = if is_discovered { format!("{why} ({SELECTION_ADVICE})") } else { why };
+                    Inventory { errors: vec![CliError::Render { environment, why }], ..Inventory::default() }
+                });
+                inventory.projects = self.projects.clone();
+                inventory
+            };
         requests.iter().zip(prepared).zip(outputs).map(inventory).collect()
     }
 
-    fn read(
+    fn read_rendered_output(
         &self,
-        prepared: &Prepared<'_>,
+        prepared: &PreparedRender<'_>,
         tree: &dyn Tree,
         output: Result<String, String>,
     ) -> Result<Inventory, String> {
         let documents = document::parse("its output", &output?).map_err(|error| error.to_string())?;
         let reader = &mut self.reader.borrow_mut();
         Ok(Sources::new(&prepared.environment, &prepared.inputs, tree, reader, &self.project_sources)
-            .inventory(documents))
+            .inventory_of_output(documents))
     }
 }
 
-fn prepare<'a>(request: &Request<'a>) -> Option<Prepared<'a>> {
+fn prepare_job<'a>(request: &RenderRequest<'a>) -> Option<PreparedRender<'a>> {
     let environment = match request.is_earlier {
-        true => in_revision(request.environment, request.tree)?,
+        true => environment_in_revision(request.environment, request.tree)?,
         false => request.environment.clone(),
     };
-    Some(Prepared { inputs: Inputs::of(&environment, request.tree), environment })
+    Some(PreparedRender { inputs: Inputs::of_environment(&environment, request.tree), environment })
 }
 
 /// The output of each job, or why it has none.
-fn run_all(jobs: Vec<Option<std::io::Result<Job>>>, timeout: Duration) -> Vec<Option<Result<String, String>>> {
-    let run = |job: std::io::Result<Job>| {
+fn run_all(jobs: Vec<Option<std::io::Result<RenderJob>>>, timeout: Duration) -> Vec<Option<Result<String, String>>> {
+    let run = |job: std::io::Result<RenderJob>| {
         let mut job = job.map_err(|error| format!("cannot copy its files to a temporary directory: {error}"))?;
-        program::run(&mut job.alternatives, timeout).map_err(|error| job.with_own_paths(&error.to_string()))
+        program::run(&mut job.alternatives, timeout).map_err(|error| job.restore_repository_paths(&error.to_string()))
     };
     let mut outputs = vec![None; jobs.len()];
     let queue = Mutex::new(jobs.into_iter().zip(&mut outputs));

@@ -9,12 +9,12 @@ use std::rc::Rc;
 use super::definition::Environment;
 use super::inputs::Inputs;
 use crate::cli::repository::formats::chart;
-use crate::cli::repository::formats::classify::{Content, Hint};
+use crate::cli::repository::formats::classify::{FileContent, Hint};
 use crate::cli::repository::formats::document::Document;
 use crate::cli::repository::formats::kustomization::Kustomization;
-use crate::cli::repository::formats::outline::{Original, SchemaFile, without_whitespace};
-use crate::cli::repository::inventory::reader::Reader;
-use crate::cli::repository::inventory::{File, Inventory, State};
+use crate::cli::repository::formats::outline::{OriginalText, SchemaFile, without_whitespace};
+use crate::cli::repository::inventory::reader::FileClassifier;
+use crate::cli::repository::inventory::{File, FileState, Inventory};
 use crate::cli::repository::paths;
 use crate::cli::repository::resources::resource::{Resource, Role, Source};
 use crate::cli::repository::tree::Tree;
@@ -45,13 +45,15 @@ impl<'a> Sources<'a> {
         environment: &'a Environment,
         inputs: &'a Inputs<'a>,
         tree: &'a dyn Tree,
-        reader: &mut Reader,
+        reader: &mut FileClassifier,
         project_sources: &'a [Rc<Resource>],
     ) -> Sources<'a> {
         let mut manifests: HashMap<_, Vec<_>> = HashMap::new();
-        for path in inputs.kustomizations.iter().flat_map(Kustomization::resources) {
+        for path in inputs.kustomizations.iter().flat_map(Kustomization::resource_paths) {
             let Some(entry) = inputs.files.get(&path) else { continue };
-            if let Content::Resources { all, .. } = &reader.read(tree, &path, entry, Hint::default()).content {
+            if let FileContent::Resources { all, .. } =
+                &reader.read_and_classify(tree, &path, entry, Hint::default()).content
+            {
                 all.iter()
                     .for_each(|written| manifests.entry(written.key.name.clone()).or_default().push(written.clone()));
             }
@@ -60,7 +62,7 @@ impl<'a> Sources<'a> {
         Sources { environment, inputs, tree, manifests, project_sources, texts: OnceCell::new() }
     }
 
-    pub fn inventory(&self, documents: Vec<Document>) -> Inventory {
+    pub fn inventory_of_output(&self, documents: Vec<Document>) -> Inventory {
         let namespace = self.environment.namespace.as_deref().unwrap_or_default();
         let rendered = documents
             .iter()
@@ -68,34 +70,37 @@ impl<'a> Sources<'a> {
         let (config_maps, others): (Vec<_>, Vec<_>) = rendered.partition(|resource| resource.kind == "ConfigMap");
         let by_key: HashMap<_, _> = config_maps.iter().map(|config_map| (&config_map.key, config_map)).collect();
         let mut used: BTreeSet<_> =
-            self.inputs.with_our_resources().cloned().chain(self.inputs.transformations()).collect();
+            self.inputs.files_with_our_resources().cloned().chain(self.inputs.transforming_files()).collect();
         let mut inventory = Inventory::default();
         let mut needed = Vec::new();
         for resource in &others {
-            let reference =
-                resource.body().and_then(|body| body.spec.schema_from.as_ref()).map(|from| &from.config_map_key_ref);
+            let reference = resource
+                .text_and_references()
+                .and_then(|body| body.spec.schema_from.as_ref())
+                .map(|from| &from.config_map_key_ref);
             let config_map = reference.and_then(|reference| by_key.get(&resource.key.sibling(&reference.name)));
             let text = match reference.zip(config_map) {
                 Some((reference, config_map)) => config_map.document.value["data"][&reference.key].as_str(),
                 None => resource.document.value["spec"]["schema"].as_str(),
             };
             let traced = self.locate_in_sources(resource, text, &mut used);
-            if traced.body().is_some_and(|body| body.spec.schema_from.is_some()) {
+            if traced.text_and_references().is_some_and(|body| body.spec.schema_from.is_some()) {
                 needed.extend(config_map.map(|config_map| config_map.id));
             }
             inventory.resources.push(traced);
         }
         let needed = config_maps.iter().filter(|config_map| needed.contains(&config_map.id));
         inventory.resources.extend(needed.map(|config_map| self.locate_in_sources(config_map, None, &mut used)));
-        inventory.files = used.into_iter().map(|path| (path.clone(), self.file(&path))).collect();
+        inventory.files = used.into_iter().map(|path| (path.clone(), self.inventory_file(&path))).collect();
         inventory
     }
 
     /// A rendered resource with the place of its manifest and of its text. Adds those files to `used`.
     fn locate_in_sources(&self, rendered: &Resource, text: Option<&str>, used: &mut BTreeSet<PathBuf>) -> Rc<Resource> {
         let value = rendered.document.value.clone();
-        let written = self.manifest_of(rendered);
-        let path = written.map_or_else(|| self.template_of(&rendered.document), |written| written.source.path.clone());
+        let written = self.source_manifest_of(rendered);
+        let path =
+            written.map_or_else(|| self.source_template_of(&rendered.document), |written| written.source.path.clone());
         used.insert(path.clone());
         let mut source = Source::new(&path, Role::Manifest);
         let has_text =
@@ -110,10 +115,11 @@ impl<'a> Sources<'a> {
             Some(written) => written.document.with_value(value),
             None => Document::without_file(value, self.tree.name(&path)),
         };
-        let is_ambiguous =
-            rendered.body().is_some_and(|body| body.spec.schema_from.is_some() && !body.spec.schema.is_empty());
+        let is_ambiguous = rendered
+            .text_and_references()
+            .is_some_and(|body| body.spec.schema_from.is_some() && !body.spec.schema.is_empty());
         if let Some(text) = text.filter(|_| written.filter(has_text).is_none() && !is_ambiguous) {
-            let holders = self.files_with(text);
+            let holders = self.files_containing(text);
             source.inputs = holders.iter().map(|holder| holder.path.to_owned()).collect();
             used.extend(source.inputs.iter().cloned());
             match holders
@@ -121,7 +127,7 @@ impl<'a> Sources<'a> {
                 .max_by_key(|holder| paths::common_prefix_length(holder.path, self.environment.directory()))
             {
                 Some(holder) => {
-                    let original = Some(Original::Rendered(holder.content.clone()));
+                    let original = Some(OriginalText::Rendered(holder.content.clone()));
                     document = document.with_schema_file(SchemaFile {
                         name: self.tree.name(holder.path),
                         text: text.into(),
@@ -135,7 +141,7 @@ impl<'a> Sources<'a> {
     }
 
     /// Kustomize may have added a prefix and a suffix to its name, and replaced its namespace.
-    fn manifest_of(&self, rendered: &Resource) -> Option<&Rc<Resource>> {
+    fn source_manifest_of(&self, rendered: &Resource) -> Option<&Rc<Resource>> {
         let name = &rendered.key.name;
         let is_same_kind = |written: &&Rc<Resource>| written.kind == rendered.kind;
         let mut candidates: Vec<_> = self.manifests.get(name).into_iter().flatten().filter(is_same_kind).collect();
@@ -157,9 +163,9 @@ impl<'a> Sources<'a> {
     }
 
     /// The template in Helm's comment, or else the environment's own file.
-    fn template_of(&self, document: &Document) -> PathBuf {
+    fn source_template_of(&self, document: &Document) -> PathBuf {
         let directory = self.environment.directory();
-        let comment = document.yaml().lines().find_map(|line| line.strip_prefix("# Source: "));
+        let comment = document.source_yaml().lines().find_map(|line| line.strip_prefix("# Source: "));
         let template = comment.and_then(|path| path.split_once('/')).map(|(_chart, path)| directory.join(path));
         let own = self.inputs.kustomizations.first().map(|kustomization| kustomization.file.clone());
         let template = template.filter(|path| self.inputs.files.contains_key(path));
@@ -167,9 +173,9 @@ impl<'a> Sources<'a> {
     }
 
     /// The files that consist of a text, or else those that contain it.
-    fn files_with(&self, text: &str) -> Vec<&InputFile<'a>> {
+    fn files_containing(&self, text: &str) -> Vec<&InputFile<'a>> {
         let read = |path: &'a PathBuf| {
-            let content = self.inputs.text(path);
+            let content = self.inputs.file_text(path);
             InputFile { path, without_whitespace: without_whitespace(&content), content }
         };
         let all = self.texts.get_or_init(|| self.inputs.files.keys().map(read).collect());
@@ -181,9 +187,9 @@ impl<'a> Sources<'a> {
         all.iter().filter(|file| file.without_whitespace.contains(&wanted)).collect()
     }
 
-    fn file(&self, path: &Path) -> File {
+    fn inventory_file(&self, path: &Path) -> File {
         let mut hasher = DefaultHasher::new();
-        self.inputs.text(path).lines().for_each(|line| line.hash(&mut hasher));
-        File { name: self.tree.name(path), digest: hasher.finish(), state: State::Used }
+        self.inputs.file_text(path).lines().for_each(|line| line.hash(&mut hasher));
+        File { name: self.tree.name(path), digest: hasher.finish(), state: FileState::Used }
     }
 }

@@ -14,15 +14,15 @@ use crate::cli::repository::tree::{Entry, MAX_MIB, Tree};
 pub const FILE_NAME: &str = "Chart.yaml";
 
 /// The chart that has this file among its templates.
-pub fn of_template<'a>(tree: &dyn Tree, file: &'a Path) -> Option<&'a Path> {
+pub fn chart_of_template<'a>(tree: &dyn Tree, file: &'a Path) -> Option<&'a Path> {
     let folders = file.ancestors().skip(1).filter(|folder| paths::file_name(folder) == "templates");
     folders.map(paths::parent).find(|chart| tree.file(&chart.join(FILE_NAME)).is_some())
 }
 
 /// The content of a chart's Chart.yaml. Null if it cannot be read, which Helm reports.
-pub fn metadata(tree: &dyn Tree, chart: &Path) -> Value {
+pub fn read_metadata(tree: &dyn Tree, chart: &Path) -> Value {
     let text = tree.text(&chart.join(FILE_NAME), 1).and_then(Result::ok).unwrap_or_default();
-    document::values(&text).ok().and_then(|mut documents| documents.pop()).unwrap_or_default()
+    document::parse_values(&text).ok().and_then(|mut documents| documents.pop()).unwrap_or_default()
 }
 
 /// An entry of `dependencies` in Chart.yaml.
@@ -44,7 +44,7 @@ pub fn dependencies(tree: &dyn Tree, chart: &Path) -> Vec<Dependency> {
             directory: local.map(|path| paths::normalize(&chart.join(path))),
         })
     };
-    metadata(tree, chart)["dependencies"].as_array().into_iter().flatten().filter_map(dependency).collect()
+    read_metadata(tree, chart)["dependencies"].as_array().into_iter().flatten().filter_map(dependency).collect()
 }
 
 /// Whether a template, a values file or a packaged dependency has our API version.

@@ -6,8 +6,8 @@ use std::rc::Rc;
 use serde_json::Value;
 
 use super::document::{self, API_GROUP_PREFIX};
-use super::outline::Original;
-use super::plain::Body;
+use super::outline::OriginalText;
+use super::plain::SchemaBody;
 use super::shape;
 use super::source::{self, decode_text, extension};
 use crate::api::SchemaType;
@@ -26,13 +26,13 @@ pub const NOT_A_SCHEMA: &str = "neither a schema nor a resource";
 
 pub const OTHER_KINDS: &str = "only other kinds of resource";
 
-pub enum Content {
+pub enum FileContent {
     /// Our resources, ConfigMaps, Namespaces and the Flux Kustomizations that enable force.
     Resources {
         all: Vec<Rc<Resource>>,
         is_generated: bool,
     },
-    Schema(Rc<Body>),
+    Schema(Rc<SchemaBody>),
     /// Avro IDL, which cannot be compiled without its imports.
     Idl,
     /// A schema file that cannot be decoded.
@@ -68,7 +68,7 @@ pub fn is_schema_name(path: &Path) -> bool {
 }
 
 /// Classifies one file. `name` is for messages. `bytes` may be cut off after the size limit.
-pub fn classify(path: &Path, name: &str, bytes: &[u8], hint: Hint) -> Content {
+pub fn classify_file(path: &Path, name: &str, bytes: &[u8], hint: Hint) -> FileContent {
     let extension = extension(path);
     let declared = hint.schema_type.or(match &*extension {
         "avsc" | "avdl" => Some(SchemaType::Avro),
@@ -80,9 +80,9 @@ pub fn classify(path: &Path, name: &str, bytes: &[u8], hint: Hint) -> Content {
     let mib = if declared.is_some() { source::MAX_MIB } else { MAX_MIB };
     let text = match decode_text(name.to_owned(), bytes, mib) {
         Ok(text) => text,
-        Err(error) if declared.is_some() => return Content::InvalidSchema(error.to_string()),
+        Err(error) if declared.is_some() => return FileContent::InvalidSchema(error.to_string()),
         Err(error) => {
-            return undecodable(
+            return classify_undecodable(
                 &String::from_utf8_lossy(bytes),
                 bytes.len() as u64 > mib << 20,
                 error.to_string(),
@@ -92,38 +92,38 @@ pub fn classify(path: &Path, name: &str, bytes: &[u8], hint: Hint) -> Content {
     };
     match declared {
         None if extension == "avpr" => {
-            Content::Unsupported("an Avro protocol is not read; save each of its types as an .avsc file")
+            FileContent::Unsupported("an Avro protocol is not read; save each of its types as an .avsc file")
         }
-        Some(_) if extension == "avdl" => Content::Idl,
+        Some(_) if extension == "avdl" => FileContent::Idl,
         Some(_) if is_yaml => yaml_schema(name, &text, true),
-        Some(schema_type) => schema(schema_type, &text),
+        Some(schema_type) => schema_content(schema_type, &text),
         None if !hint.is_named && OTHER_TOOLS_FILES.contains(&paths::file_name(path)) => {
-            Content::Other(NOT_A_SCHEMA.into())
+            FileContent::Other(NOT_A_SCHEMA.into())
         }
-        None => by_content(path, name, &text, is_yaml, hint.is_named),
+        None => classify_by_content(path, name, &text, is_yaml, hint.is_named),
     }
 }
 
-fn schema(schema_type: SchemaType, text: &str) -> Content {
-    Content::Schema(Rc::new(Body::new(schema_type, text, None)))
+fn schema_content(schema_type: SchemaType, text: &str) -> FileContent {
+    FileContent::Schema(Rc::new(SchemaBody::new(schema_type, text, None)))
 }
 
-fn undecodable(lossy: &str, is_too_large: bool, error: String, hint: Hint) -> Content {
+fn classify_undecodable(lossy: &str, is_too_large: bool, error: String, hint: Hint) -> FileContent {
     if hint.is_named || lossy.contains(API_GROUP_PREFIX) {
-        Content::Invalid(error)
+        FileContent::Invalid(error)
     } else if !is_too_large && shape::intended_type(lossy).is_some() {
-        Content::InvalidSchema(error)
+        FileContent::InvalidSchema(error)
     } else {
-        Content::Other(if is_too_large { format!("larger than {MAX_MIB} MiB") } else { "not UTF-8 text".into() })
+        FileContent::Other(if is_too_large { format!("larger than {MAX_MIB} MiB") } else { "not UTF-8 text".into() })
     }
 }
 
-fn by_content(path: &Path, name: &str, text: &str, is_yaml: bool, is_named: bool) -> Content {
+fn classify_by_content(path: &Path, name: &str, text: &str, is_yaml: bool, is_named: bool) -> FileContent {
     let is_small = text.len() as u64 <= source::MAX_MIB << 20;
     let may_be_plain = !is_yaml && !source::is_standard_input(path);
     let json = (may_be_plain && is_small).then(|| Json::read(text).ok()).flatten();
     if let Some(schema_type) = json.as_ref().and_then(shape::schema_type) {
-        return schema(schema_type, text);
+        return schema_content(schema_type, text);
     }
     let is_ours = text.contains(API_GROUP_PREFIX);
     if may_be_plain && json.is_none() && !is_ours {
@@ -136,10 +136,10 @@ fn by_content(path: &Path, name: &str, text: &str, is_yaml: bool, is_named: bool
         let start = if is_small { text } else { text.get(..1_000).unwrap_or_default() };
         match shape::intended_type(start).or(is_json_schema.then_some(SchemaType::Json)) {
             Some(_) if !is_small => {
-                return Content::InvalidSchema(format!("{name}: larger than the limit of {} MiB", source::MAX_MIB));
+                return FileContent::InvalidSchema(format!("{name}: larger than the limit of {} MiB", source::MAX_MIB));
             }
-            Some(schema_type) => return schema(schema_type, text),
-            None if is_protobuf() => return schema(SchemaType::Protobuf, text),
+            Some(schema_type) => return schema_content(schema_type, text),
+            None if is_protobuf() => return schema_content(SchemaType::Protobuf, text),
             None => {}
         }
     }
@@ -154,10 +154,10 @@ fn by_content(path: &Path, name: &str, text: &str, is_yaml: bool, is_named: bool
                 let all: Vec<_> =
                     documents.into_iter().filter_map(|document| Resource::of_manifest(document, path)).collect();
                 if !all.is_empty() {
-                    return Content::Resources { all, is_generated: project::is_generated(text) };
+                    return FileContent::Resources { all, is_generated: project::is_generated(text) };
                 }
             }
-            Err(error) if is_wanted => return Content::Invalid(error.to_string()),
+            Err(error) if is_wanted => return FileContent::Invalid(error.to_string()),
             Err(_) => {}
         }
     }
@@ -167,19 +167,19 @@ fn by_content(path: &Path, name: &str, text: &str, is_yaml: bool, is_named: bool
     });
     let is_inline = paths::file_name(path).starts_with("kustomization.") && is_ours && text.contains(" schema:");
     if is_small && (is_pointer || is_inline) {
-        return Content::Patch;
+        return FileContent::Patch;
     }
     let has_keyword =
         || ["$schema", "properties", "definitions", "$defs", "Of:"].iter().any(|keyword| text.contains(keyword));
     if is_yaml && is_small && why == NOT_A_SCHEMA && has_keyword() {
         yaml_schema(name, text, false)
     } else {
-        Content::Other(why.into())
+        FileContent::Other(why.into())
     }
 }
 
 /// Classifies YAML that may be a JSON Schema. Converts it, because registries accept only JSON.
-fn yaml_schema(name: &str, text: &str, is_certain: bool) -> Content {
+fn yaml_schema(name: &str, text: &str, is_certain: bool) -> FileContent {
     // Unlike Kubernetes, JSON Schema tools read YAML 1.2, in which `NO` is a string.
     let documents = serde_saphyr::from_multiple_with_options(text, serde_saphyr::options! { strict_booleans: true });
     let json = match documents.map_err(|error| document::invalid_yaml(&error)).as_deref() {
@@ -188,13 +188,13 @@ fn yaml_schema(name: &str, text: &str, is_certain: bool) -> Content {
             if is_certain
                 || text.lines().any(|line| line.starts_with("$schema:") && line.contains("//json-schema.org/")) =>
         {
-            return Content::InvalidSchema(CliError::file(name, why).to_string());
+            return FileContent::InvalidSchema(CliError::for_file(name, why).to_string());
         }
-        _ => return Content::Other(NOT_A_SCHEMA.into()),
+        _ => return FileContent::Other(NOT_A_SCHEMA.into()),
     };
     let is_openapi = json.contains("\"#/components/");
     if !is_certain && (is_openapi || !Json::read(&json).is_ok_and(|parsed| shape::is_clearly_json_schema(&parsed))) {
-        return Content::Other(NOT_A_SCHEMA.into());
+        return FileContent::Other(NOT_A_SCHEMA.into());
     }
-    Content::Schema(Rc::new(Body::new(SchemaType::Json, &json, Some(Original::Yaml(text.into())))))
+    FileContent::Schema(Rc::new(SchemaBody::new(SchemaType::Json, &json, Some(OriginalText::Yaml(text.into())))))
 }

@@ -54,12 +54,12 @@ pub fn parse(file: &str, text: &str) -> Result<Vec<Document>, CliError> {
     for end in markers.chain([text.len()]) {
         let part = &text[std::mem::replace(&mut start, end)..end];
         // On failure, parse again with blank lines in front, so that the error has the line number in the file.
-        let values = values(part)
-            .or_else(|_| values(&("\n".repeat(lines_before) + part)))
-            .map_err(|why| CliError::file(file, why))?;
+        let values = parse_values(part)
+            .or_else(|_| parse_values(&("\n".repeat(lines_before) + part)))
+            .map_err(|why| CliError::for_file(file, why))?;
         size.0 += usize::from(values.is_empty());
-        values.iter().for_each(|value| measure(value, &mut size));
-        within_limits(size).map_err(|why| CliError::file(file, why))?;
+        values.iter().for_each(|value| count_values(value, &mut size));
+        within_limits(size).map_err(|why| CliError::for_file(file, why))?;
         let origin = Rc::new(Origin { file: file.to_owned(), text: part.into(), lines_before, ..Origin::default() });
         let document = |value, prefix| Document { value, prefix, origin: origin.clone(), schema_file: None };
         for mut value in values {
@@ -77,7 +77,7 @@ pub fn parse(file: &str, text: &str) -> Result<Vec<Document>, CliError> {
 }
 
 /// The documents of a YAML or JSON text, within limits on their depth and size.
-pub fn values(text: &str) -> Result<Vec<Value>, String> {
+pub fn parse_values(text: &str) -> Result<Vec<Value>, String> {
     if text.trim_start().starts_with(['{', '[']) {
         within_limits(measure_json(text))?;
     }
@@ -96,10 +96,10 @@ fn within_limits((containers, values): (usize, usize)) -> Result<(), String> {
         .ok_or_else(|| format!("has more than {MAX_CONTAINERS} objects or {MAX_VALUES} values; split it"))
 }
 
-fn measure(value: &Value, size: &mut (usize, usize)) {
+fn count_values(value: &Value, size: &mut (usize, usize)) {
     *size = (size.0 + usize::from(value.is_object() || value.is_array()), size.1 + 1);
     let members = value.as_object().into_iter().flat_map(|object| object.values());
-    members.chain(value.as_array().into_iter().flatten()).for_each(|member| measure(member, size));
+    members.chain(value.as_array().into_iter().flatten()).for_each(|member| count_values(member, size));
 }
 
 /// Counts containers and values before any memory is spent on them.
@@ -119,7 +119,7 @@ fn measure_json(text: &str) -> (usize, usize) {
 
 impl Document {
     /// The resource that stands for a plain schema file.
-    pub fn generated(value: Value, file: SchemaFile) -> Document {
+    pub fn for_plain_file(value: Value, file: SchemaFile) -> Document {
         let origin = Origin { file: file.name.clone(), outline: Outline::default().into(), ..Origin::default() };
         Document { value, origin: Rc::new(origin), prefix: String::new(), schema_file: Some(Rc::new(file)) }
     }
@@ -176,37 +176,39 @@ impl Document {
     }
 
     /// The YAML document that it was read from.
-    pub fn yaml(&self) -> &str {
+    pub fn source_yaml(&self) -> &str {
         &self.origin.text
     }
 
-    pub fn file(&self) -> &str {
+    pub fn file_name(&self) -> &str {
         &self.origin.file
     }
 
     /// The location of a field, or of its nearest existing parent.
-    pub fn locate(&self, pointer: &str) -> Location {
+    pub fn locate_field(&self, pointer: &str) -> Location {
         let outline = self.origin.outline.get_or_init(|| serde_saphyr::from_str(&self.origin.text).unwrap_or_default());
         match &self.schema_file {
-            Some(file) if pointer == "/spec/schema" => Location { file: file.name.clone(), position: file.start() },
-            _ => self.location(outline.position(format!("{}{pointer}", self.prefix).split('/').skip(1))),
+            Some(file) if pointer == "/spec/schema" => {
+                Location { file: file.name.clone(), position: file.start_position() }
+            }
+            _ => self.location_at(outline.position_of_path(format!("{}{pointer}", self.prefix).split('/').skip(1))),
         }
     }
 
     /// The location of a byte of a string field. Exact in a literal block or a plain file; otherwise that of the field.
     pub fn locate_within(&self, pointer: &str, offset: usize) -> Location {
         if let Some(file) = &self.schema_file {
-            return Location { file: file.name.clone(), position: file.position(offset) };
+            return Location { file: file.name.clone(), position: file.position_in_file(offset) };
         }
-        let (field, Origin { text, lines_before, .. }) = (self.locate(pointer), &*self.origin);
+        let (field, Origin { text, lines_before, .. }) = (self.locate_field(pointer), &*self.origin);
         let start: usize = text.split_inclusive('\n').take(field.position.line - lines_before - 1).map(str::len).sum();
         let lines = manifest::LineStarts::find(&text[start..], self.text(pointer));
         lines.map_or(field, |lines| {
-            self.location(Lines::of(text).position(start + lines.in_file(&(offset..offset)).start))
+            self.location_at(Lines::of(text).position_of(start + lines.span_in_file(&(offset..offset)).start))
         })
     }
 
-    fn location(&self, Position { line, column }: Position) -> Location {
+    fn location_at(&self, Position { line, column }: Position) -> Location {
         Location {
             file: self.origin.file.clone(),
             position: Position { line: self.origin.lines_before + line, column },

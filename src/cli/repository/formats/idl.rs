@@ -85,7 +85,7 @@ pub fn collect_imports(tree: &dyn Tree, path: &Path, roots: &[PathBuf]) -> Resul
             let mut candidates =
                 directories.map(|directory| paths::normalize(&directory.join(import.trim_start_matches('/'))));
             let found = candidates.find(|candidate| tree.file(candidate).is_some()).ok_or_else(|| {
-                let location = Location { file: name.clone(), position: Lines::of(&text).position(span.start) };
+                let location = Location { file: name.clone(), position: Lines::of(&text).position_of(span.start) };
                 Located {
                     location,
                     why: format!("import {import:?} was not found; correct it, or add its directory to include"),
@@ -106,7 +106,7 @@ pub fn collect_imports(tree: &dyn Tree, path: &Path, roots: &[PathBuf]) -> Resul
 }
 
 /// Returns the main schema of a file that has one, or else each record that the file itself declares.
-pub fn compile(tree: &dyn Tree, sources: &Sources) -> Result<Schemas, Located> {
+pub fn compile_idl(tree: &dyn Tree, sources: &Sources) -> Result<Schemas, Located> {
     let names: Vec<_> = sources.paths.iter().map(|path| tree.name(path)).collect();
     let failed = |why: &dyn std::fmt::Display| Located {
         location: Location::start_of(&names[0]),
@@ -118,11 +118,11 @@ pub fn compile(tree: &dyn Tree, sources: &Sources) -> Result<Schemas, Located> {
     for (number, text) in texts.iter().enumerate() {
         std::fs::write(real.join(number.to_string()), text).map_err(|error| failed(&error))?;
     }
-    let run = || std::panic::catch_unwind(|| compile_in(&real, texts, &names)).ok();
+    let run = || std::panic::catch_unwind(|| compile_in_directory(&real, texts, &names)).ok();
     on_large_stack(run).flatten().unwrap_or_else(|| Err(failed(&"the compiler failed")))
 }
 
-fn compile_in(directory: &Path, texts: &[String], names: &[String]) -> Result<Schemas, Located> {
+fn compile_in_directory(directory: &Path, texts: &[String], names: &[String]) -> Result<Schemas, Located> {
     let (main, tokens) = (directory.join("0"), tokens(&texts[0]));
     let header = tokens.split(|(word, _)| *word == "{").next().unwrap_or_default();
     let has_main = header
@@ -152,7 +152,7 @@ fn compile_in(directory: &Path, texts: &[String], names: &[String]) -> Result<Sc
     let locate = || {
         let label = error.labels()?.next()?;
         let number = *copies.get(error.source_code()?.read_span(label.inner(), 0, 0).ok()?.name()?)?;
-        Some(Location { file: names[number].clone(), position: Lines::of(&texts[number]).position(label.offset()) })
+        Some(Location { file: names[number].clone(), position: Lines::of(&texts[number]).position_of(label.offset()) })
     };
     let message = error.chain().map(|cause| cause.to_string()).collect::<Vec<_>>().join(": ");
     let message = (0..texts.len()).rev().fold(message, |message, number| {
@@ -168,7 +168,7 @@ fn full_name(schema: &Value) -> String {
 
 /// The offset in IDL text of the innermost of `nodes` that the text declares. `nodes` is a path from the root of the
 /// compiled schema.
-pub fn offset<'a>(text: &str, nodes: impl Iterator<Item = &'a Json<'a>>) -> usize {
+pub fn offset_of_node<'a>(text: &str, nodes: impl Iterator<Item = &'a Json<'a>>) -> usize {
     let (tokens, mut at) = (tokens(text), 0);
     for (node, name) in nodes.filter_map(|node| Some((node, node.get_text("name")?))) {
         let is_name = |word: &str| word.trim_matches('`') == name;

@@ -39,7 +39,7 @@ impl Kustomization {
     pub fn read(tree: &dyn Tree, directory: &Path) -> Result<Option<Kustomization>, CliError> {
         let Some(file) = Self::file_in(tree, directory) else { return Ok(None) };
         let text = tree.text(&file, 1).transpose()?.unwrap_or_default();
-        let mut documents = document::values(&text).map_err(|why| CliError::file(tree.name(&file), why))?;
+        let mut documents = document::parse_values(&text).map_err(|why| CliError::for_file(tree.name(&file), why))?;
         Ok(Some(Kustomization { file, settings: documents.pop().unwrap_or_default() }))
     }
 
@@ -56,26 +56,26 @@ impl Kustomization {
     }
 
     /// The manifests and the other kustomizations that it includes.
-    pub fn resources(&self) -> Vec<PathBuf> {
-        self.paths_at(&["resources", "bases", "components"])
+    pub fn resource_paths(&self) -> Vec<PathBuf> {
+        self.paths_under_key(&["resources", "bases", "components"])
     }
 
-    pub fn patches(&self) -> Vec<PathBuf> {
-        self.paths_at(&PATCH_KEYS)
+    pub fn patch_paths(&self) -> Vec<PathBuf> {
+        self.paths_under_key(&PATCH_KEYS)
     }
 
     /// The configurations of transformers and generators, which may name further files.
     pub fn plugin_configurations(&self) -> Vec<PathBuf> {
-        self.paths_at(&["transformers", "generators"])
+        self.paths_under_key(&["transformers", "generators"])
     }
 
     pub fn generated_keys(&self) -> Vec<GeneratedKey> {
         let mut keys = Vec::new();
-        for generator in items(&self.settings["configMapGenerator"]) {
-            for entry in items(&generator["files"]).filter_map(Value::as_str) {
+        for generator in list_items(&self.settings["configMapGenerator"]) {
+            for entry in list_items(&generator["files"]).filter_map(Value::as_str) {
                 let (key, path) = entry.split_once('=').unwrap_or((paths::file_name(Path::new(entry)), entry));
                 let config_map = generator["name"].as_str().unwrap_or_default().to_owned();
-                keys.push(GeneratedKey { config_map, key: key.to_owned(), path: self.resolve(path) });
+                keys.push(GeneratedKey { config_map, key: key.to_owned(), path: self.resolve_path(path) });
             }
         }
         keys
@@ -90,7 +90,7 @@ impl Kustomization {
     pub fn possible_paths_in(&self, value: &Value) -> Vec<PathBuf> {
         match value {
             Value::String(text) if text.contains('\n') => {
-                let inline = document::values(text).unwrap_or_default();
+                let inline = document::parse_values(text).unwrap_or_default();
                 inline
                     .iter()
                     .filter(|value| value.is_object())
@@ -99,7 +99,7 @@ impl Kustomization {
             }
             Value::String(text) if (1..MAX_PATH).contains(&text.len()) => {
                 let after_key = text.split_once('=').map(|(_, path)| path);
-                after_key.into_iter().chain([&**text]).map(|path| self.resolve(path)).collect()
+                after_key.into_iter().chain([&**text]).map(|path| self.resolve_path(path)).collect()
             }
             Value::Array(items) => items.iter().flat_map(|item| self.possible_paths_in(item)).collect(),
             Value::Object(members) => members.values().flat_map(|member| self.possible_paths_in(member)).collect(),
@@ -109,20 +109,20 @@ impl Kustomization {
 
     /// Whether its own text may give one of our resources another subject, text or level.
     pub fn may_change_our_resources(&self) -> bool {
-        let replaces_keys = items(&self.settings["configMapGenerator"])
+        let replaces_keys = list_items(&self.settings["configMapGenerator"])
             .any(|generator| generator["behavior"].is_string() && generator["files"].is_array());
         replaces_keys
             || ["namePrefix", "nameSuffix"].iter().any(|key| self.settings[key].is_string())
             || PATCH_KEYS.iter().any(|key| may_patch_our_resources(&self.settings[key].to_string()))
     }
 
-    fn paths_at(&self, keys: &[&str]) -> Vec<PathBuf> {
-        let entries = keys.iter().flat_map(|key| items(&self.settings[key]));
+    fn paths_under_key(&self, keys: &[&str]) -> Vec<PathBuf> {
+        let entries = keys.iter().flat_map(|key| list_items(&self.settings[key]));
         let names = entries.filter_map(|entry| entry.as_str().or(entry["path"].as_str()));
-        names.filter(|name| !name.contains('\n')).map(|name| self.resolve(name)).collect()
+        names.filter(|name| !name.contains('\n')).map(|name| self.resolve_path(name)).collect()
     }
 
-    fn resolve(&self, relative: &str) -> PathBuf {
+    fn resolve_path(&self, relative: &str) -> PathBuf {
         paths::normalize(&self.directory().join(relative))
     }
 }
@@ -134,6 +134,6 @@ pub fn may_patch_our_resources(patch: &str) -> bool {
     words.iter().any(|word| patch.contains(word))
 }
 
-fn items(list: &Value) -> impl Iterator<Item = &Value> {
+fn list_items(list: &Value) -> impl Iterator<Item = &Value> {
     list.as_array().into_iter().flatten()
 }

@@ -32,7 +32,7 @@ impl DeclaredSettings {
         })
     }
 
-    fn of(schema: &Value, documents: &[Value]) -> Result<DeclaredSettings, ManifestError> {
+    fn of_resource(schema: &Value, documents: &[Value]) -> Result<DeclaredSettings, ManifestError> {
         let target = |resource: &Value| {
             let subject = resource["spec"]["subject"].as_str().or(resource["metadata"]["name"].as_str());
             [subject, resource["spec"]["registryRef"]["name"].as_str().or(Some("default"))]
@@ -87,7 +87,7 @@ pub enum ManifestError {
 }
 
 /// The documents of a YAML or JSON file, with lists of resources flattened.
-pub fn documents(text: &str) -> Result<Vec<Value>, ManifestError> {
+pub fn parse_documents(text: &str) -> Result<Vec<Value>, ManifestError> {
     let all: Vec<Value> = serde_json::from_str(text)
         .map(|json| vec![json])
         .or_else(|_| serde_saphyr::from_multiple(text))
@@ -119,8 +119,8 @@ fn from_config_map(source: &Value, documents: &[Value]) -> Option<String> {
 }
 
 /// Reads the one Schema of a file, which may hold other resources.
-pub fn read(text: &str) -> Result<Manifest, ManifestError> {
-    let documents = documents(text)?;
+pub fn read_schema_manifest(text: &str) -> Result<Manifest, ManifestError> {
+    let documents = parse_documents(text)?;
     let ours: Vec<&Value> = documents.iter().filter(|document| is_kind(document, "Schema")).collect();
     let [resource] = ours.as_slice() else {
         return Err(if ours.is_empty() { ManifestError::NoSchema } else { ManifestError::Several(ours.len()) });
@@ -137,7 +137,7 @@ pub fn read(text: &str) -> Result<Manifest, ManifestError> {
     let schema = schema.trim_start_matches('\u{feff}').to_owned();
     Ok(Manifest {
         schema_type: schema_type(spec)?,
-        declared: DeclaredSettings::of(resource, &documents)?,
+        declared: DeclaredSettings::of_resource(resource, &documents)?,
         lines: LineStarts::find(text, &schema),
         schema,
     })
@@ -178,7 +178,7 @@ impl LineStarts {
     }
 
     /// Maps a span in the schema to a span in the file.
-    pub fn in_file(&self, span: &Range<usize>) -> Range<usize> {
+    pub fn span_in_file(&self, span: &Range<usize>) -> Range<usize> {
         let place = |at: usize| {
             let line = self.0.partition_point(|(start, _)| *start <= at).saturating_sub(1);
             self.0.get(line).map_or(at, |(start, in_file)| in_file + at - start)
@@ -204,18 +204,19 @@ mod tests {
             "kind: Other\n---\n{}",
             resource("  schemaType: JSON\n  schema: |\n    {\n\n      \"type\": \"é\"\n    }\n")
         );
-        let Manifest { schema_type, schema, lines, .. } = read(&file).unwrap();
+        let Manifest { schema_type, schema, lines, .. } = read_schema_manifest(&file).unwrap();
         assert_eq!((schema_type, &*schema), (SchemaType::Json, "{\n\n  \"type\": \"é\"\n}\n"));
         let lines = lines.unwrap();
         for part in ["\"type\"", "\"é\"\n", "}"] {
             let at = schema.find(part).unwrap();
-            assert_eq!(&file[lines.in_file(&(at..at + part.len()))], part);
+            assert_eq!(&file[lines.span_in_file(&(at..at + part.len()))], part);
         }
     }
 
     #[test]
     fn quoted_schema_has_no_line_mapping() {
-        let Manifest { schema_type, schema, lines, .. } = read(&resource("  schema: '\"int\"'\n")).unwrap();
+        let Manifest { schema_type, schema, lines, .. } =
+            read_schema_manifest(&resource("  schema: '\"int\"'\n")).unwrap();
         assert_eq!((schema_type, &*schema, lines.is_none()), (SchemaType::Avro, "\"int\"", true));
     }
 
@@ -232,6 +233,6 @@ mod tests {
         r#"unknown schemaType "XML"; expected AVRO, JSON or PROTOBUF"#
     )]
     fn manifest_without_exactly_one_valid_schema_is_an_error(#[case] file: String, #[case] message: &str) {
-        assert_eq!(read(&file).unwrap_err().to_string(), message);
+        assert_eq!(read_schema_manifest(&file).unwrap_err().to_string(), message);
     }
 }

@@ -13,12 +13,12 @@ use crate::schema::json_text::{self, Json};
 pub struct SchemaFile {
     pub name: String,
     pub text: Rc<str>,
-    pub original: Option<Original>,
+    pub original: Option<OriginalText>,
 }
 
 /// The text of a file that differs from the schema's.
 #[derive(Clone)]
-pub enum Original {
+pub enum OriginalText {
     Yaml(Rc<str>),
     Idl(Rc<str>),
     /// It contains the schema, apart from whitespace.
@@ -27,34 +27,35 @@ pub enum Original {
 
 impl SchemaFile {
     /// The position of a finding about the whole schema.
-    pub fn start(&self) -> Position {
+    pub fn start_position(&self) -> Position {
         match self.original {
-            Some(Original::Rendered(_)) => self.position(0),
+            Some(OriginalText::Rendered(_)) => self.position_in_file(0),
             _ => Position { line: 1, column: 1 },
         }
     }
 
-    pub fn position(&self, offset: usize) -> Position {
+    pub fn position_in_file(&self, offset: usize) -> Position {
         let json = Json::read(&self.text).ok();
         match (&self.original, &json) {
-            (Some(Original::Rendered(file)), _) => {
-                Lines::of(file).position(offset_in_copy(&self.text, offset, file).unwrap_or_default())
+            (Some(OriginalText::Rendered(file)), _) => {
+                Lines::of(file).position_of(offset_in_copy(&self.text, offset, file).unwrap_or_default())
             }
-            (Some(Original::Yaml(file)), Some(json)) => {
+            (Some(OriginalText::Yaml(file)), Some(json)) => {
                 let outline = serde_saphyr::from_str::<Outline>(file).unwrap_or_default();
-                outline.position(path_to(json, offset).iter().map(|(step, _)| &**step))
+                outline.position_of_path(nodes_down_to_offset(json, offset).iter().map(|(step, _)| &**step))
             }
-            (Some(Original::Idl(file)), Some(json)) => {
-                let nodes = [json].into_iter().chain(path_to(json, offset).into_iter().map(|(_, node)| node));
-                Lines::of(file).position(super::idl::offset(file, nodes))
+            (Some(OriginalText::Idl(file)), Some(json)) => {
+                let nodes =
+                    [json].into_iter().chain(nodes_down_to_offset(json, offset).into_iter().map(|(_, node)| node));
+                Lines::of(file).position_of(super::idl::offset_of_node(file, nodes))
             }
-            _ => Lines::of(&self.text).position(offset),
+            _ => Lines::of(&self.text).position_of(offset),
         }
     }
 }
 
 /// The members and items from the root down to a byte, each with its key or index.
-fn path_to<'a, 't>(root: &'a Json<'t>, offset: usize) -> Vec<(String, &'a Json<'t>)> {
+fn nodes_down_to_offset<'a, 't>(root: &'a Json<'t>, offset: usize) -> Vec<(String, &'a Json<'t>)> {
     std::iter::successors(child_at(root, offset), |(_, node)| child_at(node, offset)).collect()
 }
 
@@ -91,7 +92,7 @@ fn child_at<'a, 't>(json: &'a Json<'t>, offset: usize) -> Option<(String, &'a Js
 
 impl Outline {
     /// The position of the node at a path, or of its deepest existing ancestor.
-    pub fn position<'a>(&self, steps: impl Iterator<Item = &'a str>) -> Position {
+    pub fn position_of_path<'a>(&self, steps: impl Iterator<Item = &'a str>) -> Position {
         let (mut outline, mut position) = (self, Position { line: 1, column: 1 });
         for step in steps {
             let Some((at, inner)) = outline.0.get(step) else { break };

@@ -39,7 +39,7 @@ impl Location {
 
     /// `at` is a byte offset in the schema text.
     fn new(source: &Source, lines: &Lines, at: usize) -> Location {
-        Location { file: source.name.clone(), position: lines.position(source.in_file(at..at).start) }
+        Location { file: source.name.clone(), position: lines.position_of(source.span_in_file(at..at).start) }
     }
 }
 
@@ -50,13 +50,15 @@ impl fmt::Display for Location {
 }
 
 /// Adds the location in the new schema to the advice whose path leads to one.
-pub fn advice(source: &Source, all: Vec<Advice>) -> Vec<(Advice, Option<Location>)> {
-    let (json, lines) = (Json::read(&source.text).ok(), Lines::of(source.file()));
+pub fn locate_advice(source: &Source, all: Vec<Advice>) -> Vec<(Advice, Option<Location>)> {
+    let (json, lines) = (Json::read(&source.text).ok(), Lines::of(source.file_text()));
     let protobuf = (source.schema_type == SchemaType::Protobuf).then(|| outline(&source.text).ok()).flatten();
     let locate = |path: &str| {
         let steps: Vec<&str> = path.split('/').skip(1).collect();
         steps.first()?;
-        protobuf.as_ref().map_or_else(|| in_json(json.as_ref()?, &steps), |schema| in_protobuf(schema, &steps))
+        protobuf
+            .as_ref()
+            .map_or_else(|| offset_in_json(json.as_ref()?, &steps), |schema| offset_in_protobuf(schema, &steps))
     };
     all.into_iter()
         .map(|advice| {
@@ -67,23 +69,23 @@ pub fn advice(source: &Source, all: Vec<Advice>) -> Vec<(Advice, Option<Location
 }
 
 /// The byte offset of the element that an advice path names.
-pub fn offset(schema_type: SchemaType, text: &str, path: &str) -> Option<usize> {
+pub fn offset_of_path(schema_type: SchemaType, text: &str, path: &str) -> Option<usize> {
     let steps: Vec<&str> = path.split('/').skip(1).collect();
     if schema_type == SchemaType::Protobuf {
-        in_protobuf(&outline(text).ok()?, &steps)
+        offset_in_protobuf(&outline(text).ok()?, &steps)
     } else {
-        in_json(&Json::read(text).ok()?, &steps)
+        offset_in_json(&Json::read(text).ok()?, &steps)
     }
 }
 
-fn in_json(root: &Json, steps: &[&str]) -> Option<usize> {
+fn offset_in_json(root: &Json, steps: &[&str]) -> Option<usize> {
     let found = steps
         .iter()
         .try_fold(root, |json, step| json.get(step).or_else(|| json.as_list()?.get(step.parse::<usize>().ok()?)));
     Some(found?.span().start)
 }
 
-fn in_protobuf(schema: &Schema, steps: &[&str]) -> Option<usize> {
+fn offset_in_protobuf(schema: &Schema, steps: &[&str]) -> Option<usize> {
     let named = |length| {
         let name = steps[..length].join(".");
         schema.definitions().find(|definition| *definition.local_name == name)
@@ -101,7 +103,12 @@ fn in_protobuf(schema: &Schema, steps: &[&str]) -> Option<usize> {
 }
 
 /// Searches the references that changed. A reference's own paths are suffixes of the path from the root.
-pub fn in_reference(old: &Source, new: &Source, direction: Direction, difference: &Finding) -> Option<Location> {
+pub fn locate_in_changed_references(
+    old: &Source,
+    new: &Source,
+    direction: Direction,
+    difference: &Finding,
+) -> Option<Location> {
     let path = &difference.path;
     let root = if path.starts_with('#') { "#" } else { "" };
     let suffixes = path.match_indices('/').map(|(at, _)| format!("{root}{}", &path[at..]));
@@ -111,7 +118,7 @@ pub fn in_reference(old: &Source, new: &Source, direction: Direction, difference
         let (_, before) = old.referenced.iter().find(|(other, before)| other == name && before.text != after.text)?;
         let place = locate_all(new.schema_type, &before.text, &after.text, &candidates).into_iter().flatten().next()?;
         let source = if place.side == Side::New { after } else { before };
-        Some(Location::new(source, &Lines::of(source.file()), place.span.start))
+        Some(Location::new(source, &Lines::of(source.file_text()), place.span.start))
     });
     // Return a location only if it is unique, instead of guessing between two files.
     found.next().filter(|_| found.next().is_none())
@@ -126,7 +133,7 @@ pub fn avro_error(mut source: &Source, profile: &Profile) -> Option<String> {
         (source, error) = (&source.referenced.iter().find(|(name, _)| *name == reference)?.1, *inner);
     }
     let offsets = avro_offsets(&source.text, &error);
-    let lines = Lines::of(source.file());
+    let lines = Lines::of(source.file_text());
     let all: Vec<_> = offsets.iter().take(3).map(|at| Location::new(source, &lines, *at).to_string()).collect();
     (1..=3).contains(&offsets.len()).then(|| format!(" (at {})", all.join(" or ")))
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
-use super::outline::Original;
+use super::outline::OriginalText;
 use crate::api::SchemaType;
 use crate::cli::repository::references::json_links::Links;
 use crate::reconcile::common::naming::record_name;
@@ -15,7 +15,7 @@ use crate::schema::protobuf;
 pub type References<'a> = Vec<(String, &'a PlainFile)>;
 
 /// The references of a file, and the reason if they may be wrong.
-pub type Resolved<'a> = (References<'a>, Option<String>);
+pub type ResolvedReferences<'a> = (References<'a>, Option<String>);
 
 pub struct PlainFile {
     pub path: PathBuf,
@@ -23,7 +23,7 @@ pub struct PlainFile {
     pub name: String,
     /// The full name of the record, if an Avro IDL file yields one schema for each.
     pub part: Option<String>,
-    pub body: Rc<Body>,
+    pub body: Rc<SchemaBody>,
 }
 
 impl PlainFile {
@@ -34,10 +34,10 @@ impl PlainFile {
 }
 
 /// The content of a schema file, independent of its path.
-pub struct Body {
+pub struct SchemaBody {
     pub schema_type: SchemaType,
     pub text: Rc<str>,
-    pub original: Option<Original>,
+    pub original: Option<OriginalText>,
     pub record: Option<String>,
     /// The Avro types that it defines.
     pub defines: BTreeSet<String>,
@@ -46,11 +46,11 @@ pub struct Body {
     pub links: Links,
 }
 
-impl Body {
-    pub fn new(schema_type: SchemaType, text: &str, original: Option<Original>) -> Body {
+impl SchemaBody {
+    pub fn new(schema_type: SchemaType, text: &str, original: Option<OriginalText>) -> SchemaBody {
         let (defines, uses, links) = Default::default();
         let record = record_name(schema_type, text);
-        let mut body = Body { schema_type, text: text.into(), original, record, defines, uses, links };
+        let mut body = SchemaBody { schema_type, text: text.into(), original, record, defines, uses, links };
         match schema_type {
             SchemaType::Avro => Json::read(text).iter().for_each(|root| body.visit_avro(root, "")),
             SchemaType::Protobuf => {

@@ -24,14 +24,14 @@ impl<'t> Lines<'t> {
     }
 
     /// The byte at a line and column.
-    pub fn offset(&self, Position { line, column }: Position) -> Option<usize> {
+    pub fn offset_of(&self, Position { line, column }: Position) -> Option<usize> {
         let start = *self.starts.get(line.checked_sub(1)?)?;
         let within = self.text[start..].char_indices().nth(column.saturating_sub(1));
         Some(within.map_or(self.text.trim_end().len(), |(at, _)| start + at))
     }
 
     /// The line and column of a byte that starts a character.
-    pub fn position(&self, at: usize) -> Position {
+    pub fn position_of(&self, at: usize) -> Position {
         let line = self.starts.partition_point(|start| *start <= at);
         let start = self.starts[line - 1];
         Position { line, column: 1 + self.text.get(start..at).unwrap_or_default().chars().count() }
@@ -51,7 +51,7 @@ mod tests {
     #[case::after_crlf("a\r\nbc", 4, (2, 2))]
     #[case::end("a\n", 2, (2, 1))]
     fn lines_and_columns_start_at_one(#[case] text: &str, #[case] at: usize, #[case] expected: (usize, usize)) {
-        let Position { line, column } = Lines::of(text).position(at);
+        let Position { line, column } = Lines::of(text).position_of(at);
         assert_eq!((line, column), expected);
     }
 }

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use std::str::FromStr;
 
 use super::manifest::{self, DeclaredSettings, ManifestError};
-use super::unwrap::unwrap;
+use super::unwrap::extract_embedded_schema;
 use crate::api::SchemaType;
 use crate::schema::Reference;
 use crate::schema::encoding::decode;
@@ -38,7 +38,7 @@ pub struct Source {
 
 /// Which files to read.
 #[derive(Debug)]
-pub struct Files<'a> {
+pub struct ComparedFiles<'a> {
     /// The file of each schema; `-` is standard input.
     pub schemas: [&'a Path; 2],
     /// The references of each schema, dependencies first.
@@ -52,7 +52,7 @@ pub struct Files<'a> {
 pub enum InputError {
     #[error("only one of OLD and NEW can be standard input; name a file for the other")]
     StandardInputTwice,
-    #[error("{file}: {}", why(.error))]
+    #[error("{file}: {}", describe_io_error(.error))]
     Unreadable { file: String, error: io::Error },
     #[error("{file}: not UTF-8 at line {line}, column {column}; save it as UTF-8")]
     NotUtf8 {
@@ -90,7 +90,7 @@ pub enum InputError {
     },
 }
 
-fn why(error: &io::Error) -> String {
+fn describe_io_error(error: &io::Error) -> String {
     match error.kind() {
         io::ErrorKind::NotFound => "no such file".to_owned(),
         io::ErrorKind::IsADirectory => "is a directory; name a file in it".to_owned(),
@@ -114,7 +114,7 @@ impl FromStr for NamedFile {
 
 impl Source {
     /// A schema that is the whole of its file.
-    pub fn plain(name: String, schema_type: SchemaType, text: String) -> Source {
+    pub fn from_whole_file(name: String, schema_type: SchemaType, text: String) -> Source {
         Source {
             name,
             schema_type,
@@ -130,34 +130,37 @@ impl Source {
     }
 
     /// The text of the whole file.
-    pub fn file(&self) -> &str {
+    pub fn file_text(&self) -> &str {
         self.manifest_file.as_ref().map_or(&self.text, |(file, _)| file)
     }
 
     /// Maps a span in the schema to a span in the file.
-    pub fn in_file(&self, span: Range<usize>) -> Range<usize> {
-        self.manifest_file.as_ref().map_or(span.clone(), |(_, lines)| lines.in_file(&span))
+    pub fn span_in_file(&self, span: Range<usize>) -> Range<usize> {
+        self.manifest_file.as_ref().map_or(span.clone(), |(_, lines)| lines.span_in_file(&span))
     }
 }
 
 /// Reads both schemas, the older one first.
-pub fn read(files: &Files<'_>) -> Result<[Source; 2], InputError> {
+pub fn read_old_and_new(files: &ComparedFiles<'_>) -> Result<[Source; 2], InputError> {
     if files.schemas.iter().all(|file| is_standard_input(file)) {
         return Err(InputError::StandardInputTwice);
     }
     let [old, new] = files.schemas;
-    let texts = [Text::read(old, false)?, Text::read(new, false)?];
+    let texts = [SchemaText::read(old, false)?, SchemaText::read(new, false)?];
     let of_old = schema_type(files, old, &texts[0])?;
     let of_new = schema_type(files, new, &texts[1])?;
-    let unknown = |file| InputError::UnknownType { file: shown(file) };
+    let unknown = |file| InputError::UnknownType { file: display_name(file) };
     // A schema of unknown type gets the other's, as in `git show HEAD:a.avsc | … - a.avsc`.
     let types = [of_old.or(of_new).ok_or_else(|| unknown(old))?, of_new.or(of_old).ok_or_else(|| unknown(new))?];
     let [old_text, new_text] = texts;
-    Ok([source(old, types[0], old_text, &files.references[0])?, source(new, types[1], new_text, &files.references[1])?])
+    Ok([
+        source_from_text(old, types[0], old_text, &files.references[0])?,
+        source_from_text(new, types[1], new_text, &files.references[1])?,
+    ])
 }
 
 /// The schema extracted from a file.
-struct Text {
+struct SchemaText {
     schema: String,
     /// The type, if the file declares it.
     schema_type: Option<SchemaType>,
@@ -167,16 +170,16 @@ struct Text {
     declared: DeclaredSettings,
 }
 
-impl Text {
-    fn read(file: &Path, is_reference: bool) -> Result<Text, InputError> {
-        let text = text(file)?;
-        let unwrapped = match unwrap(&text, &extension(file)) {
+impl SchemaText {
+    fn read(file: &Path, is_reference: bool) -> Result<SchemaText, InputError> {
+        let text = read_non_blank_file(file)?;
+        let unwrapped = match extract_embedded_schema(&text, &extension(file)) {
             // A referenced file may be a plain map of definitions.
             Err(ManifestError::NotASchema) if is_reference => None,
-            other => other.map_err(|error| InputError::NoSchema { file: shown(file), error })?,
+            other => other.map_err(|error| InputError::NoSchema { file: display_name(file), error })?,
         };
         let Some((read, part)) = unwrapped else {
-            return Ok(Text {
+            return Ok(SchemaText {
                 schema: text,
                 schema_type: None,
                 manifest_file: None,
@@ -186,7 +189,7 @@ impl Text {
         };
         let part = read.lines.is_none().then_some(part);
         let manifest_file = read.lines.map(|lines| (text, lines));
-        Ok(Text {
+        Ok(SchemaText {
             schema: read.schema,
             schema_type: Some(read.schema_type),
             manifest_file,
@@ -196,18 +199,23 @@ impl Text {
     }
 }
 
-fn source(file: &Path, schema_type: SchemaType, text: Text, references: &[&NamedFile]) -> Result<Source, InputError> {
+fn source_from_text(
+    file: &Path,
+    schema_type: SchemaType,
+    text: SchemaText,
+    references: &[&NamedFile],
+) -> Result<Source, InputError> {
     if schema_type == SchemaType::Protobuf && crate::schema::comment_hides_definitions(&text.schema) {
-        return Err(InputError::NoSchema { file: shown(file), error: ManifestError::FoldedComment });
+        return Err(InputError::NoSchema { file: display_name(file), error: ManifestError::FoldedComment });
     }
     let mut read: Vec<(String, Source)> = Vec::with_capacity(references.len());
     for NamedFile { name, file: path } in references {
         if read.iter().any(|(known, _)| known == name) {
-            return Err(InputError::ReferenceTwice { name: name.clone(), file: shown(file) });
+            return Err(InputError::ReferenceTwice { name: name.clone(), file: display_name(file) });
         }
-        read.push((name.clone(), source(path, schema_type, Text::read(path, true)?, &[])?));
+        read.push((name.clone(), source_from_text(path, schema_type, SchemaText::read(path, true)?, &[])?));
     }
-    let name = text.part.map_or_else(|| shown(file), |part| format!("{} ({part})", shown(file)));
+    let name = text.part.map_or_else(|| display_name(file), |part| format!("{} ({part})", display_name(file)));
     Ok(Source {
         name,
         schema_type,
@@ -229,21 +237,21 @@ pub fn is_standard_input(file: &Path) -> bool {
 /// The name of standard input in messages.
 pub const STANDARD_INPUT: &str = "<stdin>";
 
-pub fn shown(file: &Path) -> String {
+pub fn display_name(file: &Path) -> String {
     if is_standard_input(file) { STANDARD_INPUT.to_owned() } else { file.display().to_string() }
 }
 
-fn text(file: &Path) -> Result<String, InputError> {
+fn read_non_blank_file(file: &Path) -> Result<String, InputError> {
     Some(read_text(file, MAX_MIB)?)
         .filter(|text| !text.trim().is_empty())
-        .ok_or_else(|| InputError::Blank { file: shown(file) })
+        .ok_or_else(|| InputError::Blank { file: display_name(file) })
 }
 
 /// Reads and decodes a file, stopping at the size limit.
 pub fn read_text(file: &Path, mib: u64) -> Result<String, InputError> {
-    let bytes =
-        read_bytes(file, (mib << 20) + 1).map_err(|error| InputError::Unreadable { file: shown(file), error })?;
-    decode_text(shown(file), &bytes, mib)
+    let bytes = read_bytes(file, (mib << 20) + 1)
+        .map_err(|error| InputError::Unreadable { file: display_name(file), error })?;
+    decode_text(display_name(file), &bytes, mib)
 }
 
 /// Reads at most `limit` bytes of a file or of standard input.
@@ -272,7 +280,7 @@ fn not_utf8(file: String, bytes: &[u8]) -> InputError {
 }
 
 /// The type from `--type`, the manifest or the file extension.
-fn schema_type(files: &Files<'_>, file: &Path, text: &Text) -> Result<Option<SchemaType>, InputError> {
+fn schema_type(files: &ComparedFiles<'_>, file: &Path, text: &SchemaText) -> Result<Option<SchemaType>, InputError> {
     if let Some(known) = files.schema_type.or(text.schema_type) {
         return Ok(Some(known));
     }
@@ -281,7 +289,7 @@ fn schema_type(files: &Files<'_>, file: &Path, text: &Text) -> Result<Option<Sch
         Some("avsc") => Some(SchemaType::Avro),
         Some("proto") => Some(SchemaType::Protobuf),
         Some("json" | "jsonschema") => match crate::schema::avro::looks_like(&text.schema) {
-            Some(what) => return Err(InputError::AvroInJson { file: shown(file), what }),
+            Some(what) => return Err(InputError::AvroInJson { file: display_name(file), what }),
             None => Some(SchemaType::Json),
         },
         _ => None,

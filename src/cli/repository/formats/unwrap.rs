@@ -16,7 +16,7 @@ const KEYWORDS: &str = "type properties required items enum const allOf anyOf on
 const ANNOTATIONS: [&str; 7] = ["title", "description", "default", "examples", "deprecated", "readOnly", "writeOnly"];
 
 /// The schema inside a file, and what to call it. None if the file is the schema itself.
-pub fn unwrap(text: &str, extension: &str) -> Result<Option<(Manifest, &'static str)>, ManifestError> {
+pub fn extract_embedded_schema(text: &str, extension: &str) -> Result<Option<(Manifest, &'static str)>, ManifestError> {
     let is_yaml = matches!(extension, "yaml" | "yml");
     let is_json = text.trim_start().starts_with('{');
     let has_key = |key| text.lines().any(|line| line.trim_start_matches([' ', '"', '\'']).starts_with(key));
@@ -25,12 +25,12 @@ pub fn unwrap(text: &str, extension: &str) -> Result<Option<(Manifest, &'static 
     }
     let documents = match serde_json::from_str(text) {
         Ok(json) => vec![json],
-        Err(_) if is_yaml => manifest::documents(text)?,
+        Err(_) if is_yaml => manifest::parse_documents(text)?,
         Err(_)
             if text.contains("schemaregistrar.dev/")
                 || (!is_json && (has_key("$schema") || text.lines().any(|line| line.starts_with("type: ")))) =>
         {
-            manifest::documents(text).unwrap_or_default()
+            manifest::parse_documents(text).unwrap_or_default()
         }
         Err(_) => return Ok(None),
     };
@@ -44,7 +44,7 @@ pub fn unwrap(text: &str, extension: &str) -> Result<Option<(Manifest, &'static 
             "schema",
         )),
         all if is_yaml || all.iter().any(|document| document["apiVersion"].is_string()) => {
-            Some((manifest::read(text)?, "spec.schema"))
+            Some((manifest::read_schema_manifest(text)?, "spec.schema"))
         }
         [one] if one["error_code"].is_number() => return Err(ManifestError::ErrorResponse(one["error_code"].clone())),
         [Value::Object(_)] if is_json && extension != "avsc" => return Err(ManifestError::NotASchema),

@@ -4,13 +4,13 @@ use std::collections::{BTreeMap, HashMap, HashSet};
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
-use super::derive::{self, Member};
+use super::derive::{self, ProjectMember};
 use super::overlays::Overlays;
-use super::reader::Reader;
-use super::scan::{Builder, is_listed};
-use super::{Inventory, State, kustomize};
+use super::reader::FileClassifier;
+use super::scan::{InventoryBuilder, is_listed};
+use super::{FileState, Inventory, kustomize};
 use crate::cli::error::CliError;
-use crate::cli::repository::formats::classify::Content;
+use crate::cli::repository::formats::classify::FileContent;
 use crate::cli::repository::formats::pinpoint::{Located, Location};
 use crate::cli::repository::formats::plain::PlainFile;
 use crate::cli::repository::formats::source;
@@ -30,8 +30,8 @@ pub struct OwningProject {
 
 impl Inventory {
     /// The resources and plain files below the scope's paths, and those of each project that the paths touch.
-    pub fn load(tree: &dyn Tree, reader: &mut Reader, scope: &Scope) -> Result<Inventory, CliError> {
-        let mut builder = Builder {
+    pub fn load(tree: &dyn Tree, reader: &mut FileClassifier, scope: &Scope) -> Result<Inventory, CliError> {
+        let mut builder = InventoryBuilder {
             tree,
             reader,
             scope,
@@ -41,7 +41,7 @@ impl Inventory {
             result: Inventory::default(),
         };
         let mut listing = Listing::new();
-        builder.list(&scope.paths, &mut listing)?;
+        builder.list_files(&scope.paths, &mut listing)?;
         let projects = Rc::new(Projects::find(tree, scope, &listing)?);
         let includes: Vec<_> = projects
             .active
@@ -49,7 +49,7 @@ impl Inventory {
             .chain(scope.later.iter().flat_map(|later| &later.active))
             .flat_map(|project| project.include.clone())
             .collect();
-        builder.list(&includes, &mut listing)?;
+        builder.list_files(&includes, &mut listing)?;
         let outputs: Vec<_> = projects.active.iter().flat_map(|project| project.output.clone()).collect();
         let roots = [&scope.paths[..], &includes].concat();
         for output in &outputs {
@@ -58,14 +58,14 @@ impl Inventory {
             }
         }
         builder.result.projects = projects.clone();
-        builder.read(&listing, &roots, &outputs);
+        builder.read_listed_files(&listing, &roots, &outputs);
         for (project, output) in projects.active.iter().filter_map(|project| Some((project, project.output.as_ref()?)))
         {
             builder.retain_sources(project, output, &listing)?;
         }
         builder.skip_data();
         builder.skip_links();
-        let (manifests, generated) = builder.manifests();
+        let (manifests, generated) = builder.manifest_resources();
         builder.result.resources = manifests;
         let (attached, errors) = kustomize::attach_files(tree, listing.keys(), &mut builder.result.resources);
         builder.result.errors.extend(errors);
@@ -76,8 +76,8 @@ impl Inventory {
 
     /// Only the plain files below the scope's paths, with the settings of one project.
     pub fn of_plain_files(tree: &dyn Tree, scope: &Scope, project: Rc<Project>) -> Result<Inventory, CliError> {
-        let (reader, mut listing) = (&mut Reader::default(), Listing::new());
-        let mut builder = Builder {
+        let (reader, mut listing) = (&mut FileClassifier::default(), Listing::new());
+        let mut builder = InventoryBuilder {
             tree,
             reader,
             scope,
@@ -86,8 +86,8 @@ impl Inventory {
             found: BTreeMap::new(),
             result: Inventory::default(),
         };
-        builder.list(&scope.paths, &mut listing)?;
-        builder.read(&listing, &scope.paths, &[]);
+        builder.list_files(&scope.paths, &mut listing)?;
+        builder.read_listed_files(&listing, &scope.paths, &[]);
         project.output.iter().try_for_each(|output| builder.retain_sources(&project, output, &listing))?;
         builder.skip_data();
         builder.skip_links();
@@ -96,16 +96,16 @@ impl Inventory {
     }
 }
 
-impl Builder<'_> {
+impl InventoryBuilder<'_> {
     /// The hand-written resources, and the generated ones if their sources may be among the files.
-    fn manifests(&self) -> (Vec<Rc<Resource>>, Vec<Rc<Resource>>) {
+    fn manifest_resources(&self) -> (Vec<Rc<Resource>>, Vec<Rc<Resource>>) {
         let (mut written, mut generated) = (Vec::new(), Vec::new());
         for (path, found) in &self.found {
-            let Content::Resources { all, is_generated } = &found.read.content else { continue };
+            let FileContent::Resources { all, is_generated } = &found.read.content else { continue };
             let has_sources = *is_generated && !self.result.projects.active.is_empty();
             let list = if has_sources { &mut generated } else { &mut written };
             let link_target = Some(&found.entry.real).filter(|real| *real != path);
-            let overlay = self.overlays.owner(self.tree, path);
+            let overlay = self.overlays.deploying_file(self.tree, path);
             if link_target.is_none() && overlay.is_none() {
                 list.extend(all.iter().cloned());
                 continue;
@@ -120,7 +120,7 @@ impl Builder<'_> {
     }
 
     /// The projects that derive a resource from a file. Empty if its project does not include it.
-    pub fn owners(&self, path: &Path, found_in: &Path) -> Vec<OwningProject> {
+    pub fn owning_projects(&self, path: &Path, found_in: &Path) -> Vec<OwningProject> {
         let (nearest, named) = (self.project_of(path), self.scope.paths.iter().find(|named| path.starts_with(named)));
         let owner = |project: &Rc<Project>, root: &Path, role| OwningProject {
             project: project.clone(),
@@ -130,13 +130,13 @@ impl Builder<'_> {
         if self.only.is_some() {
             return vec![owner(
                 nearest,
-                nearest.root_of(path).or(named.map(|named| &**named)).unwrap_or(found_in),
+                nearest.include_directory_of(path).or(named.map(|named| &**named)).unwrap_or(found_in),
                 Role::Included,
             )];
         }
-        let is_claimed = path.starts_with(nearest.directory()) && nearest.root_of(path).is_some();
+        let is_claimed = path.starts_with(nearest.directory()) && nearest.include_directory_of(path).is_some();
         let including = self.result.projects.active.iter().filter_map(|project| {
-            let root = project.root_of(path).filter(|root| !project.excludes(path, root))?;
+            let root = project.include_directory_of(path).filter(|root| !project.excludes(path, root))?;
             let is_outer =
                 nearest.directory() != project.directory() && nearest.directory().starts_with(project.directory());
             let is_shadowed = is_outer && (is_claimed || nearest.include.is_empty());
@@ -151,7 +151,10 @@ impl Builder<'_> {
             .flat_map(|later| &later.active)
             .filter(|project| all.is_empty() && project.file == nearest.file);
         all.extend(
-            later.filter_map(|project| project.root_of(path)).next().map(|root| owner(nearest, root, Role::Loose)),
+            later
+                .filter_map(|project| project.include_directory_of(path))
+                .next()
+                .map(|root| owner(nearest, root, Role::Loose)),
         );
         let is_left_out = is_selected_by(nearest, found_in) && path.starts_with(nearest.directory());
         if all.iter().all(|owner| owner.role == Role::Shadowed) && !is_left_out {
@@ -166,16 +169,17 @@ impl Builder<'_> {
 
     /// Builds the resources for plain schema files. `attached` are the files that kustomize puts into ConfigMaps.
     fn plain_files(&mut self, attached: &HashSet<PathBuf>, generated: &[Rc<Resource>]) {
-        let files = self.found.iter().filter(|(_, found)| !matches!(found.read.content, Content::Resources { .. }));
-        let mut files: Vec<_> = files.map(|(path, found)| (path.clone(), self.owners(path, &found.root))).collect();
+        let files = self.found.iter().filter(|(_, found)| !matches!(found.read.content, FileContent::Resources { .. }));
+        let mut files: Vec<_> =
+            files.map(|(path, found)| (path.clone(), self.owning_projects(path, &found.root))).collect();
         files.retain(|(path, owners)| {
             !attached.contains(path) || owners.iter().any(|owner| owner.role == Role::Included)
         });
         for path in attached {
-            self.set(path, State::Used);
+            self.set_state(path, FileState::Used);
         }
         self.skip_fragments(&mut files);
-        let modules = Modules::above(
+        let modules = Modules::read_above(
             self.tree,
             files.iter().map(|(path, _)| path.as_path()).filter(|path| source::extension(path) == "proto"),
         );
@@ -201,14 +205,14 @@ impl Builder<'_> {
             .map(Path::to_owned)
             .collect();
 
-        let mut groups: BTreeMap<(bool, PathBuf), (Rc<Project>, Vec<Member>)> = BTreeMap::new();
+        let mut groups: BTreeMap<(bool, PathBuf), (Rc<Project>, Vec<ProjectMember>)> = BTreeMap::new();
         for (path, owners) in files {
             if owners.is_empty() {
                 let why = format!(
                     "it is outside include in {}; add its directory there, or to exclude",
                     paths::display(&self.project_of(&path).file)
                 );
-                self.finish(&path, State::Skipped(why));
+                self.set_final_state(&path, FileState::Skipped(why));
             }
             for mut owner in owners {
                 if owner.role == Role::Loose
@@ -217,13 +221,13 @@ impl Builder<'_> {
                 {
                     owner.role = Role::Incidental;
                 }
-                let members = self.members(&path, &owner);
+                let members = self.project_members(&path, &owner);
                 let key = (owner.role >= Role::Loose, owner.project.file.clone());
                 groups.entry(key).or_insert_with(|| (owner.project, Vec::new())).1.extend(members);
             }
         }
         for (project, members) in groups.values() {
-            self.result.resources.extend(derive::resources(project, members, &modules.roots));
+            self.result.resources.extend(derive::derive_resources(project, members, &modules.roots));
         }
     }
 
@@ -232,11 +236,11 @@ impl Builder<'_> {
         let is_left_out = |path: &Path| {
             let is_named = |part: &Path| self.scope.paths.iter().any(|named| named.starts_with(part));
             source::extension(path) == "proto"
-                && self.project_of(path).root_of(path).is_none()
+                && self.project_of(path).include_directory_of(path).is_none()
                 && modules.left_out(path).is_some_and(|part| !is_named(part))
         };
         for (path, _) in files.extract_if(.., |(path, _)| is_left_out(path)).collect::<Vec<_>>() {
-            self.finish(&path, State::Excluded("buf.yaml"));
+            self.set_final_state(&path, FileState::Excluded("buf.yaml"));
         }
     }
 
@@ -247,7 +251,7 @@ impl Builder<'_> {
         let owned: HashMap<_, _> = owned.map(|(path, _)| (real(path), path.clone())).collect();
         let links = files.extract_if(.., |(path, owners)| owners.is_empty() && owned.contains_key(&real(path)));
         for (link, target) in links.map(|(path, _)| (path.clone(), owned[&real(&path)].clone())).collect::<Vec<_>>() {
-            self.finish(&link, State::Covered(target));
+            self.set_final_state(&link, FileState::Covered(target));
         }
     }
 
@@ -255,39 +259,41 @@ impl Builder<'_> {
     /// schemas, a file needs `$schema`, a subject as its name, or an explicit path.
     fn skip_fragments(&mut self, files: &mut Vec<(PathBuf, Vec<OwningProject>)>) {
         let is_vague = |(path, _): &(PathBuf, Vec<OwningProject>)| {
-            let Content::Schema(body) = &self.found[path].read.content else { return false };
+            let FileContent::Schema(body) = &self.found[path].read.content else { return false };
             let is_declared =
                 body.links.draft.is_some() || names_a_subject(&path.file_stem().unwrap_or_default().to_string_lossy());
             body.original.is_some()
                 && !is_declared
                 && !self.scope.paths.contains(path)
-                && self.project_of(path).root_of(path).is_none()
+                && self.project_of(path).include_directory_of(path).is_none()
         };
         if self.result.resources.iter().any(|resource| resource.document.is_ours()) || !files.iter().all(is_vague) {
             for (path, _) in files.extract_if(.., |file| is_vague(file)).collect::<Vec<_>>() {
-                self.finish(
+                self.set_final_state(
                     &path,
-                    State::Skipped("it may be part of an API description; if it is a JSON Schema, add $schema".into()),
+                    FileState::Skipped(
+                        "it may be part of an API description; if it is a JSON Schema, add $schema".into(),
+                    ),
                 );
             }
         }
     }
 
-    fn members(&mut self, path: &Path, owner: &OwningProject) -> Vec<Member> {
+    fn project_members(&mut self, path: &Path, owner: &OwningProject) -> Vec<ProjectMember> {
         let Some((read, real)) = self.found.get(path).map(|found| (found.read.clone(), found.entry.real.clone()))
         else {
             return Vec::new();
         };
         let bodies = match &read.content {
-            Content::Schema(body) => Ok((vec![(None, body.clone())], Vec::new())),
-            Content::InvalidSchema(why) if owner.role != Role::Incidental => {
-                self.fail(path, why);
+            FileContent::Schema(body) => Ok((vec![(None, body.clone())], Vec::new())),
+            FileContent::InvalidSchema(why) if owner.role != Role::Incidental => {
+                self.record_error(path, why);
                 return Vec::new();
             }
-            Content::InvalidSchema(why) => {
+            FileContent::InvalidSchema(why) => {
                 Err(Located { location: Location::start_of(&self.tree.name(path)), why: why.clone() })
             }
-            _ => self.reader.compile(
+            _ => self.reader.compile_idl_file(
                 self.tree,
                 path,
                 &[std::slice::from_ref(&owner.root), &owner.project.include].concat(),
@@ -297,21 +303,22 @@ impl Builder<'_> {
             Ok(found) if !found.0.is_empty() => found,
             other => {
                 match other {
-                    Ok(_) => self.finish(
+                    Ok(_) => self.set_final_state(
                         path,
-                        State::Unrelated("it declares no record, so it is checked where it is imported".into()),
+                        FileState::Unrelated("it declares no record, so it is checked where it is imported".into()),
                     ),
-                    Err(error) if self.only.is_some() => self.fail(path, &error.to_string()),
-                    Err(error) => {
-                        self.finish(path, State::Invalid { error, is_declared: owner.role != Role::Incidental })
-                    }
+                    Err(error) if self.only.is_some() => self.record_error(path, &error.to_string()),
+                    Err(error) => self.set_final_state(
+                        path,
+                        FileState::Invalid { error, is_declared: owner.role != Role::Incidental },
+                    ),
                 }
                 return Vec::new();
             }
         };
         inputs.push(real);
         let name = path.strip_prefix(&owner.root).unwrap_or(path).display().to_string();
-        let member = |(part, body)| Member {
+        let member = |(part, body)| ProjectMember {
             plain: Rc::new(PlainFile { path: path.to_owned(), name: name.clone(), part, body }),
             shown: self.tree.name(path),
             role: owner.role,
@@ -323,7 +330,8 @@ impl Builder<'_> {
     /// A generated file that equals what its source generates needs no check of its own.
     fn generated_files(&mut self, generated: Vec<Rc<Resource>>) {
         let mut sources: HashMap<_, Vec<Rc<Resource>>> = HashMap::new();
-        for resource in self.result.resources.iter().filter(|resource| resource.group().0 == Role::Included) {
+        for resource in self.result.resources.iter().filter(|resource| resource.deployment_group().0 == Role::Included)
+        {
             sources.entry(resource.key.name.clone()).or_default().push(resource.clone());
         }
         let projects = self.result.projects.clone();
@@ -334,11 +342,13 @@ impl Builder<'_> {
             let writer = projects.active.iter().find(|project| project.output.as_deref() == Some(paths::parent(path)));
             let is_source = |candidate: &&Rc<Resource>| {
                 candidate.source.role == Role::Included
-                    && writer.is_none_or(|writer| candidate.group().1 == writer.file)
+                    && writer.is_none_or(|writer| candidate.deployment_group().1 == writer.file)
             };
             let same_name: Vec<_> = sources.get(&resource.key.name).into_iter().flatten().filter(is_source).collect();
             match same_name.iter().find(|source| source.document.value == resource.document.value) {
-                Some(source) if counts[&**path] == 1 => self.set(path, State::Covered(source.source.path.clone())),
+                Some(source) if counts[&**path] == 1 => {
+                    self.set_state(path, FileState::Covered(source.source.path.clone()))
+                }
                 _ => {
                     let project =
                         writer.or(same_name.first().and_then(|source| source.source.project.as_ref())).cloned();

@@ -12,13 +12,13 @@ use crate::cli::repository::formats::document::Document;
 use crate::cli::repository::formats::outline::SchemaFile;
 use crate::cli::repository::formats::plain::PlainFile;
 use crate::cli::repository::paths;
-use crate::cli::repository::project::{Placement, Project, resource_name};
-use crate::cli::repository::references::imports::Index;
+use crate::cli::repository::project::{Project, SubjectPlacement, resource_name};
+use crate::cli::repository::references::imports::ImportIndex;
 use crate::cli::repository::resources::resource::{Resource, Role, Source};
 use crate::cli::repository::resources::validate::API_VERSION;
 
 /// A plain schema file, with the data needed to build its resource.
-pub struct Member {
+pub struct ProjectMember {
     pub plain: Rc<PlainFile>,
     /// The file's name in messages.
     pub shown: String,
@@ -28,17 +28,17 @@ pub struct Member {
 }
 
 /// One of the Schemas that a file becomes.
-struct Target<'a> {
-    member: &'a Member,
+struct DerivedSubject<'a> {
+    member: &'a ProjectMember,
     subject: String,
     level: Option<Level>,
     /// Whether the file's name stands in for a subject that needs a record name.
     lacks_record: bool,
 }
 
-impl<'a> Target<'a> {
-    fn all_of(member: &'a Member, project: &Project) -> Vec<Target<'a>> {
-        let target = |Placement { subject, level }| Target {
+impl<'a> DerivedSubject<'a> {
+    fn all_of(member: &'a ProjectMember, project: &Project) -> Vec<DerivedSubject<'a>> {
+        let target = |SubjectPlacement { subject, level }| DerivedSubject {
             member,
             level,
             lacks_record: subject.is_none(),
@@ -48,19 +48,24 @@ impl<'a> Target<'a> {
     }
 }
 
-pub fn resources(project: &Rc<Project>, members: &[Member], import_roots: &[PathBuf]) -> Vec<Rc<Resource>> {
+pub fn derive_resources(
+    project: &Rc<Project>,
+    members: &[ProjectMember],
+    import_roots: &[PathBuf],
+) -> Vec<Rc<Resource>> {
     let files: Vec<_> = members.iter().map(|member| &*member.plain).collect();
-    let index = Index::new(&files, import_roots);
-    let targets: Vec<_> = members.iter().flat_map(|member| Target::all_of(member, project)).collect();
-    let mut claims: HashMap<&str, Vec<&Member>> = HashMap::new();
+    let index = ImportIndex::new(&files, import_roots);
+    let targets: Vec<_> = members.iter().flat_map(|member| DerivedSubject::all_of(member, project)).collect();
+    let mut claims: HashMap<&str, Vec<&ProjectMember>> = HashMap::new();
     targets.iter().for_each(|target| claims.entry(&target.subject).or_default().push(target.member));
 
     // A file may share its subject with a copy, or with the JSON built from it. Such a duplicate is only compared.
-    let is_duplicate = |member: &Member, subject: &str| {
-        let is_source = |other: &&Member| member.plain.body.original.is_some() && other.plain.body.original.is_none();
+    let is_duplicate = |member: &ProjectMember, subject: &str| {
+        let is_source =
+            |other: &&ProjectMember| member.plain.body.original.is_some() && other.plain.body.original.is_none();
         claims[subject].len() > 1 && (member.role == Role::Incidental || claims[subject].iter().any(is_source))
     };
-    let name = |member: &Member, subject: &str| match is_duplicate(member, subject) {
+    let name = |member: &ProjectMember, subject: &str| match is_duplicate(member, subject) {
         true => resource_name(&format!("{} {subject}", paths::display(&member.plain.path))),
         false => resource_name(subject),
     };
@@ -68,9 +73,9 @@ pub fn resources(project: &Rc<Project>, members: &[Member], import_roots: &[Path
     let names: HashMap<_, _> =
         targets.iter().rev().map(|target| (target.member.plain.key(), name(target.member, &target.subject))).collect();
 
-    let resource = |Target { member, subject, level, lacks_record }: &Target<'_>| {
+    let resource = |DerivedSubject { member, subject, level, lacks_record }: &DerivedSubject<'_>| {
         let (plain, body) = (&member.plain, &member.plain.body);
-        let (references, problem) = index.references(plain);
+        let (references, problem) = index.resolve_references(plain);
         // Use `follow: Always`: the files of one commit are compiled together, so their versions must move together.
         let references: Vec<_> = references
             .into_iter()
@@ -79,7 +84,7 @@ pub fn resources(project: &Rc<Project>, members: &[Member], import_roots: &[Path
             )
             .collect();
         let acknowledged: Vec<_> = project
-            .acknowledged(subject)
+            .acknowledgements_of(subject)
             .filter(|entry| !codes::COMMAND_LINE_WARNINGS.contains(&&*entry.code))
             .collect();
         let value = json!({
@@ -110,7 +115,7 @@ pub fn resources(project: &Rc<Project>, members: &[Member], import_roots: &[Path
             problem: problem.or_else(|| lacks_record.then(unnamed)),
         };
         let file = SchemaFile { name: member.shown.clone(), text: body.text.clone(), original: body.original.clone() };
-        Resource::new(Document::generated(value, file), source)
+        Resource::new(Document::for_plain_file(value, file), source)
     };
     targets.iter().map(resource).collect()
 }

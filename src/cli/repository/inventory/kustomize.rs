@@ -16,7 +16,10 @@ use crate::cli::repository::tree::Tree;
 type GeneratorFiles = HashMap<(String, String), Vec<(PathBuf, PathBuf)>>;
 
 /// Reads the `configMapGenerator`s in these directories. Also returns an error for each unreadable kustomization.
-fn generated<'a>(tree: &dyn Tree, directories: impl Iterator<Item = &'a Path>) -> (GeneratorFiles, Vec<CliError>) {
+fn read_config_map_generators<'a>(
+    tree: &dyn Tree,
+    directories: impl Iterator<Item = &'a Path>,
+) -> (GeneratorFiles, Vec<CliError>) {
     let (mut all, mut invalid) = (GeneratorFiles::new(), Vec::new());
     let directories: BTreeSet<_> = directories.collect();
     for directory in directories {
@@ -42,7 +45,7 @@ pub fn attach_files<'a>(
         .map(|config_map| config_map.key.clone())
         .collect();
     let wanted = |resource: &Resource| {
-        let spec = &resource.body().filter(|body| body.spec.schema.is_empty())?.spec;
+        let spec = &resource.text_and_references().filter(|body| body.spec.schema.is_empty())?.spec;
         let key = &spec.schema_from.as_ref()?.config_map_key_ref;
         (!config_maps.contains(&resource.key.sibling(&key.name))).then(|| (key.name.clone(), key.key.clone()))
     };
@@ -55,7 +58,8 @@ pub fn attach_files<'a>(
     if !starts.is_empty() {
         starts.extend(listed.filter(|path| FILE_NAMES.contains(&paths::file_name(path))).cloned());
     }
-    let (generated, mut invalid) = generated(tree, starts.iter().flat_map(|path| path.ancestors().skip(1)));
+    let (generated, mut invalid) =
+        read_config_map_generators(tree, starts.iter().flat_map(|path| path.ancestors().skip(1)));
     let (mut used, mut errors) = (HashSet::new(), Vec::new());
     for resource in resources {
         let candidates = wanted(resource).and_then(|key| generated.get(&key)).into_iter().flatten().collect();
@@ -82,7 +86,7 @@ pub fn attach_files<'a>(
                 used.insert(path.clone());
             }
             Some(Err(error)) => errors.push(error.into()),
-            None => errors.push(CliError::file(
+            None => errors.push(CliError::for_file(
                 tree.name(kustomization),
                 format!("configMapGenerator lists {:?}, which does not exist; correct the path", tree.name(path)),
             )),

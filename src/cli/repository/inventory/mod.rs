@@ -35,11 +35,11 @@ pub struct File {
     /// Its name in messages.
     pub name: String,
     pub digest: u64,
-    pub state: State,
+    pub state: FileState,
 }
 
 #[derive(Clone, PartialEq, Eq)]
-pub enum State {
+pub enum FileState {
     Used,
     /// It has the same content as this file, or is generated from it.
     Covered(PathBuf),
@@ -67,30 +67,30 @@ pub enum State {
 
 impl Inventory {
     /// Fails with every file that could not be read.
-    pub fn complete(mut self) -> Result<Inventory, CliError> {
+    pub fn require_complete(mut self) -> Result<Inventory, CliError> {
         let errors = self.take_errors();
         if errors.is_empty() { Ok(self) } else { Err(CliError::Several(errors)) }
     }
 
     pub fn take_errors(&mut self) -> Vec<CliError> {
         let of_files = self.files.values().filter_map(|file| match &file.state {
-            State::Failed(why) => Some(CliError::Usage(why.clone())),
+            FileState::Failed(why) => Some(CliError::Usage(why.clone())),
             _ => None,
         });
         self.errors.drain(..).chain(of_files).collect()
     }
 
     pub fn has_failed(&self, path: &Path) -> bool {
-        matches!(self.state(path), Some(State::Failed(_) | State::AlreadyFailed(_)))
+        matches!(self.state_of_file(path), Some(FileState::Failed(_) | FileState::AlreadyFailed(_)))
     }
 
     /// Stops counting the unreadable files that `is_excused` selects as errors.
     pub fn excuse_failures(&mut self, is_excused: impl Fn(&Path, &File) -> bool) {
         for (path, file) in &mut self.files {
-            if let State::Failed(why) = &file.state
+            if let FileState::Failed(why) = &file.state
                 && is_excused(path, file)
             {
-                file.state = State::AlreadyFailed(why.clone());
+                file.state = FileState::AlreadyFailed(why.clone());
             }
         }
     }
@@ -99,11 +99,12 @@ impl Inventory {
         self.resources.iter().filter_map(|resource| resource.source.plain.as_deref())
     }
 
-    pub fn omit(&mut self, path: &Path, why: Omission) {
-        self.files.insert(path.to_owned(), File { name: paths::display(path), digest: 0, state: State::Omitted(why) });
+    pub fn record_omission(&mut self, path: &Path, why: Omission) {
+        self.files
+            .insert(path.to_owned(), File { name: paths::display(path), digest: 0, state: FileState::Omitted(why) });
     }
 
-    pub fn state(&self, path: &Path) -> Option<&State> {
+    pub fn state_of_file(&self, path: &Path) -> Option<&FileState> {
         self.files.get(path).map(|file| &file.state)
     }
 }

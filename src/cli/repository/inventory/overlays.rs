@@ -4,7 +4,7 @@ use std::collections::{BTreeSet, HashMap, HashSet};
 use std::path::{Path, PathBuf};
 
 use crate::cli::repository::formats::chart;
-use crate::cli::repository::formats::classify::Content;
+use crate::cli::repository::formats::classify::FileContent;
 use crate::cli::repository::formats::kustomization::{FILE_NAMES, Kustomization};
 use crate::cli::repository::paths;
 use crate::cli::repository::tree::{Listing, MAX_MIB, Tree};
@@ -29,31 +29,31 @@ impl Overlays {
         for kustomization in
             directories.into_iter().filter_map(|directory| Kustomization::read(tree, directory).ok()?)
         {
-            for manifest in kustomization.resources() {
+            for manifest in kustomization.resource_paths() {
                 overlays.owners.entry(manifest).or_insert_with(|| kustomization.directory().to_owned());
             }
-            overlays.patches.extend(kustomization.patches());
+            overlays.patches.extend(kustomization.patch_paths());
         }
         overlays
     }
 
     /// The kustomization or chart that deploys a manifest.
-    pub fn owner<'a>(&'a self, tree: &dyn Tree, manifest: &'a Path) -> Option<&'a Path> {
-        self.owners.get(manifest).map(PathBuf::as_path).or_else(|| chart::of_template(tree, manifest))
+    pub fn deploying_file<'a>(&'a self, tree: &dyn Tree, manifest: &'a Path) -> Option<&'a Path> {
+        self.owners.get(manifest).map(PathBuf::as_path).or_else(|| chart::chart_of_template(tree, manifest))
     }
 
     /// Why a file that concerns schemas means nothing until it is rendered.
-    pub fn why_incomplete(&self, tree: &dyn Tree, path: &Path, content: &Content) -> Option<&'static str> {
+    pub fn why_incomplete(&self, tree: &dyn Tree, path: &Path, content: &FileContent) -> Option<&'static str> {
         match content {
-            Content::Patch => return Some(PATCH),
-            Content::Resources { all, .. } if all.iter().any(|resource| resource.document.is_ours()) => {}
-            Content::Invalid(_) | Content::InvalidSchema(_) | Content::Schema(_) => {}
+            FileContent::Patch => return Some(PATCH),
+            FileContent::Resources { all, .. } if all.iter().any(|resource| resource.document.is_ours()) => {}
+            FileContent::Invalid(_) | FileContent::InvalidSchema(_) | FileContent::Schema(_) => {}
             _ => return None,
         }
         if self.patches.contains(path) && !self.owners.contains_key(path) {
             return Some(PATCH);
         }
         let has_actions = || tree.text(path, MAX_MIB).and_then(Result::ok).is_some_and(|text| text.contains("{{"));
-        (chart::of_template(tree, path).is_some() && has_actions()).then_some(TEMPLATE)
+        (chart::chart_of_template(tree, path).is_some() && has_actions()).then_some(TEMPLATE)
     }
 }

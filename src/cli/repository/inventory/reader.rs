@@ -8,11 +8,11 @@ use std::rc::Rc;
 use sha2::{Digest, Sha256};
 
 use crate::api::SchemaType;
-use crate::cli::repository::formats::classify::{self, Content, Hint};
+use crate::cli::repository::formats::classify::{self, FileContent, Hint};
 use crate::cli::repository::formats::idl;
-use crate::cli::repository::formats::outline::Original;
+use crate::cli::repository::formats::outline::OriginalText;
 use crate::cli::repository::formats::pinpoint::Located;
-use crate::cli::repository::formats::plain::Body;
+use crate::cli::repository::formats::plain::SchemaBody;
 use crate::cli::repository::formats::source::InputError;
 use crate::cli::repository::project::names_a_subject;
 use crate::cli::repository::tree::{Entry, Listing, MAX_MIB, Tree};
@@ -21,32 +21,32 @@ use crate::cli::repository::tree::{Entry, Listing, MAX_MIB, Tree};
 const MAX_HASHED_BYTES: usize = 1 << 18;
 
 pub struct ClassifiedFile {
-    pub content: Content,
+    pub content: FileContent,
     /// A hash of the content that ignores line endings.
     pub digest: u64,
 }
 
 /// The schemas of one file. Each has the name of its record, unless it stands for the whole file.
-pub type Bodies = Vec<(Option<String>, Rc<Body>)>;
+pub type SchemaBodies = Vec<(Option<String>, Rc<SchemaBody>)>;
 
 #[derive(Default)]
-pub struct Reader {
+pub struct FileClassifier {
     by_id: HashMap<(Rc<str>, PathBuf, Hint), Rc<ClassifiedFile>>,
     by_content: HashMap<([u8; 32], String, Hint), Rc<ClassifiedFile>>,
-    compiled: HashMap<idl::Sources, Result<Bodies, Located>>,
+    compiled: HashMap<idl::Sources, Result<SchemaBodies, Located>>,
 }
 
 impl ClassifiedFile {
-    fn of(path: &Path, name: &str, bytes: &[u8], hint: Hint) -> Rc<ClassifiedFile> {
-        let (content, mut hasher) = (classify::classify(path, name, bytes, hint), DefaultHasher::new());
-        if !matches!(content, Content::Other(_)) {
+    fn classify_file(path: &Path, name: &str, bytes: &[u8], hint: Hint) -> Rc<ClassifiedFile> {
+        let (content, mut hasher) = (classify::classify_file(path, name, bytes, hint), DefaultHasher::new());
+        if !matches!(content, FileContent::Other(_)) {
             bytes.split(|byte| *byte == b'\r').for_each(|part| hasher.write(part));
         }
         Rc::new(ClassifiedFile { content, digest: hasher.finish() })
     }
 }
 
-impl Reader {
+impl FileClassifier {
     /// Lets a tree prepare the candidate files that have not been read yet.
     pub fn read_ahead(&self, tree: &dyn Tree, listing: &Listing) {
         let is_needed = |(path, entry): &(&PathBuf, &Entry)| {
@@ -59,7 +59,7 @@ impl Reader {
         }
     }
 
-    pub fn read(&mut self, tree: &dyn Tree, path: &Path, entry: &Entry, hint: Hint) -> Rc<ClassifiedFile> {
+    pub fn read_and_classify(&mut self, tree: &dyn Tree, path: &Path, entry: &Entry, hint: Hint) -> Rc<ClassifiedFile> {
         let key = entry.id.clone().map(|id| (id, path.to_owned(), hint));
         if let Some(known) = key.as_ref().and_then(|key| self.by_id.get(key)) {
             return known.clone();
@@ -69,11 +69,14 @@ impl Reader {
             // Cache by content, because most files are the same on disk and in the base.
             Ok(bytes) if bytes.len() <= MAX_HASHED_BYTES => {
                 let key = (Sha256::digest(&bytes).into(), name.clone(), hint);
-                self.by_content.entry(key).or_insert_with(|| ClassifiedFile::of(path, &name, &bytes, hint)).clone()
+                self.by_content
+                    .entry(key)
+                    .or_insert_with(|| ClassifiedFile::classify_file(path, &name, &bytes, hint))
+                    .clone()
             }
-            Ok(bytes) => ClassifiedFile::of(path, &name, &bytes, hint),
+            Ok(bytes) => ClassifiedFile::classify_file(path, &name, &bytes, hint),
             Err(error) => Rc::new(ClassifiedFile {
-                content: Content::Invalid(InputError::Unreadable { file: name, error }.to_string()),
+                content: FileContent::Invalid(InputError::Unreadable { file: name, error }.to_string()),
                 digest: 0,
             }),
         };
@@ -82,17 +85,18 @@ impl Reader {
     }
 
     /// Compiles an Avro IDL file. Also returns the files that were read.
-    pub fn compile(
+    pub fn compile_idl_file(
         &mut self,
         tree: &dyn Tree,
         path: &Path,
         roots: &[PathBuf],
-    ) -> Result<(Bodies, Vec<PathBuf>), Located> {
+    ) -> Result<(SchemaBodies, Vec<PathBuf>), Located> {
         let sources = idl::collect_imports(tree, path, roots)?;
         let compile = || {
-            let body =
-                |text: &str| Rc::new(Body::new(SchemaType::Avro, text, Some(Original::Idl(sources.own_text.clone()))));
-            let all = idl::compile(tree, &sources)?.into_iter().map(|(part, text)| (part, body(&text))).collect();
+            let body = |text: &str| {
+                Rc::new(SchemaBody::new(SchemaType::Avro, text, Some(OriginalText::Idl(sources.own_text.clone()))))
+            };
+            let all = idl::compile_idl(tree, &sources)?.into_iter().map(|(part, text)| (part, body(&text))).collect();
             Ok(if names_a_subject(&path.file_stem().unwrap_or_default().to_string_lossy()) {
                 name_outermost_record(all)
             } else {
@@ -105,7 +109,7 @@ impl Reader {
 
 /// For an IDL file that is named after a subject: its outermost record gets that subject. Records outside that one keep
 /// their own subjects.
-fn name_outermost_record(all: Bodies) -> Bodies {
+fn name_outermost_record(all: SchemaBodies) -> SchemaBodies {
     let Some((_, root)) = all.iter().min_by_key(|(_, body)| std::cmp::Reverse(body.defines.len())).cloned() else {
         return all;
     };

@@ -5,21 +5,21 @@ use std::collections::HashSet;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
-use super::State;
-use super::scan::{Builder, FoundFile};
+use super::FileState;
+use super::scan::{FoundFile, InventoryBuilder};
 use crate::api::SchemaType;
 use crate::cli::error::CliError;
-use crate::cli::repository::formats::classify::{Content, Hint, is_candidate};
+use crate::cli::repository::formats::classify::{FileContent, Hint, is_candidate};
 use crate::cli::repository::formats::plain::PlainFile;
 use crate::cli::repository::formats::source::extension;
 use crate::cli::repository::project::{Project, is_generated, resource_name};
 use crate::cli::repository::tree::disk::is_hidden;
 use crate::cli::repository::tree::{Listing, Omission};
 
-impl Builder<'_> {
+impl InventoryBuilder<'_> {
     pub fn retain_sources(&mut self, project: &Project, output: &Path, listing: &Listing) -> Result<(), CliError> {
-        let resource = |path: &Path, content: &Content| {
-            let (Content::Schema(body), root) = (content, project.root_of(path)?) else { return None };
+        let resource = |path: &Path, content: &FileContent| {
+            let (FileContent::Schema(body), root) = (content, project.include_directory_of(path)?) else { return None };
             let name = path
                 .strip_prefix(root)
                 .ok()
@@ -41,19 +41,19 @@ impl Builder<'_> {
             return Ok(());
         }
         let mut candidates = Listing::new();
-        for (path, entry) in listing.iter().filter(|(path, _)| project.root_of(path).is_some()) {
+        for (path, entry) in listing.iter().filter(|(path, _)| project.include_directory_of(path).is_some()) {
             if entry.omission == Some(Omission::Ignored) {
                 candidates.extend(self.tree.list(path).unwrap_or_default());
-            } else if self.found.get(path).is_some_and(|found| matches!(found.read.content, Content::Other(_))) {
+            } else if self.found.get(path).is_some_and(|found| matches!(found.read.content, FileContent::Other(_))) {
                 candidates.insert(path.clone(), entry.clone());
             }
         }
         for (path, entry) in
             candidates.into_iter().filter(|(path, entry)| entry.omission.is_none() && is_candidate(path))
         {
-            let mut read = self.reader.read(self.tree, &path, &entry, Hint::default());
-            if matches!(read.content, Content::Other(_)) && extension(&path) == "json" {
-                read = self.reader.read(
+            let mut read = self.reader.read_and_classify(self.tree, &path, &entry, Hint::default());
+            if matches!(read.content, FileContent::Other(_)) && extension(&path) == "json" {
+                read = self.reader.read_and_classify(
                     self.tree,
                     &path,
                     &entry,
@@ -61,11 +61,11 @@ impl Builder<'_> {
                 );
             }
             if let Some(root) = project
-                .root_of(&path)
+                .include_directory_of(&path)
                 .filter(|_| resource(&path, &read.content).is_some_and(|output| orphans.remove(&output)))
             {
                 self.found.insert(path.clone(), FoundFile { entry, root: root.to_owned(), read });
-                self.set(&path, State::Used);
+                self.set_state(&path, FileState::Used);
             }
         }
         Ok(())

@@ -26,7 +26,8 @@ impl ModuleFilter {
     /// The outermost directory or file through which the module leaves a file out.
     fn left_out<'a>(&self, file: &'a Path) -> Option<&'a Path> {
         let is_left_out = |part: &&Path| {
-            let is_included = self.includes.is_empty() || self.includes.iter().any(|path| paths::overlap(path, part));
+            let is_included =
+                self.includes.is_empty() || self.includes.iter().any(|path| paths::one_contains_the_other(path, part));
             !is_included || self.excludes.iter().any(|path| path == part)
         };
         file.ancestors().take_while(|part| *part != self.root).filter(is_left_out).last()
@@ -35,7 +36,7 @@ impl ModuleFilter {
 
 impl Modules {
     /// Reads the configuration in every directory above these Protobuf files. A file that buf would reject is left out.
-    pub fn above<'a>(tree: &dyn Tree, files: impl Iterator<Item = &'a Path>) -> Modules {
+    pub fn read_above<'a>(tree: &dyn Tree, files: impl Iterator<Item = &'a Path>) -> Modules {
         let mut directories = std::collections::BTreeSet::new();
         for directory in files.flat_map(|file| file.ancestors().skip(1)) {
             directories.insert(directory);
@@ -45,8 +46,8 @@ impl Modules {
             directories.into_iter().flat_map(|directory| [(directory, "buf.work.yaml"), (directory, "buf.yaml")])
         {
             let text = tree.text(&directory.join(name), 1).and_then(Result::ok);
-            if let Some(config) = text.and_then(|text| document::values(&text).ok()?.pop()) {
-                modules.add(directory, &config);
+            if let Some(config) = text.and_then(|text| document::parse_values(&text).ok()?.pop()) {
+                modules.add_configuration(directory, &config);
             }
         }
         modules
@@ -59,7 +60,7 @@ impl Modules {
         parts?.into_iter().max_by_key(|part| part.as_os_str().len())
     }
 
-    fn add(&mut self, directory: &Path, config: &Value) {
+    fn add_configuration(&mut self, directory: &Path, config: &Value) {
         let path = |name: &Value| Some(paths::normalize(&directory.join(name.as_str()?)));
         let list = |names: &Value| names.as_array().into_iter().flatten().filter_map(path).collect::<Vec<_>>();
         let mut roots = [list(&config["directories"]), list(&config["build"]["roots"])].concat();

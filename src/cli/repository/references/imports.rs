@@ -5,11 +5,11 @@ use std::path::{Path, PathBuf};
 
 use super::json_refs::Resolver;
 use crate::api::SchemaType;
-use crate::cli::repository::formats::plain::{PlainFile, References, Resolved};
+use crate::cli::repository::formats::plain::{PlainFile, References, ResolvedReferences};
 use crate::cli::repository::paths;
 
 /// The files by every name that they can be referenced by.
-pub struct Index<'a> {
+pub struct ImportIndex<'a> {
     by_name: HashMap<&'a str, Vec<&'a PlainFile>>,
     by_path: HashMap<&'a Path, &'a PlainFile>,
     /// Further directories that Protobuf imports are relative to.
@@ -17,8 +17,8 @@ pub struct Index<'a> {
     json: Resolver<'a>,
 }
 
-impl<'a> Index<'a> {
-    pub fn new(files: &[&'a PlainFile], import_roots: &'a [PathBuf]) -> Index<'a> {
+impl<'a> ImportIndex<'a> {
+    pub fn new(files: &[&'a PlainFile], import_roots: &'a [PathBuf]) -> ImportIndex<'a> {
         let mut by_name: HashMap<&str, Vec<_>> = HashMap::new();
         for file in files {
             for name in file.body.defines.iter().filter(|defined| **defined != file.name).chain([&file.name]) {
@@ -26,17 +26,17 @@ impl<'a> Index<'a> {
             }
         }
         let by_path = files.iter().map(|file| (&*file.path, *file)).collect();
-        Index { by_name, by_path, import_roots, json: Resolver::new(files) }
+        ImportIndex { by_name, by_path, import_roots, json: Resolver::new(files) }
     }
 
     /// The references of a file. Unknown names are left for the parser to report.
-    pub fn references(&self, from: &PlainFile) -> Resolved<'a> {
+    pub fn resolve_references(&self, from: &PlainFile) -> ResolvedReferences<'a> {
         if from.body.schema_type == SchemaType::Json {
-            return self.json.references(from);
+            return self.json.resolve_references(from);
         }
         let (mut all, mut problem) = (References::new(), None);
         for name in from.body.uses.difference(&from.body.defines) {
-            let found = self.candidates(from, name);
+            let found = self.files_matching_import(from, name);
             let Some(file) = found.first() else { continue };
             if let Some(other) = found.iter().find(|other| other.body.text != file.body.text) {
                 let [one, other] = [file, other].map(|definer| paths::display(&definer.path));
@@ -51,7 +51,7 @@ impl<'a> Index<'a> {
         (all, problem)
     }
 
-    fn candidates(&self, from: &PlainFile, name: &str) -> Vec<&'a PlainFile> {
+    fn files_matching_import(&self, from: &PlainFile, name: &str) -> Vec<&'a PlainFile> {
         let mut found = self.by_name.get(name).cloned().unwrap_or_default();
         if found.is_empty() && from.body.schema_type == SchemaType::Protobuf {
             // Without a declared root, protoc is run from a directory above the importing file.
@@ -74,7 +74,7 @@ impl<'a> Index<'a> {
 
     /// The direct and indirect references of a file that are not in `seen`, dependencies first.
     pub fn dependency_closure(&self, from: &PlainFile, seen: &mut BTreeSet<String>) -> Result<References<'a>, String> {
-        let (direct, problem) = self.references(from);
+        let (direct, problem) = self.resolve_references(from);
         let mut all = problem.map_or(Ok(Vec::new()), Err)?;
         for (name, file) in direct {
             if seen.insert(name.clone()) {

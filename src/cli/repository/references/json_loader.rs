@@ -20,20 +20,20 @@ const REMEDY: &str = "give each file an absolute $id that mirrors its path";
 /// Names, each with the index of its file.
 pub type ReferenceList = Vec<(String, usize)>;
 
-pub struct Edge<'a> {
+pub struct RefEdge<'a> {
     pub link: &'a Link,
     pub target: usize,
 }
 
-pub struct Graph<'a> {
+pub struct RefGraph<'a> {
     pub files: &'a [&'a PlainFile],
-    pub edges: &'a [Vec<Edge<'a>>],
+    pub edges: &'a [Vec<RefEdge<'a>>],
     /// The finished list of each file.
     pub lists: &'a dyn Fn(usize) -> &'a [(String, usize)],
 }
 
 /// Java's `URI.resolve`. A text that is not a URI stays as it is.
-pub fn resolve(base: Option<&str>, text: &str) -> String {
+pub fn resolve_uri(base: Option<&str>, text: &str) -> String {
     uri::resolve(base, text).unwrap_or_else(|| text.to_owned())
 }
 
@@ -47,17 +47,17 @@ fn is_opaque(text: &str) -> bool {
 }
 
 /// A name that gives `key` when it is resolved against the root's `$id`.
-fn name_for(root_id: Option<&str>, key: &str) -> Option<String> {
+fn reference_name_for(root_id: Option<&str>, key: &str) -> Option<String> {
     let (id, segments): (Vec<_>, Vec<_>) = (root_id.unwrap_or_default().split('/').collect(), key.split('/').collect());
     let shared = id[..id.len() - 1].iter().zip(&segments).take_while(|(a, b)| a == b).count();
     let relative = "../".repeat(id.len() - 1 - shared) + &segments[shared..].join("/");
-    [key.to_owned(), relative].into_iter().find(|name| resolve(root_id, name) == key)
+    [key.to_owned(), relative].into_iter().find(|name| resolve_uri(root_id, name) == key)
 }
 
 /// An open document: its file, or None for the root, its base URI, and its draft.
 type OpenDocument = (Option<usize>, Option<String>, Draft);
 
-struct Replay<'a> {
+struct LoaderSimulation<'a> {
     root: &'a PlainFile,
     is_modern: bool,
     /// By key: the name in the list, and its file.
@@ -71,23 +71,23 @@ struct Replay<'a> {
 /// Why the simulation of Confluent's loader stopped.
 enum LoaderSimulationStop {
     /// This entry has to come first in the list.
-    Needs(String, usize),
+    MustComeFirst(String, usize),
     Impossible(String),
 }
 
-impl<'a> Graph<'a> {
-    pub fn complete(
+impl<'a> RefGraph<'a> {
+    pub fn extend_until_refs_bind(
         &self,
         root: &'a PlainFile,
-        edges: &'a [Edge<'a>],
+        edges: &'a [RefEdge<'a>],
         mut list: ReferenceList,
     ) -> Result<ReferenceList, String> {
         let mut tried = HashSet::new();
         loop {
-            let (name, file) = match self.replay(root, edges, &list) {
+            let (name, file) = match self.simulate_loader(root, edges, &list) {
                 Ok(()) => return Ok(list),
                 Err(LoaderSimulationStop::Impossible(why)) => return Err(why),
-                Err(LoaderSimulationStop::Needs(name, file)) => (name, file),
+                Err(LoaderSimulationStop::MustComeFirst(name, file)) => (name, file),
             };
             let is_taken = list.iter().any(|(listed, listed_file)| *listed == name && *listed_file != file);
             list.retain(|(listed, _)| *listed != name);
@@ -96,36 +96,36 @@ impl<'a> Graph<'a> {
                 return Err(format!(
                     "{:?} would have to mean both {} and another file; {REMEDY}",
                     list[0].0,
-                    self.shown(root, Some(file))
+                    self.file_display_name(root, Some(file))
                 ));
             }
         }
     }
 
-    fn shown(&self, root: &PlainFile, file: Option<usize>) -> String {
+    fn file_display_name(&self, root: &PlainFile, file: Option<usize>) -> String {
         paths::display(&file.map_or(root, |at| self.files[at]).path)
     }
 
-    fn flatten(&self, list: &[(String, usize)], seen: &mut HashSet<String>, all: &mut ReferenceList) {
+    fn flatten_references(&self, list: &[(String, usize)], seen: &mut HashSet<String>, all: &mut ReferenceList) {
         for (name, file) in list {
             if seen.len() <= MAX_REFERENCES && seen.insert(name.clone()) {
-                self.flatten((self.lists)(*file), seen, all);
+                self.flatten_references((self.lists)(*file), seen, all);
                 all.push((name.clone(), *file));
             }
         }
     }
 
-    fn replay(
+    fn simulate_loader(
         &self,
         root: &'a PlainFile,
-        edges: &'a [Edge<'a>],
+        edges: &'a [RefEdge<'a>],
         list: &ReferenceList,
     ) -> Result<(), LoaderSimulationStop> {
         let (id, draft) = (&root.body.links.id, root.body.links.draft.unwrap_or(Draft::Seven));
         let (table, loaded, fragments) = Default::default();
-        let mut replay = Replay { root, is_modern: draft == Draft::Modern, table, loaded, fragments };
+        let mut replay = LoaderSimulation { root, is_modern: draft == Draft::Modern, table, loaded, fragments };
         let mut flat = ReferenceList::new();
-        self.flatten(list, &mut HashSet::new(), &mut flat);
+        self.flatten_references(list, &mut HashSet::new(), &mut flat);
         if flat.len() > MAX_REFERENCES {
             return Err(LoaderSimulationStop::Impossible(format!(
                 "it needs more than {MAX_REFERENCES} references; merge some of the files"
@@ -135,7 +135,7 @@ impl<'a> Graph<'a> {
             if replay.is_modern && !uri::is_absolute(&name) && !name.starts_with('.') {
                 replay.table.insert(format!("./{name}"), (name.clone(), file));
             }
-            replay.table.insert(resolve(id.as_deref().filter(|_| !replay.is_modern), &name), (name, file));
+            replay.table.insert(resolve_uri(id.as_deref().filter(|_| !replay.is_modern), &name), (name, file));
         }
         replay.loaded.extend(id.iter().map(|id| (id.clone(), (None, id.clone()))));
         let (mut queue, mut done) =
@@ -150,7 +150,7 @@ impl<'a> Graph<'a> {
                     .iter()
                     .filter(|edge| self.files[edge.target].path != root.path)
                 {
-                    queue.extend(self.follow(&mut replay, &opened, edge)?);
+                    queue.extend(self.follow_ref(&mut replay, &opened, edge)?);
                 }
             }
         }
@@ -160,7 +160,7 @@ impl<'a> Graph<'a> {
     /// Detects a clash: up to draft 7, Confluent caches each `#/…` fragment once for all documents without a base URI.
     fn use_fragments(
         &self,
-        replay: &mut Replay<'a>,
+        replay: &mut LoaderSimulation<'a>,
         (file, scope, _): &OpenDocument,
     ) -> Result<(), LoaderSimulationStop> {
         if replay.is_modern || scope.as_deref().is_some_and(|base| !is_opaque(base)) {
@@ -169,7 +169,7 @@ impl<'a> Graph<'a> {
         for fragment in &file.map_or(replay.root, |at| self.files[at]).body.links.local {
             let first = *replay.fragments.entry(fragment).or_insert(*file);
             if first != *file {
-                let [one, other] = [first, *file].map(|at| self.shown(replay.root, at));
+                let [one, other] = [first, *file].map(|at| self.file_display_name(replay.root, at));
                 return Err(LoaderSimulationStop::Impossible(format!(
                     "it would confuse {fragment:?} in {one} and in {other}; {REMEDY}"
                 )));
@@ -179,21 +179,25 @@ impl<'a> Graph<'a> {
     }
 
     /// Returns the documents that the `$ref` opens.
-    fn follow(
+    fn follow_ref(
         &self,
-        replay: &mut Replay<'a>,
+        replay: &mut LoaderSimulation<'a>,
         (file, scope, draft): &OpenDocument,
-        edge: &Edge<'_>,
+        edge: &RefEdge<'_>,
     ) -> Result<Vec<OpenDocument>, LoaderSimulationStop> {
-        let (root, Edge { link, target }) = (replay.root, edge);
+        let (root, RefEdge { link, target }) = (replay.root, edge);
         let (root_id, links) = (root.body.links.id.as_deref(), &self.files[*target].body.links);
         let impossible = |why: &str| {
-            LoaderSimulationStop::Impossible(format!("$ref {:?} in {} {why}", link.document, self.shown(root, *file)))
+            LoaderSimulationStop::Impossible(format!(
+                "$ref {:?} in {} {why}",
+                link.document,
+                self.file_display_name(root, *file)
+            ))
         };
-        let base = link.scopes.iter().fold(scope.clone(), |base, id| Some(resolve(base.as_deref(), id)));
+        let base = link.scopes.iter().fold(scope.clone(), |base, id| Some(resolve_uri(base.as_deref(), id)));
         let is_literal =
             replay.is_modern && (replay.table.contains_key(&link.document) || !base.as_deref().is_some_and(is_url));
-        let key = resolve(base.as_deref().filter(|_| !is_literal), &link.document);
+        let key = resolve_uri(base.as_deref().filter(|_| !is_literal), &link.document);
         let own_id = file.and_then(|at| self.files[at].body.links.id.as_deref()).filter(|_| !replay.is_modern);
         if !uri::is_uri(&key) {
             return Err(impossible("is not a URI; write a space as %20"));
@@ -202,12 +206,12 @@ impl<'a> Graph<'a> {
         }
         match replay.table.get(&key) {
             Some((_, bound)) if bound == target => {}
-            Some((name, _)) => return Err(LoaderSimulationStop::Needs(name.clone(), *target)),
+            Some((name, _)) => return Err(LoaderSimulationStop::MustComeFirst(name.clone(), *target)),
             None => {
-                let name = name_for(root_id.filter(|_| !replay.is_modern), &key);
+                let name = reference_name_for(root_id.filter(|_| !replay.is_modern), &key);
                 return Err(name.map_or_else(
                     || impossible(&format!("cannot be named; {REMEDY}")),
-                    |name| LoaderSimulationStop::Needs(name, *target),
+                    |name| LoaderSimulationStop::MustComeFirst(name, *target),
                 ));
             }
         }
@@ -215,8 +219,9 @@ impl<'a> Graph<'a> {
             return Err(impossible("leads from draft 4 to draft 2019-09 or later; use one draft"));
         }
         let id = links.id.as_deref();
-        let mut inner =
-            id.filter(|id| !(replay.is_modern && key.ends_with(id))).map_or(key.clone(), |id| resolve(Some(&key), id));
+        let mut inner = id
+            .filter(|id| !(replay.is_modern && key.ends_with(id)))
+            .map_or(key.clone(), |id| resolve_uri(Some(&key), id));
         if !replay.is_modern {
             let draft = links.draft.unwrap_or(if *draft == Draft::Modern { Draft::Seven } else { *draft });
             let scopes = [inner].into_iter().chain(link.has_fragment.then_some(key));
@@ -230,7 +235,7 @@ impl<'a> Graph<'a> {
             if is_opaque(&key) && !key.ends_with(id) {
                 inner = format!("{key}{id}");
             } else if link.has_fragment && !is_opaque(&key) {
-                inner = resolve(Some(&key), id);
+                inner = resolve_uri(Some(&key), id);
             }
             let (other, from) = replay.loaded.entry(inner.clone()).or_insert((Some(*target), key.clone()));
             // A document that is entered at a fragment looks up its own fragments under its unresolved `$id`.
@@ -238,7 +243,7 @@ impl<'a> Graph<'a> {
             if *other != Some(*target) || (*from != key && key != inner) || (needs_own_id && root_id == Some(id)) {
                 return Err(twice());
             } else if needs_own_id && replay.table.get(id).is_none_or(|known| known.1 != *target) {
-                return Err(LoaderSimulationStop::Needs(id.to_owned(), *target));
+                return Err(LoaderSimulationStop::MustComeFirst(id.to_owned(), *target));
             }
         }
         let scopes = [inner].into_iter().chain(link.has_fragment.then(|| id.map_or(key, str::to_owned)));

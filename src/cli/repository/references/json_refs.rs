@@ -5,9 +5,9 @@ use std::path::{Path, PathBuf};
 
 use percent_encoding::percent_decode_str;
 
-use super::json_loader::{self, Edge, Graph, ReferenceList, resolve};
+use super::json_loader::{self, RefEdge, RefGraph, ReferenceList, resolve_uri};
 use crate::api::SchemaType;
-use crate::cli::repository::formats::plain::{PlainFile, References, Resolved};
+use crate::cli::repository::formats::plain::{PlainFile, References, ResolvedReferences};
 use crate::cli::repository::paths;
 use crate::schema::json::uri;
 
@@ -19,7 +19,7 @@ pub struct Resolver<'a> {
     by_path: HashMap<&'a Path, usize>,
     by_name: HashMap<&'a str, Vec<usize>>,
     by_id: HashMap<&'a str, Vec<usize>>,
-    edges: Vec<Vec<Edge<'a>>>,
+    edges: Vec<Vec<RefEdge<'a>>>,
     plans: Vec<Option<ReferencePlan>>,
 }
 
@@ -56,25 +56,25 @@ impl<'a> Resolver<'a> {
     }
 
     /// The reference list of a file. `from` may be a file outside the index.
-    pub fn references(&self, from: &PlainFile) -> Resolved<'a> {
+    pub fn resolve_references(&self, from: &PlainFile) -> ResolvedReferences<'a> {
         let known = self
             .by_path
             .get(&*from.path)
             .filter(|at| self.files[**at].name == from.name && self.files[**at].body.text == from.body.text);
         let (list, problem) = known
             .and_then(|at| self.plans[*at].clone())
-            .unwrap_or_else(|| self.plan(from, &self.edges_of(from), false));
+            .unwrap_or_else(|| self.plan_references(from, &self.edges_of(from), false));
         let references: References<'a> = list.into_iter().map(|(name, at)| (name, self.files[at])).collect();
         (references, problem)
     }
 
     /// The `$ref`s that lead to other files. The parser reports those that lead nowhere.
-    fn edges_of<'f>(&self, from: &'f PlainFile) -> Vec<Edge<'f>> {
+    fn edges_of<'f>(&self, from: &'f PlainFile) -> Vec<RefEdge<'f>> {
         let links = &from.body.links;
         let edge = |link: &'f super::json_links::Link| {
-            let base = link.scopes.iter().fold(links.id.clone(), |base, id| Some(resolve(base.as_deref(), id)));
-            let address = resolve(base.as_deref(), &link.document);
-            let by_path = self.by_location(from, &link.document).filter(|at| self.files[*at].path != from.path);
+            let base = link.scopes.iter().fold(links.id.clone(), |base, id| Some(resolve_uri(base.as_deref(), id)));
+            let address = resolve_uri(base.as_deref(), &link.document);
+            let by_path = self.find_file_by_path(from, &link.document).filter(|at| self.files[*at].path != from.path);
             let is_own = links.addresses.contains(&address) && (by_path.is_none() || uri::is_absolute(&address));
             let by_id = |id: &str| {
                 let others =
@@ -95,13 +95,13 @@ impl<'a> Resolver<'a> {
                 .or(by_path)
                 .or(by_address)
                 .or_else(|| by_id(&link.document));
-            Some(Edge { link, target: target.filter(|_| !is_own)? })
+            Some(RefEdge { link, target: target.filter(|_| !is_own)? })
         };
         links.all.iter().filter_map(edge).collect()
     }
 
     /// Reads a `$ref` as a path: beside the file, or else below an include directory.
-    fn by_location(&self, from: &PlainFile, document: &str) -> Option<usize> {
+    fn find_file_by_path(&self, from: &PlainFile, document: &str) -> Option<usize> {
         let relative = as_path(document)?;
         let below_root = |name: &Path| {
             let all = self.by_name.get(name.to_str()?.trim_start_matches('/'))?.clone();
@@ -129,20 +129,27 @@ impl<'a> Resolver<'a> {
         for target in self.edges[at].iter().map(|edge| edge.target).collect::<Vec<_>>() {
             self.plan_with_dependencies(target, absolute, depth + 1);
         }
-        self.plans[at] = Some(self.plan(self.files[at], &self.edges[at], absolute.contains(&at)));
+        self.plans[at] = Some(self.plan_references(self.files[at], &self.edges[at], absolute.contains(&at)));
     }
 
-    fn plan(&self, root: &PlainFile, edges: &[Edge<'_>], is_absolute: bool) -> ReferencePlan {
-        let name = |edge: &Edge<'_>| {
-            let base =
-                edge.link.scopes.iter().fold(root.body.links.id.clone(), |base, id| Some(resolve(base.as_deref(), id)));
-            resolve(base.as_deref().filter(|base| is_absolute && json_loader::is_url(base)), &edge.link.document)
+    fn plan_references(&self, root: &PlainFile, edges: &[RefEdge<'_>], is_absolute: bool) -> ReferencePlan {
+        let name = |edge: &RefEdge<'_>| {
+            let base = edge
+                .link
+                .scopes
+                .iter()
+                .fold(root.body.links.id.clone(), |base, id| Some(resolve_uri(base.as_deref(), id)));
+            resolve_uri(base.as_deref().filter(|base| is_absolute && json_loader::is_url(base)), &edge.link.document)
         };
         let mut direct: ReferenceList = edges.iter().map(|edge| (name(edge), edge.target)).collect();
         direct.sort();
         direct.dedup_by(|a, b| a.0 == b.0);
         let lists = |at: usize| self.plans[at].as_ref().map_or(&[][..], |(list, _)| list);
-        match (Graph { files: &self.files, edges: &self.edges, lists: &lists }).complete(root, edges, direct.clone()) {
+        match (RefGraph { files: &self.files, edges: &self.edges, lists: &lists }).extend_until_refs_bind(
+            root,
+            edges,
+            direct.clone(),
+        ) {
             Ok(list) => (list, None),
             Err(why) => (direct, Some(format!("Confluent cannot resolve its references: {why}"))),
         }

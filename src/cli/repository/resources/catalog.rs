@@ -42,14 +42,14 @@ impl Catalog {
             catalog.by_kind.entry(resource.kind.clone()).or_default().push(at);
         }
         for at in 0..catalog.resources.len() {
-            if let Some(Ok(subject)) = catalog.subject(&catalog.resources[at]) {
+            if let Some(Ok(subject)) = catalog.subject_of(&catalog.resources[at]) {
                 catalog.by_subject.entry(subject).or_default().push(at);
             }
         }
         catalog
     }
 
-    pub fn named(&self, kind: &str, key: ObjectKey) -> impl Iterator<Item = &Rc<Resource>> {
+    pub fn resources_named(&self, kind: &str, key: ObjectKey) -> impl Iterator<Item = &Rc<Resource>> {
         self.by_name.get(&(kind.to_owned(), key)).into_iter().flatten().map(|at| &self.resources[*at])
     }
 
@@ -67,31 +67,32 @@ impl Catalog {
             .filter(move |resource| resource.kind == kind)
     }
 
-    pub fn registry(&self, user: &Resource) -> Option<&SchemaRegistry> {
-        let key = user.registry()?;
-        let found =
-            self.named(if key.is_cluster_scoped() { "ClusterSchemaRegistry" } else { "SchemaRegistry" }, key).next()?;
+    pub fn registry_of(&self, user: &Resource) -> Option<&SchemaRegistry> {
+        let key = user.registry_key()?;
+        let found = self
+            .resources_named(if key.is_cluster_scoped() { "ClusterSchemaRegistry" } else { "SchemaRegistry" }, key)
+            .next()?;
         if let Object::Registry(registry) = &found.object { Some(registry) } else { None }
     }
 
     /// Whether two resources use one registry. None if that depends on a registry resource that is not in the set.
     pub fn share_registry(&self, one: &Resource, other: &Resource) -> Option<bool> {
         Some(
-            one.registry() == other.registry()
-                || Address::unprobed(&self.registry(one)?.spec)
-                    .is_same_tenant(&Address::unprobed(&self.registry(other)?.spec)),
+            one.registry_key() == other.registry_key()
+                || Address::unprobed(&self.registry_of(one)?.spec)
+                    .is_same_tenant(&Address::unprobed(&self.registry_of(other)?.spec)),
         )
     }
 
     /// The subject of a Schema, SubjectConfig or SchemaConsumer.
-    pub fn subject(&self, resource: &Resource) -> Option<Result<String, InputError>> {
-        let context = self.registry(resource).and_then(|registry| context_of(&registry.spec));
+    pub fn subject_of(&self, resource: &Resource) -> Option<Result<String, InputError>> {
+        let context = self.registry_of(resource).and_then(|registry| context_of(&registry.spec));
         let reported = resource.document.text("/status/subject");
         let name = match resource.schema() {
             // Prefer the subject in status, because it may be derived from a ConfigMap that was not read.
             _ if resource.source.role == Role::Cluster && !reported.is_empty() => Ok(reported.to_owned()),
             Some(schema) if schema.spec.subject_naming.is_some() => {
-                schema_subject(schema, &self.text(resource, schema).unwrap_or_default(), context)
+                schema_subject(schema, &self.schema_text(resource, schema).unwrap_or_default(), context)
             }
             Some(schema) => schema_subject(schema, "", context),
             None => match resource.consumer() {
@@ -104,16 +105,18 @@ impl Catalog {
 
     /// The resource and the JSON pointer that hold a Schema's text.
     pub fn text_holder<'a>(&'a self, resource: &'a Resource) -> (&'a Resource, String) {
-        let Some(source) =
-            resource.body().and_then(|body| body.spec.schema_from.as_ref()).map(|from| &from.config_map_key_ref)
+        let Some(source) = resource
+            .text_and_references()
+            .and_then(|body| body.spec.schema_from.as_ref())
+            .map(|from| &from.config_map_key_ref)
         else {
             return (resource, "/spec/schema".into());
         };
-        let found = self.named("ConfigMap", resource.key.sibling(&source.name)).next();
+        let found = self.resources_named("ConfigMap", resource.key.sibling(&source.name)).next();
         found.map_or((resource, "/spec/schemaFrom".into()), |config_map| (config_map, format!("/data/{}", source.key)))
     }
 
-    pub fn text(&self, resource: &Resource, schema: &Schema) -> Result<Arc<str>, InputError> {
+    pub fn schema_text(&self, resource: &Resource, schema: &Schema) -> Result<Arc<str>, InputError> {
         let Some(source) = &schema.spec.schema_from else {
             return Ok(schema.spec.schema.trim_start_matches('\u{feff}').into());
         };
@@ -126,9 +129,9 @@ impl Catalog {
     }
 
     /// The text of a Schema or a consumer as a version without references.
-    pub fn stored(&self, resource: &Resource, schema: &Schema) -> Result<Stored, InputError> {
+    pub fn as_stored_version(&self, resource: &Resource, schema: &Schema) -> Result<Stored, InputError> {
         let (text, subject) =
-            (self.text(resource, schema)?, self.subject(resource).and_then(Result::ok).unwrap_or_default());
+            (self.schema_text(resource, schema)?, self.subject_of(resource).and_then(Result::ok).unwrap_or_default());
         let properties =
             schema.spec.metadata.as_ref().and_then(|metadata| metadata.properties.clone()).unwrap_or_default();
         Ok(Stored {
@@ -145,17 +148,17 @@ impl Catalog {
     /// A Schema with its references. A `subject` reference uses that subject's Schema in this set, or is left out.
     pub fn snapshot(&self, resource: &Rc<Resource>, schema: &Schema) -> Result<Snapshot, InputError> {
         let mut references = Vec::new();
-        self.collect(resource, schema, &mut Vec::new(), &mut HashSet::new(), &mut references)?;
-        Ok(Snapshot { resource: resource.clone(), stored: self.stored(resource, schema)?, references })
+        self.collect_references(resource, schema, &mut Vec::new(), &mut HashSet::new(), &mut references)?;
+        Ok(Snapshot { resource: resource.clone(), stored: self.as_stored_version(resource, schema)?, references })
     }
 
     /// A Schema's own text, without what it references.
     pub fn snapshot_without_references(&self, resource: &Rc<Resource>) -> Option<Snapshot> {
-        let stored = self.stored(resource, resource.schema()?).ok()?;
+        let stored = self.as_stored_version(resource, resource.schema()?).ok()?;
         Some(Snapshot { resource: resource.clone(), stored, references: Vec::new() })
     }
 
-    fn collect(
+    fn collect_references(
         &self,
         from: &Resource,
         schema: &Schema,
@@ -167,7 +170,7 @@ impl Catalog {
         path.push(if from.consumer().is_some() { String::new() } else { from.key.name.clone() });
         for reference in &schema.spec.references {
             let Some((target, inner)) =
-                self.target(from, reference)?.and_then(|target| Some((target, target.schema()?)))
+                self.referenced_schema(from, reference)?.and_then(|target| Some((target, target.schema()?)))
             else {
                 continue;
             };
@@ -179,8 +182,8 @@ impl Catalog {
                 return Err(InputError::OtherType { reference: name, found, expected });
             }
             if seen.len() < MAX_REFERENCES && seen.insert(name.clone()) {
-                self.collect(target, inner, path, seen, all)?;
-                all.push(Named { name, stored: self.stored(target, inner)? });
+                self.collect_references(target, inner, path, seen, all)?;
+                all.push(Named { name, stored: self.as_stored_version(target, inner)? });
             }
         }
         path.pop();
@@ -192,16 +195,19 @@ impl Catalog {
         let (mut all, mut seen, mut at) = (vec![resource.clone()], HashSet::from([resource.id]), 0);
         while let Some(next) = all.get(at).cloned() {
             at += 1;
-            let Some(spec) = next.body().map(|body| &body.spec) else { continue };
-            let targets = spec.references.iter().filter_map(|reference| self.target(&next, reference).ok()?);
+            let Some(spec) = next.text_and_references().map(|body| &body.spec) else { continue };
+            let targets =
+                spec.references.iter().filter_map(|reference| self.referenced_schema(&next, reference).ok()?);
             let holders = spec
                 .schema_from
                 .iter()
-                .flat_map(|from| self.named("ConfigMap", next.key.sibling(&from.config_map_key_ref.name)));
+                .flat_map(|from| self.resources_named("ConfigMap", next.key.sibling(&from.config_map_key_ref.name)));
             let registries = next
-                .registry()
+                .registry_key()
                 .into_iter()
-                .flat_map(|key| ["SchemaRegistry", "ClusterSchemaRegistry"].map(|kind| self.named(kind, key.clone())))
+                .flat_map(|key| {
+                    ["SchemaRegistry", "ClusterSchemaRegistry"].map(|kind| self.resources_named(kind, key.clone()))
+                })
                 .flatten();
             all.extend(targets.chain(holders).chain(registries).filter(|input| seen.insert(input.id)).cloned());
         }
@@ -215,22 +221,26 @@ impl Catalog {
             .iter()
             .flat_map(|named| self.of_subject("Schema", &named.stored.subject))
             .chain([&snapshot.resource]);
-        let mut all = users.filter_map(|user| user.body()).flat_map(|body| &body.spec.references);
+        let mut all = users.filter_map(|user| user.text_and_references()).flat_map(|body| &body.spec.references);
         all.find(|reference| {
             pinned_version(reference).is_some() || snapshot.references.iter().all(|known| known.name != reference.name)
         })
         .map(|reference| reference.name.clone())
     }
 
-    fn target(&self, from: &Resource, reference: &SchemaReference) -> Result<Option<&Rc<Resource>>, InputError> {
+    fn referenced_schema(
+        &self,
+        from: &Resource,
+        reference: &SchemaReference,
+    ) -> Result<Option<&Rc<Resource>>, InputError> {
         let may_share = |target: &&Rc<Resource>| self.share_registry(from, target) != Some(false);
         let Some(target) = &reference.schema_ref else {
             let subject =
-                || Some(Subject::parse(&self.subject(from)?.ok()?).ok()?.qualify(reference.subject.as_ref()?));
+                || Some(Subject::parse(&self.subject_of(from)?.ok()?).ok()?.qualify(reference.subject.as_ref()?));
             return Ok(subject().and_then(|subject| self.of_subject("Schema", &subject).find(may_share)));
         };
         let (reference, schema) = (reference.name.clone(), target.name.clone());
-        match self.named("Schema", from.key.sibling(&schema)).next() {
+        match self.resources_named("Schema", from.key.sibling(&schema)).next() {
             Some(found) if may_share(&found) => Ok(Some(found)),
             Some(_) => Err(InputError::OtherRegistry { reference, schema }),
             None => Err(InputError::SchemaNotFound { reference, schema }),
@@ -244,9 +254,9 @@ impl Snapshot {
     }
 
     /// The canonical form of the text. None if that does not parse.
-    pub fn form(&self) -> Option<Rc<CanonicalForm>> {
+    pub fn canonical_form(&self) -> Option<Rc<CanonicalForm>> {
         let read = || CanonicalForm::read(self.stored.schema_type, &self.stored.text).ok().map(Rc::new);
-        let is_inline = self.resource.body().is_some_and(|body| body.spec.schema_from.is_none());
+        let is_inline = self.resource.text_and_references().is_some_and(|body| body.spec.schema_from.is_none());
         if is_inline { self.resource.inline_form.get_or_init(read).clone() } else { read() }
     }
 
@@ -255,7 +265,7 @@ impl Snapshot {
         if self.stored.text == other.stored.text {
             return self.stored.schema_type == other.stored.schema_type;
         }
-        let Some((own, others)) = self.form().zip(other.form()) else { return false };
+        let Some((own, others)) = self.canonical_form().zip(other.canonical_form()) else { return false };
         let linked =
             |form: Rc<CanonicalForm>, of: &Snapshot| Rc::unwrap_or_clone(form).linked_with(&borrowed(&of.references));
         match self.references.is_empty() {
@@ -270,11 +280,11 @@ impl Snapshot {
                 .references
                 .iter()
                 .zip(&other.references)
-                .all(|(a, b)| a.name == b.name && is_same(&a.stored, &b.stored))
+                .all(|(a, b)| a.name == b.name && is_same_stored_schema(&a.stored, &b.stored))
     }
 }
 
-fn is_same(one: &Stored, other: &Stored) -> bool {
+fn is_same_stored_schema(one: &Stored, other: &Stored) -> bool {
     let form = |stored: &Stored| CanonicalForm::read(stored.schema_type, &stored.text).ok();
     one.schema_type == other.schema_type
         && (one.text == other.text || form(one).is_some_and(|own| Some(own) == form(other)))

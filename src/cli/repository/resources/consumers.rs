@@ -8,7 +8,7 @@ use std::rc::Rc;
 use super::catalog::{Catalog, Snapshot};
 use super::resource::{Object, Resource, Role};
 use crate::api::{AccessRule, Enforcement, Follow, Reason, SchemaConsumerSpec, SchemaRegistry};
-use crate::cli::repository::cluster::{blocks_in_cluster, is_active, is_from_cluster, reports};
+use crate::cli::repository::cluster::{blocks_in_cluster, is_active, is_from_cluster, reports_reason};
 use crate::reconcile::common::messages::consumer_registry_not_found;
 use crate::reconcile::connection::registry_id::{Address, RegistryId};
 use crate::reconcile::consumer::fault::Fault;
@@ -29,11 +29,11 @@ pub enum NoReader {
 impl Catalog {
     /// Like [`Catalog::share_registry`], by the operator's rules for ownership, which know cluster ids.
     pub fn reach_same_registry(&self, one: &Resource, other: &Resource) -> Option<bool> {
-        Some(one.registry() == other.registry() || self.registry_id(one)?.is_same(&self.registry_id(other)?))
+        Some(one.registry_key() == other.registry_key() || self.registry_id(one)?.is_same(&self.registry_id(other)?))
     }
 
     fn registry_id(&self, user: &Resource) -> Option<RegistryId> {
-        let (registry, is_shared) = (self.registry(user)?, user.registry()?.is_cluster_scoped());
+        let (registry, is_shared) = (self.registry_of(user)?, user.registry_key()?.is_cluster_scoped());
         let shared = self
             .cluster_registries()
             .filter(|_| !is_shared)
@@ -42,9 +42,10 @@ impl Catalog {
     }
 
     /// The labels of a namespace, if it is in the catalog.
-    pub fn labels(&self, namespace: &str) -> Option<Labels> {
-        let found =
-            self.named("Namespace", ObjectKey { namespace: String::new(), name: namespace.to_owned() }).next()?;
+    pub fn namespace_labels(&self, namespace: &str) -> Option<Labels> {
+        let found = self
+            .resources_named("Namespace", ObjectKey { namespace: String::new(), name: namespace.to_owned() })
+            .next()?;
         let labels: Labels =
             serde_json::from_value(found.document.value["metadata"]["labels"].clone()).unwrap_or_default();
         Some(labels.into_iter().chain(name_label(namespace)).collect())
@@ -77,7 +78,11 @@ impl Catalog {
     /// Whether a plain file beside resources is the schema of a consumer in the input, and so not a producer's.
     pub fn is_consumers_schema_file(&self, file: &Resource) -> bool {
         let form = |resource: &Resource| {
-            CanonicalForm::read(resource.body()?.spec.schema_type, &self.text(resource, resource.body()?).ok()?).ok()
+            CanonicalForm::read(
+                resource.text_and_references()?.spec.schema_type,
+                &self.schema_text(resource, resource.text_and_references()?).ok()?,
+            )
+            .ok()
         };
         let readers = || {
             self.of_subject("SchemaConsumer", file.document.text("/spec/subject"))
@@ -105,11 +110,12 @@ impl Catalog {
 
     fn may_block(&self, namespace: &str, producer: &Resource, subject: &str) -> bool {
         let is_placed = !producer.document.text("/metadata/namespace").is_empty();
-        let Some((own, id)) = self.registry(producer).zip(self.registry_id(producer)) else { return true };
-        let labels = self.labels(namespace);
+        let Some((own, id)) = self.registry_of(producer).zip(self.registry_id(producer)) else { return true };
+        let labels = self.namespace_labels(namespace);
         let grants = |registry: &SchemaRegistry| {
             let rules = registry.spec.access.iter().flatten().cloned();
-            let rules: Vec<_> = rules.map(|rule| if labels.is_some() { rule } else { by_name_only(rule) }).collect();
+            let rules: Vec<_> =
+                rules.map(|rule| if labels.is_some() { rule } else { without_label_selectors(rule) }).collect();
             let labels = labels.clone().unwrap_or_else(|| name_label(namespace).into());
             allows_blocking(&rules, context_of(&registry.spec), &labels, subject)
         };
@@ -131,7 +137,7 @@ impl Catalog {
 
     /// The schema that a consumer reads with. `earlier` is the catalog before the change, and `latest` the subject's
     /// latest version.
-    pub fn reader(
+    pub fn reader_schema(
         &self,
         resource: &Rc<Resource>,
         earlier: Option<&Catalog>,
@@ -139,7 +145,7 @@ impl Catalog {
     ) -> Result<Source, NoReader> {
         let invalid = || NoReader::Invalid(Fault::InvalidText("it does not match its CRD".to_owned()));
         let spec = &resource.consumer().ok_or_else(invalid)?.spec;
-        if reports(resource, Reason::RegistryNotFound) {
+        if reports_reason(resource, Reason::RegistryNotFound) {
             let missing = RegistryFailure::permanent(
                 Reason::RegistryNotFound,
                 consumer_registry_not_found(&spec.registry_ref.name),
@@ -164,29 +170,32 @@ impl Catalog {
             });
         }
         // A reference keeps its version for as long as the consumer's text is the same.
-        let old =
-            earlier.and_then(|earlier| Some((earlier, earlier.named("SchemaConsumer", resource.key.clone()).next()?)));
+        let old = earlier.and_then(|earlier| {
+            Some((earlier, earlier.resources_named("SchemaConsumer", resource.key.clone()).next()?))
+        });
         let same_text = old.filter(|(earlier, old)| self.reader_form(resource) == earlier.reader_form(old));
         let keeps_all = spec.references.iter().all(|reference| reference.follow == Follow::OnOwnChange);
         let kept = same_text.filter(|(earlier, old)| keeps_all && self.has_same_reader(resource, (earlier, old)));
         let (catalog, resource) = kept.unwrap_or((self, resource));
-        let snapshot =
-            catalog.snapshot(resource, resource.body().ok_or_else(invalid)?).map_err(|error| match error {
+        let snapshot = catalog.snapshot(resource, resource.text_and_references().ok_or_else(invalid)?).map_err(
+            |error| match error {
                 InputError::ConfigMapNotFound(name) | InputError::SchemaNotFound { schema: name, .. }
                     if resource.source.role != Role::Cluster =>
                 {
                     NoReader::Elsewhere(format!("it needs {name:?}, which is not in the input; add that, or --cluster"))
                 }
                 error => NoReader::Invalid(error.into()),
-            })?;
+            },
+        )?;
         let outdated = || same_text.and_then(|(earlier, old)| earlier.outdated_reference(old));
         if let Some(name) = catalog.external_reference(&snapshot).or_else(outdated) {
             let why = format!("only the registry has the text of its reference {name:?}; add --registry");
             return Err(NoReader::Elsewhere(why));
         }
         let own = Source { reading: Reading::New, ..Source::stored(&snapshot.stored, snapshot.references) };
-        let before =
-            same_text.filter(|_| kept.is_none()).and_then(|(earlier, old)| earlier.snapshot(old, old.body()?).ok());
+        let before = same_text
+            .filter(|_| kept.is_none())
+            .and_then(|(earlier, old)| earlier.snapshot(old, old.text_and_references()?).ok());
         let is_new = earlier.is_some() && old.is_none();
         let origin = before.as_ref().or(latest.filter(|_| is_new));
         Ok(origin.and_then(|origin| with_references_of(origin, &own, spec)).unwrap_or(own))
@@ -194,14 +203,14 @@ impl Catalog {
 
     /// Whether two revisions of a consumer declare the same text and references.
     pub fn has_same_reader(&self, new: &Resource, (earlier, old): (&Catalog, &Resource)) -> bool {
-        let references = |resource: &Resource| Some(resource.body()?.spec.references.clone());
+        let references = |resource: &Resource| Some(resource.text_and_references()?.spec.references.clone());
         self.reader_form(new) == earlier.reader_form(old) && references(new) == references(old)
     }
 
     /// The canonical form of a consumer's text, or the text itself if that is invalid.
     fn reader_form(&self, consumer: &Resource) -> Option<Result<CanonicalForm, String>> {
-        let body = consumer.body()?;
-        let text = self.text(consumer, body).ok()?;
+        let body = consumer.text_and_references()?;
+        let text = self.schema_text(consumer, body).ok()?;
         Some(CanonicalForm::read(body.spec.schema_type, &text).map_err(|_| text.to_string()))
     }
 
@@ -247,7 +256,7 @@ fn name_label(namespace: &str) -> [(String, String); 1] {
 }
 
 /// Drops the requirements on labels that are not known.
-fn by_name_only(mut rule: AccessRule) -> AccessRule {
+fn without_label_selectors(mut rule: AccessRule) -> AccessRule {
     rule.namespace_selector.match_labels.iter_mut().for_each(|all| all.retain(|key, _| key == NAME_LABEL));
     rule.namespace_selector
         .match_expressions

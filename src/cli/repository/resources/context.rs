@@ -18,7 +18,7 @@ pub struct Group<'a> {
 
 /// The consumers and settings of the input's subjects, the Schemas that its consumers read, and the resources that it
 /// names but lacks.
-pub fn related(input: Group<'_>, neighbours: &[Group<'_>]) -> Vec<Rc<Resource>> {
+pub fn related_resources(input: Group<'_>, neighbours: &[Group<'_>]) -> Vec<Rc<Resource>> {
     if neighbours.iter().all(|neighbour| neighbour.resources.is_empty()) {
         return Vec::new();
     }
@@ -27,7 +27,11 @@ pub fn related(input: Group<'_>, neighbours: &[Group<'_>]) -> Vec<Rc<Resource>> 
     };
     let neighbours: Vec<_> =
         neighbours.iter().map(|group| Neighbour { catalog: catalog(group), stage: group.stage }).collect();
-    let search = Search { ours: Catalog::new(input.resources.to_vec()), stage: input.stage, neighbours: &neighbours };
+    let search = RelatedResourceSearch {
+        ours: Catalog::new(input.resources.to_vec()),
+        stage: input.stage,
+        neighbours: &neighbours,
+    };
     // A neighbour of the same stage has the better claim to a name.
     let mut ordered: Vec<_> = neighbours.iter().collect();
     ordered.sort_by_key(|neighbour| neighbour.stage != input.stage);
@@ -50,13 +54,13 @@ struct Neighbour<'a> {
     stage: Option<&'a str>,
 }
 
-struct Search<'a> {
+struct RelatedResourceSearch<'a> {
     ours: Catalog,
     stage: Option<&'a str>,
     neighbours: &'a [Neighbour<'a>],
 }
 
-impl Search<'_> {
+impl RelatedResourceSearch<'_> {
     fn needed_from(&self, neighbour: &Neighbour<'_>) -> Vec<Rc<Resource>> {
         let theirs = &neighbour.catalog;
         let by_subject = theirs.resources.iter().filter(|resource| resource.is_reported());
@@ -64,7 +68,7 @@ impl Search<'_> {
         let by_name = self.ours.resources.iter().flat_map(|user| {
             self.missing_names(user, neighbour)
                 .into_iter()
-                .filter_map(move |(kind, key)| Some((find(theirs, kind, key)?, user)))
+                .filter_map(move |(kind, key)| Some((find_by_name(theirs, kind, key)?, user)))
         });
         let mut context = Vec::new();
         for (resource, user) in
@@ -79,7 +83,7 @@ impl Search<'_> {
 
     /// The resource of the input whose subject a neighbour's Schema, consumer or SubjectConfig has.
     fn affected_by(&self, resource: &Resource, neighbour: &Neighbour<'_>) -> Option<&Rc<Resource>> {
-        let subject = neighbour.catalog.subject(resource)?.ok()?;
+        let subject = neighbour.catalog.subject_of(resource)?.ok()?;
         if resource.kind == "Schema" {
             return self.ours.of_subject("SchemaConsumer", &subject).next();
         }
@@ -106,34 +110,35 @@ impl Search<'_> {
 
     /// The Schemas, the ConfigMap and the registry resource that a resource names, and that the input lacks.
     fn missing_names(&self, user: &Resource, neighbour: &Neighbour<'_>) -> Vec<(&'static str, ObjectKey)> {
-        let spec = user.body().map(|body| &body.spec);
+        let spec = user.text_and_references().map(|body| &body.spec);
         let targets =
             spec.into_iter().flat_map(|spec| &spec.references).filter_map(|reference| reference.schema_ref.as_ref());
         let mut names: Vec<_> = targets.map(|target| ("Schema", user.key.sibling(&target.name))).collect();
         let source = spec.and_then(|spec| spec.schema_from.as_ref());
         names.extend(source.map(|source| ("ConfigMap", user.key.sibling(&source.config_map_key_ref.name))));
         // Naming a path is how a user selects a registry among plain manifests.
-        let registry = user.registry().filter(|_| self.stage.is_some() || neighbour.stage.is_some());
+        let registry = user.registry_key().filter(|_| self.stage.is_some() || neighbour.stage.is_some());
         names.extend(
             registry.map(|key| (if key.is_cluster_scoped() { "ClusterSchemaRegistry" } else { "SchemaRegistry" }, key)),
         );
-        names.retain(|(kind, key)| self.ours.named(kind, key.clone()).next().is_none());
+        names.retain(|(kind, key)| self.ours.resources_named(kind, key.clone()).next().is_none());
         names
     }
 }
 
 /// The resource with this name. One that names no namespace may be in any.
-fn find<'a>(catalog: &'a Catalog, kind: &str, key: ObjectKey) -> Option<&'a Rc<Resource>> {
+fn find_by_name<'a>(catalog: &'a Catalog, kind: &str, key: ObjectKey) -> Option<&'a Rc<Resource>> {
     let unplaced = ObjectKey { namespace: "default".to_owned(), name: key.name.clone() };
-    let mut unplaced =
-        catalog.named(kind, unplaced).filter(|resource| resource.document.text("/metadata/namespace").is_empty());
-    catalog.named(kind, key).next().or_else(|| unplaced.next())
+    let mut unplaced = catalog
+        .resources_named(kind, unplaced)
+        .filter(|resource| resource.document.text("/metadata/namespace").is_empty());
+    catalog.resources_named(kind, key).next().or_else(|| unplaced.next())
 }
 
 /// Whether the input has a resource of this name, or one that owns its subject.
 fn is_declared(resource: &Resource, ours: &Catalog, theirs: &Catalog) -> bool {
-    let owned_subject = theirs.subject(resource).and_then(Result::ok).filter(|_| resource.consumer().is_none());
-    ours.named(&resource.kind, resource.key.clone()).next().is_some()
+    let owned_subject = theirs.subject_of(resource).and_then(Result::ok).filter(|_| resource.consumer().is_none());
+    ours.resources_named(&resource.kind, resource.key.clone()).next().is_some()
         || owned_subject.is_some_and(|subject| ours.of_subject(&resource.kind, &subject).next().is_some())
 }
 

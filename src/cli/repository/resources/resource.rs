@@ -9,7 +9,7 @@ use k8s_openapi::api::core::v1::ConfigMap;
 use serde::Deserialize;
 
 use super::flux;
-use super::validate::{API_VERSION, prune};
+use super::validate::{API_VERSION, remove_null_fields};
 use crate::api::{RegistryRef, Schema, SchemaConsumer, SchemaRegistry, SubjectConfig};
 use crate::cli::repository::formats::document::Document;
 use crate::cli::repository::formats::plain::PlainFile;
@@ -120,7 +120,7 @@ impl Resource {
             (_, namespace) => namespace,
         };
         let key = ObjectKey { namespace: namespace.to_owned(), name: document.text("/metadata/name").to_owned() };
-        prune(&mut document.value);
+        remove_null_fields(&mut document.value);
         let value = &document.value;
         let object = match (&*kind, document.is_ours()) {
             ("ConfigMap", false) => Deserialize::deserialize(value).map(Object::ConfigMap),
@@ -154,7 +154,7 @@ impl Resource {
     }
 
     /// Resources of one group are deployed together, so their names and subjects must differ.
-    pub fn group(&self) -> (Role, &Path) {
+    pub fn deployment_group(&self) -> (Role, &Path) {
         let project = self.source.project.as_ref().map_or(Path::new(""), |project| &project.file);
         match self.source.role {
             Role::Included | Role::Shadowed => (Role::Included, project),
@@ -184,14 +184,14 @@ impl Resource {
     }
 
     /// The text and the references of a Schema or a SchemaConsumer.
-    pub fn body(&self) -> Option<&Schema> {
+    pub fn text_and_references(&self) -> Option<&Schema> {
         if let Object::Schema(body) | Object::Consumer(_, body) = &self.object { Some(body) } else { None }
     }
 
     /// The key of the registry resource of a Schema, SubjectConfig or SchemaConsumer.
-    pub fn registry(&self) -> Option<ObjectKey> {
+    pub fn registry_key(&self) -> Option<ObjectKey> {
         let reference: &RegistryRef = self
-            .body()
+            .text_and_references()
             .map(|body| &body.spec.registry_ref)
             .or(self.config().map(|config| &config.spec.registry_ref))?;
         Some(self.key.registry(reference))

@@ -9,7 +9,7 @@ use std::rc::Rc;
 use super::catalog::Catalog;
 use super::resource::{Resource, Role};
 
-pub struct Set {
+pub struct DeploymentSet {
     /// The set's own resources, and those from other sets that they may need.
     pub catalog: Rc<Catalog>,
     pub own: Vec<Rc<Resource>>,
@@ -25,9 +25,9 @@ fn taken_names<'a>(resources: impl IntoIterator<Item = &'a Rc<Resource>>) -> Has
     resources.into_iter().flat_map(|resource| names_and_subjects(resource)).collect()
 }
 
-pub fn split(resources: &[Rc<Resource>]) -> Vec<Set> {
+pub fn split_into_sets(resources: &[Rc<Resource>]) -> Vec<DeploymentSet> {
     let mut groups: BTreeMap<_, Vec<Rc<Resource>>> = BTreeMap::new();
-    resources.iter().for_each(|resource| groups.entry(resource.group()).or_default().push(resource.clone()));
+    resources.iter().for_each(|resource| groups.entry(resource.deployment_group()).or_default().push(resource.clone()));
     let (mut main, mut others) = (Vec::new(), Vec::new());
     let (mut of_manifests, mut of_files) = (HashSet::new(), HashSet::new());
     for ((role, _), members) in &groups {
@@ -67,8 +67,8 @@ pub fn split(resources: &[Rc<Resource>]) -> Vec<Set> {
         let own = taken_names(members.iter().filter(|member| member.source.overlay.is_some()));
         let is_replaced = |other: &Resource| names_and_subjects(other).iter().any(|claim| own.contains(claim));
         all.extend(main.iter().filter(|other| other.kind != "Schema" && !is_replaced(other)).cloned());
-        Set { catalog: Catalog::new(all).into(), own: members.clone() }
+        DeploymentSet { catalog: Catalog::new(all).into(), own: members.clone() }
     };
     let others: Vec<_> = others.into_iter().map(with_context).collect();
-    [Set { catalog: Catalog::new(main.clone()).into(), own: main }].into_iter().chain(others).collect()
+    [DeploymentSet { catalog: Catalog::new(main.clone()).into(), own: main }].into_iter().chain(others).collect()
 }

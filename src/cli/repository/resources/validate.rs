@@ -31,13 +31,13 @@ pub fn is_object_name(name: &str) -> bool {
 }
 
 /// Removes null fields, which the API server treats as unset.
-pub fn prune(value: &mut Value) {
+pub fn remove_null_fields(value: &mut Value) {
     match value {
         Value::Object(fields) => {
             fields.retain(|_, field| !field.is_null());
-            fields.values_mut().for_each(prune);
+            fields.values_mut().for_each(remove_null_fields);
         }
-        Value::Array(items) => items.iter_mut().for_each(prune),
+        Value::Array(items) => items.iter_mut().for_each(remove_null_fields),
         _ => {}
     }
 }
@@ -54,7 +54,7 @@ impl Validator {
             self.kinds.extend(compile_spec(kind).map(|compiled| (kind.to_owned(), compiled)));
         }
         let Some((schema, rules)) = self.kinds.get(kind) else {
-            return one("/kind", format!("unknown kind {kind:?}{}", suggestion(kind, kind_names())));
+            return one("/kind", format!("unknown kind {kind:?}{}", did_you_mean(kind, kind_names())));
         };
         if resource["apiVersion"] != API_VERSION {
             let mut keys = resource.as_object().into_iter().flat_map(|object| object.keys());
@@ -101,7 +101,7 @@ fn compile_spec(kind: &str) -> Option<(Value, CompiledSchema)> {
 }
 
 /// `; did you mean …?` for the closest known word, if one is close.
-pub fn suggestion(word: &str, known: impl Iterator<Item = impl AsRef<str>>) -> String {
+pub fn did_you_mean(word: &str, known: impl Iterator<Item = impl AsRef<str>>) -> String {
     let word: String = word.to_lowercase().chars().take(100).collect();
     let closest = known
         .map(|candidate| {
@@ -125,11 +125,11 @@ impl SchemaWalk<'_> {
     fn visit(&mut self, schema: &Value, value: &Value, pointer: &str) {
         if let Some(why) = type_mismatch(schema, value)
             .or_else(|| out_of_bounds(schema, value))
-            .or_else(|| self.pattern(schema, value))
+            .or_else(|| self.pattern_violation(schema, value))
         {
             return self.problems.push((pointer.to_owned(), why));
         }
-        let missing = strings(&schema["required"]).filter(|name| value.get(name).is_none());
+        let missing = string_items(&schema["required"]).filter(|name| value.get(name).is_none());
         self.problems.extend(missing.map(|name| (format!("{pointer}/{name}"), "is required".to_owned())));
         for (name, field) in value.as_object().into_iter().flatten() {
             let (pointer, known) = (
@@ -138,7 +138,7 @@ impl SchemaWalk<'_> {
             );
             match schema["properties"].get(name).or(schema.get("additionalProperties")) {
                 Some(schema) => self.visit(schema, field, &pointer),
-                None => self.problems.push((pointer, format!("unknown field{}", suggestion(name, known)))),
+                None => self.problems.push((pointer, format!("unknown field{}", did_you_mean(name, known)))),
             }
         }
         let mut seen = HashSet::new();
@@ -146,7 +146,7 @@ impl SchemaWalk<'_> {
             self.visit(&schema["items"], item, &format!("{pointer}/{at}"));
             let key = match schema["x-kubernetes-list-type"].as_str() {
                 Some("map") => {
-                    strings(&schema["x-kubernetes-list-map-keys"]).map(|key| item[key].to_string()).collect()
+                    string_items(&schema["x-kubernetes-list-map-keys"]).map(|key| item[key].to_string()).collect()
                 }
                 Some("set") => item.to_string(),
                 _ => continue,
@@ -156,21 +156,21 @@ impl SchemaWalk<'_> {
         }
     }
 
-    fn pattern(&mut self, schema: &Value, value: &Value) -> Option<String> {
+    fn pattern_violation(&mut self, schema: &Value, value: &Value) -> Option<String> {
         let pattern = schema["pattern"].as_str()?;
         let regex = self.patterns.entry(pattern.to_owned()).or_insert_with(|| Regex::new(pattern).ok()).as_ref()?;
         (!regex.is_match(value.as_str()?)).then(|| format!("must match {pattern}"))
     }
 }
 
-fn strings(list: &Value) -> impl Iterator<Item = &str> {
+fn string_items(list: &Value) -> impl Iterator<Item = &str> {
     list.as_array().into_iter().flatten().filter_map(Value::as_str)
 }
 
 fn type_mismatch(schema: &Value, value: &Value) -> Option<String> {
     if let Some(words) = schema["enum"].as_array() {
         return (!words.contains(value))
-            .then(|| format!("must be one of {}", strings(&schema["enum"]).collect::<Vec<_>>().join(", ")));
+            .then(|| format!("must be one of {}", string_items(&schema["enum"]).collect::<Vec<_>>().join(", ")));
     }
     let (fits, expected) = match schema["type"].as_str() {
         Some("object") => (value.is_object(), "an object"),

@@ -6,7 +6,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
-use super::git::{self, BlobReader, Change};
+use super::git::{self, BlobReader, ChangedPath};
 use super::{Entry, Listing, Omission, Tree};
 use crate::cli::error::CliError;
 use crate::cli::repository::formats::source::InputError;
@@ -50,13 +50,13 @@ impl Commit {
             git::run(top, &["ls-tree", "-r", "-z", hash])?.split('\0').filter_map(|line| line.split_once('\t'))
         {
             if let [mode, _, id] = entry.split(' ').collect::<Vec<_>>()[..] {
-                self.add(top.join(name), mode, id);
+                self.add_entry(top.join(name), mode, id);
             }
         }
         Ok(())
     }
 
-    fn add(&mut self, path: PathBuf, mode: &str, id: &str) {
+    fn add_entry(&mut self, path: PathBuf, mode: &str, id: &str) {
         if mode != SUBMODULE_MODE {
             self.nodes.insert(path, if mode == LINK_MODE { Node::Link(id.into()) } else { Node::File(id.into()) });
             return;
@@ -68,8 +68,8 @@ impl Commit {
     }
 
     /// Turns the commit into its parent.
-    pub fn undo(&mut self, changes: &[Change]) {
-        for Change { path, .. } in changes {
+    pub fn revert_to_parent(&mut self, changes: &[ChangedPath]) {
+        for ChangedPath { path, .. } in changes {
             self.nodes.remove(path);
             if self.submodules.remove(path).is_some() {
                 self.nodes.retain(|known, _| !known.starts_with(path));
@@ -77,13 +77,13 @@ impl Commit {
         }
         for change in changes {
             if let Some((mode, id)) = &change.before {
-                self.add(change.path.clone(), mode, id);
+                self.add_entry(change.path.clone(), mode, id);
             }
         }
     }
 
-    fn blob(&self, path: &Path, id: &str, limit: u64) -> io::Result<Vec<u8>> {
-        self.with_reader(self.repository_of(path), |blobs| blobs.read(id, limit))?
+    fn read_blob(&self, path: &Path, id: &str, limit: u64) -> io::Result<Vec<u8>> {
+        self.with_blob_reader(self.repository_of(path), |blobs| blobs.read(id, limit))?
     }
 
     /// The top of the submodule that holds a path, or else of this repository.
@@ -91,7 +91,7 @@ impl Commit {
         path.ancestors().skip(1).find(|directory| self.submodules.contains_key(*directory)).unwrap_or(&self.top)
     }
 
-    fn with_reader<T>(&self, top: &Path, action: impl FnOnce(&mut BlobReader) -> T) -> io::Result<T> {
+    fn with_blob_reader<T>(&self, top: &Path, action: impl FnOnce(&mut BlobReader) -> T) -> io::Result<T> {
         let mut readers = self.readers.borrow_mut();
         if !readers.contains_key(top) {
             readers.insert(top.to_owned(), BlobReader::open(top)?);
@@ -111,13 +111,13 @@ impl Commit {
         path.ancestors().filter_map(entered).last()
     }
 
-    fn resolve(&self, path: &Path) -> Result<PathBuf, Omission> {
+    fn resolve_links(&self, path: &Path) -> Result<PathBuf, Omission> {
         let mut path = path.to_owned();
         for _ in 0..MAX_LINKS {
             path = self.resolve_into_repository(&path).ok_or(Omission::Outside)?;
             match path.ancestors().find_map(|ancestor| self.nodes.get_key_value(ancestor)) {
                 Some((link, Node::Link(id))) => {
-                    let target = self.blob(link, id, 4096).map_err(|_| Omission::BrokenLink)?;
+                    let target = self.read_blob(link, id, 4096).map_err(|_| Omission::BrokenLink)?;
                     let target = paths::parent(link).join(&*String::from_utf8_lossy(&target));
                     path = paths::normalize(&target.join(path.strip_prefix(link).unwrap_or(&path)));
                 }
@@ -129,8 +129,8 @@ impl Commit {
     }
 
     /// `links` are the real paths of the links that were followed to get here.
-    fn add_to(&self, listing: &mut Listing, path: &Path, links: &mut Vec<PathBuf>, followed: &mut usize) {
-        let real = match self.resolve(path) {
+    fn add_to_listing(&self, listing: &mut Listing, path: &Path, links: &mut Vec<PathBuf>, followed: &mut usize) {
+        let real = match self.resolve_links(path) {
             Ok(real) if links.iter().any(|link| link.starts_with(&real)) => Err(Omission::BrokenLink),
             other => other,
         };
@@ -152,7 +152,7 @@ impl Commit {
                 _ => {
                     *followed += 1;
                     links.push(found.clone());
-                    self.add_to(listing, &below, links, followed);
+                    self.add_to_listing(listing, &below, links, followed);
                     links.pop();
                 }
             }
@@ -163,18 +163,18 @@ impl Commit {
 impl Tree for Commit {
     fn list(&self, path: &Path) -> Result<Listing, InputError> {
         let (mut listing, mut followed) = (Listing::new(), 0);
-        self.add_to(&mut listing, path, &mut Vec::new(), &mut followed);
+        self.add_to_listing(&mut listing, path, &mut Vec::new(), &mut followed);
         super::within_limit(followed, path).map(|()| listing)
     }
 
     fn file(&self, path: &Path) -> Option<Entry> {
-        let real = self.resolve(path).ok()?;
+        let real = self.resolve_links(path).ok()?;
         let Node::File(id) = self.nodes.get(&real)? else { return None };
         Some(Entry { is_link: real != path, id: Some(id.clone()), real, omission: None })
     }
 
     fn read(&self, entry: &Entry, limit: u64) -> io::Result<Vec<u8>> {
-        self.blob(&entry.real, entry.id.as_deref().unwrap_or_default(), limit)
+        self.read_blob(&entry.real, entry.id.as_deref().unwrap_or_default(), limit)
     }
 
     fn find(&self, directory: &Path, names: &[&str]) -> Vec<PathBuf> {
@@ -186,7 +186,7 @@ impl Tree for Commit {
         let own = entries.iter().filter(|entry| self.repository_of(&entry.real) == self.top);
         let ids = own.filter_map(|entry| entry.id.clone()).collect();
         // The reads themselves report a failure.
-        let _ = self.with_reader(&self.top, |blobs| blobs.expect(ids));
+        let _ = self.with_blob_reader(&self.top, |blobs| blobs.set_upcoming_objects(ids));
     }
 
     fn name(&self, path: &Path) -> String {

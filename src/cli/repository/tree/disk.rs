@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 
 use super::{Entry, Listing, Omission, Tree, git};
 use crate::cli::repository::formats::classify::is_candidate;
-use crate::cli::repository::formats::source::{InputError, is_standard_input, read_bytes, shown};
+use crate::cli::repository::formats::source::{InputError, display_name, is_standard_input, read_bytes};
 use crate::cli::repository::paths;
 
 #[derive(Clone, Default)]
@@ -23,7 +23,7 @@ impl Disk {
         Disk { mount: Some((original, copy)), without: None }
     }
 
-    pub fn without(base: Option<PathBuf>) -> Disk {
+    pub fn excluding_path(base: Option<PathBuf>) -> Disk {
         Disk { mount: None, without: base }
     }
 
@@ -57,7 +57,7 @@ impl Disk {
             if found.file_type().is_some_and(|kind| kind.is_dir()) {
                 directories.insert(found.into_path());
             } else {
-                listing.insert(found.path().to_owned(), entry(found.path()));
+                listing.insert(found.path().to_owned(), file_entry(found.path()));
             }
         }
         for directory in &directories {
@@ -66,7 +66,7 @@ impl Disk {
                 other => other.map_err(|error| InputError::Unreadable { file: paths::display(directory), error })?,
             };
             for path in children.flatten().map(|child| child.path()).filter(|path| !directories.contains(path)) {
-                if let Some(why) = self.omission(&path).filter(|_| !listing.contains_key(&path)) {
+                if let Some(why) = self.why_omitted(&path).filter(|_| !listing.contains_key(&path)) {
                     listing.insert(path.clone(), Entry::omitted(&path, why));
                 }
             }
@@ -75,13 +75,13 @@ impl Disk {
             // An ignore rule has no effect on a file that is committed.
             let tracked = git::run(root, &["ls-files", "-z", "--cached", "--ignored", "--exclude-standard"]);
             let tracked = tracked.iter().flat_map(|output| output.split_terminator('\0')).map(|name| root.join(name));
-            listing.extend(tracked.filter(|path| path.is_file()).map(|path| (path.clone(), entry(&path))));
+            listing.extend(tracked.filter(|path| path.is_file()).map(|path| (path.clone(), file_entry(&path))));
         }
         Ok(listing)
     }
 
     /// Why the walk left out a path. None if that is not worth reporting.
-    fn omission(&self, path: &Path) -> Option<Omission> {
+    fn why_omitted(&self, path: &Path) -> Option<Omission> {
         let is_loop = |target: PathBuf| {
             path.ancestors().skip(1).flat_map(Path::canonicalize).any(|ancestor| ancestor.starts_with(&target))
         };
@@ -107,7 +107,7 @@ fn is_walked(entry: &ignore::DirEntry, without: Option<&Path>) -> bool {
     entry.file_name() != ".git" && entry.file_name() != "node_modules" && !leads_up && Some(path) != without
 }
 
-fn entry(path: &Path) -> Entry {
+fn file_entry(path: &Path) -> Entry {
     if !path.is_file() {
         return Entry::omitted(path, Omission::Special);
     }
@@ -122,7 +122,8 @@ impl Tree for Disk {
         };
         if is_standard_input(&root) || !root.is_dir() {
             // A named pipe is read too, as in `<(kustomize build)`.
-            let named = if is_standard_input(&root) { Entry::omitted(&root, Omission::Special) } else { entry(&root) };
+            let named =
+                if is_standard_input(&root) { Entry::omitted(&root, Omission::Special) } else { file_entry(&root) };
             return Ok([(path.to_owned(), Entry { omission: None, ..named })].into());
         }
         let mut listing = self.walk(&root, true)?;
@@ -134,7 +135,7 @@ impl Tree for Disk {
     }
 
     fn file(&self, path: &Path) -> Option<Entry> {
-        Some(entry(&self.path_on_disk(path)?)).filter(|entry| entry.omission.is_none())
+        Some(file_entry(&self.path_on_disk(path)?)).filter(|entry| entry.omission.is_none())
     }
 
     fn read(&self, entry: &Entry, limit: u64) -> io::Result<Vec<u8>> {
@@ -156,7 +157,7 @@ impl Tree for Disk {
 
     fn name(&self, path: &Path) -> String {
         if is_standard_input(path) {
-            shown(path)
+            display_name(path)
         } else {
             paths::display(&self.path_on_disk(path).unwrap_or_else(|| path.to_owned()))
         }

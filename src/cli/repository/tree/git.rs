@@ -8,7 +8,7 @@ use std::rc::Rc;
 
 use crate::cli::error::CliError;
 
-fn command(directory: &Path) -> Command {
+fn git_command(directory: &Path) -> Command {
     let mut git = Command::new("git");
     // Git sets this in hooks, where it would make any directory look like the top level.
     git.env_remove("GIT_DIR");
@@ -16,12 +16,12 @@ fn command(directory: &Path) -> Command {
     git
 }
 
-fn failed(error: io::Error) -> CliError {
+fn git_error(error: io::Error) -> CliError {
     CliError::Git(format!("{error}; check that git is installed"))
 }
 
 pub fn run(directory: &Path, arguments: &[&str]) -> Result<String, CliError> {
-    let output = command(directory).args(arguments).output().map_err(failed)?;
+    let output = git_command(directory).args(arguments).output().map_err(git_error)?;
     if !output.status.success() {
         return Err(CliError::Git(
             String::from_utf8_lossy(&output.stderr).lines().next().unwrap_or("failed").to_owned(),
@@ -31,16 +31,16 @@ pub fn run(directory: &Path, arguments: &[&str]) -> Result<String, CliError> {
 }
 
 /// The top directory of the repository that holds a path. A submodule of the current repository counts as part of it.
-pub fn top(path: &Path) -> Result<PathBuf, CliError> {
+pub fn repository_root(path: &Path) -> Result<PathBuf, CliError> {
     let of = |directory: &Path| run(directory, &["rev-parse", "--show-toplevel"]).map(PathBuf::from);
     let top = of(path.ancestors().find(|directory| directory.is_dir()).unwrap_or(path))?;
     let outer = run(&top, &["rev-parse", "--show-superproject-working-tree"]).unwrap_or_default();
-    let is_entered = crate::cli::repository::paths::current().starts_with(&top);
-    if outer.is_empty() || is_entered { Ok(top) } else { self::top(Path::new(&outer)) }
+    let is_entered = crate::cli::repository::paths::current_directory().starts_with(&top);
+    if outer.is_empty() || is_entered { Ok(top) } else { self::repository_root(Path::new(&outer)) }
 }
 
 /// The hash of a revision. None for HEAD before the first commit.
-pub fn resolve(top: &Path, revision: &str) -> Result<Option<String>, CliError> {
+pub fn resolve_revision(top: &Path, revision: &str) -> Result<Option<String>, CliError> {
     match run(top, &["rev-parse", "--verify", "--end-of-options", &format!("{revision}^{{commit}}")]) {
         Ok(hash) => Ok(Some(hash)),
         Err(_) if revision == "HEAD" && run(top, &["symbolic-ref", "HEAD"]).is_ok() => Ok(None),
@@ -55,7 +55,7 @@ pub fn resolve(top: &Path, revision: &str) -> Result<Option<String>, CliError> {
 pub fn merge_text(texts: [&str; 3]) -> Option<String> {
     let (directory, names) = (tempfile::tempdir().ok()?, ["ours", "common", "theirs"]);
     names.iter().zip(texts).try_for_each(|(name, text)| std::fs::write(directory.path().join(name), text)).ok()?;
-    let output = command(directory.path()).args(["merge-file", "--stdout"]).args(names).output().ok()?;
+    let output = git_command(directory.path()).args(["merge-file", "--stdout"]).args(names).output().ok()?;
     String::from_utf8(output.stdout).ok().filter(|_| output.status.success())
 }
 
@@ -64,19 +64,19 @@ pub fn is_shallow(top: &Path) -> bool {
 }
 
 /// A git process that is ended on drop.
-struct Process(Child);
+struct GitProcess(Child);
 
-impl Process {
-    fn start(directory: &Path, arguments: &[&str]) -> io::Result<(Process, ChildStdin, BufReader<ChildStdout>)> {
-        let mut command = command(directory);
+impl GitProcess {
+    fn start(directory: &Path, arguments: &[&str]) -> io::Result<(GitProcess, ChildStdin, BufReader<ChildStdout>)> {
+        let mut command = git_command(directory);
         let mut child =
             command.args(arguments).stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::null()).spawn()?;
         let (input, output) = child.stdin.take().zip(child.stdout.take()).ok_or(io::ErrorKind::BrokenPipe)?;
-        Ok((Process(child), input, BufReader::new(output)))
+        Ok((GitProcess(child), input, BufReader::new(output)))
     }
 }
 
-impl Drop for Process {
+impl Drop for GitProcess {
     fn drop(&mut self) {
         let _ = self.0.kill().and_then(|()| self.0.wait());
     }
@@ -93,16 +93,16 @@ pub struct BlobReader {
     expected: VecDeque<Rc<str>>,
     /// The ids whose answers have not been read yet.
     requested: VecDeque<Rc<str>>,
-    _process: Process,
+    _process: GitProcess,
 }
 
 impl BlobReader {
     pub fn open(top: &Path) -> io::Result<BlobReader> {
-        let (_process, input, output) = Process::start(top, &["cat-file", "--batch"])?;
+        let (_process, input, output) = GitProcess::start(top, &["cat-file", "--batch"])?;
         Ok(BlobReader { input, output, expected: VecDeque::new(), requested: VecDeque::new(), _process })
     }
 
-    pub fn expect(&mut self, ids: VecDeque<Rc<str>>) {
+    pub fn set_upcoming_objects(&mut self, ids: VecDeque<Rc<str>>) {
         self.expected = ids;
     }
 
@@ -110,10 +110,10 @@ impl BlobReader {
     pub fn read(&mut self, id: &str, limit: u64) -> io::Result<Vec<u8>> {
         if self.requested.len() < MAX_PENDING_REQUESTS / 2 {
             let batch: Vec<_> = self.expected.drain(..self.expected.len().min(MAX_PENDING_REQUESTS / 2)).collect();
-            self.request(batch)?;
+            self.send_requests(batch)?;
         }
         if !self.requested.iter().any(|requested| **requested == *id) {
-            self.request(vec![id.into()])?;
+            self.send_requests(vec![id.into()])?;
         }
         while self.requested.pop_front().is_some_and(|next| *next != *id) {
             self.read_next_object(0)?;
@@ -121,7 +121,7 @@ impl BlobReader {
         self.read_next_object(limit)?.ok_or(io::ErrorKind::NotFound.into())
     }
 
-    fn request(&mut self, ids: Vec<Rc<str>>) -> io::Result<()> {
+    fn send_requests(&mut self, ids: Vec<Rc<str>>) -> io::Result<()> {
         let lines: String = ids.iter().flat_map(|id| [id, "\n"]).collect();
         self.requested.extend(ids);
         self.input.write_all(lines.as_bytes())
@@ -147,10 +147,10 @@ pub struct LogEntry {
     pub commit: String,
     /// The date and the subject line.
     pub description: String,
-    pub changes: Vec<Change>,
+    pub changes: Vec<ChangedPath>,
 }
 
-pub struct Change {
+pub struct ChangedPath {
     pub path: PathBuf,
     /// The file mode and the object id in the parent. None if the commit added the file.
     pub before: Option<(String, String)>,
@@ -161,24 +161,24 @@ pub struct Change {
 pub struct Log {
     top: PathBuf,
     fields: std::iter::Peekable<Split<BufReader<ChildStdout>>>,
-    process: Process,
+    process: GitProcess,
 }
 
 impl Log {
     pub fn open(top: &Path, commit: &str) -> Result<Log, CliError> {
         let flags = "log --first-parent -m --root --raw --no-abbrev --no-renames --ignore-submodules=none -z";
         let arguments: Vec<_> = flags.split(' ').chain(["--format=%x01%H %as %s", commit, "--"]).collect();
-        let (process, _, output) = Process::start(top, &arguments).map_err(failed)?;
+        let (process, _, output) = GitProcess::start(top, &arguments).map_err(git_error)?;
         Ok(Log { top: top.to_owned(), fields: output.split(0).peekable(), process })
     }
 
     /// The next older commit. None after the root commit.
-    pub fn step(&mut self) -> Result<Option<LogEntry>, CliError> {
+    pub fn next_commit(&mut self) -> Result<Option<LogEntry>, CliError> {
         let text = |field: io::Result<Vec<u8>>| {
-            field.map(|bytes| String::from_utf8_lossy(&bytes).into_owned()).map_err(failed)
+            field.map(|bytes| String::from_utf8_lossy(&bytes).into_owned()).map_err(git_error)
         };
         let Some(header) = self.fields.next().map(text).transpose()? else {
-            let is_complete = self.process.0.wait().map_err(failed)?.success();
+            let is_complete = self.process.0.wait().map_err(git_error)?.success();
             return is_complete
                 .then_some(None)
                 .ok_or_else(|| CliError::Git("cannot read the history; run git fsck".into()));
@@ -194,7 +194,7 @@ impl Log {
                 text(status)?.trim_start_matches(['\n', ':']).split(' ').collect::<Vec<_>>()[..]
             {
                 let before = (letter != "A").then(|| (mode.to_owned(), id.to_owned()));
-                changes.push(Change { path: self.top.join(text(name)?), before, is_deleted: letter == "D" });
+                changes.push(ChangedPath { path: self.top.join(text(name)?), before, is_deleted: letter == "D" });
             }
         }
         Ok(Some(LogEntry { commit: hash.chars().take(8).collect(), description: description.to_owned(), changes }))
