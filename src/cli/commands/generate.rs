@@ -13,7 +13,7 @@ use crate::cli::repository::formats::document;
 use crate::cli::repository::formats::source::extension;
 use crate::cli::repository::inventory::{FileState, Inventory};
 use crate::cli::repository::paths;
-use crate::cli::repository::project::{GENERATED, Project, is_generated};
+use crate::cli::repository::project::{GENERATED_FILE_HEADER, Project, is_generated};
 use crate::cli::repository::resources::resource::{Resource, Role};
 use crate::cli::repository::scope::Scope;
 use crate::cli::repository::tree::disk::Disk;
@@ -162,7 +162,7 @@ fn synchronize_output_directory(
     due.extend(
         resources
             .into_iter()
-            .map(|(name, yaml)| (directory.join(name + ".yaml"), Some(format!("{GENERATED}\n{yaml}")))),
+            .map(|(name, yaml)| (directory.join(name + ".yaml"), Some(format!("{GENERATED_FILE_HEADER}\n{yaml}")))),
     );
     due.retain(|path, text| {
         !files::read_existing_file(path).zip(text.as_ref()).is_some_and(|(old, new)| is_current(&old, new))

@@ -187,7 +187,7 @@ impl Catalog {
                 error => NoReader::Invalid(error.into()),
             },
         )?;
-        let outdated = || same_text.and_then(|(earlier, old)| earlier.outdated_reference(old));
+        let outdated = || same_text.and_then(|(earlier, old)| earlier.outdated_reference_name(old));
         if let Some(name) = catalog.external_reference(&snapshot).or_else(outdated) {
             let why = format!("only the registry has the text of its reference {name:?}; add --registry");
             return Err(NoReader::Elsewhere(why));
@@ -215,7 +215,7 @@ impl Catalog {
     }
 
     /// A reference that status pins to an older version than the one in this catalog.
-    fn outdated_reference(&self, consumer: &Resource) -> Option<String> {
+    fn outdated_reference_name(&self, consumer: &Resource) -> Option<String> {
         let applied = |schema: &Rc<Resource>| Some(schema.schema()?.status.as_ref()?.last_applied.as_ref()?.version);
         let mut used = consumer.consumer()?.status.as_ref()?.references.iter();
         used.find(|used| {

@@ -21,7 +21,9 @@ fn names_and_subjects(resource: &Resource) -> [(&str, bool, &str); 2] {
     [(&resource.kind, false, &resource.key.name), (&resource.kind, true, subject.unwrap_or(&resource.key.name))]
 }
 
-fn taken_names<'a>(resources: impl IntoIterator<Item = &'a Rc<Resource>>) -> HashSet<(&'a str, bool, &'a str)> {
+fn claimed_names_and_subjects<'a>(
+    resources: impl IntoIterator<Item = &'a Rc<Resource>>,
+) -> HashSet<(&'a str, bool, &'a str)> {
     resources.into_iter().flat_map(|resource| names_and_subjects(resource)).collect()
 }
 
@@ -31,7 +33,7 @@ pub fn split_into_sets(resources: &[Rc<Resource>]) -> Vec<DeploymentSet> {
     let (mut main, mut others) = (Vec::new(), Vec::new());
     let (mut of_manifests, mut of_files) = (HashSet::new(), HashSet::new());
     for ((role, _), members) in &groups {
-        let own = taken_names(members);
+        let own = claimed_names_and_subjects(members);
         // A manifest for the subject of an included file is a conflict. Both must be in one set to detect it.
         let joins = match role {
             // Two overlays may each have a copy of a Schema.
@@ -50,7 +52,7 @@ pub fn split_into_sets(resources: &[Rc<Resource>]) -> Vec<DeploymentSet> {
     let with_context = |members: &Vec<Rc<Resource>>| {
         let project =
             members[0].source.project.as_ref().and_then(|project| groups.get(&(Role::Included, &*project.file)));
-        let (mut all, mut taken) = (members.clone(), taken_names(members));
+        let (mut all, mut taken) = (members.clone(), claimed_names_and_subjects(members));
         // A plain file cannot refer to a Schema outside its group.
         let may_refer = matches!(members[0].source.role, Role::Generated | Role::Manifest);
         for context in [project, Some(&main).filter(|_| may_refer)].into_iter().flatten() {
@@ -62,9 +64,9 @@ pub fn split_into_sets(resources: &[Rc<Resource>]) -> Vec<DeploymentSet> {
                     })
                     .cloned(),
             );
-            taken.extend(taken_names(context));
+            taken.extend(claimed_names_and_subjects(context));
         }
-        let own = taken_names(members.iter().filter(|member| member.source.overlay.is_some()));
+        let own = claimed_names_and_subjects(members.iter().filter(|member| member.source.overlay.is_some()));
         let is_replaced = |other: &Resource| names_and_subjects(other).iter().any(|claim| own.contains(claim));
         all.extend(main.iter().filter(|other| other.kind != "Schema" && !is_replaced(other)).cloned());
         DeploymentSet { catalog: Catalog::new(all).into(), own: members.clone() }
