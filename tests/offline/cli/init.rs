@@ -94,3 +94,13 @@ async fn init_keeps_the_subjects_and_directory_of_existing_resources() {
     it.expect("generate --check", 0, "up to date: 1").await;
     it.expect(&format!("{CHECK} --fail-on advice"), 0, "2 unchanged").await;
 }
+
+#[tokio::test]
+async fn init_suggests_the_default_branch_of_the_remote() {
+    let workspace = Workspace::new();
+    workspace.write("order.avsc", "\"string\"");
+    workspace.commit();
+    workspace.git("update-ref refs/remotes/origin/master HEAD");
+    workspace.git("symbolic-ref refs/remotes/origin/HEAD refs/remotes/origin/master");
+    workspace.expect("init", 0, "--against-git origin/master ").await;
+}

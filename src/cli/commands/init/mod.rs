@@ -8,7 +8,7 @@ mod survey;
 mod template;
 
 use std::io::Write;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use self::layout::Layout;
 use crate::cli::error::CliError;
@@ -18,6 +18,7 @@ use crate::cli::repository::project::FILE_NAME;
 use crate::cli::repository::scope::Scope;
 use crate::cli::repository::tree::Listing;
 use crate::cli::repository::tree::disk::Disk;
+use crate::cli::repository::tree::git;
 
 #[derive(clap::Args, Debug)]
 pub struct InitArguments {
@@ -71,9 +72,15 @@ pub fn run(arguments: &InitArguments) -> Result<u8, CliError> {
         (&*format!("{check} --verbose"), "validate the files, and see which ones are read", true),
         ("schema-registrar generate", "write a Schema resource for each", !layout.roots.is_empty()),
         (&apply, "needs the operator, and a SchemaRegistry named default", !layout.roots.is_empty()),
-        (&format!("{check} --against-git origin/main"), "in each pull request", true),
+        (&format!("{check} --against-git {}", default_branch(&directory)), "in each pull request", true),
     ];
     lines.extend(steps.iter().filter(|step| step.2).map(|(command, why, _)| format!("  {command:<50} # {why}")));
     output::print(&lines.iter().map(|line| message_line(line) + "\n").collect::<String>())?;
     Ok(0)
+}
+
+/// The remote's default branch, which a clone records.
+fn default_branch(directory: &Path) -> String {
+    let recorded = git::run(directory, &["symbolic-ref", "--short", "refs/remotes/origin/HEAD"]);
+    recorded.map_or_else(|_| "origin/main".to_owned(), |branch| branch.trim().to_owned())
 }
