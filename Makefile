@@ -7,8 +7,8 @@ DENY_ROOT := $(CACHE)/cargo-deny-$(DENY_VERSION)
 DENY := $(DENY_ROOT)/bin/cargo-deny
 TARGET := $(or $(CARGO_TARGET_DIR),target)
 
-.PHONY: demo sandbox test servers check lint fmt clippy deny unit image release-binary bench bench-scale fuzz
-.PHONY: test-extra extra-binary test-stress test-fakes test-harness test-operations test-oauth test-release
+.PHONY: demo sandbox test servers check lint fmt clippy deny unit image dist release-binary bench bench-scale fuzz
+.PHONY: test-extra extra-binary test-stress test-fakes test-harness test-operations test-oauth test-release test-pod
 .PHONY: test-registry test-long test-soak test-random
 
 ## demo: a guided run of the operator on real servers; `make demo KEEP=1` leaves them running
@@ -93,6 +93,18 @@ IMAGE ?= schema-registrar:$(shell sed -n 's/^appVersion: //p' charts/schema-regi
 ## image: an image tarball, without a container engine; IMAGE sets its name, BINARY packs an existing build
 image: $(if $(BINARY),,release-binary)
 	scripts/image.sh "$(or $(BINARY),$(TARGET)/release/schema-registrar)" "$(IMAGE)" "$(TARGET)/image.tar"
+
+## dist: the files of a release in target/dist: the binary's tarball, the image, the chart and their checksums
+dist: $(if $(BINARY),,release-binary)
+	scripts/dist.sh "$(or $(BINARY),$(TARGET)/release/schema-registrar)" "$(IMAGE)" "$(TARGET)/dist"
+
+## test-pod: those files in real pods, on a new node that needs root, or in KUBECONFIG's cluster with DISPOSABLE_CLUSTER=yes
+test-pod: dist
+ifeq ($(DISPOSABLE_CLUSTER),yes)
+	cargo test --locked --test pod -- --test-threads=1 $(ONLY)
+else
+	cargo test --locked --test pod -- --ignored --exact node::suite_passes_on_a_new_node
+endif
 
 release-binary:
 	cargo build --locked --release

@@ -21,6 +21,7 @@ async fn scripts_pass_shellcheck() {
     let Some(shellcheck) = shellcheck() else { return };
     let mut command = Command::new(shellcheck);
     command.arg(source(".ci/run")).args(files("scripts"));
+    command.args(files("tests/pod/node").filter(|file| file.extension().is_some_and(|extension| extension == "sh")));
     tools::run("shellcheck", command, "").await.ok();
 }
 

@@ -1,0 +1,27 @@
+//! The image and the chart that `make dist` wrote, in real pods. `make test-pod` runs these tests, one at a time.
+
+// Setup failures fail the test.
+#![allow(clippy::panic)]
+
+mod availability;
+mod backup;
+mod cluster;
+mod consumer_chart;
+mod images;
+mod install;
+mod node;
+
+use std::path::{Path, PathBuf};
+
+/// The path of a file in the repository.
+fn source(path: &str) -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join(path)
+}
+
+/// The file that `make dist` wrote whose name has this ending.
+fn dist_file(ending: &str) -> PathBuf {
+    let directory = Path::new(env!("CARGO_TARGET_TMPDIR")).with_file_name("dist");
+    let checksums = std::fs::read_to_string(directory.join("SHA256SUMS")).expect("`make dist` has run");
+    let name = checksums.split_whitespace().find(|word| word.ends_with(ending));
+    directory.join(name.unwrap_or_else(|| panic!("`make dist` wrote no file that ends in {ending}")))
+}
