@@ -32,6 +32,10 @@ pub(super) enum Diagnosis {
     NotHttp,
     #[error("the DNS lookup failed; check the host name in the URL")]
     Dns,
+    #[error(
+        "the DNS lookup failed; write a Service's name as NAME.NAMESPACE, because a short name works only in the namespace where schema-registrar runs"
+    )]
+    ShortName,
     #[error("the connection goes through HTTPS_PROXY; check the proxy, or add the host to NO_PROXY")]
     Proxy,
     #[error(transparent)]
@@ -49,11 +53,16 @@ pub(super) fn diagnose(error: &reqwest::Error, url: &Url) -> (Cause, Option<Diag
     let cause = cause(error);
     let diagnosis = match cause {
         _ if error.is_connect() && PROXY.for_url(url.as_str()).is_some() => Some(Diagnosis::Proxy),
+        Cause::Dns if is_in_pod() && url.domain().is_some_and(|host| !host.contains('.')) => Some(Diagnosis::ShortName),
         Cause::Dns => Some(Diagnosis::Dns),
         Cause::Reset if url.scheme() == "http" => Some(Diagnosis::NotHttp),
         _ => None,
     };
     (cause, diagnosis)
+}
+
+fn is_in_pod() -> bool {
+    std::env::var_os("KUBERNETES_SERVICE_HOST").is_some()
 }
 
 fn cause(error: &reqwest::Error) -> Cause {
