@@ -1,10 +1,12 @@
 //! `schema-registrar run`: starts the operator, and ends it on SIGTERM or SIGINT.
 
 use std::net::SocketAddr;
+use std::pin::pin;
 use std::process::ExitCode;
 use std::sync::Arc;
 use std::time::Duration;
 
+use futures::future::{OptionFuture, join};
 use kube::Client;
 use tokio::net::TcpListener;
 use tokio::signal::unix::{SignalKind, signal};
@@ -12,7 +14,7 @@ use tokio::sync::watch;
 
 use crate::cli::proxy::api_server_proxy;
 use crate::cli::values;
-use crate::controller::webhook::server::{Webhook, tls_config};
+use crate::controller::webhook::server::{RunningWebhook, Webhook, tls_config};
 use crate::controller::{self, Options, Readiness, Scope, Settings};
 use crate::reconcile::installation::Installation;
 use crate::telemetry::{self, DEFAULT_FILTER, LogFormat, Metrics};
@@ -104,7 +106,7 @@ async fn run_operator(arguments: &RunArguments) -> Result<(), RunError> {
     let (metrics, readiness) = (Arc::new(Metrics::default()), Readiness::default());
     let ready = readiness.clone();
     let server = telemetry::serve(listener, metrics.clone(), move || ready.is_ready(), stopped.clone());
-    start_webhook(arguments, readiness.clone()).await?;
+    let webhook = start_webhook(arguments, readiness.clone()).await?;
     let namespaces: std::collections::BTreeSet<_> = arguments.watch_namespace.iter().cloned().collect();
     let settings = Settings {
         scopes: if namespaces.is_empty() {
@@ -126,21 +128,21 @@ async fn run_operator(arguments: &RunArguments) -> Result<(), RunError> {
     let controllers = controller::run_with(client, &settings, options, metrics, readiness, stopped);
     let mut terminate = signal(SignalKind::terminate())?;
     let mut interrupt = signal(SignalKind::interrupt())?;
-    let signalled = async {
-        tokio::select! { _ = terminate.recv() => {}, _ = interrupt.recv() => {} }
-        tracing::info!("stopping");
-        stop.send_replace(true);
-        tokio::time::sleep(DRAIN_TIMEOUT).await;
-        tracing::warn!("shutdown timed out; abandoning running reconciles");
-    };
-    let work = async {
-        let (served, ()) = tokio::join!(server, controllers);
-        served
-    };
+    let mut work = pin!(async { tokio::join!(server, controllers).0 });
     tokio::select! {
-        served = work => Ok(served?),
-        () = signalled => Ok(()),
+        served = &mut work => return Ok(served?),
+        _ = terminate.recv() => {}
+        _ = interrupt.recv() => {}
     }
+
+    tracing::info!("stopping");
+    let last_answers = OptionFuture::from(webhook.map(RunningWebhook::stop));
+    stop.send_replace(true);
+    match tokio::time::timeout(DRAIN_TIMEOUT, join(work, last_answers)).await {
+        Ok((served, _)) => served?,
+        Err(_) => tracing::warn!("shutdown timed out; abandoning running reconciles"),
+    }
+    Ok(())
 }
 
 /// `[::]` serves both IP families, or only IPv4 on a host without IPv6.
@@ -150,16 +152,13 @@ async fn bind_listener(address: std::net::SocketAddr) -> Result<TcpListener, Run
     TcpListener::bind(&candidates[..]).await.map_err(|error| RunError::Listen { address, error })
 }
 
-async fn start_webhook(arguments: &RunArguments, operator: Readiness) -> Result<(), RunError> {
-    let Some(certificates) = arguments.webhook_cert_dir.clone() else { return Ok(()) };
+async fn start_webhook(arguments: &RunArguments, operator: Readiness) -> Result<Option<RunningWebhook>, RunError> {
+    let Some(certificates) = arguments.webhook_cert_dir.clone() else { return Ok(None) };
     tls_config(&certificates).map_err(RunError::Certificate)?;
-    tokio::spawn(
-        Webhook {
-            listener: bind_listener(arguments.webhook_listen).await?,
-            certificates,
-            denies_incompatible: arguments.webhook_deny_incompatible,
-        }
-        .serve(operator),
-    );
-    Ok(())
+    let webhook = Webhook {
+        listener: bind_listener(arguments.webhook_listen).await?,
+        certificates,
+        denies_incompatible: arguments.webhook_deny_incompatible,
+    };
+    Ok(Some(webhook.start(operator)))
 }

@@ -2,7 +2,7 @@
 
 use std::io;
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use axum::body::Bytes;
@@ -13,20 +13,24 @@ use hyper_util::service::TowerToHyperService;
 use serde_json::json;
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::Semaphore;
+use tokio::task::JoinHandle;
 use tokio::time::timeout;
 
 use super::decision::{Decision, Request, decide};
+use crate::controller::context::Context;
 use crate::controller::run::Readiness;
 use crate::reconcile::one_line;
 use crate::registry::tls;
 
 /// Room for an object and its predecessor at etcd's size limit.
 const MAX_BODY: usize = 4 << 20;
-const MAX_CONNECTIONS: usize = 64;
+const MAX_CONNECTIONS: u32 = 64;
 /// Each connection serves one request.
 const CONNECTION_TIMEOUT: Duration = Duration::from_secs(6);
 /// Below the webhook's timeoutSeconds in the chart.
 const DECISION_TIMEOUT: Duration = Duration::from_secs(3);
+/// A Service still sends requests to a stopping pod until every node has learned of it.
+const ROUTING_DELAY: Duration = Duration::from_secs(5);
 
 #[derive(serde::Deserialize)]
 struct Review {
@@ -50,20 +54,45 @@ pub fn tls_config(directory: &Path) -> io::Result<rustls::ServerConfig> {
         .with_cert_resolver(Arc::new(rustls::sign::SingleCertAndKey::from(identity))))
 }
 
+/// Serves the webhook in the background.
+pub struct RunningWebhook {
+    accepting: JoinHandle<()>,
+    connections: Arc<Semaphore>,
+    caches: Arc<Caches>,
+}
+
+/// The source of the caches that decisions read.
+struct Caches {
+    operator: Readiness,
+    /// Outlives the controllers at shutdown.
+    kept: OnceLock<Arc<Context>>,
+}
+
+impl Caches {
+    fn context(&self) -> Option<Arc<Context>> {
+        self.operator.context().or_else(|| self.kept.get().cloned())
+    }
+}
+
 impl Webhook {
-    /// Accepts connections. Never returns.
-    pub async fn serve(self, operator: Readiness) {
+    pub fn start(self, operator: Readiness) -> RunningWebhook {
+        let caches = Arc::new(Caches { operator, kept: OnceLock::new() });
+        let connections = Arc::new(Semaphore::new(MAX_CONNECTIONS as usize));
+        let accepting = tokio::spawn(self.accept(caches.clone(), connections.clone()));
+        RunningWebhook { accepting, connections, caches }
+    }
+
+    async fn accept(self, caches: Arc<Caches>, connections: Arc<Semaphore>) {
         let handler = move |body: Bytes| async move {
             let Review { request } =
                 serde_json::from_slice(&body).map_err(|_| (StatusCode::BAD_REQUEST, "expected an AdmissionReview"))?;
             Ok::<_, (StatusCode, &str)>((
                 [(header::CONTENT_TYPE, "application/json")],
-                respond(&request, &operator, self.denies_incompatible).await,
+                respond(&request, caches.context(), self.denies_incompatible).await,
             ))
         };
         let routes =
             axum::Router::new().route("/validate", axum::routing::post(handler)).layer(DefaultBodyLimit::max(MAX_BODY));
-        let connections = Arc::new(Semaphore::new(MAX_CONNECTIONS));
         while let Ok(permit) = connections.clone().acquire_owned().await {
             match self.listener.accept().await.and_then(|(stream, _)| Ok((stream, tls_config(&self.certificates)?))) {
                 Ok((stream, config)) => {
@@ -79,6 +108,20 @@ impl Webhook {
     }
 }
 
+impl RunningWebhook {
+    /// Call this before stopping the controllers. The future ends once the last request is answered.
+    pub fn stop(self) -> impl Future<Output = ()> {
+        if let Some(context) = self.caches.context() {
+            self.caches.kept.get_or_init(|| context);
+        }
+        async move {
+            tokio::time::sleep(ROUTING_DELAY).await;
+            self.accepting.abort();
+            let _all_closed = self.connections.acquire_many(MAX_CONNECTIONS).await;
+        }
+    }
+}
+
 async fn serve_one(stream: TcpStream, config: rustls::ServerConfig, routes: axum::Router) -> io::Result<()> {
     stream.set_nodelay(true)?;
     let stream = TokioIo::new(tokio_rustls::TlsAcceptor::from(Arc::new(config)).accept(stream).await?);
@@ -89,8 +132,8 @@ async fn serve_one(stream: TcpStream, config: rustls::ServerConfig, routes: axum
         .map_err(io::Error::other)
 }
 
-async fn respond(request: &Request, operator: &Readiness, denies_incompatible: bool) -> String {
-    let decision = match operator.context() {
+async fn respond(request: &Request, context: Option<Arc<Context>>, denies_incompatible: bool) -> String {
+    let decision = match context {
         Some(context) => timeout(DECISION_TIMEOUT, decide(request, &context.env, denies_incompatible))
             .await
             .unwrap_or_else(|_| Decision::unchecked("the registry did not respond in time")),

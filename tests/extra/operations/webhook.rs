@@ -254,3 +254,26 @@ async fn a_standby_answers_reviews_but_does_not_report_registry_health() {
 
     assert_eq!(standby.operator.metric("registry_up").await, 0.0);
 }
+
+#[tokio::test]
+async fn a_stopping_operator_still_denies_after_its_controllers_have_ended() {
+    let mut hooked = Hooked::new("webhook-stopping", &[]).await;
+    let health = hooked.operator.url() + "/healthz";
+    let object: serde_json::Value = serde_yaml::from_str(&manifest("b", "", "{")).unwrap();
+    let review = json!({"request": {"uid": "1", "object": object}}).to_string();
+    let client = hooked.pki.http().build().unwrap();
+
+    hooked.operator.signal("TERM");
+
+    // Every answer until the port closes is a denial.
+    let mut late_denials = 0;
+    loop {
+        let has_stopped = client.get(&health).send().await.is_err();
+        let Ok(response) = client.post(&hooked.url).body(review.clone()).send().await else { break };
+        let answer = response.text().await.unwrap();
+        assert!(answer.contains("spec.schema is invalid"), "{answer}");
+        late_denials += usize::from(has_stopped);
+        tokio::time::sleep(std::time::Duration::from_millis(100)).await;
+    }
+    assert!(late_denials > 1, "it ended together with its controllers");
+}
