@@ -5,12 +5,14 @@
 
 use std::time::Duration;
 
+use k8s_openapi::api::authentication::v1::SelfSubjectReview;
 use k8s_openapi::api::coordination::v1::{Lease, LeaseSpec};
-use k8s_openapi::apimachinery::pkg::apis::meta::v1::MicroTime;
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::{MicroTime, OwnerReference};
 use k8s_openapi::jiff::Timestamp;
-use kube::{Api, Client};
+use kube::{Api, Client, ResourceExt};
 use tokio::time::{Instant, sleep, timeout, timeout_at};
 
+use super::api_failures::is_worth_logging;
 use super::cache::api_reads::own_namespace;
 use crate::registry::gate::WriteGate;
 
@@ -28,6 +30,8 @@ pub struct Elector {
     identity: String,
     /// The lease as last read, and when it last changed.
     observed: Option<(Option<LeaseSpec>, Instant)>,
+    /// The object whose deletion removes the lease. An uninstalled operator has lost the right to release it.
+    owner: Option<OwnerReference>,
 }
 
 impl Elector {
@@ -38,11 +42,13 @@ impl Elector {
             name: name.to_owned(),
             identity,
             observed: None,
+            owner: None,
         }
     }
 
     /// Waits for the lease, calls `on_acquired`, and keeps the gate open. Returns when the lease is lost.
     pub async fn lead(&mut self, gate: &WriteGate, on_acquired: impl FnOnce()) {
+        self.owner = own_service_account(self.api.clone().into_client()).await;
         let mut deadline = self.next_deadline(Duration::ZERO, None).await;
         gate.open_until(Some(deadline));
         tracing::info!(lease = self.name, "became the leader");
@@ -63,9 +69,10 @@ impl Elector {
             match timeout(REQUEST_TIMEOUT, self.try_acquire()).await {
                 Ok(Ok(true)) => return started + VALID,
                 Ok(Ok(false)) => held.iter().for_each(|gate| gate.open_until(None)),
-                Ok(Err(error)) => {
+                Ok(Err(error)) if is_worth_logging(&error) => {
                     tracing::warn!(%error, lease = self.name, "cannot acquire or renew the lease; retrying")
                 }
+                Ok(Err(_)) => {}
                 Err(_) => tracing::warn!(lease = self.name, "the lease request timed out; retrying"),
             }
         }
@@ -88,14 +95,21 @@ impl Elector {
         }
         (spec.renew_time, spec.lease_duration_seconds) = (now, Some(DURATION.as_secs() as i32));
         lease.metadata.name = Some(self.name.clone());
+        if lease.owner_references().is_empty() {
+            lease.owner_references_mut().extend(self.owner.clone());
+        }
         // The resourceVersion lets only one of two candidates succeed.
         let params = Default::default();
-        if exists {
+        let written = if exists {
             self.api.replace(&self.name, &params, &lease).await
         } else {
             self.api.create(&params, &lease).await
+        };
+        // Some clusters let only an account that may delete an object give it an owner. Leading matters more.
+        if matches!(&written, Err(kube::Error::Api(status)) if status.code == 403) {
+            self.owner = None;
         }
-        .map(|_| true)
+        written.map(|_| true)
     }
 
     /// Lets a standby take over at once. The gate must be closed.
@@ -107,4 +121,19 @@ impl Elector {
         };
         let _ = timeout(REQUEST_TIMEOUT, release).await;
     }
+}
+
+/// The ServiceAccount that the client acts as, if it is in the lease's namespace.
+async fn own_service_account(client: Client) -> Option<OwnerReference> {
+    let prefix = format!("system:serviceaccount:{}:", own_namespace(&client));
+    let reviews = Api::<SelfSubjectReview>::all(client);
+    let review = timeout(REQUEST_TIMEOUT, reviews.create(&Default::default(), &Default::default())).await.ok()?.ok()?;
+    let user = review.status?.user_info?;
+    Some(OwnerReference {
+        api_version: "v1".to_owned(),
+        kind: "ServiceAccount".to_owned(),
+        name: user.username?.strip_prefix(&prefix)?.to_owned(),
+        uid: user.uid?,
+        ..OwnerReference::default()
+    })
 }

@@ -1,5 +1,6 @@
 //! The Kubernetes side of the operator: watches, queues, status writes and events.
 
+mod api_failures;
 mod cache;
 mod consumer;
 mod context;

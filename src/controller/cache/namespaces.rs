@@ -10,6 +10,7 @@ use kube::runtime::watcher::Event;
 use kube::{Api, ResourceExt};
 
 use super::stores::optional_events;
+use crate::controller::api_failures::is_worth_logging;
 use crate::controller::context::Context;
 use crate::reconcile::NamespaceInfo;
 use crate::sync::lock;
@@ -32,7 +33,8 @@ pub async fn watch(context: &Context) {
                 lock(&cluster.namespaces).retain(|name, _| listed.contains(name));
                 cluster.namespaces_synced.send_replace(true);
             }
-            Err(error) => tracing::warn!(%error, "Namespace watch failed; retrying"),
+            Err(error) if is_worth_logging(&error) => tracing::warn!(%error, "Namespace watch failed; retrying"),
+            Err(_) => {}
         }
     }
 }

@@ -15,6 +15,7 @@ use tokio::sync::watch;
 
 use crate::api::{ClusterSchemaRegistry, SchemaRegistry};
 use crate::backoff::Backoff;
+use crate::controller::api_failures::is_worth_logging;
 use crate::reconcile::{Guarded, ObjectKey, key_of};
 
 /// The namespaces that an installation watches.
@@ -135,16 +136,23 @@ where
     K: Resource<DynamicType = ()> + Clone + std::fmt::Debug + DeserializeOwned + Send + 'static,
 {
     let (mut was_listed, mut was_skipped) = (false, false);
-    let filter = move |event| {
-        match event {
-Err(watcher::Error::InitialListFailed(kube::Error::Api(status))) if !was_listed && matches!(status.code, 403 | 404) => {
-(!std::mem::replace(&mut was_skipped, true)).then(|| {
-tracing::warn!(kind = %K::kind(&()), "cannot list this kind, so access rules are unavailable; install this release's CRDs and ClusterRole");
-Ok(watcher::Event::InitDone)
-})
-}
-event => { was_listed |= matches!(event, Ok(watcher::Event::InitDone)); Some(event) }
-}
+    let filter = move |event| match event {
+        Err(watcher::Error::InitialListFailed(kube::Error::Api(status)))
+            if !was_listed && matches!(status.code, 403 | 404) =>
+        {
+            if std::mem::replace(&mut was_skipped, true) {
+                return None;
+            }
+            tracing::warn!(
+                kind = %K::kind(&()),
+                "cannot list this kind, so access rules are unavailable; install this release's CRDs and ClusterRole"
+            );
+            Some(Ok(watcher::Event::InitDone))
+        }
+        event => {
+            was_listed |= matches!(event, Ok(watcher::Event::InitDone));
+            Some(event)
+        }
     };
     events(api).map(filter).filter_map(std::future::ready).boxed()
 }
@@ -185,7 +193,9 @@ where
         .inspect_ok(move |event| on_event(event))
         .touched_objects()
         .filter_map(|object| {
-            if let Err(error) = &object {
+            if let Err(error) = &object
+                && is_worth_logging(error)
+            {
                 tracing::warn!(%error, kind = %K::kind(&()), "watch failed; retrying");
             }
             std::future::ready(object.ok().map(Ok))

@@ -9,7 +9,7 @@ use axum::response::Response;
 use futures::{StreamExt, stream};
 use http_body_util::BodyExt;
 use serde_json::json;
-use test_support::harness::{self, Scratch, apiserver, chart, until};
+use test_support::harness::{self, Operator, Scratch, apiserver, chart, until};
 use tokio::sync::watch;
 
 use crate::operations::site::{Site, TIMEOUT};
@@ -91,4 +91,21 @@ async fn operator_recovers_from_api_server_faults_without_a_hot_loop(
     mode.send_replace(HEALTHY);
     assert_eq!(site.until("a", "InSync").await["status"]["latestVersion"], 2);
     operator.ready(TIMEOUT).await;
+}
+
+#[tokio::test]
+async fn an_outage_of_the_api_server_logs_a_few_warnings_and_no_error() {
+    let scratch = Scratch::new("outage-log");
+    let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
+    let log = scratch.join("operator.log");
+    let started = std::time::Instant::now();
+    let _operator = Operator::start(&kubeconfig(&scratch, &listener), &[], &log);
+
+    for _ in 0..20 {
+        drop(tokio::time::timeout(TIMEOUT, listener.accept()).await.expect("the operator retries"));
+    }
+
+    let log = std::fs::read_to_string(log).unwrap();
+    let allowed = 1 + started.elapsed().as_secs() as usize / 10;
+    assert!((1..=allowed).contains(&log.matches("WARN").count()) && !log.contains("ERROR"), "{log}");
 }
