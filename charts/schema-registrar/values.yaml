@@ -30,8 +30,9 @@ denyNamespacedRegistries: false
 
 # One replica reconciles; the others take over and serve the webhook.
 replicaCount: 2
-# Recreate or RollingUpdate. Early builds of 0.1.0 take no lease, so choose RollingUpdate only after upgrading from them.
-strategy: Recreate
+# RollingUpdate or Recreate. Empty: RollingUpdate, unless the running pod may be an early build of 0.1.0, which takes no lease.
+# The chart cannot rule that out for a single replica if it is rendered without the cluster, as by Argo CD.
+strategy: ""
 # Without a labelSelector, a constraint selects this release's pods.
 topologySpreadConstraints:
   - {maxSkew: 1, topologyKey: kubernetes.io/hostname, whenUnsatisfiable: ScheduleAnyway}
@@ -67,6 +68,7 @@ networkPolicy:
   enabled: false
   # The peers that may connect. Empty: all.
   metricsFrom: []
+  # Must include the API server, or validation silently stops: [{ipBlock: {cidr: 172.16.0.0/28}}]
   webhookFrom: []
   # Must allow DNS, the API server and the registries. Empty: not restricted.
   egress: []

@@ -72,6 +72,17 @@ subjects:
 {{- if include "schema-registrar.replacesUnelected" . }}{{ min 1 $wanted }}{{ else }}{{ $wanted }}{{ end -}}
 {{- end -}}
 
+{{/* Whoever cannot look up the running pod sets one replica to replace a pod without a lease, and that needs Recreate. */}}
+{{- define "schema-registrar.strategy" -}}
+{{- $running := lookup "apps/v1" "Deployment" .Release.Namespace (include "schema-registrar.fullname" .) -}}
+{{- $mayBeUnelected := and (not $running) (le (include "schema-registrar.replicas" . | int) 1) -}}
+{{- if include "schema-registrar.replacesUnelected" . -}}
+Recreate
+{{- else -}}
+{{- .Values.strategy | default (ternary "Recreate" "RollingUpdate" $mayBeUnelected) -}}
+{{- end -}}
+{{- end -}}
+
 {{/*
 Not empty if the running pod takes no lease. Kubernetes would scale that pod up before replacing it.
 Argo CD cannot look up objects, but passes the cluster's kinds: the release without a lease had no ClusterSchemaRegistry.

@@ -8,7 +8,7 @@ metadata:
 spec:
   replicas: {{ include "schema-registrar.replicas" . }}
   strategy:
-    {{- if and (eq (.Values.strategy | toString) "RollingUpdate") (not (include "schema-registrar.replacesUnelected" .)) }}
+    {{- if eq (include "schema-registrar.strategy" .) "RollingUpdate" }}
     type: RollingUpdate
     # The defaults. Server-side apply removes them on a change to Recreate only if they are declared.
     rollingUpdate: {maxSurge: 25%, maxUnavailable: 25%}

@@ -91,11 +91,11 @@ async fn cluster_role_has_exactly_the_expected_rules() {
 }
 
 #[tokio::test]
-async fn replicas_elect_a_leader_and_never_overlap_with_the_previous_release() {
+async fn replicas_elect_a_leader_and_are_replaced_one_at_a_time() {
     let documents = rendered(&[]).await;
     let spec = &the("Deployment", &documents)["spec"];
     assert_eq!((&spec["replicas"], &container(&documents)["args"][4]), (&json!(2), &json!("--leader-elect")));
-    assert_eq!(spec["strategy"], json!({"type": "Recreate"}));
+    assert_eq!(spec["strategy"]["type"], "RollingUpdate");
 }
 
 #[tokio::test]

@@ -1,14 +1,16 @@
 //! Upgrades from the released charts never run a pod that takes no lease beside another pod.
 //!
 //! The archives in `released/` are `git archive COMMIT:charts/schema-registrar`. Kubernetes' own controllers create
-//! the pods, which stay Pending.
+//! the pods, which stay Pending, so a rolling update gets on only because the test reports each pod as ready.
 
 use std::collections::BTreeMap;
 
 use futures::{StreamExt, TryStreamExt};
 use k8s_openapi::api::core::v1::Pod;
+use kube::api::Patch;
 use kube::runtime::watcher::{self, Event, watcher};
 use kube::{Api, ResourceExt};
+use serde_json::json;
 use test_support::harness::{ApiServer, TIMEOUT};
 
 use crate::chart::chart;
@@ -17,6 +19,7 @@ use crate::fixture::control_planes::turn;
 /// The first release. Its operator takes no lease.
 const WITHOUT_LEASE: &str = "4642077";
 const WITH_LEASE: &str = "c4f5e0a";
+const VERSION_0_2: &str = "35b9275b";
 
 const NEW_IMAGE: &str = concat!("schema-registrar:", env!("CARGO_PKG_VERSION"));
 
@@ -85,14 +88,15 @@ struct OperatorPod {
 struct Pods {
     events: futures::stream::BoxStream<'static, watcher::Result<Event<Pod>>>,
     live: BTreeMap<String, OperatorPod>,
+    api: Api<Pod>,
 }
 
 impl Pods {
     async fn watch(server: &ApiServer, namespace: &str) -> Self {
         let api: Api<Pod> = Api::namespaced(server.client().await, namespace);
-        let mut events = watcher(api, watcher::Config::default()).boxed();
+        let mut events = watcher(api.clone(), watcher::Config::default()).boxed();
         while !matches!(events.try_next().await.expect("pods can be listed"), Some(Event::InitDone)) {}
-        Self { events, live: BTreeMap::new() }
+        Self { events, live: BTreeMap::new(), api }
     }
 
     async fn follow(&mut self) {
@@ -101,7 +105,11 @@ impl Pods {
                 let container = &pod.spec.as_ref().expect("a pod has a spec").containers[0];
                 let takes_lease = container.args.iter().flatten().any(|argument| argument == "--leader-elect");
                 let image = container.image.clone().unwrap_or_default();
-                self.live.insert(pod.name_any(), OperatorPod { image, takes_lease });
+                if self.live.insert(pod.name_any(), OperatorPod { image, takes_lease }).is_none() {
+                    let ready = json!({"status": {"conditions": [{"type": "Ready", "status": "True"}]}});
+                    // The pod may be gone already.
+                    let _ = self.api.patch_status(&pod.name_any(), &Default::default(), &Patch::Merge(ready)).await;
+                }
             }
             Event::Delete(pod) => drop(self.live.remove(&pod.name_any())),
             _ => {}
@@ -117,7 +125,8 @@ async fn upgrade(server: &ApiServer, number: usize, release: &str, tool: Tool, s
     installation
         .apply(tool, &format!("{}/tests/cluster/chart/released/{release}.tgz", env!("CARGO_MANIFEST_DIR")))
         .await;
-    installation.roll_out(&mut pods, "schema-registrar:0.1.0", if release == WITH_LEASE { 2 } else { 1 }).await;
+    let image = if release == VERSION_0_2 { "schema-registrar:0.2.0" } else { "schema-registrar:0.1.0" };
+    installation.roll_out(&mut pods, image, if release == WITHOUT_LEASE { 1 } else { 2 }).await;
 
     let mut had_two_writers = false;
     for (tool, replicas) in steps {
@@ -131,14 +140,14 @@ async fn upgrade(server: &ApiServer, number: usize, release: &str, tool: Tool, s
 
 /// One test, because the CRDs are cluster-scoped.
 #[tokio::test]
-async fn upgrades_from_both_releases_never_have_two_writers() {
+async fn upgrades_from_every_release_never_have_two_writers() {
     use Tool::{ArgoCd, Helm, Template};
     let _turn = turn().await;
     let server = ApiServer::start_with_pods("chart-upgrades").await;
     let (helm, offline, online) = (Helm(&[]), Template(&[]), Template(&["--dry-run=server", "--take-ownership"]));
     let (rolling, recreate) = (Helm(&["--set=strategy=RollingUpdate"]), Helm(&["--set=strategy=Recreate"]));
     // The release, how it was installed, and its upgrades.
-    let safe: [(&str, Tool, &[Step]); 7] = [
+    let safe: [(&str, Tool, &[Step]); 9] = [
         (WITHOUT_LEASE, helm, &[(Helm(&["--reuse-values"]), 1), (helm, 2)]),
         (WITHOUT_LEASE, ArgoCd, &[(ArgoCd, 1), (ArgoCd, 2)]),
         (WITHOUT_LEASE, offline, &[(online, 1), (online, 2)]),
@@ -146,6 +155,8 @@ async fn upgrades_from_both_releases_never_have_two_writers() {
         (WITH_LEASE, helm, &[(helm, 2), (rolling, 2), (recreate, 2)]),
         (WITH_LEASE, ArgoCd, &[(ArgoCd, 2)]),
         (WITH_LEASE, offline, &[(offline, 2)]),
+        (VERSION_0_2, helm, &[(helm, 2)]),
+        (VERSION_0_2, ArgoCd, &[(ArgoCd, 2)]),
     ];
     for (number, (release, tool, steps)) in safe.into_iter().enumerate() {
         assert!(!upgrade(&server, number, release, tool, steps).await, "from {release} with {steps:?}");
