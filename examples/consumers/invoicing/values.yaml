@@ -1,12 +1,14 @@
-image: registry.example.com/invoicing:1.0.0
+# This image does nothing. It stands for your application.
+image: registry.k8s.io/pause:3.10
 
 registryRef: {kind: SchemaRegistry, name: default}
 contact: "#team-billing"
 
 # The subjects that the application reads, with the files that it compiles.
+# examples/orders-value.yaml and examples/payments-value.yaml register these two.
 reads:
   orders: {subject: orders-value, schemaType: AVRO, file: schemas/order.avsc}
-  payments: {subject: payments-value, schemaType: PROTOBUF, file: schemas/payment.proto}
+  payments: {subject: Shop_Payments-value, schemaType: PROTOBUF, file: schemas/payment.proto}
 
 rolloutCheck:
   image: registry.k8s.io/kubectl:v1.34.0

@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 use test_support::fake::{Fake, Flavour};
-use test_support::harness::workspace::{manifest, record};
+use test_support::harness::workspace::record;
 use test_support::harness::{Scratch, TIMEOUT, tools, until};
 
 use crate::fixture::snapshot::Snapshot;
@@ -21,25 +21,27 @@ async fn run_job(stage: &Stage<'_>) {
     .await;
     let pod = &job["spec"]["template"]["spec"];
     let account = server.service_account(NAMESPACE, pod["serviceAccountName"].as_str().expect("an account")).await;
-    let arguments: Vec<_> =
-        pod["containers"][0]["args"].as_array().into_iter().flatten().flat_map(Value::as_str).collect();
-    // The Job starts only after the operator's verdicts, so that its timeout cannot decide the outcome.
-    for consumer in arguments.iter().filter_map(|argument| argument.strip_prefix("rconsumer/")) {
+    let mut has_passed = true;
+    for container in pod["containers"].as_array().expect("a pod has containers") {
+        let arguments: Vec<_> = container["args"].as_array().into_iter().flatten().flat_map(Value::as_str).collect();
+        // The command starts only after the operator's verdict, so that its timeout cannot decide the outcome.
+        let consumer = arguments.iter().find_map(|argument| argument.strip_prefix("rconsumer/")).expect("a consumer");
         let created = stage.api("SchemaConsumer").get(consumer).await.expect("the hook creates it before the Job");
         let is_decided = |snapshot: &Snapshot| {
             Some(snapshot.uid()) == created.metadata.uid.as_deref() && (snapshot.is("Ready") || snapshot.is("Stalled"))
         };
         stage.until("SchemaConsumer", consumer, "decided", TIMEOUT, is_decided).await;
+        let ran = tools::kubectl(&account, &[&arguments[..], &["-n", NAMESPACE]].concat(), "").await;
+        assert!(!ran.stderr.contains("forbidden"), "{}", ran.stderr);
+        has_passed &= ran.code == 0;
     }
-    let ran = tools::kubectl(&account, &[&arguments[..], &["-n", NAMESPACE]].concat(), "").await;
-    assert!(!ran.stderr.contains("forbidden"), "{}", ran.stderr);
     let now = &job["metadata"]["creationTimestamp"];
     let conditions = |all: [&str; 2]| all.map(|it| json!({"type": it, "status": "True"}));
-    let status = match ran.code {
-        0 => {
+    let status = match has_passed {
+        true => {
             json!({"startTime": now, "completionTime": now, "succeeded": 1, "conditions": conditions(["SuccessCriteriaMet", "Complete"])})
         }
-        _ => json!({"startTime": now, "failed": 1, "conditions": conditions(["FailureTarget", "Failed"])}),
+        false => json!({"startTime": now, "failed": 1, "conditions": conditions(["FailureTarget", "Failed"])}),
     };
     let patch = format!("--patch={}", json!({"status": status}));
     server.kubectl(&["patch", "-n", NAMESPACE, JOB, "--subresource=status", "--type=merge", &patch], "").await.ok();
@@ -52,11 +54,8 @@ async fn the_rollout_waits_until_the_new_schemas_can_read_their_subjects() {
     let stage = Stage::bare(shared().await, NAMESPACE, &fake.url()).await;
     stage.connect_and_wait(json!({})).await;
     let server = &stage.world.server;
-    let payment = "syntax = \"proto3\";\nmessage Payment { string id = 1; int64 amount = 2; }";
-    let resources = [
-        manifest("orders-value", "", &record("Order", r#"id:string user_id:string="""#)),
-        manifest("payments-value", "schemaType: PROTOBUF", payment),
-    ];
+    let resources =
+        [include_str!("../../../examples/orders-value.yaml"), include_str!("../../../examples/payments-value.yaml")];
     server.kubectl(&["apply", "-n", NAMESPACE, "-f-"], &resources.join("---\n")).await.ok();
     let copy = Scratch::new("examples-consumer-chart");
     let mut command = std::process::Command::new("cp");

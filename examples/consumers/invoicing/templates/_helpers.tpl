@@ -14,3 +14,12 @@ helm.sh/hook: pre-install,pre-upgrade
 helm.sh/hook-weight: {{ quote . }}
 helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
 {{- end }}
+
+{{/* A container's security context that meets the Pod Security level restricted. */}}
+{{- define "invoicing.restricted" -}}
+runAsNonRoot: true
+runAsUser: 65532
+allowPrivilegeEscalation: false
+capabilities: {drop: [ALL]}
+seccompProfile: {type: RuntimeDefault}
+{{- end }}

@@ -12,3 +12,4 @@ spec:
       containers:
         - name: invoicing
           image: {{ quote .Values.image }}
+          securityContext: {{- include "invoicing.restricted" . | nindent 12 }}

@@ -48,13 +48,15 @@ spec:
     spec:
       serviceAccountName: {{ $check }}
       restartPolicy: Never
+      # One for each consumer: after its first timeout, `kubectl wait` would report all the others as failed too.
       containers:
-        - name: wait
-          image: {{ quote .Values.rolloutCheck.image }}
+        {{- range $name, $read := .Values.reads }}
+        - name: {{ quote $name }}
+          image: {{ quote $.Values.rolloutCheck.image }}
           args:
             - wait
             - --for=condition=Ready
-            - --timeout={{ .Values.rolloutCheck.timeout }}
-            {{- range $name, $read := .Values.reads }}
+            - --timeout={{ $.Values.rolloutCheck.timeout }}
             - rconsumer/{{ $.Release.Name }}-{{ $name }}-next
-            {{- end }}
+          securityContext: {{- include "invoicing.restricted" $ | nindent 12 }}
+        {{- end }}
