@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 use super::cost::Cost;
 use super::{SCHEMAS, Servers, clean_up, fill, harness, run_name, subject, text};
 
-const AT_ONCE: usize = 16;
+pub(crate) const AT_ONCE: usize = 16;
 
 /// The baseline that only registers each schema.
 pub(crate) async fn register(servers: &Servers) -> Cost {
@@ -49,7 +49,7 @@ fn cost(seconds: f64, registry_calls: f64, api_writes: f64) -> Cost {
 }
 
 /// The seconds that it takes to handle every Schema.
-pub(crate) async fn time_each(handle: impl AsyncFn(usize)) -> f64 {
+async fn time_each(handle: impl AsyncFn(usize)) -> f64 {
     let started = Instant::now();
     stream::iter(0..SCHEMAS).for_each_concurrent(AT_ONCE, |number| handle(number)).await;
     started.elapsed().as_secs_f64()
@@ -69,7 +69,7 @@ async fn one(http: &reqwest::Client, url: &str, api: &Api<Schema>, subject: Stri
     api.patch_status(&name, &PatchParams::default(), &Patch::Merge(status)).await.expect("a status is written");
 }
 
-async fn post(http: &reqwest::Client, url: String, body: &str) -> Value {
+pub(crate) async fn post(http: &reqwest::Client, url: String, body: &str) -> Value {
     let request = http.post(url).header(CONTENT_TYPE, "application/vnd.schemaregistry.v1+json").body(body.to_owned());
     let answer = request.send().await.and_then(reqwest::Response::error_for_status).expect("the registry accepts it");
     serde_json::from_slice(&answer.bytes().await.expect("the answer is read")).expect("the answer is JSON")

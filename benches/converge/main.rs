@@ -1,14 +1,15 @@
 //! Measures the time and cost for 1,000 new Schemas of 4 KiB to become Ready on real servers, against two bare loops on
 //! 16 connections. `make bench` prints medians of five interleaved runs.
 //!
-//! The registry is Apicurio, or the one at `REGISTRY_URL`. Each run permanently deletes the subjects that it created:
-//! Confluent scans all its versions to find that a subject is new, so they would slow down the next run.
+//! The registry is Apicurio, or the one at `REGISTRY_URL`. It first gets 10,000 versions. Each run permanently deletes the
+//! subjects that it created, so that all runs start from that number.
 //!
 //! Each run's Schemas are created beforehand in a new namespace. The operator runs as a child process with the chart's
 //! ServiceAccount; the loops run in this process as an admin.
 
 mod calls;
 mod cost;
+mod existing;
 mod loops;
 
 use std::collections::HashSet;
@@ -25,6 +26,7 @@ use test_support::harness::{self, ApiServer, Operator, Registry};
 
 use calls::Calls;
 use cost::{Cost, print_table};
+use existing::ExistingVersions;
 
 const SCHEMAS: usize = 1000;
 const RUNS: usize = 5;
@@ -47,6 +49,8 @@ async fn main() {
         return;
     }
     let servers = start().await;
+    println!("registering {} versions to start from", existing::VERSIONS);
+    let existing = ExistingVersions::register(&servers).await;
     println!("{SCHEMAS} Schemas per run, {RUNS} runs of each after {WARM_UPS} warm-ups, interleaved");
     let mut rounds = Vec::new();
     for round in 1..=WARM_UPS + RUNS {
@@ -62,6 +66,7 @@ async fn main() {
         rounds.push([operator, registering, reporting]);
     }
     print_table(&rounds[WARM_UPS..]);
+    existing.delete(&servers).await;
 }
 
 async fn start() -> Servers {
@@ -110,14 +115,18 @@ async fn operator_run(servers: &Servers, prints_calls: bool) -> Cost {
 /// Deletes a run's namespace, if it has one, and its subjects.
 async fn clean_up(servers: &Servers, name: &str) {
     servers.api.kubectl(&["delete", "namespace", name, "--ignore-not-found", "--timeout=300s"], "").await.ok();
+    delete_subjects(servers, name, SCHEMAS).await;
+}
+
+async fn delete_subjects(servers: &Servers, name: &str, count: usize) {
     let http = harness::http();
-    loops::time_each(async |number| {
+    let delete = async |number: usize| {
         for is_permanent in [false, true] {
             let url = format!("{}/subjects/{}?permanent={is_permanent}", servers.url, subject(name, number));
             http.delete(url).send().await.and_then(reqwest::Response::error_for_status).expect("a subject is deleted");
         }
-    })
-    .await;
+    };
+    stream::iter(0..count).for_each_concurrent(loops::AT_ONCE, delete).await;
 }
 
 /// A name that no earlier run has used, also on a registry that outlives this process.
