@@ -33,7 +33,7 @@ test-registry:
 
 ## test-extra: the further suites that CI runs. The fakes leave a core free for the optimised build
 test-extra:
-	@status=0; for suites in test-stress "test-fakes test-release" extra-binary; do \
+	@status=0; for suites in test-stress "test-fakes test-release" extra-binary test-pod; do \
 		$(MAKE) --no-print-directory --keep-going --jobs=2 $$suites || status=$$?; \
 	done; exit $$status
 

@@ -44,31 +44,33 @@ jobs:
       contents: read
       packages: write
     env:
-      IMAGE: ${{ needs.check.outputs.image }}:${{ needs.check.outputs.version }}-${{ matrix.arch }}
-      ARCHIVE: schema-registrar-${{ needs.check.outputs.version }}-linux-${{ matrix.arch }}.tar.gz
+      IMAGE: ${{ needs.check.outputs.image }}:${{ needs.check.outputs.version }}
+      ARCH: ${{ matrix.arch }}
     steps:
       - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - name: Build and start the image
+      # In the Dockerfile's builder, whose glibc is older than the runner's, so that the binary starts on more systems.
+      - name: Build the files of the release
         run: |
-          docker build --tag "$IMAGE" --label "org.opencontainers.image.source=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" .
-          docker run --name smoke --read-only --cap-drop ALL "$IMAGE" --version
-      - name: Archive the image's binary
+          builder=$(awk '/^FROM .* AS build$/ {print $2}' Dockerfile)
+          docker run --rm --volume "$PWD:/source" --workdir /source "$builder" make dist IMAGE="$IMAGE"
+      - name: Start the image
         run: |
-          docker cp smoke:/usr/local/bin/schema-registrar .
-          tar czf "$ARCHIVE" schema-registrar LICENSE README.md
+          docker load --input target/dist/*-image.tar
+          docker run --rm --read-only --cap-drop ALL "$IMAGE" --version
       - uses: actions/upload-artifact@v7
         with:
-          name: binary-${{ matrix.arch }}
-          path: ${{ env.ARCHIVE }}
+          name: dist-${{ matrix.arch }}
+          path: target/dist/schema-registrar-*
           if-no-files-found: error
       - name: Push the image
         env:
           GH_TOKEN: ${{ github.token }}
         run: |
           docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<< "$GH_TOKEN"
-          docker push "$IMAGE"
+          docker tag "$IMAGE" "$IMAGE-$ARCH"
+          docker push "$IMAGE-$ARCH"
 
   publish:
     needs: [check, build]
@@ -86,7 +88,7 @@ jobs:
           persist-credentials: false
       - uses: actions/download-artifact@v8
         with:
-          pattern: binary-*
+          pattern: dist-*
           merge-multiple: true
           path: dist
       - name: Push the multi-architecture image
@@ -95,8 +97,6 @@ jobs:
           docker buildx imagetools create --tag "$IMAGE:$VERSION" "$IMAGE:$VERSION"-{amd64,arm64}
       - name: Push the chart, with that image as its default
         run: |
-          yq --inplace '.image.repository = strenv(IMAGE)' charts/schema-registrar/values.yaml
-          helm package charts/schema-registrar --destination dist
           helm registry login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<< "$GH_TOKEN"
           helm push "dist/schema-registrar-$VERSION.tgz" "oci://${IMAGE%/*}/charts"
       - name: Create the release

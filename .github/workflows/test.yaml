@@ -27,7 +27,14 @@ jobs:
           cache-directories: ~/.cache/schema-registrar
       - name: Let bubblewrap run the image's file system
         run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
+      # The runner has no cgroup v1, which the suite's own node needs.
+      - name: Create a cluster for make test-pod
+        run: kind create cluster --kubeconfig "$RUNNER_TEMP/kubeconfig" --wait 120s
       - run: bash .ci/run
+        env:
+          KUBECONFIG: ${{ runner.temp }}/kubeconfig
+          DISPOSABLE_CLUSTER: "yes"
+          LOAD_IMAGE: kind load image-archive
       - if: failure()
         uses: actions/upload-artifact@v7
         with:

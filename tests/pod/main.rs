@@ -7,6 +7,7 @@ mod availability;
 mod backup;
 mod cluster;
 mod consumer_chart;
+mod dist;
 mod images;
 mod install;
 mod node;

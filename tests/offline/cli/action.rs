@@ -33,18 +33,18 @@ async fn bash(it: &Workspace, script: &str, variables: &[(&str, &str)]) -> Outpu
     tools::run("bash", shell, "").await
 }
 
-/// The action's files, and a release that is packed by the release workflow's commands. `program` is its binary.
+/// The action's files, and a release with the names that `make dist` and the release workflow give it. `program` is its binary.
 async fn released(program: &str) -> Workspace {
     let it = Workspace::new();
     it.write("action/Cargo.toml", "[package]\nversion = \"1.2.3\"\n[dependencies.other]\nversion = \"9\"\n");
     it.write("action/scripts/action-setup.sh", include_str!("../../../scripts/action-setup.sh"));
     it.write("schema-registrar", format!("#!/bin/sh\n{program}\n"));
-    let workflow = include_str!("../../../.github/workflows/release.yaml")
-        .replace("${{ needs.check.outputs.version }}", "1.2.3")
-        .replace("${{ matrix.arch }}", "amd64");
-    assert!(workflow.contains(&format!("ARCHIVE: {ARCHIVE}")));
-    let [pack, sum] =
-        ["tar ", "sha256sum "].map(|start| workflow.lines().find(|it| it.trim().starts_with(start)).expect(start));
+    assert!(
+        include_str!("../../../scripts/dist.sh").contains(&ARCHIVE.replace("1.2.3", "$version").replace(".tar.gz", ""))
+    );
+    let workflow = include_str!("../../../.github/workflows/release.yaml");
+    let sum = workflow.lines().find(|line| line.trim().starts_with("sha256sum ")).expect("it writes checksums");
+    let pack = r#"tar czf "$ARCHIVE" schema-registrar LICENSE README.md"#;
     let script = format!(
         "mkdir -p temp {RELEASE}; touch LICENSE README.md; chmod +x schema-registrar; {pack}; cd {RELEASE}; {sum}"
     );
