@@ -4,17 +4,21 @@ use std::error::Error;
 use std::sync::Mutex;
 use std::time::{Duration, Instant};
 
+use super::cache::api_reads::ReadError;
+use super::report::status_write::StatusError;
 use crate::sync::lock;
 
 /// An outage gets one line in this time.
 const INTERVAL: Duration = Duration::from_secs(10);
 
-/// Whether to log this failed request to the API server. The first failure of an outage stands for those that follow.
+/// Whether to log this failed request to the API server.
 pub fn is_worth_logging(error: &(dyn Error + 'static)) -> bool {
+    !is_outage(error) || is_outage_due()
+}
+
+/// Whether to log a sign of an outage now. One failure stands for those that follow it.
+pub fn is_outage_due() -> bool {
     static LAST_LOGGED: Mutex<Option<Instant>> = Mutex::new(None);
-    if !is_outage(error) {
-        return true;
-    }
     let mut last_logged = lock(&LAST_LOGGED);
     let is_due = last_logged.is_none_or(|time| time.elapsed() >= INTERVAL);
     if is_due {
@@ -25,10 +29,37 @@ pub fn is_worth_logging(error: &(dyn Error + 'static)) -> bool {
 
 /// Whether the failure says nothing about this request in particular.
 fn is_outage(error: &(dyn Error + 'static)) -> bool {
+    if matches!(error.downcast_ref(), Some(ReadError::Unavailable))
+        || matches!(error.downcast_ref(), Some(StatusError::Timeout))
+    {
+        return true;
+    }
     let mut causes = std::iter::successors(Some(error), |&error| error.source());
     match causes.find_map(|cause| cause.downcast_ref::<kube::Error>()) {
         Some(kube::Error::Api(status)) => status.code == 429 || status.code >= 500,
         Some(kube::Error::Service(_) | kube::Error::HyperError(_) | kube::Error::ReadEvents(_)) => true,
         _ => false,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use kube::runtime::watcher;
+
+    use super::*;
+
+    fn answer(code: u16) -> kube::Error {
+        kube::Error::Api(Box::new(kube::core::Status { code, ..Default::default() }))
+    }
+
+    #[rstest::rstest]
+    #[case::failing_watch(watcher::Error::InitialListFailed(answer(503)), true)]
+    #[case::throttled_write(StatusError::Api(answer(429)), true)]
+    #[case::silent_server(StatusError::Timeout, true)]
+    #[case::unread_secret(ReadError::Unavailable, true)]
+    #[case::forbidden_secret(ReadError::Forbidden, false)]
+    #[case::invalid_status(StatusError::Api(answer(422)), false)]
+    fn only_failures_of_the_whole_server_are_an_outage(#[case] error: impl Error + 'static, #[case] expected: bool) {
+        assert_eq!(is_outage(&error), expected);
     }
 }

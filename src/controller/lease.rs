@@ -12,7 +12,7 @@ use k8s_openapi::jiff::Timestamp;
 use kube::{Api, Client, ResourceExt};
 use tokio::time::{Instant, sleep, timeout, timeout_at};
 
-use super::api_failures::is_worth_logging;
+use super::api_failures::{is_outage_due, is_worth_logging};
 use super::cache::api_reads::own_namespace;
 use crate::registry::gate::WriteGate;
 
@@ -30,8 +30,10 @@ pub struct Elector {
     identity: String,
     /// The lease as last read, and when it last changed.
     observed: Option<(Option<LeaseSpec>, Instant)>,
-    /// The object whose deletion removes the lease. An uninstalled operator has lost the right to release it.
-    owner: Option<OwnerReference>,
+    /// False once it has turned out that the lease cannot get an owner.
+    may_set_owner: bool,
+    /// Why the last renewal failed. The log of an outage may have left it out.
+    last_failure: Option<String>,
 }
 
 impl Elector {
@@ -42,13 +44,13 @@ impl Elector {
             name: name.to_owned(),
             identity,
             observed: None,
-            owner: None,
+            may_set_owner: true,
+            last_failure: None,
         }
     }
 
     /// Waits for the lease, calls `on_acquired`, and keeps the gate open. Returns when the lease is lost.
     pub async fn lead(&mut self, gate: &WriteGate, on_acquired: impl FnOnce()) {
-        self.owner = own_service_account(self.api.clone().into_client()).await;
         let mut deadline = self.next_deadline(Duration::ZERO, None).await;
         gate.open_until(Some(deadline));
         tracing::info!(lease = self.name, "became the leader");
@@ -59,22 +61,35 @@ impl Elector {
             deadline = next;
             gate.open_until(Some(deadline));
         }
-        tracing::warn!(lease = self.name, "lost the lease; continuing as a standby");
+        tracing::warn!(lease = self.name, error = self.last_failure, "lost the lease; continuing as a standby");
     }
 
     async fn next_deadline(&mut self, mut pause: Duration, held: Option<&WriteGate>) -> Instant {
         loop {
             sleep(std::mem::replace(&mut pause, POLL)).await;
             let started = Instant::now();
-            match timeout(REQUEST_TIMEOUT, self.try_acquire()).await {
-                Ok(Ok(true)) => return started + VALID,
-                Ok(Ok(false)) => held.iter().for_each(|gate| gate.open_until(None)),
-                Ok(Err(error)) if is_worth_logging(&error) => {
-                    tracing::warn!(%error, lease = self.name, "cannot acquire or renew the lease; retrying")
+            self.last_failure = match timeout(REQUEST_TIMEOUT, self.try_acquire()).await {
+                Ok(Ok(true)) => {
+                    self.last_failure = None;
+                    return started + VALID;
                 }
-                Ok(Err(_)) => {}
-                Err(_) => tracing::warn!(lease = self.name, "the lease request timed out; retrying"),
-            }
+                Ok(Ok(false)) => {
+                    held.iter().for_each(|gate| gate.open_until(None));
+                    None
+                }
+                Ok(Err(error)) => {
+                    if is_worth_logging(&error) {
+                        tracing::warn!(%error, lease = self.name, "cannot acquire or renew the lease; retrying");
+                    }
+                    Some(error.to_string())
+                }
+                Err(elapsed) => {
+                    if is_outage_due() {
+                        tracing::warn!(lease = self.name, "the lease request timed out; retrying");
+                    }
+                    Some(elapsed.to_string())
+                }
+            };
         }
     }
 
@@ -95,8 +110,11 @@ impl Elector {
         }
         (spec.renew_time, spec.lease_duration_seconds) = (now, Some(DURATION.as_secs() as i32));
         lease.metadata.name = Some(self.name.clone());
-        if lease.owner_references().is_empty() {
-            lease.owner_references_mut().extend(self.owner.clone());
+        // An uninstalled operator has lost the right to release the lease, so its account's deletion removes it.
+        if self.may_set_owner && lease.owner_references().is_empty() {
+            let owner = own_service_account(self.api.clone().into_client()).await;
+            self.may_set_owner = owner.is_some();
+            lease.owner_references_mut().extend(owner);
         }
         // The resourceVersion lets only one of two candidates succeed.
         let params = Default::default();
@@ -107,7 +125,7 @@ impl Elector {
         };
         // Some clusters let only an account that may delete an object give it an owner. Leading matters more.
         if matches!(&written, Err(kube::Error::Api(status)) if status.code == 403) {
-            self.owner = None;
+            self.may_set_owner = false;
         }
         written.map(|_| true)
     }
@@ -127,7 +145,9 @@ impl Elector {
 async fn own_service_account(client: Client) -> Option<OwnerReference> {
     let prefix = format!("system:serviceaccount:{}:", own_namespace(&client));
     let reviews = Api::<SelfSubjectReview>::all(client);
-    let review = timeout(REQUEST_TIMEOUT, reviews.create(&Default::default(), &Default::default())).await.ok()?.ok()?;
+    // Half of the time is left for writing the lease.
+    let review =
+        timeout(REQUEST_TIMEOUT / 2, reviews.create(&Default::default(), &Default::default())).await.ok()?.ok()?;
     let user = review.status?.user_info?;
     Some(OwnerReference {
         api_version: "v1".to_owned(),

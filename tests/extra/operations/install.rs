@@ -14,7 +14,9 @@ async fn a_namespaced_installation_needs_no_cluster_rights() {
     let _operator = site.start(&["--namespaced", "--leader-elect"]).await;
     site.apply("a", "id:int").await;
     site.until("a", "InSync").await;
-    let requests = site.api.audit_of("system:serviceaccount:namespaced:schema-registrar");
+    let mut requests = site.api.audit_of("system:serviceaccount:namespaced:schema-registrar");
+    // Every account may ask who it is.
+    requests.retain(|request| request.resource != "selfsubjectreviews");
     assert!(
         !requests.is_empty() && requests.iter().all(|it| it.namespace == site.name && it.code != 403),
         "{requests:#?}"

@@ -257,10 +257,12 @@ async fn a_standby_answers_reviews_but_does_not_report_registry_health() {
 
 #[tokio::test]
 async fn a_stopping_operator_still_denies_after_its_controllers_have_ended() {
-    let mut hooked = Hooked::new("webhook-stopping", &[]).await;
+    let mut hooked = Hooked::new("webhook-stopping", &["--webhook-deny-incompatible"]).await;
     let health = hooked.operator.url() + "/healthz";
-    let object: serde_json::Value = serde_yaml::from_str(&manifest("b", "", "{")).unwrap();
-    let review = json!({"request": {"uid": "1", "object": object}}).to_string();
+    let stored = hooked.site.until("a", "InSync").await;
+    let mut broken = stored.clone();
+    broken["spec"]["schema"] = json!(record("R", "id:int n:int"));
+    let review = json!({"request": {"uid": "1", "object": broken, "oldObject": stored}}).to_string();
     let client = hooked.pki.http().build().unwrap();
 
     hooked.operator.signal("TERM");
@@ -271,7 +273,7 @@ async fn a_stopping_operator_still_denies_after_its_controllers_have_ended() {
         let has_stopped = client.get(&health).send().await.is_err();
         let Ok(response) = client.post(&hooked.url).body(review.clone()).send().await else { break };
         let answer = response.text().await.unwrap();
-        assert!(answer.contains("spec.schema is invalid"), "{answer}");
+        assert!(answer.contains("Incompatible") && answer.contains(r#""allowed":false"#), "{answer}");
         late_denials += usize::from(has_stopped);
         tokio::time::sleep(std::time::Duration::from_millis(100)).await;
     }
