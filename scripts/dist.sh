@@ -35,7 +35,12 @@ archive --directory "$work/binary" schema-registrar LICENSE README.md >"$output/
 
 # The packaged chart installs that image by default.
 cp -R "$source/charts/schema-registrar" "$work/chart"
-sed -i -e "s|^  repository: .*|  repository: ${image%:*}|" -e "s|^  tag: \"\"|  tag: \"${image##*:}\"|" "$work/chart/schema-registrar/values.yaml"
+values=$work/chart/schema-registrar/values.yaml
+sed -i "s|^  repository: .*|  repository: ${image%:*}|" "$values"
+# An empty tag follows the chart's version, also after `helm upgrade --reuse-values`.
+if [ "${image##*:}" != "$version" ]; then
+    sed -i "s|^  tag: \"\"|  tag: \"${image##*:}\"|" "$values"
+fi
 archive --directory "$work/chart" schema-registrar >"$output/schema-registrar-$version.tgz"
 
 cd "$output"

@@ -3,7 +3,7 @@
 use serde_json::json;
 use test_support::harness::{TIMEOUT, chart, until};
 
-use crate::cluster::{Cluster, REGISTRY_URL};
+use crate::cluster::{Cluster, Namespace, REGISTRY_URL};
 
 const STORE_URL: &str = "http://store.kafka:9000";
 
@@ -15,6 +15,20 @@ fn restore_job(image: &str) -> String {
         .replace(concat!("registry.example.com/schema-registrar:", env!("CARGO_PKG_VERSION")), image)
         .replace("https://minio.example.com", STORE_URL)
         .replace("https://registry.example.com", REGISTRY_URL)
+}
+
+/// Runs the Job, which must succeed, and deletes it. Returns its log.
+async fn run_job(team: &Namespace<'_>, manifest: &str) -> String {
+    team.apply(manifest).await;
+    let conditions = until("the Job to end", TIMEOUT, async || {
+        let conditions = team.get("job/restore", ".status.conditions[*].type").await;
+        if conditions.is_empty() { Err("it is running") } else { Ok(conditions) }
+    })
+    .await;
+    let log = team.kubectl("logs job/restore").await.ok();
+    assert!(conditions.contains("Success"), "{log}");
+    team.kubectl("delete job/restore").await.ok();
+    log
 }
 
 #[tokio::test]
@@ -43,14 +57,11 @@ async fn restore_job_brings_back_the_ids_of_a_wiped_registry() {
 
     let operator = cluster.namespace(chart::NAME);
     let image = operator.get("deployment/schema-registrar", ".spec.template.spec.containers[0].image").await;
-    team.apply(restore_job(&image)).await;
-    let conditions = until("the Job to end", TIMEOUT, async || {
-        let conditions = team.get("job/restore", ".status.conditions[*].type").await;
-        if conditions.is_empty() { Err("it is running") } else { Ok(conditions) }
-    })
-    .await;
+    let job = restore_job(&image);
+    let plan = run_job(&team, &job).await;
+    assert!(plan.contains("Nothing was written"), "{plan}");
+    run_job(&team, &job.replace("args: [restore,", "args: [restore, --apply,")).await;
 
-    assert!(conditions.contains("Success"), "{}", team.kubectl("logs job/restore").await.ok());
     assert_eq!(cluster.read_registry("/subjects/backup/versions/2").await["id"], id);
     assert_eq!(team.register("id:int note:int=0 more:int=0").await["latestVersion"], 3);
 }

@@ -41,9 +41,11 @@ fn suite_passes_on_a_new_node() {
     // The node has its own process ids, by which it would take the directories of running tests for abandoned.
     let status = command.env("KEEP_SCRATCH", "1").status().expect("the script can be started");
 
-    fs::remove_dir_all(state.join("lib")).expect("the unpacked images can be removed");
+    // The unpacked images are large. They are missing if the node did not start.
+    let _ = fs::remove_dir_all(state.join("lib"));
     assert!(status.success(), "the tests failed; the node's logs are in {}", state.path().display());
     assert_eq!(machine_state(), before, "the node changed the machine");
+    assert_eq!(shell_output("find /sys/fs/cgroup -path '*/schema-registrar-node.*' -prune"), "", "cgroups are left");
 }
 
 fn check_machine() -> Result<(), String> {
@@ -54,14 +56,23 @@ fn check_machine() -> Result<(), String> {
         return Err("the node needs the controllers of cgroup v1, and this machine has only v2".to_owned());
     }
     let missing = ["findmnt", "ip", "unshare"].into_iter().find(|tool| programs::on_path(tool).is_none());
-    missing.map_or(Ok(()), |tool| Err(format!("the node needs {tool}, from iproute2 or util-linux")))
+    if let Some(tool) = missing {
+        return Err(format!("the node needs {tool}, from iproute2 or util-linux"));
+    }
+    let unshare = Command::new("unshare").args(["--cgroup", "--mount", "--net", "true"]).output();
+    let is_allowed = unshare.is_ok_and(|output| output.status.success());
+    is_allowed.then_some(()).ok_or("the node needs the right to create namespaces".to_owned())
 }
 
 /// What a node that escaped from its namespaces would change.
 fn machine_state() -> String {
-    let script = "cat /proc/self/mounts /proc/net/route; ls /sys/class/net; hostname
-        cd /proc/sys; cat net/ipv4/ip_forward vm/overcommit_memory kernel/panic
-        find /sys/fs/cgroup -name 'schema-registrar-node.*' -o -name kubepods";
+    shell_output(
+        "cat /proc/self/mounts /proc/net/route; ls /sys/class/net; hostname
+        cd /proc/sys; cat net/ipv4/ip_forward vm/overcommit_memory kernel/panic",
+    )
+}
+
+fn shell_output(script: &str) -> String {
     let output = Command::new("sh").args(["-c", script]).output().expect("sh can be started");
     String::from_utf8_lossy(&output.stdout).into_owned()
 }

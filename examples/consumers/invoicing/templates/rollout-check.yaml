@@ -51,7 +51,7 @@ spec:
       # One for each consumer: after its first timeout, `kubectl wait` would report all the others as failed too.
       containers:
         {{- range $name, $read := .Values.reads }}
-        - name: {{ quote $name }}
+        - name: {{ $name | replace "." "-" | quote }}
           image: {{ quote $.Values.rolloutCheck.image }}
           args:
             - wait
