@@ -612,7 +612,7 @@ spec:
                 description: >-
                   1 to 8 base URLs of one registry, such as http://registry.kafka:8081. When one
                   fails, the next is used. A path prefix is kept, as in
-                  http://apicurio:8080/apis/ccompat/v7. A user or password in the URL is rejected.
+                  http://apicurio.kafka:8080/apis/ccompat/v7. A user or password in the URL is rejected.
                 items:
                   description: "A base URL: http or https, host, port and path."
                   maxLength: 2048

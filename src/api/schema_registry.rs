@@ -45,7 +45,7 @@ use super::vocabulary::{Level, Mode};
 #[serde(rename_all = "camelCase")]
 pub struct SchemaRegistrySpec {
     /// 1 to 8 base URLs of one registry, such as http://registry.kafka:8081. When one fails, the next is used. A path
-    /// prefix is kept, as in http://apicurio:8080/apis/ccompat/v7. A user or password in the URL is rejected.
+    /// prefix is kept, as in http://apicurio.kafka:8080/apis/ccompat/v7. A user or password in the URL is rejected.
     #[schemars(schema_with = "urls_schema")]
     pub urls: Vec<String>,
 
