@@ -5,6 +5,7 @@ pub mod data_loss;
 pub mod governance;
 pub mod hold;
 pub mod late_writes;
+mod new_subjects;
 pub mod pool;
 pub mod reads;
 pub mod registry_id;
@@ -23,6 +24,7 @@ use tokio::time::Instant;
 
 use self::backup_report::BackupReport;
 use self::hold::Hold;
+use self::new_subjects::NewSubjects;
 use self::registry_id::Reported;
 use self::shared_check::SharedCheck;
 use self::subject_views::SubjectViews;
@@ -84,6 +86,7 @@ pub struct Connection {
     pub allows_link_local: bool,
     /// The data-loss check that concurrent writes share.
     shared_check: Mutex<std::sync::Weak<SharedCheck>>,
+    new_subjects: Mutex<NewSubjects>,
     max_in_flight: usize,
     implementation: ImplementationChoice,
     state: Mutex<State>,
@@ -156,6 +159,7 @@ impl Connection {
             backup: Mutex::default(),
             allows_link_local: allow_link_local,
             shared_check: Mutex::default(),
+            new_subjects: Mutex::default(),
             max_in_flight,
             implementation: spec.implementation,
             state: Mutex::default(),
