@@ -5,7 +5,7 @@ pub mod data_loss;
 pub mod governance;
 pub mod hold;
 pub mod late_writes;
-mod new_subjects;
+pub mod new_subjects;
 pub mod pool;
 pub mod reads;
 pub mod registry_id;
@@ -77,6 +77,7 @@ pub struct Connection {
     pub versions: VersionCache,
     /// Recent reads of subjects, shared by the SchemaConsumers of each subject.
     pub views: SubjectViews,
+    pub new_subjects: NewSubjects,
     /// The result of one bulk read, and its time.
     pub listing: tokio::sync::OnceCell<(Instant, Listing)>,
     /// Whether a drift check has begun. From then on, reconciles read the registry instead of the cached `listing`.
@@ -86,7 +87,6 @@ pub struct Connection {
     pub allows_link_local: bool,
     /// The data-loss check that concurrent writes share.
     shared_check: Mutex<std::sync::Weak<SharedCheck>>,
-    new_subjects: Mutex<NewSubjects>,
     max_in_flight: usize,
     implementation: ImplementationChoice,
     state: Mutex<State>,
@@ -159,7 +159,7 @@ impl Connection {
             backup: Mutex::default(),
             allows_link_local: allow_link_local,
             shared_check: Mutex::default(),
-            new_subjects: Mutex::default(),
+            new_subjects: NewSubjects::default(),
             max_in_flight,
             implementation: spec.implementation,
             state: Mutex::default(),

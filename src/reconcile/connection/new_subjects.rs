@@ -3,11 +3,12 @@
 //! Confluent scans all its versions before it answers 404 for a subject, but lists the subjects with a prefix from a
 //! sorted index. Each Schema sends its own listing, so the answer is as fresh as the 404 would be.
 
+use std::sync::Mutex;
 use std::time::Duration;
 
 use tokio::time::Instant;
 
-use super::Connection;
+use crate::registry::Client;
 use crate::schema::Subject;
 use crate::sync::lock;
 
@@ -16,9 +17,12 @@ const LARGE_APPLY: u32 = 32;
 /// A longer pause ends an apply.
 const LONGEST_PAUSE: Duration = Duration::from_secs(10);
 
-/// What the reads of the current apply have shown.
+/// What the reads of a connection's current apply have shown.
 #[derive(Debug, Default)]
-pub struct NewSubjects {
+pub struct NewSubjects(Mutex<Apply>);
+
+#[derive(Debug, Default)]
+struct Apply {
     in_a_row: u32,
     last_at: Option<Instant>,
     /// A subject that exists, to test the listing with.
@@ -27,7 +31,7 @@ pub struct NewSubjects {
     is_listing_proven: bool,
 }
 
-impl NewSubjects {
+impl Apply {
     fn has_ended(&self) -> bool {
         self.last_at.is_none_or(|time| time.elapsed() > LONGEST_PAUSE)
     }
@@ -38,41 +42,41 @@ impl NewSubjects {
 
     fn count_new(&mut self) {
         if self.has_ended() {
-            *self = NewSubjects::default();
+            *self = Apply::default();
         }
         self.in_a_row = self.in_a_row.saturating_add(1);
         self.last_at = Some(Instant::now());
     }
 }
 
-impl Connection {
+impl NewSubjects {
     /// Records that a Schema found its subject to have no version.
-    pub fn saw_new_subject(&self) {
-        lock(&self.new_subjects).count_new();
+    pub fn saw_new(&self) {
+        lock(&self.0).count_new();
     }
 
-    pub fn saw_existing_subject(&self, subject: &Subject) {
-        lock(&self.new_subjects).existing.get_or_insert_with(|| subject.clone());
+    pub fn saw_existing(&self, subject: &Subject) {
+        lock(&self.0).existing.get_or_insert_with(|| subject.clone());
     }
 
     /// Whether a listing shows that the subject has no version. False also if the caller has to read the subject to know.
-    pub async fn is_listed_as_new(&self, subject: &Subject) -> bool {
+    pub async fn is_listed_as_new(&self, client: &Client, subject: &Subject) -> bool {
         let (existing, is_listing_proven) = {
-            let apply = lock(&self.new_subjects);
+            let apply = lock(&self.0);
             let Some(existing) = apply.existing.clone().filter(|_| apply.is_large_apply()) else { return false };
             (existing, apply.is_listing_proven)
         };
         if !is_listing_proven {
-            let listed = self.client.subjects_with_prefix(&existing).await;
+            let listed = client.subjects_with_prefix(&existing).await;
             if !listed.is_ok_and(|names| names.iter().any(|name| name == existing.as_str())) {
-                *lock(&self.new_subjects) = NewSubjects::default();
+                *lock(&self.0) = Apply::default();
                 return false;
             }
-            lock(&self.new_subjects).is_listing_proven = true;
+            lock(&self.0).is_listing_proven = true;
         }
-        let listed = self.client.subjects_with_prefix(subject).await;
+        let listed = client.subjects_with_prefix(subject).await;
         if listed.is_err() {
-            *lock(&self.new_subjects) = NewSubjects::default();
+            *lock(&self.0) = Apply::default();
         }
         listed.is_ok_and(|names| names.is_empty())
     }
@@ -84,7 +88,7 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn an_apply_is_large_from_its_32nd_new_subject_until_it_pauses() {
-        let mut apply = NewSubjects::default();
+        let mut apply = Apply::default();
         (1..LARGE_APPLY).for_each(|_| apply.count_new());
         assert!(!apply.is_large_apply());
         apply.count_new();

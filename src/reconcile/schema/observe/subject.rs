@@ -34,8 +34,8 @@ pub async fn read(
     let level_of_new = if is_first_read { level_if_listed_as_new(target).await? } else { None };
     let stored = if level_of_new.is_some() { None } else { connection.latest(subject).await? };
     match &stored {
-        Some(_) => connection.saw_existing_subject(subject),
-        None if is_first_read => connection.saw_new_subject(),
+        Some(_) => connection.new_subjects.saw_existing(subject),
+        None if is_first_read => connection.new_subjects.saw_new(),
         None => {}
     }
     let form = match &stored {
