@@ -4,20 +4,33 @@ use std::error::Error;
 use std::sync::Mutex;
 use std::time::{Duration, Instant};
 
+use tokio::time::error::Elapsed;
+
 use super::cache::api_reads::ReadError;
 use super::report::status_write::StatusError;
 use crate::sync::lock;
 
-/// An outage gets one line in this time.
+/// An outage gets one warning in this time.
 const INTERVAL: Duration = Duration::from_secs(10);
 
-/// Whether to log this failed request to the API server.
-pub fn is_worth_logging(error: &(dyn Error + 'static)) -> bool {
+/// Logs a failed request to the API server: as a warning, or at debug level if it only repeats that there is an outage.
+macro_rules! log_failure {
+    ($error:expr, $($fields_and_message:tt)+) => {
+        if $crate::controller::api_failures::is_worth_a_warning(&$error) {
+            tracing::warn!(error = %$error, $($fields_and_message)+)
+        } else {
+            tracing::debug!(error = %$error, $($fields_and_message)+)
+        }
+    };
+}
+pub(super) use log_failure;
+
+pub fn is_worth_a_warning(error: &(dyn Error + 'static)) -> bool {
     !is_outage(error) || is_outage_due()
 }
 
-/// Whether to log a sign of an outage now. One failure stands for those that follow it.
-pub fn is_outage_due() -> bool {
+/// One warning stands for the failures that follow it.
+fn is_outage_due() -> bool {
     static LAST_LOGGED: Mutex<Option<Instant>> = Mutex::new(None);
     let mut last_logged = lock(&LAST_LOGGED);
     let is_due = last_logged.is_none_or(|time| time.elapsed() >= INTERVAL);
@@ -29,9 +42,10 @@ pub fn is_outage_due() -> bool {
 
 /// Whether the failure says nothing about this request in particular.
 fn is_outage(error: &(dyn Error + 'static)) -> bool {
-    if matches!(error.downcast_ref(), Some(ReadError::Unavailable))
-        || matches!(error.downcast_ref(), Some(StatusError::Timeout))
-    {
+    let is_unanswered = error.is::<Elapsed>()
+        || matches!(error.downcast_ref(), Some(ReadError::Unavailable))
+        || matches!(error.downcast_ref(), Some(StatusError::Timeout));
+    if is_unanswered {
         return true;
     }
     let mut causes = std::iter::successors(Some(error), |&error| error.source());

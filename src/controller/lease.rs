@@ -12,7 +12,7 @@ use k8s_openapi::jiff::Timestamp;
 use kube::{Api, Client, ResourceExt};
 use tokio::time::{Instant, sleep, timeout, timeout_at};
 
-use super::api_failures::{is_outage_due, is_worth_logging};
+use super::api_failures::log_failure;
 use super::cache::api_reads::own_namespace;
 use crate::registry::gate::WriteGate;
 
@@ -78,15 +78,11 @@ impl Elector {
                     None
                 }
                 Ok(Err(error)) => {
-                    if is_worth_logging(&error) {
-                        tracing::warn!(%error, lease = self.name, "cannot acquire or renew the lease; retrying");
-                    }
+                    log_failure!(error, lease = self.name, "cannot acquire or renew the lease; retrying");
                     Some(error.to_string())
                 }
                 Err(elapsed) => {
-                    if is_outage_due() {
-                        tracing::warn!(lease = self.name, "the lease request timed out; retrying");
-                    }
+                    log_failure!(elapsed, lease = self.name, "the lease request timed out; retrying");
                     Some(elapsed.to_string())
                 }
             };

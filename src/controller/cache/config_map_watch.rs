@@ -8,7 +8,7 @@ use kube::runtime::WatchStreamExt;
 use kube::runtime::watcher::{Config, Event, watcher};
 
 use super::stores::{Scope, WATCH_SECONDS, WatchBackoff};
-use crate::controller::api_failures::is_worth_logging;
+use crate::controller::api_failures::log_failure;
 use crate::controller::context::Context;
 use crate::reconcile::index::dependencies::Dependency;
 use crate::reconcile::key_of;
@@ -44,8 +44,7 @@ pub async fn watch(context: &Context, scopes: &[Scope]) {
                 context.queues.consumers.enqueue_all(consumers(key_of(&object)));
             }
             Ok(Event::Init | Event::InitDone) => {}
-            Err(error) if is_worth_logging(&error) => tracing::warn!(%error, "ConfigMap watch failed; retrying"),
-            Err(_) => {}
+            Err(error) => log_failure!(error, "ConfigMap watch failed; retrying"),
         }
     }
 }

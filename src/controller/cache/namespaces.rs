@@ -10,7 +10,7 @@ use kube::runtime::watcher::Event;
 use kube::{Api, ResourceExt};
 
 use super::stores::optional_events;
-use crate::controller::api_failures::is_worth_logging;
+use crate::controller::api_failures::log_failure;
 use crate::controller::context::Context;
 use crate::reconcile::NamespaceInfo;
 use crate::sync::lock;
@@ -33,8 +33,7 @@ pub async fn watch(context: &Context) {
                 lock(&cluster.namespaces).retain(|name, _| listed.contains(name));
                 cluster.namespaces_synced.send_replace(true);
             }
-            Err(error) if is_worth_logging(&error) => tracing::warn!(%error, "Namespace watch failed; retrying"),
-            Err(_) => {}
+            Err(error) => log_failure!(error, "Namespace watch failed; retrying"),
         }
     }
 }

@@ -15,7 +15,7 @@ use tokio::sync::watch;
 
 use crate::api::{ClusterSchemaRegistry, SchemaRegistry};
 use crate::backoff::Backoff;
-use crate::controller::api_failures::is_worth_logging;
+use crate::controller::api_failures::log_failure;
 use crate::reconcile::{Guarded, ObjectKey, key_of};
 
 /// The namespaces that an installation watches.
@@ -193,10 +193,8 @@ where
         .inspect_ok(move |event| on_event(event))
         .touched_objects()
         .filter_map(|object| {
-            if let Err(error) = &object
-                && is_worth_logging(error)
-            {
-                tracing::warn!(%error, kind = %K::kind(&()), "watch failed; retrying");
+            if let Err(error) = &object {
+                log_failure!(*error, kind = %K::kind(&()), "watch failed; retrying");
             }
             std::future::ready(object.ok().map(Ok))
         });

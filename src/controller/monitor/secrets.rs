@@ -5,7 +5,7 @@ use kube::ResourceExt;
 use tokio::time::Instant;
 
 use crate::api::{CREDENTIALS_LABEL, DataKind, Reason, SchemaRegistrySpec};
-use crate::controller::api_failures::is_worth_logging;
+use crate::controller::api_failures::log_failure;
 use crate::controller::cache::api_reads::{self, ReadError};
 use crate::controller::cache::cluster::Cluster;
 use crate::reconcile::resources::entries;
@@ -51,9 +51,7 @@ impl<'a> CredentialLoader<'a> {
                 Ok(object) => objects.extend(object.map(|object| ((kind, name), object))),
                 // An API server outage does not revoke working credentials.
                 Err(error) if self.loaded.is_some() => {
-                    if is_worth_logging(&error) {
-                        tracing::warn!(%error, %kind, name, "cannot refresh credentials; keeping the current ones");
-                    }
+                    log_failure!(error, %kind, name, "cannot refresh credentials; keeping the current ones");
                     return false;
                 }
                 Err(error) => return self.fail(&format!("cannot read {kind} {name:?}: {error}"), true),

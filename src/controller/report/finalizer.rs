@@ -16,7 +16,7 @@ use tokio::time::{Instant, timeout};
 use super::events::Transition;
 use super::status_write::{self, StatusError, with_timeout};
 use crate::api::Reason;
-use crate::controller::api_failures::is_worth_logging;
+use crate::controller::api_failures::log_failure;
 use crate::controller::context::Context;
 use crate::reconcile::common::deletion::Obstacle;
 use crate::reconcile::{ObjectState, Progress, RegistryFailure, Timings, Truth, Verdict, conditions, key_of};
@@ -62,8 +62,7 @@ pub async fn set<K: Finalized>(object: &K, is_wanted: bool, context: &Context) -
     match with_timeout(api(object, context).patch_metadata(&object.name_any(), &params, &patch)).await {
         Ok(_) => return true,
         Err(StatusError::Api(kube::Error::Api(status))) if status.is_conflict() || status.is_not_found() => {}
-        Err(error) if is_worth_logging(&error) => tracing::warn!(%error, "failed to update the finalizer; retrying"),
-        Err(_) => {}
+        Err(error) => log_failure!(error, "failed to update the finalizer; retrying"),
     }
     false
 }

@@ -9,7 +9,7 @@ use kube::runtime::controller::Action;
 use super::events::Transition;
 use super::status_write::{self, Importance};
 use crate::api::{condition, find_condition};
-use crate::controller::api_failures::is_worth_logging;
+use crate::controller::api_failures::log_failure;
 use crate::controller::context::Context;
 use crate::reconcile::{Progress, Truth, Verdict, Written, backoff};
 
@@ -30,9 +30,7 @@ pub async fn write<K: status_write::Object, S: serde::Serialize + Clone>(
         }
         Ok(None) => Ok(false),
         Err(error) => {
-            if is_worth_logging(&error) {
-                tracing::warn!(%error, "failed to write the status; retrying");
-            }
+            log_failure!(error, "failed to write the status; retrying");
             Err(with_backoff(waits))
         }
     }

@@ -16,6 +16,7 @@ remove_cgroup() {
     return 1
 }
 
+# shellcheck disable=SC2329 # The trap calls it.
 clean_up() {
     local status=$?
     # unshare takes process 1 with it, and that ends every process, mount and interface of the node.
