@@ -17,8 +17,8 @@ fn restore_job(image: &str) -> String {
         .replace("https://registry.example.com", REGISTRY_URL)
 }
 
-/// Runs the Job, which must succeed, and deletes it. Returns its log.
-async fn run_job(team: &Namespace<'_>, manifest: &str) -> String {
+/// Runs the Job, which must end with this condition, and deletes it. Returns its log.
+async fn run_job(team: &Namespace<'_>, manifest: &str, expected: &str) -> String {
     team.apply(manifest).await;
     let conditions = until("the Job to end", TIMEOUT, async || {
         let conditions = team.get("job/restore", ".status.conditions[*].type").await;
@@ -26,7 +26,7 @@ async fn run_job(team: &Namespace<'_>, manifest: &str) -> String {
     })
     .await;
     let log = team.kubectl("logs job/restore").await.ok();
-    assert!(conditions.contains("Success"), "{log}");
+    assert!(conditions.contains(expected), "{log}");
     team.kubectl("delete job/restore").await.ok();
     log
 }
@@ -58,9 +58,9 @@ async fn restore_job_brings_back_the_ids_of_a_wiped_registry() {
     let operator = cluster.namespace(chart::NAME);
     let image = operator.get("deployment/schema-registrar", ".spec.template.spec.containers[0].image").await;
     let job = restore_job(&image);
-    let plan = run_job(&team, &job).await;
+    let plan = run_job(&team, &job, "Fail").await;
     assert!(plan.contains("Nothing was written"), "{plan}");
-    run_job(&team, &job.replace("args: [restore,", "args: [restore, --apply,")).await;
+    run_job(&team, &job.replace("args: [restore,", "args: [restore, --apply,"), "Success").await;
 
     assert_eq!(cluster.read_registry("/subjects/backup/versions/2").await["id"], id);
     assert_eq!(team.register("id:int note:int=0 more:int=0").await["latestVersion"], 3);
