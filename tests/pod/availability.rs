@@ -8,7 +8,7 @@ use kube::api::PostParams;
 use schema_registrar::api::Schema;
 use serde_json::json;
 use test_support::harness::workspace::manifest;
-use test_support::harness::{Scratch, TIMEOUT, apiserver, chart, until};
+use test_support::harness::{TIMEOUT, apiserver, chart, until};
 
 use crate::cluster::Cluster;
 
@@ -55,8 +55,7 @@ async fn an_upgrade_to_a_missing_image_leaves_the_operator_running() {
 #[tokio::test]
 async fn every_invalid_schema_is_denied_during_a_rolling_upgrade() {
     let cluster = Cluster::get().await;
-    let files = Scratch::new("webhook");
-    let ca = format!("--set-file=webhook.caBundle={}", files.write("ca.crt", cluster.pki.ca()).display());
+    let ca = format!("--set-literal=webhook.caBundle={}", cluster.pki.ca());
     let webhook = "--set=webhook.enabled=true,webhook.secretName=webhook";
     cluster.install(&[webhook, &ca]).await;
     let team = cluster.team("webhook").await;

@@ -2,8 +2,8 @@
 
 use std::process::Command;
 
+use test_support::harness::tools;
 use test_support::harness::workspace::record;
-use test_support::harness::{Scratch, tools};
 
 use crate::cluster::Cluster;
 use crate::source;
@@ -15,7 +15,7 @@ async fn chart_installs_as_shipped_and_its_job_names_only_the_broken_consumer() 
     let team = cluster.team("billing").await;
     team.apply(include_str!("../../examples/orders-value.yaml")).await;
     team.apply(include_str!("../../examples/payments-value.yaml")).await;
-    let chart = Scratch::new("consumer-chart");
+    let chart = tempfile::tempdir().unwrap();
     let mut copy = Command::new("cp");
     copy.arg("-R").arg(source("examples/consumers/invoicing/.")).arg(chart.path());
     tools::run("cp", copy, "").await.ok();
@@ -28,7 +28,7 @@ async fn chart_installs_as_shipped_and_its_job_names_only_the_broken_consumer() 
     roll_out("--wait").await.ok();
     assert_eq!(team.get("deployment/invoicing", ".status.readyReplicas").await, "1");
 
-    chart.write("schemas/order.avsc", &record("Order", "id:string vat:long"));
+    std::fs::write(chart.path().join("schemas/order.avsc"), record("Order", "id:string vat:long")).unwrap();
     roll_out("--set=rolloutCheck.timeout=8s").await.rejected();
 
     let log = team.kubectl("logs job/invoicing-rollout-check --all-containers").await.ok();

@@ -1,4 +1,6 @@
 //! The image and the chart that `make dist` wrote, in real pods. `make test-pod` runs these tests, one at a time.
+//!
+//! They use no `Scratch`: it is named after a process id, and the node has its own, so other runs would remove it.
 
 // Setup failures fail the test.
 #![allow(clippy::panic)]

@@ -38,8 +38,7 @@ fn suite_passes_on_a_new_node() {
     let mut command = Command::new(source("tests/pod/node/isolate.sh"));
     command.arg(state.path()).arg(std::env::current_exe().expect("the test binary has a path"));
     command.arg("--test-threads=1").args(std::env::var("ONLY"));
-    // The node has its own process ids, by which it would take the directories of running tests for abandoned.
-    let status = command.env("KEEP_SCRATCH", "1").status().expect("the script can be started");
+    let status = command.status().expect("the script can be started");
 
     // The unpacked images are large. They are missing if the node did not start.
     let _ = fs::remove_dir_all(state.join("lib"));
