@@ -66,16 +66,6 @@ impl Client {
         self.stored(Route::Latest, subject, "latest").await
     }
 
-    /// The subjects whose name starts with this one's, including the soft-deleted ones. Only Confluent supports this.
-    pub(crate) async fn subjects_with_prefix(&self, prefix: &Subject) -> Result<Vec<String>, RegistryError> {
-        let query = format!("deleted=true&subjectPrefix={}", segment(prefix.as_str()));
-        let reply = self.request(Endpoint("GET", "/subjects"), "/subjects", &query, None).await?;
-        if reply.status != 200 {
-            return Err(reply.error());
-        }
-        reply.list()
-    }
-
     /// One page of the latest versions of a context's subjects. Only Confluent supports this.
     pub(crate) async fn latest_page(
         &self,

@@ -5,7 +5,6 @@ pub mod data_loss;
 pub mod governance;
 pub mod hold;
 pub mod late_writes;
-pub mod new_subjects;
 pub mod pool;
 pub mod reads;
 pub mod registry_id;
@@ -24,7 +23,6 @@ use tokio::time::Instant;
 
 use self::backup_report::BackupReport;
 use self::hold::Hold;
-use self::new_subjects::NewSubjects;
 use self::registry_id::Reported;
 use self::shared_check::SharedCheck;
 use self::subject_views::SubjectViews;
@@ -77,7 +75,6 @@ pub struct Connection {
     pub versions: VersionCache,
     /// Recent reads of subjects, shared by the SchemaConsumers of each subject.
     pub views: SubjectViews,
-    pub new_subjects: NewSubjects,
     /// The result of one bulk read, and its time.
     pub listing: tokio::sync::OnceCell<(Instant, Listing)>,
     /// Whether a drift check has begun. From then on, reconciles read the registry instead of the cached `listing`.
@@ -159,7 +156,6 @@ impl Connection {
             backup: Mutex::default(),
             allows_link_local: allow_link_local,
             shared_check: Mutex::default(),
-            new_subjects: NewSubjects::default(),
             max_in_flight,
             implementation: spec.implementation,
             state: Mutex::default(),

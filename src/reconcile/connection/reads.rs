@@ -86,11 +86,6 @@ impl Connection {
         self.client.latest_page(context_of(&self.resource.spec), offset, limit).await
     }
 
-    /// Failures are not recorded, because the caller then reads the subject itself.
-    pub async fn is_listed_as_new(&self, subject: &Subject) -> bool {
-        self.new_subjects.is_listed_as_new(&self.client, subject).await
-    }
-
     /// Whether a subject has its own versions. An alias has none.
     pub async fn has_versions(&self, subject: &Subject) -> Result<bool> {
         match self.client.latest(subject).await {

@@ -9,7 +9,6 @@ mod histories;
 mod idle;
 mod interrupted_restores;
 mod interrupted_writes;
-mod large_apply;
 mod many_subjects;
 mod outage;
 mod recreated_objects;

@@ -30,14 +30,7 @@ pub async fn read(
 ) -> Result<Update> {
     let Target { session, subject, .. } = target;
     let (connection, server) = (&session.connection, &session.server);
-    let is_first_read = observed.last_applied.is_none() && observed.reading().is_none() && state.unread_write.is_none();
-    let level_of_new = if is_first_read { level_if_listed_as_new(target).await? } else { None };
-    let stored = if level_of_new.is_some() { None } else { connection.latest(subject).await? };
-    match &stored {
-        Some(_) => connection.new_subjects.saw_existing(subject),
-        None if is_first_read => connection.new_subjects.saw_new(),
-        None => {}
-    }
+    let stored = connection.latest(subject).await?;
     let form = match &stored {
         Some(stored) => form_in(target, stored).await,
         None => None,
@@ -89,10 +82,7 @@ pub async fn read(
         Some(before) if before.level_is_known => (Some(before.level), before.mode),
         // Karapace shows an inherited level only once the subject exists.
         Some(before) => (level(target).await?, before.mode),
-        None => (
-            if level_of_new.is_some() { level_of_new } else { level(target).await? },
-            if needs_mode { connection.mode(subject).await? } else { Mode::Readwrite },
-        ),
+        None => (level(target).await?, if needs_mode { connection.mode(subject).await? } else { Mode::Readwrite }),
     };
     let is_ignored = latest.as_ref().is_some_and(|latest| latest.sameness == Sameness::SameToRegistry);
     let review =
@@ -139,17 +129,6 @@ pub async fn read(
         type_clash,
         undefined,
     })))
-}
-
-/// The level of a subject that is known to be new without reading its latest version.
-///
-/// A listing leaves out an alias, and a subject that the account may not read. Reading the level reveals both.
-async fn level_if_listed_as_new(target: &Target) -> Result<Option<LevelInForce>> {
-    let Target { session, subject, .. } = target;
-    // In a prefix, a colon can start a context or a wildcard.
-    let has_plain_name = !subject.as_str().contains(':');
-    let can_list = session.server.implementation == Implementation::Confluent && has_plain_name;
-    if can_list && session.connection.is_listed_as_new(subject).await { level(target).await } else { Ok(None) }
 }
 
 /// The version that an accepted write of the spec became, if this read shows it.
