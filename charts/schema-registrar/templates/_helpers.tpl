@@ -72,7 +72,7 @@ subjects:
 {{- if include "schema-registrar.replacesUnelected" . }}{{ min 1 $wanted }}{{ else }}{{ $wanted }}{{ end -}}
 {{- end -}}
 
-{{/* Whoever cannot look up the running pod sets one replica to replace a pod without a lease, and that needs Recreate. */}}
+{{/* Without access to the cluster, one replica may be the upgrade step from a pod without a lease, which needs Recreate. */}}
 {{- define "schema-registrar.strategy" -}}
 {{- $running := lookup "apps/v1" "Deployment" .Release.Namespace (include "schema-registrar.fullname" .) -}}
 {{- $mayBeUnelected := and (not $running) (le (include "schema-registrar.replicas" . | int) 1) -}}
