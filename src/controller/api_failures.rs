@@ -41,7 +41,7 @@ fn is_outage_due() -> bool {
 }
 
 /// Whether the failure says nothing about this request in particular.
-fn is_outage(error: &(dyn Error + 'static)) -> bool {
+pub fn is_outage(error: &(dyn Error + 'static)) -> bool {
     let is_unanswered = error.is::<Elapsed>()
         || matches!(error.downcast_ref(), Some(ReadError::Unavailable))
         || matches!(error.downcast_ref(), Some(StatusError::Timeout));

@@ -12,7 +12,7 @@ use k8s_openapi::jiff::Timestamp;
 use kube::{Api, Client, ResourceExt};
 use tokio::time::{Instant, sleep, timeout, timeout_at};
 
-use super::api_failures::log_failure;
+use super::api_failures::{is_outage, log_failure};
 use super::cache::api_reads::own_namespace;
 use crate::registry::gate::WriteGate;
 
@@ -92,7 +92,7 @@ impl Elector {
     async fn try_acquire(&mut self) -> kube::Result<bool> {
         let mut lease = self.api.get_opt(&self.name).await?.unwrap_or_default();
         let is_first_read = self.observed.is_none();
-        self.observed.take_if(|it| it.0 != lease.spec);
+        self.observed.take_if(|(spec, _)| *spec != lease.spec);
         let since = self.observed.get_or_insert((lease.spec.clone(), Instant::now())).1;
         let (exists, spec) = (lease.metadata.uid.is_some(), lease.spec.get_or_insert_default());
         let now = Some(MicroTime(Timestamp::now()));
@@ -108,8 +108,7 @@ impl Elector {
         lease.metadata.name = Some(self.name.clone());
         // An uninstalled operator has lost the right to release the lease, so its account's deletion removes it.
         if self.may_set_owner && lease.owner_references().is_empty() {
-            let owner = own_service_account(self.api.clone().into_client()).await;
-            self.may_set_owner = owner.is_some();
+            let owner = self.find_owner().await;
             lease.owner_references_mut().extend(owner);
         }
         // The resourceVersion lets only one of two candidates succeed.
@@ -126,11 +125,22 @@ impl Elector {
         written.map(|_| true)
     }
 
+    /// After an outage, the next renewal asks again. Any other answer is final.
+    async fn find_owner(&mut self) -> Option<OwnerReference> {
+        // Half of the time is left for writing the lease.
+        let answer = timeout(REQUEST_TIMEOUT / 2, own_service_account(self.api.clone().into_client())).await.ok()?;
+        self.may_set_owner = match &answer {
+            Ok(account) => account.is_some(),
+            Err(error) => is_outage(error),
+        };
+        answer.ok().flatten()
+    }
+
     /// Lets a standby take over at once. The gate must be closed.
     pub async fn release(&self) {
         let release = async {
             let mut lease = self.api.get(&self.name).await.ok()?;
-            lease.spec.as_mut()?.holder_identity.take_if(|it| *it == self.identity)?;
+            lease.spec.as_mut()?.holder_identity.take_if(|holder| *holder == self.identity)?;
             self.api.replace(&self.name, &Default::default(), &lease).await.ok()
         };
         let _ = timeout(REQUEST_TIMEOUT, release).await;
@@ -138,18 +148,17 @@ impl Elector {
 }
 
 /// The ServiceAccount that the client acts as, if it is in the lease's namespace.
-async fn own_service_account(client: Client) -> Option<OwnerReference> {
+async fn own_service_account(client: Client) -> kube::Result<Option<OwnerReference>> {
     let prefix = format!("system:serviceaccount:{}:", own_namespace(&client));
-    let reviews = Api::<SelfSubjectReview>::all(client);
-    // Half of the time is left for writing the lease.
-    let review =
-        timeout(REQUEST_TIMEOUT / 2, reviews.create(&Default::default(), &Default::default())).await.ok()?.ok()?;
-    let user = review.status?.user_info?;
-    Some(OwnerReference {
-        api_version: "v1".to_owned(),
-        kind: "ServiceAccount".to_owned(),
-        name: user.username?.strip_prefix(&prefix)?.to_owned(),
-        uid: user.uid?,
-        ..OwnerReference::default()
-    })
+    let review = Api::<SelfSubjectReview>::all(client).create(&Default::default(), &Default::default()).await?;
+    let user = review.status.and_then(|status| status.user_info);
+    Ok(user.and_then(|user| {
+        Some(OwnerReference {
+            api_version: "v1".to_owned(),
+            kind: "ServiceAccount".to_owned(),
+            name: user.username?.strip_prefix(&prefix)?.to_owned(),
+            uid: user.uid?,
+            ..OwnerReference::default()
+        })
+    }))
 }

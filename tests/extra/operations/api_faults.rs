@@ -109,3 +109,27 @@ async fn an_outage_of_the_api_server_logs_a_few_warnings_and_no_error() {
     let allowed = 1 + started.elapsed().as_secs() as usize / 10;
     assert!((1..=allowed).contains(&log.matches("WARN").count()) && !log.contains("ERROR"), "{log}");
 }
+
+#[tokio::test]
+async fn lease_gets_its_owner_although_the_first_review_fails() {
+    let site = Site::new("late-owner", &[]).await;
+    let client = apiserver::client(&site.api.service_account(site.name, chart::NAME).await).await;
+    let (scratch, listener) = (Scratch::new(site.name), tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap());
+    let kubeconfig = kubeconfig(&scratch, &listener);
+    let ((_healthy, healthy), (_failing, failing)) = (watch::channel(HEALTHY), watch::channel(503));
+    let reviews = Arc::new(AtomicUsize::new(0));
+    let routes = axum::Router::new().fallback(move |request: axum::extract::Request| {
+        let is_review = request.uri().path().ends_with("/selfsubjectreviews");
+        let is_first_review = is_review && reviews.fetch_add(1, Ordering::Relaxed) == 0;
+        forward(request, client, if is_first_review { failing } else { healthy })
+    });
+    tokio::spawn(axum::serve(listener, routes).into_future());
+
+    let _operator = site.start_as(&kubeconfig, &["--leader-elect"]).await;
+
+    until("the lease to get an owner", TIMEOUT, async || {
+        let owner = site.kubectl("get lease schema-registrar -ojsonpath={.metadata.ownerReferences[*].name}", "").await;
+        (owner.stdout == chart::NAME).then_some(()).ok_or(owner.stderr)
+    })
+    .await;
+}
