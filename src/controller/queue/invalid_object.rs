@@ -8,6 +8,7 @@ use kube::runtime::controller::Action;
 
 use super::kind::Kind;
 use crate::api::{ClusterSchemaRegistry, Reason};
+use crate::controller::api_failures::log_failure;
 use crate::controller::context::Context;
 use crate::controller::report::status_write::write_conditions;
 use crate::reconcile::common::messages::without_values;
@@ -39,7 +40,7 @@ pub async fn report<K: Kind>(invalid: &InvalidObject, context: &Arc<Context>) ->
     match written {
         Ok(()) => context.metrics.status_written(&kind),
         Err(error) => {
-            tracing::warn!(%error, "failed to write the status; retrying");
+            log_failure!(error, "failed to write the status; retrying");
             lock(&context.states.unreadable).remove(&(kind, key));
             return Action::requeue(crate::reconcile::retries::backoff(2, fastrand::f64()));
         }

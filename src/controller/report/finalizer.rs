@@ -152,6 +152,6 @@ async fn report_blocked<K: Finalized>(
         && let Err(error) =
             status_write::write_conditions(&api(object, context), object.meta(), generation, &next).await
     {
-        tracing::warn!(%error, "failed to write the status; retrying");
+        log_failure!(error, "failed to write the status; retrying");
     }
 }

@@ -5,6 +5,7 @@ use futures::{StreamExt, stream};
 use kube::Api;
 
 use crate::api::{ConsumersStatus, Schema, SchemaStatus};
+use crate::controller::api_failures::log_failure;
 use crate::controller::context::Context;
 use crate::controller::report::status_write;
 use crate::reconcile::ObjectKey;
@@ -41,7 +42,7 @@ async fn recount(key: ObjectKey, context: &Context) {
         Ok(true) => context.metrics.status_written("Schema"),
         Ok(false) => {}
         Err(error) => {
-            tracing::warn!(%error, "failed to write the number of consumers; reconciling the Schema instead");
+            log_failure!(error, "failed to write the number of consumers; reconciling the Schema instead");
             context.queues.schemas.enqueue(key);
         }
     }

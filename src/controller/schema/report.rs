@@ -8,6 +8,7 @@ use kube::{Api, Resource, ResourceExt};
 
 use super::consumers;
 use crate::api::{Reason, Schema, SchemaStatus};
+use crate::controller::api_failures::log_failure;
 use crate::controller::context::Context;
 use crate::controller::report::events::Transition;
 use crate::controller::report::outcome;
@@ -83,7 +84,7 @@ async fn write(
     if outcome.observed.provenance.is_restored
         && let Err(error) = status_write::clear(&api, &schema.metadata).await
     {
-        tracing::warn!(%error, "failed to clear a restored status; retrying");
+        log_failure!(error, "failed to clear a restored status; retrying");
         return Err(outcome::with_backoff(&mut state.waits));
     }
     let (ObjectState { own, waits, .. }, reported) = (state, applied_from(&status));
