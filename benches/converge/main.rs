@@ -16,9 +16,10 @@ use std::collections::HashSet;
 use std::pin::pin;
 use std::time::{Duration, Instant};
 
-use futures::{Stream, StreamExt, stream};
-use kube::api::{ListParams, PostParams, WatchEvent, WatchParams};
+use futures::{Stream, StreamExt, TryStreamExt, stream};
+use kube::api::{ListParams, PostParams};
 use kube::core::PartialObjectMeta;
+use kube::runtime::{WatchStreamExt, watcher};
 use kube::{Api, Client, ResourceExt};
 use schema_registrar::api::{Schema, condition, find_condition};
 use serde_json::json;
@@ -177,13 +178,10 @@ fn text(namespace: &str, number: usize) -> String {
 /// The names of the Schemas that change from now on. Watches only metadata, to take little CPU from the measurement.
 async fn watch_changes(servers: &Servers, namespace: &str) -> impl Stream<Item = String> {
     let api: Api<PartialObjectMeta<Schema>> = Api::namespaced(servers.client.clone(), namespace);
-    let list = api.list(&ListParams::default().limit(1)).await.expect("Schemas are listed");
-    let version = list.metadata.resource_version.expect("a list has a version");
-    let events = api.watch(&WatchParams::default().disable_bookmarks(), &version).await.expect("a watch starts");
-    events.filter_map(async |event| match event.expect("the watch holds") {
-        WatchEvent::Modified(schema) => Some(schema.name_any()),
-        _ => None,
-    })
+    // The API server ends a watch that falls behind, and this watcher resumes it.
+    let mut events = watcher(api, watcher::Config::default()).boxed();
+    while !matches!(events.try_next().await.expect("Schemas are listed"), Some(watcher::Event::InitDone)) {}
+    events.applied_objects().map(|schema| schema.expect("the watch holds").name_any())
 }
 
 /// The seconds until the last change after which every Schema is Ready.
@@ -193,8 +191,8 @@ async fn until_ready(servers: &Servers, namespace: &str, changes: impl Stream<It
     let mut changes = pin!(changes);
     loop {
         while !pending.is_empty() {
-            let name = changes.next().await.expect("all Schemas are Ready before the watch times out");
-            pending.remove(&name);
+            let change = tokio::time::timeout(harness::TIMEOUT, changes.next()).await;
+            pending.remove(&change.ok().flatten().expect("the operator makes progress"));
         }
         let seconds = started.elapsed().as_secs_f64();
         let all = api.list(&ListParams::default()).await.expect("Schemas are listed");
