@@ -2,15 +2,8 @@
 # Packs a binary into an image tarball in the format of `docker save`, without a container engine.
 set -euo pipefail
 
-fail() {
-    echo "image.sh: $*" >&2
-    exit 1
-}
-
-# Fixed order, owner and times give the same digest for the same input.
-archive() {
-    tar --create --format=gnu --sort=name --owner=0 --group=0 --numeric-owner --mtime=@0 --mode=u+w,go=rX "$@"
-}
+# shellcheck source-path=SCRIPTDIR
+source "$(dirname "$0")/packaging.sh"
 
 digest() {
     sha256sum <"$1" | cut -d ' ' -f 1
@@ -19,11 +12,7 @@ digest() {
 [ $# -eq 3 ] || fail "usage: image.sh BINARY REPOSITORY:TAG OUTPUT"
 binary=$1 image=$2 output=$3
 [[ $image =~ ^[a-z0-9][a-z0-9._:/-]*:[A-Za-z0-9_][A-Za-z0-9._-]*$ ]] || fail "\"$image\" is not a valid REPOSITORY:TAG"
-case $(uname -m) in
-    x86_64) architecture=amd64 ;;
-    aarch64 | arm64) architecture=arm64 ;;
-    *) fail "unsupported architecture $(uname -m)" ;;
-esac
+architecture=$(architecture)
 
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT

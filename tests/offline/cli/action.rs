@@ -39,9 +39,8 @@ async fn released(program: &str) -> Workspace {
     it.write("action/Cargo.toml", "[package]\nversion = \"1.2.3\"\n[dependencies.other]\nversion = \"9\"\n");
     it.write("action/scripts/action-setup.sh", include_str!("../../../scripts/action-setup.sh"));
     it.write("schema-registrar", format!("#!/bin/sh\n{program}\n"));
-    assert!(
-        include_str!("../../../scripts/dist.sh").contains(&ARCHIVE.replace("1.2.3", "$version").replace(".tar.gz", ""))
-    );
+    let name_in_script = ARCHIVE.replace("1.2.3", "$version").replace("amd64.tar.gz", "$(architecture)");
+    assert!(include_str!("../../../scripts/dist.sh").contains(&name_in_script));
     let workflow = include_str!("../../../.github/workflows/release.yaml");
     let sum = workflow.lines().find(|line| line.trim().starts_with("sha256sum ")).expect("it writes checksums");
     let pack = r#"tar czf "$ARCHIVE" schema-registrar LICENSE README.md"#;
