@@ -75,7 +75,7 @@ async fn start() -> Servers {
     let (apicurio, url) = match std::env::var("REGISTRY_URL").ok().filter(|url| !url.is_empty()) {
         Some(url) => (None, url.trim_end_matches('/').to_owned()),
         None => {
-            let registry = Registry::start_at_full_speed("bench").await;
+            let registry = Registry::start_with("bench", &[]).await;
             registry.set_global_level("BACKWARD").await;
             let url = registry.url();
             (Some(registry), url)

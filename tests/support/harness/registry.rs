@@ -101,31 +101,17 @@ impl fmt::Display for Release {
 impl Registry {
     /// Starts an empty registry with level NONE and waits until it is ready. `name` names its scratch directory.
     pub async fn start(name: &str, release: Release, storage: Storage) -> Self {
-        Self::launch(name, release, storage, Security::default(), &[]).await.without_lost_responses()
-    }
-
-    /// Release 3.3.3 with in-memory storage, on every CPU. It [can lose a response](Self::without_lost_responses).
-    pub async fn start_at_full_speed(name: &str) -> Self {
-        Self::launch(name, Release::V3_3_3, Storage::Memory, Security::default(), &[]).await
+        Self::launch(name, release, storage, Security::default(), &[]).await
     }
 
     /// Release 3.3.3 with in-memory storage and extra system properties, as `name=value`.
     pub async fn start_with(name: &str, properties: &[&str]) -> Self {
-        Self::launch(name, Release::V3_3_3, Storage::Memory, Security::default(), properties)
-            .await
-            .without_lost_responses()
+        Self::launch(name, Release::V3_3_3, Storage::Memory, Security::default(), properties).await
     }
 
     /// Like [`start`](Self::start), for release 3.3.3 with in-memory storage, with TLS or authentication.
     pub async fn start_secured(name: &str, security: Security<'_>) -> Self {
-        Self::launch(name, Release::V3_3_3, Storage::Memory, security, &[]).await.without_lost_responses()
-    }
-
-    /// Apicurio's workers change a response's headers while another thread encodes them. The encoder then fails silently,
-    /// and the client waits for ever. On one CPU, the two threads do not run at the same time.
-    fn without_lost_responses(self) -> Self {
-        self.process().confine_to_one_cpu();
-        self
+        Self::launch(name, Release::V3_3_3, Storage::Memory, security, &[]).await
     }
 
     async fn launch(name: &str, release: Release, storage: Storage, security: Security<'_>, extra: &[&str]) -> Self {
@@ -139,7 +125,14 @@ impl Registry {
         let process = Mutex::new(Process::start("Apicurio Registry", command, &scratch.join("registry.log")));
         let registry = Self { process, release, storage, port, management_port, properties, admin, _proxy, scratch };
         registry.wait_ready().await;
+        registry.prevent_lost_responses();
         registry
+    }
+
+    /// Apicurio's workers change a response's headers while another thread encodes them. The encoder then fails silently,
+    /// and the client waits for ever. On one CPU, the two threads do not run at the same time.
+    fn prevent_lost_responses(&self) {
+        self.process().confine_to_one_cpu();
     }
 
     /// Base URL of the Confluent-compatible API, without a slash at the end.
@@ -170,7 +163,7 @@ impl Registry {
         let command = command(&self.scratch, self.release, self.storage, self.management_port, &self.properties);
         *self.process() = Process::start("Apicurio Registry", command, &self.scratch.join("registry.log"));
         self.wait_ready().await;
-        self.process().confine_to_one_cpu();
+        self.prevent_lost_responses();
     }
 
     /// SIGSTOP: it still accepts connections, and answers none until [`resume`](Self::resume).
