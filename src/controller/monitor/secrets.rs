@@ -10,6 +10,7 @@ use crate::controller::cache::api_reads::{self, ReadError};
 use crate::controller::cache::cluster::Cluster;
 use crate::reconcile::resources::entries;
 use crate::reconcile::{Connection, ObjectKey, RegistryFailure};
+use crate::registry::auth::Credentials;
 use crate::registry::credentials::{self, CredentialsError, Object, Objects};
 use crate::sync::lock;
 
@@ -79,9 +80,21 @@ impl<'a> CredentialLoader<'a> {
                     false => String::new(),
                 };
                 let may_appear = is_missing && self.started.elapsed() < self.connection.timings.missing_timeout;
-                self.fail(&format!("{error}{note}"), may_appear)
+                let last_working = self.credentials_before_deletion(&objects);
+                let has_changed = self.fail(&format!("{error}{note}"), may_appear);
+                if let Some(credentials) = last_working {
+                    self.connection.set_aside(credentials);
+                }
+                has_changed
             }
         }
+    }
+
+    /// The current credentials, if objects were only deleted. A removed label or an edit withdraws them for good.
+    fn credentials_before_deletion(&self, remaining: &Objects) -> Option<Credentials> {
+        let loaded = self.loaded.as_ref()?;
+        let are_unchanged = remaining.iter().all(|(key, object)| loaded.get(key) == Some(object));
+        credentials::build(self.spec, loaded).ok().filter(|_| are_unchanged)
     }
 
     fn fail(&mut self, why: &str, is_transient: bool) -> bool {

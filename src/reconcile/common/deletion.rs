@@ -71,7 +71,10 @@ pub async fn open(
             let deleted_together = Timings::of(object.meta()).deleted_together;
             let is_together = |at: &Instant| is_terminating || since.is_none_or(|since| since < *at + deleted_together);
             let retired = env.connections.retired(&key).filter(|(_, at)| is_together(at));
-            retired.ok_or_else(|| Obstacle::Unable(format!("{} does not exist", registry_name(&key))))?.0
+            let (connection, deleted_at) =
+                retired.ok_or_else(|| Obstacle::Unable(format!("{} does not exist", registry_name(&key))))?;
+            connection.resume_for_finalizers(deleted_at);
+            connection
         }
     };
     if connection.management == Management::Observe {

@@ -2,6 +2,7 @@
 
 pub mod backup_report;
 pub mod data_loss;
+mod deleted_secret;
 pub mod governance;
 pub mod hold;
 pub mod late_writes;
@@ -100,6 +101,7 @@ struct State {
     failure: Option<RegistryFailure>,
     /// Why there are no usable credentials. No request is sent meanwhile.
     credentials_error: Option<RegistryFailure>,
+    deleted_secret: Option<deleted_secret::DeletedSecret>,
     hold: Option<Hold>,
     /// The error of the last read of the global settings. It does not block requests.
     settings: Option<RegistryFailure>,
@@ -229,6 +231,7 @@ impl Connection {
         // The old certificates may have caused the failures so far.
         state.breaker = Breaker::new();
         state.credentials_error = None;
+        state.deleted_secret = None;
         true
     }
 

@@ -64,3 +64,40 @@ async fn deletion_policies_run_when_the_registry_resource_is_deleted_at_the_same
     assert_eq!(remains(&stage).await, (vec![], None));
     stage.end_without_vetting().await;
 }
+
+#[tokio::test]
+async fn deletion_policies_run_when_the_operator_notices_the_deleted_secret_first() {
+    let (stage, _fake) = with_policies("secret-first").await;
+    stage.kubectl("delete secret/login").await;
+    stage.until_registry_is("default", "False", "InvalidCredentials").await;
+
+    stage.kubectl("delete --wait=false rregistry/default rschema/orders rsubject/payments").await;
+
+    assert_eq!(remains(&stage).await, (vec![], None));
+    stage.end_without_vetting().await;
+}
+
+#[rstest]
+#[case::unlabelled("secret-unlabelled", "label secret/login schemaregistrar.dev/credentials-", true)]
+#[case::registry_stays("secret-alone", "delete secret/login", false)]
+#[tokio::test]
+async fn deletion_policies_do_not_use_withdrawn_credentials(
+    #[case] namespace: &str,
+    #[case] withdrawal: &str,
+    #[case] deletes_registry: bool,
+) {
+    let (stage, _fake) = with_policies(namespace).await;
+    let resources = [("Schema", "orders"), ("SubjectConfig", "payments")];
+    stage.retime(&resources, |timings| timings.deletion_long_wait = BRIEF).await;
+    stage.kubectl(withdrawal).await;
+    stage.until_registry_is("default", "False", "InvalidCredentials").await;
+    if deletes_registry {
+        stage.kubectl("delete rregistry/default").await;
+        stage.until_disconnected().await;
+    }
+
+    stage.kubectl("delete --wait=false rschema/orders rsubject/payments").await;
+
+    assert_eq!(remains(&stage).await, (vec![1], Some("FULL".to_owned())));
+    stage.end_without_vetting().await;
+}
