@@ -6,7 +6,6 @@ use std::time::Duration;
 
 use tokio::time::Instant;
 
-use super::Connection;
 use crate::registry::auth::Credentials;
 
 /// The last working credentials. No request uses them while the registry resource exists.
@@ -16,40 +15,31 @@ pub(super) struct DeletedSecret {
 }
 
 impl DeletedSecret {
-    fn was_deleted_with(&self, registry_deleted_at: Instant, window: Duration) -> bool {
-        registry_deleted_at < self.noticed_at + window
-    }
-}
-
-impl Connection {
-    /// Sets aside the credentials of a Secret that has just been deleted.
-    pub(crate) fn set_aside(&self, credentials: Credentials) {
-        self.state().deleted_secret = Some(DeletedSecret { credentials, noticed_at: Instant::now() });
+    pub(super) fn new(credentials: Credentials) -> DeletedSecret {
+        DeletedSecret { credentials, noticed_at: Instant::now() }
     }
 
-    /// Uses those credentials again, if the registry resource was deleted soon after the Secret.
-    pub(crate) fn resume_for_finalizers(&self, registry_deleted_at: Instant) {
-        let secret = self.state().deleted_secret.take();
-        let window = self.timings.deleted_together;
-        if let Some(secret) = secret.filter(|secret| secret.was_deleted_with(registry_deleted_at, window)) {
-            self.set_credentials(Ok(secret.credentials));
-        }
+    /// The credentials, unless the registry resource outlived the Secret by `window`.
+    pub(super) fn if_deleted_with(self, registry_deleted_at: Instant, window: Duration) -> Option<Credentials> {
+        (registry_deleted_at < self.noticed_at + window).then_some(self.credentials)
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::reconcile::Timings;
 
     #[rstest::rstest]
     #[case::registry_deleted_first(-1, true)]
     #[case::soon_after(9, true)]
     #[case::later(10, false)]
-    fn secret_counts_as_deleted_with_its_registry_for_ten_seconds(#[case] seconds_later: i64, #[case] expected: bool) {
+    fn secret_counts_as_deleted_with_its_registry_within_the_window(
+        #[case] seconds_later: i64,
+        #[case] expected: bool,
+    ) {
         let start = Instant::now();
         let at = |seconds: i64| start + Duration::from_secs((60 + seconds).unsigned_abs());
         let secret = DeletedSecret { credentials: Credentials::default(), noticed_at: at(0) };
-        assert_eq!(secret.was_deleted_with(at(seconds_later), Timings::REAL.deleted_together), expected);
+        assert_eq!(secret.if_deleted_with(at(seconds_later), Duration::from_secs(10)).is_some(), expected);
     }
 }

@@ -23,6 +23,7 @@ use tokio::sync::{Notify, Semaphore, watch};
 use tokio::time::Instant;
 
 use self::backup_report::BackupReport;
+use self::deleted_secret::DeletedSecret;
 use self::hold::Hold;
 use self::registry_id::Reported;
 use self::shared_check::SharedCheck;
@@ -101,7 +102,7 @@ struct State {
     failure: Option<RegistryFailure>,
     /// Why there are no usable credentials. No request is sent meanwhile.
     credentials_error: Option<RegistryFailure>,
-    deleted_secret: Option<deleted_secret::DeletedSecret>,
+    deleted_secret: Option<DeletedSecret>,
     hold: Option<Hold>,
     /// The error of the last read of the global settings. It does not block requests.
     settings: Option<RegistryFailure>,
@@ -233,6 +234,19 @@ impl Connection {
         state.credentials_error = None;
         state.deleted_secret = None;
         true
+    }
+
+    /// Sets aside the credentials of a Secret that has just been deleted.
+    pub(crate) fn set_aside(&self, credentials: Credentials) {
+        self.state().deleted_secret = Some(DeletedSecret::new(credentials));
+    }
+
+    /// Uses those credentials again, if the registry resource was deleted together with the Secret.
+    pub(crate) fn resume_for_finalizers(&self, registry_deleted_at: Instant) {
+        let Some(secret) = self.state().deleted_secret.take() else { return };
+        if let Some(credentials) = secret.if_deleted_with(registry_deleted_at, self.timings.deleted_together) {
+            self.set_credentials(Ok(credentials));
+        }
     }
 
     /// Records a request's result in the breaker, and converts its error for reporting.
