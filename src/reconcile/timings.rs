@@ -37,7 +37,7 @@ pub struct Timings {
     /// The same limit in a terminating namespace.
     pub terminating_attempt: Duration,
     /// A resource deleted within this time after its registry resource may still use that resource's connection.
-    /// So may that connection use a Secret that was deleted within this time before it.
+    /// That connection may use a deleted Secret that a read still found within this time before. Exceeds `secret_poll`.
     pub deleted_together: Duration,
     /// How long the connection of a deleted registry resource is kept for finalizers.
     pub retired_connection: Duration,

@@ -10,7 +10,6 @@ use crate::controller::cache::api_reads::{self, ReadError};
 use crate::controller::cache::cluster::Cluster;
 use crate::reconcile::resources::entries;
 use crate::reconcile::{Connection, ObjectKey, RegistryFailure};
-use crate::registry::auth::Credentials;
 use crate::registry::credentials::{self, CredentialsError, Object, Objects};
 use crate::sync::lock;
 
@@ -21,12 +20,20 @@ pub struct CredentialLoader<'a> {
     spec: &'a SchemaRegistrySpec,
     /// The Secret and ConfigMap data from which the current credentials were built.
     loaded: Option<Objects>,
+    /// Outlives `loaded` for a short time after a deletion.
+    last_working: Option<Reading>,
     started: Instant,
+}
+
+/// What one poll found.
+struct Reading {
+    objects: Objects,
+    started_at: Instant,
 }
 
 impl<'a> CredentialLoader<'a> {
     pub fn new(cluster: &'a Cluster, connection: &'a Connection, spec: &'a SchemaRegistrySpec) -> Self {
-        CredentialLoader { cluster, connection, spec, loaded: None, started: Instant::now() }
+        CredentialLoader { cluster, connection, spec, loaded: None, last_working: None, started: Instant::now() }
     }
 
     /// Returns once the connection has new credentials, or a new error in their place.
@@ -46,6 +53,7 @@ impl<'a> CredentialLoader<'a> {
 
     /// Reads the Secrets and updates the connection. Returns whether anything changed.
     pub async fn load(&mut self) -> bool {
+        let started_at = Instant::now();
         let mut objects = Objects::new();
         for (kind, name) in credentials::required_objects(self.spec) {
             match read(self.cluster, &self.connection.registry, kind, &name).await {
@@ -59,12 +67,14 @@ impl<'a> CredentialLoader<'a> {
             }
         }
         if self.loaded.as_ref() == Some(&objects) {
+            self.last_working = Some(Reading { objects, started_at });
             return false;
         }
         let namespace = lock(&self.cluster.namespaces).get(&self.connection.registry.namespace).cloned();
         match credentials::build(self.spec, &objects) {
             Ok(credentials) => {
-                self.loaded = Some(objects);
+                self.loaded = Some(objects.clone());
+                self.last_working = Some(Reading { objects, started_at });
                 self.connection.set_credentials(Ok(credentials))
             }
             // A terminating namespace loses its Secrets while finalizers still need them.
@@ -80,21 +90,26 @@ impl<'a> CredentialLoader<'a> {
                     false => String::new(),
                 };
                 let may_appear = is_missing && self.started.elapsed() < self.connection.timings.missing_timeout;
-                let last_working = self.credentials_before_deletion(&objects);
                 let has_changed = self.fail(&format!("{error}{note}"), may_appear);
-                if let Some(credentials) = last_working {
-                    self.connection.set_aside(credentials);
-                }
+                self.set_aside_after_deletion(&objects);
                 has_changed
             }
         }
     }
 
-    /// The current credentials, if objects were only deleted. A removed label or an edit withdraws them for good.
-    fn credentials_before_deletion(&self, remaining: &Objects) -> Option<Credentials> {
-        let loaded = self.loaded.as_ref()?;
-        let are_unchanged = remaining.iter().all(|(key, object)| loaded.get(key) == Some(object));
-        credentials::build(self.spec, loaded).ok().filter(|_| are_unchanged)
+    /// Offers the last working credentials to finalizers, if their objects were only deleted, and only recently.
+    /// A removed label or an edit withdraws them for good.
+    fn set_aside_after_deletion(&mut self, remaining: &Objects) {
+        let Some(reading) = self.last_working.take() else { return };
+        let are_unchanged = remaining.iter().all(|(key, object)| reading.objects.get(key) == Some(object));
+        let is_recent = reading.started_at.elapsed() < self.connection.timings.deleted_together;
+        if are_unchanged
+            && is_recent
+            && let Ok(credentials) = credentials::build(self.spec, &reading.objects)
+        {
+            self.connection.set_aside(credentials, reading.started_at);
+            self.last_working = Some(reading);
+        }
     }
 
     fn fail(&mut self, why: &str, is_transient: bool) -> bool {

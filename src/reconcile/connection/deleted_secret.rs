@@ -11,17 +11,18 @@ use crate::registry::auth::Credentials;
 /// The last working credentials. No request uses them while the registry resource exists.
 pub(super) struct DeletedSecret {
     credentials: Credentials,
-    noticed_at: Instant,
+    /// When a read last found the Secret. Its deletion may be noticed much later, after an API server outage.
+    found_at: Instant,
 }
 
 impl DeletedSecret {
-    pub(super) fn new(credentials: Credentials) -> DeletedSecret {
-        DeletedSecret { credentials, noticed_at: Instant::now() }
+    pub(super) fn new(credentials: Credentials, found_at: Instant) -> DeletedSecret {
+        DeletedSecret { credentials, found_at }
     }
 
-    /// The credentials, unless the registry resource outlived the Secret by `window`.
+    /// The credentials, unless the registry resource may have outlived the Secret by `window`.
     pub(super) fn if_deleted_with(self, registry_deleted_at: Instant, window: Duration) -> Option<Credentials> {
-        (registry_deleted_at < self.noticed_at + window).then_some(self.credentials)
+        (registry_deleted_at < self.found_at + window).then_some(self.credentials)
     }
 }
 
@@ -39,7 +40,7 @@ mod tests {
     ) {
         let start = Instant::now();
         let at = |seconds: i64| start + Duration::from_secs((60 + seconds).unsigned_abs());
-        let secret = DeletedSecret { credentials: Credentials::default(), noticed_at: at(0) };
+        let secret = DeletedSecret::new(Credentials::default(), at(0));
         assert_eq!(secret.if_deleted_with(at(seconds_later), Duration::from_secs(10)).is_some(), expected);
     }
 }

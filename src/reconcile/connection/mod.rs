@@ -225,6 +225,7 @@ impl Connection {
         let result =
             credentials.and_then(|new| self.client.set_credentials(new).map_err(|error| self.describe(&error)));
         let mut state = self.state();
+        state.deleted_secret = None;
         if let Err(error) = result {
             self.client.clear_credentials();
             return state.credentials_error.replace(error.clone()) != Some(error);
@@ -232,13 +233,12 @@ impl Connection {
         // The old certificates may have caused the failures so far.
         state.breaker = Breaker::new();
         state.credentials_error = None;
-        state.deleted_secret = None;
         true
     }
 
-    /// Sets aside the credentials of a Secret that has just been deleted.
-    pub(crate) fn set_aside(&self, credentials: Credentials) {
-        self.state().deleted_secret = Some(DeletedSecret::new(credentials));
+    /// Sets aside the credentials of a deleted Secret, until [`Connection::set_credentials`] is called again.
+    pub(crate) fn set_aside(&self, credentials: Credentials, found_at: Instant) {
+        self.state().deleted_secret = Some(DeletedSecret::new(credentials, found_at));
     }
 
     /// Uses those credentials again, if the registry resource was deleted together with the Secret.
