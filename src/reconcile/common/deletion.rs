@@ -71,9 +71,13 @@ pub async fn open(
             let deleted_together = Timings::of(object.meta()).deleted_together;
             let is_together = |at: &Instant| is_terminating || since.is_none_or(|since| since < *at + deleted_together);
             let retired = env.connections.retired(&key).filter(|(_, at)| is_together(at));
-            let (connection, deleted_at) =
-                retired.ok_or_else(|| Obstacle::Unable(format!("{} does not exist", registry_name(&key))))?;
+            let missing = || Obstacle::Unable(format!("{} does not exist", registry_name(&key)));
+            let (connection, deleted_at) = retired.ok_or_else(missing)?;
             connection.resume_for_finalizers(deleted_at);
+            // A retired connection reads no Secrets, so the advice to repair one would not help.
+            if connection.lacks_credentials() {
+                return Err(missing());
+            }
             connection
         }
     };

@@ -249,6 +249,10 @@ impl Connection {
         }
     }
 
+    pub(crate) fn lacks_credentials(&self) -> bool {
+        self.state().credentials_error.is_some()
+    }
+
     /// Records a request's result in the breaker, and converts its error for reporting.
     fn track<T>(&self, result: Result<T, RegistryError>) -> Result<T> {
         self.record(&result);

@@ -19,15 +19,19 @@ async fn with_policies(namespace: &str) -> (Stage<'static>, Fake) {
 /// Like [`with_policies`]. Only the SchemaRegistry has these timings.
 async fn with_connection_timings(namespace: &str, of_connection: Timings) -> (Stage<'static>, Fake) {
     let (stage, fake) = Stage::with_fake(namespace, Flavour::Confluent).await;
-    stage.apply_secret("login", json!({"username": "team", "password": "secret"})).await;
     stage.set_timings(|timings| *timings = of_connection);
-    stage.connect(json!({"auth": {"basic": {"secretRef": {"name": "login"}}}})).await;
+    connect_with_secret(&stage).await;
     stage.set_timings(|timings| *timings = quick());
     stage.until_registry_is("default", "True", "Connected").await;
     stage.apply_schema("orders", V1, json!({"deletionPolicy": "HardDelete"})).await;
     stage.apply_config("payments", json!({"compatibility": "FULL", "deletionPolicy": "Reset"})).await;
     stage.until_all_are_ready(2).await;
     (stage, fake)
+}
+
+async fn connect_with_secret(stage: &Stage<'_>) {
+    stage.apply_secret("login", json!({"username": "team", "password": "secret"})).await;
+    stage.connect(json!({"auth": {"basic": {"secretRef": {"name": "login"}}}})).await;
 }
 
 /// The Schema's versions and the SubjectConfig's level, once both resources are gone.
@@ -88,7 +92,12 @@ async fn deletion_policies_run_when_the_operator_notices_the_deleted_secret_firs
 /// Deletes the resources with policies, lets their finalizers give up early, and returns what [`remains`].
 async fn remains_after_deleting(stage: &Stage<'_>) -> (Vec<i64>, Option<String>) {
     let resources = [("Schema", "orders"), ("SubjectConfig", "payments")];
-    stage.retime(&resources, |timings| timings.deletion_long_wait = BRIEF).await;
+    stage
+        .retime(&resources, |timings| {
+            timings.deletion_short_wait = BRIEF;
+            timings.deletion_long_wait = BRIEF;
+        })
+        .await;
     stage.kubectl("delete --wait=false rschema/orders rsubject/payments").await;
     remains(stage).await
 }
@@ -144,5 +153,21 @@ async fn deletion_policies_do_not_use_a_deleted_secret_that_came_back_invalid() 
     disconnect(&stage).await;
 
     assert_eq!(remains_after_deleting(&stage).await, (vec![1], Some("FULL".to_owned())));
+    stage.end_without_vetting().await;
+}
+
+#[tokio::test]
+async fn waiting_deletion_names_the_deleted_registry_resource_and_runs_when_it_returns() {
+    let (stage, _fake) = with_policies("secret-and-registry-return").await;
+    stage.kubectl("label secret/login schemaregistrar.dev/credentials-").await;
+    stage.until_registry_is("default", "False", "InvalidCredentials").await;
+    disconnect(&stage).await;
+
+    stage.kubectl("delete --wait=false rschema/orders rsubject/payments").await;
+
+    let waiting = stage.until_message("Schema", "orders", "cannot carry out the deletion policy").await;
+    assert!(waiting.message().contains(r#"SchemaRegistry "default" does not exist"#), "{}", waiting.message());
+    connect_with_secret(&stage).await;
+    assert_eq!(remains(&stage).await, (vec![], None));
     stage.end_without_vetting().await;
 }
