@@ -12,12 +12,13 @@ use test_support::harness::{Release, cache, java, programs, s3};
 pub fn servers() -> [PathBuf; 2] {
     let apicurio = java::apicurio(Release::V3_3_3);
     let java = apicurio.java.canonicalize().expect("Java exists");
+    let jar = path_in_image(&apicurio.jar);
     let java_home = java.ancestors().nth(2).expect("Java is in HOME/bin");
     let application = apicurio.jar.parent().expect("the jar is in a directory");
     let registry = Image {
         name: "registry.test/apicurio:3.3.3",
         program: &java,
-        arguments: &["-jar", apicurio.jar.to_str().expect("the path is text")],
+        arguments: &["-jar", jar.to_str().expect("the path is text")],
         contents: &[java_home, application, &java_home.join("lib/server/libjvm.so"), &java_home.join("lib/libzip.so")],
     };
     let rclone = s3::program().expect("rclone can be installed");
@@ -36,7 +37,21 @@ pub fn stand_ins() -> [PathBuf; 2] {
     .map(|image| image.tarball())
 }
 
-/// Every file has the same path in the image as on this machine.
+/// The folder of this machine that becomes the image's root for a file, and the file's path in it.
+///
+/// The cache folder is left out of the path, so that an image is the same wherever that folder is.
+fn split_at_root(file: &Path) -> (PathBuf, &Path) {
+    let cache = cache::folder();
+    let root = if file.starts_with(&cache) { cache } else { PathBuf::from("/") };
+    let relative = file.strip_prefix(&root).expect("the path is absolute");
+    (root, relative)
+}
+
+fn path_in_image(file: &Path) -> PathBuf {
+    let (_, relative) = split_at_root(file);
+    Path::new("/").join(relative)
+}
+
 struct Image<'a> {
     name: &'a str,
     program: &'a Path,
@@ -63,10 +78,15 @@ impl Image<'_> {
         layer.args(["--create", "--file=layer.tar", "--dereference", "--hard-dereference", "--mode=a+rX"]);
         // A JDK has links to parts that are not installed, and large parts that only a compiler needs.
         layer.args(["--ignore-failed-read", "--exclude=jmods", "--exclude=src.zip"]);
-        run(layer.args(self.files()));
+        for file in self.files() {
+            let (root, relative) = split_at_root(&file);
+            layer.arg("--directory").arg(root).arg(relative);
+        }
+        run(&mut layer);
 
         let digest = run(Command::new("sha256sum").arg("layer.tar"));
-        let entrypoint = [&[self.program.to_str().expect("the path is text")], self.arguments].concat();
+        let program = path_in_image(self.program);
+        let entrypoint = [&[program.to_str().expect("the path is text")], self.arguments].concat();
         let config = json!({
             "architecture": if cfg!(target_arch = "aarch64") { "arm64" } else { "amd64" },
             "os": "linux",

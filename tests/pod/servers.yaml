@@ -15,7 +15,7 @@ spec:
         - name: JDK_JAVA_OPTIONS
           value: >-
             -Xms512m -Xmx512m -XX:MetaspaceSize=256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1
-            -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -Djava.io.tmpdir=/scratch
+            -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote
             -Dapicurio.datasource.jdbc.initial-size=2 -Dapicurio.datasource.jdbc.min-size=2
             -Dapicurio.rules.global.compatibility=BACKWARD
             -Dquarkus.http.port=8080 -Dquarkus.http.ssl-port=8443
@@ -26,8 +26,8 @@ spec:
           timeoutSeconds: 10
         volumeMounts:
         - {name: tls, mountPath: /tls}
-        # Not /tmp, which would hide the image's own files if they were packed from a cache folder there.
-        - {name: scratch, mountPath: /scratch}
+        # The import unpacks its file here.
+        - {name: tmp, mountPath: /tmp}
       # Serves the API without a path, as Confluent does and the chart's notes assume.
       - name: root-path
         image: registry.k8s.io/kubectl:v1.34.0
@@ -40,7 +40,7 @@ spec:
         - --accept-hosts=.*
       volumes:
       - {name: tls, secret: {secretName: schema-registry}}
-      - {name: scratch, emptyDir: {}}
+      - {name: tmp, emptyDir: {}}
 ---
 apiVersion: v1
 kind: Service
