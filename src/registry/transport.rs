@@ -93,7 +93,8 @@ impl Client {
     ) -> Result<Reply, RegistryError> {
         let urls = self.urls(|base| base.call(path, query));
         self.send(Call {
-            route: Route::Register,
+            // As in `request`, this route stands for any write.
+            route: Route::SetLevel,
             endpoint: Some(endpoint),
             urls,
             body: Some(Body::Zip { bytes, has_global_ids }),

@@ -139,10 +139,12 @@ async fn send(
             let sent = stream::iter(writes).map(async |write| (write, writer.restore(write).await));
             let mut answers = sent.buffer_unordered(scan.lanes);
             while let Some((write, answer)) = answers.next().await {
+                // A plan cannot leave out a bundle, so it would only be sent again.
+                let is_optional = tolerates_rejections && !matches!(write, Write::Bundle(_));
                 let write = write.to_string();
                 match answer {
                     Ok(Answer::Accepted) => {}
-                    Ok(Answer::Rejected(why)) if tolerates_rejections => _ = target.rejections.insert(write, why),
+                    Ok(Answer::Rejected(why)) if is_optional => _ = target.rejections.insert(write, why),
                     Ok(Answer::Rejected(why)) => return Err(RestoreError::Refused { write, why }),
                     Ok(Answer::OtherId(id)) => return Err(RestoreError::OtherId { write, id }),
                     Err(failure) => return Err(RestoreError::Failed { write, failure }),

@@ -1,10 +1,10 @@
-//! Builds the ZIP file that Apicurio's native import reads. Pure.
+//! Builds the ZIP file that Apicurio's native import reads, and explains its refusal. Pure.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{Cursor, Write};
 use std::sync::Arc;
 
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use sha2::{Digest, Sha256};
 use zip::ZipWriter;
@@ -14,8 +14,11 @@ use zip::write::SimpleFileOptions;
 use crate::api::SchemaType;
 use crate::registry::archive::apicurio::DEFAULT_GROUP;
 use crate::registry::archive::model::{Archived, ArchivedReference};
+use crate::registry::text::one_line;
 
 const OWNER: &str = "schema-registrar";
+/// Starts the name of the folder into which Apicurio unpacks the file.
+const UNPACK_FOLDER: &str = "apicurio-import_";
 
 /// The versions of one import. Apicurio links a version only to content of the same file, and fills a subject's
 /// `latest` branch only once. All versions of an id, and of a subject, must therefore be in one bundle.
@@ -117,4 +120,38 @@ fn content(version: &Archived, group: Option<&str>, is_duplicate: bool) -> Value
         "contentType": if version.schema_type == SchemaType::Protobuf { "application/x-protobuf" } else { "application/json" },
         "serializedReferences": references,
     })
+}
+
+/// An error of the native API, which has no `error_code`.
+#[derive(Deserialize)]
+struct ProblemDetails {
+    detail: String,
+}
+
+/// Why Apicurio refused an import. None if the body does not say.
+///
+/// Only the command line imports, from the user's own URL, so quoting the body reveals no other service.
+pub(super) fn refusal(body: &[u8]) -> Option<String> {
+    let problem: ProblemDetails = serde_json::from_slice(body).ok()?;
+    let reason = Some(one_line(&problem.detail)).filter(|reason| !reason.is_empty())?;
+    if reason.contains(UNPACK_FOLDER) {
+        return Some(format!("{reason}; give Apicurio a writable apicurio.import.work-dir, which is /tmp by default"));
+    }
+    Some(reason)
+}
+
+#[cfg(test)]
+mod tests {
+    use rstest::rstest;
+
+    use super::*;
+
+    #[rstest]
+    #[case::reason(r#"{"title":"t","detail":"Storage is\nread-only.","status":409}"#, Some("Storage is read-only."))]
+    #[case::blank_reason(r#"{"detail":" "}"#, None)]
+    #[case::other_json(r#"{"message":"m"}"#, None)]
+    #[case::web_page("<html>Bad Request</html>", None)]
+    fn refusal_is_the_detail_of_a_native_error_on_one_line(#[case] body: &str, #[case] expected: Option<&str>) {
+        assert_eq!(refusal(body.as_bytes()).as_deref(), expected);
+    }
 }

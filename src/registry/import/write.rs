@@ -56,7 +56,10 @@ impl fmt::Display for Write {
             }
             Write::Import(version) => write!(f, "import {} with id {}", version.key(), version.id),
             Write::SoftDelete(key) => write!(f, "soft-delete {key}"),
-            Write::Bundle(bundle) => write!(f, "import {} versions through the native API", bundle.versions.len()),
+            Write::Bundle(bundle) => match bundle.versions.len() {
+                1 => write!(f, "import 1 version through the native API"),
+                count => write!(f, "import {count} versions through the native API"),
+            },
         }
     }
 }
@@ -140,6 +143,7 @@ impl Client {
         let reply = self.upload(endpoint, &path, "requireEmptyRegistry=false", zip, bundle.has_global_ids()).await?;
         match reply.status {
             200..300 => Ok(Answer::Accepted),
+            400 | 409 | 500 => apicurio::refusal(&reply.body).map(Answer::Rejected).ok_or_else(|| reply.write_error()),
             _ => Err(reply.write_error()),
         }
     }

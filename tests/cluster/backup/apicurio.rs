@@ -70,6 +70,27 @@ async fn ids_and_messages_survive_a_wipe_and_a_migration_to_confluent_and_back()
     other_groups_and_named_versions_fail_only_the_backups_that_need_them(&native, apicurio.url()).await;
 }
 
+#[tokio::test]
+async fn refused_import_gives_apicurios_reason_and_works_once_its_advice_is_followed() {
+    let scratch = Scratch::new("import-folder");
+    let folder = scratch.join("missing");
+    let property = format!("apicurio.import.work-dir={}", folder.display());
+    let server = Registry::start_with("refused-import", &[&property]).await;
+    let (_fake, confluent) = started(Flavour::Confluent).await;
+    add(&confluent, "users", "User", "mail:string").await;
+    let workspace = back_up(confluent.url()).await;
+
+    // A whole restore begins with the placeholder that reserves ids, and a partial one with the version.
+    for options in ["--apply --accept-loss", "--apply --accept-loss --subject users"] {
+        let refusal = "the registry refuses to import 1 version through the native API: NoSuchFileException";
+        let output = workspace.expect(&restore(&server.url(), options), 2, refusal).await;
+        assert!(output.contains("give Apicurio a writable apicurio.import.work-dir"), "{output}");
+    }
+
+    std::fs::create_dir(folder).unwrap();
+    workspace.expect(&restore(&server.url(), "--apply --accept-loss"), 0, "Restored 1 version").await;
+}
+
 async fn other_groups_and_named_versions_fail_only_the_backups_that_need_them(native: &Plain, url: &str) {
     let create = async |group: &str, name: &str, version: &str, text: String, references: Value| {
         let content = json!({"content": text, "contentType": "application/json", "references": references});
