@@ -5,12 +5,12 @@ use std::collections::BTreeSet;
 use futures::{StreamExt, TryStreamExt, stream};
 use k8s_openapi::jiff::Timestamp;
 
-use super::contents::{Scopes, Summary, digest};
+use super::contents::{Scopes, Summary};
 use super::file::Encoder;
-use super::versions::{self, Inventory, ReadError, Scan};
 use crate::registry::admin::LEVEL;
-use crate::registry::archive::model::{ALL_CONTEXTS, GLOBAL, OwnSettings, READWRITE, is_subject};
+use crate::registry::archive::model::{ALL_CONTEXTS, GLOBAL, OwnSettings, READWRITE, digest, is_subject};
 use crate::registry::archive::reader::Reader;
+use crate::registry::archive::versions::{self, Inventory, ReadError, Scan};
 use crate::registry::{Implementation, RegistryError};
 
 pub struct Backup {

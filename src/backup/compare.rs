@@ -4,8 +4,8 @@ use std::collections::{HashMap, HashSet, VecDeque};
 use std::fmt;
 use std::sync::Arc;
 
-use super::contents::{Contents, id_space};
-use crate::registry::archive::model::{Archived, GLOBAL, VersionKey};
+use super::contents::Contents;
+use crate::registry::archive::model::{Archived, GLOBAL, VersionKey, id_space};
 use crate::schema::{CanonicalForm, Reference};
 
 /// How a registry holds a version.

@@ -4,13 +4,8 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
-use sha2::{Digest, Sha256};
-use wildmatch::WildMatch;
 
-use crate::registry::archive::model::{Archived, GLOBAL, OwnSettings, context_scope};
-
-/// Receives the number of steps that are done, and their total as far as it is known.
-pub type Progress<'a> = &'a (dyn Fn(usize, usize) + Sync);
+use crate::registry::archive::model::{Archived, OwnSettings, matches_any};
 
 /// The settings of each scope that has any.
 pub type Scopes = BTreeMap<String, OwnSettings>;
@@ -49,21 +44,6 @@ pub struct Contents {
     pub summary: Summary,
     pub versions: Vec<Arc<Archived>>,
     pub scopes: Scopes,
-}
-
-/// The scope in which a subject's ids are unique.
-pub fn id_space(subject: &str, has_contexts: bool) -> &str {
-    if has_contexts { context_scope(subject) } else { GLOBAL }
-}
-
-pub fn matches_any(patterns: &[String], subject: &str) -> bool {
-    patterns.iter().any(|pattern| WildMatch::new(pattern).matches(subject))
-}
-
-/// A hash of a value's JSON.
-pub fn digest(value: &impl Serialize) -> u128 {
-    let hash = Sha256::digest(serde_json::to_vec(value).unwrap_or_default());
-    hash.iter().take(16).fold(0, |digest, byte| digest << 8 | u128::from(*byte))
 }
 
 impl Contents {

@@ -12,8 +12,8 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use sha2::{Digest, Sha256};
 
-use super::contents::{Contents, Scopes, Summary, digest};
-use crate::registry::archive::model::{Archived, OwnSettings};
+use super::contents::{Contents, Scopes, Summary};
+use crate::registry::archive::model::{Archived, OwnSettings, digest};
 use crate::registry::archive::reader::MAX_VERSIONS;
 
 const FORMAT: &str = "schema-registrar-backup";

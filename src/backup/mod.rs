@@ -6,4 +6,3 @@ pub mod contents;
 pub mod file;
 pub mod restore;
 pub mod store;
-pub mod versions;

@@ -10,9 +10,9 @@ use super::plan::{Batch, Options, Plan, notes_of, plan, scopes_of};
 use super::target::{Method, Target};
 use crate::backup::capture::{raise_highest_ids, read_scopes};
 use crate::backup::contents::Contents;
-use crate::backup::versions::{self, ReadError, Scan};
 use crate::reconcile::{Connection, RegistryFailure, Writer};
 use crate::registry::archive::model::Archived;
+use crate::registry::archive::versions::{self, ReadError, Scan};
 use crate::registry::import::write::{Answer, Write};
 use crate::registry::{Implementation, RegistryError};
 

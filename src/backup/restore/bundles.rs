@@ -3,8 +3,7 @@
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::sync::Arc;
 
-use crate::backup::contents::digest;
-use crate::registry::archive::model::Archived;
+use crate::registry::archive::model::{Archived, digest};
 use crate::registry::import::apicurio::Bundle;
 
 /// Apicurio imports about 70 versions a second, and refuses a file with more than about 2,900.

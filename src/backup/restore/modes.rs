@@ -7,9 +7,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::target::Target;
-use crate::backup::contents::{Scopes, digest};
+use crate::backup::contents::Scopes;
 use crate::registry::archive::model::{
-    ALL_CONTEXTS, GLOBAL, IMPORT, READWRITE, VersionKey, describe_scope, is_subject,
+    ALL_CONTEXTS, GLOBAL, IMPORT, READWRITE, VersionKey, describe_scope, digest, is_subject,
 };
 use crate::registry::import::write::Write;
 

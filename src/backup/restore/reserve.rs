@@ -8,13 +8,11 @@ use serde_json::json;
 
 use super::target::{Method, Target};
 use crate::backup::contents::Contents;
-use crate::registry::archive::model::{Archived, GLOBAL};
-
-const SUBJECT: &str = "schema-registrar.reserved-ids";
+use crate::registry::archive::model::{Archived, GLOBAL, RESERVED_IDS};
 
 /// The subject of a context's placeholders.
 pub fn subject_in(context: &str) -> String {
-    format!("{context}{SUBJECT}")
+    format!("{context}{RESERVED_IDS}")
 }
 
 /// The placeholders that the target needs, or has from an earlier run of the same restore.

@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::backup::compare::Index;
-use crate::backup::contents::{Scopes, id_space};
+use crate::backup::contents::Scopes;
 use crate::registry::Implementation;
-use crate::registry::archive::model::{ALL_CONTEXTS, Archived, GLOBAL};
+use crate::registry::archive::model::{ALL_CONTEXTS, Archived, GLOBAL, id_space};
 use crate::registry::features::Contracts;
 use crate::registry::import::write::Write;
 

@@ -2,9 +2,8 @@
 
 use std::collections::{BTreeMap, HashMap, HashSet};
 
-use crate::backup::contents::{digest, id_space};
 use crate::backup::file::{self, FileError};
-use crate::registry::archive::model::context_scope;
+use crate::registry::archive::model::{context_scope, digest, id_space};
 
 #[derive(Clone, Debug, Default)]
 pub struct Holdings {

@@ -9,16 +9,16 @@ use tokio::time::{Instant, sleep};
 use super::secrets;
 use crate::api::{BackupSpec, BackupStatus, DataKind, ManagedKind};
 use crate::backup::capture::capture;
-use crate::backup::contents::digest;
 use crate::backup::store::connect::{Address, ConnectError, Identity, connect};
 use crate::backup::store::series::{Series, StoreError};
-use crate::backup::versions::{ReadError, Scan};
 use crate::controller::cache::api_reads::ReadError as ApiError;
 use crate::controller::context::Context;
 use crate::reconcile::connection::backup_report::BackupReport;
 use crate::reconcile::connection::data_loss;
 use crate::reconcile::connection::hold::Evidence;
 use crate::reconcile::{Connection, RegistryFailure};
+use crate::registry::archive::model::digest;
+use crate::registry::archive::versions::{ReadError, Scan};
 use crate::registry::credentials::CredentialsError;
 use crate::sync::lock;
 

@@ -3,3 +3,4 @@
 pub mod apicurio;
 pub mod model;
 pub mod reader;
+pub mod versions;

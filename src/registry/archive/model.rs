@@ -4,6 +4,8 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
+use sha2::{Digest, Sha256};
+use wildmatch::WildMatch;
 
 use crate::api::SchemaType;
 use crate::registry::admin::Scope;
@@ -14,6 +16,9 @@ use crate::schema::Subject;
 pub const GLOBAL: &str = "";
 /// The scope above all contexts.
 pub const ALL_CONTEXTS: &str = ":.__GLOBAL:";
+
+/// The subject, in each context, of the placeholders with which a restore reserves ids.
+pub const RESERVED_IDS: &str = "schema-registrar.reserved-ids";
 
 pub const IMPORT: &str = "IMPORT";
 pub const READWRITE: &str = "READWRITE";
@@ -102,6 +107,21 @@ pub struct OwnSettings {
 pub fn context_scope(subject: &str) -> &str {
     let name_length = subject.strip_prefix(":.").and_then(|rest| rest.find(':')).filter(|length| *length > 0);
     name_length.map_or(GLOBAL, |length| &subject[..length + ":.:".len()])
+}
+
+/// The scope in which a subject's ids are unique.
+pub fn id_space(subject: &str, has_contexts: bool) -> &str {
+    if has_contexts { context_scope(subject) } else { GLOBAL }
+}
+
+pub fn matches_any(patterns: &[String], subject: &str) -> bool {
+    patterns.iter().any(|pattern| WildMatch::new(pattern).matches(subject))
+}
+
+/// A hash of a value's JSON.
+pub fn digest(value: &impl Serialize) -> u128 {
+    let hash = Sha256::digest(serde_json::to_vec(value).unwrap_or_default());
+    hash.iter().take(16).fold(0, |digest, byte| digest << 8 | u128::from(*byte))
 }
 
 /// Whether a scope is a subject, and not the registry or a context.

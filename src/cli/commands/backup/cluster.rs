@@ -6,7 +6,7 @@ use std::sync::Arc;
 use serde::de::DeserializeOwned;
 
 use crate::api::{Schema, SchemaRegistry};
-use crate::backup::contents::{Contents, Summary, id_space};
+use crate::backup::contents::{Contents, Summary};
 use crate::cli::error::CliError;
 use crate::cli::repository::cluster::api::{ApiServer, Kind};
 use crate::reconcile::index::dependencies::config_map_of;
@@ -14,7 +14,7 @@ use crate::reconcile::resources::schema_text;
 use crate::reconcile::schema::{contract, with_references};
 use crate::reconcile::{ObjectKey, key_of, subject_of};
 use crate::registry::BaseUrl;
-use crate::registry::archive::model::{Archived, ArchivedReference};
+use crate::registry::archive::model::{Archived, ArchivedReference, id_space};
 use crate::schema::CanonicalForm;
 
 pub struct RecordedVersions {

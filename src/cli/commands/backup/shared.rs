@@ -6,10 +6,10 @@ use indicatif::{ProgressBar, ProgressStyle};
 use serde_json::Value;
 
 use crate::backup::contents::Summary;
-use crate::backup::versions::ReadError;
 use crate::cli::error::CliError;
 use crate::cli::output::{self, escape_controls_in_json, message_line};
 use crate::reconcile::Connection;
+use crate::registry::archive::versions::ReadError;
 
 /// The number of concurrent requests.
 pub const CONCURRENT_REQUESTS: usize = 8;

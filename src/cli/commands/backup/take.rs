@@ -7,9 +7,9 @@ use super::shared::{
     CONCURRENT_REQUESTS, Format, ProgressCounter, TextReport, count_versions_and_subjects, print, read_error,
 };
 use crate::backup::capture::capture;
-use crate::backup::versions::Scan;
 use crate::cli::connect::RegistryFlags;
 use crate::cli::error::CliError;
+use crate::registry::archive::versions::Scan;
 
 #[derive(clap::Args, Debug)]
 pub struct BackupArguments {

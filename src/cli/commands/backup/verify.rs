@@ -8,9 +8,9 @@ use super::shared::{CONCURRENT_REQUESTS, Format, ProgressCounter, TextReport, co
 use crate::backup::compare::Comparison;
 use crate::backup::restore::apply::read_target;
 use crate::backup::restore::target::Method;
-use crate::backup::versions::Scan;
 use crate::cli::connect::RegistryFlags;
 use crate::cli::error::CliError;
+use crate::registry::archive::versions::Scan;
 
 #[derive(clap::Args, Debug)]
 pub struct VerifyArguments {

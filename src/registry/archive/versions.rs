@@ -5,9 +5,8 @@ use std::time::Duration;
 
 use futures::{StreamExt, TryStreamExt, stream};
 
-use super::contents::{Progress, digest, id_space, matches_any};
 use crate::registry::archive::apicurio::{ArtifactVersion, DEFAULT_GROUP};
-use crate::registry::archive::model::{Archived, VersionKey};
+use crate::registry::archive::model::{Archived, VersionKey, digest, id_space, matches_any};
 use crate::registry::archive::reader::{Listed, MAX_VERSIONS, PAGE, Reader};
 use crate::registry::{Implementation, RegistryError};
 use crate::schema::{CanonicalForm, Subject};
@@ -49,6 +48,9 @@ pub enum ReadError {
     )]
     OtherGroup(String),
 }
+
+/// Receives the number of steps that are done, and their total as far as it is known.
+pub type Progress<'a> = &'a (dyn Fn(usize, usize) + Sync);
 
 /// What to read, and how fast.
 #[derive(Clone, Copy)]
