@@ -179,9 +179,9 @@ fn by_id(store: &Store, request: &Request, id: &str, what: &[&str]) -> Answered 
     };
     match what {
         [] => {
-            let entry = store.by_id(number).map(|(_, entry)| entry);
-            // Karapace never deletes schema content.
-            let entry = entry.or_else(|| store.kept.iter().find(|entry| entry.id == number));
+            // Karapace never deletes schema content, and the last record with an id decides its schema.
+            let all = store.everything().map(|(_, entry)| entry).chain(&store.kept);
+            let entry = all.filter(|entry| entry.id == number).max_by_key(|entry| entry.ts);
             let mut body = schema(entry.ok_or_else(|| Answer::error(404, 40403, "Schema not found"))?);
             if request.flag("fetchMaxId") {
                 body["maxId"] = json!(store.next_id - 1);

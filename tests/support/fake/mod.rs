@@ -194,6 +194,12 @@ impl Fake {
         self.inner().store = backup;
     }
 
+    /// Emulates Confluent or Karapace after a compaction of the topic and a restart. Permanently deleted schemas are
+    /// forgotten, so the next id follows the highest one that has a version.
+    pub fn compact(&self) {
+        self.inner().store.compact(self.flavour != Flavour::Karapace);
+    }
+
     /// Emulates a restarted Karapace that has replayed its topic up to `partial`: reads are stale, writes succeed. None
     /// ends the replay.
     pub fn replay(&self, partial: Option<Store>) {

@@ -190,6 +190,12 @@ impl Store {
         numbers
     }
 
+    pub(super) fn compact(&mut self, has_contexts: bool) {
+        let counted = self.everything().filter(|(subject, _)| !has_contexts || context(subject) == GLOBAL);
+        self.next_id = counted.map(|(_, entry)| entry.id).max().unwrap_or(0) + 1;
+        self.kept.clear();
+    }
+
     /// The names that begin with a prefix and of which `wanted` is true.
     pub fn names(&self, prefix: &str, wanted: impl Fn(&str) -> bool) -> Vec<String> {
         let names = self.subjects.keys().filter(|name| name.starts_with(prefix));
