@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use futures::{StreamExt, TryStreamExt, stream};
 use k8s_openapi::jiff::Timestamp;
 
+use super::ambiguous;
 use super::contents::{Scopes, Summary};
 use super::file::Encoder;
 use crate::registry::admin::LEVEL;
@@ -33,6 +34,7 @@ pub async fn capture(scan: Scan<'_>, release: Option<String>) -> Result<Backup, 
         return Err(ReadError::MissingReference { referrer: referrer.key.clone(), missing: missing.clone() });
     }
     let knows_highest_ids = raise_highest_ids(reader, &mut inventory).await?;
+    let ambiguous_ids = ambiguous::read(reader, &inventory).await?;
 
     let mut names: BTreeSet<_> = inventory.subjects.keys().cloned().collect();
     if scan.only.is_none() {
@@ -58,8 +60,12 @@ pub async fn capture(scan: Scan<'_>, release: Option<String>) -> Result<Backup, 
         versions: inventory.count,
         unknown: unknown(reader.product(), &inventory, knows_highest_ids),
         highest_ids: inventory.highest_ids,
+        ambiguous_ids,
     };
-    let digest = digest(&(&inventory.subjects, &scopes, &summary.highest_ids));
+    let content = (&inventory.subjects, &scopes, &summary.highest_ids);
+    // The names of stored backups contain this digest, so it must not change for other registries.
+    let digest =
+        if summary.ambiguous_ids.is_empty() { digest(&content) } else { digest(&(content, &summary.ambiguous_ids)) };
     let bytes = encoder.finish(&scopes, &summary).ok_or(ReadError::TooLarge)?;
     Ok(Backup { bytes, summary, taken_at, digest })
 }

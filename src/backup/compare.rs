@@ -30,6 +30,8 @@ pub struct Conflict {
 pub enum ConflictKind {
     /// Its id stands for another schema.
     Id,
+    /// The source already served another schema for its id.
+    Shadowed,
     /// Its subject and version have another id.
     Version,
     /// Its global id in Apicurio stands for another schema.
@@ -49,6 +51,9 @@ impl fmt::Display for Conflict {
         let (key, id) = (self.wanted.key(), self.wanted.id);
         match &self.kind {
             ConflictKind::Id => write!(f, "id {id} of {key} stands for another schema in the registry"),
+            ConflictKind::Shadowed => {
+                write!(f, "{key} is left out, because the source served another schema for its id {id}")
+            }
             ConflictKind::GlobalId => {
                 let global_id = self.wanted.global_id.unwrap_or_default();
                 write!(f, "global id {global_id} of {key} belongs to another version in the registry")
@@ -82,13 +87,14 @@ pub struct Index {
 }
 
 impl Index {
-    /// `unlisted` are the schemas that the registry still keeps under an id, although no version has it.
+    /// `unlisted` are the schemas that the registry serves for an id, although no version or not every version with that
+    /// id has them.
     pub fn new(versions: &[Arc<Archived>], unlisted: &[Arc<Archived>], has_contexts: bool) -> Index {
         let mut index =
             Index { has_contexts, by_key: HashMap::new(), by_id: HashMap::new(), by_global_id: HashMap::new() };
         versions.iter().for_each(|version| index.add(version));
         for schema in unlisted {
-            index.by_id.entry(index.id_key(schema)).or_insert_with(|| schema.clone());
+            index.by_id.insert(index.id_key(schema), schema.clone());
         }
         index
     }
@@ -202,7 +208,8 @@ pub struct Comparison {
 impl Comparison {
     pub fn of(backup: &Contents, registry: &Index) -> Comparison {
         let mut comparison = Comparison::default();
-        for version in &backup.versions {
+        let served = backup.versions.iter().filter(|version| !backup.summary.is_shadowed(version));
+        for version in served {
             let lacks_context =
                 !registry.has_contexts && id_space(&version.subject, backup.summary.has_contexts) != GLOBAL;
             match registry.state(version) {

@@ -1,10 +1,11 @@
 //! What a backup holds, and how a part of it is selected. Pure.
 
-use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
+use super::ambiguous::AmbiguousId;
 use crate::registry::archive::model::{Archived, OwnSettings, matches_any};
 
 /// The settings of each scope that has any.
@@ -31,6 +32,9 @@ pub struct Summary {
     /// What the source could not tell.
     #[serde(default)]
     pub unknown: Vec<String>,
+    /// The ids that had more than one schema in the source.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub ambiguous_ids: Vec<AmbiguousId>,
 }
 
 impl Summary {
@@ -42,6 +46,7 @@ impl Summary {
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Contents {
     pub summary: Summary,
+    /// Of several with the same subject and number, the first has the first right to that number.
     pub versions: Vec<Arc<Archived>>,
     pub scopes: Scopes,
 }
@@ -50,26 +55,37 @@ impl Contents {
     /// The versions with one of these ids or of a matching subject, and all that they reference. Only the matching
     /// subjects keep their settings, and no id is reserved.
     pub fn select(self, ids: &[i64], patterns: &[String]) -> Contents {
-        let by_key: HashMap<_, _> = self.versions.iter().map(|version| (version.key(), version)).collect();
+        let mut by_key = HashMap::<_, Vec<_>>::new();
+        for version in &self.versions {
+            by_key.entry(version.key()).or_default().push(version);
+        }
         let is_named = |version: &&Arc<Archived>| ids.contains(&version.id) || matches_any(patterns, &version.subject);
-        let mut pending: Vec<_> = self.versions.iter().filter(is_named).map(|version| version.key()).collect();
-        let mut selected = BTreeMap::new();
-        while let Some(key) = pending.pop() {
-            if let Some(version) = by_key.get(&key).filter(|_| !selected.contains_key(&key)) {
-                pending.extend(version.referenced());
-                selected.insert(key, Arc::clone(version));
+        let mut pending: Vec<_> = self.versions.iter().filter(is_named).collect();
+        let mut selected = HashSet::new();
+        while let Some(version) = pending.pop() {
+            if !selected.insert((version.key(), version.id)) {
+                continue;
+            }
+            for reference in &version.references {
+                let mut candidates = by_key.get(&version.target_of(reference)).into_iter().flatten();
+                pending.extend(candidates.find(|candidate| reference.id.is_none_or(|id| id == candidate.id)));
             }
         }
-        let subjects: BTreeSet<_> = selected.keys().map(|key| &key.subject).collect();
+        let mut versions = self.versions;
+        versions.retain(|version| selected.contains(&(version.key(), version.id)));
+        let subjects: BTreeSet<_> = versions.iter().map(|version| &version.subject).collect();
+        let mut ambiguous_ids = self.summary.ambiguous_ids;
+        ambiguous_ids.retain(|ambiguous| versions.iter().any(|version| version.id == ambiguous.id));
         let mut scopes = self.scopes;
         scopes.retain(|scope, _| subjects.contains(scope) && matches_any(patterns, scope));
         let summary = Summary {
             only: Some(patterns.to_vec()),
             subjects: subjects.len(),
-            versions: selected.len(),
+            versions: versions.len(),
+            ambiguous_ids,
             highest_ids: BTreeMap::new(),
             ..self.summary
         };
-        Contents { summary, versions: selected.into_values().collect(), scopes }
+        Contents { summary, versions, scopes }
     }
 }

@@ -1,5 +1,6 @@
 //! Backups of a whole registry with its ids, and their restore. May use `registry` and `reconcile`'s connections.
 
+pub mod ambiguous;
 pub mod capture;
 pub mod compare;
 pub mod contents;

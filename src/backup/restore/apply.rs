@@ -8,11 +8,12 @@ use futures::{StreamExt, TryStreamExt, stream};
 
 use super::plan::{Batch, Options, Plan, notes_of, plan, scopes_of};
 use super::target::{Method, Target};
+use crate::backup::ambiguous;
 use crate::backup::capture::{raise_highest_ids, read_scopes};
 use crate::backup::contents::Contents;
 use crate::reconcile::{Connection, RegistryFailure, Writer};
 use crate::registry::archive::model::Archived;
-use crate::registry::archive::versions::{self, ReadError, Scan};
+use crate::registry::archive::versions::{self, Inventory, ReadError, Scan};
 use crate::registry::import::write::{Answer, Write};
 use crate::registry::{Implementation, RegistryError};
 
@@ -62,7 +63,9 @@ pub async fn read_target(
         scopes: BTreeMap::new(),
         rejections: BTreeMap::new(),
     };
-    read_versions(scan, &mut target).await?;
+    let inventory = read_versions(scan, &mut target).await?;
+    let ambiguous_ids = ambiguous::read(reader, &inventory).await?;
+    target.unlisted = ambiguous_ids.into_iter().map(|ambiguous| Arc::new(ambiguous.served)).collect();
     // Confluent forgets an id with its last version. The other products keep it, and would link an import to it.
     if target.product != Implementation::Confluent {
         let index = target.index();
@@ -73,19 +76,19 @@ pub async fn read_target(
             _ => reader.by_id(version).await,
         };
         let found: Vec<_> = stream::iter(unknown.into_values()).map(probe).buffered(scan.lanes).try_collect().await?;
-        target.unlisted = found.into_iter().flatten().map(Arc::new).collect();
+        target.unlisted.extend(found.into_iter().flatten().map(Arc::new));
     }
     Ok(target)
 }
 
-async fn read_versions(scan: Scan<'_>, target: &mut Target) -> Result<(), ReadError> {
+async fn read_versions(scan: Scan<'_>, target: &mut Target) -> Result<Inventory, ReadError> {
     target.versions.clear();
     let (versions, mut inventory) = versions::read::<Vec<Archived>>(scan).await?;
     raise_highest_ids(scan.reader, &mut inventory).await?;
     target.is_known_to_store_rules |= versions.iter().any(|version| version.rule_set.is_some());
     target.versions = versions.into_iter().map(Arc::new).collect();
-    target.highest_ids = inventory.highest_ids;
-    Ok(())
+    target.highest_ids = inventory.highest_ids.clone();
+    Ok(inventory)
 }
 
 /// Adds the settings and notes that a plan needs.

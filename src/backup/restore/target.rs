@@ -29,7 +29,7 @@ pub struct Target {
     /// Confluent's community edition accepts rules and drops them.
     pub is_known_to_store_rules: bool,
     pub versions: Vec<Arc<Archived>>,
-    /// The schemas that it still keeps under a wanted id, although no version has that id.
+    /// The schemas that it serves for an id, although no version or not every version with that id has them.
     pub unlisted: Vec<Arc<Archived>>,
     pub highest_ids: BTreeMap<String, i64>,
     /// The settings of the scopes that the restore concerns.

@@ -142,6 +142,12 @@ impl<'a> Rules<'a> {
         if is_in_context && !self.target.has_contexts {
             return Err(Obstacle::Lost(Loss::Context));
         }
+        if self.wanted.summary.is_shadowed(version) {
+            let same =
+                self.stored.get(&version.key()).filter(|found| found.content_digest() == version.content_digest());
+            let conflict = Conflict { wanted: version.clone(), found: None, kind: ConflictKind::Shadowed };
+            return same.cloned().map(Some).ok_or(Obstacle::Conflict(conflict));
+        }
         match self.planned.state(version) {
             State::Present(found) => return Ok(Some(found)),
             State::Conflict(conflict) => return Err(Obstacle::Conflict(conflict)),

@@ -61,7 +61,7 @@ pub struct ArchivedReference {
 }
 
 /// The full name of a subject, and a version number.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct VersionKey {
     pub subject: String,
     pub version: i64,
@@ -76,6 +76,11 @@ impl fmt::Display for VersionKey {
 impl Archived {
     pub fn key(&self) -> VersionKey {
         VersionKey { subject: self.subject.clone(), version: self.version }
+    }
+
+    /// Equal for versions that have the same type, text and references.
+    pub fn content_digest(&self) -> u128 {
+        digest(&(self.schema_type, &self.schema, self.referenced().collect::<Vec<_>>()))
     }
 
     /// The version that one of its references points to.

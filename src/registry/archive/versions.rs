@@ -76,6 +76,8 @@ pub struct Inventory {
     pub dangling: BTreeMap<VersionKey, Referrer>,
     /// A group of Apicurio that has schemas, but was not read.
     pub other_group: Option<String>,
+    /// The versions of each id, with the digests of their contents. Only for Karapace, where they can differ.
+    pub holders: BTreeMap<i64, BTreeMap<VersionKey, u128>>,
     bytes: usize,
 }
 
@@ -163,6 +165,9 @@ impl<S: Extend<Archived>> Pass<'_, S> {
         let context = id_space(&version.subject, self.scan.reader.has_contexts());
         let highest = inventory.highest_ids.entry(context.to_owned()).or_default();
         *highest = version.id.max(*highest);
+        if self.scan.reader.product() == Implementation::Karapace {
+            inventory.holders.entry(version.id).or_default().insert(key.clone(), version.content_digest());
+        }
         inventory.has_guids |= version.guid.is_some();
         inventory.subjects.entry(key.subject).or_default().insert(key.version, digest(&version));
         (self.scan.progress)(inventory.count, 0);

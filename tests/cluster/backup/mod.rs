@@ -1,5 +1,6 @@
 //! Backups keep every id, and a restore never lets an id stand for another schema.
 
+mod ambiguous_ids;
 mod apicurio;
 mod conflicts;
 mod files;

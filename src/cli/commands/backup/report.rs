@@ -14,7 +14,7 @@ use crate::registry::import::write::Write;
 /// The characters of a schema that the text output shows.
 const MAX_SCHEMA: usize = 400;
 
-pub fn describe_version(text: &mut TextReport, location: &str, summary: &Summary) {
+pub fn describe_backup(text: &mut TextReport, location: &str, summary: &Summary) {
     let product =
         [Some(summary.product.as_str()), summary.release.as_deref()].into_iter().flatten().collect::<Vec<_>>();
     match summary.product.is_empty() {

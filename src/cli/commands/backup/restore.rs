@@ -118,7 +118,7 @@ pub async fn run(arguments: &RestoreArguments) -> Result<u8, CliError> {
     first.skipped.extend(skipped.into_iter().map(|skipped| skipped.message));
 
     let mut text = TextReport::default();
-    report::describe_version(&mut text, &location, &wanted.summary);
+    report::describe_backup(&mut text, &location, &wanted.summary);
     report::describe_plan(&mut text, &first);
     let mut json = json!({"location": location, "backup": wanted.summary, "applied": false});
     if arguments.output == RestoreFormat::Json {

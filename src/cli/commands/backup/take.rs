@@ -57,6 +57,9 @@ pub async fn run(arguments: &BackupArguments) -> Result<u8, CliError> {
     }
     text.add_line(format_args!("The highest id is {}.", summary.highest_id()));
     text.add_items("Not in the backup", &summary.unknown);
-    print(arguments.output, &text, &json!({"location": location, "written": is_new, "backup": summary}))?;
+    let warnings = summary.warnings();
+    text.add_items("Warnings", &warnings);
+    let json = json!({"location": location, "written": is_new, "backup": summary, "warnings": warnings});
+    print(arguments.output, &text, &json)?;
     Ok(0)
 }

@@ -28,7 +28,10 @@ pub struct VerifyArguments {
 pub async fn run(arguments: &VerifyArguments) -> Result<u8, CliError> {
     let (contents, location) = arguments.store.resolve_location(&arguments.backup)?.load_backup().await?;
     let (mut text, mut json) = (TextReport::default(), json!({"location": location, "backup": contents.summary}));
-    report::describe_version(&mut text, &location, &contents.summary);
+    report::describe_backup(&mut text, &location, &contents.summary);
+    let warnings = contents.warnings();
+    text.add_items("Warnings", &warnings);
+    json["warnings"] = json!(warnings);
     if arguments.connection.registry.is_none() {
         text.add_line("The file is intact. Add --registry to compare it with a registry.");
         return print(arguments.output, &text, &json).map(|()| 0);
