@@ -9,6 +9,7 @@
 //! - [`schema`]: parsers, canonical form, subjects and versions. No IO.
 //! - [`compat`]: compatibility verdicts, explanations, hints and advice. No IO.
 //! - [`registry`]: the REST client.
+//! - `ids`: the ledger of known schema ids. No IO.
 //! - `reconcile`: observe, plan and apply, without a Kubernetes client.
 //! - `backup`: backup files, their stores, and the restore.
 //! - [`telemetry`]: logs, metrics and health endpoints.
@@ -22,6 +23,7 @@ mod backup;
 pub mod cli;
 pub mod compat;
 pub mod controller;
+mod ids;
 mod reconcile;
 pub mod registry;
 mod released;

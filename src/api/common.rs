@@ -16,6 +16,9 @@ pub const RECONCILE_ANNOTATION: &str = "schemaregistrar.dev/reconcile-requested-
 /// A new value accepts the current content of a registry that was wiped, restored or replaced.
 pub(crate) const ACCEPT_IDENTITY_ANNOTATION: &str = "schemaregistrar.dev/accept-identity";
 
+/// Lists the ids that are gone on purpose.
+pub(crate) const DELETED_IDS_ANNOTATION: &str = "schemaregistrar.dev/deleted-ids";
+
 /// A Secret is used as a credential only if it has this label with the value `true`.
 pub(crate) const CREDENTIALS_LABEL: &str = "schemaregistrar.dev/credentials";
 
@@ -160,6 +163,10 @@ pub mod condition {
     pub const DRIFTED: &str = "Drifted";
     /// Whether the last attempt to back up the registry succeeded. Present only with `spec.backup`.
     pub(crate) const BACKED_UP: &str = "BackedUp";
+    /// Whether every known id still stands for its schema.
+    pub(crate) const IDS_INTACT: &str = "IdsIntact";
+    /// Holds the record of a loss as JSON. Present only while true.
+    pub(crate) const LOSS_RECORDED: &str = "LossRecorded";
     /// The registry's certificate is not verified. Present only while true.
     pub(crate) const INSECURE: &str = "Insecure";
 }

@@ -24,7 +24,7 @@ pub use access::{
 };
 pub use backup::{BackupSpec, BackupStatus};
 pub(crate) use cluster_registry::ClusterSchemaRegistry;
-pub(crate) use common::{ACCEPT_IDENTITY_ANNOTATION, CREDENTIALS_LABEL};
+pub(crate) use common::{ACCEPT_IDENTITY_ANNOTATION, CREDENTIALS_LABEL, DELETED_IDS_ANNOTATION};
 pub use common::{
     GROUP, KeyRef, LocalRef, PAUSED_ANNOTATION, RECONCILE_ANNOTATION, RegistryKind, RegistryRef, condition,
     find_condition,
@@ -42,7 +42,7 @@ pub use reason::Reason;
 pub use references::{BrokenDependent, Follow, ReferenceStatus, SchemaReference, SchemaSource};
 pub use schema::{
     Acknowledgement, Adoption, AdviceStatus, CompatibilityStatus, DriftPolicy, LastApplied, LevelVerdict,
-    LevelVerdicts, Schema, SchemaSpec, SchemaStatus, ViolationStatus,
+    LevelVerdicts, MissingVersion, Schema, SchemaSpec, SchemaStatus, ViolationStatus,
 };
 pub use schema_registry::{
     GlobalConfig, ImplementationChoice, ImplementationStatus, Limits, Management, Role, SchemaRegistry,

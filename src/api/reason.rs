@@ -71,7 +71,7 @@ pub enum Reason {
     DependencyNotReady,
     /// The Schema references itself, directly or through others.
     ReferenceCycle,
-    /// The registry has lost recorded versions: it was wiped, restored or replaced.
+    /// The registry has lost known ids, and may issue them again: it was wiped, restored or replaced.
     RegistryIdentityChanged,
     /// The registry's access rules do not permit the subject or a declared value.
     AccessDenied,
@@ -93,6 +93,12 @@ pub enum Reason {
     BackedUp,
     /// The last attempt to back up the registry failed.
     BackupFailed,
+    /// Every known id stands for its schema.
+    IdsIntact,
+    /// Known ids are gone, but will not be issued again.
+    IdsMissing,
+    /// Only the backups can show that the registry has lost no ids, and they cannot be read.
+    WaitingForBackups,
 }
 
 impl Reason {
@@ -143,6 +149,9 @@ impl Reason {
             Reason::WaitingForConsumers => "WaitingForConsumers",
             Reason::BackedUp => "BackedUp",
             Reason::BackupFailed => "BackupFailed",
+            Reason::IdsIntact => "IdsIntact",
+            Reason::IdsMissing => "IdsMissing",
+            Reason::WaitingForBackups => "WaitingForBackups",
         }
     }
 }

@@ -223,6 +223,12 @@ pub struct SchemaStatus {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub last_applied: Option<LastApplied>,
 
+    /// The versions that this resource applied, and whose ids the registry has lost. schema-registrar restore --cluster
+    /// brings them back. An entry is removed once its id is back or given up.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 32))]
+    pub missing_versions: Vec<MissingVersion>,
+
     /// The references of the version in lastApplied.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 100))]
@@ -296,6 +302,28 @@ pub struct LastApplied {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 128))]
     pub stored: Option<String>,
+}
+
+/// A version whose id the registry has lost.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct MissingVersion {
+    /// A hash of the schema that ignores formatting.
+    #[schemars(length(max = 128))]
+    pub fingerprint: String,
+    /// The id that messages carry.
+    pub id: i64,
+    /// Its references.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 100))]
+    pub references: Vec<ReferenceStatus>,
+    /// The fingerprint of the text that the registry stored, if that differs.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(max = 128))]
+    pub stored: Option<String>,
+    /// The version of the subject that had the id.
+    pub version: i64,
 }
 
 /// The compatibility verdict.

@@ -42,6 +42,10 @@ use super::vocabulary::{Level, Mode};
     "has(self.context) == has(oldSelf.context) && (!has(self.context) || self.context == oldSelf.context)",
     "context is immutable, because changing it would move every subject; create another registry resource"
 ))]
+#[x_kube(validation = (
+    "!(has(self.disposable) && self.disposable && has(self.backup))",
+    "a disposable registry is not backed up; remove either disposable or backup"
+))]
 #[serde(rename_all = "camelCase")]
 pub struct SchemaRegistrySpec {
     /// 1 to 8 base URLs of one registry, such as http://registry.kafka:8081. When one fails, the next is used. A path
@@ -112,6 +116,10 @@ pub struct SchemaRegistrySpec {
     /// Backs up the whole registry, with its ids, to an object store. The operator never restores.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub backup: Option<BackupSpec>,
+    /// Whether the registry's data does not matter, as in one that is wiped every night. Lost ids are then not looked
+    /// for, and Schemas register their lost versions again under new ids. Old messages may be misread.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub disposable: Option<bool>,
 }
 
 /// Whether a registry is a copy of another one.
@@ -296,7 +304,8 @@ pub struct SchemaRegistryStatus {
     pub backup: Option<BackupStatus>,
 
     /// Ready is always present after the first connection attempt. Stalled (a user has to act) and Reconciling (in
-    /// progress) are present while true, and BackedUp is present with spec.backup.
+    /// progress) are present while true, and BackedUp is present with spec.backup. IdsIntact says whether every known
+    /// schema id still stands for its schema. LossRecorded is present during a loss, and holds the operator's record of it.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(schema_with = "conditions_schema")]
     pub conditions: Vec<Condition>,

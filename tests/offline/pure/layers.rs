@@ -9,7 +9,7 @@ use syn::visit::{self, Visit};
 /// A module may import only those before it.
 const LAYERS: &str = "sync backoff api schema compat::model compat::check compat::source compat::explain compat::formats \
     compat::verdicts compat::hint compat::diff compat::decoding compat::consumer compat::advice compat::assess \
-    compat::facade compat registry reconcile backup telemetry controller cli released";
+    compat::facade compat registry ids reconcile backup telemetry controller cli released";
 
 /// Modules of one folder that import each other, directly or indirectly.
 struct Cycle {

@@ -1,0 +1,178 @@
+//! The ids that a backup or a registry's listing holds, without their texts.
+
+use std::collections::{HashMap, HashSet};
+
+use super::account::Served;
+use super::known::{Known, Recorded};
+use super::meaning::{DigestCache, Meaning, TextDigests};
+use super::set::{Id, IdSet};
+use crate::api::SchemaType;
+use crate::registry::archive::model::{Archived, RESERVED_IDS, VersionKey, context_scope, id_space};
+
+/// An id, and one version that has it.
+#[derive(Clone, Debug)]
+pub struct Held {
+    context: Box<str>,
+    number: i64,
+    pub meaning: Meaning,
+    pub subject: Box<str>,
+    pub version: i64,
+    pub schema_type: SchemaType,
+    /// Whether any version with this id is live.
+    pub is_live: bool,
+}
+
+impl Held {
+    pub fn id(&self) -> Id<'_> {
+        Id { context: &self.context, number: self.number }
+    }
+}
+
+#[derive(Clone, Debug, Default)]
+pub struct Snapshot {
+    /// Sorted by id. Karapace can have two schemas under one id.
+    pub held: Vec<Held>,
+    /// The ids with which restores reserved the lower ones. No message carries them.
+    pub placeholders: IdSet,
+    /// A restore soft-deletes its placeholder near its end.
+    pub has_live_placeholder: bool,
+}
+
+impl Snapshot {
+    fn with_id(&self, id: Id<'_>) -> &[Held] {
+        let first = self.held.partition_point(|held| held.id() < id);
+        let end = self.held.partition_point(|held| held.id() <= id);
+        &self.held[first..end]
+    }
+
+    /// Whether the id has several schemas. Only a read by id shows which of them clients get.
+    pub fn is_ambiguous(&self, id: Id<'_>) -> bool {
+        self.with_id(id).len() > 1
+    }
+
+    /// Forgets such ids.
+    pub fn without_ambiguous_ids(mut self) -> Snapshot {
+        let ambiguous: IdSet = self.held.iter().map(Held::id).filter(|id| self.is_ambiguous(*id)).collect();
+        self.held.retain(|held| !ambiguous.contains(held.id()));
+        self
+    }
+
+    /// The position in `held` of this id with this meaning.
+    pub fn position(&self, id: Id<'_>, meaning: Meaning) -> Option<usize> {
+        let first = self.held.partition_point(|held| held.id() < id);
+        self.with_id(id).iter().position(|held| held.meaning.is_same(meaning)).map(|offset| first + offset)
+    }
+
+    /// For a record from a status, `OtherSchema` is only a suspicion: its fingerprint may be of an earlier algorithm.
+    pub fn serves(&self, known: &Known<'_>) -> Served {
+        let is_same = |held: &Held| match known.recorded {
+            Recorded::Meaning(meaning) => held.meaning.is_same(meaning),
+            Recorded::Fingerprint { sent, stored, .. } => held.meaning.has_fingerprint(stored.unwrap_or(sent)),
+            Recorded::Nothing => true,
+        };
+        match self.with_id(known.id) {
+            [] => Served::Nothing,
+            candidates if candidates.iter().any(is_same) => Served::Same,
+            _ => Served::OtherSchema,
+        }
+    }
+
+    /// The ids that `earlier` holds, and that are missing here or stand for another schema.
+    pub fn lacks_of<'a>(&self, earlier: &'a Snapshot) -> impl Iterator<Item = Id<'a>> {
+        earlier.held.iter().filter(|held| self.position(held.id(), held.meaning).is_none()).map(Held::id)
+    }
+
+    /// The highest id of each context, including placeholders.
+    pub fn highest_ids(&self) -> IdSet {
+        self.held.iter().map(Held::id).collect::<IdSet>().union(&self.placeholders).highest_of_each_context()
+    }
+
+    /// Adds the ids of another snapshot.
+    pub fn merge(&mut self, other: Snapshot) {
+        self.held.extend(other.held);
+        self.sort();
+    }
+
+    fn sort(&mut self) {
+        // A live version stands for its id, if there is one.
+        self.held.sort_by(|one, other| {
+            (one.id(), one.meaning, other.is_live).cmp(&(other.id(), other.meaning, one.is_live))
+        });
+        self.held.dedup_by(|next, kept| next.id() == kept.id() && next.meaning.is_same(kept.meaning));
+    }
+}
+
+/// Takes versions one at a time, and drops their texts.
+pub struct SnapshotBuilder<'a> {
+    digests: &'a DigestCache,
+    versions: Vec<Outline>,
+}
+
+struct Outline {
+    key: VersionKey,
+    number: i64,
+    schema_type: SchemaType,
+    is_live: bool,
+    digests: TextDigests,
+    references: Vec<(String, VersionKey)>,
+}
+
+impl<'a> SnapshotBuilder<'a> {
+    pub fn new(digests: &'a DigestCache) -> Self {
+        SnapshotBuilder { digests, versions: Vec::new() }
+    }
+
+    pub fn add(&mut self, version: &Archived) {
+        let references =
+            version.references.iter().map(|reference| (reference.name.clone(), version.target_of(reference)));
+        self.versions.push(Outline {
+            key: version.key(),
+            number: version.id,
+            schema_type: version.schema_type,
+            is_live: !version.deleted,
+            digests: self.digests.get(version),
+            references: references.collect(),
+        });
+    }
+
+    /// Leaves out the versions for whose id the registry served another schema.
+    pub fn leave_out<'k>(&mut self, shadowed: impl Iterator<Item = &'k VersionKey>) {
+        let shadowed: HashSet<_> = shadowed.collect();
+        self.versions.retain(|version| !shadowed.contains(&version.key));
+    }
+
+    pub fn finish(self, has_contexts: bool) -> Snapshot {
+        let ids: HashMap<_, _> = self.versions.iter().map(|version| (&version.key, version.number)).collect();
+        let held = |version: &Outline| {
+            let references = version.references.iter().map(|(name, key)| (name.as_str(), ids.get(key).copied()));
+            Held {
+                context: id_space(&version.key.subject, has_contexts).into(),
+                number: version.number,
+                meaning: version.digests.with_referenced_ids(references),
+                subject: version.key.subject.as_str().into(),
+                version: version.key.version,
+                schema_type: version.schema_type,
+                is_live: version.is_live,
+            }
+        };
+        let (placeholders, held): (Vec<_>, Vec<_>) =
+            self.versions.iter().map(held).partition(|held| is_placeholder(&held.subject));
+        let mut snapshot = Snapshot {
+            held,
+            placeholders: placeholders.iter().map(Held::id).collect(),
+            has_live_placeholder: placeholders.iter().any(|placeholder| placeholder.is_live),
+        };
+        snapshot.sort();
+        snapshot
+    }
+}
+
+impl Extend<Archived> for SnapshotBuilder<'_> {
+    fn extend<I: IntoIterator<Item = Archived>>(&mut self, versions: I) {
+        versions.into_iter().for_each(|version| self.add(&version));
+    }
+}
+
+fn is_placeholder(subject: &str) -> bool {
+    &subject[context_scope(subject).len()..] == RESERVED_IDS
+}

@@ -1,0 +1,48 @@
+//! A short notation for the ledger's tables.
+
+use super::account::{Issued, Observation, Served};
+use super::known::{Known, LastSeen, Recorded, Source};
+use super::meaning::DigestCache;
+use super::set::Id;
+use crate::api::SchemaType;
+use crate::registry::archive::model::Archived;
+
+/// The highest issued id of the default context. Zero means that the registry shows none.
+pub fn issued(highest: i64) -> Issued {
+    Issued((highest > 0).then(|| (String::new(), highest)).into_iter().collect())
+}
+
+/// One word for each id, counted from 1. It starts with the registry's answer: `same`, `unlisted`, `other`, `nothing` or
+/// `unreadable`. The id is a live one from a backup, unless the word goes on with `,status`, `,outlived`, `,soft`,
+/// `,gone` or `,given-up`.
+pub fn observations(words: &str) -> Vec<Observation<'static>> {
+    let meaning = DigestCache::default().get(&Archived::default()).with_referenced_ids([].into_iter());
+    let observation = |(number, word): (i64, &str)| {
+        let has = |part: &str| word.split(',').any(|found| found == part);
+        let served = match word.split(',').next() {
+            Some("same") => Served::Same,
+            Some("unlisted") => Served::SameWithoutVersion,
+            Some("other") => Served::OtherSchema,
+            Some("nothing") => Served::Nothing,
+            _ => Served::Unreadable,
+        };
+        let known = Known {
+            id: Id { context: "", number },
+            subject: "a",
+            version: number,
+            schema_type: SchemaType::Avro,
+            recorded: match has("status") {
+                true => Recorded::Fingerprint { sent: "", stored: None, references: &[] },
+                false => Recorded::Meaning(meaning),
+            },
+            source: if has("outlived") { Source::OutlivedBackup } else { Source::Backup },
+            last_seen: match (has("soft"), has("gone")) {
+                (true, _) => LastSeen::SoftDeleted,
+                (_, true) => LastSeen::Gone,
+                _ => LastSeen::Live,
+            },
+        };
+        Observation { known, served, is_given_up: has("given-up") }
+    };
+    (1..).zip(words.split_whitespace()).map(observation).collect()
+}
