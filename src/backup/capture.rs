@@ -8,8 +8,11 @@ use k8s_openapi::jiff::Timestamp;
 use super::ambiguous;
 use super::contents::{Scopes, Summary};
 use super::file::Encoder;
+use crate::ids::meaning::DigestCache;
+use crate::ids::snapshot::{Snapshot, SnapshotBuilder};
+use crate::ids::timeline::Declarations;
 use crate::registry::admin::LEVEL;
-use crate::registry::archive::model::{ALL_CONTEXTS, GLOBAL, OwnSettings, READWRITE, digest, is_subject};
+use crate::registry::archive::model::{ALL_CONTEXTS, Archived, GLOBAL, OwnSettings, READWRITE, digest, is_subject};
 use crate::registry::archive::reader::Reader;
 use crate::registry::archive::versions::{self, Inventory, ReadError, Scan};
 use crate::registry::{Implementation, RegistryError};
@@ -23,10 +26,43 @@ pub struct Backup {
     pub digest: u128,
 }
 
+/// A registry that has been read. It becomes a backup once its ids have been compared with the known ones.
+pub struct Captured {
+    pub snapshot: Snapshot,
+    pub summary: Summary,
+    pub taken_at: Timestamp,
+    encoder: Encoder,
+    scopes: Scopes,
+    digest: u128,
+}
+
+impl Captured {
+    pub fn into_backup(self, declarations: Declarations) -> Result<Backup, ReadError> {
+        let Captured { mut summary, taken_at, encoder, scopes, digest: content, .. } = self;
+        let digest = if declarations == Declarations::default() { content } else { digest(&(content, &declarations)) };
+        summary.ledger = Some(declarations);
+        let bytes = encoder.finish(&scopes, &summary).ok_or(ReadError::TooLarge)?;
+        Ok(Backup { bytes, summary, taken_at, digest })
+    }
+}
+
+struct Sink<'a> {
+    encoder: Encoder,
+    ids: SnapshotBuilder<'a>,
+}
+
+impl Extend<Archived> for Sink<'_> {
+    fn extend<I: IntoIterator<Item = Archived>>(&mut self, versions: I) {
+        self.encoder.extend(versions.into_iter().inspect(|version| self.ids.add(version)));
+    }
+}
+
 /// `release` is that of the registry.
-pub async fn capture(scan: Scan<'_>, release: Option<String>) -> Result<Backup, ReadError> {
+pub async fn capture(scan: Scan<'_>, release: Option<String>, digests: &DigestCache) -> Result<Captured, ReadError> {
     let (reader, taken_at) = (scan.reader, Timestamp::now());
-    let (encoder, mut inventory) = versions::read::<Encoder>(scan).await?;
+    let sink = || Sink { encoder: Encoder::default(), ids: SnapshotBuilder::new(digests) };
+    let (Sink { encoder, ids }, mut inventory) = versions::read_into(scan, sink).await?;
+    let snapshot = ids.finish(reader.has_contexts());
     if let Some(group) = inventory.other_group.take().filter(|_| scan.only.is_none()) {
         return Err(ReadError::OtherGroup(group));
     }
@@ -61,13 +97,13 @@ pub async fn capture(scan: Scan<'_>, release: Option<String>) -> Result<Backup, 
         unknown: unknown(reader.product(), &inventory, knows_highest_ids),
         highest_ids: inventory.highest_ids,
         ambiguous_ids,
+        ledger: None,
     };
     let content = (&inventory.subjects, &scopes, &summary.highest_ids);
     // The names of stored backups contain this digest, so it must not change for other registries.
     let digest =
         if summary.ambiguous_ids.is_empty() { digest(&content) } else { digest(&(content, &summary.ambiguous_ids)) };
-    let bytes = encoder.finish(&scopes, &summary).ok_or(ReadError::TooLarge)?;
-    Ok(Backup { bytes, summary, taken_at, digest })
+    Ok(Captured { snapshot, summary, taken_at, encoder, scopes, digest })
 }
 
 /// Adds the ids that were permanently deleted. Returns whether the registry reports them.

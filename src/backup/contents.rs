@@ -6,7 +6,9 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use super::ambiguous::AmbiguousId;
-use crate::registry::archive::model::{Archived, OwnSettings, matches_any};
+use crate::ids::set::{Id, IdSet};
+use crate::ids::timeline::Declarations;
+use crate::registry::archive::model::{Archived, IMPORT, OwnSettings, context_scope, id_space, matches_any};
 
 /// The settings of each scope that has any.
 pub type Scopes = BTreeMap<String, OwnSettings>;
@@ -35,6 +37,9 @@ pub struct Summary {
     /// The ids that had more than one schema in the source.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub ambiguous_ids: Vec<AmbiguousId>,
+    /// None in a backup of release 0.3.0.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub ledger: Option<Declarations>,
 }
 
 impl Summary {
@@ -52,15 +57,62 @@ pub struct Contents {
 }
 
 impl Contents {
-    /// The versions with one of these ids or of a matching subject, and all that they reference. Only the matching
-    /// subjects keep their settings, and no id is reserved.
-    pub fn select(self, ids: &[i64], patterns: &[String]) -> Contents {
+    fn id_of<'a>(&self, version: &'a Archived) -> Id<'a> {
+        Id { context: id_space(&version.subject, self.summary.has_contexts), number: version.id }
+    }
+
+    pub fn ids(&self) -> IdSet {
+        self.versions.iter().map(|version| self.id_of(version)).collect()
+    }
+
+    /// Removes the versions with these ids, unless another one references them.
+    pub fn leave_out(&mut self, ids: &IdSet) {
+        self.versions = self.with_references(|version| !ids.contains(self.id_of(version)));
+        self.recount();
+    }
+
+    /// Adds the wanted versions of another backup with those that they reference, except for ids that are here already.
+    /// Subjects and contexts that are new here bring their settings.
+    pub fn add_from(&mut self, other: Contents, is_wanted: impl Fn(&Archived) -> bool) {
+        let scopes_of = |version: &Arc<Archived>| [version.subject.clone(), context_scope(&version.subject).to_owned()];
+        let own_ids = self.ids();
+        let own_scopes: HashSet<_> = self.versions.iter().flat_map(scopes_of).collect();
+        let other_ids: HashMap<_, _> = other.versions.iter().map(|version| (version.key(), version.id)).collect();
+        for mut version in other.with_references(is_wanted) {
+            if own_ids.contains(other.id_of(&version)) {
+                continue;
+            }
+            for scope in scopes_of(&version).into_iter().filter(|scope| !own_scopes.contains(scope)) {
+                let Some(mut settings) = other.scopes.get(&scope).cloned() else { continue };
+                // That backup may be from during a restore.
+                settings.mode.take_if(|mode| mode == IMPORT);
+                self.scopes.entry(scope).or_insert(settings);
+            }
+            // Another schema may have the number of a referenced version by now.
+            for position in 0..version.references.len() {
+                let id = other_ids.get(&version.target_of(&version.references[position])).copied();
+                Arc::make_mut(&mut version).references[position].id = id;
+            }
+            self.versions.push(version);
+        }
+        if let Some(patterns) = &mut self.summary.only {
+            patterns.extend(other.summary.only.into_iter().flatten());
+        }
+        self.recount();
+    }
+
+    fn recount(&mut self) {
+        self.summary.versions = self.versions.len();
+        self.summary.subjects = self.versions.iter().map(|version| &version.subject).collect::<HashSet<_>>().len();
+    }
+
+    /// The named versions and all that they reference, in their order.
+    fn with_references(&self, is_named: impl Fn(&Archived) -> bool) -> Vec<Arc<Archived>> {
         let mut by_key = HashMap::<_, Vec<_>>::new();
         for version in &self.versions {
             by_key.entry(version.key()).or_default().push(version);
         }
-        let is_named = |version: &&Arc<Archived>| ids.contains(&version.id) || matches_any(patterns, &version.subject);
-        let mut pending: Vec<_> = self.versions.iter().filter(is_named).collect();
+        let mut pending: Vec<_> = self.versions.iter().filter(|version| is_named(version)).collect();
         let mut selected = HashSet::new();
         while let Some(version) = pending.pop() {
             if !selected.insert((version.key(), version.id)) {
@@ -71,8 +123,14 @@ impl Contents {
                 pending.extend(candidates.find(|candidate| reference.id.is_none_or(|id| id == candidate.id)));
             }
         }
-        let mut versions = self.versions;
-        versions.retain(|version| selected.contains(&(version.key(), version.id)));
+        self.versions.iter().filter(|version| selected.contains(&(version.key(), version.id))).cloned().collect()
+    }
+
+    /// The versions with one of these ids or of a matching subject, and all that they reference. Only the matching
+    /// subjects keep their settings, and no id is reserved.
+    pub fn select(self, ids: &[i64], patterns: &[String]) -> Contents {
+        let versions =
+            self.with_references(|version| ids.contains(&version.id) || matches_any(patterns, &version.subject));
         let subjects: BTreeSet<_> = versions.iter().map(|version| &version.subject).collect();
         let mut ambiguous_ids = self.summary.ambiguous_ids;
         ambiguous_ids.retain(|ambiguous| versions.iter().any(|version| version.id == ambiguous.id));

@@ -13,6 +13,8 @@ use serde_json::Value;
 use sha2::{Digest, Sha256};
 
 use super::contents::{Contents, Scopes, Summary};
+use crate::ids::meaning::DigestCache;
+use crate::ids::snapshot::{Snapshot, SnapshotBuilder};
 use crate::registry::archive::model::{Archived, OwnSettings, digest};
 use crate::registry::archive::reader::MAX_VERSIONS;
 
@@ -128,8 +130,24 @@ pub fn decode(bytes: &[u8]) -> Result<Contents, FileError> {
     Ok(Contents { summary, versions, scopes })
 }
 
+/// A backup without its texts.
+pub struct Outline {
+    pub summary: Summary,
+    pub scopes: Scopes,
+    pub snapshot: Snapshot,
+}
+
+pub fn outline(bytes: &[u8], digests: &DigestCache) -> Result<Outline, FileError> {
+    let mut builder = SnapshotBuilder::new(digests);
+    let (summary, scopes) = scan(bytes, |version| builder.add(&version))?;
+    builder.leave_out(summary.ambiguous_ids.iter().flat_map(|ambiguous| &ambiguous.shadowed));
+    // Release 0.3.0 did not record which of an id's schemas was served.
+    let snapshot = builder.finish(summary.has_contexts).without_ambiguous_ids();
+    Ok(Outline { summary, scopes, snapshot })
+}
+
 /// Checks a file, and passes on each version. They can be trusted only if the whole file was accepted.
-pub fn scan(bytes: &[u8], mut take: impl FnMut(Archived)) -> Result<(Summary, Scopes), FileError> {
+fn scan(bytes: &[u8], mut take: impl FnMut(Archived)) -> Result<(Summary, Scopes), FileError> {
     let mut lines = Lines::new(bytes)?;
     let mut hash = Sha256::new();
     let header = lines.next()?.ok_or(FileError::Empty)?;

@@ -43,7 +43,13 @@ pub fn operator(context: &Context) -> OperatorFigures {
     let registries = if context.is_leader() { cluster.registries.all() } else { Vec::new() };
     let backups =
         registries.iter().flat_map(|registry| &registry.0).filter_map(|registry| backup(registry, context)).collect();
+    let connections = if context.is_leader() { context.env.connections.all() } else { Vec::new() };
+    let missing_ids = connections.iter().filter_map(|connection| {
+        let ObjectKey { namespace, name } = connection.registry.clone();
+        Some((namespace, name, connection.ledger.findings()?.gone().count()))
+    });
     OperatorFigures {
+        missing_ids: missing_ids.collect(),
         is_leader: context.is_leader(),
         resources,
         latencies,

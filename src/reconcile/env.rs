@@ -116,7 +116,15 @@ impl Env {
         if self.resources.registry(&connection.registry).is_none() {
             self.connections.remove(&connection.registry);
         }
+        self.follow_ledger(&connection);
         Ok(connection)
+    }
+
+    /// Lets a connection take in the loss that its resource's status records, and what its annotations say about ids.
+    pub fn follow_ledger(&self, connection: &Connection) {
+        if self.mode == RunMode::Continuous {
+            self.with_registry(&connection.registry, |registry| connection.ledger.state().follow(registry));
+        }
     }
 
     /// Resolves a `registryRef`. A ClusterSchemaRegistry does not exist for a namespace that it does not admit.

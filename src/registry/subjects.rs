@@ -123,17 +123,6 @@ impl Client {
         Ok(body)
     }
 
-    /// The schema text for an id in the subject's context. It is still available after a soft delete.
-    pub(crate) async fn text_by_id(&self, subject: &Subject, id: SchemaId) -> Result<Option<String>, RegistryError> {
-        let query = subject.context().map(|context| format!("subject={}", segment(&format!(":.{context}:"))));
-        let reply = self.get(Route::Version, &format!("/schemas/ids/{id}"), &query.unwrap_or_default()).await?;
-        if reply.is_not_found() {
-            return Ok(None);
-        }
-        let body: serde_json::Value = successful(&reply)?;
-        body["schema"].as_str().map(|text| Some(text.to_owned())).ok_or_else(|| malformed(&reply, "no schema"))
-    }
-
     /// The live versions in ascending order; empty for an unknown subject. Apicurio lists only the first 500 and the
     /// latest.
     pub async fn versions(&self, subject: &Subject) -> Result<Vec<Version>, RegistryError> {

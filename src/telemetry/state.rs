@@ -18,6 +18,8 @@ pub struct OperatorFigures {
     /// The watched namespaces that cannot be listed.
     pub forbidden: BTreeSet<String>,
     pub backups: Vec<BackupFigures>,
+    /// The number of known ids that each registry lacks, with the namespace and name of its resource.
+    pub missing_ids: Vec<(String, String, i64)>,
 }
 
 /// The backups of one registry resource.
@@ -63,6 +65,11 @@ impl prometheus_client::collector::Collector for StateCollector {
         };
         backup_gauge("backup_age_seconds", "Time since the last successful backup", |backup| backup.age_seconds)?;
         backup_gauge("backup_interval_seconds", "The declared time between backups", |backup| backup.interval_seconds)?;
+        let help = "Known schema ids that are gone or stand for another schema";
+        let mut missing_ids = encoder.encode_descriptor("missing_ids", help, None, MetricType::Gauge)?;
+        for (namespace, name, count) in &figures.missing_ids {
+            missing_ids.encode_family(&[("namespace", &**namespace), ("name", name)])?.encode_gauge(count)?;
+        }
         let mut seconds = encoder.encode_descriptor(
             "registry_request_seconds",
             "Registry request duration",

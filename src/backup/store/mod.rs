@@ -1,6 +1,7 @@
 //! Keeps a series of backups under one prefix of an object store, or in a directory.
 
+pub mod assemble;
 pub mod connect;
-pub mod holdings;
+pub mod followed;
 mod http;
 pub mod series;

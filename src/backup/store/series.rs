@@ -1,20 +1,24 @@
-//! Adds backups to a prefix, finds the one to restore, and prunes old ones.
+//! Lists, reads, adds and prunes the backups of a prefix.
 
-use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use futures::TryStreamExt;
+use k8s_openapi::jiff::Timestamp;
 use k8s_openapi::jiff::civil::DateTime;
 use k8s_openapi::jiff::tz::TimeZone;
-use k8s_openapi::jiff::{SignedDuration, Timestamp};
 use object_store::ObjectStoreExt;
 use object_store::path::Path;
 
 use super::connect::Opened;
-use super::holdings::Holdings;
 use crate::backup::capture::Backup;
-use crate::backup::file::{FileError, MAX_FILE_BYTES};
+use crate::backup::contents::Contents;
+use crate::backup::file::{self, FileError, MAX_FILE_BYTES, Outline};
+use crate::ids::meaning::DigestCache;
+use crate::ids::snapshot::Snapshot;
 
 pub const SUFFIX: &str = ".jsonl.gz";
+/// The writer in the names of the command line's backups. No operator prunes them.
+pub const MANUAL_WRITER: &str = "manual";
 const TIME_FORMAT: &str = "%Y%m%dT%H%M%S%.3fZ";
 /// Stops listing a prefix that holds something else, or a store that never ends the list.
 const MAX_OBJECTS: usize = 100_000;
@@ -29,8 +33,11 @@ pub enum StoreError {
     NotHeld(String),
     #[error("{0} has more than {MAX_OBJECTS} objects; use a prefix that only has backups")]
     Crowded(String),
-    #[error("{newest} lacks ids of {earlier}, and also has ids of its own; name the backup that your messages need")]
-    Ambiguous { earlier: String, newest: String },
+    #[error(
+        "{one} and {other} contradict each other, because the registry was used on after a loss, or two registries \
+         write to this prefix; name the backup that your messages need"
+    )]
+    Ambiguous { one: String, other: String },
     #[error("{0} has no readable backup; check the prefix, or name one file")]
     NoBackup(String),
 }
@@ -43,7 +50,7 @@ fn cause(error: &object_store::Error) -> String {
 }
 
 /// The name of a backup in a series: its time, its content's digest and its writer.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Name {
     pub taken_at: Timestamp,
     digest: String,
@@ -63,19 +70,14 @@ impl Name {
         Some(Name { taken_at, digest: digest.to_owned(), writer: writer.to_owned() }).filter(|name| name.file() == file)
     }
 
+    /// Identifies the registry resource that wrote it. None for the command line.
+    pub fn resource(&self) -> Option<&str> {
+        Some(self.writer.as_str()).filter(|writer| *writer != MANUAL_WRITER)
+    }
+
     fn file(&self) -> String {
         format!("{}-{}-{}{SUFFIX}", self.taken_at.strftime(TIME_FORMAT), self.digest, self.writer)
     }
-}
-
-/// The backup that a prefix stands for.
-pub struct Chosen {
-    pub location: String,
-    pub bytes: Vec<u8>,
-    /// The highest ids of all backups under the prefix. Messages may carry those of one that was passed over.
-    pub highest_ids: BTreeMap<String, i64>,
-    /// What the user should know about the other backups.
-    pub notes: Vec<String>,
 }
 
 pub struct Series(pub Opened);
@@ -103,7 +105,7 @@ impl Series {
     }
 
     /// The backups directly under the prefix, oldest first.
-    async fn names(&self) -> Result<Vec<Name>, StoreError> {
+    pub async fn names(&self) -> Result<Vec<Name>, StoreError> {
         let (prefix, mut names, mut count) = (&self.0.path, Vec::new(), 0);
         let mut objects = self.0.store.list(Some(prefix));
         while let Some(object) = objects.try_next().await.map_err(self.failed("list", prefix))? {
@@ -118,11 +120,6 @@ impl Series {
         Ok(names)
     }
 
-    /// Fails if the store is unreachable or denies access, which is cheaper to find out before a registry is read.
-    pub async fn check(&self) -> Result<(), StoreError> {
-        self.names().await.map(drop)
-    }
-
     pub async fn read(&self, path: &Path) -> Result<Vec<u8>, StoreError> {
         let object = self.0.store.get(path).await.map_err(self.failed("read", path))?;
         if object.meta.size > MAX_FILE_BYTES as u64 {
@@ -131,28 +128,46 @@ impl Series {
         Ok(object.bytes().await.map_err(self.failed("read", path))?.into())
     }
 
+    pub async fn contents(&self, name: &Name) -> Result<Contents, StoreError> {
+        let bytes = self.read(&self.path(name)).await?;
+        file::decode(&bytes).map_err(|source| StoreError::File { location: self.location(name), source })
+    }
+
     /// The inner error is that of a damaged file.
-    async fn holdings(&self, name: &Name) -> Result<Result<Holdings, FileError>, StoreError> {
+    pub async fn outline(
+        &self,
+        name: &Name,
+        digests: &Arc<DigestCache>,
+    ) -> Result<Result<Outline, FileError>, StoreError> {
         let bytes = match self.read(&self.path(name)).await {
             Err(StoreError::File { source, .. }) => return Ok(Err(source)),
             bytes => bytes?,
         };
-        let scanned = tokio::task::spawn_blocking(move || Holdings::of(&bytes)).await;
+        let digests = digests.clone();
+        let scanned = tokio::task::spawn_blocking(move || file::outline(&bytes, &digests)).await;
         Ok(scanned.unwrap_or_else(|error| Err(FileError::Damaged(error.to_string()))))
     }
 
     /// Adds a backup and reads it back, unless the newest one of this writer is intact and has the same content.
     /// Returns the name, and whether it is new.
-    pub async fn add(&self, backup: &Backup, writer: &str) -> Result<(Name, bool), StoreError> {
+    pub async fn add(
+        &self,
+        backup: &Backup,
+        writer: &str,
+        digests: &Arc<DigestCache>,
+    ) -> Result<(Name, bool), StoreError> {
         let mut name = Name::of(backup, writer);
-        if let Some(newest) = self.names().await?.into_iter().rfind(|name| name.writer == writer) {
-            if newest.digest == name.digest && self.holdings(&newest).await?.is_ok() {
-                return Ok((newest, false));
-            }
-            // The order must hold even if a clock was set back.
-            let next = Timestamp::from_millisecond(newest.taken_at.as_millisecond() + 1);
-            name.taken_at = name.taken_at.max(next.unwrap_or(name.taken_at));
+        let names = self.names().await?;
+        if let Some(own) = names.iter().rfind(|name| name.writer == writer)
+            && own.digest == name.digest
+            && self.outline(own, digests).await?.is_ok()
+        {
+            return Ok((own.clone(), false));
         }
+        // The order must hold even if a clock was set back, or differs from that of another writer.
+        let next =
+            names.last().and_then(|newest| Timestamp::from_millisecond(newest.taken_at.as_millisecond() + 1).ok());
+        name.taken_at = name.taken_at.max(next.unwrap_or(name.taken_at));
         let path = self.path(&name);
         self.0.store.put(&path, backup.bytes.clone().into()).await.map_err(self.failed("write", &path))?;
         if self.read(&path).await? != backup.bytes {
@@ -162,82 +177,28 @@ impl Series {
     }
 
     /// Deletes this writer's backups beyond the newest `keep`, except each that is the newest to hold some id.
-    pub async fn prune(&self, writer: &str, keep: usize) -> Result<(), StoreError> {
+    pub async fn prune(&self, writer: &str, keep: usize, digests: &Arc<DigestCache>) -> Result<(), StoreError> {
         let mut names = self.names().await?;
         names.retain(|name| name.writer == writer);
         let (old, kept) = names.split_at(names.len().saturating_sub(keep.max(1)));
         // Usually the newest backup holds every id, so the others are read only on demand.
-        let (mut unread, mut newer) = (kept.to_vec(), Holdings::default());
+        let mut unread = kept.to_vec();
+        let mut newer = Snapshot::default();
         for name in old.iter().rev() {
             // A file that cannot be read may be of a newer format.
-            let Ok(candidate) = self.holdings(name).await? else { continue };
-            while newer.lacks_of(&candidate) > 0
+            let Ok(Outline { snapshot: candidate, .. }) = self.outline(name, digests).await? else { continue };
+            while newer.lacks_of(&candidate).next().is_some()
                 && let Some(next) = unread.pop()
             {
-                newer.ids.extend(self.holdings(&next).await?.unwrap_or_default().ids);
+                newer.merge(self.outline(&next, digests).await?.map(|outline| outline.snapshot).unwrap_or_default());
             }
-            if newer.lacks_of(&candidate) > 0 {
-                newer.ids.extend(candidate.ids);
+            if newer.lacks_of(&candidate).next().is_some() {
+                newer.merge(candidate);
             } else {
                 let path = self.path(name);
                 self.0.store.delete(&path).await.map_err(self.failed("delete", &path))?;
             }
         }
         Ok(())
-    }
-
-    /// The newest backup that lost nothing.
-    pub async fn choose(&self) -> Result<Chosen, StoreError> {
-        let (mut best, mut notes) = (None::<(Name, Holdings)>, Vec::new());
-        let (mut passed_over, mut with_deleted_ids) = (Vec::new(), Vec::new());
-        let mut has_other_ids = false;
-        let mut highest_ids = BTreeMap::<String, i64>::new();
-        for name in self.names().await? {
-            let holdings = match self.holdings(&name).await? {
-                Ok(holdings) => holdings,
-                Err(source @ FileError::Newer(_)) => {
-                    return Err(StoreError::File { location: self.location(&name), source });
-                }
-                Err(error) => {
-                    notes.push(format!("passed over {}, which {error}", self.location(&name)));
-                    continue;
-                }
-            };
-            for (context, id) in &holdings.highest_ids {
-                let highest = highest_ids.entry(context.clone()).or_default();
-                *highest = (*id).max(*highest);
-            }
-            match &best {
-                Some((_, earlier))
-                    if holdings.shows_loss_since(earlier) || (holdings.is_partial && !earlier.is_partial) =>
-                {
-                    has_other_ids = !holdings.is_partial && earlier.lacks_of(&holdings) > 0;
-                    passed_over.push(name);
-                    continue;
-                }
-                Some((earlier_name, earlier)) if holdings.lacks_of(earlier) > 0 => {
-                    with_deleted_ids.push(earlier_name.clone())
-                }
-                _ => {}
-            }
-            passed_over.clear();
-            best = Some((name, holdings));
-        }
-        let (name, _) = best.ok_or_else(|| StoreError::NoBackup(self.prefix()))?;
-        if let Some(newest) = passed_over.last() {
-            // The registry may have been used on after its loss, and then the older backup is the wrong one.
-            let is_long_after = newest.taken_at.duration_since(name.taken_at) > SignedDuration::from_hours(24);
-            if has_other_ids && (is_long_after || passed_over.len() > 2) {
-                return Err(StoreError::Ambiguous { earlier: self.location(&name), newest: self.location(newest) });
-            }
-            notes.push(format!(
-                "passed over the newer backups ({}), which lack ids of this one; to use the newest anyway, name {}",
-                passed_over.len(),
-                self.location(newest)
-            ));
-        }
-        let deleted = |name: &Name| format!("{} has ids that were permanently deleted afterwards", self.location(name));
-        notes.extend(with_deleted_ids.iter().map(deleted));
-        Ok(Chosen { location: self.location(&name), bytes: self.read(&self.path(&name)).await?, highest_ids, notes })
     }
 }

@@ -1,4 +1,5 @@
-//! Backs up a connection that has `spec.backup`. It runs beside the reconciles, and affects none of them.
+//! Backs up a connection that has `spec.backup`. It runs beside the reconciles, and gives them the ids that the
+//! backups hold.
 
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::time::Duration;
@@ -10,12 +11,18 @@ use super::secrets;
 use crate::api::{BackupSpec, BackupStatus, DataKind, ManagedKind};
 use crate::backup::capture::capture;
 use crate::backup::store::connect::{Address, ConnectError, Identity, connect};
+use crate::backup::store::followed::Followed;
 use crate::backup::store::series::{Series, StoreError};
 use crate::controller::cache::api_reads::ReadError as ApiError;
 use crate::controller::context::Context;
+use crate::ids::danger::Danger;
+use crate::ids::known::Annotations;
+use crate::ids::timeline::{Declarations, Owner, Timeline};
 use crate::reconcile::connection::backup_report::BackupReport;
-use crate::reconcile::connection::data_loss;
-use crate::reconcile::connection::hold::Evidence;
+use crate::reconcile::connection::findings::Findings;
+use crate::reconcile::connection::id_check::compare::compare;
+use crate::reconcile::connection::id_check::evidence;
+use crate::reconcile::connection::ledger::Backups;
 use crate::reconcile::{Connection, RegistryFailure};
 use crate::registry::archive::model::digest;
 use crate::registry::archive::versions::{ReadError, Scan};
@@ -26,7 +33,7 @@ use crate::sync::lock;
 enum BackupError {
     #[error("no backup is taken while the registry is not Ready")]
     NotReady,
-    #[error("no backup is taken, because the registry does not return the newest versions that Schemas recorded")]
+    #[error("no backup is taken, because the registry does not return the known ids; see the condition IdsIntact")]
     DataLoss,
     #[error("a ClusterSchemaRegistry governs this registry; set spec.backup there instead")]
     Governed,
@@ -48,23 +55,41 @@ enum BackupError {
     Registry(RegistryFailure),
 }
 
+/// How soon the backups are read once this replica leads, or a pause has ended. The first write waits for that.
+const ACTIVATION_POLL: Duration = Duration::from_millis(250);
+
+/// The result of a backup.
+struct Stored {
+    status: BackupStatus,
+    unpruned: Option<StoreError>,
+    is_prefix_shared: bool,
+}
+
 /// Runs for as long as the connection exists.
 pub async fn run(connection: &Connection, context: &Context) {
     let Some(spec) = &connection.resource.spec.backup else { return };
     let poll = connection.timings.backup_poll;
     let interval = Duration::from_secs(spec.interval_seconds.unsigned_abs().into());
     let (mut due, mut seen, mut pause) = (Instant::now(), None, poll);
+    let mut followed = None;
     loop {
-        // The data-loss check needs every Schema.
-        let is_active = context.is_leader() && context.is_listed() && !context.is_registry_paused(connection);
-        let versions = is_active.then(|| known_versions(connection, context));
-        if is_active && (Instant::now() >= due || versions != seen) {
+        // The comparison of the ids needs every Schema.
+        if !context.is_leader() || !context.is_listed() || context.is_registry_paused(connection) {
+            sleep(ACTIVATION_POLL).await;
+            continue;
+        }
+        let versions = Some(known_versions(connection, context));
+        let is_wanted = std::mem::take(&mut connection.ledger.state().wants_backup);
+        if Instant::now() >= due || versions != seen || is_wanted {
             seen = versions;
-            let result = back_up(spec, connection, context).await;
+            let followed = followed.get_or_insert_with(|| Followed::new(Some(owner(connection, context))));
+            let result = back_up(spec, followed, connection, context).await;
+            let are_writes_waiting = matches!(*connection.ledger.backups.borrow(), Backups::Unreadable(_));
             pause = match &result {
                 Ok(_) => poll,
                 // These fail before the registry is read, so trying again costs little.
                 Err(BackupError::NotReady | BackupError::Governed | BackupError::Secret(_)) => poll,
+                Err(_) if are_writes_waiting => poll,
                 Err(_) => (2 * pause).min(interval).min(30 * poll),
             };
             due = Instant::now() + if result.is_ok() { interval } else { pause };
@@ -72,6 +97,17 @@ pub async fn run(connection: &Connection, context: &Context) {
         }
         sleep(poll).await;
     }
+}
+
+fn owner(connection: &Connection, context: &Context) -> Owner {
+    Owner {
+        writer: writer(connection),
+        has_accepted_a_loss: evidence::annotations(connection, &context.env).epoch.is_some(),
+    }
+}
+
+fn writer(connection: &Connection) -> String {
+    format!("{:08x}", digest(&connection.registry.qualified()) >> 96)
 }
 
 /// Changes whenever a Schema of this connection registers or notices a version.
@@ -89,43 +125,86 @@ fn known_versions(connection: &Connection, context: &Context) -> u64 {
     hashes.fold(0, u64::wrapping_add)
 }
 
-/// The stored backup, and why old ones could not be pruned.
 async fn back_up(
     spec: &BackupSpec,
+    followed: &mut Followed,
     connection: &Connection,
     context: &Context,
-) -> Result<(BackupStatus, Option<StoreError>), BackupError> {
-    let server = connection.server().await.map_err(|_| BackupError::NotReady)?;
-    let series = open(spec, connection, context).await?;
-    series.check().await?;
+) -> Result<Stored, BackupError> {
+    // The first probe decides whether the connection is governed. The backups are needed during a loss, too.
+    let server = connection.server().await;
+    let series = read_series(spec, followed, connection, context).await?;
+    let server = server.map_err(|_| BackupError::NotReady)?;
+    let started = Instant::now();
     let reader = connection.reader();
     // With one request at a time, a reconcile never waits for more than one of the rate limit's tokens.
     let scan = Scan { reader: &reader, only: None, lanes: 1, progress: &|_, _| {} };
-    let backup = capture(scan, server.version.clone()).await?;
+    let captured = capture(scan, server.version.clone(), &followed.digests).await?;
 
-    // Checked last, so that a wipe during the read is noticed too.
-    let evidence = data_loss::gather(connection, &context.env).await.map_err(BackupError::Registry)?;
-    if matches!(evidence, Evidence::Lost(1..) | Evidence::Unreadable) {
+    let annotations = evidence::annotations(connection, &context.env);
+    let findings = compare(connection, &context.env, Some(&captured.snapshot)).await.map_err(BackupError::Registry)?;
+    if findings.danger >= Danger::Unknown {
         return Err(BackupError::DataLoss);
     }
-    if connection.hold().is_some() || !context.is_leader() {
+    if connection.ledger.suspension().is_some() || !context.is_leader() {
         return Err(BackupError::NotReady);
     }
-    let writer = format!("{:08x}", digest(&connection.registry.qualified()) >> 96);
-    let (name, is_new) = series.add(&backup, &writer).await?;
-    let stored = BackupStatus {
+    let declarations = declarations(&followed.timeline, &findings, annotations, captured.taken_at, connection);
+    let backup = captured.into_backup(declarations)?;
+    let (name, is_new) = series.add(&backup, &writer(connection), &followed.digests).await?;
+    let status = BackupStatus {
         object: series.location(&name),
         time: format!("{:.0}", name.taken_at),
         subjects: backup.summary.subjects as i64,
         versions: backup.summary.versions as i64,
         highest_id: backup.summary.highest_id(),
     };
+    drop(backup);
     if is_new {
         let registry = &connection.registry;
-        tracing::info!(registry = %registry.name, namespace = %registry.namespace, object = %stored.object, "backup stored");
+        tracing::info!(registry = %registry.name, namespace = %registry.namespace, object = %status.object, "backup stored");
+        followed.update(&series).await?;
+        connection.ledger.backups.send_replace(Backups::Read(followed.timeline.clone()));
     }
-    drop(backup);
-    Ok((stored, series.prune(&writer, spec.keep.unsigned_abs() as usize).await.err()))
+    connection.ledger.state().purged_subjects.retain(|_, purged_at| *purged_at >= started);
+    let unpruned = series.prune(&writer(connection), spec.keep.unsigned_abs() as usize, &followed.digests).await.err();
+    Ok(Stored { status, unpruned, is_prefix_shared: followed.timeline.is_shared() })
+}
+
+/// Reads the new backups of the prefix, and gives their ids to the connection. An error does not take earlier ones away.
+async fn read_series(
+    spec: &BackupSpec,
+    followed: &mut Followed,
+    connection: &Connection,
+    context: &Context,
+) -> Result<Series, BackupError> {
+    let result = async {
+        let series = open(spec, connection, context).await?;
+        followed.update(&series).await?;
+        Ok(series)
+    };
+    let result = result.await;
+    connection.ledger.backups.send_modify(|backups| match &result {
+        Ok(_) => *backups = Backups::Read(followed.timeline.clone()),
+        Err(BackupError::Governed) => *backups = Backups::NotConfigured,
+        Err(_) if matches!(backups, Backups::Read(_)) => {}
+        Err(error) => *backups = Backups::Unreadable(error.to_string()),
+    });
+    result
+}
+
+fn declarations(
+    timeline: &Timeline,
+    findings: &Findings,
+    annotations: Annotations,
+    now: Timestamp,
+    connection: &Connection,
+) -> Declarations {
+    let was_set_now = connection.ledger.state().newly_accepted == annotations.epoch;
+    Declarations {
+        deleted_ids: timeline.next_deleted_ids(&findings.deleted.union(&annotations.deleted_ids), &findings.in_backups),
+        epoch: timeline.next_epoch(annotations.epoch.as_deref(), was_set_now, now),
+    }
 }
 
 /// Opens the store with the credentials that this resource may use.
@@ -153,12 +232,13 @@ async fn open(spec: &BackupSpec, connection: &Connection, context: &Context) -> 
     Ok(Series(connect(&address, &identity, connection.allows_link_local)?))
 }
 
-fn record(result: Result<(BackupStatus, Option<StoreError>), BackupError>, connection: &Connection, context: &Context) {
+fn record(result: Result<Stored, BackupError>, connection: &Connection, context: &Context) {
     let mut report = lock(&connection.backup);
     let before = report.clone();
     match result {
-        Ok((stored, unpruned)) => {
-            report.stored = Some(stored);
+        Ok(Stored { status, unpruned, is_prefix_shared }) => {
+            report.stored = Some(status);
+            report.is_prefix_shared = is_prefix_shared;
             report.confirmed_at = Some(Timestamp::now());
             report.failure = None;
             report.unpruned = unpruned.map(|error| error.to_string());

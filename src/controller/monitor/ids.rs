@@ -1,31 +1,148 @@
-//! Polls a suspended connection until its registry can be trusted again.
+//! Keeps a connection's findings about its ids current, and lifts its suspension once the registry can be trusted.
+
+use std::mem::{Discriminant, discriminant};
+use std::sync::Arc;
+use std::time::Duration;
 
 use tokio::time::{Instant, sleep};
 
 use crate::controller::context::Context;
-use crate::reconcile::Connection;
-use crate::reconcile::connection::data_loss;
+use crate::ids::set::IdSet;
+use crate::reconcile::connection::findings::Findings;
+use crate::reconcile::connection::id_check::compare::compare;
+use crate::reconcile::connection::id_check::evidence::{self, Evidence};
+use crate::reconcile::connection::id_check::guard;
+use crate::reconcile::connection::ledger::Backups;
+use crate::reconcile::connection::suspension::Suspension;
+use crate::reconcile::{Connection, Env};
 
-/// Rechecks a suspended connection, and confirms or lifts the suspension. Runs for as long as the connection exists.
-pub async fn monitor(connection: &Connection, context: &Context) {
-    let registry = &connection.registry;
+/// A comparison is followed by a pause this many times as long, so that it leaves a large registry to the restore.
+const PAUSE_FACTOR: u32 = 4;
+const MAX_PAUSE: Duration = Duration::from_secs(300);
+
+/// Runs for as long as the connection exists.
+pub async fn run(connection: &Connection, context: &Context) {
+    let env = &context.env;
+    let mut schedule = Schedule::new();
+    let mut announced = Announced::of(connection, env);
     loop {
         sleep(connection.timings.hold_poll).await;
-        let is_active = !connection.is_open() && !context.is_registry_paused(connection);
-        let Some(hold) = connection.hold().filter(|_| is_active) else { continue };
-        if connection.is_loading().await != Ok(false) {
-            continue;
+        env.follow_ledger(connection);
+        if !context.is_leader() {
+            connection.ledger.state().forget_unrecorded_loss();
+        } else if can_check(connection, context) {
+            schedule.check(connection, env).await;
         }
-        let Ok(evidence) = data_loss::gather_after_loss(connection, &context.env).await else { continue };
-        let next = hold.next(evidence, &data_loss::epoch(&context.env, registry), Instant::now(), &connection.timings);
-        if next.as_ref() != Some(&hold) {
-            // The cached global level may have been read while the registry was incomplete.
-            if let Ok(global) = connection.global().await {
-                connection.set_global(global);
+        let current = Announced::of(connection, env);
+        announce(&announced, &current, connection, context).await;
+        announced = current;
+    }
+}
+
+/// Whether the registry is reachable, and every status and backup has been looked for.
+pub fn can_check(connection: &Connection, context: &Context) -> bool {
+    let is_reachable = connection.cached_server().is_some() && !connection.is_open() && !connection.lacks_credentials();
+    let has_unread_backups = matches!(*connection.ledger.backups.borrow(), Backups::Unread);
+    is_reachable && !has_unread_backups && context.is_listed() && !context.is_registry_paused(connection)
+}
+
+struct Schedule {
+    /// When the highest ids were last read.
+    checked_at: Instant,
+    /// When all ids were last compared, and the earliest time of the next comparison.
+    compared_at: Instant,
+    rested_at: Instant,
+}
+
+impl Schedule {
+    fn new() -> Schedule {
+        let now = Instant::now();
+        Schedule { checked_at: now, compared_at: now, rested_at: now }
+    }
+
+    async fn check(&mut self, connection: &Connection, env: &Env) {
+        let (suspension, findings) = (connection.ledger.suspension(), connection.ledger.findings());
+        if suspension == Some(Suspension::Loading) {
+            if connection.is_loading().await == Ok(false) {
+                connection.ledger.state().suspension.take_if(|suspension| *suspension == Suspension::Loading);
             }
-            connection.set_hold(next);
-            context.queues.registries.enqueue(registry.clone());
-            context.enqueue_dependents(registry);
+            return;
+        }
+        let to_follow = findings.as_ref().filter(|findings| !findings.has_nothing_to_follow());
+        let is_outdated = to_follow.is_some_and(|findings| {
+            self.compared_at.elapsed() >= connection.drift_check || has_forgotten_ids(findings, connection, env)
+        });
+        let interval = if to_follow.is_some() { connection.timings.backup_poll } else { connection.drift_check };
+        if suspension.is_some() || is_outdated || connection.ledger.state().wants_comparison {
+            self.compare(connection, env).await;
+        } else if connection.watches_ids() && (findings.is_none() || self.checked_at.elapsed() >= interval) {
+            if let Err(failure) = guard::check_all_contexts(connection, env).await {
+                tracing::debug!(registry = %connection.registry.name, error = %failure.message, "cannot confirm the ids");
+            }
+            self.checked_at = Instant::now();
+        }
+    }
+
+    async fn compare(&mut self, connection: &Connection, env: &Env) {
+        let started = Instant::now();
+        if started < self.rested_at {
+            return;
+        }
+        if let Err(failure) = compare(connection, env, None).await {
+            tracing::debug!(registry = %connection.registry.name, error = %failure.message, "cannot compare the ids");
+        }
+        self.compared_at = Instant::now();
+        self.rested_at = self.compared_at + (started.elapsed() * PAUSE_FACTOR).min(MAX_PAUSE);
+    }
+}
+
+/// Whether the findings name an id whose Schema has been deleted since.
+fn has_forgotten_ids(findings: &Findings, connection: &Connection, env: &Env) -> bool {
+    let evidence = Evidence::collect(connection, env);
+    let in_statuses = evidence.records().into_iter().filter(|record| !record.known.is_from_backup());
+    let known: IdSet = in_statuses.map(|record| record.known.id).collect();
+    findings.in_statuses.iter().any(|id| !known.contains(id))
+}
+
+/// What the resources have been told.
+#[derive(PartialEq)]
+struct Announced {
+    suspension: Option<Discriminant<Suspension>>,
+    epoch: Option<String>,
+    has_read_backups: bool,
+    findings: Option<Arc<Findings>>,
+}
+
+impl Announced {
+    fn of(connection: &Connection, env: &Env) -> Announced {
+        Announced {
+            suspension: connection.ledger.suspension().as_ref().map(discriminant),
+            epoch: evidence::annotations(connection, env).epoch,
+            has_read_backups: !matches!(*connection.ledger.backups.borrow(), Backups::Unreadable(_)),
+            findings: connection.ledger.findings(),
+        }
+    }
+}
+
+async fn announce(before: &Announced, now: &Announced, connection: &Connection, context: &Context) {
+    if before == now {
+        return;
+    }
+    let registry = &connection.registry;
+    let has_resumed = before.suspension.is_some() && now.suspension.is_none();
+    // The cached global level may have been read while the registry was incomplete.
+    if has_resumed && let Ok(global) = connection.global().await {
+        connection.set_global(global);
+    }
+    context.queues.registries.enqueue(registry.clone());
+    let in_statuses = |announced: &Announced| announced.findings.as_ref().map(|findings| findings.in_statuses.clone());
+    let have_ids_changed =
+        now.suspension.is_none() && in_statuses(before).unwrap_or_default() != in_statuses(now).unwrap_or_default();
+    let have_backups_appeared = now.has_read_backups && !before.has_read_backups;
+    if before.suspension != now.suspension || before.epoch != now.epoch || have_backups_appeared || have_ids_changed {
+        context.enqueue_dependents(registry);
+        if registry.is_cluster_scoped() {
+            context.enqueue_governed();
         }
     }
 }

@@ -2,7 +2,7 @@
 
 mod backups;
 pub mod drift;
-pub mod holds;
+pub mod ids;
 pub mod secrets;
 
 use std::sync::Arc;
@@ -33,8 +33,9 @@ pub async fn run(connection: Arc<Connection>, spec: SchemaRegistrySpec, context:
             on_new_credentials(&connection, &context).await;
         }
     };
-    let (holds, backups) = (holds::monitor(&connection, &context), backups::run(&connection, &context));
-    tokio::join!(monitor(connection.clone(), context.clone()), rotate, holds, backups);
+    let ids = ids::run(&connection, &context);
+    let backups = backups::run(&connection, &context);
+    tokio::join!(monitor(connection.clone(), context.clone()), rotate, ids, backups);
 }
 
 /// Tests the new credentials, and retries everything that the old ones may have blocked.

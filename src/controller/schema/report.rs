@@ -42,6 +42,7 @@ pub async fn report(
         return next_action(observed, plan, state);
     };
     let (transition, audit) = (transition(outcome, &next), overridden(before, &next));
+    let replaced_id = replaced_id(before, &next);
     let new_version = consumers::new_version(before, &next);
     let result = write(schema, next, outcome, context, state).await;
     drop(check);
@@ -64,7 +65,7 @@ pub async fn report(
     }
     let loosened =
         loosened(outcome, &mut state.own).map(|note| Transition { warning: true, reason: "LevelLoosened", note });
-    for transition in [loosened, transition, audit].into_iter().flatten() {
+    for transition in [loosened, transition, audit, replaced_id].into_iter().flatten() {
         context.events.publish(&transition, &schema.object_ref(&())).await;
     }
     if let Some(version) = new_version {
@@ -114,6 +115,17 @@ fn overridden(before: &SchemaStatus, next: &SchemaStatus) -> Option<Transition> 
         }
     };
     Some(Transition { warning: true, reason: "CompatibilityOverridden", note })
+}
+
+/// The warning for a Schema that goes on with another id, because the registry has lost its earlier one.
+fn replaced_id(before: &SchemaStatus, next: &SchemaStatus) -> Option<Transition> {
+    let (old, new) = (before.last_applied.as_ref()?.id, next.last_applied.as_ref()?.id);
+    let is_replaced = old != new && next.missing_versions.iter().any(|missing| missing.id == old);
+    let note = format!(
+        "the registry has lost id {old}, and this schema now has id {new}; messages with id {old} cannot be read until \
+         schema-registrar restore brings it back"
+    );
+    is_replaced.then(|| Transition::warning(Reason::IdsMissing, note))
 }
 
 /// The warning for a change that was rejected before and has been registered under another level.

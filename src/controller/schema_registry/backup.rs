@@ -26,7 +26,11 @@ pub fn add(
         (None, Some(stored)) => {
             let unpruned =
                 report.unpruned.map(|why| format!("; old backups are not pruned: {why}")).unwrap_or_default();
-            ("True", Reason::BackedUp, format!("the newest backup is {}{unpruned}", stored.object))
+            let shared = match report.is_prefix_shared {
+                true => "; another registry resource writes to this prefix too, so give each one its own",
+                false => "",
+            };
+            ("True", Reason::BackedUp, format!("the newest backup is {}{unpruned}{shared}", stored.object))
         }
         (None, None) => ("Unknown", Reason::Progressing, "the first backup has not finished yet".to_owned()),
     };

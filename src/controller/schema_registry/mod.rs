@@ -1,6 +1,7 @@
 //! The controller of `SchemaRegistry`: opens the connection and reports its health.
 
 mod backup;
+mod ids;
 mod report;
 mod status;
 
@@ -12,6 +13,8 @@ use status::Observed;
 use super::context::Context;
 use crate::api::SchemaRegistry;
 use crate::controller::context::RegistryState;
+use crate::controller::monitor::ids::can_check;
+use crate::reconcile::connection::id_check::guard;
 use crate::reconcile::settings::{Tracker, global};
 use crate::reconcile::{Connection, ObjectState, Result, is_paused, key_of, newest};
 
@@ -58,6 +61,10 @@ async fn connect(
     }
     state.own.settings.begin(&connection, state.is_requested);
     let server = connection.server().await?;
+    // The first status then has the result. The monitor tries again after an error.
+    if connection.ledger.findings().is_none() && connection.watches_ids() && can_check(&connection, context) {
+        let _ = guard::check_all_contexts(&connection, &context.env).await;
+    }
     connection.reported_failure().map_or(Ok(()), Err)?;
     let global = apply_global(&connection, context, &mut state.own.settings).await.err();
     let identity = context.env.address(registry).name().to_owned();

@@ -5,14 +5,16 @@ use std::sync::Arc;
 use kube::runtime::controller::Action;
 use kube::{Api, Resource, ResourceExt};
 
-use super::backup;
+use super::ids::IdReport;
 use super::status::{Observed, status, verdict};
+use super::{backup, ids};
 use crate::api::{ClusterSchemaRegistry, Reason, SchemaRegistry, SchemaRegistryStatus, condition, find_condition};
 use crate::controller::context::Context;
 use crate::controller::context::RegistryState;
 use crate::controller::report::events::Transition;
 use crate::controller::report::outcome;
 use crate::controller::report::status_write::Importance;
+use crate::reconcile::connection::id_check::evidence::is_disposable;
 use crate::reconcile::{ObjectState, Truth, Verdict};
 use crate::sync::lock;
 
@@ -28,9 +30,18 @@ pub async fn report(
     let connection = context.env.connections.existing(registry);
     let current =
         connection.filter(|connection| connection.resource.metadata.generation == registry.metadata.generation);
-    let backups = current.map(|connection| lock(&connection.backup).clone()).unwrap_or_default();
+    let backups = current.as_ref().map(|connection| lock(&connection.backup).clone()).unwrap_or_default();
     backup::add(&mut next, registry, backups, before, &now);
-    let transitions = [transition(before, verdict(registry, observed)), backup_transition(before, &next)];
+    let known_ids = current.map(|connection| {
+        context.env.follow_ledger(&connection);
+        IdReport::of(&connection, is_disposable(&connection, &context.env))
+    });
+    ids::add(&mut next, registry, known_ids, before, &now);
+    let transitions = [
+        transition(before, verdict(registry, observed)),
+        backup_transition(before, &next),
+        ids_transition(before, &next),
+    ];
     if next != *before {
         let (client, status, memory) =
             (context.cluster.client.clone(), (&registry.metadata, next), (&mut state.own.written, &mut state.waits));
@@ -71,6 +82,15 @@ fn backup_transition(before: &SchemaRegistryStatus, next: &SchemaRegistryStatus)
     let failed = find_condition(&next.conditions, condition::BACKED_UP)
         .filter(|_| is_new && !is_false(next, condition::READY))?;
     Some(Transition::warning(Reason::BackupFailed, failed.message.clone()))
+}
+
+/// One event when ids go missing. A loss has an event of its own.
+fn ids_transition(before: &SchemaRegistryStatus, next: &SchemaRegistryStatus) -> Option<Transition> {
+    let missing = |status: &SchemaRegistryStatus| {
+        let intact = find_condition(&status.conditions, condition::IDS_INTACT)?;
+        (intact.reason == Reason::IdsMissing.as_str()).then(|| intact.message.clone())
+    };
+    missing(next).filter(|_| missing(before).is_none()).map(|message| Transition::warning(Reason::IdsMissing, message))
 }
 
 /// An outage or recovery gets one event here, instead of one per subject.

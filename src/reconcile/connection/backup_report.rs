@@ -14,4 +14,6 @@ pub struct BackupReport {
     pub failure: Option<String>,
     /// Why old backups could not be deleted.
     pub unpruned: Option<String>,
+    /// Whether another registry resource writes to the same prefix.
+    pub is_prefix_shared: bool,
 }

@@ -1,11 +1,13 @@
 //! The connection of one registry resource: client, limits, circuit breaker and server info.
 
 pub mod backup_report;
-pub mod data_loss;
 mod deleted_secret;
+pub mod findings;
 pub mod governance;
-pub mod hold;
+pub mod id_check;
+pub mod id_messages;
 pub mod late_writes;
+pub mod ledger;
 pub mod pool;
 pub mod reads;
 pub mod registry_id;
@@ -13,9 +15,11 @@ pub mod session;
 pub mod shared_check;
 pub mod subject_lock;
 pub mod subject_views;
+pub mod suspension;
 pub mod version_cache;
 pub mod writer;
 
+use std::collections::HashMap;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
@@ -24,10 +28,11 @@ use tokio::time::Instant;
 
 use self::backup_report::BackupReport;
 use self::deleted_secret::DeletedSecret;
-use self::hold::Hold;
+use self::ledger::{Backups, Ledger};
 use self::registry_id::Reported;
 use self::shared_check::SharedCheck;
 use self::subject_views::SubjectViews;
+use self::suspension::Suspension;
 use self::version_cache::VersionCache;
 use super::{ObjectKey, RegistryFailure, Result, Timings, key_of, registry_name};
 use crate::api::{ImplementationChoice, Management, Reason, Role, SchemaRegistry};
@@ -47,7 +52,7 @@ const RATE_LIMIT_RETRIES: u32 = 4;
 const DETECTION_TRIES: u32 = 3;
 
 /// The number, id and fingerprint of each subject's latest version.
-pub type Listing = std::collections::HashMap<String, (i64, i64, Fingerprint)>;
+pub type Listing = HashMap<String, (i64, i64, Fingerprint)>;
 
 /// A connection to one registry.
 pub struct Connection {
@@ -82,10 +87,11 @@ pub struct Connection {
     /// Whether a drift check has begun. From then on, reconciles read the registry instead of the cached `listing`.
     pub is_swept: std::sync::atomic::AtomicBool,
     pub backup: Mutex<BackupReport>,
+    pub ledger: Ledger,
     /// Whether this connection's backup store may have a link-local address, too.
     pub allows_link_local: bool,
-    /// The data-loss check that concurrent writes share.
-    shared_check: Mutex<std::sync::Weak<SharedCheck>>,
+    /// The data-loss check that concurrent writes share, by context.
+    shared_checks: Mutex<HashMap<String, std::sync::Weak<SharedCheck>>>,
     max_in_flight: usize,
     implementation: ImplementationChoice,
     state: Mutex<State>,
@@ -103,7 +109,6 @@ struct State {
     /// Why there are no usable credentials. No request is sent meanwhile.
     credentials_error: Option<RegistryFailure>,
     deleted_secret: Option<DeletedSecret>,
-    hold: Option<Hold>,
     /// The error of the last read of the global settings. It does not block requests.
     settings: Option<RegistryFailure>,
     /// When the last call ended.
@@ -157,8 +162,9 @@ impl Connection {
             listing: Default::default(),
             is_swept: false.into(),
             backup: Mutex::default(),
+            ledger: Ledger::new(if spec.backup.is_some() { Backups::Unread } else { Backups::NotConfigured }),
             allows_link_local: allow_link_local,
-            shared_check: Mutex::default(),
+            shared_checks: Mutex::default(),
             max_in_flight,
             implementation: spec.implementation,
             state: Mutex::default(),
@@ -187,27 +193,25 @@ impl Connection {
 
     /// The error that currently blocks all requests, if any.
     pub fn failure(&self) -> Option<RegistryFailure> {
+        let suspension = self.ledger.suspension();
         let state = self.state();
         let unavailable = || state.failure.clone().filter(|_| state.breaker.is_open() || state.server.is_none());
-        let held = || state.hold.as_ref().map(|hold| hold.error(&self.resource));
-        state.credentials_error.clone().or_else(unavailable).or_else(held)
+        let suspended = || suspension.map(|suspension| suspension.error(&self.resource));
+        state.credentials_error.clone().or_else(unavailable).or_else(suspended)
     }
 
     pub fn is_replica(&self) -> bool {
         self.resource.spec.role == Some(Role::Replica)
     }
 
-    pub fn hold(&self) -> Option<Hold> {
-        self.state().hold.clone()
-    }
-
-    pub fn set_hold(&self, hold: Option<Hold>) {
-        self.state().hold = hold;
+    /// A replica lacks ids whenever it lags or is filled again, which matters only to its backups.
+    pub fn watches_ids(&self) -> bool {
+        !self.is_replica() || self.resource.spec.backup.is_some()
     }
 
     /// Suspends the connection, unless it is suspended already. Returns the error to report.
-    pub fn suspend(&self, hold: Hold) -> RegistryFailure {
-        let error = self.state().hold.get_or_insert(hold).error(&self.resource);
+    pub fn suspend(&self, suspension: Suspension) -> RegistryFailure {
+        let error = self.ledger.state().suspension.get_or_insert(suspension).error(&self.resource);
         self.status_changed.notify_one();
         error
     }

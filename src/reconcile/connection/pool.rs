@@ -71,8 +71,11 @@ impl Connections {
         {
             return Ok(entry.connection.clone());
         }
-        all.remove(&key);
+        let replaced = all.remove(&key).filter(|entry| entry.uid == resource.uid());
         let connection = Arc::new(Connection::new(resource, self.allow_link_local)?);
+        if let Some(replaced) = replaced {
+            connection.ledger.inherit(&replaced.connection.ledger);
+        }
         let task = tokio::spawn((self.monitor)(connection.clone(), resource.spec.clone())).abort_handle();
         let (uid, generation) = (resource.uid(), resource.metadata.generation);
         all.insert(key, Entry { uid, generation, connection: connection.clone(), task: Some(task) });

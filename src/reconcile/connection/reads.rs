@@ -3,8 +3,10 @@
 use std::collections::BTreeSet;
 
 use crate::api::{Level, Mode};
+use crate::ids::set::Id;
 use crate::reconcile::{Connection, Result, context_of};
 use crate::registry::admin::{Scope, Section, level_of, mode_of};
+use crate::registry::archive::model::{Archived, VersionKey};
 use crate::registry::archive::reader::Reader;
 use crate::registry::contract::Contract;
 use crate::registry::features::{Contexts, Contracts};
@@ -14,7 +16,7 @@ use crate::registry::settings::Settings;
 use crate::registry::{
     Capabilities, Check, GlobalSettings, LevelInForce, LevelSource, Lookup, RegistryError, Stored, Submission,
 };
-use crate::schema::{SchemaId, Subject, Version};
+use crate::schema::{Subject, Version};
 
 /// Defines methods that call the client's method of the same name.
 macro_rules! tracked {
@@ -94,10 +96,26 @@ impl Connection {
         }
     }
 
-    /// The schema text for an id. HTTP 403 counts as not found, because Redpanda with ACLs returns it for an unknown
-    /// id.
-    pub async fn text_by_id(&self, subject: &Subject, id: SchemaId) -> Result<Option<String>> {
-        Ok(self.permitted(self.client.text_by_id(subject, id).await)?.flatten())
+    /// The schema that has the id of `like`. HTTP 403 counts as not found, because Redpanda with ACLs returns it for an
+    /// unknown id.
+    pub async fn schema_by_id(&self, like: &Archived) -> Result<Option<Archived>> {
+        Ok(self.permitted(self.reader().by_id(like).await)?.flatten())
+    }
+
+    /// The same from Apicurio's native API.
+    pub async fn content_by_id(&self, like: Archived) -> Result<Option<Archived>> {
+        self.track(self.reader().content(like).await)
+    }
+
+    /// The id of a version, even a soft-deleted one.
+    pub async fn id_of_version(&self, key: &VersionKey) -> Result<Option<i64>> {
+        let Some(subject) = Subject::parse(&key.subject).ok().filter(|_| key.version > 0) else { return Ok(None) };
+        Ok(self.track(self.reader().version(&subject, key.version).await)?.map(|version| version.id))
+    }
+
+    /// The highest id that the context of an existing id has issued, if the registry reports it.
+    pub async fn reported_highest_id(&self, existing: Id<'_>) -> Result<Option<i64>> {
+        Ok(self.permitted(self.reader().highest_id(existing.context, existing.number).await)?.flatten())
     }
 
     /// A scope's effective settings; None if the account may not read them.

@@ -5,9 +5,10 @@ use std::time::Duration;
 
 use tokio::time::Instant;
 
+use super::governance;
+use super::id_check::guard;
 use super::registry_id::RegistryId;
 use super::subject_lock::SubjectGuard;
-use super::{data_loss, governance};
 use crate::api::{Reason, VerdictChoice};
 use crate::reconcile::common::messages::without_values;
 use crate::reconcile::{
@@ -33,7 +34,7 @@ impl Session {
         let permit = connection.permits.acquire(priority).await;
         let server = connection.server().await?;
         let (server, verdict) = governance::terms(env, &connection.resource, server)?;
-        data_loss::check_ready(&connection).await?;
+        guard::expect_ready(&connection).await?;
         let writer = Writer::new(connection.clone(), env.clone());
         Ok((Session { connection, server, verdict, env: env.clone(), _permit: permit }, writer))
     }

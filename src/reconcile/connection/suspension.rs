@@ -2,144 +2,109 @@
 
 use tokio::time::Instant;
 
-use crate::api::{ACCEPT_IDENTITY_ANNOTATION, Reason, SchemaRegistry};
-use crate::reconcile::{ObjectKey, RegistryFailure, Timings, key_of};
-
-/// The result of checking the newest recorded versions.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Evidence {
-    /// At least one recorded version still has its id.
-    Intact,
-    /// Every version that could be checked is lost. The count is zero if no version is recorded.
-    Lost(usize),
-    /// Versions are recorded, but none could be read.
-    Unreadable,
-    /// The newest versions are back, but the registry is still in IMPORT mode.
-    Restoring,
-}
+use super::findings::Findings;
+use super::id_messages;
+use crate::api::{Reason, SchemaRegistry};
+use crate::ids::account::Entry;
+use crate::ids::danger::Danger;
+use crate::ids::loss::Loss;
+use crate::reconcile::{RegistryFailure, Timings, key_of};
 
 /// Why no resource may use a connection.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Hold {
+pub enum Suspension {
     /// The registry is replaying its storage.
     Loading,
-    /// Recorded versions are missing, possibly only on a node that lags.
-    Suspect { since: Instant, epoch: Option<String> },
-    /// The recorded versions stayed missing. `epoch` is the accept-identity annotation at that time.
-    IdentityChanged { epoch: Option<String> },
+    /// Known ids are gone, possibly only on a node that lags.
+    Suspect { since: Instant },
+    /// They stayed gone.
+    Lost(Loss),
 }
 
-/// The command that makes the operator forget the versions recorded so far.
-pub fn accept_command(registry: &ObjectKey) -> String {
-    let object = match registry.is_cluster_scoped() {
-        true => format!("rcregistry {}", registry.name),
-        false => format!("rregistry {} --namespace {}", registry.name, registry.namespace),
-    };
-    // Flux removes annotations that kubectl's default field manager owns.
-    format!(
-        "kubectl annotate --field-manager=flux-client-side-apply --overwrite {object} {ACCEPT_IDENTITY_ANNOTATION}=$(date +%s)"
-    )
+/// The result of comparing all known ids with a registry.
+pub struct Comparison<'a> {
+    pub entries: &'a [Entry<'a>],
+    pub findings: &'a Findings,
+    /// The accept-identity annotation.
+    pub epoch: Option<&'a str>,
 }
 
-/// The command that shows how the ids come back: from the backups, or else from the Schemas' statuses.
-fn restore_command(resource: &SchemaRegistry) -> String {
-    let mut words = vec!["schema-registrar", "restore"];
-    let name = key_of(resource).qualified();
-    match &resource.spec.backup {
-        Some(backup) => {
-            words.push(&backup.url);
-            words.extend(backup.endpoint.iter().flat_map(|endpoint| ["--endpoint", endpoint]));
-            words.extend(backup.region.iter().flat_map(|region| ["--region", region]));
-        }
-        None => words.extend(["--cluster", "--connection", name.trim_start_matches('/')]),
+impl Suspension {
+    pub fn loss(&self) -> Option<&Loss> {
+        if let Suspension::Lost(loss) = self { Some(loss) } else { None }
     }
-    words.extend(resource.spec.urls.first().into_iter().flat_map(|url| ["--registry", url]));
-    words.into_iter().map(shell_word).collect::<Vec<_>>().join(" ")
-}
 
-fn shell_word(word: &str) -> String {
-    let is_plain = word.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-._/:=".contains(&byte));
-    if is_plain { word.to_owned() } else { format!("'{}'", word.replace('\'', r"'\''")) }
-}
-
-impl Hold {
+    /// The error for the resources that use the registry. It names no id, so that it stays the same during a restore.
     pub fn error(&self, resource: &SchemaRegistry) -> RegistryFailure {
-        let key = &key_of(resource);
-        let registry = &key.name;
-        let (reason, problem) = match self {
-            Hold::Loading => (Reason::RegistryUnavailable, "is still loading its schemas".to_owned()),
-            Hold::Suspect { .. } => (Reason::RegistryUnavailable, "does not return versions that it had".to_owned()),
-            Hold::IdentityChanged { .. } => (
-                Reason::RegistryIdentityChanged,
-                format!(
-                    "has lost versions, so nothing is written until their ids are back and it has left IMPORT mode; to \
-                     bring them back, run: {}; {}only if it was replaced on purpose, and old messages may be misread, \
-                     allow writes again with: {}",
-                    restore_command(resource),
-                    if resource.spec.backup.is_some() {
-                        "for newer versions, then run restore --cluster; "
-                    } else {
-                        ""
-                    },
-                    accept_command(key)
-                ),
-            ),
+        let registry = key_of(resource).name;
+        let unavailable = |problem| {
+            RegistryFailure::of_registry(Reason::RegistryUnavailable, format!("registry {registry:?} {problem}"), true)
         };
-        let message = format!("registry {registry:?} {problem}");
-        RegistryFailure::of_registry(reason, message, reason == Reason::RegistryUnavailable)
+        match self {
+            Suspension::Loading => unavailable("is still loading its schemas"),
+            Suspension::Suspect { .. } => unavailable("does not return versions that it had"),
+            Suspension::Lost(_) => {
+                RegistryFailure::of_registry(Reason::RegistryIdentityChanged, id_messages::stopped(resource), false)
+            }
+        }
     }
 
-    /// The next state after a data-loss check of a ready registry. None lifts the suspension.
-    pub(crate) fn next(
-        &self,
-        evidence: Evidence,
-        current_epoch: &Option<String>,
-        now: Instant,
-        timings: &Timings,
-    ) -> Option<Hold> {
-        match self {
-            Hold::Loading => None,
-            _ if evidence == Evidence::Intact => None,
-            Hold::Suspect { epoch, .. } | Hold::IdentityChanged { epoch } if epoch != current_epoch => None,
-            Hold::Suspect { since, epoch } if now >= *since + timings.data_loss_confirmation => {
-                Some(Hold::IdentityChanged { epoch: epoch.clone() })
+    /// The suspension that follows a comparison. None allows writes.
+    pub fn next(current: Option<&Suspension>, found: &Comparison<'_>, now: Instant, timings: &Timings) -> Option<Self> {
+        let Findings { danger, blocking, is_restoring, .. } = found.findings;
+        let is_loss = *danger == Danger::Loss;
+        match current {
+            None | Some(Suspension::Loading) => is_loss.then_some(Suspension::Suspect { since: now }),
+            Some(Suspension::Suspect { since }) if is_loss && now >= *since + timings.data_loss_confirmation => {
+                let loss = Loss { epoch: found.epoch.map(str::to_owned), ..Loss::default() };
+                Some(Suspension::Lost(loss.with_ids_of(found.entries)))
             }
-            _ => Some(self.clone()),
+            Some(Suspension::Lost(loss)) if is_loss => Some(Suspension::Lost(loss.with_ids_of(found.entries))),
+            Some(current) => (!blocking.is_empty() || *is_restoring).then(|| current.clone()),
         }
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use std::time::Duration;
 
-    #[rstest::rstest]
-    #[case::without_backup(r#"{"urls": ["http://sr:8081"]}"#, "--cluster --connection main --registry http://sr:8081")]
-    #[case::with_backup(
-        r#"{"urls": ["http://sr/$(a)'b"], "backup": {"url": "s3://b/p", "region": "eu"}}"#,
-        r"s3://b/p --region eu --registry 'http://sr/$(a)'\''b'"
-    )]
-    fn the_restore_command_is_safe_to_paste(#[case] spec: &str, #[case] expected: &str) {
-        let resource = SchemaRegistry::new("main", serde_json::from_str(spec).unwrap());
-        assert_eq!(restore_command(&resource), format!("schema-registrar restore {expected}"));
+    use rstest::rstest;
+
+    use super::*;
+
+    fn findings(danger: Danger, blocking: &str) -> Findings {
+        Findings { danger, blocking: blocking.parse().unwrap(), ..Findings::intact() }
     }
 
-    #[test]
-    fn confirmed_data_loss_suspends_until_it_is_recovered_or_accepted() {
+    #[rstest]
+    #[case::intact("", Findings::intact(), 0, "")]
+    #[case::missing_ids_stop_nobody("", findings(Danger::IdsMissing, ""), 0, "")]
+    #[case::loss_is_suspected_first("", findings(Danger::Loss, "3"), 99, "Suspect")]
+    #[case::node_may_still_lag("Suspect", findings(Danger::Loss, "3"), 9, "Suspect")]
+    #[case::loss_is_confirmed("Suspect", findings(Danger::Loss, "3"), 10, "Lost")]
+    #[case::node_has_caught_up("Suspect", Findings::intact(), 10, "")]
+    #[case::awaited_id_is_only_reserved("Lost", findings(Danger::IdsMissing, "3"), 99, "Lost")]
+    #[case::highest_id_is_unreadable("Lost", findings(Danger::Unknown, "3"), 99, "Lost")]
+    #[case::restore_is_running("Lost", Findings { is_restoring: true, ..Findings::intact() }, 99, "Lost")]
+    #[case::only_ids_of_backups_are_missing("Lost", findings(Danger::IdsMissing, ""), 99, "")]
+    fn a_confirmed_loss_suspends_until_no_id_blocks(
+        #[case] current: &str,
+        #[case] findings: Findings,
+        #[case] seconds: u64,
+        #[case] expected: &str,
+    ) {
         let since = Instant::now();
-        let (suspect, changed) = (Hold::Suspect { since, epoch: None }, Hold::IdentityChanged { epoch: None });
-        for (hold, evidence, epoch, seconds, expected) in [
-            (&suspect, Evidence::Lost(2), None, 9, Some(&suspect)),
-            (&suspect, Evidence::Lost(2), None, 10, Some(&changed)),
-            (&suspect, Evidence::Intact, None, 10, None),
-            (&changed, Evidence::Lost(0), None, 99, Some(&changed)),
-            (&changed, Evidence::Restoring, None, 99, Some(&changed)),
-            (&changed, Evidence::Intact, None, 99, None),
-            (&changed, Evidence::Lost(0), Some("1".to_owned()), 99, None),
-        ] {
-            let now = since + Duration::from_secs(seconds);
-            assert_eq!(hold.next(evidence, &epoch, now, &Timings::REAL).as_ref(), expected);
-        }
+        let named = |name| match name {
+            "Suspect" => Some(Suspension::Suspect { since }),
+            "Lost" => Some(Suspension::Lost(Loss::default())),
+            _ => None,
+        };
+        let comparison = Comparison { entries: &[], findings: &findings, epoch: None };
+        let now = since + Duration::from_secs(seconds);
+
+        let next = Suspension::next(named(current).as_ref(), &comparison, now, &Timings::REAL);
+
+        assert_eq!(next.as_ref().map(std::mem::discriminant), named(expected).as_ref().map(std::mem::discriminant));
     }
 }

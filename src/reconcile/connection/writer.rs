@@ -5,11 +5,14 @@
 
 use std::sync::Arc;
 
-use super::data_loss;
+use tokio::time::Instant;
+
+use super::id_check::{evidence, guard};
 use super::shared_check::SharedCheck;
 use crate::api::{Management, Reason};
 use crate::reconcile::{Connection, Env, RegistryFailure, Result, RunMode};
 use crate::registry::admin::{Scope, Section, Written};
+use crate::registry::archive::model::{GLOBAL, id_space};
 use crate::registry::import::write::{Answer, Write};
 use crate::registry::settings::Settings;
 use crate::registry::{Placement, Register, RegistryError, Submission};
@@ -22,7 +25,7 @@ pub struct Writer {
     check: Option<Arc<SharedCheck>>,
 }
 
-/// Whether a write needs proof that the registry still has the recorded versions.
+/// Whether a write needs proof that the registry still has the known ids.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Guard {
     Required,
@@ -45,7 +48,8 @@ impl Writer {
         RegistryFailure::permanent(Reason::RegistryReadOnly, message)
     }
 
-    async fn guard(&mut self, guard: Guard) -> Result<()> {
+    /// `subject` is None for a write to the settings of the registry or a context.
+    async fn guard(&mut self, guard: Guard, subject: Option<&Subject>) -> Result<()> {
         let connection = &self.connection;
         if connection.management == Management::Observe || self.env.mode == RunMode::OneShot {
             return Err(self.only_observed());
@@ -53,10 +57,13 @@ impl Writer {
         if guard == Guard::Waived {
             return Ok(());
         }
-        data_loss::check_ready(connection).await?;
+        guard::expect_ready(connection).await?;
+        let has_contexts = connection.reader().has_contexts();
+        let context = subject.map_or(GLOBAL, |subject| id_space(subject.as_str(), has_contexts));
         self.check = None;
-        let check = self.check.insert(SharedCheck::join(&mut lock(&connection.shared_check)));
-        check.result.get_or_init(|| data_loss::check_intact(connection, &self.env)).await.clone()
+        let shared = SharedCheck::join(lock(&connection.shared_checks).entry(context.to_owned()).or_default());
+        let check = self.check.insert(shared);
+        check.result.get_or_init(|| guard::before_write(connection, &self.env, context)).await.clone()
     }
 
     /// Registers a schema. The outer error means that no request was sent.
@@ -66,7 +73,7 @@ impl Writer {
         submission: Submission<'_>,
         placement: Placement,
     ) -> Result<Result<Register, RegistryError>> {
-        self.guard(Guard::Required).await?;
+        self.guard(Guard::Required, Some(subject)).await?;
         let result = self.connection.client.register_submission(subject, submission, placement).await;
         self.connection.record(&result);
         Ok(result)
@@ -79,17 +86,37 @@ impl Writer {
         settings: Option<&Settings>,
         guard: Guard,
     ) -> Result<Written> {
-        self.guard(guard).await?;
+        let subject = if let Scope::Subject(subject) = scope { Some(subject) } else { None };
+        self.guard(guard, subject).await?;
         let result = match settings {
             Some(settings) => self.connection.client.put_settings(section, scope, settings).await,
             None => self.connection.client.delete_settings(section, scope).await,
         };
-        self.answer(if let Scope::Subject(subject) = scope { Some(subject) } else { None }, result)
+        self.answer(subject, result)
     }
 
     pub async fn delete(&mut self, subject: &Subject, is_permanent: bool) -> Result<Written> {
-        self.guard(Guard::Required).await?;
-        self.answer(Some(subject), self.connection.client.delete_subject(subject, is_permanent).await)
+        self.guard(Guard::Required, Some(subject)).await?;
+        if is_permanent {
+            self.expect_purge(subject);
+        }
+        let result = self.connection.client.delete_subject(subject, is_permanent).await;
+        if is_permanent {
+            self.expect_purge(subject);
+        }
+        self.answer(Some(subject), result)
+    }
+
+    /// Tells the connections that back this registry up that the subject's ids go on purpose. A backup may be running
+    /// on either side of the request, so this is called before and after it.
+    fn expect_purge(&self, subject: &Subject) {
+        let peers = evidence::peers(&self.connection, &self.env);
+        let current = self.env.connections.existing(&self.connection.resource);
+        for connection in peers.iter().chain(&current).filter(|connection| connection.resource.spec.backup.is_some()) {
+            let mut state = connection.ledger.state();
+            state.purged_subjects.insert(subject.without_default_context().to_owned(), Instant::now());
+            state.wants_backup = true;
+        }
     }
 
     /// Sends one write of a restore. Only the command line restores, and it needs no proof that the data is intact.

@@ -9,6 +9,7 @@ use super::report::consumers::names_consumers;
 use super::report::status::is_converged;
 use super::{references_of, with_references};
 use crate::api::{Follow, Level, ManagedKind, RECONCILE_ANNOTATION, Schema, SchemaStatus};
+use crate::ids::known::Annotations;
 use crate::reconcile::connection::Listing;
 use crate::reconcile::subject_config::readiness;
 use crate::reconcile::{Claim, Env, key_of, subject_of};
@@ -26,6 +27,8 @@ pub async fn verify(schema: &Schema, env: &Env) -> Option<()> {
     let (key, subject) = (key_of(schema), subject_of(schema)?);
     let status = verifiable_status(schema).filter(|_| env.paused_by(schema, &schema.spec.registry_ref).is_none())?;
     let registry = env.registry(&key.namespace, &schema.spec.registry_ref)?;
+    // Only a full reconcile moves a status into the current epoch.
+    Annotations::of(registry.0.as_ref().ok()?).counts(status).then_some(())?;
     let connection = env.connect(registry.0.as_ref().ok()?).ok().filter(|it| !it.is_swept.load(Ordering::Relaxed))?;
     let server = connection.server().await.ok().filter(|it| it.implementation == Implementation::Confluent)?;
     let read = || async {
@@ -57,6 +60,7 @@ fn verifiable_status(schema: &Schema) -> Option<&SchemaStatus> {
     let has_other_inputs = schema.spec.schema_from.is_some()
         || schema.spec.references.iter().any(|it| it.follow == Follow::Always)
         || status.last_override.is_some()
+        || !status.missing_versions.is_empty()
         || !status.broken_dependents.is_empty()
         || names_consumers(status)
         || schema.metadata.annotations.as_ref().is_some_and(|it| it.contains_key(RECONCILE_ANNOTATION));

@@ -8,9 +8,11 @@ use tokio::time::Instant;
 use super::state::Delete;
 use super::{SchemaState, consumers};
 use crate::api::{DeletionPolicy, LastApplied, Reason, Schema};
+use crate::ids::account::Served;
+use crate::ids::known::in_status;
 use crate::reconcile::common::deletion::{Obstacle, open_as_owner};
 use crate::reconcile::common::messages::versions;
-use crate::reconcile::connection::data_loss;
+use crate::reconcile::connection::id_check::read;
 use crate::reconcile::consumer::fault::hidden_consumers;
 use crate::reconcile::consumer::impact::Consumer;
 use crate::reconcile::{Env, ObjectState, RegistryFailure, Result, Session, Timings, subject_of};
@@ -148,7 +150,7 @@ async fn observe(
     };
     let is_applied = version == Some(applied.version)
         && latest.as_ref().is_none_or(|it| it.id.0 == applied.id)
-        && ((latest.is_none() && state.deleted.is_some()) || data_loss::is_intact(schema, connection).await?);
+        && ((latest.is_none() && state.deleted.is_some()) || has_applied_schema(schema, applied, session).await?);
     let referrers = match &latest {
         Some(latest) => connection.referrers(subject, latest.version).await?,
         None => None,
@@ -169,6 +171,16 @@ async fn observe(
         absent_for,
         timings: Timings::of(&schema.metadata),
     })
+}
+
+/// Whether the id of the last applied version still stands for its schema.
+async fn has_applied_schema(schema: &Schema, applied: &LastApplied, session: &Session) -> Result<bool> {
+    let has_contexts = session.connection.reader().has_contexts();
+    let records: Vec<_> = schema.status.iter().flat_map(|status| in_status(schema, status, has_contexts)).collect();
+    match records.into_iter().rfind(|known| known.id.number == applied.id) {
+        Some(known) => Ok(read::compare(&session.connection, &known).await? == Served::Same),
+        None => Ok(false),
+    }
 }
 
 fn consumed(all: &[Consumer]) -> String {

@@ -117,6 +117,8 @@ pub struct Provenance {
     pub(crate) is_restored: bool,
     /// The registry's accept-identity annotation.
     pub(crate) epoch: Option<String>,
+    /// None if the ids in the stored status were not checked.
+    pub(crate) recorded_ids: Option<RecordedIds>,
     /// The latest version according to the stored status.
     pub(crate) last_read: Option<Version>,
     /// For how long reads have returned a latest version older than `last_read`.
@@ -124,6 +126,14 @@ pub struct Provenance {
     /// The candidate's fingerprint, if the stored status was written while a change was in progress.
     pub(crate) interrupted: Option<Fingerprint>,
     pub(crate) former: FormerFingerprints,
+}
+
+/// What became of the ids in the stored status.
+#[derive(Clone, Debug, Default)]
+pub struct RecordedIds {
+    pub missing_versions: Vec<crate::api::MissingVersion>,
+    /// Also true if that id has been given up.
+    pub is_applied_id_gone: bool,
 }
 
 /// Fingerprints of algorithm 2, which an `override` block from an earlier release names.
@@ -159,6 +169,8 @@ pub struct SettingsState {
     pub(crate) normalize_due: bool,
     pub(crate) normalize_advice: Vec<AdviceStatus>,
     pub(crate) is_replica: bool,
+    /// Whether the registry's data does not matter.
+    pub(crate) is_disposable: bool,
     pub(crate) requested_override: Option<Override>,
     /// Whether the registry rejected this generation even at NONE.
     pub(crate) override_failed: bool,
@@ -423,6 +435,11 @@ impl Latest {
 }
 
 impl Observed {
+    /// Whether a last applied version that is gone is registered again.
+    pub(crate) fn replaces_missing_version(&self) -> bool {
+        self.spec.drift_policy == DriftPolicy::Revert || self.settings.is_disposable
+    }
+
     /// The subject snapshot, if the registry was read.
     pub fn reading(&self) -> Option<&SubjectSnapshot> {
         match &self.registry {

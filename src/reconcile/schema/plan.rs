@@ -230,8 +230,8 @@ fn in_sync(observed: &Observed) -> Option<Plan> {
     }
 }
 
-/// The last applied version was deleted; `driftPolicy: Revert` registers it again. Waits first, because a lagging node
-/// gives the same result.
+/// The last applied version was deleted; `driftPolicy: Revert` or a disposable registry registers it again. Waits
+/// first, because a lagging node gives the same result.
 fn version_missing(observed: &Observed) -> Option<Plan> {
     let applied = observed.last_applied.as_ref()?;
     if observed.reading()?.applied_is_there {
@@ -248,14 +248,10 @@ fn version_missing(observed: &Observed) -> Option<Plan> {
         _ if observed.is_pending() && observed.latest().is_some_and(|it| it.version >= applied.version) => None,
         _ => Some(next_version(observed)),
     };
-    Some(
-        match change
-            .filter(|_| observed.spec.drift_policy == DriftPolicy::Revert && observed.reverts.len() < REVERTS_AN_HOUR)
-        {
-            Some(change) => make(observed, change),
-            None => Plan::Blocked(Blocked::VersionMissing { applied: applied.version }),
-        },
-    )
+    Some(match change.filter(|_| observed.replaces_missing_version() && observed.reverts.len() < REVERTS_AN_HOUR) {
+        Some(change) => make(observed, change),
+        None => Plan::Blocked(Blocked::VersionMissing { applied: applied.version }),
+    })
 }
 
 /// The spec is unchanged, and another client registered a newer version.

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use super::contract::{Difference, Entry};
-use super::observed::{ConsumerVerdicts, Levels, SubjectSnapshot, Unread};
+use super::observed::{ConsumerVerdicts, Levels, RecordedIds, SubjectSnapshot, Unread};
 use super::references::Declared;
 use super::{Answer, Applied, ConfigView, Declarer, Evaluation, Observed, RegistryView};
 use crate::api::{AdviceStatus, BrokenDependent, DriftPolicy, Level, Mode, ReferenceStatus, SchemaType};
@@ -17,6 +17,7 @@ pub enum Update {
     Session(SessionFacts),
     References(Resolution),
     Subject(Box<SubjectRead>),
+    RecordedIds(RecordedIds),
     /// A read failed. Includes the write that is still waiting to be read back, if any.
     Unavailable(RegistryFailure, Option<Unread>),
     Assumed(Assumed),
@@ -44,6 +45,7 @@ pub enum Update {
 /// What follows from the registry's product, role and identity.
 pub struct SessionFacts {
     pub is_replica: bool,
+    pub is_disposable: bool,
     /// Whether the text is held back after timeouts, and for how long.
     pub timeouts: (bool, Option<Duration>),
     pub has_unsupported_draft: bool,
@@ -105,6 +107,7 @@ impl Observed {
                 (inputs.has_unsupported_draft, settings.override_denied) =
                     (facts.has_unsupported_draft, facts.override_denied);
                 (self.consumers.count, self.consumers.are_hidden) = (Some(facts.consumer_count), facts.hides_consumers);
+                settings.is_disposable = facts.is_disposable;
                 // The version is looked up in every reconcile, as for a new resource.
                 if facts.is_replica {
                     (settings.is_replica, self.spec.drift_policy, self.last_applied) =
@@ -127,6 +130,7 @@ impl Observed {
                 (self.unread_write, self.provenance.regressed_for, self.missing) =
                     (read.unread_write, read.regressed_for, read.missing);
             }
+            (Update::RecordedIds(ids), _) => self.provenance.recorded_ids = Some(ids),
             (Update::Unavailable(failure, unread), _) => {
                 (self.registry, self.unread_write) = (RegistryView::Away(failure), unread)
             }

@@ -94,9 +94,14 @@ impl Inventory {
 
 /// Passes each version to a new sink once. Starts again with another sink if the registry changed meanwhile.
 pub async fn read<S: Default + Extend<Archived>>(scan: Scan<'_>) -> Result<(S, Inventory), ReadError> {
+    read_into(scan, S::default).await
+}
+
+/// Like [`read`], with a function that makes each sink.
+pub async fn read_into<S: Extend<Archived>>(scan: Scan<'_>, sink: impl Fn() -> S) -> Result<(S, Inventory), ReadError> {
     let mut attempts = 0;
     loop {
-        let mut pass = Pass { scan, sink: S::default(), inventory: Inventory::default() };
+        let mut pass = Pass { scan, sink: sink(), inventory: Inventory::default() };
         attempts += 1;
         match pass.read().await {
             Ok(()) => return Ok((pass.sink, pass.inventory)),

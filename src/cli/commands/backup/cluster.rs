@@ -5,14 +5,19 @@ use std::sync::Arc;
 
 use serde::de::DeserializeOwned;
 
-use crate::api::{Schema, SchemaRegistry};
+use crate::api::{MissingVersion, Schema, SchemaRegistry};
 use crate::backup::contents::{Contents, Summary};
 use crate::cli::error::CliError;
 use crate::cli::repository::cluster::api::{ApiServer, Kind};
+use crate::ids::account::{Issued, Served};
+use crate::ids::known::{Annotations, Known, LastSeen, in_status};
+use crate::ids::loss::Loss;
+use crate::ids::set::Id;
+use crate::reconcile::connection::id_check::read;
 use crate::reconcile::index::dependencies::config_map_of;
 use crate::reconcile::resources::schema_text;
 use crate::reconcile::schema::{contract, with_references};
-use crate::reconcile::{ObjectKey, key_of, subject_of};
+use crate::reconcile::{Connection, ObjectKey, key_of, subject_of};
 use crate::registry::BaseUrl;
 use crate::registry::archive::model::{Archived, ArchivedReference, id_space};
 use crate::schema::CanonicalForm;
@@ -32,53 +37,85 @@ pub struct SkippedVersion {
     pub message: String,
 }
 
-/// Reads the Schemas of the registry at `url`, or of the registry resource that `connection` names.
+/// Reads the Schemas of the registry at `url`, or of the registry resource that `name` names.
 pub async fn read_recorded_versions(
     url: &str,
-    connection: Option<&str>,
-    has_contexts: bool,
+    name: Option<&str>,
+    connection: &Connection,
 ) -> Result<RecordedVersions, CliError> {
+    let has_contexts = connection.reader().has_contexts();
     let server = ApiServer::connect().await?;
     let mut registries: Vec<SchemaRegistry> = list_resources(&server, ("SchemaRegistry", "schemaregistries")).await?;
     registries.extend(list_resources(&server, ("ClusterSchemaRegistry", "clusterschemaregistries")).await?);
-    let selected = registries_for_url(&registries, url, connection).map_err(CliError::Cluster)?;
+    let selected = registries_for_url(&registries, url, name).map_err(CliError::Cluster)?;
+    registries.retain(|registry| selected.contains(&key_of(registry)));
+    let annotations: BTreeMap<_, _> =
+        registries.iter().map(|registry| (key_of(registry), Annotations::of(registry))).collect();
 
-    let (mut versions, mut skipped, mut highest_ids) = (BTreeMap::new(), Vec::new(), BTreeMap::<_, i64>::new());
+    let mut issued = highest_lost_ids(&registries);
+    let mut versions = Vec::new();
+    let mut skipped = Vec::new();
     for schema in list_resources::<Schema>(&server, ("Schema", "schemas")).await? {
-        let (Some(status), Some(subject)) = (&schema.status, subject_of(&schema)) else { continue };
-        if !selected.contains(&key_of(&schema).registry(&schema.spec.registry_ref)) {
-            continue;
-        }
-        let own = status.id.into_iter().chain(status.last_applied.iter().map(|applied| applied.id));
-        let referenced = status.references.iter().map(|reference| (subject.qualify(&reference.subject), reference.id));
-        for (subject, id) in own.map(|id| (subject.to_string(), id)).chain(referenced) {
-            let highest = highest_ids.entry(id_space(&subject, has_contexts).to_owned()).or_default();
-            *highest = id.max(*highest);
-        }
-        let Some(applied) = &status.last_applied else { continue };
-        match declared_text(&server, &schema).await?.and_then(|text| last_applied_version(&schema, text)) {
-            Ok(version) => _ = versions.insert((version.key(), version.id), Arc::new(version)),
-            Err(why) => {
-                let (id, subject) = (applied.id, subject.without_default_context().to_owned());
-                let name = key_of(&schema).qualified();
-                let message = format!("{subject:?} version {} (id {id}) of Schema {name}: {why}", applied.version);
-                skipped.push(SkippedVersion { id, subject, message });
+        let Some(annotations) = annotations.get(&key_of(&schema).registry(&schema.spec.registry_ref)) else { continue };
+        let Some(status) = schema.status.as_ref().filter(|status| annotations.counts(status)) else { continue };
+        let records: Vec<_> = in_status(&schema, status, has_contexts).collect();
+        raise_to_ids_of(&mut issued, &schema, &records, has_contexts);
+        for known in records.iter().filter(|known| !annotations.deleted_ids.contains(known.id)) {
+            let Some(recorded) = known.status_record() else { continue };
+            match declared_text(&server, &schema).await?.and_then(|text| rebuild(&schema, &recorded, text)) {
+                Ok(version) => versions.push((known.last_seen == LastSeen::Gone, Arc::new(version))),
+                // A backup may have brought it back.
+                Err(_) if read::served(connection, known).await? == Served::Same => {}
+                Err(why) => skipped.push(SkippedVersion::new(&schema, known, &why)),
             }
         }
     }
-    if highest_ids.is_empty() {
+    if issued.0.is_empty() {
         return Err(CliError::Cluster(
             "no Schema of this registry has an id in its status; restore from a backup".into(),
         ));
     }
-    let subjects = versions.keys().map(|(key, _)| &key.subject).collect::<BTreeSet<_>>().len();
-    let summary = Summary { has_contexts, subjects, versions: versions.len(), highest_ids, ..Summary::default() };
+    // A Schema's current version has the first right to its number.
+    versions.sort_by_cached_key(|(is_replaced, version)| (version.key(), *is_replaced, version.id));
+    let mut versions: Vec<_> = versions.into_iter().map(|(_, version)| version).collect();
+    versions.dedup_by_key(|version| (version.key(), version.id));
+    let subjects = versions.iter().map(|version| &version.subject).collect::<BTreeSet<_>>().len();
+    let summary =
+        Summary { has_contexts, subjects, versions: versions.len(), highest_ids: issued.0, ..Summary::default() };
     let resources: Vec<_> = selected.iter().map(namespaced_name).collect();
     Ok(RecordedVersions {
         origin: format!("The Schemas of {} in the cluster at {}", resources.join(", "), server.url),
-        contents: Contents { summary, versions: versions.into_values().collect(), ..Contents::default() },
+        contents: Contents { summary, versions, ..Contents::default() },
         skipped,
     })
+}
+
+impl SkippedVersion {
+    fn new(schema: &Schema, known: &Known<'_>, why: &str) -> SkippedVersion {
+        let (id, subject) = (known.id.number, known.subject.to_owned());
+        let name = key_of(schema).qualified();
+        let message = format!("{subject:?} version {} (id {id}) of Schema {name}: {why}", known.version);
+        SkippedVersion { id, subject, message }
+    }
+}
+
+/// A recorded loss also knows the highest ids of backups, and of Schemas that have been deleted since.
+fn highest_lost_ids(registries: &[SchemaRegistry]) -> Issued {
+    let mut issued = Issued::default();
+    for loss in registries.iter().filter_map(Loss::recorded_in).flat_map(serde_json::from_str::<Loss>) {
+        loss.highest_ids.highest_of_each_context().iter().for_each(|id| issued.raise(id));
+    }
+    issued
+}
+
+/// Messages may also carry the ids of the versions that a Schema references.
+fn raise_to_ids_of(issued: &mut Issued, schema: &Schema, records: &[Known<'_>], has_contexts: bool) {
+    records.iter().for_each(|known| issued.raise(known.id));
+    let (Some(status), Some(subject)) = (&schema.status, subject_of(schema)) else { return };
+    for reference in &status.references {
+        let referenced = subject.qualify(&reference.subject);
+        issued.raise(Id { context: id_space(&referenced, has_contexts), number: reference.id });
+    }
 }
 
 async fn list_resources<K: DeserializeOwned>(server: &ApiServer, kind: Kind) -> Result<Vec<K>, CliError> {
@@ -144,19 +181,19 @@ async fn declared_text(server: &ApiServer, schema: &Schema) -> Result<Result<Str
     Ok(schema_text(config_map, &source.config_map_key_ref).map(|(text, _)| text).map_err(|error| error.to_string()))
 }
 
-/// The version in `status.lastApplied`, if the spec still is that version.
-fn last_applied_version(schema: &Schema, text: String) -> Result<Archived, String> {
-    let edited =
-        || "its spec has changed since; put that version's text back in the spec, and run this again".to_owned();
+/// A version that the status records, if the spec still is that version.
+fn rebuild(schema: &Schema, applied: &MissingVersion, text: String) -> Result<Archived, String> {
+    let edited = || {
+        "its spec has changed since; pause the Schema, put that version's text back in its spec, and run this again"
+            .to_owned()
+    };
     let (spec, subject) = (&schema.spec, subject_of(schema).ok_or_else(edited)?);
-    let status = schema.status.as_ref().ok_or_else(edited)?;
-    let applied = status.last_applied.as_ref().ok_or_else(edited)?;
     let mut declared = contract::declared(spec);
     let form = CanonicalForm::read(spec.schema_type, &text).map_err(|_| edited())?.with_contract(declared.clone());
-    if !with_references(form, &subject, &status.references).has_fingerprint(&applied.fingerprint) {
+    if !with_references(form, &subject, &applied.references).has_fingerprint(&applied.fingerprint) {
         return Err(edited());
     }
-    let references = status.references.iter().cloned().map(|reference| ArchivedReference {
+    let references = applied.references.iter().cloned().map(|reference| ArchivedReference {
         name: reference.name,
         subject: reference.subject,
         version: reference.version,

@@ -7,17 +7,17 @@ use std::sync::Arc;
 
 use object_store::local::LocalFileSystem;
 
+use super::missing::{Selection, Undecided};
 use crate::backup::capture::Backup;
 use crate::backup::contents::Contents;
 use crate::backup::file::{self, MAX_FILE_BYTES};
+use crate::backup::store::assemble::assemble;
 use crate::backup::store::connect::{Address, Identity, Opened, connect};
-use crate::backup::store::holdings::Holdings;
-use crate::backup::store::series::{SUFFIX, Series, StoreError};
+use crate::backup::store::followed::Followed;
+use crate::backup::store::series::{MANUAL_WRITER, SUFFIX, Series, StoreError};
 use crate::cli::error::CliError;
 use crate::cli::output::message_line;
-
-/// The writer in the names of the command line's backups. No operator prunes them.
-const WRITER_NAME: &str = "manual";
+use crate::ids::set::IdSet;
 
 #[derive(clap::Args, Debug)]
 #[command(next_help_heading = "Object store")]
@@ -64,10 +64,22 @@ impl StoreFlags {
     }
 }
 
+/// What a file, an object or a prefix stands for.
+pub struct Loaded {
+    pub contents: Contents,
+    /// The file, or the backup to return to.
+    pub location: String,
+    pub undecided: Undecided,
+}
+
 impl Location {
-    /// The backup and its exact location. Prints what the user should know about the other backups of a prefix.
     pub async fn load_backup(&self) -> Result<(Contents, String), CliError> {
-        let mut highest_ids = None;
+        let loaded = self.load(Selection::default()).await?;
+        Ok((loaded.contents, loaded.location))
+    }
+
+    /// Prints what the user should know about the other backups of a prefix.
+    pub async fn load(&self, selection: Selection<'_>) -> Result<Loaded, CliError> {
         let (bytes, location) = match self {
             Location::File(name) => {
                 let bytes =
@@ -76,35 +88,35 @@ impl Location {
             }
             Location::Object(series) => (series.read(&series.0.path).await?, series.prefix()),
             Location::Prefix(series) => {
-                let chosen = series.choose().await?;
-                chosen.notes.iter().for_each(|note| eprintln!("schema-registrar: {}", message_line(note)));
-                highest_ids = Some(chosen.highest_ids);
-                (chosen.bytes, chosen.location)
+                let followed = Followed::read(series).await?;
+                let assembled = assemble(series, &followed, |record| selection.includes(record)).await?;
+                assembled.notes.iter().for_each(|note| eprintln!("schema-registrar: {}", message_line(note)));
+                let undecided = Undecided::of(series, &followed, selection);
+                return Ok(Loaded { contents: assembled.contents, location: assembled.location, undecided });
             }
         };
-        let mut contents = file::decode(&bytes).map_err(|error| CliError::Usage(format!("{location} {error}")))?;
-        contents.summary.highest_ids.extend(highest_ids.into_iter().flatten());
-        Ok((contents, location))
+        let contents = file::decode(&bytes).map_err(|error| CliError::Usage(format!("{location} {error}")))?;
+        Ok(Loaded { contents, location, undecided: Undecided::default() })
     }
 
-    /// Fails early if a backup could not be stored here.
-    pub async fn check_destination(&self) -> Result<(), CliError> {
+    /// The backups that a new one would follow. Fails early if it could not be stored here.
+    pub async fn earlier_backups(&self) -> Result<Followed, CliError> {
         match self {
-            Location::File(_) => Ok(()),
+            Location::File(_) => Ok(Followed::new(None)),
             Location::Object(series) => Err(CliError::Usage(format!(
                 "--to {} names one object; name a prefix, under which each backup gets its own name",
                 series.prefix()
             ))),
-            Location::Prefix(series) => Ok(series.check().await?),
+            Location::Prefix(series) => Ok(Followed::read(series).await?),
         }
     }
 
     /// Stores a backup whole or not at all. Returns its location, and false if a prefix had the same content already.
-    pub async fn store_backup(&self, backup: &Backup) -> Result<(String, bool), CliError> {
+    pub async fn store_backup(&self, backup: &Backup, earlier: &Followed) -> Result<(String, bool), CliError> {
         match self {
-            Location::File(name) => replace_backup_file(name, &backup.bytes).map(|()| (name.clone(), true)),
+            Location::File(name) => replace_backup_file(name, &backup.bytes, earlier).map(|()| (name.clone(), true)),
             Location::Object(series) | Location::Prefix(series) => {
-                let (name, is_new) = series.add(backup, WRITER_NAME).await?;
+                let (name, is_new) = series.add(backup, MANUAL_WRITER, &earlier.digests).await?;
                 Ok((series.location(&name), is_new))
             }
         }
@@ -121,8 +133,8 @@ fn read_backup_file(name: &str) -> Result<Option<Vec<u8>>, CliError> {
     }
 }
 
-/// Replaces a file only if it is a backup whose ids the new one also has.
-fn replace_backup_file(name: &str, bytes: &[u8]) -> Result<(), CliError> {
+/// Replaces a file only if it is a backup whose ids the new one also has, or declares as deleted.
+fn replace_backup_file(name: &str, bytes: &[u8], followed: &Followed) -> Result<(), CliError> {
     let refuse = |why: String| {
         CliError::for_file(name, format!("{why}, so it is not replaced; name another file, or a directory"))
     };
@@ -132,10 +144,13 @@ fn replace_backup_file(name: &str, bytes: &[u8]) -> Result<(), CliError> {
         return Err(refuse("is not a regular file".to_owned()));
     }
     if let Some(existing) = read_backup_file(name)?.filter(|existing| !existing.is_empty()) {
-        let earlier = Holdings::of(&existing).map_err(|_| refuse("is not a readable backup".to_owned()))?;
-        let lost = Holdings::of(bytes).unwrap_or_default().lacks_of(&earlier);
-        if lost > 0 {
-            return Err(refuse(format!("has {lost} ids that the new backup lacks")));
+        let outline =
+            |bytes| file::outline(bytes, &followed.digests).map_err(|_| refuse("is not a readable backup".to_owned()));
+        let (earlier, new) = (outline(&existing)?, outline(bytes)?);
+        let deleted = new.summary.ledger.unwrap_or_default().deleted_ids;
+        let lost: IdSet = new.snapshot.lacks_of(&earlier.snapshot).filter(|id| !deleted.contains(*id)).collect();
+        if !lost.is_empty() {
+            return Err(refuse(format!("has {} ids that the new backup lacks", lost.count())));
         }
     }
     let write = || -> std::io::Result<()> {

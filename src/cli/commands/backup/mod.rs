@@ -2,6 +2,7 @@
 
 mod cluster;
 mod location;
+mod missing;
 mod report;
 pub mod restore;
 mod shared;

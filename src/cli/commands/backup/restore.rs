@@ -93,7 +93,7 @@ pub async fn run(arguments: &RestoreArguments) -> Result<u8, CliError> {
         Some((contents, origin)) => RecordedVersions { contents, origin, skipped: Vec::new() },
         None => {
             let url = arguments.registry.registry.as_deref().unwrap_or_default();
-            cluster::read_recorded_versions(url, arguments.connection.as_deref(), reader.has_contexts()).await?
+            cluster::read_recorded_versions(url, arguments.connection.as_deref(), connection).await?
         }
     };
     let RecordedVersions { contents: wanted, origin: location, skipped } = select_versions(recorded, arguments)?;

@@ -6,9 +6,16 @@ use super::location::StoreFlags;
 use super::shared::{
     CONCURRENT_REQUESTS, Format, ProgressCounter, TextReport, count_versions_and_subjects, print, read_error,
 };
-use crate::backup::capture::capture;
+use crate::backup::capture::{Captured, capture};
 use crate::cli::connect::RegistryFlags;
 use crate::cli::error::CliError;
+use crate::ids::account::{Issued, account};
+use crate::ids::danger::Danger;
+use crate::ids::set::IdSet;
+use crate::ids::timeline::{Declarations, Timeline};
+use crate::reconcile::Connection;
+use crate::reconcile::connection::findings::Findings;
+use crate::reconcile::connection::id_check::compare::observe_backups;
 use crate::registry::archive::versions::Scan;
 
 #[derive(clap::Args, Debug)]
@@ -19,6 +26,9 @@ pub struct BackupArguments {
     /// Only the subjects that match, and what they reference; * is any text and ? one character. Repeatable.
     #[arg(long, value_name = "GLOB")]
     subject: Vec<String>,
+    /// Records that these ids of earlier backups are gone on purpose, as in 3,7-9. Write :.eu:2 for an id in a context.
+    #[arg(long, value_name = "IDS", conflicts_with = "subject")]
+    deleted_ids: Option<IdSet>,
     /// The output format.
     #[arg(long, short, value_enum, default_value_t)]
     output: Format,
@@ -31,21 +41,33 @@ pub struct BackupArguments {
 pub async fn run(arguments: &BackupArguments) -> Result<u8, CliError> {
     let destination = arguments.store.resolve_location(&arguments.to)?;
     let session = arguments.connection.connect().await?.session;
-    destination.check_destination().await?;
+    let earlier = destination.earlier_backups().await?;
 
     let (reader, counter) = (session.connection.reader(), ProgressCounter::new());
     counter.begin("Reading");
     let only = Some(arguments.subject.as_slice()).filter(|patterns| !patterns.is_empty());
     let scan =
         Scan { reader: &reader, only, lanes: CONCURRENT_REQUESTS, progress: &|done, total| counter.show(done, total) };
-    let backup = capture(scan, session.server.version.clone()).await;
+    let captured = capture(scan, session.server.version.clone(), &earlier.digests).await;
     counter.clear();
-    let backup = backup.map_err(|error| read_error(&session.connection, error))?;
-    let summary = &backup.summary;
-    if only.is_some() && summary.versions == 0 {
+    let captured = captured.map_err(|error| read_error(&session.connection, error))?;
+    if only.is_some() && captured.summary.versions == 0 {
         return Err(CliError::Usage("no subject of the registry matches --subject".into()));
     }
-    let (location, is_new) = destination.store_backup(&backup).await?;
+    let given_up = arguments.deleted_ids.clone().unwrap_or_default();
+    let findings = match only {
+        // A part of the registry proves no absence.
+        Some(_) => Findings::intact(),
+        None => account_for_earlier_ids(&session.connection, &earlier.timeline, &captured, &given_up).await?,
+    };
+    let deleted_ids = match only {
+        Some(_) => IdSet::default(),
+        None => earlier.timeline.next_deleted_ids(&findings.deleted.union(&given_up), &findings.in_backups),
+    };
+    let backup = captured.into_backup(Declarations { deleted_ids, epoch: None });
+    let backup = backup.map_err(|error| read_error(&session.connection, error))?;
+    let summary = &backup.summary;
+    let (location, is_new) = destination.store_backup(&backup, &earlier).await?;
 
     let mut text = TextReport::default();
     match is_new {
@@ -57,9 +79,36 @@ pub async fn run(arguments: &BackupArguments) -> Result<u8, CliError> {
     }
     text.add_line(format_args!("The highest id is {}.", summary.highest_id()));
     text.add_items("Not in the backup", &summary.unknown);
-    let warnings = summary.warnings();
+    let mut warnings = summary.warnings();
+    warnings.extend(warning(&findings));
     text.add_items("Warnings", &warnings);
-    let json = json!({"location": location, "written": is_new, "backup": summary, "warnings": warnings});
+    let json = json!({"location": location, "written": is_new, "backup": summary, "warnings": warnings, "unaccountedIds": findings.in_backups});
     print(arguments.output, &text, &json)?;
     Ok(0)
+}
+
+async fn account_for_earlier_ids(
+    connection: &Connection,
+    earlier: &Timeline,
+    captured: &Captured,
+    given_up: &IdSet,
+) -> Result<Findings, CliError> {
+    let known = earlier.known().filter(|known| !given_up.contains(known.id)).collect();
+    let observations = observe_backups(connection, known, Some(&captured.snapshot)).await?;
+    let issued = Issued(captured.summary.highest_ids.clone());
+    Ok(Findings::of(&account(&observations, &issued), &issued))
+}
+
+/// The backup is stored in any case, because it may hold new ids.
+fn warning(findings: &Findings) -> Option<String> {
+    let ids = Some(&findings.in_backups).filter(|ids| !ids.is_empty())?;
+    let risk = match findings.danger {
+        Danger::Loss => "stop the producers that register schemas, and run restore on this prefix",
+        _ => "run restore on this prefix with --missing restore",
+    };
+    Some(format!(
+        "earlier backups have {}, and the registry does not; if they were deleted on purpose, run this again with \
+         --deleted-ids {ids}; otherwise {risk}",
+        ids.describe()
+    ))
 }

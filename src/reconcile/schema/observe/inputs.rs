@@ -10,8 +10,8 @@ use super::{migrate, referents, resolve};
 use crate::api::{
     DeletionPolicy, ManagedKind, Schema, SchemaSpec, SchemaStatus, SchemaType, condition, find_condition,
 };
+use crate::ids::known::Annotations;
 use crate::reconcile::common::naming::{NamingError, schema_subject};
-use crate::reconcile::connection::data_loss;
 use crate::reconcile::index::ownership::claimant;
 use crate::reconcile::schema::canonical::form_of;
 use crate::reconcile::schema::observed::{ContractState, Inputs, Provenance, SettingsState, Spec};
@@ -164,10 +164,12 @@ fn provenance(schema: &Schema, before: &SchemaStatus, env: &Env, state: &SchemaS
     let is_replaced = state.unreported.is_none()
         && state.written.as_ref().is_some_and(|it| it.status().last_applied != before.last_applied);
     let has_other_uid = before.observed_uid.is_some() && before.observed_uid != schema.uid();
+    let registry = key_of(schema).registry(&schema.spec.registry_ref);
     Provenance {
         uid: schema.uid(),
         is_restored: is_replaced || has_other_uid || before.observed_generation > schema.metadata.generation,
-        epoch: data_loss::epoch(env, &key_of(schema).registry(&schema.spec.registry_ref)),
+        epoch: env.with_registry(&registry, Annotations::of).and_then(|annotations| annotations.epoch),
+        recorded_ids: None,
         last_read: before.latest_version.and_then(Version::new),
         regressed_for: None,
         interrupted: (before.candidate.as_deref().map(Fingerprint::from_status))

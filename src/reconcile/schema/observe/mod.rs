@@ -1,4 +1,4 @@
-//! Collects the planner's input for one `Schema`, in stages: inputs, references, subject, levels. Reads only.
+//! Collects the planner's input for one `Schema`, in stages: inputs, references, subject, ids, levels. Reads only.
 
 pub mod equality;
 pub mod identify;
@@ -7,6 +7,7 @@ pub mod levels;
 pub mod migrate;
 pub mod normalize;
 pub mod planned;
+mod recorded_ids;
 pub mod referents;
 pub mod resolve;
 pub mod review;
@@ -22,6 +23,7 @@ use super::{Observed, SchemaState, Target, Update, consumers, contract, override
 use crate::api::{ManagedKind, Reason, RecordRole, Schema, SchemaStatus};
 use crate::compat::advice::names_a_key;
 use crate::reconcile::common::object::key_of;
+use crate::reconcile::connection::id_check::evidence::is_disposable;
 use crate::reconcile::connection::session;
 use crate::reconcile::{Env, NoSession, ObjectState, RegistryFailure, Writer, has_reason};
 use crate::registry::settings::Settings;
@@ -76,6 +78,7 @@ pub async fn observe(
     let is_replica = target.session.connection.is_replica();
     observed.update(Update::Session(SessionFacts {
         is_replica,
+        is_disposable: is_disposable(&target.session.connection, env),
         timeouts,
         has_unsupported_draft: !is_replica && target.has_unsupported_draft(),
         override_denied: overrides::denial(schema, &target.session)
@@ -90,6 +93,7 @@ pub async fn observe(
         if is_resolved {
             let was_read_only = has_reason(&before.conditions, Reason::RegistryReadOnly);
             observed.update(subject::read(&observed, &target, was_read_only, state).await?);
+            observed.update(recorded_ids::observe(schema, before, &observed, &target).await?);
             let (planned, assumed) = planned::observe(schema, &observed, &target).await?;
             target.planned = planned;
             observed.update(Update::Assumed(assumed));

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::equality::is_same_schema;
-use crate::api::{DriftPolicy, Follow, ReferenceStatus, SchemaType};
+use crate::api::{Follow, ReferenceStatus, SchemaType};
 use crate::reconcile::history::references::Named;
 use crate::reconcile::schema::references::{Available, Declared, choose, find_path, reject_mixed_versions, satisfies};
 use crate::reconcile::schema::update::Resolution;
@@ -57,7 +57,7 @@ pub async fn resolve(
     state: &mut SchemaState,
 ) -> Result<Resolution> {
     let mut resolution = Resolution { declared: observed.inputs.declared.clone(), ..Resolution::default() };
-    let is_reverting = state.misses_applied() && observed.spec.drift_policy == DriftPolicy::Revert;
+    let is_reverting = state.misses_applied() && observed.replaces_missing_version();
     // A version that was lost with its references is registered again like a changed one, after those.
     let is_pending = observed.is_pending() || (is_reverting && !are_intact(target, applied).await?);
     match choose_versions(&mut resolution, observed, target, applied, age, is_pending).await {

@@ -6,7 +6,7 @@ use super::equality::{self, Baseline, ContractMatch};
 use super::review::{Review, review};
 use super::{identify, migrate, spelling, type_clash};
 use crate::api::{Adoption, Level, Management, Mode, Reason, VerdictChoice};
-use crate::reconcile::connection::data_loss;
+use crate::reconcile::connection::id_check::guard;
 use crate::reconcile::schema::observed::{Latest, Sameness, SubjectSnapshot};
 use crate::reconcile::schema::state::Found;
 use crate::reconcile::schema::update::SubjectRead;
@@ -66,12 +66,7 @@ pub async fn read(
     let applied_is_there = is_spec || applied_is_there(&baseline, stored.as_ref(), spec_at).await?;
     // The registry may have restarted since the session began.
     if !is_spec {
-        data_loss::check_ready(connection).await?;
-    }
-    let has_other_id =
-        |(applied, latest): (&Applied, &Stored)| latest.version <= applied.version && latest.id != applied.id;
-    if !applied_is_there || baseline.applied.as_ref().zip(stored.as_ref()).is_some_and(has_other_id) {
-        data_loss::check_identity(connection, &session.env, data_loss::CONCLUSIVE).await?;
+        guard::expect_ready(connection).await?;
     }
     // Confluent rejects a first version with a clear error in a read-only mode, so skip reading the mode unless it is
     // likely to be read-only.

@@ -78,7 +78,10 @@ fn reported(observed: &Observed, plan: &Plan, before: &SchemaStatus) -> SchemaSt
     let is_respelled = last_applied.as_ref().is_some_and(|it| it.stored.is_some());
     let declared = observed.contract.declared.clone().or(is_respelled.then(String::new));
     let is_unchecked = provenance.is_restored && reading.is_none();
-    let is_found = reading.is_some_and(|it| it.applied_is_there);
+    let recorded_ids = provenance.recorded_ids.as_ref();
+    let keeps_gone_id =
+        recorded_ids.is_some_and(|ids| ids.is_applied_id_gone) && last_applied_status == before.last_applied;
+    let is_found = reading.is_some_and(|it| it.applied_is_there) && !keeps_gone_id;
     SchemaStatus {
         observed_generation: Some(observed.generation),
         references: observed.inputs.resolved.as_ref().filter(|_| is_applied).unwrap_or(&before.references).clone(),
@@ -99,6 +102,7 @@ fn reported(observed: &Observed, plan: &Plan, before: &SchemaStatus) -> SchemaSt
         id,
         last_override: override_record(observed, plan, last_applied.as_ref()),
         last_applied: last_applied_status,
+        missing_versions: recorded_ids.map_or(&before.missing_versions, |ids| &ids.missing_versions).clone(),
         candidate,
         compatibility,
         plan: match plan {
@@ -200,7 +204,8 @@ pub fn is_ready(status: &SchemaStatus) -> bool {
 }
 
 /// Reasons that must not stay in status once the registry is unavailable.
-const TRANSIENT: [Reason; 13] = [
+const TRANSIENT: [Reason; 14] = [
+    Reason::WaitingForBackups,
     Reason::AccessDenied,
     Reason::RegistryIdentityChanged,
     Reason::InvalidCredentials,

@@ -1,0 +1,73 @@
+//! Puts together what a prefix stands for: the backup to return to, and the ids that only other backups hold.
+
+use std::collections::BTreeMap;
+
+use super::followed::Followed;
+use super::series::{Series, StoreError};
+use crate::backup::contents::Contents;
+use crate::ids::set::{Id, IdSet};
+use crate::ids::timeline::{Fate, Record};
+use crate::registry::archive::model::id_space;
+
+pub struct Assembled {
+    /// The backup to return to.
+    pub location: String,
+    pub contents: Contents,
+    /// What the user should know about the other backups.
+    pub notes: Vec<String>,
+}
+
+/// `is_asked_for` selects among the ids that are gone without an evident loss.
+pub async fn assemble(
+    series: &Series,
+    followed: &Followed,
+    is_asked_for: impl Fn(&Record) -> bool,
+) -> Result<Assembled, StoreError> {
+    let timeline = &followed.timeline;
+    let location = |position: usize| series.location(&followed.names[position]);
+    let base = timeline.base().ok_or_else(|| StoreError::NoBackup(series.prefix()))?;
+    if let Some(rival) = timeline.contested_by() {
+        return Err(StoreError::Ambiguous { one: location(base), other: location(rival) });
+    }
+    let is_wanted = |record: &&Record| matches!(record.fate, Fate::Held | Fate::Lost { .. }) || is_asked_for(record);
+    let wanted: IdSet = timeline.records().filter(is_wanted).map(|record| record.held.id()).collect();
+    let unwanted: IdSet =
+        timeline.records().map(|record| record.held.id()).filter(|id| !wanted.contains(*id)).collect();
+
+    let mut contents = series.contents(&followed.names[base]).await?;
+    contents.leave_out(&unwanted);
+    let in_base = contents.ids();
+    let mut by_holder = BTreeMap::<_, Vec<_>>::new();
+    for record in timeline.records().filter(is_wanted).filter(|record| !in_base.contains(record.held.id())) {
+        by_holder.entry(record.seen_in).or_default().push(record.held.id());
+    }
+    let mut notes = notes(series, followed, base);
+    // The newer version has the first right to its number.
+    for (position, ids) in by_holder.into_iter().rev() {
+        let ids: IdSet = ids.into_iter().collect();
+        notes.push(format!("took {} from {}", ids.describe(), location(position)));
+        let other = series.contents(&followed.names[position]).await?;
+        let has_contexts = other.summary.has_contexts;
+        contents.add_from(other, |version| {
+            ids.contains(Id { context: id_space(&version.subject, has_contexts), number: version.id })
+        });
+    }
+    contents.summary.highest_ids = timeline.issued().0;
+    Ok(Assembled { location: location(base), contents, notes })
+}
+
+fn notes(series: &Series, followed: &Followed, base: usize) -> Vec<String> {
+    let damaged = followed.damaged.iter();
+    let mut notes: Vec<_> =
+        damaged.map(|(name, error)| format!("passed over {}, which {error}", series.location(name))).collect();
+    let newer = &followed.names[base + 1..];
+    if let Some(newest) = newer.last() {
+        notes.push(format!(
+            "passed over the newer backups ({}), which are partial, or from during a loss or a restore; to use the \
+             newest anyway, name {}",
+            newer.len(),
+            series.location(newest)
+        ));
+    }
+    notes
+}

@@ -1,0 +1,226 @@
+//! Says which ids a registry has lost, and gives the commands that bring them back or give them up. Pure.
+
+use super::findings::Findings;
+use crate::api::{ACCEPT_IDENTITY_ANNOTATION, DELETED_IDS_ANNOTATION, SchemaRegistry};
+use crate::ids::known::Annotations;
+use crate::ids::set::IdSet;
+use crate::reconcile::key_of;
+
+/// The number of Schemas that a message names.
+const NAMED_SCHEMAS: usize = 3;
+/// The number of ranges that one command gives up. The next message has the rest.
+const MAX_RANGES: usize = 200;
+
+/// The message of each resource that a loss has stopped.
+pub fn stopped(resource: &SchemaRegistry) -> String {
+    let restore = restore_from_backups(resource, &[]).unwrap_or_else(|| restore_from_statuses(resource));
+    format!(
+        "registry {:?} has lost ids, so nothing is written; to bring them back, run: {restore}; for the ids and the \
+         other ways out, see: kubectl describe {}",
+        key_of(resource).name,
+        kubectl_object(resource)
+    )
+}
+
+/// The message of the registry resource during a loss. `has_unread_backups` says that a backup may hold any id.
+pub fn loss(resource: &SchemaRegistry, findings: &Findings, has_unread_backups: bool) -> String {
+    let (name, ids) = (key_of(resource).name, &findings.blocking);
+    if ids.is_empty() {
+        let restore = restore_from_backups(resource, &[]).unwrap_or_else(|| restore_from_statuses(resource));
+        return format!(
+            "registry {name:?} is still in IMPORT mode after a loss, so nothing is written; unless a restore is \
+             running, finish the one that was interrupted, or run: {restore}"
+        );
+    }
+    let mut clauses = vec![format!("registry {name:?} has lost {}, so nothing is written", describe(ids, findings))];
+    if !findings.reissued.is_empty() {
+        clauses.push(format!(
+            "it has given {} to other schemas, which only a restore into an empty registry undoes",
+            findings.reissued.describe()
+        ));
+    }
+    clauses.extend(ways_back(resource, ids, findings, has_unread_backups, &[]));
+    clauses.push(give_up(resource, ids));
+    let is_proved_by_backups_alone = findings.in_statuses.is_empty() && findings.in_other_statuses.is_empty();
+    if let Some(backup) = resource.spec.backup.as_ref().filter(|_| is_proved_by_backups_alone) {
+        clauses.push(format!(
+            "if {} holds the backups of another registry, first give this one a prefix of its own, and then use the \
+             next command",
+            backup.url
+        ));
+    }
+    clauses.push(format!(
+        "only if the registry was replaced on purpose, and old messages may be misread, run: {}",
+        annotate(resource, ACCEPT_IDENTITY_ANNOTATION, "$(date +%s)")
+    ));
+    clauses.join("; ")
+}
+
+/// The message for ids that are gone, and will not be issued again.
+pub fn missing(resource: &SchemaRegistry, findings: &Findings) -> String {
+    let ids = findings.gone();
+    let mut clauses = vec![format!(
+        "registry {:?} no longer has {}, so messages with such an id cannot be read",
+        key_of(resource).name,
+        describe(&ids, findings)
+    )];
+    clauses.extend(ways_back(resource, &ids, findings, false, &["--missing", "restore"]));
+    clauses.push(give_up(resource, &ids));
+    clauses.join("; ")
+}
+
+/// The message for known ids that cannot be read, and that nothing else proves to be safe.
+pub fn unreadable(resource: &SchemaRegistry, ids: &IdSet) -> String {
+    format!(
+        "registry {:?} does not let this account read {}, which a Schema or a backup has recorded, so it may have lost \
+         data; let the account read those subjects; {}",
+        key_of(resource).name,
+        ids.describe(),
+        give_up(resource, ids)
+    )
+}
+
+/// The message of a write that nothing proves to be safe, because the backups cannot be read.
+pub fn unread_backups(resource: &SchemaRegistry, why: &str) -> String {
+    format!(
+        "only its backups can show that registry {:?} has lost no ids, and they cannot be read ({why}); repair the \
+         store or its Secret, or remove spec.backup if you are sure that the registry is new or intact",
+        key_of(resource).name
+    )
+}
+
+fn describe(ids: &IdSet, findings: &Findings) -> String {
+    let named: Vec<_> = findings.schemas.iter().take(NAMED_SCHEMAS).map(String::as_str).collect();
+    match (findings.schemas.len(), named.join(", ")) {
+        (0, _) => ids.describe(),
+        (1, name) => format!("{} (Schema {name})", ids.describe()),
+        (count, names) if count == named.len() => format!("{} (Schemas {names})", ids.describe()),
+        (count, names) => format!("{} (Schemas {names} and {} more)", ids.describe(), count - named.len()),
+    }
+}
+
+/// The restores that have these ids.
+fn ways_back(
+    resource: &SchemaRegistry,
+    ids: &IdSet,
+    findings: &Findings,
+    has_unread_backups: bool,
+    flags: &[&str],
+) -> Vec<String> {
+    let is_in_status = |id| findings.in_statuses.contains(id) || findings.in_other_statuses.contains(id);
+    let needs_backups = has_unread_backups || ids.iter().any(|id| findings.in_backups.contains(id));
+    let needs_statuses = ids.iter().any(|id| is_in_status(id) && !findings.in_backups.contains(id));
+    let from_backups = restore_from_backups(resource, flags).filter(|_| needs_backups);
+    match (from_backups, needs_statuses.then(|| restore_from_statuses(resource))) {
+        (Some(first), Some(second)) => vec![
+            format!("to see the plan of a restore, run: {first}"),
+            format!("for the ids that are newer than the backups, then run: {second}"),
+        ],
+        (Some(only), None) | (None, Some(only)) => vec![format!("to see the plan of a restore, run: {only}")],
+        (None, None) => vec![
+            "no status or backup records these ids any more, so the operator cannot tell whether they are back; \
+             restore and verify them from a backup of your own if you have one, and then go on"
+                .to_owned(),
+        ],
+    }
+}
+
+fn give_up(resource: &SchemaRegistry, ids: &IdSet) -> String {
+    let all = Annotations::of(resource).deleted_ids.union(&ids.last_ranges(MAX_RANGES));
+    format!(
+        "if they were deleted on purpose, or you give them up, run: {}",
+        annotate(resource, DELETED_IDS_ANNOTATION, &shell_word(&all.to_string()))
+    )
+}
+
+/// Flux removes annotations that kubectl's default field manager owns.
+fn annotate(resource: &SchemaRegistry, annotation: &str, value: &str) -> String {
+    let object = kubectl_object(resource);
+    format!("kubectl annotate --field-manager=flux-client-side-apply --overwrite {object} {annotation}={value}")
+}
+
+fn kubectl_object(resource: &SchemaRegistry) -> String {
+    let key = key_of(resource);
+    match key.is_cluster_scoped() {
+        true => format!("rcregistry {}", key.name),
+        false => format!("rregistry {} --namespace {}", key.name, key.namespace),
+    }
+}
+
+fn restore_from_backups(resource: &SchemaRegistry, flags: &[&str]) -> Option<String> {
+    let backup = resource.spec.backup.as_ref()?;
+    let mut words = vec![backup.url.as_str()];
+    words.extend(flags);
+    words.extend(backup.endpoint.iter().flat_map(|endpoint| ["--endpoint", endpoint]));
+    words.extend(backup.region.iter().flat_map(|region| ["--region", region]));
+    Some(restore_command(resource, &words))
+}
+
+fn restore_from_statuses(resource: &SchemaRegistry) -> String {
+    let name = key_of(resource).qualified();
+    restore_command(resource, &["--cluster", "--connection", name.trim_start_matches('/')])
+}
+
+fn restore_command(resource: &SchemaRegistry, source: &[&str]) -> String {
+    let target = resource.spec.urls.first().into_iter().flat_map(|url| ["--registry", url]);
+    let words = ["schema-registrar", "restore"].into_iter().chain(source.iter().copied()).chain(target);
+    words.map(shell_word).collect::<Vec<_>>().join(" ")
+}
+
+fn shell_word(word: &str) -> String {
+    let is_plain = word.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-._/:=,".contains(&byte));
+    if is_plain { word.to_owned() } else { format!("'{}'", word.replace('\'', r"'\''")) }
+}
+
+#[cfg(test)]
+mod tests {
+    use rstest::rstest;
+
+    use super::*;
+
+    const WITH_BACKUP: &str = r#"{"urls": ["http://sr"], "backup": {"url": "s3://b/p"}}"#;
+
+    fn registry(spec: &str) -> SchemaRegistry {
+        SchemaRegistry::new("main", serde_json::from_str(spec).unwrap())
+    }
+
+    #[rstest]
+    #[case::without_backup(r#"{"urls": ["http://sr:8081"]}"#, "--cluster --connection main --registry http://sr:8081")]
+    #[case::with_backup(
+        r#"{"urls": ["http://sr/$(a)'b"], "backup": {"url": "s3://b/p", "region": "eu"}}"#,
+        r"s3://b/p --region eu --registry 'http://sr/$(a)'\''b'"
+    )]
+    fn the_restore_command_is_safe_to_paste(#[case] spec: &str, #[case] expected: &str) {
+        let message = stopped(&registry(spec));
+        assert!(message.contains(&format!("run: schema-registrar restore {expected};")), "{message}");
+    }
+
+    #[rstest]
+    #[case::all_are_backed_up("2-3", "3", &["s3://b/p"])]
+    #[case::one_is_newer("2", "3", &["s3://b/p", "--cluster"])]
+    #[case::all_are_newer("", "2-3", &["--cluster"])]
+    #[case::no_record_is_left("", "", &[])]
+    fn a_loss_names_the_restores_that_have_its_ids(
+        #[case] in_backups: &str,
+        #[case] in_statuses: &str,
+        #[case] expected: &[&str],
+    ) {
+        let findings = Findings {
+            blocking: "2-3".parse().unwrap(),
+            in_backups: in_backups.parse().unwrap(),
+            in_statuses: in_statuses.parse().unwrap(),
+            ..Findings::intact()
+        };
+        let message = loss(&registry(WITH_BACKUP), &findings, false);
+        let sources = message.split("schema-registrar restore ").skip(1).filter_map(|rest| rest.split(' ').next());
+        assert_eq!(sources.collect::<Vec<_>>(), expected);
+    }
+
+    #[test]
+    fn giving_up_more_ids_keeps_those_of_the_annotation() {
+        let mut resource = registry(WITH_BACKUP);
+        resource.metadata.annotations = Some([(DELETED_IDS_ANNOTATION.to_owned(), "1".to_owned())].into());
+        let message = give_up(&resource, &"2,5".parse().unwrap());
+        assert!(message.ends_with("deleted-ids=1-2,5"), "{message}");
+    }
+}

@@ -1,0 +1,73 @@
+//! Checks the ids in a Schema's status before that status is replaced, so that no record of a missing id is lost.
+
+use crate::api::{MissingVersion, Schema, SchemaStatus};
+use crate::ids::account::Served;
+use crate::ids::known::{Known, LastSeen, in_status};
+use crate::reconcile::connection::id_check::{compare, evidence, guard, read};
+use crate::reconcile::schema::observed::RecordedIds;
+use crate::reconcile::schema::{Observed, Target, Update};
+use crate::reconcile::{Result, RunMode};
+
+/// The CRD's limit for `status.missingVersions`.
+const MAX_MISSING: usize = 32;
+
+/// Fails if the registry turns out to have lost data.
+pub async fn observe(schema: &Schema, before: &SchemaStatus, observed: &Observed, target: &Target) -> Result<Update> {
+    let (connection, env) = (&target.session.connection, &target.session.env);
+    let mut found = RecordedIds::default();
+    // A dry run has no status to keep, and only has to notice a loss.
+    let is_dry_run_in_order =
+        env.mode == RunMode::OneShot && observed.reading().is_some_and(|reading| reading.applied_is_there);
+    if observed.settings.is_replica || observed.settings.is_disposable || is_dry_run_in_order {
+        return Ok(Update::RecordedIds(found));
+    }
+    let annotations = evidence::annotations(connection, env);
+    let findings = connection.ledger.findings();
+    let records: Vec<_> = in_status(schema, before, connection.reader().has_contexts()).collect();
+    for known in records {
+        let served = match is_confirmed(&known, before, observed) {
+            true => Served::Same,
+            false => read::served(connection, &known).await?,
+        };
+        let is_gone = served != Served::Same;
+        let is_last_applied = before.last_applied.as_ref().is_some_and(|applied| applied.id == known.id.number);
+        found.is_applied_id_gone |= is_gone && is_last_applied;
+        if !annotations.counts(before) || annotations.deleted_ids.contains(known.id) {
+            continue;
+        }
+        match served {
+            Served::OtherSchema => {
+                compare::compare_unless_suspended(connection, env).await?;
+                guard::expect_ready(connection).await?;
+            }
+            Served::Nothing => _ = guard::check_highest(connection, env, known.id.context).await?,
+            _ => {}
+        }
+        found.missing_versions.extend(known.status_record().filter(|_| is_gone));
+        let was_found_gone = findings.as_ref().is_some_and(|findings| findings.lacks(known.id));
+        connection.ledger.state().wants_comparison |= is_gone != was_found_gone;
+    }
+    keep_highest(&mut found.missing_versions);
+    Ok(Update::RecordedIds(found))
+}
+
+/// Whether the read of the subject already shows that the id is there.
+fn is_confirmed(known: &Known<'_>, before: &SchemaStatus, observed: &Observed) -> bool {
+    let (Some(reading), Some(latest)) = (observed.reading(), observed.latest()) else { return false };
+    let is_latest = (latest.version.number(), latest.id.0) == (known.version, known.id.number);
+    if !known.has_schema() {
+        return is_latest || latest.version.number() > known.version;
+    }
+    // After a rollback, another client may have registered the edited spec under the same version and id.
+    let spec = observed.spec.fingerprint.as_ref().ok().map(|fingerprint| fingerprint.as_str());
+    let is_spec_recorded = before.last_applied.as_ref().map(|applied| applied.fingerprint.as_str()) == spec;
+    is_latest
+        && known.last_seen != LastSeen::Gone
+        && reading.applied_is_there
+        && (is_spec_recorded || !latest.is_spec())
+}
+
+fn keep_highest(missing: &mut Vec<MissingVersion>) {
+    missing.sort_by_key(|version| version.id);
+    missing.drain(..missing.len().saturating_sub(MAX_MISSING));
+}
