@@ -1,17 +1,18 @@
 //! Compares versions with what a registry has, by id and by subject and version. Pure.
 
-use std::collections::{HashMap, HashSet, VecDeque};
+use std::collections::{BTreeMap, HashMap, HashSet, VecDeque};
 use std::fmt;
 use std::sync::Arc;
 
 use super::contents::Contents;
-use crate::registry::archive::model::{Archived, GLOBAL, VersionKey, id_space};
+use crate::registry::archive::model::{Archived, ArchivedReference, GLOBAL, VersionKey, id_space};
 use crate::schema::{CanonicalForm, Reference};
 
 /// How a registry holds a version.
 #[derive(Debug, PartialEq)]
 pub enum State {
-    /// It has this id and schema. The registry's copy may differ in spelling, metadata and deletion.
+    /// It has this id and schema. The registry's copy may differ in spelling, metadata and deletion, and has
+    /// another number if its own is taken.
     Present(Arc<Archived>),
     Missing,
     Conflict(Conflict),
@@ -77,12 +78,13 @@ impl fmt::Display for Conflict {
     }
 }
 
-/// The versions of a registry.
-#[derive(Clone)]
+/// The versions of a registry, or of a backup. Of several with one subject and number, the first has that number.
+#[derive(Clone, Default)]
 pub struct Index {
     has_contexts: bool,
     by_key: HashMap<VersionKey, Arc<Archived>>,
     by_id: HashMap<(String, i64), Arc<Archived>>,
+    by_subject_and_id: HashMap<(String, i64), Arc<Archived>>,
     by_global_id: HashMap<i64, Arc<Archived>>,
 }
 
@@ -90,8 +92,7 @@ impl Index {
     /// `unlisted` are the schemas that the registry serves for an id, although no version or not every version with that
     /// id has them.
     pub fn new(versions: &[Arc<Archived>], unlisted: &[Arc<Archived>], has_contexts: bool) -> Index {
-        let mut index =
-            Index { has_contexts, by_key: HashMap::new(), by_id: HashMap::new(), by_global_id: HashMap::new() };
+        let mut index = Index { has_contexts, ..Index::default() };
         versions.iter().for_each(|version| index.add(version));
         for schema in unlisted {
             index.by_id.insert(index.id_key(schema), schema.clone());
@@ -100,7 +101,12 @@ impl Index {
     }
 
     pub fn add(&mut self, version: &Arc<Archived>) {
-        self.by_key.insert(version.key(), version.clone());
+        self.by_key.entry(version.key()).or_insert_with(|| version.clone());
+        let in_subject = self.by_subject_and_id.entry((version.subject.clone(), version.id));
+        let in_subject = in_subject.or_insert_with(|| version.clone());
+        if in_subject.deleted && !version.deleted {
+            *in_subject = version.clone();
+        }
         self.by_global_id.extend(version.global_id.map(|global_id| (global_id, version.clone())));
         self.by_id.entry(self.id_key(version)).or_insert_with(|| version.clone());
     }
@@ -118,37 +124,95 @@ impl Index {
         self.by_id.get(&self.id_key(version))
     }
 
-    pub fn state(&self, wanted: &Arc<Archived>) -> State {
+    /// The version of a subject that has this id, and a live one if there is one.
+    pub fn in_subject(&self, subject: &str, id: i64) -> Option<&Arc<Archived>> {
+        self.by_subject_and_id.get(&(subject.to_owned(), id))
+    }
+
+    /// The version that a reference means: the one with its id if it has one, and else the one with its number.
+    pub fn referenced(&self, referrer: &Archived, reference: &ArchivedReference) -> Option<&Arc<Archived>> {
+        let key = referrer.target_of(reference);
+        let at_number = self.get(&key).filter(|found| reference.id.is_none_or(|id| id == found.id));
+        at_number.or_else(|| self.in_subject(&key.subject, reference.id?))
+    }
+
+    /// Whether the number of `wanted` belongs to another id, here or else in its `source`.
+    pub fn is_number_taken(&self, wanted: &Archived, source: &Index) -> bool {
+        let key = wanted.key();
+        self.get(&key).or(source.get(&key)).is_some_and(|holder| holder.id != wanted.id)
+    }
+
+    /// Whether the id of `wanted` stands for its schema, under whichever subject and number.
+    pub fn serves(&self, wanted: &Archived, source: &Index) -> bool {
+        self.with_id_of(wanted).is_some_and(|found| self.is_same_schema(wanted, source, found))
+    }
+
+    /// `source` has the versions that `wanted` references.
+    pub fn state(&self, wanted: &Arc<Archived>, source: &Index) -> State {
         let conflict = |kind, found: &Arc<Archived>| {
             State::Conflict(Conflict { wanted: wanted.clone(), found: Some(found.clone()), kind })
         };
+        let at_number = self.get(&wanted.key());
+        let copy = match self.is_number_taken(wanted, source) {
+            true => self.in_subject(&wanted.subject, wanted.id),
+            false => at_number,
+        };
         let with_global_id = wanted.global_id.and_then(|global_id| self.by_global_id.get(&global_id));
-        if let Some(found) = with_global_id.filter(|found| found.key() != wanted.key()) {
+        if let Some(found) = with_global_id.filter(|found| copy.is_none_or(|copy| copy.key() != found.key())) {
             return conflict(ConflictKind::GlobalId, found);
         }
-        match (self.with_id_of(wanted), self.get(&wanted.key())) {
-            (Some(found), _) if !self.is_same_schema(wanted, found) => conflict(ConflictKind::Id, found),
-            (_, Some(found)) if found.id != wanted.id => conflict(ConflictKind::Version, found),
-            (_, Some(found)) if !self.is_same_schema(wanted, found) => conflict(ConflictKind::Id, found),
-            (_, Some(found)) => State::Present(found.clone()),
-            (_, None) => State::Missing,
+        let mut with_id = [self.with_id_of(wanted), copy].into_iter().flatten();
+        if let Some(found) = with_id.find(|found| !self.is_same_schema(wanted, source, found)) {
+            return conflict(ConflictKind::Id, found);
+        }
+        match (copy, at_number) {
+            (Some(copy), _) => State::Present(copy.clone()),
+            (None, Some(found)) => conflict(ConflictKind::Version, found),
+            (None, None) => State::Missing,
         }
     }
 
-    /// Whether both decode data alike. Each product spells a stored text in its own way.
-    fn is_same_schema(&self, one: &Archived, other: &Archived) -> bool {
-        let references = |version: &Archived| -> HashSet<_> {
-            version.references.iter().map(|reference| (reference.name.clone(), version.target_of(reference))).collect()
-        };
-        if one.schema_type != other.schema_type || references(one) != references(other) {
+    /// Whether a version of `source` and one of this registry decode data alike. References are compared by what they
+    /// lead to, because one number may stand for different schemas on the two sides.
+    pub fn is_same_schema(&self, wanted: &Archived, source: &Index, found: &Archived) -> bool {
+        let mut pending = vec![(wanted, found)];
+        let mut seen = HashSet::new();
+        while let Some((wanted, found)) = pending.pop() {
+            let (ours, theirs) = (references_by_name(wanted), references_by_name(found));
+            if !ours.keys().eq(theirs.keys()) || !self.has_same_text(wanted, found) {
+                return false;
+            }
+            for (ours, theirs) in ours.into_values().zip(theirs.into_values()) {
+                let meant = source.referenced(wanted, ours).or_else(|| self.referenced(wanted, ours));
+                let resolved = self.get(&found.target_of(theirs));
+                match (meant, resolved) {
+                    (Some(meant), Some(resolved)) if meant.id == resolved.id => {}
+                    (Some(meant), Some(resolved)) => {
+                        if seen.insert((meant.key(), meant.id, resolved.key())) {
+                            pending.push((meant, resolved));
+                        }
+                    }
+                    // The id that the reference means is unknown, and another one has its place.
+                    (None, Some(_)) if ours.id.is_some() => return false,
+                    _ if ours.version != theirs.version => return false,
+                    _ => {}
+                }
+            }
+        }
+        true
+    }
+
+    /// Each product spells a stored text in its own way.
+    fn has_same_text(&self, wanted: &Archived, found: &Archived) -> bool {
+        if wanted.schema_type != found.schema_type {
             return false;
         }
-        if one.schema == other.schema {
+        if wanted.schema == found.schema {
             return true;
         }
         let form = |version: &Archived| CanonicalForm::read(version.schema_type, &version.schema).ok();
-        let (Some(one_form), Some(other_form)) = (form(one), form(other)) else { return false };
-        one_form.has_same_text(&other_form) || self.linked(one, one_form) == self.linked(one, other_form)
+        let (Some(wanted_form), Some(found_form)) = (form(wanted), form(found)) else { return false };
+        wanted_form.has_same_text(&found_form) || self.linked(found, wanted_form) == self.linked(found, found_form)
     }
 
     /// Resolves the imported names in a form, through the references of `version`.
@@ -167,14 +231,22 @@ impl Index {
     }
 }
 
+/// A version's references by their names and subjects.
+fn references_by_name(version: &Archived) -> BTreeMap<(&str, String), &ArchivedReference> {
+    let references = version.references.iter();
+    references.map(|reference| ((reference.name.as_str(), version.target_of(reference).subject), reference)).collect()
+}
+
 /// Groups versions so that each references only those of earlier groups. A group is sorted by id. Versions in a cycle
-/// come last.
-pub fn in_dependency_order(versions: &[Arc<Archived>]) -> Vec<Vec<Arc<Archived>>> {
-    let positions: HashMap<_, _> = versions.iter().enumerate().map(|(at, version)| (version.key(), at)).collect();
+/// come last. `index` has the same versions.
+pub fn in_dependency_order(versions: &[Arc<Archived>], index: &Index) -> Vec<Vec<Arc<Archived>>> {
+    let positions: HashMap<_, _> =
+        versions.iter().enumerate().map(|(at, version)| ((version.key(), version.id), at)).collect();
     let mut referrers = vec![Vec::new(); versions.len()];
     let mut awaited = vec![0_usize; versions.len()];
     for (at, version) in versions.iter().enumerate() {
-        for referenced in version.referenced().filter_map(|key| positions.get(&key)) {
+        let referenced = version.references.iter().filter_map(|reference| index.referenced(version, reference));
+        for referenced in referenced.filter_map(|referenced| positions.get(&(referenced.key(), referenced.id))) {
             referrers[*referenced].push(at);
             awaited[at] += 1;
         }
@@ -196,6 +268,12 @@ pub fn in_dependency_order(versions: &[Arc<Archived>]) -> Vec<Vec<Arc<Archived>>
     groups
 }
 
+impl Contents {
+    pub fn index(&self) -> Index {
+        Index::new(&self.versions, &[], self.summary.has_contexts)
+    }
+}
+
 /// How a registry differs from a backup.
 #[derive(Default)]
 pub struct Comparison {
@@ -208,16 +286,19 @@ pub struct Comparison {
 impl Comparison {
     pub fn of(backup: &Contents, registry: &Index) -> Comparison {
         let mut comparison = Comparison::default();
+        let source = backup.index();
         let served = backup.versions.iter().filter(|version| !backup.summary.is_shadowed(version));
         for version in served {
             let lacks_context =
                 !registry.has_contexts && id_space(&version.subject, backup.summary.has_contexts) != GLOBAL;
-            match registry.state(version) {
+            match registry.state(version, &source) {
                 _ if lacks_context => comparison.missing.push(version.clone()),
                 State::Missing => comparison.missing.push(version.clone()),
                 State::Conflict(conflict) => comparison.conflicts.push(conflict),
                 State::Present(found) => {
+                    let number = format!("number (version {} in the registry)", found.version);
                     let parts = [
+                        (found.version != version.version, number.as_str()),
                         (found.schema != version.schema, "spelling"),
                         (version.guid.is_some() && found.guid != version.guid, "GUID"),
                         (version.global_id.is_some() && found.global_id != version.global_id, "global id"),

@@ -9,6 +9,7 @@ pub mod plan;
 mod plan_tests;
 mod reserve;
 mod settings;
+pub mod spares;
 pub mod target;
 pub mod topic;
 mod triage;

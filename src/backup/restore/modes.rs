@@ -8,8 +8,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::target::Target;
 use crate::backup::contents::Scopes;
+use crate::registry::Implementation;
 use crate::registry::archive::model::{
-    ALL_CONTEXTS, GLOBAL, IMPORT, READWRITE, VersionKey, describe_scope, digest, is_subject,
+    ALL_CONTEXTS, Archived, GLOBAL, IMPORT, READWRITE, VersionKey, describe_scope, digest, is_subject,
 };
 use crate::registry::import::write::Write;
 
@@ -21,6 +22,11 @@ pub fn mode_note(scope: &str) -> String {
 /// The note that says that the target had a version as a live one before the restore.
 pub fn live_note(key: &VersionKey) -> String {
     note(&("live", &key.subject, key.version))
+}
+
+/// The note that says that a subject's version with this id is a spare, which has yet to be soft-deleted.
+pub fn spare_note(version: &Archived) -> String {
+    note(&("spare", &version.subject, version.id))
 }
 
 fn note(about: &impl serde::Serialize) -> String {
@@ -51,11 +57,13 @@ pub struct Modes<'a> {
     locked: BTreeSet<String>,
     /// The versions that stay live although the backup has them soft-deleted.
     live: Vec<VersionKey>,
+    /// The notes about spares, and whether each is still needed.
+    spare_notes: BTreeMap<String, bool>,
 }
 
 impl<'a> Modes<'a> {
     pub fn new(wanted: &'a Scopes, target: &'a Target, is_whole: bool) -> Self {
-        Modes { wanted, target, is_whole, locked: BTreeSet::new(), live: Vec::new() }
+        Modes { wanted, target, is_whole, locked: BTreeSet::new(), live: Vec::new(), spare_notes: BTreeMap::new() }
     }
 
     fn found(&self, scope: &str) -> Option<&'a str> {
@@ -75,6 +83,21 @@ impl<'a> Modes<'a> {
 
     pub fn keep_live(&mut self, key: VersionKey) {
         self.live.push(key);
+    }
+
+    /// Whether a restore has imported this version as a spare, and has yet to soft-delete it.
+    pub fn is_unfinished_spare(&self, version: &Archived) -> bool {
+        !version.deleted && self.found(&spare_note(version)).is_some()
+    }
+
+    /// Has a spare's note in the registry until the restore finishes.
+    pub fn note_spare(&mut self, spare: &Archived) {
+        self.spare_notes.insert(spare_note(spare), true);
+    }
+
+    /// Removes a spare's note in the end, if there is one.
+    pub fn forget_spare(&mut self, spare: &Archived) {
+        self.spare_notes.entry(spare_note(spare)).or_insert(false);
     }
 
     /// Makes a subject accept imports.
@@ -143,6 +166,12 @@ impl<'a> Modes<'a> {
         }
         for key in &self.live {
             notes.insert(live_note(key), (self.effective(&key.subject) == IMPORT).then_some(READWRITE));
+        }
+        // Karapace shows a subject's mode only if it differs from the global one.
+        let hides_readwrite = self.target.product == Implementation::Karapace && self.effective(GLOBAL) != IMPORT;
+        let visible = if hides_readwrite { IMPORT } else { READWRITE };
+        for (note, is_needed) in &self.spare_notes {
+            notes.insert(note.clone(), is_needed.then_some(visible));
         }
         for (note, needed) in notes {
             if needed.is_some() && needed != self.found(&note) {

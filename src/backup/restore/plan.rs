@@ -7,9 +7,10 @@ use std::sync::Arc;
 
 use super::bundles::bundles;
 use super::loss::Losses;
-use super::modes::{ModeWrites, Modes, live_note, mode_note};
+use super::modes::{ModeWrites, Modes, live_note, mode_note, spare_note};
+use super::spares::Spare;
 use super::target::{Method, Target};
-use super::triage::{Triage, Undeleted, triage};
+use super::triage::{Imports, Triage, Undeleted, triage};
 use super::{reserve, settings};
 use crate::backup::compare::{Conflict, State};
 use crate::backup::contents::Contents;
@@ -38,11 +39,15 @@ pub struct Plan {
     pub finish: Vec<Batch>,
     pub present: usize,
     pub imports: Vec<Arc<Archived>>,
+    /// Those of the imports whose own number is taken.
+    pub spares: Vec<Spare>,
     /// The placeholders that are imported to reserve ids.
     pub reservations: Vec<Arc<Archived>>,
     /// The writes that leave a scope in another mode than the default.
     pub final_modes: Vec<Write>,
     pub conflicts: Vec<Conflict>,
+    /// One version for each id that a conflict keeps from standing for its schema.
+    pub unrestored: Vec<Arc<Archived>>,
     pub losses: Losses,
     /// The versions that no option restores, each with the reason.
     pub skipped: Vec<String>,
@@ -62,10 +67,12 @@ impl Plan {
 
 pub fn plan(wanted: &Contents, target: &Target, options: Options) -> Plan {
     let placeholders = reserve::placeholders(wanted, target, options.id_margin, lacks_versions(wanted, target));
-    let Triage { mut imports, undeleted, present, conflicts, mut losses, skipped, mut kept } =
+    let Triage { mut imports, renumbered, undeleted, present, conflicts, unrestored, mut losses, skipped, mut kept } =
         triage(wanted, &placeholders, target);
-    let reservations = imports.remove(0);
-    let all_imports = imports.concat();
+    let reserving = imports.remove(0);
+    let reservations: Vec<_> = reserving.versions().collect();
+    let all_imports: Vec<_> = imports.iter().flat_map(Imports::versions).collect();
+    let spares: Vec<_> = imports.iter().flat_map(|group| &group.spares).cloned().collect();
     let scopes = settings::fit(wanted, target, &mut losses);
     let (configs, kept_configs) = settings::configs(&scopes, target);
     kept.extend(kept_configs);
@@ -83,6 +90,8 @@ pub fn plan(wanted: &Contents, target: &Target, options: Options) -> Plan {
             deletes.push(vec![Write::SoftDelete(key)]);
         }
     }
+    let spare_deletes = finish_spares(&renumbered, target, &mut modes);
+    spares.iter().for_each(|spare| modes.note_spare(&spare.placed));
     reservations.iter().chain(&all_imports).for_each(|version| modes.lock_subject(&version.subject));
     for write in &configs {
         if let Write::Config { scope, .. } = write {
@@ -94,35 +103,66 @@ pub fn plan(wanted: &Contents, target: &Target, options: Options) -> Plan {
     let is_notable = |write: &&Write| matches!(write, Write::Mode { mode: Some(mode), .. } if mode != READWRITE);
     let final_modes = modes.finish_subjects.iter().chain(&modes.finish_contexts).filter(is_notable).cloned().collect();
 
-    let batches = |groups: &[Vec<Arc<Archived>>]| -> Vec<Batch> {
-        match target.method {
-            Method::Native => bundles(&groups.concat(), &target.versions)
-                .into_iter()
-                .map(|bundle| vec![Write::Bundle(bundle)])
-                .collect(),
-            _ => groups.iter().map(|group| group.iter().cloned().map(Write::Import).collect()).collect(),
-        }
-    };
     let stage = |parts: Vec<Vec<Batch>>| parts.into_iter().flatten().filter(|batch| !batch.is_empty()).collect();
     Plan {
-        protect: stage(vec![vec![modes.add_notes, modes.enter_import], batches(std::slice::from_ref(&reservations))]),
-        fill: stage(vec![batches(&imports), deletes, vec![configs]]),
+        protect: stage(vec![vec![modes.add_notes, modes.enter_import], import_batches(&[reserving], target)]),
+        fill: stage(vec![spare_deletes, import_batches(&imports, target), deletes, vec![configs]]),
         finish: stage(vec![vec![modes.finish_subjects, modes.finish_contexts, modes.remove_notes]]),
         present,
         imports: all_imports,
+        spares,
         reservations,
         final_modes,
         conflicts,
+        unrestored,
         losses,
         skipped,
         kept,
     }
 }
 
+/// The soft deletes of the spares that an interrupted run left live. A referrer would prevent them, so they come first.
+fn finish_spares(renumbered: &[Arc<Archived>], target: &Target, modes: &mut Modes<'_>) -> Vec<Batch> {
+    let mut deletes = Vec::new();
+    for version in renumbered {
+        let delete = vec![Write::SoftDelete(version.key())];
+        if !modes.is_unfinished_spare(version) {
+            modes.forget_spare(version);
+        } else if !target.has_rejected(&delete[0]) && !deletes.contains(&delete) {
+            modes.lock_subject(&version.subject);
+            modes.forget_spare(version);
+            deletes.push(delete);
+        }
+    }
+    deletes
+}
+
+fn import_batches(groups: &[Imports], target: &Target) -> Vec<Batch> {
+    if target.method == Method::Native {
+        let versions: Vec<_> = groups.iter().flat_map(Imports::versions).collect();
+        return bundles(&versions, &target.versions).into_iter().map(|bundle| vec![Write::Bundle(bundle)]).collect();
+    }
+    let import_all = |versions: &[Arc<Archived>]| versions.iter().cloned().map(Write::Import).collect::<Batch>();
+    let mut batches = Vec::new();
+    for group in groups {
+        batches.push(import_all(&group.at_own_number));
+        for spare in &group.spares {
+            batches.push(vec![Write::Import(spare.placed.clone())]);
+            // A record of the topic is soft-deleted from the start.
+            if target.method == Method::ImportMode {
+                batches.push(vec![Write::SoftDelete(spare.placed.key())]);
+            }
+            batches.push(import_all(&spare.twins));
+        }
+    }
+    batches
+}
+
 fn lacks_versions(wanted: &Contents, target: &Target) -> bool {
     let index = target.index();
+    let source = wanted.index();
     let mut held = wanted.versions.iter().filter(|version| has_scope(wanted, target, &version.subject));
-    held.any(|version| !matches!(index.state(version), State::Present(_)))
+    held.any(|version| !matches!(index.state(version, &source), State::Present(_)))
 }
 
 fn has_scope(wanted: &Contents, target: &Target, scope: &str) -> bool {
@@ -153,5 +193,10 @@ pub fn notes_of(wanted: &Contents, target: &Target) -> BTreeSet<String> {
     let deleted = wanted.versions.iter().filter(|version| version.deleted).map(|version| version.key());
     let live = deleted.filter(|key| index.get(key).is_some_and(|found| !found.deleted));
     let with_mode = target.scopes.iter().filter(|(_, settings)| settings.mode.is_some());
-    live.map(|key| live_note(&key)).chain(with_mode.map(|(scope, _)| mode_note(scope))).collect()
+    let source = wanted.index();
+    let displaced = wanted.versions.iter().filter(|version| index.is_number_taken(version, &source));
+    let mut notes: BTreeSet<_> = live.map(|key| live_note(&key)).collect();
+    notes.extend(with_mode.map(|(scope, _)| mode_note(scope)));
+    notes.extend(displaced.map(|version| spare_note(version)));
+    notes
 }

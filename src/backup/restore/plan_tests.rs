@@ -7,7 +7,7 @@ use std::sync::Arc;
 use rstest::rstest;
 use serde_json::json;
 
-use super::modes::{live_note, mode_note};
+use super::modes::{live_note, mode_note, spare_note};
 use super::plan::{Options, Plan, plan};
 use super::target::{Method, Target};
 use crate::backup::contents::{Contents, Scopes, Summary};
@@ -49,13 +49,17 @@ fn full_name(scope: &str) -> String {
         "*" => String::new(),
         "mode-note" => mode_note("a"),
         "live-note" => live_note(&VersionKey { subject: "a".into(), version: 1 }),
+        "spare-note" => spare_note(&version("a/1=1:A")),
         "reserved" => RESERVED.into(),
         _ => scope.into(),
     }
 }
 
 fn short_name(scope: &str) -> &str {
-    ["*", "mode-note", "live-note", "reserved"].into_iter().find(|short| full_name(short) == scope).unwrap_or(scope)
+    ["*", "mode-note", "live-note", "spare-note", "reserved"]
+        .into_iter()
+        .find(|short| full_name(short) == scope)
+        .unwrap_or(scope)
 }
 
 fn contents(words: &str) -> Contents {
@@ -172,9 +176,12 @@ fn the_placeholder_is_above_every_issued_id(
 #[case::id_has_another_schema(Implementation::Confluent, "a/1=1:A", "b/1=1:B", "Id")]
 #[case::id_has_a_deleted_schema(Implementation::Confluent, "a/1=1:A", "b/1=1:B!", "Id")]
 #[case::id_has_other_references(Implementation::Confluent, "a/1=1:A>b b/1=2:B", "a/1=1:A>c", "Id")]
-#[case::version_has_another_id(Implementation::Confluent, "a/1=1:A", "a/1=2:A", "Version")]
+#[case::no_spare_number_is_left(Implementation::Confluent, "a/1=1:A", "a/1=2:A a/2147483647=3:B", "Version")]
 #[case::two_wanted_schemas_for_one_id(Implementation::Confluent, "a/1=1:A b/1=1:B", "", "Id")]
-#[case::reference_has_a_conflict(Implementation::Confluent, "a/1=1:A b/1=2:B>a", "a/1=3:C", "Version Reference")]
+#[case::reference_has_a_conflict(Implementation::Confluent, "a/1=1:A b/1=2:B>a", "c/1=1:C", "Id Reference")]
+#[case::referrer_resolves_to_another_schema(Implementation::Confluent, "a/1=1:A b/1=2:B>a", "a/1=3:C b/1=2:B>a", "Id")]
+#[case::referrer_resolves_to_the_same_schema(Implementation::Confluent, "a/1=1:A b/1=2:B>a", "a/1=3:A b/1=2:B>a", "")]
+#[case::referrer_of_a_spare_on_karapace(Implementation::Karapace, "a/1=1:A b/1=2:B>a", "a/1=3:C", "Reference")]
 #[case::alias(Implementation::Confluent, "a/1=1:A", "a=alias", "Alias")]
 #[case::would_purge(Implementation::Confluent, "a/2=1:A", "a/1=1:A!", "PurgesDeleted")]
 #[case::shared_id(Implementation::Confluent, "a/1=1:A", "b/1=1:A", "")]
@@ -190,7 +197,7 @@ fn an_import_that_would_change_the_target_is_a_conflict(
         plan.conflicts.iter().map(|conflict| format!("{:?}", conflict.kind).split('(').take(1).collect::<String>());
     assert_eq!(kinds.collect::<Vec<_>>().join(" "), expected);
     assert!(plan.conflicts.iter().all(|conflict| !plan.imports.contains(&conflict.wanted)));
-    assert_eq!(plan.is_blocked(Options::default()), !expected.is_empty());
+    assert_eq!(plan.is_blocked(Options { accepts_loss: true, ..Options::default() }), !expected.is_empty());
 }
 
 #[rstest]
@@ -219,4 +226,82 @@ fn versions_that_share_a_subject_or_an_id_stay_in_one_bundle() {
     let long = (1..=199).map(|number| format!("a/{number}={number}:A{number} ")).collect::<String>();
     let backup = contents(&format!("{long} b/1=200:B c/1=1:A1 c/2=201:C"));
     assert_eq!(written(&planned(&backup, &target(Implementation::Apicurio, ""))), "bundle(1) bundle(1) bundle(201)");
+}
+
+#[rstest]
+#[case::number_is_taken("a/1=1:A", "a/1=500:Z", "spare-note=READWRITE *=IMPORT +a/2 -a/2 *=READWRITE spare-note=")]
+#[case::above_the_backups_numbers(
+    "a/1=1:A a/2=2:B",
+    "a/1=500:Z",
+    "spare-note=READWRITE *=IMPORT +a/2 +a/3 -a/3 *=READWRITE spare-note="
+)]
+#[case::deleted_before_its_referrer_comes(
+    "a/1=1:A b/1=2:B>a",
+    "a/1=500:Z",
+    "spare-note=READWRITE *=IMPORT +a/2 -a/2 +b/1 *=READWRITE spare-note="
+)]
+#[case::first_in_the_list_has_the_number(
+    "a/1=2:B a/1=1:A",
+    "z/1=500:Z",
+    "spare-note=READWRITE *=IMPORT +a/1 +a/2 -a/2 *=READWRITE spare-note="
+)]
+#[case::another_version_brings_the_id_back("a/1=1:A a/2=1:A", "a/1=500:Z", "*=IMPORT +a/2 *=READWRITE")]
+#[case::resumed_before_the_delete(
+    "a/1=1:A b/1=2:B>a",
+    "a/1=500:Z a/2=1:A *=IMPORT spare-note=READWRITE",
+    "-a/2 +b/1 *=READWRITE spare-note="
+)]
+#[case::resumed_after_somebody_left_import_mode(
+    "a/1=1:A",
+    "a/1=500:Z a/2=1:A spare-note=READWRITE",
+    "*=IMPORT -a/2 *=READWRITE spare-note="
+)]
+#[case::live_version_without_a_note_is_no_spare("a/1=1:A", "a/1=500:Z a/2=1:A *=IMPORT", "*=READWRITE")]
+#[case::second_run("a/1=1:A", "a/1=500:Z a/2=1:A!", "")]
+fn a_free_id_whose_number_is_taken_gets_a_spare(#[case] backup: &str, #[case] found: &str, #[case] expected: &str) {
+    let plan = planned(&contents(backup), &target(Implementation::Confluent, found));
+    assert_eq!((written(&plan).as_str(), plan.is_blocked(Options::default())), (expected, false));
+}
+
+#[rstest]
+#[case::to_a_new_spare(Implementation::Confluent, "a/1=1:A b/1=2:B>a", None, "a/1=500:Z", 2)]
+#[case::to_the_first_of_a_number(Implementation::Confluent, "a/1=3:C a/1=1:A b/1=2:B>a", None, "", 1)]
+#[case::to_the_id_that_it_names(Implementation::Confluent, "a/1=3:C a/1=1:A b/1=2:B>a", Some(1), "", 2)]
+#[case::to_a_spare_that_only_the_target_has(Implementation::Confluent, "b/1=2:B>a", Some(1), "a/1=500:Z a/7=1:A!", 7)]
+#[case::to_the_same_schema_on_karapace(Implementation::Karapace, "a/1=1:A b/1=2:B>a", None, "a/1=500:A", 1)]
+fn a_reference_follows_its_id(
+    #[case] product: Implementation,
+    #[case] backup: &str,
+    #[case] referenced_id: Option<i64>,
+    #[case] found: &str,
+    #[case] expected_number: i64,
+) {
+    let mut backup = contents(backup);
+    Arc::make_mut(backup.versions.last_mut().unwrap()).references[0].id = referenced_id;
+    let mut target = target(product, found);
+
+    let plan = planned(&backup, &target);
+
+    assert_eq!(plan.imports.last().unwrap().references[0].version, expected_number);
+    target.versions.extend(plan.imports);
+    let second = planned(&backup, &target);
+    assert_eq!((second.present, second.conflicts), (backup.versions.len(), Vec::new()));
+}
+
+#[test]
+fn karapace_gets_a_live_version_again_after_a_spare_with_its_schema() {
+    let target = Target { method: Method::Topic, ..target(Implementation::Karapace, "a/1=500:A a/2=501:B") };
+    assert_eq!(written(&planned(&contents("a/1=1:A"), &target)), "+a/3 +a/1");
+}
+
+#[rstest]
+#[case::reissued("a/1=1:A b/1=1:A", "c/1=1:C", &[1])]
+#[case::referrer_of_a_reissued_id("a/1=1:A b/1=2:B>a", "c/1=1:C", &[1, 2])]
+#[case::alias("a/1=1:A", "a=alias", &[1])]
+#[case::another_subject_brings_the_id_back("a/1=1:A b/1=1:A", "a=alias", &[])]
+#[case::soft_deleted_version_has_the_id("a/2=1:A", "a/1=1:A!", &[])]
+fn only_some_conflicts_cost_an_id(#[case] backup: &str, #[case] found: &str, #[case] expected: &[i64]) {
+    let plan = planned(&contents(backup), &target(Implementation::Confluent, found));
+    assert!(!plan.conflicts.is_empty());
+    assert_eq!(plan.unrestored.iter().map(|version| version.id).collect::<Vec<_>>(), expected);
 }

@@ -6,12 +6,13 @@ use std::sync::Arc;
 use serde_json::{Value, json};
 
 use super::loss::{Loss, Losses};
+use super::spares::{Spare, SpareNumbers};
 use super::target::{Method, Target};
 use crate::api::SchemaType;
 use crate::backup::compare::{Conflict, ConflictKind, Index, State, in_dependency_order};
 use crate::backup::contents::Contents;
 use crate::registry::Implementation;
-use crate::registry::archive::model::{Archived, GLOBAL, VersionKey, context_scope};
+use crate::registry::archive::model::{Archived, ArchivedReference, GLOBAL, VersionKey, context_scope};
 use crate::registry::features::Contracts;
 use crate::registry::import::write::Write;
 use crate::schema::Subject;
@@ -19,11 +20,15 @@ use crate::schema::Subject;
 #[derive(Default)]
 pub struct Triage {
     /// The versions to import, as the target can hold them. Each references only those of earlier groups.
-    pub imports: Vec<Vec<Arc<Archived>>>,
+    pub imports: Vec<Imports>,
+    /// The target's versions that have a wanted id under another number. A live one may be an unfinished spare.
+    pub renumbered: Vec<Arc<Archived>>,
     /// The versions that are to be soft-deleted and are live, or will be after their import. Referenced ones first.
     pub undeleted: Vec<Undeleted>,
     pub present: usize,
     pub conflicts: Vec<Conflict>,
+    /// One version for each id that a conflict keeps from standing for its schema.
+    pub unrestored: Vec<Arc<Archived>>,
     pub losses: Losses,
     /// The versions that can be restored by no option, each with the reason.
     pub skipped: Vec<String>,
@@ -31,9 +36,28 @@ pub struct Triage {
     pub kept: Vec<String>,
 }
 
+#[derive(Default)]
+pub struct Imports {
+    pub at_own_number: Vec<Arc<Archived>>,
+    pub spares: Vec<Spare>,
+}
+
+impl Imports {
+    pub fn versions(&self) -> impl Iterator<Item = Arc<Archived>> {
+        self.at_own_number.iter().chain(self.spares.iter().map(|spare| &spare.placed)).cloned()
+    }
+}
+
 pub struct Undeleted {
     pub key: VersionKey,
     pub is_imported: bool,
+}
+
+enum Placement {
+    /// The target's copy.
+    Present(Arc<Archived>),
+    /// The version with the number and the references that it gets in the target.
+    Import(Arc<Archived>),
 }
 
 /// Why a version is not imported.
@@ -47,62 +71,92 @@ enum Obstacle {
 pub fn triage(wanted: &Contents, placeholders: &[Arc<Archived>], target: &Target) -> Triage {
     let mut rules = Rules::new(wanted, target);
     let mut triage = Triage::default();
-    let groups = std::iter::once(placeholders.to_vec()).chain(in_dependency_order(&wanted.versions));
-    for (depth, group) in groups.enumerate() {
+    let mut versions = wanted.versions.clone();
+    versions
+        .extend(wanted.summary.served_without_version().filter(|served| !rules.has_shadowed_version_at(&served.key())));
+    let groups = std::iter::once(placeholders.to_vec()).chain(in_dependency_order(&versions, &rules.source));
+    for (depth, mut group) in groups.enumerate() {
         let is_placeholder = depth == 0;
-        let mut imports = Vec::new();
+        let mut imports = Imports::default();
+        // An id needs no spare if another version of its subject brings it back.
+        group.sort_by_cached_key(|version| rules.stored.is_number_taken(version, &rules.source));
         for version in group {
-            let key = version.key();
-            let is_deleted = version.deleted && !rules.must_stay_live(&key);
             match rules.examine(&version) {
-                Ok(Some(found)) => {
+                Ok(Placement::Present(found)) => {
                     triage.present += usize::from(!is_placeholder);
-                    if found.deleted && !version.deleted {
-                        triage.kept.push(format!("{key} is soft-deleted in the registry, and is not revived"));
-                    } else if is_deleted && !found.deleted {
-                        triage.undeleted.push(Undeleted { key, is_imported: false });
-                    }
+                    triage.add_present(&rules, &version, found);
                 }
-                Ok(None) => {
-                    let (fitted, losses) = rules.fit(&version, is_deleted);
+                Ok(Placement::Import(placed)) => {
+                    let is_spare = placed.version != version.version;
+                    let is_deleted = is_spare || rules.ends_deleted(&version);
+                    let (fitted, losses) = rules.fit(&placed, is_deleted);
                     for loss in losses.into_iter().filter(|_| !is_placeholder) {
-                        triage.losses.entry(loss).or_default().push(key.to_string());
-                    }
-                    if is_deleted {
-                        triage.undeleted.push(Undeleted { key, is_imported: true });
+                        triage.losses.entry(loss).or_default().push(version.key().to_string());
                     }
                     rules.planned.add(&fitted);
-                    imports.push(fitted);
+                    rules.spare_numbers.take(fitted.key());
+                    if is_spare {
+                        let twins = rules.twins(&version);
+                        imports.spares.push(Spare { original: version.key(), placed: fitted, twins });
+                    } else {
+                        triage
+                            .undeleted
+                            .extend(is_deleted.then(|| Undeleted { key: version.key(), is_imported: true }));
+                        imports.at_own_number.push(fitted);
+                    }
                 }
                 Err(obstacle) => {
-                    match obstacle.clone() {
-                        Obstacle::Lost(loss) => triage.losses.entry(loss).or_default().push(key.to_string()),
-                        Obstacle::Conflict(conflict) => triage.conflicts.push(conflict),
-                        Obstacle::Skipped(why) => triage.skipped.push(format!("{key} (id {}) {why}", version.id)),
-                    }
-                    rules.obstacles.insert(key, obstacle);
+                    triage.add_obstacle(&version, obstacle.clone());
+                    rules.obstacles.insert((version.key(), version.id), obstacle);
                 }
             }
         }
         triage.imports.push(imports);
     }
+    triage.unrestored = rules.unrestored(&triage.conflicts);
     triage
+}
+
+impl Triage {
+    fn add_present(&mut self, rules: &Rules<'_>, version: &Archived, found: Arc<Archived>) {
+        let key = version.key();
+        if found.version != version.version {
+            self.renumbered.extend(rules.stored.get(&found.key()).cloned());
+        } else if found.deleted && !version.deleted {
+            self.kept.push(format!("{key} is soft-deleted in the registry, and is not revived"));
+        } else if rules.ends_deleted(version) && !found.deleted {
+            self.undeleted.push(Undeleted { key, is_imported: false });
+        }
+    }
+
+    fn add_obstacle(&mut self, version: &Archived, obstacle: Obstacle) {
+        let key = version.key();
+        match obstacle {
+            Obstacle::Lost(loss) => self.losses.entry(loss).or_default().push(key.to_string()),
+            Obstacle::Conflict(conflict) => self.conflicts.push(conflict),
+            Obstacle::Skipped(why) => self.skipped.push(format!("{key} (id {}) {why}", version.id)),
+        }
+    }
 }
 
 struct Rules<'a> {
     wanted: &'a Contents,
     target: &'a Target,
+    /// What the backup has.
+    source: Index,
     /// What the target has.
     stored: Index,
     /// That, and the imports so far.
     planned: Index,
-    obstacles: HashMap<VersionKey, Obstacle>,
+    spare_numbers: SpareNumbers,
+    /// By the number and id of a wanted version.
+    obstacles: HashMap<(VersionKey, i64), Obstacle>,
     /// The latest version of each subject in the target, and else in the backup.
     latest: HashMap<&'a str, &'a Archived>,
     /// The subject and id of each soft-deleted version in the target.
     deleted_ids: HashSet<(&'a str, i64)>,
     /// The versions whose referrers prevent a soft delete.
-    pinned: HashSet<VersionKey>,
+    pinned: HashSet<(VersionKey, i64)>,
 }
 
 impl<'a> Rules<'a> {
@@ -120,24 +174,35 @@ impl<'a> Rules<'a> {
         };
         let deleted = target.versions.iter().filter(|version| version.deleted);
         let stored = target.index();
+        let source = wanted.index();
+        let mut pinned = HashSet::new();
+        for referrer in wanted.versions.iter().filter(pins) {
+            let referenced = referrer.references.iter().filter_map(|reference| source.referenced(referrer, reference));
+            pinned.extend(referenced.map(|version| (version.key(), version.id)));
+        }
         Rules {
             wanted,
             target,
             planned: stored.clone(),
             stored,
+            source,
+            spare_numbers: SpareNumbers::above(wanted.versions.iter().chain(&target.versions)),
             obstacles: HashMap::new(),
             latest: latest_of(&wanted.versions).chain(latest_of(&target.versions)).collect(),
             deleted_ids: deleted.map(|version| (version.subject.as_str(), version.id)).collect(),
-            pinned: wanted.versions.iter().filter(pins).flat_map(|referrer| referrer.referenced()).collect(),
+            pinned,
         }
     }
 
-    fn must_stay_live(&self, key: &VersionKey) -> bool {
-        self.pinned.contains(key)
+    fn ends_deleted(&self, version: &Archived) -> bool {
+        version.deleted && !self.pinned.contains(&(version.key(), version.id))
     }
 
-    /// The target's copy of a version, or None if it is to be imported.
-    fn examine(&self, version: &Arc<Archived>) -> Result<Option<Arc<Archived>>, Obstacle> {
+    fn has_shadowed_version_at(&self, key: &VersionKey) -> bool {
+        self.stored.get(key).is_some_and(|found| self.wanted.summary.is_shadowed(found))
+    }
+
+    fn examine(&self, version: &Arc<Archived>) -> Result<Placement, Obstacle> {
         let is_in_context = self.wanted.summary.has_contexts && context_scope(&version.subject) != GLOBAL;
         if is_in_context && !self.target.has_contexts {
             return Err(Obstacle::Lost(Loss::Context));
@@ -146,15 +211,29 @@ impl<'a> Rules<'a> {
             let same =
                 self.stored.get(&version.key()).filter(|found| found.content_digest() == version.content_digest());
             let conflict = Conflict { wanted: version.clone(), found: None, kind: ConflictKind::Shadowed };
-            return same.cloned().map(Some).ok_or(Obstacle::Conflict(conflict));
+            return same.cloned().map(Placement::Present).ok_or(Obstacle::Conflict(conflict));
         }
-        match self.planned.state(version) {
-            State::Present(found) => return Ok(Some(found)),
+        let mut holder = None;
+        match self.planned.state(version, &self.source) {
+            State::Present(found) => return Ok(Placement::Present(found)),
+            State::Conflict(Conflict { kind: ConflictKind::Version, found, .. }) => holder = found,
             State::Conflict(conflict) => return Err(Obstacle::Conflict(conflict)),
             State::Missing => {}
         }
-        let obstacles = [Self::unsupported, Self::unresolved, Self::unsafe_import, Self::rejected];
-        obstacles.iter().find_map(|rule| rule(self, version)).map_or(Ok(None), Err)
+        self.unsupported(version).map_or(Ok(()), Err)?;
+        let references = version.references.iter().map(|reference| self.resolve(version, reference));
+        let references = references.collect::<Result<Vec<_>, _>>()?;
+        self.unsafe_import(version).map_or(Ok(()), Err)?;
+        let placed = if self.planned.is_number_taken(version, &self.source) {
+            let conflict = Conflict { wanted: version.clone(), found: holder, kind: ConflictKind::Version };
+            let number = self.spare_numbers.next(&version.subject).ok_or(Obstacle::Conflict(conflict))?;
+            Arc::new(Archived { version: number, deleted: true, references, ..Archived::clone(version) })
+        } else if references != version.references {
+            Arc::new(Archived { references, ..Archived::clone(version) })
+        } else {
+            version.clone()
+        };
+        self.rejected(&placed).map_or(Ok(Placement::Import(placed)), Err)
     }
 
     fn unsupported(&self, version: &Arc<Archived>) -> Option<Obstacle> {
@@ -171,21 +250,68 @@ impl<'a> Rules<'a> {
         }
     }
 
-    /// With another schema in the place of a referenced one, the id would change its meaning.
-    fn unresolved(&self, version: &Arc<Archived>) -> Option<Obstacle> {
-        version.references.iter().filter(|reference| reference.version > 0).find_map(|reference| {
-            let key = version.target_of(reference);
-            let conflict = |key| Conflict { wanted: version.clone(), found: None, kind: ConflictKind::Reference(key) };
-            match (self.obstacles.get(&key), self.planned.get(&key)) {
-                (Some(Obstacle::Lost(_)), _) => Some(Obstacle::Lost(Loss::Reference)),
-                (Some(Obstacle::Conflict(_)), _) => Some(Obstacle::Conflict(conflict(key))),
-                (_, Some(found)) if reference.id.is_some_and(|id| id != found.id) => {
-                    Some(Obstacle::Conflict(conflict(key)))
-                }
-                (_, Some(_)) => None,
-                (_, None) => Some(Obstacle::Skipped(format!("references {key}, which cannot be restored"))),
-            }
-        })
+    /// A reference with the number that the referenced id has in the target. With another schema in that place, the
+    /// referrer's id would change its meaning.
+    fn resolve(&self, referrer: &Arc<Archived>, reference: &ArchivedReference) -> Result<ArchivedReference, Obstacle> {
+        if reference.version <= 0 {
+            return Ok(reference.clone());
+        }
+        let key = referrer.target_of(reference);
+        let conflict = || {
+            let kind = ConflictKind::Reference(key.clone());
+            Obstacle::Conflict(Conflict { wanted: referrer.clone(), found: None, kind })
+        };
+        let meant = self.source.referenced(referrer, reference);
+        match meant.and_then(|meant| self.obstacles.get(&(meant.key(), meant.id))) {
+            Some(Obstacle::Lost(_)) => return Err(Obstacle::Lost(Loss::Reference)),
+            Some(Obstacle::Conflict(_)) => return Err(conflict()),
+            Some(Obstacle::Skipped(_)) | None => {}
+        }
+        let by_id = ArchivedReference { id: reference.id.or(meant.map(|meant| meant.id)), ..reference.clone() };
+        let at_number = self.planned.get(&key);
+        let Some(found) = self.planned.referenced(referrer, &by_id) else {
+            let skipped = Obstacle::Skipped(format!("references {key}, which cannot be restored"));
+            return Err(if at_number.is_some() { conflict() } else { skipped });
+        };
+        // Karapace drops the referrer of a soft-deleted version. What Redpanda does is not known.
+        let can_reference_spares = matches!(self.target.product, Implementation::Confluent | Implementation::Apicurio);
+        if found.version == reference.version || !found.deleted || can_reference_spares {
+            return Ok(ArchivedReference { version: found.version, ..reference.clone() });
+        }
+        let is_substitute =
+            |holder: &&Arc<Archived>| !holder.deleted && self.planned.is_same_schema(found, &self.planned, holder);
+        at_number.filter(is_substitute).map(|_| reference.clone()).ok_or_else(conflict)
+    }
+
+    /// When Karapace reads a soft-deleted version, it forgets that the subject has that schema. A producer of a live
+    /// version with the same schema would then register it as a new version, unless that one is written again.
+    fn twins(&self, spare: &Archived) -> Vec<Arc<Archived>> {
+        if self.target.product != Implementation::Karapace {
+            return Vec::new();
+        }
+        let live = self.target.versions.iter().filter(|found| found.subject == spare.subject && !found.deleted);
+        // Writing a version again would also make its schema the one of an id that has several.
+        let served = live.filter(|found| self.stored.serves(found, &self.stored));
+        served.filter(|found| self.planned.is_same_schema(spare, &self.source, found)).cloned().collect()
+    }
+
+    fn unrestored(&self, conflicts: &[Conflict]) -> Vec<Arc<Archived>> {
+        // Apicurio keeps content without a version, but does not serve it to Confluent's clients.
+        let is_hidden = |version: &Archived| {
+            self.target.product == Implementation::Apicurio
+                && self.target.unlisted.iter().any(|content| content.id == version.id)
+        };
+        let is_unrestored = |Conflict { wanted, kind, .. }: &&Conflict| match kind {
+            ConflictKind::Shadowed => false,
+            ConflictKind::GlobalId => true,
+            _ => !self.planned.serves(wanted, &self.source) || is_hidden(wanted),
+        };
+        let mut seen = HashSet::new();
+        let versions = conflicts.iter().filter(is_unrestored).map(|conflict| &conflict.wanted);
+        versions
+            .filter(|version| seen.insert((self.target.context_of(&version.subject), version.id)))
+            .cloned()
+            .collect()
     }
 
     /// The imports that a registry accepts, and then carries out wrongly.

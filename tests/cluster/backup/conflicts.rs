@@ -31,18 +31,22 @@ async fn conflict_stops_the_restore_and_is_listed_with_both_schemas() {
         r#"before:   {"type":"record","name":"Money""#,
         r#"registry: {"type":"record","name":"Key""#,
         r#""orders" version 1 (id 2) references "money" version 1, which has a conflict"#,
-        r#""users" version 1 had id 3, and has id 500"#,
+        r#"id 3: "users" version 1 becomes the soft-deleted version 5"#,
+        "into an empty registry.\nAdd --skip-conflicts only if that is impossible",
+        "old messages with ids 1, 2 then fail or are misread",
     ] {
         assert!(output.contains(part), "{part} is not in {output}");
     }
     assert_eq!(writes(&fake), 0);
-    workspace.expect(&restore(target.url(), "--apply --skip-conflicts"), 0, "Restored 6 versions").await;
+    let output = workspace.expect(&restore(target.url(), "--apply --skip-conflicts"), 1, "Restored 7 versions").await;
+    assert!(output.contains("Ids that do not stand for their schemas in the registry (2):\n  id 1: "), "{output}");
+    workspace.expect(&restore(target.url(), "--apply --skip-conflicts"), 1, "Nothing to restore").await;
     let after = dump(&target).await;
     let mut had = before.iter().filter(|(path, _)| path.ends_with("deleted=true"));
     assert!(had.all(|(path, version)| after[path] == *version), "{after:#?}");
-    workspace.expect(&verify(target.url()), 1, "Conflicts (3)").await;
+    workspace.expect(&verify(target.url()), 1, "Conflicts (2)").await;
     workspace
-        .expect(&restore(target.url(), "--id 3 --apply --skip-conflicts"), 1, "1 version cannot be restored")
+        .expect(&restore(target.url(), "--id 1 --apply --skip-conflicts"), 1, "2 versions cannot be restored")
         .await;
 }
 
@@ -83,7 +87,7 @@ async fn version_that_a_producer_registers_before_the_lock_is_not_overwritten() 
 
     assert!(target.texts("users").await.concat().contains("nickname"));
     assert_eq!(target.get("/subjects").await, json!([RESERVED, "users"]));
-    workspace.expect(&restore(target.url(), "--apply --skip-conflicts"), 0, "Restored").await;
+    workspace.expect(&restore(target.url(), "--apply --skip-conflicts"), 1, "Restored").await;
     assert_eq!(target.get("/mode").await["mode"], "READWRITE");
 }
 

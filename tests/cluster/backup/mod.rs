@@ -9,5 +9,6 @@ mod products;
 mod random_losses;
 mod reading;
 mod recovery;
+pub mod spares;
 mod stores;
 pub mod support;

@@ -58,6 +58,7 @@ async fn confluent_to_confluent_keeps_everything() {
     assert_eq!(add(&target, "new", "New", "id:int").await, deleted_id + 1001);
     one_lost_id_is_restored_into_a_live_registry(&workspace, &target).await;
     imports_that_a_restore_avoids_succeed(&target).await;
+    super::spares::lost_ids_come_back_as_spares(&target, "--apply").await;
     source_server.save_recording("backup-confluent-8.3.1").await;
     target_server.save_recording("restore-confluent-8.3.1").await;
 }

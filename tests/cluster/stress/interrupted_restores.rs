@@ -8,6 +8,7 @@ use test_support::fake::{Answer, Deployment, Fake, Fault, Flavour, Logged, Store
 use test_support::harness::Process;
 use test_support::harness::workspace::Workspace;
 
+use crate::backup::spares::{backup_of_lost_ids, take_the_numbers};
 use crate::backup::support::*;
 use crate::fixture::plain::{Plain, encoded};
 
@@ -136,4 +137,15 @@ async fn into_an_older_copy_with_modes_of_its_own(#[case] flags: &'static str) {
     registry.set_level("users", "FULL").await;
     let workspace = back_up(registry.url()).await;
     Scenario { workspace, flavour: Flavour::Confluent, before, flags }.run().await;
+}
+
+#[rstest::rstest]
+#[case::whole("--apply")]
+#[case::part("--apply --id 7002")]
+#[tokio::test]
+async fn into_a_registry_whose_version_numbers_are_taken(#[case] flags: &'static str) {
+    let (fake, target) = started(Flavour::Confluent).await;
+    take_the_numbers(&target).await;
+    let workspace = backup_of_lost_ids().await;
+    Scenario { workspace, flavour: Flavour::Confluent, before: fake.backup(), flags }.run().await;
 }

@@ -7,12 +7,15 @@ use serde_json::{Value, json};
 use super::shared::{TextReport, count_versions_and_subjects, count_with_noun};
 use crate::backup::compare::Conflict;
 use crate::backup::contents::Summary;
-use crate::backup::restore::plan::Plan;
+use crate::backup::restore::plan::{Options, Plan};
+use crate::backup::restore::spares::Spare;
 use crate::registry::archive::model::{Archived, GLOBAL, context_scope};
 use crate::registry::import::write::Write;
 
 /// The characters of a schema that the text output shows.
 const MAX_SCHEMA: usize = 400;
+/// The ids that fit into a sentence.
+const MAX_NAMED_IDS: usize = 10;
 
 pub fn describe_backup(text: &mut TextReport, location: &str, summary: &Summary) {
     let product =
@@ -63,8 +66,9 @@ pub fn describe_plan(text: &mut TextReport, plan: &Plan) {
         text.add_line(format_args!("The registry has {} of them already.", plan.present));
     }
     list_versions(text, "To import", &plan.imports);
+    text.add_items("Under a spare version number, because their own is taken", &plan.spares);
     let deletes = plan.writes().filter(|write| matches!(write, Write::SoftDelete(_))).count();
-    let deletes = deletes.saturating_sub(plan.reservations.len());
+    let deletes = deletes.saturating_sub(plan.reservations.len() + plan.spares.len());
     if deletes > 0 {
         text.add_line(format_args!("To soft-delete again: {}.", count_with_noun(deletes, "version")));
     }
@@ -92,14 +96,49 @@ pub fn plan_json(plan: &Plan) -> Value {
         .losses
         .iter()
         .map(|(loss, affected)| json!({"code": loss, "message": loss.explanation(), "affected": affected}));
+    let spares = plan.spares.iter().map(|Spare { original, placed, .. }| {
+        json!({"subject": original.subject, "version": original.version, "id": placed.id, "spareVersion": placed.version})
+    });
     json!({
         "present": plan.present,
         "imports": plan.imports.iter().map(version_json).collect::<Value>(),
+        "spares": spares.collect::<Value>(),
         "reservations": plan.reservations.iter().map(version_json).collect::<Value>(),
         "writes": plan.writes().map(Write::to_string).collect::<Value>(),
         "conflicts": plan.conflicts.iter().map(conflict_json).collect::<Value>(),
+        "unrestored": plan.unrestored.iter().map(version_json).collect::<Value>(),
         "losses": losses.collect::<Value>(),
         "skipped": plan.skipped,
         "kept": plan.kept,
     })
+}
+
+/// How to get past what blocks a plan, one line for each way. The way that keeps every id comes first.
+pub fn advise_on_blocked_plan(text: &mut TextReport, plan: &Plan, options: Options) {
+    if !plan.conflicts.is_empty() && !options.skips_conflicts {
+        if plan.unrestored.is_empty() {
+            text.add_line("Add --skip-conflicts to restore the rest. These conflicts cost no id.");
+        } else {
+            text.add_line(
+                "To keep every old id, back up this registry to a new file, and then restore the old backup into an empty registry.",
+            );
+            text.add_line(format_args!(
+                "Add --skip-conflicts only if that is impossible: it restores the rest, and old messages with {} then fail or are misread.",
+                name_ids(&plan.unrestored)
+            ));
+        }
+    }
+    if !plan.losses.is_empty() && !options.accepts_loss {
+        text.add_line("Add --accept-loss to restore with these losses.");
+    }
+}
+
+/// Such as `id 3`, or `ids 3, 4, 5 and 2 more`.
+fn name_ids(versions: &[Arc<Archived>]) -> String {
+    let named: Vec<_> = versions.iter().take(MAX_NAMED_IDS).map(|version| version.id.to_string()).collect();
+    match versions.len() {
+        1 => format!("id {}", named.concat()),
+        count if count > named.len() => format!("ids {} and {} more", named.join(", "), count - named.len()),
+        _ => format!("ids {}", named.join(", ")),
+    }
 }

@@ -53,7 +53,7 @@ pub struct RestoreArguments {
     /// Only the subjects that match, and what they reference; * is any text and ? one character. Repeatable.
     #[arg(long, value_name = "GLOB")]
     subject: Vec<String>,
-    /// Restores the rest although some versions have conflicts.
+    /// Restores the rest although some versions have conflicts. The exit code is 1 if that costs an id.
     #[arg(long)]
     skip_conflicts: bool,
     /// Restores although the registry cannot hold everything.
@@ -124,8 +124,10 @@ pub async fn run(arguments: &RestoreArguments) -> Result<u8, CliError> {
     if arguments.output == RestoreFormat::Json {
         json["plan"] = report::plan_json(&first);
     }
+    let mut unrestored_ids = first.unrestored.clone();
     let mut code = if first.is_blocked(options) {
-        text.add_line(format_args!("Nothing was written. {}", unblocking_advice(&first, options)));
+        text.add_line("Nothing was written.");
+        report::advise_on_blocked_plan(&mut text, &first, options);
         EXIT_BLOCKED
     } else if first.writes().next().is_none() {
         text.add_line("Nothing to restore.");
@@ -144,16 +146,21 @@ pub async fn run(arguments: &RestoreArguments) -> Result<u8, CliError> {
         json["applied"] = json!(true);
         json["rejections"] = json!(target.rejections);
         json["remaining"] = report::plan_json(&last);
+        unrestored_ids.clone_from(&last.unrestored);
         report_outcome(&mut text, (&first, &last), &target, options)
     };
     counter.clear();
     let unrestored = first.skipped.len() + first.conflicts.len();
     if code == EXIT_DONE && unrestored > 0 {
         text.add_line(format_args!("{} cannot be restored; see above.", count_with_noun(unrestored, "version")));
-        // Skipping a conflict is a success only for a whole restore. A part was asked for by name.
+        // Skipping a conflict can be a success only for a whole restore. A part was asked for by name.
         if arguments.selects_part_of_backup() || !first.skipped.is_empty() {
             code = EXIT_BLOCKED;
         }
+    }
+    if options.skips_conflicts && !unrestored_ids.is_empty() {
+        report::list_versions(&mut text, "Ids that do not stand for their schemas in the registry", &unrestored_ids);
+        code = if code == EXIT_DONE { EXIT_BLOCKED } else { code };
     }
     match arguments.output {
         RestoreFormat::Text => print(Format::Text, &text, &json)?,
@@ -200,15 +207,6 @@ fn select_versions(mut all: RecordedVersions, arguments: &RestoreArguments) -> R
     Ok(RecordedVersions { contents: all.contents.select(ids, patterns), ..all })
 }
 
-fn unblocking_advice(plan: &Plan, options: Options) -> String {
-    let flags = [
-        (!plan.conflicts.is_empty() && !options.skips_conflicts, "--skip-conflicts to restore the rest"),
-        (!plan.losses.is_empty() && !options.accepts_loss, "--accept-loss to restore with these losses"),
-    ];
-    let needed: Vec<_> = flags.into_iter().filter(|(is_needed, _)| *is_needed).map(|(_, flag)| flag).collect();
-    format!("Add {}.", needed.join(", and "))
-}
-
 /// Adds the result of an applied restore, and returns the exit code.
 fn report_outcome(text: &mut TextReport, (first, last): (&Plan, &Plan), target: &Target, options: Options) -> u8 {
     let rejections: Vec<_> = target.rejections.iter().map(|(write, why)| format!("{write}: {why}")).collect();
@@ -218,10 +216,10 @@ fn report_outcome(text: &mut TextReport, (first, last): (&Plan, &Plan), target: 
     report::list_conflicts(text, &new_conflicts);
     if last.is_blocked(options) {
         text.add_line(format_args!(
-            "The restore stopped, because the registry no longer matches the plan. {} {}",
-            advice_after_interruption(target.method),
-            unblocking_advice(last, options)
+            "The restore stopped, because the registry no longer matches the plan. {}",
+            advice_after_interruption(target.method)
         ));
+        report::advise_on_blocked_plan(text, last, options);
         return EXIT_BLOCKED;
     }
     let restored = last.present.saturating_sub(first.present);
