@@ -50,6 +50,13 @@ pub async fn read_target(
     wanted: &Contents,
     method: Method,
 ) -> Result<Target, ReadError> {
+    let mut target = read_listed(connection, scan, method).await?;
+    read_unlisted(scan, wanted, &mut target).await?;
+    Ok(target)
+}
+
+/// Reads the versions of a registry.
+pub async fn read_listed(connection: &Connection, scan: Scan<'_>, method: Method) -> Result<Target, ReadError> {
     let reader = scan.reader;
     let mut target = Target {
         product: reader.product(),
@@ -66,6 +73,12 @@ pub async fn read_target(
     let inventory = read_versions(scan, &mut target).await?;
     let ambiguous_ids = ambiguous::read(reader, &inventory).await?;
     target.unlisted = ambiguous_ids.into_iter().map(|ambiguous| Arc::new(ambiguous.served)).collect();
+    Ok(target)
+}
+
+/// Adds the schemas that the registry keeps under wanted ids although no version has them.
+pub async fn read_unlisted(scan: Scan<'_>, wanted: &Contents, target: &mut Target) -> Result<(), ReadError> {
+    let reader = scan.reader;
     // Confluent forgets an id with its last version. The other products keep it, and would link an import to it.
     if target.product != Implementation::Confluent {
         let index = target.index();
@@ -78,7 +91,7 @@ pub async fn read_target(
         let found: Vec<_> = stream::iter(unknown.into_values()).map(probe).buffered(scan.lanes).try_collect().await?;
         target.unlisted.extend(found.into_iter().flatten().map(Arc::new));
     }
-    Ok(target)
+    Ok(())
 }
 
 async fn read_versions(scan: Scan<'_>, target: &mut Target) -> Result<Inventory, ReadError> {
@@ -127,7 +140,7 @@ pub async fn apply(
     Err(RestoreError::NotHeld(previous.iter().flatten().next().map(Write::to_string).unwrap_or_default()))
 }
 
-async fn send(
+pub(super) async fn send(
     writer: &Writer,
     scan: Scan<'_>,
     stage: &[Batch],

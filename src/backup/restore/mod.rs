@@ -7,6 +7,7 @@ mod modes;
 pub mod plan;
 #[cfg(test)]
 mod plan_tests;
+pub mod protect;
 mod reserve;
 mod settings;
 pub mod spares;

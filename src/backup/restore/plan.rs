@@ -12,9 +12,9 @@ use super::spares::Spare;
 use super::target::{Method, Target};
 use super::triage::{Imports, Triage, Undeleted, triage};
 use super::{reserve, settings};
-use crate::backup::compare::{Conflict, State};
+use crate::backup::compare::{Conflict, Index, State};
 use crate::backup::contents::Contents;
-use crate::registry::archive::model::{Archived, GLOBAL, READWRITE, context_scope};
+use crate::registry::archive::model::{Archived, GLOBAL, READWRITE, VersionKey, context_scope, is_subject};
 use crate::registry::import::write::Write;
 
 #[derive(Clone, Copy, Debug, Default)]
@@ -33,6 +33,8 @@ pub type Batch = Vec<Write>;
 pub struct Plan {
     /// Stops other clients from taking an id or a version number that the restore needs.
     pub protect: Vec<Batch>,
+    /// The part of `protect` that depends only on the settings of [`early_scopes_of`].
+    pub lock: Vec<Batch>,
     /// Imports, then soft deletes, then configs: `normalize` and `alias` would change an import.
     pub fill: Vec<Batch>,
     /// Leaves IMPORT mode.
@@ -104,8 +106,17 @@ pub fn plan(wanted: &Contents, target: &Target, options: Options) -> Plan {
     let final_modes = modes.finish_subjects.iter().chain(&modes.finish_contexts).filter(is_notable).cloned().collect();
 
     let stage = |parts: Vec<Vec<Batch>>| parts.into_iter().flatten().filter(|batch| !batch.is_empty()).collect();
+    let is_wide = |write: &&Write| matches!(write, Write::Mode { scope, .. } if !is_subject(scope));
+    let lock_contexts: Batch = modes.enter_import.iter().filter(is_wide).cloned().collect();
+    let reserve_ids = import_batches(&[reserving], target);
+    let lock = match target.method {
+        Method::ImportMode if !lock_contexts.is_empty() => vec![modes.add_notes.clone(), lock_contexts],
+        Method::Native => reserve_ids.clone(),
+        Method::ImportMode | Method::Topic => Vec::new(),
+    };
     Plan {
-        protect: stage(vec![vec![modes.add_notes, modes.enter_import], import_batches(&[reserving], target)]),
+        lock,
+        protect: stage(vec![vec![modes.add_notes, modes.enter_import], reserve_ids]),
         fill: stage(vec![spare_deletes, import_batches(&imports, target), deletes, vec![configs]]),
         finish: stage(vec![vec![modes.finish_subjects, modes.finish_contexts, modes.remove_notes]]),
         present,
@@ -184,14 +195,27 @@ pub fn scopes_of(wanted: &Contents, target: &Target) -> BTreeSet<String> {
     all
 }
 
+/// The few scopes whose settings decide how the contexts are locked, and which notes must precede that.
+pub fn early_scopes_of(wanted: &Contents, target: &Target) -> BTreeSet<String> {
+    let mut scopes = scopes_of(wanted, target);
+    scopes.retain(|scope| !is_subject(scope));
+    scopes.extend(undeleted_keys(wanted, &target.index()).map(|key| key.subject));
+    scopes
+}
+
+/// The versions that are soft-deleted in the backup, and live in the target.
+fn undeleted_keys(wanted: &Contents, target: &Index) -> impl Iterator<Item = VersionKey> {
+    let deleted = wanted.versions.iter().filter(|version| version.deleted).map(|version| version.key());
+    deleted.filter(|key| target.get(key).is_some_and(|found| !found.deleted))
+}
+
 /// The notes that an earlier run may have left. The plan depends on them, too.
 pub fn notes_of(wanted: &Contents, target: &Target) -> BTreeSet<String> {
     if target.method != Method::ImportMode {
         return BTreeSet::new();
     }
     let index = target.index();
-    let deleted = wanted.versions.iter().filter(|version| version.deleted).map(|version| version.key());
-    let live = deleted.filter(|key| index.get(key).is_some_and(|found| !found.deleted));
+    let live = undeleted_keys(wanted, &index);
     let with_mode = target.scopes.iter().filter(|(_, settings)| settings.mode.is_some());
     let source = wanted.index();
     let displaced = wanted.versions.iter().filter(|version| index.is_number_taken(version, &source));

@@ -6,6 +6,7 @@ mod conflicts;
 mod files;
 mod operator;
 mod products;
+mod protection;
 mod random_losses;
 mod reading;
 mod recovery;

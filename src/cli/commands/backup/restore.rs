@@ -7,8 +7,9 @@ use super::location::StoreFlags;
 use super::report;
 use super::shared::{CONCURRENT_REQUESTS, Format, ProgressCounter, TextReport, count_with_noun, print, read_error};
 use crate::api::Management;
-use crate::backup::restore::apply::{RestoreError, apply, read_settings, read_target};
+use crate::backup::restore::apply::{RestoreError, apply, read_listed, read_settings, read_unlisted};
 use crate::backup::restore::plan::{Options, Plan, plan};
+use crate::backup::restore::protect::protect_and_read;
 use crate::backup::restore::target::{Method, Target};
 use crate::backup::restore::topic;
 use crate::cli::connect::RegistryFlags;
@@ -106,14 +107,22 @@ pub async fn run(arguments: &RestoreArguments) -> Result<u8, CliError> {
         lanes: CONCURRENT_REQUESTS,
         progress: &|done, total| counter.show(done, total),
     };
-    let mut target =
-        read_target(connection, scan, &wanted, method).await.map_err(|error| read_error(connection, error))?;
-    read_settings(scan, &wanted, &mut target).await.map_err(|error| read_error(connection, error))?;
     let options = Options {
         id_margin: arguments.id_margin,
         skips_conflicts: arguments.skip_conflicts,
         accepts_loss: arguments.accept_loss,
     };
+    let unreadable = |error| read_error(connection, error);
+    let mut target = read_listed(connection, scan, method).await.map_err(unreadable)?;
+    if arguments.apply {
+        protect_and_read(&writer, scan, &wanted, &mut target, options).await.map_err(|error| match error {
+            RestoreError::Read(error) => unreadable(error),
+            error => interruption_error(connection, error, method),
+        })?;
+    } else {
+        read_unlisted(scan, &wanted, &mut target).await.map_err(unreadable)?;
+        read_settings(scan, &wanted, &mut target).await.map_err(unreadable)?;
+    }
     let mut first = plan(&wanted, &target, options);
     first.skipped.extend(skipped.into_iter().map(|skipped| skipped.message));
 
