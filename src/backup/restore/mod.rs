@@ -3,6 +3,7 @@
 pub mod apply;
 mod bundles;
 pub mod loss;
+pub mod lost;
 mod modes;
 pub mod plan;
 #[cfg(test)]

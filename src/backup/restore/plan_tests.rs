@@ -7,13 +7,14 @@ use std::sync::Arc;
 use rstest::rstest;
 use serde_json::json;
 
+use super::lost::lost_settings;
 use super::modes::{live_note, mode_note, spare_note};
 use super::plan::{Options, Plan, plan};
 use super::target::{Method, Target};
 use crate::backup::contents::{Contents, Scopes, Summary};
 use crate::registry::Implementation;
 use crate::registry::archive::model::{Archived, ArchivedReference, VersionKey};
-use crate::registry::features::Features;
+use crate::registry::features::{Contracts, Features};
 use crate::registry::import::write::Write;
 
 const RESERVED: &str = "schema-registrar.reserved-ids";
@@ -304,4 +305,39 @@ fn only_some_conflicts_cost_an_id(#[case] backup: &str, #[case] found: &str, #[c
     let plan = planned(&contents(backup), &target(Implementation::Confluent, found));
     assert!(!plan.conflicts.is_empty());
     assert_eq!(plan.unrestored.iter().map(|version| version.id).collect::<Vec<_>>(), expected);
+}
+
+#[rstest]
+#[case::same(Implementation::Confluent, "a/1=1:A a=FULL *=NONE", "a/1=1:A a=FULL a=normalize *=NONE", 0)]
+#[case::level_is_gone(Implementation::Confluent, "a/1=1:A a=FULL", "a/1=1:A *=FULL", 1)]
+#[case::level_is_another(Implementation::Karapace, "*=FULL", "*=BACKWARD", 1)]
+#[case::other_config_is_gone(Implementation::Confluent, "a=FULL a=normalize", "a=FULL", 1)]
+#[case::product_lacks_the_setting(Implementation::Karapace, "a=FULL a=normalize", "a=FULL", 0)]
+#[case::product_lacks_the_context(Implementation::Apicurio, ":.eu:=FULL", "", 0)]
+#[case::modes_do_not_count(Implementation::Confluent, "*=READONLY", "*=READWRITE", 0)]
+fn a_config_is_lost_only_if_the_target_could_hold_it(
+    #[case] product: Implementation,
+    #[case] backup: &str,
+    #[case] found: &str,
+    #[case] expected: usize,
+) {
+    assert_eq!(lost_settings(&contents(backup), &target(product, found)).len(), expected);
+}
+
+#[rstest]
+#[case::confluent(Contracts::All, 2)]
+#[case::redpanda(Contracts::Properties, 1)]
+#[case::karapace(Contracts::None, 0)]
+fn rules_and_metadata_are_lost_only_if_the_target_could_hold_them(
+    #[case] contracts: Contracts,
+    #[case] expected: usize,
+) {
+    let target = |words| Target { contracts, ..target(Implementation::Confluent, words) };
+    let mut backup = contents("a/1=1:A");
+    let version = Arc::make_mut(&mut backup.versions[0]);
+    version.metadata = Some(json!({"properties": {"owner": "billing"}}));
+    version.rule_set = Some(json!({"domainRules": [{"name": "encrypt"}]}));
+
+    assert_eq!(lost_settings(&backup, &target("a/1=1:A")).len(), expected);
+    assert!(lost_settings(&backup, &Target { versions: backup.versions.clone(), ..target("") }).is_empty());
 }

@@ -3,6 +3,8 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use serde_json::{Value, json};
+
 use crate::backup::compare::Index;
 use crate::backup::contents::Scopes;
 use crate::registry::Implementation;
@@ -51,6 +53,21 @@ impl Target {
     /// The scopes that a scope's settings come from, nearest first.
     pub fn lineage<'a>(&self, scope: &'a str) -> [&'a str; 3] {
         [scope, self.context_of(scope), if self.has_contexts { ALL_CONTEXTS } else { GLOBAL }]
+    }
+
+    /// The part of a version's metadata that the product can hold.
+    pub fn storable_metadata(&self, version: &Archived) -> Option<Value> {
+        let metadata = version.metadata.as_ref()?;
+        match self.contracts {
+            Contracts::All => Some(metadata.clone()),
+            Contracts::Properties => metadata.get("properties").map(|properties| json!({"properties": properties})),
+            Contracts::None => None,
+        }
+    }
+
+    /// A version's rules, if some edition of the product can hold them.
+    pub fn storable_rules(&self, version: &Archived) -> Option<Value> {
+        version.rule_set.clone().filter(|_| self.contracts == Contracts::All)
     }
 
     pub fn has_rejected(&self, write: &Write) -> bool {

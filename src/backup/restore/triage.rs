@@ -3,7 +3,7 @@
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 
-use serde_json::{Value, json};
+use serde_json::Value;
 
 use super::loss::{Loss, Losses};
 use super::spares::{Spare, SpareNumbers};
@@ -13,7 +13,6 @@ use crate::backup::compare::{Conflict, ConflictKind, Index, State, in_dependency
 use crate::backup::contents::Contents;
 use crate::registry::Implementation;
 use crate::registry::archive::model::{Archived, ArchivedReference, GLOBAL, VersionKey, context_scope};
-use crate::registry::features::Contracts;
 use crate::registry::import::write::Write;
 use crate::schema::Subject;
 
@@ -338,12 +337,8 @@ impl<'a> Rules<'a> {
     /// A version as the target can hold it, and what that loses.
     fn fit(&self, version: &Arc<Archived>, is_deleted: bool) -> (Arc<Archived>, Vec<Loss>) {
         let (target, source) = (self.target, &self.wanted.summary.product);
-        let metadata = version.metadata.as_ref().and_then(|metadata| match target.contracts {
-            Contracts::All => Some(metadata.clone()),
-            Contracts::Properties => metadata.get("properties").map(|properties| json!({"properties": properties})),
-            Contracts::None => None,
-        });
-        let rule_set = version.rule_set.clone().filter(|_| target.contracts == Contracts::All);
+        let metadata = target.storable_metadata(version);
+        let rule_set = target.storable_rules(version);
         let is_other_product = !source.is_empty() && *source != target.product.to_string();
         // The backup's text may be older than the setting.
         let mut configs = target.lineage(&version.subject).into_iter().filter_map(|scope| target.scopes.get(scope));

@@ -4,6 +4,7 @@ mod ambiguous_ids;
 mod apicurio;
 mod conflicts;
 mod files;
+mod lost_settings;
 mod operator;
 mod products;
 mod protection;

@@ -5,8 +5,10 @@ use serde_json::{Value, json};
 use super::location::StoreFlags;
 use super::report;
 use super::shared::{CONCURRENT_REQUESTS, Format, ProgressCounter, TextReport, count_with_noun, print, read_error};
+use crate::backup::capture::read_scopes;
 use crate::backup::compare::Comparison;
 use crate::backup::restore::apply::read_target;
+use crate::backup::restore::lost::{configured_scopes, lost_settings};
 use crate::backup::restore::target::Method;
 use crate::cli::connect::RegistryFlags;
 use crate::cli::error::CliError;
@@ -43,7 +45,12 @@ pub async fn run(arguments: &VerifyArguments) -> Result<u8, CliError> {
     let only = contents.summary.only.as_deref();
     let scan =
         Scan { reader: &reader, only, lanes: CONCURRENT_REQUESTS, progress: &|done, total| counter.show(done, total) };
-    let target = read_target(&connection, scan, &contents, Method::ImportMode).await;
+    let read = async {
+        let mut target = read_target(&connection, scan, &contents, Method::ImportMode).await?;
+        target.scopes = read_scopes(scan, configured_scopes(&contents, &target)).await?;
+        Ok(target)
+    };
+    let target = read.await;
     counter.clear();
     let target = target.map_err(|error| read_error(&connection, error))?;
     let Comparison { missing, conflicts, differences } = Comparison::of(&contents, &target.index());
@@ -51,6 +58,8 @@ pub async fn run(arguments: &VerifyArguments) -> Result<u8, CliError> {
     report::list_versions(&mut text, "Missing", &missing);
     report::list_conflicts(&mut text, &conflicts);
     text.add_items("Same schema, with differences", &differences);
+    let lost = lost_settings(&contents, &target);
+    text.add_items("Lost rules, metadata and settings", &lost);
     let wrong = missing.len() + conflicts.len();
     match wrong {
         0 => text.add_line("Every id and version means the same schema in the registry."),
@@ -59,10 +68,15 @@ pub async fn run(arguments: &VerifyArguments) -> Result<u8, CliError> {
             count_with_noun(wrong, "version")
         )),
     }
-    json["verified"] = json!(wrong == 0);
+    if !lost.is_empty() {
+        text.add_line("The registry lacks rules, metadata or settings of the backup. A restore sets only the configs of scopes that have none; set the others yourself.");
+    }
+    let is_verified = wrong == 0 && lost.is_empty();
+    json["verified"] = json!(is_verified);
+    json["lost"] = json!(lost);
     json["missing"] = missing.iter().map(report::version_json).collect();
     json["conflicts"] = conflicts.iter().map(report::conflict_json).collect();
     json["differences"] = Value::from(differences);
     print(arguments.output, &text, &json)?;
-    Ok(u8::from(wrong > 0))
+    Ok(u8::from(!is_verified))
 }

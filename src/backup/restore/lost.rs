@@ -1,0 +1,63 @@
+//! Finds the rules, metadata and configs of a backup that a registry could hold, and lacks. Pure.
+
+use std::collections::BTreeSet;
+
+use serde_json::{Value, json};
+
+use super::loss::Losses;
+use super::settings;
+use super::target::Target;
+use crate::backup::compare::State;
+use crate::backup::contents::Contents;
+use crate::registry::archive::model::describe_scope;
+
+/// The scopes whose settings [`lost_settings`] needs.
+pub fn configured_scopes(wanted: &Contents, target: &Target) -> BTreeSet<String> {
+    let fitted = settings::fit(wanted, target, &mut Losses::new());
+    fitted.into_iter().filter(|(_, settings)| !settings.config.is_empty()).map(|(scope, _)| scope).collect()
+}
+
+/// One line for each loss. Modes are not compared, because a migration changes them on purpose.
+pub fn lost_settings(wanted: &Contents, target: &Target) -> Vec<String> {
+    let mut lost = lost_contracts(wanted, target);
+    for (scope, settings) in settings::fit(wanted, target, &mut Losses::new()) {
+        for (key, had) in &settings.config {
+            let found = target.scopes.get(&scope).and_then(|found| found.config.get(key));
+            if !contains(found, had) {
+                let found = found.map_or_else(|| "none".to_owned(), Value::to_string);
+                lost.push(format!("{} had {key} {had}, and has {found}", describe_scope(&scope)));
+            }
+        }
+    }
+    lost
+}
+
+fn lost_contracts(wanted: &Contents, target: &Target) -> Vec<String> {
+    let stored = target.index();
+    let source = wanted.index();
+    let mut lost = Vec::new();
+    for version in wanted.versions.iter().filter(|version| version.metadata.is_some() || version.rule_set.is_some()) {
+        let State::Present(found) = stored.state(version, &source) else { continue };
+        if target.storable_metadata(version).is_some_and(|had| !contains(found.metadata.as_ref(), &had)) {
+            lost.push(format!("{} lacks metadata that it had", version.key()));
+        }
+        if target.storable_rules(version).is_some_and(|had| !contains(found.rule_set.as_ref(), &had)) {
+            // No read tells the editions apart, and a lost rule may be the one that encrypts a field.
+            let cause = if target.is_known_to_store_rules { "" } else { "; Confluent's community edition stores none" };
+            lost.push(format!("{} lacks rules that it had{cause}", version.key()));
+        }
+    }
+    lost
+}
+
+/// Whether `found` has all that `had` has. A registry may add keys.
+fn contains(found: Option<&Value>, had: &Value) -> bool {
+    match (found, had) {
+        (_, Value::Object(had)) => had.iter().all(|(key, had)| contains(found.and_then(|found| found.get(key)), had)),
+        (Some(Value::Array(found)), Value::Array(had)) => {
+            had.iter().all(|had| found.iter().any(|found| contains(Some(found), had)))
+        }
+        (None, _) => had.is_null() || *had == json!([]),
+        (Some(found), _) => found == had,
+    }
+}
