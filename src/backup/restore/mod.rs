@@ -5,6 +5,7 @@ mod bundles;
 pub mod loss;
 pub mod lost;
 mod modes;
+pub mod notices;
 pub mod plan;
 #[cfg(test)]
 mod plan_tests;

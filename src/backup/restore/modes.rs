@@ -47,6 +47,8 @@ pub struct ModeWrites {
     pub finish_contexts: Vec<Write>,
     pub remove_notes: Vec<Write>,
     pub kept: Vec<String>,
+    /// The scopes that end in IMPORT mode.
+    pub left_in_import: Vec<String>,
 }
 
 pub struct Modes<'a> {
@@ -153,6 +155,9 @@ impl<'a> Modes<'a> {
             }
             if let Some((had, keeps)) = in_backup.zip(last).filter(|(had, keeps)| had != keeps) {
                 writes.kept.push(format!("{} had the mode {had}, and keeps {keeps}", describe_scope(scope)));
+            }
+            if last == Some(IMPORT) {
+                writes.left_in_import.push(scope.clone());
             }
             let now = if is_locked { Some(IMPORT) } else { Self::own(scope, self.found(scope)) };
             match last {

@@ -8,6 +8,7 @@ use std::sync::Arc;
 use super::bundles::bundles;
 use super::loss::Losses;
 use super::modes::{ModeWrites, Modes, live_note, mode_note, spare_note};
+use super::notices::{self, Notice};
 use super::spares::Spare;
 use super::target::{Method, Target};
 use super::triage::{Imports, Triage, Undeleted, triage};
@@ -55,6 +56,7 @@ pub struct Plan {
     pub skipped: Vec<String>,
     /// Differences that stay, because a restore changes nothing that the target has.
     pub kept: Vec<String>,
+    pub notices: Vec<Notice>,
 }
 
 impl Plan {
@@ -102,6 +104,8 @@ pub fn plan(wanted: &Contents, target: &Target, options: Options) -> Plan {
     }
     let modes = if has_modes { modes.writes(&scopes_of(wanted, target)) } else { ModeWrites::default() };
     kept.extend(modes.kept);
+    let mut notices: Vec<_> = modes.left_in_import.into_iter().map(Notice::StaysInImportMode).collect();
+    notices.extend(notices::about_imports(wanted, target, &all_imports));
     let is_notable = |write: &&Write| matches!(write, Write::Mode { mode: Some(mode), .. } if mode != READWRITE);
     let final_modes = modes.finish_subjects.iter().chain(&modes.finish_contexts).filter(is_notable).cloned().collect();
 
@@ -129,6 +133,7 @@ pub fn plan(wanted: &Contents, target: &Target, options: Options) -> Plan {
         losses,
         skipped,
         kept,
+        notices,
     }
 }
 

@@ -341,3 +341,19 @@ fn rules_and_metadata_are_lost_only_if_the_target_could_hold_them(
     assert_eq!(lost_settings(&backup, &target("a/1=1:A")).len(), expected);
     assert!(lost_settings(&backup, &Target { versions: backup.versions.clone(), ..target("") }).is_empty());
 }
+
+#[rstest]
+#[case::ordinary("a/1=1:A a/2=2:B", "a/1=1:A", "")]
+#[case::backup_from_import_mode("a/1=1:A *=IMPORT", "", "the registry stays in IMPORT mode")]
+#[case::subject_in_import_mode("a/1=1:A a=IMPORT", "", r#"subject "a" stays in IMPORT mode"#)]
+#[case::own_mode_wins("a/1=1:A *=IMPORT", "*=READONLY", "")]
+#[case::newer_version_is_displaced(
+    "a/1=1:A a/2=2:B",
+    "a/1=500:Z",
+    r#"the latest version of "a" changes from 1 (id 500)"#
+)]
+fn a_surprising_effect_gets_a_notice(#[case] backup: &str, #[case] found: &str, #[case] expected: &str) {
+    let plan = planned(&contents(backup), &target(Implementation::Confluent, found));
+    let notices: String = plan.notices.iter().map(ToString::to_string).collect();
+    assert!(notices.starts_with(expected) && notices.is_empty() == expected.is_empty(), "{notices}");
+}

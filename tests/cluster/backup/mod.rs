@@ -5,6 +5,7 @@ mod apicurio;
 mod conflicts;
 mod files;
 mod lost_settings;
+mod notices;
 mod operator;
 mod products;
 mod protection;

@@ -7,6 +7,7 @@ use serde_json::{Value, json};
 use super::shared::{TextReport, count_versions_and_subjects, count_with_noun};
 use crate::backup::compare::Conflict;
 use crate::backup::contents::Summary;
+use crate::backup::restore::notices::{ChangedGuid, Notice};
 use crate::backup::restore::plan::{Options, Plan};
 use crate::backup::restore::spares::Spare;
 use crate::registry::archive::model::{Archived, GLOBAL, context_scope};
@@ -61,6 +62,10 @@ pub fn conflict_json(conflict: &Conflict) -> Value {
     json!({"message": conflict.to_string(), "backup": *conflict.wanted, "registry": conflict.found.as_deref()})
 }
 
+pub fn changed_guid_json(ChangedGuid { version, id, before, after }: &ChangedGuid) -> Value {
+    json!({"subject": version.subject, "version": version.version, "id": id, "backup": before, "registry": after})
+}
+
 pub fn describe_plan(text: &mut TextReport, plan: &Plan) {
     if plan.present > 0 {
         text.add_line(format_args!("The registry has {} of them already.", plan.present));
@@ -86,6 +91,7 @@ pub fn describe_plan(text: &mut TextReport, plan: &Plan) {
     for (loss, affected) in &plan.losses {
         text.add_items(&format!("Loss: {}", loss.explanation()), affected);
     }
+    text.add_items("Notices", &plan.notices);
     text.add_items("Not restored", &plan.skipped);
     text.add_items("Left as the registry has it", &plan.kept);
     list_conflicts(text, &plan.conflicts);
@@ -110,6 +116,7 @@ pub fn plan_json(plan: &Plan) -> Value {
         "losses": losses.collect::<Value>(),
         "skipped": plan.skipped,
         "kept": plan.kept,
+        "notices": plan.notices.iter().map(Notice::to_string).collect::<Value>(),
     })
 }
 

@@ -8,6 +8,7 @@ use super::report;
 use super::shared::{CONCURRENT_REQUESTS, Format, ProgressCounter, TextReport, count_with_noun, print, read_error};
 use crate::api::Management;
 use crate::backup::restore::apply::{RestoreError, apply, read_listed, read_settings, read_unlisted};
+use crate::backup::restore::notices::changed_guids;
 use crate::backup::restore::plan::{Options, Plan, plan};
 use crate::backup::restore::protect::protect_and_read;
 use crate::backup::restore::target::{Method, Target};
@@ -155,6 +156,12 @@ pub async fn run(arguments: &RestoreArguments) -> Result<u8, CliError> {
         json["applied"] = json!(true);
         json["rejections"] = json!(target.rejections);
         json["remaining"] = report::plan_json(&last);
+        let changed_guids = changed_guids(&wanted, &target);
+        text.add_items(
+            "Changed GUIDs; messages that carry the old one instead of an id cannot be read",
+            &changed_guids,
+        );
+        json["changedGuids"] = changed_guids.iter().map(report::changed_guid_json).collect();
         unrestored_ids.clone_from(&last.unrestored);
         report_outcome(&mut text, (&first, &last), &target, options)
     };

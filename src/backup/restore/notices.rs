@@ -1,0 +1,103 @@
+//! The effects of a restore that need no consent, but may surprise. Pure.
+
+use std::collections::{BTreeMap, HashMap};
+use std::fmt;
+use std::sync::Arc;
+
+use super::target::{Method, Target};
+use crate::backup::compare::State;
+use crate::backup::contents::Contents;
+use crate::registry::Implementation;
+use crate::registry::archive::model::{Archived, VersionKey, describe_scope};
+
+#[derive(Clone, Debug, PartialEq)]
+pub enum Notice {
+    /// The backup has this scope in IMPORT mode.
+    StaysInImportMode(String),
+    /// The number of imports that have a GUID. Only Confluent knows which texts it will respell.
+    GuidsMayChange(usize),
+    /// A GUID covers the numbers of the referenced versions.
+    GuidChanges(VersionKey),
+    /// An import has a higher number than a version that was registered after the loss.
+    LatestChanges { from: Arc<Archived>, to: Arc<Archived> },
+}
+
+impl fmt::Display for Notice {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Notice::StaysInImportMode(scope) => write!(
+                f,
+                "{} stays in IMPORT mode, because the backup was taken in it; set its mode to READWRITE when producers may register again",
+                describe_scope(scope)
+            ),
+            Notice::GuidsMayChange(count) => write!(
+                f,
+                "GUIDs may change (at most {count}), because Confluent respells texts that an older release stored; --apply lists those that did"
+            ),
+            Notice::GuidChanges(key) => write!(
+                f,
+                "{key} gets another GUID, because a version that it references has another number; messages that carry the old GUID instead of an id cannot be read"
+            ),
+            Notice::LatestChanges { from, to } => write!(
+                f,
+                "the latest version of {:?} changes from {} (id {}) to the backup's {} (id {}); check the producers that use the latest version",
+                to.subject, from.version, from.id, to.version, to.id
+            ),
+        }
+    }
+}
+
+pub fn about_imports(wanted: &Contents, target: &Target, imports: &[Arc<Archived>]) -> Vec<Notice> {
+    let source = wanted.index();
+    let mut notices = Vec::new();
+    // Elsewhere, losing the GUIDs needs consent.
+    let with_guid =
+        imports.iter().filter(|version| version.guid.is_some() && target.product == Implementation::Confluent);
+    let (repointed, others): (Vec<_>, Vec<_>) = with_guid.partition(|version| {
+        source.with_id_of(version).is_some_and(|original| original.references != version.references)
+    });
+    notices.extend(repointed.iter().map(|version| Notice::GuidChanges(version.key())));
+    notices.extend((!others.is_empty()).then_some(Notice::GuidsMayChange(others.len())));
+    // Apicurio keeps the latest version of an existing subject.
+    if target.method != Method::Native {
+        let stored: HashMap<_, _> = latest_versions(&target.versions).collect();
+        for (subject, to) in latest_versions(imports) {
+            let displaced = stored.get(subject).filter(|from| from.version < to.version);
+            let newer = displaced.filter(|from| source.in_subject(subject, from.id).is_none());
+            notices.extend(newer.map(|from| Notice::LatestChanges { from: Arc::clone(from), to: to.clone() }));
+        }
+    }
+    notices
+}
+
+fn latest_versions(versions: &[Arc<Archived>]) -> impl Iterator<Item = (&str, &Arc<Archived>)> {
+    let mut live: Vec<_> = versions.iter().filter(|version| !version.deleted).collect();
+    live.sort_by_key(|version| version.version);
+    live.into_iter().map(|version| (version.subject.as_str(), version)).collect::<BTreeMap<_, _>>().into_iter()
+}
+
+/// A version that the registry has under another GUID than the backup.
+pub struct ChangedGuid {
+    pub version: VersionKey,
+    pub id: i64,
+    pub before: String,
+    pub after: String,
+}
+
+impl fmt::Display for ChangedGuid {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{} (id {}) had GUID {}, and has {}", self.version, self.id, self.before, self.after)
+    }
+}
+
+pub fn changed_guids(wanted: &Contents, target: &Target) -> Vec<ChangedGuid> {
+    let stored = target.index();
+    let source = wanted.index();
+    let changed = |version: &Arc<Archived>| {
+        let before = version.guid.clone()?;
+        let State::Present(found) = stored.state(version, &source) else { return None };
+        let after = found.guid.clone().filter(|after| *after != before)?;
+        Some(ChangedGuid { version: version.key(), id: version.id, before, after })
+    };
+    wanted.versions.iter().filter_map(changed).collect()
+}
