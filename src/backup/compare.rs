@@ -212,11 +212,12 @@ impl Index {
         }
         let form = |version: &Archived| CanonicalForm::read(version.schema_type, &version.schema).ok();
         let (Some(wanted_form), Some(found_form)) = (form(wanted), form(found)) else { return false };
-        wanted_form.has_same_text(&found_form) || self.linked(found, wanted_form) == self.linked(found, found_form)
+        let linked = |form: CanonicalForm| form.linked_with(&self.referenced_texts(found));
+        wanted_form.has_same_text(&found_form) || linked(wanted_form) == linked(found_form)
     }
 
-    /// Resolves the imported names in a form, through the references of `version`.
-    fn linked(&self, version: &Archived, form: CanonicalForm) -> CanonicalForm {
+    /// The direct and indirect references of a version.
+    pub fn referenced_texts<'a>(&'a self, version: &'a Archived) -> Vec<Reference<'a>> {
         let (mut pending, mut seen, mut referenced) = (vec![version], HashSet::new(), Vec::new());
         while let Some(referrer) = pending.pop() {
             for reference in &referrer.references {
@@ -227,7 +228,7 @@ impl Index {
                 }
             }
         }
-        form.linked_with(&referenced)
+        referenced
     }
 }
 

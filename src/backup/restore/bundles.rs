@@ -3,8 +3,10 @@
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::sync::Arc;
 
+use crate::backup::compare::Index;
 use crate::registry::archive::model::{Archived, digest};
 use crate::registry::import::apicurio::Bundle;
+use crate::registry::import::canonical::canonical_text;
 
 /// Apicurio imports about 70 versions a second, and refuses a file with more than about 2,900.
 const PREFERRED_SIZE: usize = 200;
@@ -16,6 +18,10 @@ pub fn bundles(imports: &[Arc<Archived>], stored: &[Arc<Archived>]) -> Vec<Bundl
     for version in stored.iter().chain(imports) {
         first_ids.entry(content(version)).or_insert(version.id);
     }
+    let all = Index::new(&[stored, imports].concat(), &[], false);
+    let canonical = |version: &Arc<Archived>| {
+        Some((version.id, canonical_text(version.schema_type, &version.schema, &all.referenced_texts(version))?))
+    };
     let mut bundles: Vec<Bundle> = Vec::new();
     let mut groups = connected(imports);
     // An operator resumes once the highest ids are back, so they come last.
@@ -27,6 +33,8 @@ pub fn bundles(imports: &[Arc<Archived>], stored: &[Arc<Archived>]) -> Vec<Bundl
         if let Some(bundle) = bundles.last_mut() {
             let duplicates = versions.iter().filter(|version| first_ids.get(&content(version)) != Some(&version.id));
             bundle.duplicates.extend(duplicates.map(|version| version.id));
+            let referrers = versions.iter().filter(|version| !version.references.is_empty());
+            bundle.canonical_texts.extend(referrers.filter_map(canonical));
             bundle.versions.extend(versions);
         }
     }

@@ -27,6 +27,8 @@ pub struct Bundle {
     pub versions: Vec<Arc<Archived>>,
     /// The ids whose content also has another id. Apicurio skips content with a known hash, so they get another hash.
     pub duplicates: BTreeSet<i64>,
+    /// The canonical texts of the ids that have references. Apicurio hashes the others correctly by itself.
+    pub canonical_texts: BTreeMap<i64, String>,
 }
 
 impl Bundle {
@@ -58,7 +60,7 @@ pub(super) fn zip(bundle: &Bundle, group: Option<&str>) -> ZipResult<Vec<u8>> {
 
     let by_id: BTreeMap<_, _> = bundle.versions.iter().map(|version| (version.id, version)).collect();
     for (id, version) in by_id {
-        let content = content(version, group, bundle.duplicates.contains(&id));
+        let content = content(version, group, bundle);
         add(format!("content/{id}.Content.json"), content.to_string().as_bytes())?;
         add(format!("content/{id}.Content.data"), version.schema.as_bytes())?;
     }
@@ -95,7 +97,7 @@ pub(super) fn zip(bundle: &Bundle, group: Option<&str>) -> ZipResult<Vec<u8>> {
     Ok(zip.finish()?.into_inner())
 }
 
-fn content(version: &Archived, group: Option<&str>, is_duplicate: bool) -> Value {
+fn content(version: &Archived, group: Option<&str>, bundle: &Bundle) -> Value {
     let native = |reference: &'_ ArchivedReference| {
         let artifact_id = version.target_of(reference).subject;
         let native = NativeReference {
@@ -108,14 +110,22 @@ fn content(version: &Archived, group: Option<&str>, is_duplicate: bool) -> Value
     };
     let references: Vec<_> = version.references.iter().map(native).collect();
     let references = (!references.is_empty()).then(|| format!("[{}]", references.join(",")));
-    let mut hash = Sha256::new_with_prefix(version.schema.as_bytes());
-    hash.update(references.as_deref().unwrap_or_default());
-    if is_duplicate {
-        hash.update(version.id.to_string());
-    }
+    let hash = |text: &str, salt: &str| {
+        let hash = Sha256::new_with_prefix(text).chain_update(references.as_deref().unwrap_or_default());
+        hash.chain_update(salt).finalize().iter().map(|byte| format!("{byte:02x}")).collect::<String>()
+    };
+    let is_duplicate = bundle.duplicates.contains(&version.id);
+    let salt = if is_duplicate { version.id.to_string() } else { String::new() };
+    let is_live = bundle.versions.iter().any(|other| other.id == version.id && !other.deleted);
+    let canonical_hash = match is_duplicate && !is_live {
+        // A lookup must find the other id, and not this soft-deleted one.
+        true => Some(hash(&version.schema, &salt)),
+        false => bundle.canonical_texts.get(&version.id).map(|text| hash(text, "")),
+    };
     json!({
         "contentId": version.id,
-        "contentHash": hash.finalize().iter().map(|byte| format!("{byte:02x}")).collect::<String>(),
+        "contentHash": hash(&version.schema, &salt),
+        "canonicalHash": canonical_hash,
         "artifactType": version.schema_type,
         "contentType": if version.schema_type == SchemaType::Protobuf { "application/x-protobuf" } else { "application/json" },
         "serializedReferences": references,

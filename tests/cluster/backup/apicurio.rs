@@ -91,6 +91,88 @@ async fn refused_import_gives_apicurios_reason_and_works_once_its_advice_is_foll
     workspace.expect(&restore(&server.url(), "--apply --accept-loss"), 0, "Restored 1 version").await;
 }
 
+const MONEY: &str = r#"{"type": "record", "name": "Money", "namespace": "shop.common", "doc": "An amount", "fields": [
+  {"name": "amount", "type": {"type": "bytes", "logicalType": "decimal", "precision": 9, "scale": 2}},
+  {"name": "unit", "type": {"type": "enum", "name": "Unit", "symbols": ["EUR", "USD"], "default": "EUR"}}]}"#;
+const PRICE: &str =
+    r#"{"type": "record", "name": "shop.Price", "fields": [{"name": "net", "type": "shop.common.Money"}]}"#;
+const ORDER: &str = r#"{"type": "record", "name": "Order", "namespace": "shop", "owner": {"team": "é"}, "fields": [
+  {"name": "price", "type": "Price", "doc": "Without tax", "aliases": ["cost"]},
+  {"name": "tip", "type": ["null", "shop.common.Money"]},
+  {"name": "next", "type": ["null", "Order"], "default": null},
+  {"name": "rate", "type": "double", "default": 1, "order": "descending"},
+  {"name": "share", "type": "float", "default": 0.1, "pii": true},
+  {"name": "weights", "type": {"type": "map", "values": {"type": "array", "items": "double"}}, "default": {"a": [2]}},
+  {"name": "hash", "type": {"type": "fixed", "name": "Hash", "namespace": "", "size": 4}},
+  {"name": "at", "type": {"type": "long", "logicalType": "timestamp-millis"}, "default": 0}]}"#;
+const OFFER: &str =
+    r#"{"type": "object", "properties": {"z": {"$ref": "net.json"}, "a": {"maximum": 1.50, "minimum": 0}}}"#;
+const UNIT_PROTO: &str = "syntax = \"proto3\";\npackage shop;\n\nmessage Unit {\n  string name = 1;\n}\n";
+/// As Confluent stores it.
+const ITEM_PROTO: &str = r#"syntax = "proto3";
+package shop;
+
+import "unit.proto";
+
+option java_package = "shop";
+option java_multiple_files = true;
+
+message Item {
+  reserved 9;
+
+  Unit unit = 1;
+  repeated string tags = 2 [deprecated = true];
+  map<string, int32> stock = 3;
+
+  oneof code {
+    string ean = 4;
+    int64 sku = 5;
+  }
+
+  message Part {
+    int32 count = 1;
+  }
+  enum Kind {
+    NEW = 0;
+    USED = 1;
+  }
+}
+message Other {}
+"#;
+
+#[tokio::test]
+async fn producers_find_migrated_schemas_with_references_in_their_own_spelling() {
+    let (fake, _) = started(Flavour::Confluent).await;
+    let reference = |name: &str, subject: &str| json!([{"name": name, "subject": subject, "version": 1}]);
+    let schemas = [
+        ("money", "AVRO", MONEY, json!([])),
+        ("price", "AVRO", PRICE, reference("shop.common.Money", "money")),
+        ("order", "AVRO", ORDER, reference("shop.Price", "price")),
+        ("net", "JSON", r#"{"type": "number"}"#, json!([])),
+        ("offer", "JSON", OFFER, reference("net.json", "net")),
+        ("unit", "PROTOBUF", UNIT_PROTO, json!([])),
+        ("item", "PROTOBUF", ITEM_PROTO, reference("unit.proto", "unit")),
+    ];
+    for (subject, schema_type, text, references) in &schemas {
+        fake.store_verbatim(subject, schema_type, text);
+        let mut store = fake.backup();
+        let entry = store.subjects.get_mut(*subject).unwrap().get_mut(&1).unwrap();
+        entry.references.clone_from(references.as_array().unwrap());
+        fake.restore(store);
+    }
+    let workspace = back_up(&fake.url()).await;
+    let server = Registry::start_with("canonical-hash", &[]).await;
+    let apicurio = Plain::new(&server.url());
+
+    workspace.expect(&restore(apicurio.url(), "--apply --accept-loss"), 0, "Restored 7 versions").await;
+
+    let mut found = Vec::new();
+    for (subject, schema_type, text, references) in &schemas {
+        found.push(apicurio.lookup(subject, schema_type, &text.replace(' ', "  "), references).await);
+    }
+    assert_eq!(found, [Some(1); 7], "the version that each lookup finds");
+}
+
 async fn other_groups_and_named_versions_fail_only_the_backups_that_need_them(native: &Plain, url: &str) {
     let create = async |group: &str, name: &str, version: &str, text: String, references: Value| {
         let content = json!({"content": text, "contentType": "application/json", "references": references});
