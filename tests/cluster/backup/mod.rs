@@ -2,6 +2,7 @@
 
 mod ambiguous_ids;
 mod apicurio;
+mod compaction;
 mod conflicts;
 mod files;
 mod lost_settings;
