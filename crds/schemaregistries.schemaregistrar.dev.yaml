@@ -417,6 +417,12 @@ spec:
                 minLength: 1
                 pattern: ^\.?[A-Za-z0-9_][-.A-Za-z0-9_]*$
                 type: string
+              disposable:
+                description: >-
+                  Whether the registry's data does not matter, as in one that is wiped every
+                  night. Lost ids are then not looked for, and Schemas register their lost versions
+                  again under new ids. Old messages may be misread.
+                type: boolean
               driftCheckSeconds:
                 default: 600
                 description: >-
@@ -658,6 +664,8 @@ spec:
               rule: >-
                 has(self.context) == has(oldSelf.context) && (!has(self.context) ||
                 self.context == oldSelf.context)
+            - message: a disposable registry is not backed up; remove either disposable or backup
+              rule: "!(has(self.disposable) && self.disposable && has(self.backup))"
           status:
             default:
               observedGeneration: -1
@@ -708,7 +716,9 @@ spec:
                 description: >-
                   Ready is always present after the first connection attempt. Stalled (a user has
                   to act) and Reconciling (in progress) are present while true, and BackedUp is
-                  present with spec.backup.
+                  present with spec.backup. IdsIntact says whether every known schema id still stands
+                  for its schema. LossRecorded is present during a loss, and holds the operator's
+                  record of it.
                 items:
                   description: One aspect of the resource's state.
                   properties:

@@ -949,6 +949,66 @@ spec:
                 description: The latest version of the subject when last read.
                 format: int64
                 type: integer
+              missingVersions:
+                description: >-
+                  The versions that this resource applied, and whose ids the registry has lost.
+                  schema-registrar restore --cluster brings them back. An entry is removed once its
+                  id is back or given up.
+                items:
+                  description: A version whose id the registry has lost.
+                  properties:
+                    fingerprint:
+                      description: A hash of the schema that ignores formatting.
+                      maxLength: 128
+                      type: string
+                    id:
+                      description: The id that messages carry.
+                      format: int64
+                      type: integer
+                    references:
+                      description: Its references.
+                      items:
+                        description: A reference, resolved to a version.
+                        properties:
+                          id:
+                            description: The registry's id of that version.
+                            format: int64
+                            type: integer
+                          name:
+                            description: The name used in the schema text.
+                            maxLength: 1024
+                            type: string
+                          subject:
+                            description: The referenced subject.
+                            maxLength: 2048
+                            type: string
+                          version:
+                            description: The referenced version.
+                            format: int64
+                            type: integer
+                        required:
+                        - id
+                        - name
+                        - subject
+                        - version
+                        type: object
+                      maxItems: 100
+                      type: array
+                    stored:
+                      description: The fingerprint of the text that the registry stored, if that differs.
+                      maxLength: 128
+                      type: string
+                    version:
+                      description: The version of the subject that had the id.
+                      format: int64
+                      type: integer
+                  required:
+                  - fingerprint
+                  - id
+                  - version
+                  type: object
+                maxItems: 32
+                type: array
               observedGeneration:
                 description: The generation that the status describes; -1 before the first reconcile.
                 format: int64
