@@ -117,7 +117,7 @@ pub struct Owner {
 struct Signs {
     /// It cannot continue the earlier ones: it gives an id another meaning, or is of another registry.
     contradicts: bool,
-    /// It contradicts them, is empty, or its counter fell.
+    /// It contradicts them, its counter fell, or it has shrunk and kept none of their ids.
     shows_loss: bool,
     has_new_ids: bool,
 }
@@ -194,11 +194,16 @@ impl Timeline {
     fn start_epoch(&mut self, since_millis: i64) {
         self.since_millis = self.since_millis.max(since_millis);
         let writer = self.newest().writer.clone();
+        let count = self.records.len();
         self.records.retain(|record| {
             let holder = &self.backups[record.seen_in];
             let is_of_another = self.owner.is_none() && holder.writer.is_some() && holder.writer != writer;
             holder.taken_at.as_millisecond() >= since_millis || is_of_another
         });
+        // The backups that the rivals contradicted no longer count.
+        if self.records.len() < count {
+            self.records.iter_mut().for_each(|record| record.is_rival = false);
+        }
     }
 
     /// The state of each record in the newest backup. A partial backup proves no absence.
@@ -230,10 +235,11 @@ impl Timeline {
         };
         let contradicts = in_state(State::Reissued).next().is_some()
             || (self.owner.is_none() && in_state(State::Missing).any(is_of_another_registry));
-        let is_evident = |record: &Record| snapshot.held.is_empty() || facts.issued.fell_below(record.held.id());
+        let has_fallen = in_state(State::Missing).any(|record| facts.issued.fell_below(record.held.id()));
+        let is_emptied = in_state(State::Present).next().is_none() && snapshot.held.len() < in_state(State::Missing).count();
         Signs {
             contradicts,
-            shows_loss: contradicts || in_state(State::Missing).any(is_evident),
+            shows_loss: contradicts || has_fallen || is_emptied,
             has_new_ids: snapshot.held.len() > states.iter().filter(|state| **state == State::Present).count(),
         }
     }

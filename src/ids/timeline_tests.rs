@@ -69,6 +69,8 @@ fn sorted(letters: impl Iterator<Item = String>) -> String {
 #[rstest]
 #[case::growing("AB ABC", 1, "ABC", "")]
 #[case::wiped("ABC .", 0, "ABC", "")]
+#[case::wiped_with_its_counter_intact("ABC ---D", 0, "ABCD", "")]
+#[case::only_subject_is_replaced("A -B", 1, "B", "A")]
 #[case::rolled_back("ABC AB", 0, "ABC", "")]
 #[case::oldest_ids_expired("ABC --CD", 1, "CD", "AB")]
 #[case::newest_id_purged("ABC AB-", 1, "AB", "C")]
@@ -111,14 +113,14 @@ fn a_restore_takes_what_a_loss_took_and_asks_about_the_rest(
 }
 
 #[rstest]
-#[case::used_on_after_a_wipe("ABC X XY", 2)]
-#[case::partial_backup_does_not_settle_it("ABC X XY -Y,partial", 3)]
-#[case::two_registries_take_turns("ABC XY ABC", 1)]
-#[case::two_registries_without_a_common_id("AB ---XY,by=other ---XYZ,by=other AB", 2)]
-#[case::other_resource_accepts_a_loss("ABC XY,by=other,since=1", 1)]
-fn backups_that_contradict_each_other_need_a_person(#[case] series: &str, #[case] rival: usize) {
+#[case::used_on_after_a_wipe("ABC X XY", 0, 2)]
+#[case::partial_backup_does_not_settle_it("ABC X XY -Y,partial", 0, 3)]
+#[case::two_registries_take_turns("ABC XY ABC", 2, 1)]
+#[case::two_registries_without_a_common_id("AB ---XY,by=other ---XYZ,by=other AB", 3, 2)]
+#[case::other_resource_accepts_a_loss("ABC XY,by=other,since=1", 0, 1)]
+fn backups_that_contradict_each_other_need_a_person(#[case] series: &str, #[case] base: usize, #[case] rival: usize) {
     let timeline = push_all(Timeline::default(), series);
-    assert_eq!((timeline.base().map(|base| base % 2), timeline.contested_by()), (Some(0), Some(rival)));
+    assert_eq!((timeline.base(), timeline.contested_by()), (Some(base), Some(rival)));
 }
 
 /// `binding` are the schemas whose absence stops the operator, and `warning` those that only warn.

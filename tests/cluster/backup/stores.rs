@@ -1,4 +1,4 @@
-//! A prefix in a real S3 server, or a directory, stands for its newest backup that lost nothing.
+//! A prefix in a real S3 server, or a directory, keeps every good backup.
 
 use test_support::fake::Flavour;
 use test_support::harness::S3;
@@ -34,12 +34,12 @@ async fn backup_of_a_wiped_registry_does_not_hide_the_good_one(#[values("s3", "d
     fake.restore(empty);
     std::fs::write(store.path("prod/29990101T000000.000Z-0-manual.jsonl.gz"), b"\x1f\x8b").expect("a cut upload");
 
-    let output =
-        workspace.expect(&format!("restore {prefix} --apply {}", flags(registry.url())), 0, "Restored 10").await;
+    let line = format!("restore {prefix} --apply {}", flags(registry.url()));
+    workspace.expect(&line, 1, r#"id 1: "first" version 1, gone between"#).await;
+    let output = workspace.expect(&format!("{line} --missing skip"), 0, "Restored 11").await;
+    hard_delete(&registry, "after-the-wipe", 1).await;
     assert_same(&dump(&registry).await, &before, "restored");
-    for note in
-        ["passed over the newer backups (1)", "which is truncated", "has ids that were permanently deleted afterwards"]
-    {
+    for note in ["passed over the newer backups (1)", "which is truncated", "took id 50 from"] {
         assert!(output.contains(note), "{note} is not in {output}");
     }
     assert!(output.contains("New schemas get ids above 1050"), "{output}");

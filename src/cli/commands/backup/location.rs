@@ -73,11 +73,6 @@ pub struct Loaded {
 }
 
 impl Location {
-    pub async fn load_backup(&self) -> Result<(Contents, String), CliError> {
-        let loaded = self.load(Selection::default()).await?;
-        Ok((loaded.contents, loaded.location))
-    }
-
     /// Prints what the user should know about the other backups of a prefix.
     pub async fn load(&self, selection: Selection<'_>) -> Result<Loaded, CliError> {
         let (bytes, location) = match self {

@@ -3,7 +3,8 @@
 use serde_json::json;
 
 use super::cluster::{self, RecordedVersions};
-use super::location::StoreFlags;
+use super::location::{Loaded, StoreFlags};
+use super::missing::{Decision, Selection, Undecided};
 use super::report;
 use super::shared::{CONCURRENT_REQUESTS, Format, ProgressCounter, TextReport, count_with_noun, print, read_error};
 use crate::api::Management;
@@ -37,7 +38,7 @@ enum RestoreFormat {
 
 #[derive(clap::Args, Debug)]
 pub struct RestoreArguments {
-    /// A file or an object. A directory or a prefix means its newest backup that lost nothing.
+    /// A file or an object. A directory or a prefix means the ids of all its backups.
     #[arg(required_unless_present = "cluster")]
     backup: Option<String>,
     /// Restores each Schema's last applied version from the current kubeconfig context, instead of from a backup.
@@ -55,6 +56,9 @@ pub struct RestoreArguments {
     /// Only the subjects that match, and what they reference; * is any text and ? one character. Repeatable.
     #[arg(long, value_name = "GLOB")]
     subject: Vec<String>,
+    /// What to do with the ids that only older backups of the prefix have, although no loss is evident.
+    #[arg(long, value_enum, value_name = "DECISION", conflicts_with = "cluster")]
+    missing: Option<Decision>,
     /// Restores the rest although some versions have conflicts. The exit code is 1 if that costs an id.
     #[arg(long)]
     skip_conflicts: bool,
@@ -83,22 +87,28 @@ pub async fn run(arguments: &RestoreArguments) -> Result<u8, CliError> {
     if arguments.apply && arguments.output == RestoreFormat::Topic {
         return Err(CliError::Usage("-o topic prints records for you to produce; remove --apply".into()));
     }
+    let selection = Selection { decision: arguments.missing, ids: &arguments.id, patterns: &arguments.subject };
     let backup = match &arguments.backup {
-        Some(name) => Some(arguments.store.resolve_location(name)?.load_backup().await?),
+        Some(name) => Some(arguments.store.resolve_location(name)?.load(selection).await?),
         None => None,
     };
     let management = if arguments.apply { Management::Full } else { Management::Observe };
     let (remote, writer) = arguments.registry.connect_as(management).await?;
     let (connection, reader) = (&remote.session.connection, remote.session.connection.reader());
     let method = choose_method(&reader, arguments.output)?;
-    let recorded = match backup {
-        Some((contents, origin)) => RecordedVersions { contents, origin, skipped: Vec::new() },
+    let (recorded, undecided) = match backup {
+        Some(Loaded { contents, location, undecided }) => {
+            let recorded = RecordedVersions { contents, origin: location, skipped: Vec::new() };
+            (recorded, undecided.unaccounted_in(connection).await?)
+        }
         None => {
             let url = arguments.registry.registry.as_deref().unwrap_or_default();
-            cluster::read_recorded_versions(url, arguments.connection.as_deref(), connection).await?
+            let recorded = cluster::read_recorded_versions(url, arguments.connection.as_deref(), connection).await?;
+            (recorded, Undecided::default())
         }
     };
-    let RecordedVersions { contents: wanted, origin: location, skipped } = select_versions(recorded, arguments)?;
+    let RecordedVersions { contents: wanted, origin: location, skipped } =
+        select_versions(recorded, &undecided, arguments)?;
 
     let counter = ProgressCounter::new();
     counter.begin("Reading");
@@ -115,7 +125,7 @@ pub async fn run(arguments: &RestoreArguments) -> Result<u8, CliError> {
     };
     let unreadable = |error| read_error(connection, error);
     let mut target = read_listed(connection, scan, method).await.map_err(unreadable)?;
-    if arguments.apply {
+    if arguments.apply && undecided.is_empty() {
         protect_and_read(&writer, scan, &wanted, &mut target, options).await.map_err(|error| match error {
             RestoreError::Read(error) => unreadable(error),
             error => interruption_error(connection, error, method),
@@ -130,12 +140,13 @@ pub async fn run(arguments: &RestoreArguments) -> Result<u8, CliError> {
     let mut text = TextReport::default();
     report::describe_backup(&mut text, &location, &wanted.summary);
     report::describe_plan(&mut text, &first);
-    let mut json = json!({"location": location, "backup": wanted.summary, "applied": false});
+    let mut json = json!({"location": location, "backup": wanted.summary, "applied": false, "undecided": undecided});
     if arguments.output == RestoreFormat::Json {
         json["plan"] = report::plan_json(&first);
     }
     let mut unrestored_ids = first.unrestored.clone();
-    let mut code = if first.is_blocked(options) {
+    let mut code = if first.is_blocked(options) || !undecided.is_empty() {
+        undecided.describe(&mut text);
         text.add_line("Nothing was written.");
         report::advise_on_blocked_plan(&mut text, &first, options);
         EXIT_BLOCKED
@@ -204,13 +215,19 @@ fn choose_method(reader: &Reader, format: RestoreFormat) -> Result<Method, CliEr
 }
 
 /// The part that `--id` and `--subject` name.
-fn select_versions(mut all: RecordedVersions, arguments: &RestoreArguments) -> Result<RecordedVersions, CliError> {
+fn select_versions(
+    mut all: RecordedVersions,
+    undecided: &Undecided,
+    arguments: &RestoreArguments,
+) -> Result<RecordedVersions, CliError> {
     let (ids, patterns) = (&arguments.id, &arguments.subject);
     if !arguments.selects_part_of_backup() {
         return Ok(all);
     }
     let restorable = all.contents.versions.iter().map(|version| (version.id, &version.subject));
-    let known: Vec<_> = restorable.chain(all.skipped.iter().map(|skipped| (skipped.id, &skipped.subject))).collect();
+    let skipped = all.skipped.iter().map(|skipped| (skipped.id, &skipped.subject));
+    let in_older_backups = undecided.0.iter().map(|missing| (missing.id, &missing.subject));
+    let known: Vec<_> = restorable.chain(skipped).chain(in_older_backups).collect();
     if let Some(id) = ids.iter().find(|id| known.iter().all(|(known, _)| known != *id)) {
         let advice = if arguments.cluster { "restore it from a backup" } else { "try an older backup" };
         return Err(CliError::Usage(format!("there is no version with id {id} to restore; {advice}")));

@@ -2,7 +2,8 @@
 
 use serde_json::{Value, json};
 
-use super::location::StoreFlags;
+use super::location::{Loaded, StoreFlags};
+use super::missing::{Decision, Selection};
 use super::report;
 use super::shared::{CONCURRENT_REQUESTS, Format, ProgressCounter, TextReport, count_with_noun, print, read_error};
 use crate::backup::capture::read_scopes;
@@ -16,8 +17,11 @@ use crate::registry::archive::versions::Scan;
 
 #[derive(clap::Args, Debug)]
 pub struct VerifyArguments {
-    /// A file or an object. A directory or a prefix means its newest backup that lost nothing.
+    /// A file or an object. A directory or a prefix means the ids of all its backups.
     backup: String,
+    /// What to do with the ids that only older backups of the prefix have, although no loss is evident.
+    #[arg(long, value_enum, value_name = "DECISION")]
+    missing: Option<Decision>,
     /// The output format.
     #[arg(long, short, value_enum, default_value_t)]
     output: Format,
@@ -28,7 +32,9 @@ pub struct VerifyArguments {
 }
 
 pub async fn run(arguments: &VerifyArguments) -> Result<u8, CliError> {
-    let (contents, location) = arguments.store.resolve_location(&arguments.backup)?.load_backup().await?;
+    let selection = Selection { decision: arguments.missing, ..Selection::default() };
+    let source = arguments.store.resolve_location(&arguments.backup)?;
+    let Loaded { contents, location, undecided } = source.load(selection).await?;
     let (mut text, mut json) = (TextReport::default(), json!({"location": location, "backup": contents.summary}));
     report::describe_backup(&mut text, &location, &contents.summary);
     let warnings = contents.warnings();
@@ -36,10 +42,13 @@ pub async fn run(arguments: &VerifyArguments) -> Result<u8, CliError> {
     json["warnings"] = json!(warnings);
     if arguments.connection.registry.is_none() {
         text.add_line("The file is intact. Add --registry to compare it with a registry.");
-        return print(arguments.output, &text, &json).map(|()| 0);
+        undecided.describe(&mut text);
+        json["undecided"] = json!(undecided);
+        return print(arguments.output, &text, &json).map(|()| u8::from(!undecided.is_empty()));
     }
 
     let connection = arguments.connection.connect().await?.session.connection;
+    let undecided = undecided.unaccounted_in(&connection).await?;
     let (reader, counter) = (connection.reader(), ProgressCounter::new());
     counter.begin("Reading");
     let only = contents.summary.only.as_deref();
@@ -62,6 +71,7 @@ pub async fn run(arguments: &VerifyArguments) -> Result<u8, CliError> {
     text.add_items("Lost rules, metadata and settings", &lost);
     let wrong = missing.len() + conflicts.len();
     match wrong {
+        0 if !undecided.is_empty() => {}
         0 => text.add_line("Every id and version means the same schema in the registry."),
         _ => text.add_line(format_args!(
             "The registry does not have {} as the backup has it.",
@@ -71,7 +81,9 @@ pub async fn run(arguments: &VerifyArguments) -> Result<u8, CliError> {
     if !lost.is_empty() {
         text.add_line("The registry lacks rules, metadata or settings of the backup. A restore sets only the configs of scopes that have none; set the others yourself.");
     }
-    let is_verified = wrong == 0 && lost.is_empty();
+    undecided.describe(&mut text);
+    let is_verified = wrong == 0 && lost.is_empty() && undecided.is_empty();
+    json["undecided"] = json!(undecided);
     json["verified"] = json!(is_verified);
     json["lost"] = json!(lost);
     json["missing"] = missing.iter().map(report::version_json).collect();
