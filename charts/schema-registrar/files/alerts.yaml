@@ -37,6 +37,12 @@ groups:
     labels: {severity: warning}
     annotations:
       summary: No backup has succeeded for two intervals; see the BackedUp condition of the registry resource.
+  - alert: SchemaRegistrarIdsMissing
+    expr: max by (namespace, name) (schema_registrar_missing_ids{job="schema-registrar"}) > 0
+    for: 5m
+    labels: {severity: critical}
+    annotations:
+      summary: Messages carry schema ids that the registry has lost; see the IdsIntact condition of the registry resource.
   - alert: SchemaRegistrarPanics
     expr: sum(increase(schema_registrar_reconciles_total{job="schema-registrar",outcome="panicked"}[10m])) > 0
     for: 5m

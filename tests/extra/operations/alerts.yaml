@@ -87,3 +87,15 @@ tests:
     - exp_labels: {"severity": "warning", "namespace": "shop", "name": "default"}
       exp_annotations:
         summary: No backup has succeeded for two intervals; see the BackedUp condition of the registry resource.
+- interval: 1m
+  input_series:
+  - series: schema_registrar_missing_ids{job="schema-registrar",namespace="shop",name="default"}
+    values: 0+0x30 9+0x60
+  alert_rule_test:
+  - {eval_time: 33m, alertname: SchemaRegistrarIdsMissing}
+  - eval_time: 40m
+    alertname: SchemaRegistrarIdsMissing
+    exp_alerts:
+    - exp_labels: {"severity": "critical", "namespace": "shop", "name": "default"}
+      exp_annotations:
+        summary: Messages carry schema ids that the registry has lost; see the IdsIntact condition of the registry resource.

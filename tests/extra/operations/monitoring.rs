@@ -18,11 +18,7 @@ async fn each_alert_fires_after_its_delay() {
 async fn every_dashboard_query_has_data() {
     let Some(mut command) = programs::optional("prometheus", "prometheus", "2.34.0").map(Command::new) else { return };
     let site = Site::new("monitoring", &["--set=monitoring.dashboard=true"]).await;
-    // The Secret is missing, so no store is contacted. A backup that never succeeded has an age too.
-    site.connect(
-        json!({"backup": {"url": "s3://backups", "endpoint": "http://127.0.0.1:1", "secretRef": {"name": "store"}}}),
-    )
-    .await;
+    site.connect(json!({})).await;
     let (operator, scratch, address) =
         (site.start(&[]).await, Scratch::new("prometheus"), format!("127.0.0.1:{}", free_port()));
     let job = json!({"job_name": "operator", "scrape_interval": "1s", "static_configs": [{"targets": [operator.url().trim_start_matches("http://")]}]});
@@ -38,6 +34,9 @@ async fn every_dashboard_query_has_data() {
         site.apply("a", fields).await;
         site.until("a", reason).await;
     }
+    // The Secret is missing, so no store is contacted. A backup that never succeeded has an age too.
+    let backup = json!({"url": "s3://backups", "endpoint": "http://127.0.0.1:1", "secretRef": {"name": "store"}});
+    site.connect(json!({"backup": backup})).await;
     let dashboard: Value =
         site.kubectl("get configmap schema-registrar -ojsonpath={.data.*}", "").await.ok().parse().unwrap();
     let queries = dashboard["panels"].as_array().unwrap().iter().map(|it| it["targets"][0]["expr"].as_str().unwrap());
