@@ -2,9 +2,12 @@
 
 mod ambiguous_ids;
 mod apicurio;
+mod clean_ups;
 mod compaction;
 mod conflicts;
+mod evidence;
 mod files;
+mod guided;
 mod lost_settings;
 mod notices;
 mod operator;
@@ -12,7 +15,9 @@ mod products;
 mod protection;
 mod random_losses;
 mod reading;
+mod recorded_loss;
 mod recovery;
+mod series;
 pub mod spares;
 mod stores;
 pub mod support;

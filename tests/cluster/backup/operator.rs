@@ -7,17 +7,17 @@ use test_support::fake::{Fake, Flavour};
 use test_support::harness::workspace::{Workspace, record};
 use test_support::harness::{S3, TIMEOUT, s3, until};
 
-use super::recovery::advised;
+use super::guided::advised;
 use super::support::*;
 use crate::fixture::snapshot::Snapshot;
 use crate::fixture::stage::Stage;
 use crate::fixture::world::{World, shared};
 
-fn spec(store: &S3, keep: u32) -> Value {
+pub fn spec(store: &S3, keep: u32) -> Value {
     json!({"backup": {"url": "s3://backups/prod", "endpoint": store.endpoint(), "secretRef": {"name": "store"}, "keep": keep}})
 }
 
-async fn backed_up<'a>(world: &'a World, namespace: &str, store: &S3, keep: u32) -> (Stage<'a>, Fake) {
+pub async fn backed_up<'a>(world: &'a World, namespace: &str, store: &S3, keep: u32) -> (Stage<'a>, Fake) {
     let fake = Fake::start(Flavour::Confluent).await;
     fake.set_cluster_id(namespace);
     let stage = Stage::bare(world, namespace, &fake.url()).await;
@@ -26,7 +26,7 @@ async fn backed_up<'a>(world: &'a World, namespace: &str, store: &S3, keep: u32)
     (stage, fake)
 }
 
-async fn until_backup_has(stage: &Stage<'_>, versions: i64, highest_id: i64) -> Arc<Snapshot> {
+pub async fn until_backup_has(stage: &Stage<'_>, versions: i64, highest_id: i64) -> Arc<Snapshot> {
     let has = |registry: &Snapshot| {
         let backup = &registry.object["status"]["backup"];
         registry.is("BackedUp") && backup["versions"] == versions && backup["highestId"] == highest_id
@@ -34,7 +34,7 @@ async fn until_backup_has(stage: &Stage<'_>, versions: i64, highest_id: i64) -> 
     stage.until("SchemaRegistry", "default", &format!("backed up with {versions} versions"), TIMEOUT, has).await
 }
 
-async fn until_failed(stage: &Stage<'_>, part: &str) -> Arc<Snapshot> {
+pub async fn until_failed(stage: &Stage<'_>, part: &str) -> Arc<Snapshot> {
     let has_failed = |registry: &Snapshot| {
         let message = registry.condition("BackedUp").and_then(|condition| condition["message"].as_str());
         registry.state("BackedUp") == "False" && message.is_some_and(|message| message.contains(part))

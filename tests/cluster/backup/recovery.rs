@@ -4,16 +4,10 @@ use serde_json::json;
 use test_support::fake::{Answer, Fake, Fault, Flavour, Store};
 use test_support::harness::workspace::{Workspace, record};
 
+use super::guided::*;
 use super::support::*;
-use crate::fixture::snapshot::Snapshot;
 use crate::fixture::stage::Stage;
 use crate::fixture::world::World;
-
-/// The arguments of the restore command in a status message.
-pub fn advised(registry: &Snapshot) -> String {
-    let command = registry.message().split_once("run: schema-registrar ").and_then(|(_, rest)| rest.split_once(';'));
-    command.unwrap_or_else(|| panic!("no restore command in {registry}")).0.to_owned()
-}
 
 /// Registers `money` in two versions, and `orders` with a reference to this one of them. Returns the empty store.
 async fn register_money_and_orders(
@@ -70,6 +64,7 @@ async fn ids_in_the_statuses_come_back_and_no_other_old_id_is_issued_again() {
 
     workspace.expect(&format!("{line} --id 5"), 0, "Nothing to restore").await;
     workspace.expect(&format!("{line} --id 1"), 1, "its spec has changed").await;
+    give_up(&stage, &*until_lost(&stage, "has lost id 1 (Schema restore-cluster/edited)").await).await;
     assert_eq!(stage.until_version("keys", 1).await.object["status"]["id"], 1006);
     for (id, guid) in (3..=5).zip(before) {
         assert_eq!(by_id(id).await.ok()["guid"], guid, "id {id}");
@@ -95,8 +90,8 @@ async fn operator_writes_nothing_until_the_restore_has_left_import_mode() {
     let watch = async {
         fake.until_count("PUT /mode", 2).await;
         let (written, polls) = (writes(&fake), fake.count("GET /subjects/{}/versions/{}"));
-        fake.until_count("GET /subjects/{}/versions/{}", polls + 3).await;
-        stage.until_registry_is("default", "False", "RegistryIdentityChanged").await;
+        fake.until_count("GET /subjects/{}/versions/{}", polls + 6).await;
+        until_lost(&stage, "is still in IMPORT mode").await;
         assert_eq!((writes(&fake), fake.count("PUT /config/{}")), (written, 0));
         fake.release();
     };

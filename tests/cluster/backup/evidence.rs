@@ -1,0 +1,169 @@
+//! The backups of a connection prove a loss, also where no status does.
+
+use serde_json::json;
+use test_support::fake::{Fake, Flavour};
+use test_support::harness::workspace::Workspace;
+use test_support::harness::{S3, TIMEOUT, s3};
+
+use super::guided::*;
+use super::operator::{backed_up, spec, until_backup_has, until_failed};
+use super::support::*;
+use crate::fixture::stage::Stage;
+use crate::fixture::world::shared;
+
+/// Deletes the resources with their statuses, and creates the registry resource again.
+async fn rebuild_cluster(stage: &Stage<'_>, store: &S3) {
+    stage.kubectl("delete rschema,rregistry --all").await;
+    stage.connect(spec(store, 30)).await;
+}
+
+fn prefix(store: &S3) -> String {
+    format!("s3://backups/prod --endpoint {}", store.endpoint())
+}
+
+#[tokio::test]
+async fn rollback_by_one_id_is_a_loss() {
+    let Some(store) = S3::start("s3-rollback").await else { return };
+    let (stage, fake) = backed_up(shared().await, "evidence-rollback", &store, 30).await;
+    register_all(&stage, &["a", "b"]).await;
+    let older = fake.backup();
+    register_all(&stage, &["cards"]).await;
+    until_backup_has(&stage, 3, 3).await;
+
+    fake.restore(older);
+
+    expect_stopped(&stage, "users").await;
+    let lost = until_lost(&stage, "has lost id 3 (Schema evidence-rollback/cards)").await;
+    restore_as_advised(&Workspace::new(), &lost).await;
+    assert_eq!(stage.until_version("users", 1).await.object["status"]["id"], 1004);
+    until_intact(&stage).await;
+    stage.end_without_vetting().await;
+}
+
+#[tokio::test]
+async fn cluster_that_is_rebuilt_from_git_knows_the_ids_of_its_prefix() {
+    let Some(store) = S3::start("s3-rebuilt").await else { return };
+    let (stage, fake) = backed_up(shared().await, "evidence-rebuilt", &store, 30).await;
+    let empty = fake.backup();
+    register_all(&stage, &["a", "b"]).await;
+    until_backup_has(&stage, 2, 2).await;
+    stage.kubectl("delete rschema,rregistry --all").await;
+    fake.restore(empty);
+
+    stage.connect(spec(&store, 30)).await;
+
+    expect_stopped(&stage, "b").await;
+    restore_as_advised(&Workspace::new(), &*until_lost(&stage, "has lost ids 1-2").await).await;
+    assert_eq!(stage.until_version("b", 1).await.object["status"]["id"], 2);
+    stage.end_without_vetting().await;
+}
+
+#[tokio::test]
+async fn wipe_without_any_schema_uploads_nothing_until_it_is_accepted() {
+    let Some(store) = S3::start("s3-no-schemas").await else { return };
+    let (stage, fake) = backed_up(shared().await, "evidence-no-schemas", &store, 30).await;
+    let empty = fake.backup();
+    add(&stage.registry, "producer", "Producer", "id:int").await;
+    stage.connect(spec(&store, 29)).await;
+    until_backup_has(&stage, 1, 1).await;
+    let objects = store.objects("prod");
+
+    fake.restore(empty);
+
+    expect_stopped(&stage, "a").await;
+    until_failed(&stage, "no backup is taken").await;
+    assert_eq!(store.objects("prod"), objects);
+    accept(&stage, &*until_lost(&stage, "has lost id 1").await).await;
+    stage.until_version("a", 1).await;
+    until_backup_has(&stage, 1, 1).await;
+    // The annotation is not in git, so only the prefix knows of the acceptance.
+    rebuild_cluster(&stage, &store).await;
+    register_all(&stage, &["b"]).await;
+    until_intact(&stage).await;
+    Workspace::new().expect(&format!("verify {} {}", prefix(&store), flags(&fake.url())), 0, "Every id").await;
+    stage.end_without_vetting().await;
+}
+
+#[tokio::test]
+async fn first_write_waits_for_a_store_that_cannot_be_read() {
+    let Some(mut store) = S3::start("s3-unreadable").await else { return };
+    store.stop();
+    let (stage, fake) = backed_up(shared().await, "evidence-unreadable", &store, 30).await;
+
+    stage.apply(&stage.schema("a", &text("a"))).await;
+
+    let has_answer =
+        |found: &crate::fixture::snapshot::Snapshot| found.is("Ready") || found.reason() == "WaitingForBackups";
+    let waiting = stage.until("Schema", "a", "waiting", TIMEOUT, has_answer).await;
+    assert!(waiting.message().contains("repair the store or its Secret, or remove spec.backup"), "{waiting}");
+    assert_eq!(fake.count(REGISTER), 0);
+    store.restart(&[]).await;
+    stage.until_version("a", 1).await;
+    // Now a status proves the registry.
+    store.stop();
+    stage.connect(spec(&store, 29)).await;
+    register_all(&stage, &["b"]).await;
+    stage.end().await;
+}
+
+#[tokio::test]
+async fn second_registry_with_the_same_prefix_is_told_and_uploads_nothing() {
+    let Some(store) = S3::start("s3-two-writers").await else { return };
+    let (production, _fake) = backed_up(shared().await, "evidence-production", &store, 30).await;
+    register_all(&production, &["a", "b"]).await;
+    until_backup_has(&production, 2, 2).await;
+    let objects = store.objects("prod");
+
+    let (staging, _other) = backed_up(shared().await, "evidence-staging", &store, 30).await;
+
+    expect_stopped(&staging, "c").await;
+    until_lost(&staging, "holds the backups of another registry, first give this one a prefix of its own").await;
+    assert_eq!(store.objects("prod"), objects);
+    staging.patch("SchemaRegistry", "default", json!({"spec": {"backup": {"url": "s3://backups/staging"}}})).await;
+    accept(&staging, &*until_lost(&staging, "has lost id 2").await).await;
+    staging.until_version("c", 1).await;
+    register_all(&production, &["d"]).await;
+    tokio::join!(production.end(), staging.end());
+}
+
+/// Release 0.3.0 wrote this prefix for the SchemaRegistry `old-prefix/default`, on Confluent 8.3.1. One of its four ids
+/// was purged. Then the registry was wiped, and the loss accepted. X, Y and Z were registered, and X and Z purged.
+const OLD_PREFIX: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/cluster/backup/prefix-0.3.0");
+
+#[tokio::test]
+async fn prefix_of_release_0_3_0_stops_no_healthy_connection() {
+    let Some(store) = S3::start("s3-old-prefix").await else { return };
+    std::fs::create_dir(store.path("prod")).unwrap();
+    for file in std::fs::read_dir(OLD_PREFIX).unwrap().flatten() {
+        std::fs::copy(file.path(), store.path("prod").join(file.file_name())).unwrap();
+        Workspace::new().expect(&format!("verify {}", file.path().display()), 0, "intact").await;
+    }
+    let fake = Fake::start(Flavour::Confluent).await;
+    let stage = Stage::bare(shared().await, "old-prefix", &fake.url()).await;
+    for name in ["X", "Y", "Z"] {
+        add(&stage.registry, name, name, "id:int").await;
+    }
+    hard_delete(&stage.registry, "X", 1).await;
+    hard_delete(&stage.registry, "Z", 1).await;
+    fake.compact();
+    stage.apply_secret("store", json!(std::collections::BTreeMap::from(s3::KEYS))).await;
+    let mut registry = crate::fixture::stage::with_spec(stage.default_registry(), spec(&store, 30));
+    registry["metadata"]["annotations"] = json!({"schemaregistrar.dev/accept-identity": "1767000000"});
+
+    stage.apply(&registry).await;
+
+    let warned = until_ids_are_missing(&stage, "no longer has ids 1,3").await;
+    until_backup_has(&stage, 1, 2).await;
+    assert_eq!(fake.count(REGISTER), 3, "the upgrade has registered a version");
+    register_all(&stage, &["a"]).await;
+    give_up(&stage, &warned).await;
+    until_intact(&stage).await;
+    let verify = format!("verify {} {}", prefix(&store), flags(&fake.url()));
+    test_support::harness::until("a backup that records it", TIMEOUT, async || {
+        let ran = Workspace::new().pipe(&verify, "").await;
+        if ran.code == 0 { Ok(()) } else { Err(ran.stdout + &ran.stderr) }
+    })
+    .await;
+    assert!(stage.record.all().iter().all(|found| found.reason() != "RegistryIdentityChanged"));
+    stage.end_without_vetting().await;
+}

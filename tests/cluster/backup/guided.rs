@@ -1,0 +1,99 @@
+//! A user who does what the status of the registry resource says.
+
+use std::sync::Arc;
+
+use serde_json::Value;
+use test_support::fake::{Fake, Flavour};
+use test_support::harness::TIMEOUT;
+use test_support::harness::workspace::{Workspace, record};
+
+use crate::fixture::snapshot::Snapshot;
+use crate::fixture::stage::Stage;
+use crate::fixture::world::World;
+
+pub const REGISTER: &str = "POST /subjects/{}/versions";
+
+/// A connected stage with a fake Confluent of its own, and a workspace for `restore --cluster`.
+pub async fn connected<'a>(world: &'a World, namespace: &str, fields: Value) -> (Stage<'a>, Fake, Workspace) {
+    let (fake, workspace) = (Fake::start(Flavour::Confluent).await, Workspace::new());
+    fake.set_cluster_id(namespace);
+    workspace.use_cluster(world.server.admin());
+    let stage = Stage::bare(world, namespace, &fake.url()).await;
+    stage.connect_and_wait(fields).await;
+    (stage, fake, workspace)
+}
+
+/// A schema that no other name has.
+pub fn text(name: &str) -> String {
+    record(&name.to_uppercase(), "id:int")
+}
+
+/// Registers a Schema for each name, so that they get ascending ids.
+pub async fn register_all(stage: &Stage<'_>, names: &[&str]) {
+    for name in names {
+        stage.register(name, &text(name), 1).await;
+    }
+}
+
+pub fn ids_message(registry: &Snapshot) -> &str {
+    registry.condition("IdsIntact").and_then(|condition| condition["message"].as_str()).unwrap_or_default()
+}
+
+/// Waits until the registry resource reports a loss with this in its message.
+pub async fn until_lost(stage: &Stage<'_>, part: &str) -> Arc<Snapshot> {
+    let is_lost = |found: &Snapshot| found.reason() == "RegistryIdentityChanged" && found.message().contains(part);
+    stage.until("SchemaRegistry", "default", &format!("lost, with {part:?}"), TIMEOUT, is_lost).await
+}
+
+/// Waits until the registry resource is Ready, and reports missing ids with this in its message.
+pub async fn until_ids_are_missing(stage: &Stage<'_>, part: &str) -> Arc<Snapshot> {
+    let are_missing = |found: &Snapshot| {
+        found.is("Ready") && found.state("IdsIntact") == "False" && ids_message(found).contains(part)
+    };
+    stage.until("SchemaRegistry", "default", &format!("missing ids, with {part:?}"), TIMEOUT, are_missing).await
+}
+
+pub async fn until_intact(stage: &Stage<'_>) -> Arc<Snapshot> {
+    stage
+        .until("SchemaRegistry", "default", "intact", TIMEOUT, |found| found.is("Ready") && found.is("IdsIntact"))
+        .await
+}
+
+/// Applies a new Schema, and asserts that a loss stops it.
+pub async fn expect_stopped(stage: &Stage<'_>, name: &str) {
+    stage.apply(&stage.schema(name, &text(name))).await;
+    let decided = stage.until_decided("Schema", name).await;
+    assert_eq!(decided.reason(), "RegistryIdentityChanged", "{decided}");
+}
+
+/// The arguments of each command of a program in the message about ids.
+fn commands(registry: &Snapshot, program: &str) -> Vec<String> {
+    let message = if registry.is("Ready") { ids_message(registry) } else { registry.message() };
+    let start = format!("run: {program} ");
+    let commands = message.split("; ").filter_map(|clause| Some(clause.split_once(&start)?.1.to_owned()));
+    let commands: Vec<_> = commands.collect();
+    assert!(!commands.is_empty(), "no command of {program} in {registry}");
+    commands
+}
+
+/// The arguments of the first restore command.
+pub fn advised(registry: &Snapshot) -> String {
+    commands(registry, "schema-registrar").remove(0)
+}
+
+/// Carries out each restore command.
+pub async fn restore_as_advised(workspace: &Workspace, registry: &Snapshot) {
+    for line in commands(registry, "schema-registrar") {
+        workspace.expect(&format!("{line} --apply"), 0, "Restored").await;
+    }
+}
+
+/// Runs the command that gives the ids up.
+pub async fn give_up(stage: &Stage<'_>, registry: &Snapshot) {
+    stage.kubectl(&commands(registry, "kubectl").remove(0)).await;
+}
+
+/// Runs the command that accepts the loss.
+pub async fn accept(stage: &Stage<'_>, registry: &Snapshot) {
+    stage.kubectl(&commands(registry, "kubectl").remove(1).replace("$(date +%s)", "1767000001")).await;
+}
