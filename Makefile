@@ -155,9 +155,14 @@ endif
 	cargo bench --locked --bench converge
 endif
 
-## bench-scale: memory, CPU, restart and handover with up to 10,000 Schemas or consumers; ONLY=consumers skips the Schemas
+## bench-scale: memory, CPU, restart and handover with up to 10,000 Schemas or consumers, and the cost of the known ids; ONLY=consumers or ONLY=ids selects a part
 bench-scale:
+ifneq ($(ONLY),ids)
 	cargo bench --locked --bench scale -- $(ONLY)
+endif
+ifneq ($(ONLY),consumers)
+	cargo bench --locked --bench ids
+endif
 
 # Minutes for each target of `make fuzz`.
 MINUTES ?= 10

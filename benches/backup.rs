@@ -7,7 +7,12 @@ use std::time::{Duration, Instant};
 use futures::{StreamExt, stream};
 use serde_json::{Value, json};
 use test_support::harness::workspace::Workspace;
-use test_support::harness::{self, ApiServer, Process, S3, chart, s3};
+use test_support::harness::{self, ApiServer, S3, chart, s3};
+
+#[path = "common/command.rs"]
+mod command;
+
+use command::run;
 
 const SUBJECTS: usize = 5_000;
 const VERSIONS: usize = 4;
@@ -72,25 +77,6 @@ impl Bare {
         };
         stream::iter(0..SUBJECTS).for_each_concurrent(LANES, settings).await;
         started.elapsed()
-    }
-}
-
-/// The time of a command, and its peak memory in MiB.
-async fn run(workspace: &Workspace, line: &str, url: &str) -> (Duration, u64) {
-    let command = workspace.command(&format!("{line} --registry {url} --requests-per-second 60000 --timeout 120"));
-    let (started, mut peak) = (Instant::now(), 0);
-    let mut process = Process::start("schema-registrar", command, &workspace.0.join("command.log"));
-    loop {
-        if let Some(status) = process.ended() {
-            assert!(status.success(), "{line}: {}", process.log_tail());
-            return (started.elapsed(), peak >> 10);
-        }
-        // A process that has just ended has no such line.
-        let status = std::fs::read_to_string(format!("/proc/{}/status", process.pid())).unwrap_or_default();
-        let kibibytes =
-            status.lines().find_map(|line| line.strip_prefix("VmHWM:")?.trim_end_matches("kB").trim().parse().ok());
-        peak = peak.max(kibibytes.unwrap_or_default());
-        tokio::time::sleep(Duration::from_millis(20)).await;
     }
 }
 
