@@ -96,9 +96,11 @@ pub(crate) async fn plan_with(
         store(&objects.configs, config.clone());
     }
     for schema in &mut schemas {
-        let SchemaStatus { last_applied, references, declared_entries, .. } = schema.status.take().unwrap_or_default();
+        let SchemaStatus { last_applied, references, declared_entries, registry_epoch, .. } =
+            schema.status.take().unwrap_or_default();
         let observed_generation = unedited.contains(&key_of(schema)).then_some(1);
-        let kept = SchemaStatus { last_applied, references, declared_entries, ..SchemaStatus::default() };
+        let kept =
+            SchemaStatus { last_applied, references, declared_entries, registry_epoch, ..SchemaStatus::default() };
         schema.status = Some(SchemaStatus { observed_generation, ..kept });
         schema.metadata.generation = Some(1);
         let cached = schema.clone().into();

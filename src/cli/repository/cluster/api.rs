@@ -8,6 +8,7 @@ use kube::{Api, Client, Config};
 use serde_json::{Value, json};
 
 use crate::api::GROUP;
+use crate::api::{ACCEPT_IDENTITY_ANNOTATION, DELETED_IDS_ANNOTATION};
 use crate::cli::error::CliError;
 use crate::cli::proxy::api_server_proxy;
 use crate::reconcile::ObjectKey;
@@ -120,11 +121,14 @@ fn qualified_resource_name(kind: Kind) -> String {
     if is_built_in_kind(kind) { kind.1.to_owned() } else { format!("{}.{GROUP}", kind.1) }
 }
 
-/// Converts an object, keeping only the metadata that checks use. Sets the kind, which list items may lack.
+/// Converts an object, keeping only the metadata that checks and restores use. Sets the kind, which list items may lack.
 fn to_value(DynamicObject { metadata, mut data, .. }: DynamicObject, kind: Kind) -> Value {
     data["apiVersion"] = api_resource(kind).api_version.into();
     data["kind"] = kind.0.into();
+    let mut annotations = metadata.annotations.unwrap_or_default();
+    annotations.retain(|name, _| [ACCEPT_IDENTITY_ANNOTATION, DELETED_IDS_ANNOTATION].contains(&name.as_str()));
     data["metadata"] = json!({
+        "annotations": annotations,
         "name": metadata.name,
         "namespace": metadata.namespace,
         "labels": metadata.labels,
