@@ -236,7 +236,8 @@ impl Timeline {
         let contradicts = in_state(State::Reissued).next().is_some()
             || (self.owner.is_none() && in_state(State::Missing).any(is_of_another_registry));
         let has_fallen = in_state(State::Missing).any(|record| facts.issued.fell_below(record.held.id()));
-        let is_emptied = in_state(State::Present).next().is_none() && snapshot.held.len() < in_state(State::Missing).count();
+        let is_emptied =
+            in_state(State::Present).next().is_none() && snapshot.held.len() < in_state(State::Missing).count();
         Signs {
             contradicts,
             shows_loss: contradicts || has_fallen || is_emptied,

@@ -7,11 +7,13 @@ use std::time::Duration;
 use tokio::time::{Instant, sleep};
 
 use crate::controller::context::Context;
+use crate::ids::account::Served;
+use crate::ids::known::LastSeen;
 use crate::ids::set::IdSet;
 use crate::reconcile::connection::findings::Findings;
 use crate::reconcile::connection::id_check::compare::compare;
 use crate::reconcile::connection::id_check::evidence::{self, Evidence};
-use crate::reconcile::connection::id_check::guard;
+use crate::reconcile::connection::id_check::{guard, read};
 use crate::reconcile::connection::ledger::Backups;
 use crate::reconcile::connection::suspension::Suspension;
 use crate::reconcile::{Connection, Env};
@@ -69,13 +71,17 @@ impl Schedule {
             return;
         }
         let to_follow = findings.as_ref().filter(|findings| !findings.has_nothing_to_follow());
-        let is_outdated = to_follow.is_some_and(|findings| {
-            self.compared_at.elapsed() >= connection.drift_check || has_forgotten_ids(findings, connection, env)
-        });
         let interval = if to_follow.is_some() { connection.timings.backup_poll } else { connection.drift_check };
+        let is_due = findings.is_none() || self.checked_at.elapsed() >= interval;
+        let is_outdated = match to_follow.filter(|_| is_due && suspension.is_none()) {
+            Some(findings) => {
+                self.compared_at.elapsed() >= connection.drift_check || has_changed(findings, connection, env).await
+            }
+            None => false,
+        };
         if suspension.is_some() || is_outdated || connection.ledger.state().wants_comparison {
             self.compare(connection, env).await;
-        } else if connection.watches_ids() && (findings.is_none() || self.checked_at.elapsed() >= interval) {
+        } else if connection.watches_ids() && is_due {
             if let Err(failure) = guard::check_all_contexts(connection, env).await {
                 tracing::debug!(registry = %connection.registry.name, error = %failure.message, "cannot confirm the ids");
             }
@@ -96,12 +102,23 @@ impl Schedule {
     }
 }
 
-/// Whether the findings name an id whose Schema has been deleted since.
-fn has_forgotten_ids(findings: &Findings, connection: &Connection, env: &Env) -> bool {
+/// Whether the Schema of a missing id has been deleted, or a restore has brought the highest missing id back.
+async fn has_changed(findings: &Findings, connection: &Connection, env: &Env) -> bool {
     let evidence = Evidence::collect(connection, env);
-    let in_statuses = evidence.records().into_iter().filter(|record| !record.known.is_from_backup());
-    let known: IdSet = in_statuses.map(|record| record.known.id).collect();
-    findings.in_statuses.iter().any(|id| !known.contains(id))
+    let mut records = evidence.records();
+    let in_statuses = records.iter().filter(|record| !record.known.is_from_backup());
+    let in_statuses: IdSet = in_statuses.map(|record| record.known.id).collect();
+    if findings.in_statuses.iter().any(|id| !in_statuses.contains(id)) {
+        return true;
+    }
+    records.retain(|record| match record.known.is_from_backup() {
+        true => findings.in_backups.contains(record.known.id) && record.known.last_seen == LastSeen::Gone,
+        false => findings.in_statuses.contains(record.known.id),
+    });
+    match records.into_iter().max_by_key(|record| record.known.id.number) {
+        Some(highest) => read::served(highest.via, &highest.known).await == Ok(Served::Same),
+        None => false,
+    }
 }
 
 /// What the resources have been told.

@@ -77,9 +77,13 @@ pub fn add(
     let loss = report.suspension.as_ref().and_then(Suspension::loss);
     if let Some(loss) = loss {
         let lost = Reason::RegistryIdentityChanged;
-        let has_details = intact.reason == lost.as_str();
-        for summary in next.conditions.iter_mut().filter(|found| has_details && found.reason == lost.as_str()) {
-            summary.message.clone_from(&intact.message);
+        let earlier = previous(condition::READY).filter(|ready| ready.reason == lost.as_str());
+        let details = report.findings.as_ref().map(|findings| {
+            with_annotation_note(registry, &id_messages::loss(registry, findings, report.has_unread_backups))
+        });
+        if let Some(details) = details.or_else(|| Some(earlier?.message.clone())) {
+            let summaries = next.conditions.iter_mut().filter(|found| found.reason == lost.as_str());
+            summaries.for_each(|summary| summary.message.clone_from(&details));
         }
         let record = serde_json::to_string(loss).unwrap_or_default();
         next.conditions.push(condition(condition::LOSS_RECORDED, Truth::True, lost, record));
@@ -94,8 +98,7 @@ fn verdict(registry: &SchemaRegistry, report: &IdReport) -> Option<(Truth, Reaso
     let findings = report.findings.as_ref()?;
     Some(match report.suspension {
         Some(Suspension::Lost(_)) => {
-            let message = id_messages::loss(registry, findings, report.has_unread_backups);
-            (Truth::False, Reason::RegistryIdentityChanged, message)
+            (Truth::False, Reason::RegistryIdentityChanged, "the registry has lost ids; see Ready".to_owned())
         }
         Some(_) => return None,
         None if findings.danger == Danger::Unknown => {

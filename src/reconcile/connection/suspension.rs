@@ -55,12 +55,14 @@ impl Suspension {
         let is_loss = *danger == Danger::Loss;
         match current {
             None | Some(Suspension::Loading) => is_loss.then_some(Suspension::Suspect { since: now }),
-            Some(Suspension::Suspect { since }) if is_loss && now >= *since + timings.data_loss_confirmation => {
+            Some(Suspension::Suspect { .. }) if !is_loss && !is_restoring => None,
+            Some(Suspension::Suspect { since }) if now < *since + timings.data_loss_confirmation => current.cloned(),
+            Some(Suspension::Suspect { .. }) => {
                 let loss = Loss { epoch: found.epoch.map(str::to_owned), ..Loss::default() };
                 Some(Suspension::Lost(loss.with_ids_of(found.entries)))
             }
             Some(Suspension::Lost(loss)) if is_loss => Some(Suspension::Lost(loss.with_ids_of(found.entries))),
-            Some(current) => (!blocking.is_empty() || *is_restoring).then(|| current.clone()),
+            Some(Suspension::Lost(_)) => current.filter(|_| !blocking.is_empty() || *is_restoring).cloned(),
         }
     }
 }
@@ -83,6 +85,7 @@ mod tests {
     #[case::loss_is_suspected_first("", findings(Danger::Loss, "3"), 99, "Suspect")]
     #[case::node_may_still_lag("Suspect", findings(Danger::Loss, "3"), 9, "Suspect")]
     #[case::loss_is_confirmed("Suspect", findings(Danger::Loss, "3"), 10, "Lost")]
+    #[case::restore_began_at_once_and_was_interrupted("Suspect", Findings { is_restoring: true, ..Findings::intact() }, 10, "Lost")]
     #[case::node_has_caught_up("Suspect", Findings::intact(), 10, "")]
     #[case::awaited_id_is_only_reserved("Lost", findings(Danger::IdsMissing, "3"), 99, "Lost")]
     #[case::highest_id_is_unreadable("Lost", findings(Danger::Unknown, "3"), 99, "Lost")]

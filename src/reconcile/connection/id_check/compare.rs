@@ -88,10 +88,11 @@ async fn assess(connection: &Connection, env: &Env, listing: Option<&Snapshot>) 
         return Err(retry(connection, "changed while its ids were compared"));
     }
     let findings = Arc::new(findings);
-    state.wants_backup |= state
-        .findings
-        .as_ref()
-        .is_some_and(|before| before.deleted != findings.deleted && !findings.deleted.is_empty());
+    let earlier = state.findings.clone().unwrap_or_else(|| findings.clone());
+    let is_new_loss = loss.is_none() && matches!(next, Some(Suspension::Lost(_)));
+    // After a loss the attempt fails, which the condition BackedUp then says.
+    state.wants_backup |=
+        is_new_loss || earlier.in_backups != findings.in_backups || earlier.deleted != findings.deleted;
     state.witnesses = counters.witnesses;
     state.findings = Some(findings.clone());
     if std::mem::replace(&mut state.suspension, next) != state.suspension {
