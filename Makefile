@@ -87,6 +87,8 @@ test-random:
 	PROPERTY_SEED=$(or $(SEED),$(shell date +%s)) cargo test --locked --test cluster stress::gate
 	HISTORY_SEED=$(or $(SEED),$(shell date +%s)) HISTORY_SECONDS=$(or $(HISTORY_SECONDS),1200) HISTORY_REGISTRY="$$REGISTRY_URL" \
 		cargo test --locked --test cluster random_histories -- --nocapture
+	HISTORY_SEED=$(or $(SEED),$(shell date +%s)) HISTORY_SECONDS=$(or $(HISTORY_SECONDS),600) \
+		cargo test --locked --test cluster random_id_histories -- --nocapture
 
 IMAGE ?= schema-registrar:$(shell sed -n 's/^appVersion: //p' charts/schema-registrar/Chart.yaml)
 

@@ -6,6 +6,7 @@ mod chart_upgrades;
 mod crash;
 mod gate;
 mod histories;
+mod id_histories;
 mod idle;
 mod interrupted_restores;
 mod interrupted_writes;

@@ -77,10 +77,10 @@ async fn run(world: &World, seconds: u64, may_restart: bool, mut after_cycle: im
     runner.end().await;
 }
 
-fn variable(name: &str) -> Option<String> {
+pub(super) fn variable(name: &str) -> Option<String> {
     std::env::var(name).ok().filter(|value| !value.is_empty())
 }
 
-fn number(name: &str, default: u64) -> u64 {
+pub(super) fn number(name: &str, default: u64) -> u64 {
     variable(name).map_or(default, |it| it.parse().unwrap_or_else(|_| panic!("{name} is not a number: {it:?}")))
 }
