@@ -1,4 +1,4 @@
-//! Advice is near-linear on large schemas and bounded on pathological ones. With unbounded work these tests would not end.
+//! Advice is near-linear on large schemas and bounded on pathological ones. The tests count work, not time.
 
 use std::collections::HashSet;
 
@@ -10,6 +10,7 @@ use super::history::of_history;
 use super::notation::Case;
 use crate::api::{Level, SchemaType};
 use crate::compat::model::profile::{CONFLUENT_8_3, Policy};
+use crate::compat::model::work;
 use crate::compat::verdicts::Past;
 use crate::schema::Version;
 
@@ -19,6 +20,12 @@ fn all_advice(case: &Case) -> usize {
     let said = collected.len() + case.standing().len();
     assert!(collected.len() < 10_000, "{} pieces of advice", collected.len());
     said
+}
+
+#[track_caller]
+fn assert_work_is_below(limit: usize, case: &Case) {
+    let (_, work) = work::of(|| all_advice(case));
+    assert!((1..limit).contains(&work), "{work} units of work");
 }
 
 fn joined(count: usize, one: impl Fn(usize) -> String, between: &str) -> String {
@@ -49,12 +56,19 @@ fn json(count: usize, format: &str) -> String {
 }
 
 #[rstest]
-#[case::avro(SchemaType::Avro, avro(5_000, 0), avro(5_000, 1))]
-#[case::protobuf(SchemaType::Protobuf, protobuf(10_000, "int64"), protobuf(10_000, "int32"))]
-#[case::protobuf_renumbered(SchemaType::Protobuf, protobuf(10_000, "int64"), protobuf(10_000, "int64").replace("f", "g"))]
-#[case::json(SchemaType::Json, json(10_000, "date"), json(10_000, "email"))]
-fn advice_on_10_000_fields_finishes_in_time(#[case] schema_type: SchemaType, #[case] old: String, #[case] new: String) {
-    assert!(all_advice(&Case::of(schema_type, &old, &new)) > 100);
+#[case::avro(|fields| Case::of(SchemaType::Avro, &avro(fields / 2, 0), &avro(fields / 2, 1)))]
+#[case::protobuf(|fields| Case::of(SchemaType::Protobuf, &protobuf(fields, "int64"), &protobuf(fields, "int32")))]
+#[case::protobuf_renamed(|fields| {
+    Case::of(SchemaType::Protobuf, &protobuf(fields, "int64"), &protobuf(fields, "int64").replace("f", "g"))
+})]
+#[case::json(|fields| Case::of(SchemaType::Json, &json(fields, "date"), &json(fields, "email")))]
+fn work_of_advice_is_near_linear_in_the_number_of_fields(#[case] with_fields: fn(usize) -> Case) {
+    let (_, small) = work::of(|| all_advice(&with_fields(1_000)));
+    let (said, large) = work::of(|| all_advice(&with_fields(10_000)));
+
+    assert!(said > 100);
+    // Quadratic work would grow a hundredfold.
+    assert!((small..20 * small).contains(&large), "{small} units for 1,000 fields, and {large} for 10,000");
 }
 
 #[rstest]
@@ -118,8 +132,8 @@ fn branches(count: usize, rest: &str) -> String {
     r##"{"$ref":"#/definitions/a","definitions":{"a":{"$ref":"#/definitions/b"},"b":{"$ref":"#/definitions/a"}}}"##.into(),
     r##"{"$ref":"#/definitions/a","definitions":{"a":{"$ref":"#/definitions/b"},"b":{"$ref":"#/definitions/a"}}}"##.into()
 )]
-fn advice_on_pathological_json_schemas_finishes_in_time(#[case] old: String, #[case] new: String) {
-    all_advice(&Case::of(SchemaType::Json, &old, &new));
+fn work_of_advice_on_pathological_json_schemas_is_bounded(#[case] old: String, #[case] new: String) {
+    assert_work_is_below(5_000_000, &Case::of(SchemaType::Json, &old, &new));
 }
 
 fn union_of_records(count: usize, space: &str) -> String {
@@ -130,9 +144,9 @@ fn union_of_records(count: usize, space: &str) -> String {
 }
 
 #[test]
-fn advice_on_a_union_of_500_avro_records_finishes_in_time() {
+fn work_of_advice_on_a_union_of_500_avro_records_is_bounded() {
     let case = Case::of(SchemaType::Avro, &union_of_records(500, "a."), &union_of_records(500, "b."));
-    all_advice(&case);
+    assert_work_is_below(500_000, &case);
 }
 
 fn nested_messages(depth: usize, kind: &str) -> String {
@@ -152,12 +166,12 @@ fn oneofs(count: usize, name: &str) -> String {
     format!("message M {{ reserved {}; }}", joined(5_000, |at| format!("{}", at * 2 + 1), ",")),
     format!("message M {{ reserved {}; }}", joined(5_000, |at| format!("{}", at * 2 + 2), ","))
 )]
-fn advice_on_pathological_protobuf_schemas_finishes_in_time(#[case] old: String, #[case] new: String) {
-    all_advice(&Case::of(SchemaType::Protobuf, &old, &new));
+fn work_of_advice_on_pathological_protobuf_schemas_is_bounded(#[case] old: String, #[case] new: String) {
+    assert_work_is_below(2_000_000, &Case::of(SchemaType::Protobuf, &old, &new));
 }
 
 #[test]
-fn advice_on_a_history_of_1000_versions_finishes_in_time() {
+fn work_of_advice_on_a_history_is_linear_in_its_length() {
     let fields = |count: usize| {
         let field = |at| format!(r#"{{"name":"f{at}","type":"int","default":0}}"#);
         format!(r#"{{"type":"record","name":"Order","fields":[{}]}}"#, joined(count % 20, field, ","))
@@ -167,8 +181,15 @@ fn advice_on_a_history_of_1000_versions_finishes_in_time() {
         schema: Ok(crate::compat::advice::notation::read(SchemaType::Avro, &fields(at))),
     };
     let history: Vec<Past> = (1..=1_000).map(past).collect();
-    assert_eq!(of_history(Level::Backward, &history, &CONFLUENT_8_3, Policy::Strict), []);
-    assert_eq!(frozen(Level::FullTransitive, &history, &CONFLUENT_8_3, Policy::Strict), None);
+    let advise = |history: &[Past]| {
+        assert_eq!(of_history(Level::Backward, history, &CONFLUENT_8_3, Policy::Strict), []);
+        assert_eq!(frozen(Level::FullTransitive, history, &CONFLUENT_8_3, Policy::Strict), None);
+    };
+
+    let ((), short) = work::of(|| advise(&history[..100]));
+    let ((), long) = work::of(|| advise(&history));
+
+    assert!((short..12 * short).contains(&long), "{short} units for 100 versions, and {long} for 1,000");
 }
 
 /// A nested record with a long name, which every field's message repeats.

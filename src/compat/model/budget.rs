@@ -1,6 +1,8 @@
 //! The work limit for one candidate, across all versions and hints. Counted rather than timed, so results are
 //! deterministic.
 
+use super::work;
+
 /// The remaining work budget. A unit is tens of nanoseconds in an optimised build.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Budget {
@@ -20,7 +22,13 @@ impl Default for Budget {
 impl Budget {
     /// Subtracts work from the budget.
     pub fn spend(&mut self, units: usize) {
+        work::count(units);
         self.left = self.left.saturating_sub(units);
+    }
+
+    /// Leaves nothing for further comparisons.
+    pub(crate) fn exhaust(&mut self) {
+        self.left = 0;
     }
 
     /// Whether the budget is exhausted.

@@ -13,3 +13,4 @@ pub mod names;
 pub mod operands;
 pub mod profile;
 pub mod rule;
+pub(crate) mod work;

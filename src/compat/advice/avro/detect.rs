@@ -17,6 +17,7 @@ use crate::compat::explain::avro::{describe, element};
 use crate::compat::model::budget::Budget;
 use crate::compat::model::direction::Direction;
 use crate::compat::model::operands::{Operand, Operands};
+use crate::compat::model::work;
 use crate::schema::avro::{DefaultFit, Enum, Field, Kind, Name, Primitive, Record, Schema, TypeId};
 use crate::schema::json_text::equal_value;
 
@@ -100,6 +101,7 @@ pub(super) fn risks(new: &Schema, old: &Schema) -> Vec<Risk> {
             break;
         }
         if detector.seen.insert((new, old)) {
+            work::count(1);
             let found = next.len();
             detector.visit((new, old), place, readers, &mut next);
             next[found..].reverse();

@@ -88,7 +88,7 @@ pub fn compare_roots(
     };
     if matches!(result, Err(Stop::TooLong | Stop::TooDeep)) {
         // Exhaust the budget, so that other versions are not compared after this one hit a limit.
-        budget.spend(usize::MAX);
+        budget.exhaust();
     }
     result.map_err(Failure::from)
 }

@@ -7,6 +7,7 @@ use std::collections::{HashMap, HashSet};
 
 use crate::compat::check::avro::findings::{Breach, Findings, Outcome, Path, PathId, RawFinding, Step};
 use crate::compat::check::avro::rules::{self, Source};
+use crate::compat::model::work;
 use crate::schema::MAX_DEPTH;
 use crate::schema::avro::{Clash, Kind, Name, Primitive, Record, Schema, TypeId};
 
@@ -326,6 +327,7 @@ impl<'s> Resolver<'s> {
     }
 
     fn spend(&mut self, steps: usize) -> Result<(), LimitExceeded> {
+        work::count(steps);
         self.steps += steps;
         if self.steps > MAX_STEPS { Err(LimitExceeded) } else { Ok(()) }
     }

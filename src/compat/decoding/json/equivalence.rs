@@ -47,7 +47,7 @@ impl<'v> Schemas<'v> {
             if self.steps_left == 0 {
                 return true;
             }
-            self.steps_left -= 1;
+            self.spent(1);
             let (one, other) = (self.followed(sides.one, one), self.followed(sides.other, other));
             let is_same = match self.known_same.get(&sides.ids(one, other)) {
                 Some(known) => *known,
@@ -82,7 +82,7 @@ impl<'v> Schemas<'v> {
         for (name, value) in object.iter() {
             let Some(keyword) = keyword(name) else { continue };
             let Some(other_value) = other_object.get(name) else { return false };
-            self.steps_left = self.steps_left.saturating_sub(1);
+            self.spent(1);
             let same = match keyword.holds {
                 Holds::Schemas => self.children_of(sides, (one, value), (other, other_value), next),
                 Holds::Named => self.named_children(sides, (one, value), (other, other_value), next),

@@ -7,6 +7,7 @@ use super::types::types_in;
 use super::vocabulary::{self, is_anything};
 use crate::compat::explain::json::types::ALL;
 use crate::compat::model::json_path::COMBINATIONS;
+use crate::compat::model::work;
 use crate::schema::json::{Dialect, Patterns, RawSchema, Subschema, Value};
 
 /// How many levels of nested allOf, anyOf and oneOf are searched for types.
@@ -115,6 +116,7 @@ impl<'v> Schemas<'v> {
 
     /// Charges steps to the work budget. Returns true if it is spent.
     pub(crate) fn spent(&mut self, steps: usize) -> bool {
+        work::count(steps);
         self.steps_left = self.steps_left.saturating_sub(steps);
         self.steps_left == 0
     }
