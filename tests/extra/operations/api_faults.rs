@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
-use std::time::Duration;
+use std::time::Instant;
 
 use axum::body::Body;
 use axum::response::Response;
@@ -17,6 +17,30 @@ use crate::operations::site::{Site, TIMEOUT};
 const HEALTHY: u16 = 200;
 /// The mode in which the proxy never answers. Connections that it affects never recover.
 const BLACK_HOLE: u16 = 0;
+/// A fault lasts until the watch of Schemas has been retried this often.
+const WATCH_RETRIES: usize = 4;
+/// More requests a second than this are a hot loop. A slow machine only lowers the rate.
+const HOT_LOOP_RATE: f64 = 20.0;
+
+/// The requests that have reached the proxy.
+#[derive(Default)]
+struct Requests {
+    all: AtomicUsize,
+    schema_watches: AtomicUsize,
+}
+
+impl Requests {
+    fn count(&self, uri: &str) {
+        let is_schema_watch = uri.contains("/schemas?") && uri.contains("watch=true");
+        self.all.fetch_add(1, Ordering::Relaxed);
+        self.schema_watches.fetch_add(usize::from(is_schema_watch), Ordering::Relaxed);
+    }
+
+    fn reset(&self) {
+        self.all.store(0, Ordering::Relaxed);
+        self.schema_watches.store(0, Ordering::Relaxed);
+    }
+}
 
 /// A kubeconfig for a proxy that listens here.
 pub fn kubeconfig(scratch: &Scratch, listener: &tokio::net::TcpListener) -> std::path::PathBuf {
@@ -65,12 +89,12 @@ async fn operator_recovers_from_api_server_faults_without_a_hot_loop(
 ) {
     let site = Site::new(format!("{name}-{elects}").leak(), &[]).await;
     let client = apiserver::client(&site.api.service_account(site.name, chart::NAME).await).await;
-    let ((mode, receiver), requests) = (watch::channel(HEALTHY), Arc::new(AtomicUsize::new(0)));
+    let ((mode, receiver), requests) = (watch::channel(HEALTHY), Arc::new(Requests::default()));
     let (listener, counter) = (tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap(), requests.clone());
     let scratch = Scratch::new(name);
     let kubeconfig = kubeconfig(&scratch, &listener);
-    let routes = axum::Router::new().fallback(move |request| {
-        counter.fetch_add(1, Ordering::Relaxed);
+    let routes = axum::Router::new().fallback(move |request: axum::extract::Request| {
+        counter.count(&request.uri().to_string());
         forward(request, client, receiver)
     });
     tokio::spawn(axum::serve(listener, routes).into_future());
@@ -78,12 +102,26 @@ async fn operator_recovers_from_api_server_faults_without_a_hot_loop(
     site.apply("a", "id:int").await;
     site.until("a", "InSync").await;
 
+    requests.reset();
+    let start = Instant::now();
     mode.send_replace(fault);
     site.apply("a", "id:int n:int=0").await;
-    requests.store(0, Ordering::Relaxed);
-    // The length of the fault is the input under test: it outlasts the lease.
-    tokio::time::sleep(Duration::from_secs(15)).await;
-    assert!(requests.load(Ordering::Relaxed) < 300, "{requests:?} requests in 15 s");
+    if fault != BLACK_HOLE {
+        until("the watch to be retried", TIMEOUT, async || match requests.schema_watches.load(Ordering::Relaxed) {
+            WATCH_RETRIES.. => Ok(()),
+            retries => Err(format!("{retries} retries")),
+        })
+        .await;
+    }
+    // HTTP 410 affects only watches, and so not the lease.
+    if elects && fault != 410 {
+        let leads = async || operator.metric("schema_registrar_leader ").await > 0.0;
+        until("the lease to expire", TIMEOUT, async || (!leads().await).then_some(()).ok_or("it leads")).await;
+    }
+    if fault != BLACK_HOLE {
+        let rate = requests.all.load(Ordering::Relaxed) as f64 / start.elapsed().as_secs_f64();
+        assert!(rate < HOT_LOOP_RATE, "{rate:.0} requests a second");
+    }
     if fault == 401 {
         let status = async || harness::http().get(operator.url() + "/readyz").send().await.unwrap().status();
         until("/readyz to fail", TIMEOUT, async || (status().await == 503).then_some(()).ok_or("it succeeds")).await;

@@ -1,12 +1,11 @@
 //! An installation that watches several namespaces.
 
-use std::time::Duration;
-
 use axum::body::Body;
 use http_body_util::BodyExt;
 use serde_json::json;
 use test_support::harness::workspace::{manifest, record};
 use test_support::harness::{Scratch, apiserver, chart, until, until_next_second};
+use tokio::sync::watch;
 
 use crate::operations::site::{ROOT, Site, TIMEOUT, until_metric};
 
@@ -57,12 +56,32 @@ async fn owner_in_a_namespace_that_cannot_be_listed_keeps_its_subject() {
     assert_eq!(site.fake.backup().live("a").count(), 1);
 }
 
-/// Forwards a request, with delays that make the list of namespace `quick` finish between two pages of the other's.
-async fn forward_slowly(request: axum::extract::Request, client: kube::Client) -> axum::response::Response {
-    let uri = request.uri().to_string();
-    let is_list = uri.contains("/schemas?") && !uri.contains("watch=true");
-    let delay = if uri.contains("continue=") { 4 } else { 2 * u64::from(is_list && uri.contains("/quick/")) };
-    tokio::time::sleep(Duration::from_secs(delay)).await;
+/// How far the operator has come with the Schemas of both namespaces.
+#[derive(Default)]
+struct Listing {
+    asks_for_second_page: bool,
+    watches_quick: bool,
+}
+
+/// Holds requests back so that the list of namespace `quick` finishes between two pages of the other's.
+async fn interleave(uri: &str, listing: &watch::Sender<Listing>) {
+    let until = async |is_reached: fn(&Listing) -> bool| drop(listing.subscribe().wait_for(is_reached).await);
+    if uri.contains("/slow/schemas?") && uri.contains("continue=") {
+        listing.send_modify(|it| it.asks_for_second_page = true);
+        until(|it| it.watches_quick).await;
+    } else if uri.contains("/quick/schemas?") && uri.contains("watch=true") {
+        listing.send_modify(|it| it.watches_quick = true);
+    } else if uri.contains("/quick/schemas?") {
+        until(|it| it.asks_for_second_page).await;
+    }
+}
+
+async fn forward_interleaved(
+    request: axum::extract::Request,
+    client: kube::Client,
+    listing: watch::Sender<Listing>,
+) -> axum::response::Response {
+    interleave(&request.uri().to_string(), &listing).await;
     let (parts, body) = request.into_parts();
     let body = axum::body::to_bytes(body, usize::MAX).await.unwrap_or_default();
     let response = client.send(http::Request::from_parts(parts, body.into())).await.expect("the API server responds");
@@ -89,7 +108,9 @@ async fn slowly_listed_namespace_keeps_its_dependency_index_entries() {
     let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
     let scratch = Scratch::new("slow-list");
     let kubeconfig = crate::operations::api_faults::kubeconfig(&scratch, &listener);
-    let proxy = axum::Router::new().fallback(move |request| forward_slowly(request, client.clone()));
+    let listing = watch::Sender::new(Listing::default());
+    let proxy =
+        axum::Router::new().fallback(move |request| forward_interleaved(request, client.clone(), listing.clone()));
     tokio::spawn(axum::serve(listener, proxy).into_future());
     let operator = site.start_as(&kubeconfig, &["--namespaced", &both]).await;
     until_metric(&operator, "reconciles_total{kind=\"Schema\"", 101.0).await;

@@ -269,14 +269,15 @@ async fn a_stopping_operator_still_denies_after_its_controllers_have_ended() {
 
     // Every request until the port closes is checked. Only a slow machine can make the check time out.
     let mut late_answers = 0;
-    loop {
+    until("the webhook's port to close", TIMEOUT, async || {
         let has_stopped = client.get(&health).send().await.is_err();
-        let Ok(response) = client.post(&hooked.url).body(review.clone()).send().await else { break };
+        let Ok(response) = client.post(&hooked.url).body(review.clone()).send().await else { return Ok(()) };
         let answer = response.text().await.unwrap();
         let is_denial = answer.contains("Incompatible") && answer.contains(r#""allowed":false"#);
         assert!(is_denial || answer.contains("did not respond in time"), "{answer}");
         late_answers += usize::from(has_stopped);
-        tokio::time::sleep(std::time::Duration::from_millis(100)).await;
-    }
+        Err("it still answers")
+    })
+    .await;
     assert!(late_answers > 0, "it ended together with its controllers");
 }

@@ -181,7 +181,8 @@ async fn a_busy_client_does_not_use_connections_that_the_server_has_closed() {
         burst(&namespaces, 2).await;
         clients.push(namespaces);
     }
-    tokio::time::sleep(Duration::from_secs(2)).await;
+    // The spares began their handshakes before this client does.
+    burst(&Api::all(server().await.client().await), 1).await;
 
     // A thread that stalls just before it sends, as on a loaded machine, does not see the connections close.
     let stall = async {
