@@ -16,6 +16,11 @@ const ACCESS: &str = "harness-access ";
 
 const PROBE_TIMEOUT: Duration = Duration::from_secs(10);
 
+/// A start that uses less CPU time than this within [`TIMEOUT`] hangs. One that uses more only waits for a busy machine.
+const LEAST_START_PROGRESS: Duration = Duration::from_secs(3);
+/// A start that has used this much CPU time is in a loop.
+const MOST_START_CPU: Duration = Duration::from_secs(150);
+
 /// A test registers a few thousand schemas at most. These options save memory, and more than half of the start-up time.
 const FRUGAL_OPTIONS: [&str; 12] = [
     "-Xms512m",
@@ -222,13 +227,29 @@ impl Registry {
             let answer = self.http().get(url).timeout(PROBE_TIMEOUT).send().await;
             answer.and_then(reqwest::Response::error_for_status)
         };
-        until(&format!("Apicurio Registry {} to be ready", self.release), TIMEOUT, async || {
-            self.process().assert_running();
+        let is_ready = async || {
             probe(&url).await?;
             // The management port opens before the main one.
             probe(&(self.url() + "/schemas/types?ready")).await
-        })
-        .await;
+        };
+        let what = format!("Apicurio Registry {} to be ready", self.release);
+        let cpu = || {
+            let mut process = self.process();
+            process.assert_running();
+            process.cpu()
+        };
+        loop {
+            let used = cpu();
+            assert!(used < MOST_START_CPU, "waited {used:?} of its CPU time for {what}");
+            let has_started = until(&what, TIMEOUT, async || match is_ready().await {
+                Ok(_) => Ok(true),
+                Err(_) if cpu() >= used + LEAST_START_PROGRESS => Ok(false),
+                Err(error) => Err(error),
+            });
+            if has_started.await {
+                return;
+            }
+        }
     }
 }
 
