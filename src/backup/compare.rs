@@ -39,6 +39,8 @@ pub enum ConflictKind {
     GlobalId,
     /// A version that it references has a conflict.
     Reference(VersionKey),
+    /// A version that it references can only be a soft-deleted spare, and the product cannot reference that.
+    SpareReference(VersionKey),
     /// The import would go to the subject that the alias names.
     Alias,
     /// Confluent permanently deletes a subject's soft-deleted version when its id is imported again.
@@ -66,6 +68,10 @@ impl fmt::Display for Conflict {
             ConflictKind::Reference(referenced) => {
                 write!(f, "{key} (id {id}) references {referenced}, which has a conflict")
             }
+            ConflictKind::SpareReference(referenced) => write!(
+                f,
+                "{key} (id {id}) references {referenced}, whose number is taken, and this registry cannot reference a soft-deleted spare version"
+            ),
             ConflictKind::Alias => write!(f, "{key} (id {id}) cannot be imported while its subject is an alias"),
             ConflictKind::PurgesDeleted => {
                 write!(f, "importing {key} would permanently delete a soft-deleted version that also has id {id}")

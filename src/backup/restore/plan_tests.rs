@@ -182,7 +182,7 @@ fn the_placeholder_is_above_every_issued_id(
 #[case::reference_has_a_conflict(Implementation::Confluent, "a/1=1:A b/1=2:B>a", "c/1=1:C", "Id Reference")]
 #[case::referrer_resolves_to_another_schema(Implementation::Confluent, "a/1=1:A b/1=2:B>a", "a/1=3:C b/1=2:B>a", "Id")]
 #[case::referrer_resolves_to_the_same_schema(Implementation::Confluent, "a/1=1:A b/1=2:B>a", "a/1=3:A b/1=2:B>a", "")]
-#[case::referrer_of_a_spare_on_karapace(Implementation::Karapace, "a/1=1:A b/1=2:B>a", "a/1=3:C", "Reference")]
+#[case::referrer_of_a_spare_on_karapace(Implementation::Karapace, "a/1=1:A b/1=2:B>a", "a/1=3:C", "SpareReference")]
 #[case::alias(Implementation::Confluent, "a/1=1:A", "a=alias", "Alias")]
 #[case::would_purge(Implementation::Confluent, "a/2=1:A", "a/1=1:A!", "PurgesDeleted")]
 #[case::shared_id(Implementation::Confluent, "a/1=1:A", "b/1=1:A", "")]

@@ -256,21 +256,18 @@ impl<'a> Rules<'a> {
             return Ok(reference.clone());
         }
         let key = referrer.target_of(reference);
-        let conflict = || {
-            let kind = ConflictKind::Reference(key.clone());
-            Obstacle::Conflict(Conflict { wanted: referrer.clone(), found: None, kind })
-        };
+        let conflict = |kind| Obstacle::Conflict(Conflict { wanted: referrer.clone(), found: None, kind });
         let meant = self.source.referenced(referrer, reference);
         match meant.and_then(|meant| self.obstacles.get(&(meant.key(), meant.id))) {
             Some(Obstacle::Lost(_)) => return Err(Obstacle::Lost(Loss::Reference)),
-            Some(Obstacle::Conflict(_)) => return Err(conflict()),
+            Some(Obstacle::Conflict(_)) => return Err(conflict(ConflictKind::Reference(key))),
             Some(Obstacle::Skipped(_)) | None => {}
         }
         let by_id = ArchivedReference { id: reference.id.or(meant.map(|meant| meant.id)), ..reference.clone() };
         let at_number = self.planned.get(&key);
         let Some(found) = self.planned.referenced(referrer, &by_id) else {
             let skipped = Obstacle::Skipped(format!("references {key}, which cannot be restored"));
-            return Err(if at_number.is_some() { conflict() } else { skipped });
+            return Err(if at_number.is_some() { conflict(ConflictKind::Reference(key)) } else { skipped });
         };
         // Karapace drops the referrer of a soft-deleted version. What Redpanda does is not known.
         let can_reference_spares = matches!(self.target.product, Implementation::Confluent | Implementation::Apicurio);
@@ -279,7 +276,10 @@ impl<'a> Rules<'a> {
         }
         let is_substitute =
             |holder: &&Arc<Archived>| !holder.deleted && self.planned.is_same_schema(found, &self.planned, holder);
-        at_number.filter(is_substitute).map(|_| reference.clone()).ok_or_else(conflict)
+        at_number
+            .filter(is_substitute)
+            .map(|_| reference.clone())
+            .ok_or_else(|| conflict(ConflictKind::SpareReference(key)))
     }
 
     /// When Karapace reads a soft-deleted version, it forgets that the subject has that schema. A producer of a live
