@@ -145,7 +145,7 @@ pub fn lookup(store: &Store, request: &Request, subject: &str) -> Answered {
     if known().next().is_none() {
         return Err(subject_not_found(subject));
     }
-    if let Some(entry) = sent.by_content(known()) {
+    if let Some(entry) = sent.by_content(store, subject, known()) {
         return Ok(Answer::ok(stored(subject, entry, false)));
     }
     if let Some(entry) = sent.by_meaning(known(), sent.metadata.as_ref()) {
@@ -154,7 +154,7 @@ pub fn lookup(store: &Store, request: &Request, subject: &str) -> Answered {
     // Next try with the latest version's metadata, which a registration would inherit; then with any version stamp.
     if sent.metadata.is_none() {
         sent.metadata = store.latest(subject).and_then(|latest| latest.metadata.clone());
-        if let Some(entry) = sent.by_content(known()) {
+        if let Some(entry) = sent.by_content(store, subject, known()) {
             return Ok(Answer::ok(stored(subject, entry, false)));
         }
         if let Some(entry) = sent.by_meaning(known(), without_stamp(sent.metadata.as_ref()).as_ref()) {

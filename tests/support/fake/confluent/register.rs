@@ -27,7 +27,7 @@ pub fn register(store: &mut Store, judge: &Judge, request: &Request, subject: &s
     }
     if id.is_none()
         && version.is_none()
-        && let Some(entry) = sent.by_content(store.live(subject).rev())
+        && let Some(entry) = sent.by_content(store, subject, store.live(subject).rev())
     {
         return Ok(Answer::ok(registered(entry, false)));
     }
@@ -64,7 +64,7 @@ pub fn register(store: &mut Store, judge: &Judge, request: &Request, subject: &s
         if let Some(entry) = sent.by_meaning(live(), as_sent.as_ref()) {
             return Ok(Answer::ok(registered(entry, true)));
         }
-        if let Some(entry) = sent.by_content(live()) {
+        if let Some(entry) = sent.by_content(store, subject, live()) {
             return Ok(Answer::ok(registered(entry, false)));
         }
         if let Some(entry) = sent.by_meaning(live(), sent.metadata.as_ref()) {

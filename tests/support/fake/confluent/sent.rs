@@ -70,11 +70,19 @@ fn invalid(subject: &str, schema_type: &str, raw: &str, cause: &str) -> String {
 }
 
 impl Sent {
-    /// Finds an exact content match, which gets the short response.
-    pub fn by_content<'a>(&self, mut entries: impl Iterator<Item = &'a Entry>) -> Option<&'a Entry> {
-        entries.find(|entry| {
+    /// Finds an exact content match, which gets the short response. Confluent's index has only the id that was written
+    /// last for a content, so a spare version hides the live one, which is then found by its meaning.
+    pub fn by_content<'a>(
+        &self,
+        store: &Store,
+        subject: &str,
+        mut entries: impl Iterator<Item = &'a Entry>,
+    ) -> Option<&'a Entry> {
+        let is_same = |entry: &&Entry| {
             self.is_kind_of(entry) && entry.text == self.canonical.text && entry.metadata == self.metadata
-        })
+        };
+        let indexed = store.all(subject).filter(is_same).max_by_key(|entry| entry.ts)?;
+        entries.find(|entry| is_same(entry) && entry.id == indexed.id)
     }
 
     /// Finds a semantically equal version with the same metadata, ignoring the version stamp.
