@@ -68,6 +68,7 @@ pub async fn read_listed(connection: &Connection, scan: Scan<'_>, method: Method
         unlisted: Vec::new(),
         highest_ids: BTreeMap::new(),
         scopes: BTreeMap::new(),
+        sent_early: Vec::new(),
         rejections: BTreeMap::new(),
     };
     let inventory = read_versions(scan, &mut target).await?;
@@ -130,7 +131,9 @@ pub async fn apply(
         }
         // One rejected version or config does not stop the others. Without its protection, no restore is safe.
         let tolerates_rejections = plan.protect.is_empty() && !plan.fill.is_empty();
-        send(writer, scan, stage, tolerates_rejections, target).await?;
+        let sent = std::mem::take(&mut target.sent_early);
+        let unsent = |batch: &Batch| batch.iter().filter(|write| !sent.contains(write)).cloned().collect();
+        send(writer, scan, &stage.iter().map(unsent).collect::<Vec<_>>(), tolerates_rejections, target).await?;
         if attempts > 1 {
             tokio::time::sleep(PAUSE).await;
         }

@@ -94,6 +94,7 @@ fn target(product: Implementation, words: &str) -> Target {
         unlisted: Vec::new(),
         highest_ids: summary.highest_ids,
         scopes,
+        sent_early: Vec::new(),
         rejections: BTreeMap::new(),
     }
 }

@@ -14,8 +14,8 @@ use crate::registry::import::write::Write;
 
 /// Completes a target of which only the versions were read, and protects it as early as possible.
 ///
-/// `target` keeps the modes that were found, so its plan is the one that a dry run shows. That plan repeats the
-/// protection. Whatever it does not repeat, as when it is blocked, is undone here.
+/// `target` keeps the modes that were found, so its plan is the one that a dry run shows. That plan includes the
+/// protection. Whatever it does not include, as when it is blocked, is undone here.
 pub async fn protect_and_read(
     writer: &Writer,
     scan: Scan<'_>,
@@ -50,10 +50,11 @@ pub async fn protect_and_read(
     };
     let read = read.await;
     let whole = plan(wanted, target, options);
-    let repeated = if read.is_err() || whole.is_blocked(options) { Vec::new() } else { whole.protect };
-    let unlock = reversal(&lock, &repeated, target);
+    let needed = if read.is_err() || whole.is_blocked(options) { Vec::new() } else { whole.protect };
+    let unlock = reversal(&lock, &needed, target);
     send(writer, scan, &unlock, false, target).await?;
     read?;
+    target.sent_early = lock.concat();
     expect_modes(scan, &unlock).await
 }
 

@@ -36,6 +36,8 @@ pub struct Target {
     pub highest_ids: BTreeMap<String, i64>,
     /// The settings of the scopes that the restore concerns.
     pub scopes: Scopes,
+    /// The writes that protected it while it was read. `scopes` and `versions` do not show them yet.
+    pub sent_early: Vec<Write>,
     /// The registry's reason for each write of this run that it rejected, by the write's description.
     pub rejections: BTreeMap<String, String>,
 }

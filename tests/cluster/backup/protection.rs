@@ -26,6 +26,7 @@ async fn lock_precedes_every_request_about_a_subject() {
     let log = fake.log();
     let before_lock = log.iter().take_while(|logged| logged.route != "PUT /mode");
     assert_eq!(before_lock.filter(|logged| logged.request.path.concat().contains("topic-")).count(), 0);
+    assert_eq!(fake.count("PUT /mode"), 2, "the lock and its end");
 }
 
 #[rstest::rstest]
