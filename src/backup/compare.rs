@@ -194,9 +194,8 @@ impl Index {
                 match (meant, resolved) {
                     (Some(meant), Some(resolved)) if meant.id == resolved.id => {}
                     (Some(meant), Some(resolved)) => {
-                        if seen.insert((meant.key(), meant.id, resolved.key())) {
-                            pending.push((meant, resolved));
-                        }
+                        let is_new = seen.insert((meant.key(), meant.id, resolved.key()));
+                        pending.extend(is_new.then_some((meant.as_ref(), resolved.as_ref())));
                     }
                     // The id that the reference means is unknown, and another one has its place.
                     (None, Some(_)) if ours.id.is_some() => return false,
