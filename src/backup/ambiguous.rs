@@ -4,24 +4,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use serde::{Deserialize, Serialize};
-
-use super::contents::{Contents, Summary};
+use super::contents::{AmbiguousId, Contents, Summary};
 use crate::registry::RegistryError;
 use crate::registry::archive::model::{Archived, VersionKey, id_space};
 use crate::registry::archive::reader::Reader;
 use crate::registry::archive::versions::Inventory;
-
-/// An id whose versions have different schemas.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct AmbiguousId {
-    pub id: i64,
-    /// The schema that consumers got for the id. If no version had it, it is marked as deleted, and is named like the
-    /// first shadowed version.
-    pub served: Archived,
-    /// The versions that have this id and another schema.
-    pub shadowed: Vec<VersionKey>,
-}
 
 impl AmbiguousId {
     /// `holders` are the versions with the id, each with the digest of its content.

@@ -5,10 +5,11 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use super::ambiguous::AmbiguousId;
 use crate::ids::set::{Id, IdSet};
 use crate::ids::timeline::Declarations;
-use crate::registry::archive::model::{Archived, IMPORT, OwnSettings, context_scope, id_space, matches_any};
+use crate::registry::archive::model::{
+    Archived, IMPORT, OwnSettings, VersionKey, context_scope, id_space, matches_any,
+};
 
 /// The settings of each scope that has any.
 pub type Scopes = BTreeMap<String, OwnSettings>;
@@ -40,6 +41,17 @@ pub struct Summary {
     /// None in a backup of release 0.3.0.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ledger: Option<Declarations>,
+}
+
+/// An id whose versions have different schemas.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct AmbiguousId {
+    pub id: i64,
+    /// The schema that consumers got for the id. If no version had it, it is marked as deleted, and is named like the
+    /// first shadowed version.
+    pub served: Archived,
+    /// The versions that have this id and another schema.
+    pub shadowed: Vec<VersionKey>,
 }
 
 impl Summary {

@@ -93,7 +93,12 @@ fn every_annotation_is_documented() {
     let paused = format!("{PAUSED_ANNOTATION}: \"true\"");
     assert_eq!(
         first_cells("annotation | effect"),
-        set([paused.as_str(), RECONCILE_ANNOTATION, "schemaregistrar.dev/accept-identity"])
+        set([
+            paused.as_str(),
+            RECONCILE_ANNOTATION,
+            "schemaregistrar.dev/accept-identity",
+            "schemaregistrar.dev/deleted-ids"
+        ])
     );
 }
 

@@ -3,8 +3,7 @@
 
 use std::collections::{HashMap, HashSet};
 
-use super::MAX_DEPTH;
-use super::json::{Keys, java_double, list, object, print, quoted};
+use super::json::{Keys, MAX_DEPTH, java_double, list, object, print, quoted};
 use crate::schema::Reference;
 use crate::schema::json_text::{Json, Value};
 

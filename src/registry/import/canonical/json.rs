@@ -1,7 +1,9 @@
 //! JSON as Java's Jackson writes it.
 
-use super::MAX_DEPTH;
 use crate::schema::json_text::{Json, Value};
+
+/// Bounds the recursion, which follows references too.
+pub(super) const MAX_DEPTH: usize = 200;
 
 #[derive(Clone, Copy, PartialEq)]
 pub(super) enum Keys {

@@ -10,9 +10,6 @@ mod protobuf;
 use crate::api::SchemaType;
 use crate::schema::Reference;
 
-/// Bounds the recursion, which follows references too.
-const MAX_DEPTH: usize = 200;
-
 /// `referenced` has the direct and indirect references. None if the text cannot be read.
 pub fn canonical_text(schema_type: SchemaType, text: &str, referenced: &[Reference<'_>]) -> Option<String> {
     match schema_type {
