@@ -97,6 +97,8 @@ pub enum Reason {
     IdsIntact,
     /// Known ids are gone, but will not be issued again.
     IdsMissing,
+    /// The deleted-ids annotation names ids that are in use, so they are not checked.
+    IdsExempt,
     /// Only the backups can show that the registry has lost no ids, and they cannot be read.
     WaitingForBackups,
 }
@@ -151,6 +153,7 @@ impl Reason {
             Reason::BackupFailed => "BackupFailed",
             Reason::IdsIntact => "IdsIntact",
             Reason::IdsMissing => "IdsMissing",
+            Reason::IdsExempt => "IdsExempt",
             Reason::WaitingForBackups => "WaitingForBackups",
         }
     }

@@ -31,6 +31,10 @@ pub enum State {
 }
 
 impl State {
+    pub fn is_gone(self) -> bool {
+        matches!(self, State::Missing | State::Reissued)
+    }
+
     pub fn is_accounted_for(self) -> bool {
         matches!(self, State::Present | State::Deleted)
     }

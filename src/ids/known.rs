@@ -78,6 +78,12 @@ impl Known<'_> {
         })
     }
 
+    /// The record as it counts once a loss is evident. A soft-deleted id that is gone then was not purged.
+    pub fn after_loss(self) -> Self {
+        let last_seen = if self.last_seen == LastSeen::SoftDeleted { LastSeen::Gone } else { self.last_seen };
+        Known { last_seen, ..self }
+    }
+
     pub fn has_schema(&self) -> bool {
         !matches!(self.recorded, Recorded::Nothing)
     }

@@ -34,8 +34,7 @@ impl Loss {
 
     /// Adds the ids that are gone now. Those that had gone before the loss need not return.
     pub fn with_ids_of(&self, entries: &[Entry<'_>]) -> Loss {
-        let is_gone = |entry: &&Entry<'_>| matches!(entry.state, State::Missing | State::Reissued);
-        let gone = || entries.iter().filter(is_gone).filter(|entry| !entry.known.only_warns());
+        let gone = || entries.iter().filter(|entry| entry.state.is_gone() && !entry.known.only_warns());
         let is_awaited = |Entry { known, state }: &&Entry<'_>| {
             let was_applied =
                 matches!(known.recorded, Recorded::Fingerprint { .. }) && known.last_seen != LastSeen::Gone;

@@ -19,6 +19,9 @@ pub struct Declarations {
     pub deleted_ids: IdSet,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub epoch: Option<Epoch>,
+    /// The ids that only backups from before this Unix time hold do not stop the operator.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub outlived_millis: Option<i64>,
 }
 
 /// The time after an accepted loss.
@@ -154,7 +157,10 @@ impl Timeline {
             self.epoch_names.insert(epoch.name);
             self.start_epoch(epoch.since_millis);
         }
-        if snapshot.placeholders.iter().any(|id| !self.placeholders.contains(id)) {
+        if let Some(millis) = self.newest().declarations.as_ref().and_then(|declared| declared.outlived_millis) {
+            self.outlive_backups_before(millis);
+        }
+        if self.was_restored_since(&snapshot) {
             self.restored_at = Some(position);
             self.placeholders = self.placeholders.union(&snapshot.placeholders);
         }
@@ -172,6 +178,23 @@ impl Timeline {
         if !signs.contradicts && !has_live_placeholder && self.is_whole() {
             self.base = Some(position);
         }
+    }
+
+    /// Whether the registry has a placeholder that no backup so far has.
+    pub fn was_restored_since(&self, snapshot: &Snapshot) -> bool {
+        snapshot.placeholders.iter().any(|id| !self.placeholders.contains(id))
+    }
+
+    fn outlive_backups_before(&mut self, millis: i64) {
+        for record in self.records.iter_mut().filter(|_| self.owner.is_some()) {
+            record.is_outlived |= self.backups[record.seen_in].taken_at.as_millisecond() < millis;
+        }
+    }
+
+    /// The time before which backups only warn. Each backup repeats it, because the one that showed it may be pruned.
+    pub fn outlived_millis(&self) -> Option<i64> {
+        let outlived = self.records.iter().filter(|record| record.is_outlived && record.fate != Fate::Deleted);
+        outlived.map(|record| self.backups[record.seen_in].taken_at.as_millisecond() + 1).max()
     }
 
     fn newest(&self) -> &Facts {
@@ -209,8 +232,10 @@ impl Timeline {
     /// The state of each record in the newest backup. A partial backup proves no absence.
     fn states(&self, snapshot: &Snapshot) -> Vec<State> {
         let facts = self.newest();
+        let is_restored = self.restored_at == Some(self.backups.len() - 1);
         let observe = |record| {
             let known = Record::known(record);
+            let known = if is_restored { known.after_loss() } else { known };
             let is_declared = facts.declarations.as_ref().is_some_and(|all| all.deleted_ids.contains(known.id));
             let served = match snapshot.serves(&known) {
                 Served::Nothing if facts.is_partial => Served::Unreadable,

@@ -39,6 +39,7 @@ fn push_all(mut timeline: Timeline, series: &str) -> Timeline {
             });
         }
         let declarations = Declarations {
+            outlived_millis: value("outlived=").map(|millis| millis.parse().unwrap()),
             deleted_ids: value("deleted=").unwrap_or_default().parse().unwrap(),
             epoch: value("since=").map(|since| Epoch { name: "accepted".into(), since_millis: since.parse().unwrap() }),
         };
@@ -82,6 +83,7 @@ fn sorted(letters: impl Iterator<Item = String>) -> String {
 #[case::missing_id_is_restored("ABC A-C ABC", 2, "ABC", "")]
 #[case::purge_then_wipe("ABC A-C .", 1, "AC", "B")]
 #[case::restore_from_statuses_came_first("ABC --C-#", 0, "ABC", "")]
+#[case::soft_deleted_id_was_lost_too("aBC -BC-#", 0, "ABC", "")]
 #[case::used_on_after_that("ABC --C-# --C-#D", 0, "ABCD", "")]
 #[case::restore_is_interrupted("ABC A---!,import", 0, "ABC", "")]
 #[case::restore_has_not_left_import_mode("ABC ABC-#,import", 0, "ABC", "")]
@@ -133,6 +135,7 @@ fn backups_that_contradict_each_other_need_a_person(#[case] series: &str, #[case
 #[case::old_purge("ABC,0.3.0 AB-,0.3.0", false, "AB", "C")]
 #[case::old_wipe("ABC,0.3.0 .,0.3.0", false, "ABC", "")]
 #[case::old_wipe_that_was_outlived("ABC,0.3.0 X,0.3.0", false, "X", "ABC")]
+#[case::backup_that_outlived_it_was_pruned("ABC,0.3.0 XY,outlived=1", false, "XY", "ABC")]
 #[case::old_manual_backup_during_a_loss("ABC,0.3.0 X,0.3.0,manual", false, "ABC", "")]
 #[case::old_wipe_that_was_accepted("ABC,0.3.0 .,0.3.0 XY,0.3.0 -Y,0.3.0", true, "Y", "X")]
 fn the_operator_is_stopped_only_by_ids_that_it_can_still_save(

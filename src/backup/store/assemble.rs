@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use super::followed::Followed;
 use super::series::{Series, StoreError};
 use crate::backup::contents::Contents;
+use crate::backup::file::FileError;
 use crate::ids::set::{Id, IdSet};
 use crate::ids::timeline::{Fate, Record};
 use crate::registry::archive::model::id_space;
@@ -25,6 +26,11 @@ pub async fn assemble(
 ) -> Result<Assembled, StoreError> {
     let timeline = &followed.timeline;
     let location = |position: usize| series.location(&followed.names[position]);
+    let is_damaged =
+        |error: &StoreError| matches!(error, StoreError::File { source, .. } if !matches!(source, FileError::Newer(_)));
+    if let Some((_, error)) = followed.passed_over.iter().find(|(_, error)| !is_damaged(error)) {
+        return Err(StoreError::Incomplete(error.to_string()));
+    }
     let base = timeline.base().ok_or_else(|| StoreError::NoBackup(series.prefix()))?;
     if let Some(rival) = timeline.contested_by() {
         return Err(StoreError::Ambiguous { one: location(base), other: location(rival) });
@@ -57,9 +63,7 @@ pub async fn assemble(
 }
 
 fn notes(series: &Series, followed: &Followed, base: usize) -> Vec<String> {
-    let damaged = followed.damaged.iter();
-    let mut notes: Vec<_> =
-        damaged.map(|(name, error)| format!("passed over {}, which {error}", series.location(name))).collect();
+    let mut notes: Vec<_> = followed.passed_over.iter().map(|(_, error)| format!("passed over: {error}")).collect();
     let newer = &followed.names[base + 1..];
     if let Some(newest) = newer.last() {
         notes.push(format!(

@@ -6,7 +6,6 @@ use std::sync::Arc;
 use super::series::{Name, Series, StoreError};
 use crate::backup::contents::Scopes;
 use crate::backup::contents::Summary;
-use crate::backup::file::FileError;
 use crate::ids::account::Issued;
 use crate::ids::meaning::DigestCache;
 use crate::ids::timeline::{Facts, Owner, Timeline};
@@ -19,25 +18,20 @@ pub struct Followed {
     pub timeline: Arc<Timeline>,
     /// The name of each backup in the timeline, by its position.
     pub names: Vec<Name>,
-    pub damaged: Vec<(Name, FileError)>,
+    /// The backups that are damaged, or that the store does not give out, as after they were archived.
+    pub passed_over: Vec<(Name, StoreError)>,
     pub digests: Arc<DigestCache>,
 }
 
 impl Followed {
-    pub fn new(owner: Option<Owner>) -> Followed {
+    pub fn new(owner: Option<Owner>, digests: Arc<DigestCache>) -> Followed {
         let timeline = owner.clone().map_or_else(Timeline::default, Timeline::for_operator);
-        Followed {
-            owner,
-            timeline: Arc::new(timeline),
-            names: Vec::new(),
-            damaged: Vec::new(),
-            digests: Arc::default(),
-        }
+        Followed { owner, timeline: Arc::new(timeline), names: Vec::new(), passed_over: Vec::new(), digests }
     }
 
     /// Reads the whole series for a command.
     pub async fn read(series: &Series) -> Result<Followed, StoreError> {
-        let mut followed = Followed::new(None);
+        let mut followed = Followed::new(None, Arc::default());
         followed.update(series).await?;
         Ok(followed)
     }
@@ -45,36 +39,38 @@ impl Followed {
     /// Reads the backups that are new since the last call.
     pub async fn update(&mut self, series: &Series) -> Result<(), StoreError> {
         let listed = series.names().await?;
-        if !self.is_continued_by(&listed) {
-            *self = Followed { digests: self.digests.clone(), ..Followed::new(self.owner.clone()) };
-        }
-        for name in self.unread(&listed) {
-            match series.outline(&name, &self.digests).await? {
-                Ok(outline) => {
-                    let facts = facts(&name, outline.summary, &outline.scopes);
-                    Arc::make_mut(&mut self.timeline).push(facts, outline.snapshot);
-                    self.names.push(name);
-                }
-                // It may hold any id, so nothing can be said without it.
-                Err(source @ FileError::Newer(_)) => {
-                    return Err(StoreError::File { location: series.location(&name), source });
-                }
-                Err(error) => self.damaged.push((name, error)),
-            }
+        let holders: HashSet<_> = self.timeline.records().map(|record| record.seen_in).collect();
+        let has_all_holders = holders.into_iter().all(|position| listed.binary_search(&self.names[position]).is_ok());
+        if !has_all_holders || !self.append(series, &listed).await? {
+            *self = Followed::new(self.owner.clone(), self.digests.clone());
+            self.append(series, &listed).await?;
         }
         Ok(())
     }
 
-    fn unread(&self, listed: &[Name]) -> Vec<Name> {
-        let read: HashSet<_> = self.names.iter().chain(self.damaged.iter().map(|(name, _)| name)).collect();
-        listed.iter().filter(|name| !read.contains(name)).cloned().collect()
+    /// Returns false if a backup has appeared among the older ones, so that all have to be read again.
+    async fn append(&mut self, series: &Series, listed: &[Name]) -> Result<bool, StoreError> {
+        self.passed_over.clear();
+        let unread: Vec<_> = listed.iter().filter(|name| self.names.binary_search(name).is_err()).collect();
+        for name in unread {
+            let damaged = |source| StoreError::File { location: series.location(name), source };
+            match series.outline(name, &self.digests).await.and_then(|outline| outline.map_err(damaged)) {
+                Ok(_) if Some(name) < self.names.last() => return Ok(false),
+                Ok(outline) => {
+                    let facts = facts(name, outline.summary, &outline.scopes);
+                    Arc::make_mut(&mut self.timeline).push(facts, outline.snapshot);
+                    self.names.push(name.clone());
+                }
+                Err(error) if error.is_of_one_object() => self.passed_over.push((name.clone(), error)),
+                Err(error) => return Err(error),
+            }
+        }
+        Ok(true)
     }
 
-    /// False if a backup has appeared among the older ones, or the last one with some id has been removed.
-    fn is_continued_by(&self, listed: &[Name]) -> bool {
-        let holders: HashSet<_> = self.timeline.records().map(|record| record.seen_in).collect();
-        holders.into_iter().all(|position| listed.binary_search(&self.names[position]).is_ok())
-            && self.unread(listed).iter().all(|name| Some(name) > self.names.last())
+    /// Why the newest backup was passed over, if it was. It may hold ids that no other one has.
+    pub fn newest_error(&self) -> Option<&StoreError> {
+        self.passed_over.last().filter(|(name, _)| Some(name) > self.names.last()).map(|(_, error)| error)
     }
 }
 

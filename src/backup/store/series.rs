@@ -3,9 +3,9 @@
 use std::sync::Arc;
 
 use futures::TryStreamExt;
-use k8s_openapi::jiff::Timestamp;
 use k8s_openapi::jiff::civil::DateTime;
 use k8s_openapi::jiff::tz::TimeZone;
+use k8s_openapi::jiff::{SignedDuration, Timestamp};
 use object_store::ObjectStoreExt;
 use object_store::path::Path;
 
@@ -20,6 +20,8 @@ pub const SUFFIX: &str = ".jsonl.gz";
 /// The writer in the names of the command line's backups. No operator prunes them.
 pub const MANUAL_WRITER: &str = "manual";
 const TIME_FORMAT: &str = "%Y%m%dT%H%M%S%.3fZ";
+/// How far the clocks of two writers may differ.
+const MAX_SKEW: SignedDuration = SignedDuration::from_mins(10);
 /// Stops listing a prefix that holds something else, or a store that never ends the list.
 const MAX_OBJECTS: usize = 100_000;
 
@@ -38,8 +40,23 @@ pub enum StoreError {
          write to this prefix; name the backup that your messages need"
     )]
     Ambiguous { one: String, other: String },
+    #[error("{0}; it may hold ids that no other backup has, so make it readable, or name one file")]
+    Incomplete(String),
     #[error("{0} has no readable backup; check the prefix, or name one file")]
     NoBackup(String),
+}
+
+impl StoreError {
+    /// Whether a read failed for a reason that concerns this object, and that a retry would not change.
+    pub fn is_of_one_object(&self) -> bool {
+        use object_store::Error::{AlreadyExists, NotFound, PermissionDenied};
+        // An archived object is HTTP 403 on S3, and 409 on Azure.
+        matches!(
+            self,
+            StoreError::File { .. }
+                | StoreError::Request { source: NotFound { .. } | PermissionDenied { .. } | AlreadyExists { .. }, .. }
+        )
+    }
 }
 
 /// The innermost error. The outer ones repeat the request, and count retries and milliseconds.
@@ -164,10 +181,13 @@ impl Series {
         {
             return Ok((own.clone(), false));
         }
-        // The order must hold even if a clock was set back, or differs from that of another writer.
-        let next =
-            names.last().and_then(|newest| Timestamp::from_millisecond(newest.taken_at.as_millisecond() + 1).ok());
-        name.taken_at = name.taken_at.max(next.unwrap_or(name.taken_at));
+        // The order must hold even if a clock was set back, or differs a little from that of another writer.
+        let precedes =
+            |other: &&Name| other.writer == writer || other.taken_at.duration_since(name.taken_at) < MAX_SKEW;
+        if let Some(previous) = names.iter().rfind(precedes) {
+            let next = Timestamp::from_millisecond(previous.taken_at.as_millisecond() + 1);
+            name.taken_at = name.taken_at.max(next.unwrap_or(name.taken_at));
+        }
         let path = self.path(&name);
         self.0.store.put(&path, backup.bytes.clone().into()).await.map_err(self.failed("write", &path))?;
         if self.read(&path).await? != backup.bytes {

@@ -35,6 +35,8 @@ enum BackupError {
     NotReady,
     #[error("no backup is taken, because the registry does not return the known ids; see the condition IdsIntact")]
     DataLoss,
+    #[error("no backup is taken of an empty registry, because {0}; if the registry is new, delete that object")]
+    EmptyAfterUnread(String),
     #[error("a ClusterSchemaRegistry governs this registry; set spec.backup there instead")]
     Governed,
     #[error(
@@ -82,7 +84,9 @@ pub async fn run(connection: &Connection, context: &Context) {
         let is_wanted = std::mem::take(&mut connection.ledger.state().wants_backup);
         if Instant::now() >= due || versions != seen || is_wanted {
             seen = versions;
-            let followed = followed.get_or_insert_with(|| Followed::new(Some(owner(connection, context))));
+            let followed = followed.get_or_insert_with(|| {
+                Followed::new(Some(owner(connection, context)), connection.ledger.digests.clone())
+            });
             let result = back_up(spec, followed, connection, context).await;
             let are_writes_waiting = matches!(*connection.ledger.backups.borrow(), Backups::Unreadable(_));
             pause = match &result {
@@ -141,6 +145,10 @@ async fn back_up(
     let scan = Scan { reader: &reader, only: None, lanes: 1, progress: &|_, _| {} };
     let captured = capture(scan, server.version.clone(), &followed.digests).await?;
 
+    // An empty backup would pass for proof that the registry is new.
+    if let Some(error) = followed.newest_error().filter(|_| captured.snapshot.held.is_empty()) {
+        return Err(BackupError::EmptyAfterUnread(error.to_string()));
+    }
     let annotations = evidence::annotations(connection, &context.env);
     let findings = compare(connection, &context.env, Some(&captured.snapshot)).await.map_err(BackupError::Registry)?;
     if findings.danger >= Danger::Unknown {
@@ -185,7 +193,13 @@ async fn read_series(
     };
     let result = result.await;
     connection.ledger.backups.send_modify(|backups| match &result {
-        Ok(_) => *backups = Backups::Read(followed.timeline.clone()),
+        Ok(_) => {
+            let has_no_ids = followed.timeline.known().next().is_none();
+            *backups = match followed.newest_error().filter(|_| has_no_ids) {
+                Some(error) => Backups::Unreadable(error.to_string()),
+                None => Backups::Read(followed.timeline.clone()),
+            }
+        }
         Err(BackupError::Governed) => *backups = Backups::NotConfigured,
         Err(_) if matches!(backups, Backups::Read(_)) => {}
         Err(error) => *backups = Backups::Unreadable(error.to_string()),
@@ -204,6 +218,7 @@ fn declarations(
     Declarations {
         deleted_ids: timeline.next_deleted_ids(&findings.deleted.union(&annotations.deleted_ids), &findings.in_backups),
         epoch: timeline.next_epoch(annotations.epoch.as_deref(), was_set_now, now),
+        outlived_millis: timeline.outlived_millis(),
     }
 }
 

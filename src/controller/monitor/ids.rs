@@ -44,8 +44,8 @@ pub async fn run(connection: &Connection, context: &Context) {
 /// Whether the registry is reachable, and every status and backup has been looked for.
 pub fn can_check(connection: &Connection, context: &Context) -> bool {
     let is_reachable = connection.cached_server().is_some() && !connection.is_open() && !connection.lacks_credentials();
-    let has_unread_backups = matches!(*connection.ledger.backups.borrow(), Backups::Unread);
-    is_reachable && !has_unread_backups && context.is_listed() && !context.is_registry_paused(connection)
+    let is_reading_backups = matches!(*connection.ledger.backups.borrow(), Backups::Unread);
+    is_reachable && !is_reading_backups && context.is_listed() && !context.is_registry_paused(connection)
 }
 
 struct Schedule {
@@ -126,7 +126,7 @@ async fn has_changed(findings: &Findings, connection: &Connection, env: &Env) ->
 struct Announced {
     suspension: Option<Discriminant<Suspension>>,
     epoch: Option<String>,
-    has_read_backups: bool,
+    is_store_failing: bool,
     findings: Option<Arc<Findings>>,
 }
 
@@ -135,7 +135,7 @@ impl Announced {
         Announced {
             suspension: connection.ledger.suspension().as_ref().map(discriminant),
             epoch: evidence::annotations(connection, env).epoch,
-            has_read_backups: !matches!(*connection.ledger.backups.borrow(), Backups::Unreadable(_)),
+            is_store_failing: matches!(*connection.ledger.backups.borrow(), Backups::Unreadable(_)),
             findings: connection.ledger.findings(),
         }
     }
@@ -155,11 +155,17 @@ async fn announce(before: &Announced, now: &Announced, connection: &Connection, 
     let in_statuses = |announced: &Announced| announced.findings.as_ref().map(|findings| findings.in_statuses.clone());
     let have_ids_changed =
         now.suspension.is_none() && in_statuses(before).unwrap_or_default() != in_statuses(now).unwrap_or_default();
-    let have_backups_appeared = now.has_read_backups && !before.has_read_backups;
+    let have_backups_appeared = before.is_store_failing && !now.is_store_failing;
     if before.suspension != now.suspension || before.epoch != now.epoch || have_backups_appeared || have_ids_changed {
         context.enqueue_dependents(registry);
         if registry.is_cluster_scoped() {
             context.enqueue_governed();
+        }
+        // Their writes may have waited for this connection's backups.
+        for peer in
+            evidence::peers(connection, &context.env).iter().filter(|_| connection.resource.spec.backup.is_some())
+        {
+            context.enqueue_dependents(&peer.registry);
         }
     }
 }

@@ -115,6 +115,14 @@ fn verdict(registry: &SchemaRegistry, report: &IdReport) -> Option<(Truth, Reaso
                 format!("this account cannot read {}, so they are not checked", findings.unreadable.describe());
             (Truth::Unknown, Reason::RegistryError, message)
         }
+        None if !findings.exempt_in_use.is_empty() => {
+            let message = format!(
+                "the annotation {DELETED_IDS_ANNOTATION} names {}, which the registry has, so a loss would go \
+                 unnoticed; remove the annotation once a backup has recorded it, and no Schema shows VersionMissing",
+                findings.exempt_in_use.describe()
+            );
+            (Truth::Unknown, Reason::IdsExempt, message)
+        }
         None => (Truth::True, Reason::IdsIntact, "no known id is missing or stands for another schema".to_owned()),
     })
 }

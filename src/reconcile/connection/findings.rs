@@ -25,6 +25,8 @@ pub struct Findings {
     pub in_other_statuses: IdSet,
     /// The Schemas of `in_statuses`, as `namespace/name`.
     pub schemas: BTreeSet<String>,
+    /// The ids that the deleted-ids annotation names, although they are in use. Their loss would go unnoticed.
+    pub exempt_in_use: IdSet,
     /// Whether the registry is still in IMPORT mode after a loss.
     pub is_restoring: bool,
 }
@@ -39,7 +41,7 @@ impl Findings {
             entries.iter().filter(|entry| select(entry)).map(|entry| entry.known.id).collect()
         };
         let binding = |state| ids(&|entry| entry.state == state && !entry.known.only_warns());
-        let is_gone = |entry: &Entry<'_>| matches!(entry.state, State::Missing | State::Reissued);
+        let is_gone = |entry: &Entry<'_>| entry.state.is_gone();
         let schemas = entries.iter().filter(|entry| is_gone(entry)).filter_map(|entry| match entry.known.source {
             Source::Status(schema) => Some(key_of(schema).qualified()),
             _ => None,
@@ -55,6 +57,7 @@ impl Findings {
             in_statuses: ids(&|entry| is_gone(entry) && matches!(entry.known.source, Source::Status(_))),
             in_other_statuses: ids(&|entry| is_gone(entry) && matches!(entry.known.source, Source::OtherStatus)),
             schemas: schemas.collect(),
+            exempt_in_use: IdSet::default(),
             is_restoring: false,
         }
     }
@@ -72,4 +75,9 @@ impl Findings {
     pub fn has_nothing_to_follow(&self) -> bool {
         self.danger == Danger::Safe && self.unreadable.is_empty()
     }
+}
+
+pub fn exempt_in_use(entries: &[Entry<'_>], deleted_ids: &IdSet) -> IdSet {
+    let present = entries.iter().filter(|entry| entry.state == State::Present).map(|entry| entry.known.id);
+    present.filter(|id| deleted_ids.contains(*id)).collect()
 }

@@ -40,7 +40,11 @@ pub fn loss(resource: &SchemaRegistry, findings: &Findings, has_unread_backups: 
         ));
     }
     clauses.extend(ways_back(resource, ids, findings, has_unread_backups, &[]));
-    clauses.push(give_up(resource, ids));
+    clauses.push(format!(
+        "only if they were deleted on purpose or a restore cannot bring them back, and their messages may be misread, \
+         run: {}",
+        give_up(resource, ids)
+    ));
     let is_proved_by_backups_alone = findings.in_statuses.is_empty() && findings.in_other_statuses.is_empty();
     if let Some(backup) = resource.spec.backup.as_ref().filter(|_| is_proved_by_backups_alone) {
         clauses.push(format!(
@@ -65,7 +69,7 @@ pub fn missing(resource: &SchemaRegistry, findings: &Findings) -> String {
         describe(&ids, findings)
     )];
     clauses.extend(ways_back(resource, &ids, findings, false, &["--missing", "restore"]));
-    clauses.push(give_up(resource, &ids));
+    clauses.push(format!("if they were deleted on purpose, run: {}", give_up(resource, &ids)));
     clauses.join("; ")
 }
 
@@ -73,7 +77,7 @@ pub fn missing(resource: &SchemaRegistry, findings: &Findings) -> String {
 pub fn unreadable(resource: &SchemaRegistry, ids: &IdSet) -> String {
     format!(
         "registry {:?} does not let this account read {}, which a Schema or a backup has recorded, so it may have lost \
-         data; let the account read those subjects; {}",
+         data; let the account read those subjects; if they were deleted on purpose, run: {}",
         key_of(resource).name,
         ids.describe(),
         give_up(resource, ids)
@@ -83,9 +87,9 @@ pub fn unreadable(resource: &SchemaRegistry, ids: &IdSet) -> String {
 /// The message of a write that nothing proves to be safe, because the backups cannot be read.
 pub fn unread_backups(resource: &SchemaRegistry, why: &str) -> String {
     format!(
-        "only its backups can show that registry {:?} has lost no ids, and they cannot be read ({why}); repair the \
+        "only the backups of {} can show that no ids are lost, and they cannot be read ({why}); repair the \
          store or its Secret, or remove spec.backup if you are sure that the registry is new or intact",
-        key_of(resource).name
+        kubectl_object(resource)
     )
 }
 
@@ -127,10 +131,7 @@ fn ways_back(
 
 fn give_up(resource: &SchemaRegistry, ids: &IdSet) -> String {
     let all = Annotations::of(resource).deleted_ids.union(&ids.last_ranges(MAX_RANGES));
-    format!(
-        "if they were deleted on purpose, or you give them up, run: {}",
-        annotate(resource, DELETED_IDS_ANNOTATION, &shell_word(&all.to_string()))
-    )
+    annotate(resource, DELETED_IDS_ANNOTATION, &shell_word(&all.to_string()))
 }
 
 /// Flux removes annotations that kubectl's default field manager owns.

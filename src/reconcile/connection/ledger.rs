@@ -1,7 +1,7 @@
 //! What a connection remembers about its registry's ids.
 
 use std::collections::HashMap;
-use std::sync::{Arc, Mutex, MutexGuard};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock};
 
 use tokio::sync::watch;
 use tokio::time::Instant;
@@ -11,6 +11,7 @@ use super::suspension::Suspension;
 use crate::api::{Reason, SchemaRegistry};
 use crate::ids::known::Annotations;
 use crate::ids::loss::Loss;
+use crate::ids::meaning::DigestCache;
 use crate::ids::timeline::Timeline;
 use crate::reconcile::has_reason;
 use crate::sync::lock;
@@ -27,8 +28,11 @@ pub enum Backups {
 
 pub struct Ledger {
     pub backups: watch::Sender<Backups>,
+    /// When writes stop waiting for the first reading of the backups.
+    pub backup_deadline: OnceLock<Instant>,
+    pub digests: Arc<DigestCache>,
     /// Allows one comparison of all known ids at a time.
-    pub comparing: tokio::sync::Mutex<()>,
+    pub comparison_turn: tokio::sync::Mutex<()>,
     state: Mutex<LedgerState>,
 }
 
@@ -54,7 +58,13 @@ pub struct LedgerState {
 
 impl Ledger {
     pub fn new(backups: Backups) -> Ledger {
-        Ledger { backups: watch::Sender::new(backups), comparing: Default::default(), state: Mutex::default() }
+        Ledger {
+            backups: watch::Sender::new(backups),
+            backup_deadline: OnceLock::new(),
+            digests: Arc::default(),
+            comparison_turn: Default::default(),
+            state: Mutex::default(),
+        }
     }
 
     pub fn state(&self) -> MutexGuard<'_, LedgerState> {

@@ -22,7 +22,7 @@ pub enum Suspension {
 }
 
 /// The result of comparing all known ids with a registry.
-pub struct Comparison<'a> {
+pub struct IdComparison<'a> {
     pub entries: &'a [Entry<'a>],
     pub findings: &'a Findings,
     /// The accept-identity annotation.
@@ -50,7 +50,12 @@ impl Suspension {
     }
 
     /// The suspension that follows a comparison. None allows writes.
-    pub fn next(current: Option<&Suspension>, found: &Comparison<'_>, now: Instant, timings: &Timings) -> Option<Self> {
+    pub fn next(
+        current: Option<&Suspension>,
+        found: &IdComparison<'_>,
+        now: Instant,
+        timings: &Timings,
+    ) -> Option<Self> {
         let Findings { danger, blocking, is_restoring, .. } = found.findings;
         let is_loss = *danger == Danger::Loss;
         match current {
@@ -103,7 +108,7 @@ mod tests {
             "Lost" => Some(Suspension::Lost(Loss::default())),
             _ => None,
         };
-        let comparison = Comparison { entries: &[], findings: &findings, epoch: None };
+        let comparison = IdComparison { entries: &[], findings: &findings, epoch: None };
         let now = since + Duration::from_secs(seconds);
 
         let next = Suspension::next(named(current).as_ref(), &comparison, now, &Timings::REAL);

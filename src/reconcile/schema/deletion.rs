@@ -178,7 +178,7 @@ async fn has_applied_schema(schema: &Schema, applied: &LastApplied, session: &Se
     let has_contexts = session.connection.reader().has_contexts();
     let records: Vec<_> = schema.status.iter().flat_map(|status| in_status(schema, status, has_contexts)).collect();
     match records.into_iter().rfind(|known| known.id.number == applied.id) {
-        Some(known) => Ok(read::compare(&session.connection, &known).await? == Served::Same),
+        Some(known) => Ok(read::served_or_error(&session.connection, &known).await? == Served::Same),
         None => Ok(false),
     }
 }

@@ -2,12 +2,13 @@
 
 use serde_json::json;
 use test_support::fake::{Fake, Flavour};
-use test_support::harness::S3;
 use test_support::harness::workspace::Workspace;
+use test_support::harness::{S3, TIMEOUT};
 
 use super::guided::*;
 use super::operator::{backed_up, until_backup_has};
 use super::support::*;
+use crate::fixture::snapshot::Snapshot;
 use crate::fixture::stage::Stage;
 use crate::fixture::timings::SHORTEST_DRIFT_CHECK;
 use crate::fixture::world::shared;
@@ -54,7 +55,11 @@ async fn purged_id_becomes_a_loss_once_the_counter_has_fallen() {
 
     expect_stopped(&stage, "b").await;
     give_up(&stage, &*until_lost(&stage, "deleted-ids=2").await).await;
-    stage.until_version("b", 1).await;
+    assert_eq!(stage.until_version("b", 1).await.object["status"]["id"], 2);
+    let is_exempt = |found: &Snapshot| ids_message(found).contains("names id 2, which the registry has");
+    stage.until("SchemaRegistry", "default", "warning of its annotation", TIMEOUT, is_exempt).await;
+    stage.delete("Schema", "trial").await;
+    stage.kubectl("annotate rregistry default schemaregistrar.dev/deleted-ids-").await;
     until_intact(&stage).await;
     stage.end_without_vetting().await;
 }

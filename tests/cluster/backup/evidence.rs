@@ -8,7 +8,8 @@ use test_support::harness::{S3, TIMEOUT, s3};
 use super::guided::*;
 use super::operator::{backed_up, spec, until_backup_has, until_failed};
 use super::support::*;
-use crate::fixture::stage::Stage;
+use crate::fixture::snapshot::Snapshot;
+use crate::fixture::stage::{Stage, with_spec};
 use crate::fixture::world::shared;
 
 /// Deletes the resources with their statuses, and creates the registry resource again.
@@ -92,8 +93,7 @@ async fn first_write_waits_for_a_store_that_cannot_be_read() {
 
     stage.apply(&stage.schema("a", &text("a"))).await;
 
-    let has_answer =
-        |found: &crate::fixture::snapshot::Snapshot| found.is("Ready") || found.reason() == "WaitingForBackups";
+    let has_answer = |found: &Snapshot| found.is("Ready") || found.reason() == "WaitingForBackups";
     let waiting = stage.until("Schema", "a", "waiting", TIMEOUT, has_answer).await;
     assert!(waiting.message().contains("repair the store or its Secret, or remove spec.backup"), "{waiting}");
     assert_eq!(fake.count(REGISTER), 0);
@@ -126,6 +126,48 @@ async fn second_registry_with_the_same_prefix_is_told_and_uploads_nothing() {
     tokio::join!(production.end(), staging.end());
 }
 
+#[tokio::test]
+async fn connection_without_backups_follows_those_of_another_one_to_its_registry() {
+    let Some(store) = S3::start("s3-sibling").await else { return };
+    let (platform, fake) = backed_up(shared().await, "evidence-platform", &store, 30).await;
+    let empty = fake.backup();
+    add(&platform.registry, "producer", "Producer", "id:int").await;
+    platform.connect(spec(&store, 29)).await;
+    until_backup_has(&platform, 1, 1).await;
+    platform.kubectl("annotate rregistry default schemaregistrar.dev/paused=true").await;
+    platform.until_registry_is("default", "Unknown", "Paused").await;
+    fake.restore(empty);
+    let team = Stage::bare(shared().await, "evidence-team", &fake.url()).await;
+    team.connect(json!({})).await;
+
+    team.apply(&team.schema("a", &text("a"))).await;
+
+    let is_decided = |found: &Snapshot| found.is("Ready") || found.reason() == "WaitingForBackups";
+    assert!(!team.until("Schema", "a", "waiting", TIMEOUT, is_decided).await.is("Ready"));
+    platform.kubectl("annotate rregistry default schemaregistrar.dev/paused-").await;
+    team.until_schema_is("a", "False", "RegistryIdentityChanged").await;
+    restore_as_advised(&Workspace::new(), &*until_lost(&platform, "has lost id 1").await).await;
+    assert_eq!(team.until_version("a", 1).await.object["status"]["id"], 1002);
+    tokio::join!(platform.end(), team.end());
+}
+
+#[tokio::test]
+async fn damaged_backup_is_no_proof_that_an_empty_registry_is_new() {
+    let Some(store) = S3::start("s3-damaged").await else { return };
+    std::fs::create_dir(store.path("prod")).unwrap();
+    let damaged = store.path("prod/20260101T000000.000Z-0-manual.jsonl.gz");
+    std::fs::write(&damaged, b"\x1f\x8b").unwrap();
+    let (stage, _fake) = backed_up(shared().await, "evidence-damaged", &store, 30).await;
+
+    stage.apply(&stage.schema("a", &text("a"))).await;
+
+    until_failed(&stage, "if the registry is new, delete that object").await;
+    stage.until_schema_is("a", "False", "WaitingForBackups").await;
+    std::fs::remove_file(damaged).unwrap();
+    stage.until_version("a", 1).await;
+    stage.end().await;
+}
+
 /// Release 0.3.0 wrote this prefix for the SchemaRegistry `old-prefix/default`, on Confluent 8.3.1. One of its four ids
 /// was purged. Then the registry was wiped, and the loss accepted. X, Y and Z were registered, and X and Z purged.
 const OLD_PREFIX: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/cluster/backup/prefix-0.3.0");
@@ -147,7 +189,7 @@ async fn prefix_of_release_0_3_0_stops_no_healthy_connection() {
     hard_delete(&stage.registry, "Z", 1).await;
     fake.compact();
     stage.apply_secret("store", json!(std::collections::BTreeMap::from(s3::KEYS))).await;
-    let mut registry = crate::fixture::stage::with_spec(stage.default_registry(), spec(&store, 30));
+    let mut registry = with_spec(stage.default_registry(), spec(&store, 30));
     registry["metadata"]["annotations"] = json!({"schemaregistrar.dev/accept-identity": "1767000000"});
 
     stage.apply(&registry).await;
@@ -155,7 +197,6 @@ async fn prefix_of_release_0_3_0_stops_no_healthy_connection() {
     let warned = until_ids_are_missing(&stage, "no longer has ids 1,3").await;
     until_backup_has(&stage, 1, 2).await;
     assert_eq!(fake.count(REGISTER), 3, "the upgrade has registered a version");
-    register_all(&stage, &["a"]).await;
     give_up(&stage, &warned).await;
     until_intact(&stage).await;
     let verify = format!("verify {} {}", prefix(&store), flags(&fake.url()));
@@ -164,6 +205,7 @@ async fn prefix_of_release_0_3_0_stops_no_healthy_connection() {
         if ran.code == 0 { Ok(()) } else { Err(ran.stdout + &ran.stderr) }
     })
     .await;
+    register_all(&stage, &["a"]).await;
     assert!(stage.record.all().iter().all(|found| found.reason() != "RegistryIdentityChanged"));
     stage.end_without_vetting().await;
 }

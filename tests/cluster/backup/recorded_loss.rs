@@ -7,6 +7,7 @@ use test_support::harness::workspace::record;
 
 use super::guided::*;
 use super::support::*;
+use crate::fixture::snapshot::Snapshot;
 use crate::fixture::stage::Stage;
 use crate::fixture::timings::SHORTEST_DRIFT_CHECK;
 use crate::fixture::world::{World, shared};
@@ -115,7 +116,7 @@ async fn schema_that_gets_a_new_id_keeps_the_missing_one(#[values("revert", "pro
 
     stage.connect(json!({"driftCheckSeconds": SHORTEST_DRIFT_CHECK})).await;
 
-    let has_new_id = |found: &crate::fixture::snapshot::Snapshot| found.object["status"]["lastApplied"]["id"] == 3;
+    let has_new_id = |found: &Snapshot| found.object["status"]["lastApplied"]["id"] == 3;
     let orders = stage.until("Schema", "orders", "at its new id", TIMEOUT, has_new_id).await;
     assert_eq!(orders.object["status"]["missingVersions"][0]["id"], 1, "{orders}");
     stage.until_event("Schema", "orders", "Warning IdsMissing: the registry has lost id 1").await;
@@ -124,7 +125,7 @@ async fn schema_that_gets_a_new_id_keeps_the_missing_one(#[values("revert", "pro
         assert!(stage.registry.get(&format!("/schemas/ids/{id}")).await["schema"].as_str().unwrap().contains("ORDERS"));
     }
     until_intact(&stage).await;
-    let is_cleared = |found: &crate::fixture::snapshot::Snapshot| found.object["status"]["missingVersions"].is_null();
+    let is_cleared = |found: &Snapshot| found.object["status"]["missingVersions"].is_null();
     stage.until("Schema", "orders", "without missing versions", TIMEOUT, is_cleared).await;
     stage.end_without_vetting().await;
 }
@@ -144,5 +145,35 @@ async fn restore_from_the_cluster_ignores_the_statuses_from_before_an_accepted_l
     let plan = workspace.report(&format!("restore --cluster {}", flags(&fake.url()))).await["plan"].take();
     let expected = json!([{"subject": stage.subject("new"), "version": 1, "id": 1}]);
     assert_eq!((&plan["imports"], &plan["conflicts"]), (&expected, &json!([])));
+    stage.end_without_vetting().await;
+}
+
+#[tokio::test]
+async fn declaring_the_registry_disposable_ends_its_loss() {
+    let (stage, fake, _) = connected(shared().await, "loss-disposable", json!({})).await;
+    let empty = fake.backup();
+    register_all(&stage, &["old"]).await;
+    fake.restore(empty);
+    expect_stopped(&stage, "new").await;
+
+    stage.connect(json!({"disposable": true})).await;
+
+    register_all(&stage, &["old", "new"]).await;
+    stage.end_without_vetting().await;
+}
+
+#[tokio::test]
+async fn restore_from_the_cluster_names_the_id_of_another_clients_version() {
+    let fields = json!({"driftCheckSeconds": SHORTEST_DRIFT_CHECK});
+    let (stage, fake, workspace) = connected(shared().await, "loss-drifted", fields).await;
+    let empty = fake.backup();
+    register_all(&stage, &["orders"]).await;
+    add(&stage.registry, &stage.subject("orders"), "ORDERS", "id:int note:int=0").await;
+    stage.until_schema_is("orders", "False", "Drifted").await;
+
+    fake.restore(empty);
+
+    let line = advised(&*until_lost(&stage, "has lost ids 1-2").await);
+    workspace.expect(&format!("{line} --apply"), 1, "(id 2) of Schema loss-drifted/orders: another client").await;
     stage.end_without_vetting().await;
 }

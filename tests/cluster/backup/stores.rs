@@ -39,10 +39,11 @@ async fn backup_of_a_wiped_registry_does_not_hide_the_good_one(#[values("s3", "d
     let output = workspace.expect(&format!("{line} --missing skip"), 0, "Restored 11").await;
     hard_delete(&registry, "after-the-wipe", 1).await;
     assert_same(&dump(&registry).await, &before, "restored");
-    for note in ["passed over the newer backups (1)", "which is truncated", "took id 50 from"] {
+    for note in ["passed over the newer backups (1)", "is truncated", "took id 50 from"] {
         assert!(output.contains(note), "{note} is not in {output}");
     }
     assert!(output.contains("New schemas get ids above 1050"), "{output}");
+    workspace.expect(&format!("verify {prefix} --missing skip"), 1, "The newest backup is damaged").await;
     let oldest = prefix.replacen("/prod", &format!("/prod/{}", store.objects("prod")[0]), 1);
     workspace.expect(&format!("verify {oldest}"), 0, "1 version of 1 subject").await;
 }

@@ -61,8 +61,13 @@ pub async fn read_recorded_versions(
         let records: Vec<_> = in_status(&schema, status, has_contexts).collect();
         raise_to_ids_of(&mut issued, &schema, &records, has_contexts);
         for known in records.iter().filter(|known| !annotations.deleted_ids.contains(known.id)) {
-            let Some(recorded) = known.status_record() else { continue };
-            match declared_text(&server, &schema).await?.and_then(|text| rebuild(&schema, &recorded, text)) {
+            let rebuilt = match known.status_record() {
+                Some(recorded) => {
+                    declared_text(&server, &schema).await?.and_then(|text| rebuild(&schema, &recorded, text))
+                }
+                None => Err("another client registered it, so only a backup has its text".to_owned()),
+            };
+            match rebuilt {
                 Ok(version) => versions.push((known.last_seen == LastSeen::Gone, Arc::new(version))),
                 // A backup may have brought it back.
                 Err(_) if read::served(connection, known).await? == Served::Same => {}

@@ -70,6 +70,7 @@ pub struct Loaded {
     /// The file, or the backup to return to.
     pub location: String,
     pub undecided: Undecided,
+    pub is_newest_damaged: bool,
 }
 
 impl Location {
@@ -87,17 +88,22 @@ impl Location {
                 let assembled = assemble(series, &followed, |record| selection.includes(record)).await?;
                 assembled.notes.iter().for_each(|note| eprintln!("schema-registrar: {}", message_line(note)));
                 let undecided = Undecided::of(series, &followed, selection);
-                return Ok(Loaded { contents: assembled.contents, location: assembled.location, undecided });
+                return Ok(Loaded {
+                    contents: assembled.contents,
+                    location: assembled.location,
+                    undecided,
+                    is_newest_damaged: followed.newest_error().is_some(),
+                });
             }
         };
         let contents = file::decode(&bytes).map_err(|error| CliError::Usage(format!("{location} {error}")))?;
-        Ok(Loaded { contents, location, undecided: Undecided::default() })
+        Ok(Loaded { contents, location, undecided: Undecided::default(), is_newest_damaged: false })
     }
 
     /// The backups that a new one would follow. Fails early if it could not be stored here.
     pub async fn earlier_backups(&self) -> Result<Followed, CliError> {
         match self {
-            Location::File(_) => Ok(Followed::new(None)),
+            Location::File(_) => Ok(Followed::new(None, Arc::default())),
             Location::Object(series) => Err(CliError::Usage(format!(
                 "--to {} names one object; name a prefix, under which each backup gets its own name",
                 series.prefix()

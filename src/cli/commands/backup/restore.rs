@@ -97,7 +97,7 @@ pub async fn run(arguments: &RestoreArguments) -> Result<u8, CliError> {
     let (connection, reader) = (&remote.session.connection, remote.session.connection.reader());
     let method = choose_method(&reader, arguments.output)?;
     let (recorded, undecided) = match backup {
-        Some(Loaded { contents, location, undecided }) => {
+        Some(Loaded { contents, location, undecided, .. }) => {
             let recorded = RecordedVersions { contents, origin: location, skipped: Vec::new() };
             (recorded, undecided.unaccounted_in(connection).await?)
         }

@@ -64,7 +64,7 @@ pub async fn run(arguments: &BackupArguments) -> Result<u8, CliError> {
         Some(_) => IdSet::default(),
         None => earlier.timeline.next_deleted_ids(&findings.deleted.union(&given_up), &findings.in_backups),
     };
-    let backup = captured.into_backup(Declarations { deleted_ids, epoch: None });
+    let backup = captured.into_backup(Declarations { deleted_ids, ..Declarations::default() });
     let backup = backup.map_err(|error| read_error(&session.connection, error))?;
     let summary = &backup.summary;
     let (location, is_new) = destination.store_backup(&backup, &earlier).await?;
@@ -81,6 +81,9 @@ pub async fn run(arguments: &BackupArguments) -> Result<u8, CliError> {
     text.add_items("Not in the backup", &summary.unknown);
     let mut warnings = summary.warnings();
     warnings.extend(warning(&findings));
+    warnings.extend(
+        earlier.passed_over.iter().map(|(_, error)| format!("the ids of an earlier backup were not checked: {error}")),
+    );
     text.add_items("Warnings", &warnings);
     let json = json!({"location": location, "written": is_new, "backup": summary, "warnings": warnings, "unaccountedIds": findings.in_backups});
     print(arguments.output, &text, &json)?;
@@ -93,7 +96,9 @@ async fn account_for_earlier_ids(
     captured: &Captured,
     given_up: &IdSet,
 ) -> Result<Findings, CliError> {
-    let known = earlier.known().filter(|known| !given_up.contains(known.id)).collect();
+    let is_after_loss = earlier.was_restored_since(&captured.snapshot);
+    let known = earlier.known().filter(|known| !given_up.contains(known.id));
+    let known = known.map(|known| if is_after_loss { known.after_loss() } else { known }).collect();
     let observations = observe_backups(connection, known, Some(&captured.snapshot)).await?;
     let issued = Issued(captured.summary.highest_ids.clone());
     Ok(Findings::of(&account(&observations, &issued), &issued))

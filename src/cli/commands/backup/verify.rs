@@ -34,17 +34,21 @@ pub struct VerifyArguments {
 pub async fn run(arguments: &VerifyArguments) -> Result<u8, CliError> {
     let selection = Selection { decision: arguments.missing, ..Selection::default() };
     let source = arguments.store.resolve_location(&arguments.backup)?;
-    let Loaded { contents, location, undecided } = source.load(selection).await?;
+    let Loaded { contents, location, undecided, is_newest_damaged } = source.load(selection).await?;
     let (mut text, mut json) = (TextReport::default(), json!({"location": location, "backup": contents.summary}));
     report::describe_backup(&mut text, &location, &contents.summary);
     let warnings = contents.warnings();
     text.add_items("Warnings", &warnings);
     json["warnings"] = json!(warnings);
+    if is_newest_damaged {
+        text.add_line("The newest backup is damaged, and may have had further ids. Take a new backup.");
+    }
+    json["newestIsDamaged"] = json!(is_newest_damaged);
     if arguments.connection.registry.is_none() {
         text.add_line("The file is intact. Add --registry to compare it with a registry.");
         undecided.describe(&mut text);
         json["undecided"] = json!(undecided);
-        return print(arguments.output, &text, &json).map(|()| u8::from(!undecided.is_empty()));
+        return print(arguments.output, &text, &json).map(|()| u8::from(!undecided.is_empty() || is_newest_damaged));
     }
 
     let connection = arguments.connection.connect().await?.session.connection;
@@ -82,7 +86,7 @@ pub async fn run(arguments: &VerifyArguments) -> Result<u8, CliError> {
         text.add_line("The registry lacks rules, metadata or settings of the backup. A restore sets only the configs of scopes that have none; set the others yourself.");
     }
     undecided.describe(&mut text);
-    let is_verified = wrong == 0 && lost.is_empty() && undecided.is_empty();
+    let is_verified = wrong == 0 && lost.is_empty() && undecided.is_empty() && !is_newest_damaged;
     json["undecided"] = json!(undecided);
     json["verified"] = json!(is_verified);
     json["lost"] = json!(lost);

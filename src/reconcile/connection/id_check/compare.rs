@@ -7,16 +7,15 @@ use std::sync::Arc;
 use tokio::sync::MutexGuard;
 use tokio::time::Instant;
 
-use super::evidence::{Evidence, Record};
+use super::evidence::{self, Evidence, IdToCheck};
 use super::read;
 use crate::api::{Management, Mode, Reason};
 use crate::ids::account::{Issued, Observation, Served, account};
 use crate::ids::known::{Known, Source};
-use crate::ids::meaning::DigestCache;
 use crate::ids::set::{Id, IdSet};
 use crate::ids::snapshot::{Snapshot, SnapshotBuilder};
-use crate::reconcile::connection::findings::Findings;
-use crate::reconcile::connection::suspension::{Comparison, Suspension};
+use crate::reconcile::connection::findings::{self, Findings};
+use crate::reconcile::connection::suspension::{IdComparison, Suspension};
 use crate::reconcile::{Connection, Env, RegistryFailure, Result};
 use crate::registry::Implementation;
 use crate::registry::archive::versions::{self, ReadError, Scan};
@@ -28,12 +27,12 @@ const ENOUGH_CONFIRMATIONS: usize = 32;
 
 /// `listing` is what the registry has, if the caller has just read all of it.
 pub async fn compare(connection: &Connection, env: &Env, listing: Option<&Snapshot>) -> Result<Arc<Findings>> {
-    compare_in_turn(connection.ledger.comparing.lock().await, connection, env, listing).await
+    compare_in_turn(connection.ledger.comparison_turn.lock().await, connection, env, listing).await
 }
 
 /// Like [`compare`], for reconciles, of which many may find the same loss at once.
 pub async fn compare_unless_suspended(connection: &Connection, env: &Env) -> Result<()> {
-    let turn = connection.ledger.comparing.lock().await;
+    let turn = connection.ledger.comparison_turn.lock().await;
     if connection.ledger.suspension().is_none() {
         compare_in_turn(turn, connection, env, None).await?;
     }
@@ -56,14 +55,23 @@ pub(super) async fn compare_in_turn(
 async fn assess(connection: &Connection, env: &Env, listing: Option<&Snapshot>) -> Result<Arc<Findings>> {
     let evidence = Evidence::collect(connection, env);
     let suspension = connection.ledger.suspension();
-    let loss = suspension.as_ref().and_then(Suspension::loss);
-    let records = evidence.records();
+    // A person may declare the registry disposable during a loss.
+    let binding = suspension.as_ref().filter(|_| !evidence::is_disposable(connection, env));
+    let loss = binding.and_then(Suspension::loss);
+    let mut records = evidence.records();
     expect_loaded(connection).await?;
     let own_listing = match listing.is_none() && is_worth_listing(connection, &records) {
         true => list(connection).await.ok(),
         false => None,
     };
     let listing = listing.or(own_listing.as_ref());
+    let earlier = connection.ledger.findings();
+    let is_after_loss = suspension.is_some() || listing.is_some_and(|listing| evidence.was_restored_since(listing));
+    for IdToCheck { known, .. } in &mut records {
+        if is_after_loss || earlier.as_ref().is_some_and(|earlier| earlier.lacks(known.id)) {
+            *known = known.after_loss();
+        }
+    }
     let observations = observe(connection, records, listing).await?;
     // Read last, so that a wipe during the other reads is not taken for missing ids.
     let lost_before = loss.map(|loss| loss.highest_ids.clone()).unwrap_or_default();
@@ -72,14 +80,15 @@ async fn assess(connection: &Connection, env: &Env, listing: Option<&Snapshot>) 
 
     let entries = account(&observations, &counters.issued);
     let mut findings = Findings::of(&entries, &counters.issued);
+    findings.exempt_in_use = findings::exempt_in_use(&entries, &evidence.annotations.deleted_ids);
     if let Some(loss) = loss {
         let outstanding = loss.outstanding(&entries, &counters.issued, &evidence.annotations.deleted_ids);
         findings.blocking = findings.blocking.union(&outstanding);
     }
-    findings.is_restoring = suspension.is_some() && findings.blocking.is_empty() && is_importing(connection).await?;
+    findings.is_restoring = binding.is_some() && findings.blocking.is_empty() && is_importing(connection).await?;
     let comparison =
-        Comparison { entries: &entries, findings: &findings, epoch: evidence.annotations.epoch.as_deref() };
-    let next = Suspension::next(suspension.as_ref(), &comparison, Instant::now(), &connection.timings);
+        IdComparison { entries: &entries, findings: &findings, epoch: evidence.annotations.epoch.as_deref() };
+    let next = Suspension::next(binding, &comparison, Instant::now(), &connection.timings);
 
     env.follow_ledger(connection);
     let mut state = connection.ledger.state();
@@ -88,7 +97,7 @@ async fn assess(connection: &Connection, env: &Env, listing: Option<&Snapshot>) 
         return Err(retry(connection, "changed while its ids were compared"));
     }
     let findings = Arc::new(findings);
-    let earlier = state.findings.clone().unwrap_or_else(|| findings.clone());
+    let earlier = earlier.unwrap_or_else(|| findings.clone());
     let is_new_loss = loss.is_none() && matches!(next, Some(Suspension::Lost(_)));
     // After a loss the attempt fails, which the condition BackedUp then says.
     state.wants_backup |=
@@ -110,15 +119,15 @@ fn retry(connection: &Connection, problem: &str) -> RegistryFailure {
     RegistryFailure::transient(Reason::RegistryError, format!("registry {:?} {problem}", connection.registry.name))
 }
 
-fn is_worth_listing(connection: &Connection, records: &[Record<'_>]) -> bool {
+fn is_worth_listing(connection: &Connection, records: &[IdToCheck<'_>]) -> bool {
     let lists_in_bulk = matches!(connection.reader().product(), Implementation::Confluent | Implementation::Karapace);
     records.iter().any(|record| record.known.is_from_backup()) || (lists_in_bulk && records.len() > MAX_SINGLE_READS)
 }
 
 async fn list(connection: &Connection) -> Result<Snapshot, ReadError> {
-    let (reader, digests) = (connection.reader(), DigestCache::default());
+    let reader = connection.reader();
     let scan = Scan { reader: &reader, only: None, lanes: 1, progress: &|_, _| {} };
-    let (builder, _) = versions::read_into(scan, || SnapshotBuilder::new(&digests)).await?;
+    let (builder, _) = versions::read_into(scan, || SnapshotBuilder::new(&connection.ledger.digests)).await?;
     Ok(builder.finish(reader.has_contexts()))
 }
 
@@ -132,14 +141,14 @@ pub async fn observe_backups<'a>(
         true => list(connection).await.ok(),
         false => None,
     };
-    let records = known.into_iter().map(|known| Record { known, via: connection, is_given_up: false }).collect();
+    let records = known.into_iter().map(|known| IdToCheck { known, via: connection, is_given_up: false }).collect();
     observe(connection, records, listing.or(own_listing.as_ref())).await
 }
 
 /// The registry's answer for each record, the highest id first. An id that another account cannot read is left out.
 async fn observe<'a>(
     connection: &Connection,
-    mut records: Vec<Record<'a>>,
+    mut records: Vec<IdToCheck<'a>>,
     listing: Option<&Snapshot>,
 ) -> Result<Vec<Observation<'a>>> {
     records.sort_by_key(|record| Reverse(record.known.id.number));
@@ -148,12 +157,12 @@ async fn observe<'a>(
     let mut observations = Vec::with_capacity(records.len());
     let mut failed_peers = Vec::new();
     let mut confirmations = 0;
-    for Record { known, via, is_given_up } in records {
+    for IdToCheck { known, via, is_given_up } in records {
         let listed = listing.filter(|listing| !listing.is_ambiguous(known.id)).map(|listing| listing.serves(&known));
         let served = match listed {
             Some(Served::Same) => Served::Same,
             Some(Served::OtherSchema) if known.is_from_backup() => Served::OtherSchema,
-            _ if is_given_up => Served::Nothing,
+            Some(listed) if is_given_up => listed,
             Some(Served::Nothing) if confirmations >= ENOUGH_CONFIRMATIONS => Served::Nothing,
             _ if failed_peers.contains(&&via.registry) => continue,
             _ => match (read::served(via, &known).await, known.source) {

@@ -5,13 +5,14 @@ use std::sync::Arc;
 
 use crate::api::{DeletionPolicy, RegistryKind, Schema};
 use crate::ids::known::{Annotations, Known, Source, in_status};
+use crate::ids::snapshot::Snapshot;
 use crate::ids::timeline::Timeline;
 use crate::reconcile::connection::ledger::Backups;
 use crate::reconcile::{CachedSchema, Connection, Env, Guarded, is_paused};
 
 /// A known id, and the connection through which it is read.
 #[derive(Clone, Copy)]
-pub struct Record<'a> {
+pub struct IdToCheck<'a> {
     pub known: Known<'a>,
     pub via: &'a Connection,
     pub is_given_up: bool,
@@ -89,9 +90,14 @@ impl<'a> Evidence<'a> {
             .filter(|timeline| !epoch.as_ref().is_some_and(|name| timeline.is_superseded_by(name, was_set_now)))
     }
 
-    pub fn records(&self) -> Vec<Record<'_>> {
+    /// Whether somebody has restored the registry since its last backup.
+    pub fn was_restored_since(&self, listing: &Snapshot) -> bool {
+        self.timeline.as_ref().is_some_and(|timeline| timeline.was_restored_since(listing))
+    }
+
+    pub fn records(&self) -> Vec<IdToCheck<'_>> {
         let mut records = self.in_statuses();
-        records.extend(self.timeline.iter().flat_map(|timeline| timeline.known()).map(|known| Record {
+        records.extend(self.timeline.iter().flat_map(|timeline| timeline.known()).map(|known| IdToCheck {
             known,
             via: self.connection,
             is_given_up: self.annotations.deleted_ids.contains(known.id)
@@ -100,7 +106,7 @@ impl<'a> Evidence<'a> {
         records
     }
 
-    fn in_statuses(&self) -> Vec<Record<'_>> {
+    fn in_statuses(&self) -> Vec<IdToCheck<'_>> {
         let peers = self.peers.iter().map(|(peer, annotations)| (&**peer, annotations));
         let connections: HashMap<_, _> = (peers.chain([(self.connection, &self.annotations)]))
             .map(|(via, annotations)| ((&*via.registry.namespace, &*via.registry.name), (via, annotations)))
@@ -111,7 +117,7 @@ impl<'a> Evidence<'a> {
             let Some((via, annotations)) = connections.get(&registry_of(schema)).copied() else { continue };
             let Some(status) = schema.status.as_ref().filter(|status| annotations.counts(status)) else { continue };
             let is_own = via.registry == self.connection.registry;
-            records.extend(in_status(schema, status, has_contexts).map(|known| Record {
+            records.extend(in_status(schema, status, has_contexts).map(|known| IdToCheck {
                 known: if is_own { known } else { Known { source: Source::OtherStatus, ..known } },
                 via,
                 is_given_up: is_being_purged(schema)

@@ -13,14 +13,14 @@ use crate::schema::{Subject, Version};
 
 /// An error that concerns only the id's subject is the answer [`Served::Unreadable`].
 pub async fn served(connection: &Connection, known: &Known<'_>) -> Result<Served> {
-    match compare(connection, known).await {
+    match served_or_error(connection, known).await {
         Err(failure) if failure.is_of_subject => Ok(Served::Unreadable),
         result => result,
     }
 }
 
 /// Like [`served`], but returns every error.
-pub async fn compare(connection: &Connection, known: &Known<'_>) -> Result<Served> {
+pub async fn served_or_error(connection: &Connection, known: &Known<'_>) -> Result<Served> {
     let like = Archived {
         subject: known.subject.to_owned(),
         version: known.version,

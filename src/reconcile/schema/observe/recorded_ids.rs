@@ -32,7 +32,12 @@ pub async fn observe(schema: &Schema, before: &SchemaStatus, observed: &Observed
         let is_gone = served != Served::Same;
         let is_last_applied = before.last_applied.as_ref().is_some_and(|applied| applied.id == known.id.number);
         found.is_applied_id_gone |= is_gone && is_last_applied;
-        if !annotations.counts(before) || annotations.deleted_ids.contains(known.id) {
+        if !annotations.counts(before) {
+            continue;
+        }
+        if annotations.deleted_ids.contains(known.id) {
+            let was_found_in_use = findings.as_ref().is_some_and(|findings| findings.exempt_in_use.contains(known.id));
+            connection.ledger.state().wants_comparison |= !is_gone && !was_found_in_use;
             continue;
         }
         match served {
