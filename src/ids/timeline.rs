@@ -175,7 +175,7 @@ impl Timeline {
         if was_accepted {
             self.start_epoch(self.newest().taken_at.as_millisecond());
         }
-        if !signs.contradicts && !has_live_placeholder && self.is_whole() {
+        if !signs.contradicts && !has_live_placeholder && self.is_whole(&signs) {
             self.base = Some(position);
         }
     }
@@ -333,14 +333,15 @@ impl Timeline {
     }
 
     /// Whether the newest backup is of the whole registry, and not from during a loss or a restore.
-    fn is_whole(&self) -> bool {
-        let position = self.backups.len() - 1;
+    fn is_whole(&self, signs: &Signs) -> bool {
         let lacks_lost_id =
             self.records.iter().any(|record| record.counts() && matches!(record.fate, Fate::Lost { .. }));
         let has_entered_import_mode =
             self.newest().is_importing && self.base.is_some_and(|base| !self.backups[base].is_importing);
-        let is_being_restored = has_entered_import_mode
-            && (self.restored_at > self.base || self.records.iter().any(|record| record.gone_at() == Some(position)));
+        // A restore begins with that mode, and its first import is a placeholder. Other imports show that the mode is meant.
+        let was_importing = self.backups.iter().nth_back(1).is_some_and(|previous| previous.is_importing);
+        let has_other_imports = was_importing && signs.has_new_ids && self.restored_at <= self.base;
+        let is_being_restored = has_entered_import_mode && !has_other_imports;
         !(self.newest().is_partial || lacks_lost_id || is_being_restored)
     }
 

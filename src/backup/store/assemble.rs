@@ -48,6 +48,14 @@ pub async fn assemble(
         by_holder.entry(record.seen_in).or_default().push(record.held.id());
     }
     let mut notes = notes(series, followed, base);
+    let is_deleted = |record: &&Record| record.fate == Fate::Deleted && !wanted.contains(record.held.id());
+    let deleted: IdSet = timeline.records().filter(is_deleted).map(|record| record.held.id()).collect();
+    if !deleted.is_empty() {
+        notes.push(format!(
+            "left out {} as deleted permanently; if messages still carry such an id, restore it with --id",
+            deleted.describe()
+        ));
+    }
     // The newer version has the first right to its number.
     for (position, ids) in by_holder.into_iter().rev() {
         let ids: IdSet = ids.into_iter().collect();

@@ -4,12 +4,14 @@ use std::collections::HashSet;
 use std::sync::Arc;
 
 use super::series::{Name, Series, StoreError};
-use crate::backup::contents::Scopes;
-use crate::backup::contents::Summary;
+use crate::backup::contents::{Scopes, Summary};
 use crate::ids::account::Issued;
 use crate::ids::meaning::DigestCache;
 use crate::ids::timeline::{Facts, Owner, Timeline};
 use crate::registry::archive::model::{IMPORT, is_subject};
+
+/// How often a prefix is listed while backups vanish from it.
+const MAX_LISTINGS: usize = 3;
 
 /// A series, as far as it has been read.
 pub struct Followed {
@@ -38,6 +40,17 @@ impl Followed {
 
     /// Reads the backups that are new since the last call.
     pub async fn update(&mut self, series: &Series) -> Result<(), StoreError> {
+        // An operator prunes a backup only after it has stored a newer one, which the list may lack.
+        for _ in 0..MAX_LISTINGS {
+            self.read_listed(series).await?;
+            if !self.passed_over.iter().any(|(_, error)| error.is_not_found()) {
+                break;
+            }
+        }
+        Ok(())
+    }
+
+    async fn read_listed(&mut self, series: &Series) -> Result<(), StoreError> {
         let listed = series.names().await?;
         let holders: HashSet<_> = self.timeline.records().map(|record| record.seen_in).collect();
         let has_all_holders = holders.into_iter().all(|position| listed.binary_search(&self.names[position]).is_ok());
@@ -83,5 +96,40 @@ fn facts(name: &Name, summary: Summary, scopes: &Scopes) -> Facts {
         is_importing: contexts.any(|(_, settings)| settings.mode.as_deref() == Some(IMPORT)),
         issued: Issued(summary.highest_ids),
         declarations: summary.ledger,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::time::Duration;
+
+    use object_store::ObjectStoreExt;
+    use object_store::memory::InMemory;
+    use object_store::throttle::{ThrottleConfig, ThrottledStore};
+
+    use super::*;
+    use crate::backup::file::Encoder;
+    use crate::backup::store::connect::Opened;
+
+    const OLDER: &str = "20260101T000000.000Z-1-manual.jsonl.gz";
+    const NEWER: &str = "20260101T000001.000Z-2-manual.jsonl.gz";
+
+    #[tokio::test(start_paused = true)]
+    async fn backup_that_is_pruned_after_the_listing_gives_way_to_its_successor() {
+        let slow_reads = ThrottleConfig { wait_get_per_call: Duration::from_secs(2), ..ThrottleConfig::default() };
+        let store = Arc::new(ThrottledStore::new(InMemory::new(), slow_reads));
+        let bytes = Encoder::default().finish(&Scopes::new(), &Summary::default()).unwrap();
+        store.put(&OLDER.into(), bytes.clone().into()).await.unwrap();
+        let series = Series(Opened { store: store.clone(), root: String::new(), path: Default::default() });
+        let prune = async {
+            tokio::time::sleep(Duration::from_secs(1)).await;
+            store.put(&NEWER.into(), bytes.into()).await.unwrap();
+            store.delete(&OLDER.into()).await.unwrap();
+        };
+
+        let followed = tokio::join!(Followed::read(&series), prune).0.unwrap();
+
+        assert!(followed.passed_over.is_empty());
+        assert_eq!(followed.names, series.names().await.unwrap());
     }
 }

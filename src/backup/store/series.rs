@@ -47,6 +47,10 @@ pub enum StoreError {
 }
 
 impl StoreError {
+    pub fn is_not_found(&self) -> bool {
+        matches!(self, StoreError::Request { source: object_store::Error::NotFound { .. }, .. })
+    }
+
     /// Whether a read failed for a reason that concerns this object, and that a retry would not change.
     pub fn is_of_one_object(&self) -> bool {
         use object_store::Error::{AlreadyExists, NotFound, PermissionDenied};
