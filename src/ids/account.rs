@@ -24,6 +24,8 @@ pub enum State {
     Reissued,
     /// It is gone on purpose, and is forgotten.
     Deleted,
+    /// Its versions were deleted permanently, but the registry still serves it.
+    Unlisted,
     /// It is gone, and nothing says why.
     Missing,
     /// The registry would not say.
@@ -36,7 +38,7 @@ impl State {
     }
 
     pub fn is_accounted_for(self) -> bool {
-        matches!(self, State::Present | State::Deleted)
+        matches!(self, State::Present | State::Deleted | State::Unlisted)
     }
 }
 
@@ -84,13 +86,15 @@ pub fn account<'a>(observations: &[Observation<'a>], issued: &Issued) -> Vec<Ent
         .iter()
         .any(|observation| is_unexplained(observation) && observation.known.last_seen == LastSeen::Live);
     // A purge follows a soft delete, takes no live id, and does not lower the counter.
-    let is_purged = |known: &Known<'_>| {
-        known.last_seen == LastSeen::SoftDeleted && !has_live_id_gone && !issued.fell_below(known.id)
+    let is_purged = |known: &Known<'_>| match known.last_seen {
+        LastSeen::SoftDeleted => !has_live_id_gone && !issued.fell_below(known.id),
+        LastSeen::Unlisted => issued.covers(known.id),
+        LastSeen::Live | LastSeen::Gone => false,
     };
     let state = |Observation { known, served, is_given_up }: &Observation<'_>| match served {
         Served::Same => State::Present,
         _ if *is_given_up => State::Deleted,
-        Served::SameWithoutVersion => State::Deleted,
+        Served::SameWithoutVersion => State::Unlisted,
         Served::OtherSchema => State::Reissued,
         Served::Nothing if is_purged(known) => State::Deleted,
         Served::Nothing => State::Missing,
@@ -112,7 +116,9 @@ mod tests {
     #[case::reissued("other", 1, "Reissued")]
     #[case::missing("nothing same", 2, "Missing Present")]
     #[case::unreadable("unreadable", 1, "Unknown")]
-    #[case::served_without_a_version("unlisted", 1, "Deleted")]
+    #[case::served_without_a_version("unlisted", 1, "Unlisted")]
+    #[case::unlisted_id_is_compacted_away("nothing,was-unlisted same", 2, "Deleted Present")]
+    #[case::unlisted_id_takes_the_counter_with_it("same nothing,was-unlisted", 1, "Present Missing")]
     #[case::given_up("nothing,given-up other,given-up same,given-up", 3, "Deleted Deleted Present")]
     #[case::purged_after_a_soft_delete("same nothing,soft", 2, "Present Deleted")]
     #[case::purge_that_empties_the_context("nothing,soft", 0, "Deleted")]

@@ -20,7 +20,7 @@ pub fn danger(entries: &[Entry<'_>], issued: &Issued) -> Danger {
 
 pub fn danger_of(Entry { known, state }: &Entry<'_>, issued: &Issued) -> Danger {
     match state {
-        State::Present | State::Deleted => Danger::Safe,
+        State::Present | State::Deleted | State::Unlisted => Danger::Safe,
         _ if known.only_warns() => Danger::IdsMissing,
         State::Reissued => Danger::Loss,
         State::Missing if issued.covers(known.id) => Danger::IdsMissing,

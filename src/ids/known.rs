@@ -53,6 +53,8 @@ pub enum Source<'a> {
 pub enum LastSeen {
     Live,
     SoftDeleted,
+    /// The registry served it without a version.
+    Unlisted,
     /// It was found missing earlier.
     Gone,
 }

@@ -14,7 +14,7 @@ pub fn issued(highest: i64) -> Issued {
 
 /// One word for each id, counted from 1. It starts with the registry's answer: `same`, `unlisted`, `other`, `nothing` or
 /// `unreadable`. The id is a live one from a backup, unless the word goes on with `,status`, `,outlived`, `,soft`,
-/// `,gone` or `,given-up`.
+/// `,was-unlisted`, `,gone` or `,given-up`.
 pub fn observations(words: &str) -> Vec<Observation<'static>> {
     let meaning = DigestCache::default().get(&Archived::default()).with_referenced_ids([].into_iter());
     let observation = |(number, word): (i64, &str)| {
@@ -36,9 +36,10 @@ pub fn observations(words: &str) -> Vec<Observation<'static>> {
                 false => Recorded::Meaning(meaning),
             },
             source: if has("outlived") { Source::OutlivedBackup } else { Source::Backup },
-            last_seen: match (has("soft"), has("gone")) {
-                (true, _) => LastSeen::SoftDeleted,
-                (_, true) => LastSeen::Gone,
+            last_seen: match (has("soft"), has("was-unlisted"), has("gone")) {
+                (true, _, _) => LastSeen::SoftDeleted,
+                (_, true, _) => LastSeen::Unlisted,
+                (_, _, true) => LastSeen::Gone,
                 _ => LastSeen::Live,
             },
         };

@@ -17,6 +17,9 @@ pub struct Declarations {
     /// The ids of earlier backups that are gone on purpose.
     #[serde(skip_serializing_if = "IdSet::is_empty")]
     pub deleted_ids: IdSet,
+    /// Those of them that nobody gave up, and that the registry would issue again once it forgets their schemas.
+    #[serde(skip_serializing_if = "IdSet::is_empty")]
+    pub unlisted_ids: IdSet,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub epoch: Option<Epoch>,
     /// The ids that only backups from before this Unix time hold do not stop the operator.
@@ -74,6 +77,8 @@ pub struct Record {
     /// Whether only backups hold it that contradict earlier ones. An id keeps its first meaning.
     is_rival: bool,
     is_outlived: bool,
+    /// See [`Declarations::unlisted_ids`].
+    is_unlisted: bool,
 }
 
 impl Record {
@@ -89,6 +94,7 @@ impl Record {
             last_seen: match self.fate {
                 Fate::Held if *is_live => LastSeen::Live,
                 Fate::Held => LastSeen::SoftDeleted,
+                Fate::Deleted if self.is_unlisted => LastSeen::Unlisted,
                 _ => LastSeen::Gone,
             },
         }
@@ -294,10 +300,11 @@ impl Timeline {
     fn update_fates(&mut self, states: &[State], signs: &Signs, outlives: bool) {
         let position = self.backups.len() - 1;
         let is_restored = self.restored_at == Some(position);
+        let declarations = self.backups[position].declarations.as_ref();
         for (record, state) in self.records.iter_mut().zip(states) {
             record.fate = match (state, record.fate) {
                 (State::Present, _) => Fate::Held,
-                (State::Deleted, _) => Fate::Deleted,
+                (State::Deleted | State::Unlisted, _) => Fate::Deleted,
                 (State::Unknown, fate) => fate,
                 // Somebody chose between the two meanings by restoring the first.
                 (State::Reissued, _) if record.is_rival && is_restored && !signs.contradicts => Fate::Deleted,
@@ -313,6 +320,9 @@ impl Timeline {
                 record.fate = record.gone_at().map_or(record.fate, |at| Fate::Missing { at });
             }
             record.is_outlived |= outlives && record.gone_at().is_some();
+            if let Some(declared) = declarations.filter(|declared| declared.deleted_ids.contains(record.held.id())) {
+                record.is_unlisted = declared.unlisted_ids.contains(record.held.id());
+            }
         }
     }
 
@@ -327,7 +337,14 @@ impl Timeline {
             }
             position.is_none()
         });
-        let record = |(held, is_rival)| Record { held, seen_in, fate: Fate::Held, is_rival, is_outlived: false };
+        let record = |(held, is_rival)| Record {
+            held,
+            seen_in,
+            fate: Fate::Held,
+            is_rival,
+            is_outlived: false,
+            is_unlisted: false,
+        };
         self.records.extend(snapshot.held.into_iter().zip(is_rival).map(record));
         self.records.shrink_to_fit();
     }
@@ -367,7 +384,7 @@ impl Timeline {
 
     /// The ids that a registry has to account for.
     pub fn known(&self) -> impl Iterator<Item = Known<'_>> {
-        self.records().filter(|record| record.fate != Fate::Deleted).map(Record::known)
+        self.records().filter(|record| record.fate != Fate::Deleted || record.is_unlisted).map(Record::known)
     }
 
     /// The ids that the next backup declares as deleted. It repeats earlier ones, because the backup that declared them

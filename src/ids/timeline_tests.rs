@@ -41,6 +41,7 @@ fn push_all(mut timeline: Timeline, series: &str) -> Timeline {
         let declarations = Declarations {
             outlived_millis: value("outlived=").map(|millis| millis.parse().unwrap()),
             deleted_ids: value("deleted=").unwrap_or_default().parse().unwrap(),
+            unlisted_ids: value("unlisted=").unwrap_or_default().parse().unwrap(),
             epoch: value("since=").map(|since| Epoch { name: "accepted".into(), since_millis: since.parse().unwrap() }),
         };
         let facts = Facts {
@@ -171,4 +172,12 @@ fn each_backup_records_the_newest_epoch(
 ) {
     let epoch = for_operator(series, annotation.is_some()).next_epoch(annotation, was_set_now, time(9));
     assert_eq!(epoch.as_ref().map(|epoch| (epoch.name.as_str(), epoch.since_millis)), expected);
+}
+
+#[rstest]
+#[case::declared("AB A-,deleted=2,unlisted=2", "AB")]
+#[case::partial_backup_follows("AB A-,deleted=2,unlisted=2 A,partial", "AB")]
+#[case::given_up_or_passed("AB A-,deleted=2,unlisted=2 A-,deleted=2", "A")]
+fn an_unlisted_id_stays_known_until_a_backup_deletes_it_for_good(#[case] series: &str, #[case] expected: &str) {
+    assert_eq!(sorted(for_operator(series, false).known().map(|known| known.subject.to_owned())), expected);
 }

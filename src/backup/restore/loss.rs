@@ -38,7 +38,8 @@ impl Loss {
             Loss::Text => "the registry may respell the text, so a producer that looks it up may get a new version",
             Loss::Deletion => "restored as live, because another version references it",
             Loss::NotLatest => {
-                "its id is restored, but Apicurio does not make it the latest version of an existing subject"
+                "its id is restored, but Apicurio does not make it the latest version of an existing subject, so its \
+                 Schema stalls; to avoid that, restore into an empty Apicurio"
             }
             Loss::Settings => "settings that the registry does not have are dropped",
             Loss::Mode => "the registry does not have this mode",

@@ -9,7 +9,7 @@ use tokio::time::{Instant, sleep};
 
 use super::secrets;
 use crate::api::{BackupSpec, BackupStatus, DataKind, ManagedKind};
-use crate::backup::capture::capture;
+use crate::backup::capture::{Captured, capture};
 use crate::backup::store::connect::{Address, ConnectError, Identity, connect};
 use crate::backup::store::followed::Followed;
 use crate::backup::store::series::{Series, StoreError};
@@ -157,7 +157,7 @@ async fn back_up(
     if connection.ledger.suspension().is_some() || !context.is_leader() {
         return Err(BackupError::NotReady);
     }
-    let declarations = declarations(&followed.timeline, &findings, annotations, captured.taken_at, connection);
+    let declarations = declarations(&followed.timeline, &findings, annotations, &captured, connection);
     let backup = captured.into_backup(declarations)?;
     let (name, is_new) = series.add(&backup, &writer(connection), &followed.digests).await?;
     let status = BackupStatus {
@@ -211,14 +211,14 @@ fn declarations(
     timeline: &Timeline,
     findings: &Findings,
     annotations: Annotations,
-    now: Timestamp,
+    captured: &Captured,
     connection: &Connection,
 ) -> Declarations {
     let was_set_now = connection.ledger.state().newly_accepted == annotations.epoch;
     Declarations {
-        deleted_ids: timeline.next_deleted_ids(&findings.deleted.union(&annotations.deleted_ids), &findings.in_backups),
-        epoch: timeline.next_epoch(annotations.epoch.as_deref(), was_set_now, now),
+        epoch: timeline.next_epoch(annotations.epoch.as_deref(), was_set_now, captured.taken_at),
         outlived_millis: timeline.outlived_millis(),
+        ..findings.declarations(timeline, &annotations.deleted_ids, &captured.snapshot)
     }
 }
 

@@ -6,6 +6,8 @@ use crate::ids::account::{Entry, Issued, State};
 use crate::ids::danger::{Danger, danger, danger_of};
 use crate::ids::known::Source;
 use crate::ids::set::{Id, IdSet};
+use crate::ids::snapshot::Snapshot;
+use crate::ids::timeline::{Declarations, Timeline};
 use crate::reconcile::key_of;
 
 #[derive(Clone, Debug, PartialEq)]
@@ -15,6 +17,7 @@ pub struct Findings {
     pub reissued: IdSet,
     pub unreadable: IdSet,
     pub deleted: IdSet,
+    pub unlisted: IdSet,
     /// The ids because of which nothing may be written.
     pub blocking: IdSet,
     /// The missing and reissued ids that a backup holds.
@@ -52,6 +55,7 @@ impl Findings {
             reissued: binding(State::Reissued),
             unreadable: binding(State::Unknown),
             deleted: ids(&|entry| entry.state == State::Deleted && entry.known.is_from_backup()),
+            unlisted: ids(&|entry| entry.state == State::Unlisted),
             blocking: ids(&|entry| danger_of(entry, issued) >= Danger::Unknown),
             in_backups: ids(&|entry| is_gone(entry) && entry.known.is_from_backup()),
             in_statuses: ids(&|entry| is_gone(entry) && matches!(entry.known.source, Source::Status(_))),
@@ -65,6 +69,18 @@ impl Findings {
     /// The ids that this connection reports as gone. Another connection reports those of its own Schemas.
     pub fn gone(&self) -> IdSet {
         self.in_backups.union(&self.in_statuses).union(&self.blocking)
+    }
+
+    /// What the backup of this listing says about the ids that went on purpose.
+    pub fn declarations(&self, earlier: &Timeline, given_up: &IdSet, listing: &Snapshot) -> Declarations {
+        let mut listed = Issued::default();
+        listing.highest_ids().iter().for_each(|id| listed.raise(id));
+        let newly_deleted = self.deleted.union(&self.unlisted).union(given_up);
+        Declarations {
+            deleted_ids: earlier.next_deleted_ids(&newly_deleted, &self.in_backups),
+            unlisted_ids: self.unlisted.iter().filter(|id| !listed.covers(*id)).collect(),
+            ..Declarations::default()
+        }
     }
 
     /// Whether the id was not found, and is expected to stay that way.

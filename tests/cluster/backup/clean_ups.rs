@@ -1,12 +1,14 @@
 //! Ids that are gone and will not be issued again stop only their own Schemas.
 
+use std::collections::BTreeMap;
+
 use serde_json::json;
-use test_support::fake::{Fake, Flavour};
+use test_support::fake::{Deployment, Fake, Flavour};
 use test_support::harness::workspace::Workspace;
-use test_support::harness::{S3, TIMEOUT};
+use test_support::harness::{S3, TIMEOUT, s3};
 
 use super::guided::*;
-use super::operator::{backed_up, until_backup_has};
+use super::operator::{backed_up, spec, until_backup_has};
 use super::support::*;
 use crate::fixture::snapshot::Snapshot;
 use crate::fixture::stage::Stage;
@@ -60,6 +62,32 @@ async fn purged_id_becomes_a_loss_once_the_counter_has_fallen() {
     stage.until("SchemaRegistry", "default", "warning of its annotation", TIMEOUT, is_exempt).await;
     stage.delete("Schema", "trial").await;
     stage.kubectl("annotate rregistry default schemaregistrar.dev/deleted-ids-").await;
+    until_intact(&stage).await;
+    stage.end_without_vetting().await;
+}
+
+#[tokio::test]
+async fn id_that_karapace_served_after_its_purge_is_not_issued_again() {
+    let Some(store) = S3::start("s3-unlisted").await else { return };
+    let fake = Fake::start(Flavour::Karapace).await;
+    fake.deploy(Deployment::of_release([6, 2, 4]));
+    let stage = Stage::bare(shared().await, "purge-unlisted", &fake.url()).await;
+    add(&stage.registry, "kept", "Kept", "id:int").await;
+    add(&stage.registry, "victim", "Victim", "id:int").await;
+    stage.apply_secret("store", json!(BTreeMap::from(s3::KEYS))).await;
+    stage.connect(spec(&store, 1)).await;
+    until_backup_has(&stage, 2, 2).await;
+    hard_delete(&stage.registry, "victim", 1).await;
+    // The edit causes a backup.
+    stage.connect(spec(&store, 2)).await;
+    until_backup_has(&stage, 1, 2).await;
+
+    fake.compact();
+
+    expect_stopped(&stage, "next").await;
+    let restore = advised(&*until_lost(&stage, "has lost id 2").await);
+    Workspace::new().expect(&format!("{restore} --apply"), 0, "left out id 2").await;
+    assert_eq!(stage.until_version("next", 1).await.object["status"]["id"], 1003);
     until_intact(&stage).await;
     stage.end_without_vetting().await;
 }

@@ -103,7 +103,7 @@ async fn evident_purge_needs_no_decision(#[case] flavour: Flavour, #[case] is_so
 
     assert!(!output.contains("--deleted-ids"), "{output}");
     site.workspace.expect("verify series", 0, "intact").await;
-    site.expect("restore series", 0, "left out id 2 as deleted permanently").await;
+    site.expect("verify series", 0, "left out id 2 as deleted permanently").await;
 }
 
 #[rstest::rstest]

@@ -60,12 +60,11 @@ pub async fn run(arguments: &BackupArguments) -> Result<u8, CliError> {
         Some(_) => Findings::intact(),
         None => account_for_earlier_ids(&session.connection, &earlier.timeline, &captured, &given_up).await?,
     };
-    let deleted_ids = match only {
-        Some(_) => IdSet::default(),
-        None => earlier.timeline.next_deleted_ids(&findings.deleted.union(&given_up), &findings.in_backups),
+    let declarations = match only {
+        Some(_) => Declarations::default(),
+        None => findings.declarations(&earlier.timeline, &given_up, &captured.snapshot),
     };
-    let backup = captured.into_backup(Declarations { deleted_ids, ..Declarations::default() });
-    let backup = backup.map_err(|error| read_error(&session.connection, error))?;
+    let backup = captured.into_backup(declarations).map_err(|error| read_error(&session.connection, error))?;
     let summary = &backup.summary;
     let (location, is_new) = destination.store_backup(&backup, &earlier).await?;
 

@@ -100,8 +100,10 @@ async fn assess(connection: &Connection, env: &Env, listing: Option<&Snapshot>) 
     let earlier = earlier.unwrap_or_else(|| findings.clone());
     let is_new_loss = loss.is_none() && matches!(next, Some(Suspension::Lost(_)));
     // After a loss the attempt fails, which the condition BackedUp then says.
-    state.wants_backup |=
-        is_new_loss || earlier.in_backups != findings.in_backups || earlier.deleted != findings.deleted;
+    state.wants_backup |= is_new_loss
+        || earlier.in_backups != findings.in_backups
+        || earlier.deleted != findings.deleted
+        || earlier.unlisted != findings.unlisted;
     state.witnesses = counters.witnesses;
     state.findings = Some(findings.clone());
     if std::mem::replace(&mut state.suspension, next) != state.suspension {
