@@ -387,6 +387,13 @@ impl Timeline {
         self.records().filter(|record| record.fate != Fate::Deleted || record.is_unlisted).map(Record::known)
     }
 
+    /// The ids that are gone on purpose, and that no other schema has taken since.
+    pub fn deleted_ids(&self) -> IdSet {
+        let in_use: IdSet =
+            self.records().filter(|record| record.fate != Fate::Deleted).map(|record| record.held.id()).collect();
+        self.records().map(|record| record.held.id()).filter(|id| !in_use.contains(*id)).collect()
+    }
+
     /// The ids that the next backup declares as deleted. It repeats earlier ones, because the backup that declared them
     /// may be pruned. An id that was issued again since, and is `gone` now, must not be among them.
     pub fn next_deleted_ids(&self, newly_deleted: &IdSet, gone: &IdSet) -> IdSet {

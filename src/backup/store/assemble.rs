@@ -48,8 +48,7 @@ pub async fn assemble(
         by_holder.entry(record.seen_in).or_default().push(record.held.id());
     }
     let mut notes = notes(series, followed, base);
-    let is_deleted = |record: &&Record| record.fate == Fate::Deleted && !wanted.contains(record.held.id());
-    let deleted: IdSet = timeline.records().filter(is_deleted).map(|record| record.held.id()).collect();
+    let deleted: IdSet = timeline.deleted_ids().iter().filter(|id| !wanted.contains(*id)).collect();
     if !deleted.is_empty() {
         notes.push(format!(
             "left out {} as deleted permanently; if messages still carry such an id, restore it with --id",

@@ -7,6 +7,7 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::{Condition, Time};
 use crate::api::{DELETED_IDS_ANNOTATION, Reason, SchemaRegistry, SchemaRegistryStatus, condition, find_condition};
 use crate::ids::danger::Danger;
 use crate::ids::known::Annotations;
+use crate::ids::set::IdSet;
 use crate::reconcile::connection::findings::Findings;
 use crate::reconcile::connection::id_messages;
 use crate::reconcile::connection::ledger::Backups;
@@ -23,15 +24,19 @@ pub struct IdReport {
     pub suspension: Option<Suspension>,
     pub findings: Option<Arc<Findings>>,
     pub has_unread_backups: bool,
+    /// The ids that backups hold, and that count as deleted.
+    pub deleted: IdSet,
 }
 
 impl IdReport {
     pub fn of(connection: &Connection, is_disposable: bool) -> IdReport {
+        let backups = connection.ledger.backups.borrow().clone();
         IdReport {
             is_checked: connection.watches_ids() && !is_disposable,
             suspension: connection.ledger.suspension(),
             findings: connection.ledger.findings(),
-            has_unread_backups: matches!(*connection.ledger.backups.borrow(), Backups::Unread | Backups::Unreadable(_)),
+            has_unread_backups: matches!(backups, Backups::Unread | Backups::Unreadable(_)),
+            deleted: if let Backups::Read(timeline) = backups { timeline.deleted_ids() } else { IdSet::default() },
         }
     }
 }
@@ -123,7 +128,7 @@ fn verdict(registry: &SchemaRegistry, report: &IdReport) -> Option<(Truth, Reaso
             );
             (Truth::Unknown, Reason::IdsExempt, message)
         }
-        None => (Truth::True, Reason::IdsIntact, "no known id is missing or stands for another schema".to_owned()),
+        None => (Truth::True, Reason::IdsIntact, id_messages::intact(registry, &report.deleted)),
     })
 }
 

@@ -73,6 +73,18 @@ pub fn missing(resource: &SchemaRegistry, findings: &Findings) -> String {
     clauses.join("; ")
 }
 
+/// The message for a registry that lacks no id. It names the deleted ones, because a deletion may have been a mistake.
+pub fn intact(resource: &SchemaRegistry, deleted: &IdSet) -> String {
+    let intact = "no known id is missing or stands for another schema";
+    match restore_from_backups(resource, &["--id", "ID"]).filter(|_| !deleted.is_empty()) {
+        Some(restore) => format!(
+            "{intact}, apart from {}, taken as deleted on purpose; to bring such an id back, run: {restore}",
+            deleted.describe()
+        ),
+        None => intact.to_owned(),
+    }
+}
+
 /// The message for known ids that cannot be read, and that nothing else proves to be safe.
 pub fn unreadable(resource: &SchemaRegistry, ids: &IdSet) -> String {
     format!(

@@ -32,7 +32,7 @@ pub enum ReadError {
     )]
     Cut(String),
     #[error(
-        "{referrer} references {missing}, which the registry does not return; check this account's permissions, and on Apicurio the reference's group"
+        "{referrer} references {missing}, which the registry does not return; restore it if it was lost, or check this account's permissions, and on Apicurio the reference's group"
     )]
     MissingReference { referrer: VersionKey, missing: VersionKey },
     #[error("the registry has more than {MAX_VERSIONS} versions or {} MiB of schemas, which is the limit of one backup", MAX_BYTES >> 20)]

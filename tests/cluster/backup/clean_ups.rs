@@ -80,7 +80,8 @@ async fn id_that_karapace_served_after_its_purge_is_not_issued_again() {
     hard_delete(&stage.registry, "victim", 1).await;
     // The edit causes a backup.
     stage.connect(spec(&store, 2)).await;
-    until_backup_has(&stage, 1, 2).await;
+    let is_named = |found: &Snapshot| ids_message(found).contains("id 2, taken as deleted on purpose");
+    assert!(stage.until("SchemaRegistry", "default", "naming the id", TIMEOUT, is_named).await.is("IdsIntact"));
 
     fake.compact();
 
