@@ -9,8 +9,10 @@ use super::set::Id;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Served {
     Same,
-    /// Karapace and Apicurio keep the schema of a permanently deleted version.
+    /// Karapace serves the schema of a permanently deleted version. It forgets the id when its topic is compacted.
     SameWithoutVersion,
+    /// Apicurio keeps such a schema for a time in its native API. Its counter does not fall afterwards.
+    Orphaned,
     OtherSchema,
     Nothing,
     Unreadable,
@@ -95,6 +97,7 @@ pub fn account<'a>(observations: &[Observation<'a>], issued: &Issued) -> Vec<Ent
         Served::Same => State::Present,
         _ if *is_given_up => State::Deleted,
         Served::SameWithoutVersion => State::Unlisted,
+        Served::Orphaned => State::Deleted,
         Served::OtherSchema => State::Reissued,
         Served::Nothing if is_purged(known) => State::Deleted,
         Served::Nothing => State::Missing,
@@ -117,6 +120,7 @@ mod tests {
     #[case::missing("nothing same", 2, "Missing Present")]
     #[case::unreadable("unreadable", 1, "Unknown")]
     #[case::served_without_a_version("unlisted", 1, "Unlisted")]
+    #[case::left_behind_by_a_purge("orphaned", 1, "Deleted")]
     #[case::unlisted_id_is_compacted_away("nothing,was-unlisted same", 2, "Deleted Present")]
     #[case::unlisted_id_takes_the_counter_with_it("same nothing,was-unlisted", 1, "Present Missing")]
     #[case::given_up("nothing,given-up other,given-up same,given-up", 3, "Deleted Deleted Present")]

@@ -12,9 +12,9 @@ pub fn issued(highest: i64) -> Issued {
     Issued((highest > 0).then(|| (String::new(), highest)).into_iter().collect())
 }
 
-/// One word for each id, counted from 1. It starts with the registry's answer: `same`, `unlisted`, `other`, `nothing` or
-/// `unreadable`. The id is a live one from a backup, unless the word goes on with `,status`, `,outlived`, `,soft`,
-/// `,was-unlisted`, `,gone` or `,given-up`.
+/// One word for each id, counted from 1. It starts with the registry's answer: `same`, `unlisted`, `orphaned`, `other`,
+/// `nothing` or `unreadable`. The id is a live one from a backup, unless the word goes on with `,status`, `,outlived`,
+/// `,soft`, `,was-unlisted`, `,gone` or `,given-up`.
 pub fn observations(words: &str) -> Vec<Observation<'static>> {
     let meaning = DigestCache::default().get(&Archived::default()).with_referenced_ids([].into_iter());
     let observation = |(number, word): (i64, &str)| {
@@ -22,6 +22,7 @@ pub fn observations(words: &str) -> Vec<Observation<'static>> {
         let served = match word.split(',').next() {
             Some("same") => Served::Same,
             Some("unlisted") => Served::SameWithoutVersion,
+            Some("orphaned") => Served::Orphaned,
             Some("other") => Served::OtherSchema,
             Some("nothing") => Served::Nothing,
             _ => Served::Unreadable,

@@ -100,6 +100,11 @@ impl Record {
         }
     }
 
+    /// Whether it is deleted, but must not be issued again.
+    pub fn is_unlisted(&self) -> bool {
+        self.fate == Fate::Deleted && self.is_unlisted
+    }
+
     /// The position of the first backup that lacks it.
     pub fn gone_at(&self) -> Option<usize> {
         match self.fate {

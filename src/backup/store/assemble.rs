@@ -70,7 +70,11 @@ pub async fn assemble(
 }
 
 fn notes(series: &Series, followed: &Followed, base: usize) -> Vec<String> {
-    let mut notes: Vec<_> = followed.passed_over.iter().map(|(_, error)| format!("passed over: {error}")).collect();
+    let mut notes: Vec<_> = followed
+        .passed_over
+        .iter()
+        .map(|(_, error)| format!("passed over, with any ids that only it has: {error}"))
+        .collect();
     let newer = &followed.names[base + 1..];
     if let Some(newest) = newer.last() {
         notes.push(format!(

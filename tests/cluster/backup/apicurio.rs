@@ -42,7 +42,8 @@ async fn ids_and_messages_survive_a_wipe_and_a_migration_to_confluent_and_back()
 
     server.restart().await;
     workspace.expect(&restore(apicurio.url(), "--subject orders --apply"), 0, "Restored 2 versions").await;
-    workspace.expect(&restore(apicurio.url(), ""), 1, r#"cannot import "a/b c" version 1"#).await;
+    let refusal = workspace.expect(&restore(apicurio.url(), ""), 1, r#"cannot import "a/b c" version 1"#).await;
+    assert!(refusal.contains("Register the texts that Apicurio has already"), "{refusal}");
     assert_eq!(add(&apicurio, "a/b c", "Money", "cents:long").await, 1, "the advice of that conflict");
     workspace.expect(&restore(apicurio.url(), "--apply"), 0, "Restored 10 versions").await;
 

@@ -87,6 +87,7 @@ async fn id_that_karapace_served_after_its_purge_is_not_issued_again() {
 
     expect_stopped(&stage, "next").await;
     let restore = advised(&*until_lost(&stage, "has lost id 2").await);
+    Workspace::new().expect(&restore.replacen("restore", "verify", 1), 1, "has forgotten the deleted id 2").await;
     Workspace::new().expect(&format!("{restore} --apply"), 0, "left out id 2").await;
     assert_eq!(stage.until_version("next", 1).await.object["status"]["id"], 1003);
     until_intact(&stage).await;

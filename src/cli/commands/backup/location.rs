@@ -18,6 +18,7 @@ use crate::backup::store::series::{MANUAL_WRITER, SUFFIX, Series, StoreError};
 use crate::cli::error::CliError;
 use crate::cli::output::message_line;
 use crate::ids::set::IdSet;
+use crate::ids::timeline::Record;
 
 #[derive(clap::Args, Debug)]
 #[command(next_help_heading = "Object store")]
@@ -71,6 +72,8 @@ pub struct Loaded {
     pub location: String,
     pub undecided: Undecided,
     pub is_newest_damaged: bool,
+    /// The deleted ids that the registry must not issue again.
+    pub unlisted: Vec<Record>,
 }
 
 impl Location {
@@ -93,11 +96,18 @@ impl Location {
                     location: assembled.location,
                     undecided,
                     is_newest_damaged: followed.newest_error().is_some(),
+                    unlisted: followed.timeline.records().filter(|record| record.is_unlisted()).cloned().collect(),
                 });
             }
         };
         let contents = file::decode(&bytes).map_err(|error| CliError::Usage(format!("{location} {error}")))?;
-        Ok(Loaded { contents, location, undecided: Undecided::default(), is_newest_damaged: false })
+        Ok(Loaded {
+            contents,
+            location,
+            undecided: Undecided::default(),
+            is_newest_damaged: false,
+            unlisted: Vec::new(),
+        })
     }
 
     /// The backups that a new one would follow. Fails early if it could not be stored here.

@@ -90,10 +90,8 @@ impl Undecided {
 
     /// Keeps the ids that the registry does not account for.
     pub async fn unaccounted_in(mut self, connection: &Connection) -> Result<Undecided, CliError> {
-        let known = self.0.iter().map(|missing| missing.record.known()).collect();
-        let entries = account(&observe_backups(connection, known, None).await?, &Issued::default());
-        let open = entries.iter().filter(|entry| !entry.state.is_accounted_for());
-        let open: IdSet = open.map(|entry| entry.known.id).collect();
+        let records = self.0.iter().map(|missing| &*missing.record);
+        let open = unaccounted_ids(connection, records, &Issued::default()).await?;
         self.0.retain(|missing| open.contains(missing.record.held.id()));
         Ok(self)
     }
@@ -118,4 +116,15 @@ impl Undecided {
             text.add_line(format_args!("To record a deletion for good, take a backup with --deleted-ids {ids}."));
         }
     }
+}
+
+/// The ids of these records that the registry does not account for.
+pub async fn unaccounted_ids(
+    connection: &Connection,
+    records: impl Iterator<Item = &Record>,
+    issued: &Issued,
+) -> Result<IdSet, CliError> {
+    let known = records.map(Record::known).collect();
+    let entries = account(&observe_backups(connection, known, None).await?, issued);
+    Ok(entries.iter().filter(|entry| !entry.state.is_accounted_for()).map(|entry| entry.known.id).collect())
 }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use serde_json::{Value, json};
 
 use super::shared::{TextReport, count_versions_and_subjects, count_with_noun};
-use crate::backup::compare::Conflict;
+use crate::backup::compare::{Conflict, ConflictKind};
 use crate::backup::contents::Summary;
 use crate::backup::restore::notices::{ChangedGuid, Notice};
 use crate::backup::restore::plan::{Options, Plan};
@@ -123,6 +123,9 @@ pub fn plan_json(plan: &Plan) -> Value {
 /// How to get past what blocks a plan, one line for each way. The way that keeps every id comes first.
 pub fn advise_on_blocked_plan(text: &mut TextReport, plan: &Plan, options: Options) {
     if !plan.conflicts.is_empty() && !options.skips_conflicts {
+        if plan.conflicts.iter().any(|conflict| matches!(conflict.kind, ConflictKind::ContentExists)) {
+            text.add_line("Register the texts that Apicurio has already, and run this again (docs/guides/recovery.md has the command).");
+        }
         if plan.unrestored.is_empty() {
             text.add_line("Add --skip-conflicts to restore the rest. These conflicts cost no id.");
         } else {

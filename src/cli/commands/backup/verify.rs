@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 
 use super::location::{Loaded, StoreFlags};
-use super::missing::{Decision, Selection};
+use super::missing::{Decision, Selection, unaccounted_ids};
 use super::report;
 use super::shared::{CONCURRENT_REQUESTS, Format, ProgressCounter, TextReport, count_with_noun, print, read_error};
 use crate::backup::capture::read_scopes;
@@ -13,6 +13,7 @@ use crate::backup::restore::lost::{configured_scopes, lost_settings};
 use crate::backup::restore::target::Method;
 use crate::cli::connect::RegistryFlags;
 use crate::cli::error::CliError;
+use crate::ids::account::Issued;
 use crate::registry::archive::versions::Scan;
 
 #[derive(clap::Args, Debug)]
@@ -34,14 +35,14 @@ pub struct VerifyArguments {
 pub async fn run(arguments: &VerifyArguments) -> Result<u8, CliError> {
     let selection = Selection { decision: arguments.missing, ..Selection::default() };
     let source = arguments.store.resolve_location(&arguments.backup)?;
-    let Loaded { contents, location, undecided, is_newest_damaged } = source.load(selection).await?;
+    let Loaded { contents, location, undecided, is_newest_damaged, unlisted } = source.load(selection).await?;
     let (mut text, mut json) = (TextReport::default(), json!({"location": location, "backup": contents.summary}));
     report::describe_backup(&mut text, &location, &contents.summary);
     let warnings = contents.warnings();
     text.add_items("Warnings", &warnings);
     json["warnings"] = json!(warnings);
     if is_newest_damaged {
-        text.add_line("The newest backup is damaged, and may have had further ids. Take a new backup.");
+        text.add_line("The newest backup is damaged, and may have had further ids. If the registry has lost nothing, take a new backup.");
     }
     json["newestIsDamaged"] = json!(is_newest_damaged);
     if arguments.connection.registry.is_none() {
@@ -74,8 +75,15 @@ pub async fn run(arguments: &VerifyArguments) -> Result<u8, CliError> {
     let lost = lost_settings(&contents, &target);
     text.add_items("Lost rules, metadata and settings", &lost);
     let wrong = missing.len() + conflicts.len();
+    let reissuable = unaccounted_ids(&connection, unlisted.iter(), &Issued(target.highest_ids.clone())).await?;
+    if !reissuable.is_empty() {
+        text.add_line(format_args!(
+            "The registry has forgotten the deleted {}, and issues such an id again. Run restore on this prefix.",
+            reissuable.describe()
+        ));
+    }
     match wrong {
-        0 if !undecided.is_empty() => {}
+        0 if !undecided.is_empty() || !reissuable.is_empty() => {}
         0 => text.add_line("Every id and version means the same schema in the registry."),
         _ => text.add_line(format_args!(
             "The registry does not have {} as the backup has it.",
@@ -86,7 +94,8 @@ pub async fn run(arguments: &VerifyArguments) -> Result<u8, CliError> {
         text.add_line("The registry lacks rules, metadata or settings of the backup. A restore sets only the configs of scopes that have none; set the others yourself.");
     }
     undecided.describe(&mut text);
-    let is_verified = wrong == 0 && lost.is_empty() && undecided.is_empty() && !is_newest_damaged;
+    let is_verified =
+        wrong == 0 && lost.is_empty() && undecided.is_empty() && reissuable.is_empty() && !is_newest_damaged;
     json["undecided"] = json!(undecided);
     json["verified"] = json!(is_verified);
     json["lost"] = json!(lost);

@@ -154,8 +154,12 @@ async fn observe<'a>(
     listing: Option<&Snapshot>,
 ) -> Result<Vec<Observation<'a>>> {
     records.sort_by_key(|record| Reverse(record.known.id.number));
-    // Confluent forgets an id with its last version.
-    let keeps_purged_ids = connection.reader().product() != Implementation::Confluent;
+    let without_version = match connection.reader().product() {
+        // It forgets an id with its last version, so the listing has hidden one.
+        Implementation::Confluent => Served::Same,
+        Implementation::Apicurio => Served::Orphaned,
+        _ => Served::SameWithoutVersion,
+    };
     let mut observations = Vec::with_capacity(records.len());
     let mut failed_peers = Vec::new();
     let mut confirmations = 0;
@@ -180,8 +184,8 @@ async fn observe<'a>(
         if is_unlisted && !is_given_up {
             confirmations = if served == Served::Nothing { confirmations + 1 } else { 0 };
         }
-        let has_no_version = is_unlisted && served == Served::Same && keeps_purged_ids && known.is_from_backup();
-        let served = if has_no_version { Served::SameWithoutVersion } else { served };
+        let has_no_version = is_unlisted && served == Served::Same && known.is_from_backup();
+        let served = if has_no_version { without_version } else { served };
         observations.push(Observation { known, served, is_given_up });
     }
     Ok(observations)
@@ -206,8 +210,7 @@ async fn read_counters(
     };
     let lacking = highest(|found| matches!(found.served, Served::Nothing | Served::Unreadable) && !found.is_given_up);
     let lacking = lacking.union(lost_before).highest_of_each_context();
-    let served =
-        highest(|found| matches!(found.served, Served::Same | Served::SameWithoutVersion | Served::OtherSchema));
+    let served = highest(|found| !matches!(found.served, Served::Nothing | Served::Unreadable));
 
     let mut counters = Counters::default();
     counters.ask(connection, &served, &lacking).await?;
