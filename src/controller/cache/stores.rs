@@ -69,7 +69,9 @@ impl<K: Resource<DynamicType = ()> + Clone + 'static> Stores<K> {
 
     pub fn get(&self, key: &ObjectKey) -> Option<Arc<Guarded<K>>> {
         let object = object_ref(key);
-        self.stores.iter().find_map(|store| store.get(&object))
+        // A store also answers with the cluster-scoped object of that name.
+        let is_in_namespace = |found: &Arc<Guarded<K>>| found.meta().namespace == object.namespace;
+        self.stores.iter().find_map(|store| store.get(&object).filter(is_in_namespace))
     }
 
     /// Whether the object is marked for deletion, and waits for its finalizers.
@@ -249,5 +251,23 @@ mod tests {
         let stores = Stores::<Schema>::new(Vec::new(), vec![is_synced]);
         drop(synced);
         assert_eq!(stores.synced().now_or_never(), Some(false));
+    }
+
+    #[test]
+    fn a_cluster_scoped_object_does_not_hide_a_namespaced_one_of_its_name() {
+        let store_with = |namespace: Option<&str>| {
+            let mut registry = SchemaRegistry::new("default", serde_json::from_str(r#"{"urls": []}"#).unwrap());
+            registry.metadata.namespace = namespace.map(str::to_owned);
+            let (store, mut writer) = reflector::store();
+            writer.apply_watcher_event(&watcher::Event::Apply(kube::core::DeserializeGuard(Ok(registry))));
+            store
+        };
+        let stores = Stores::new(vec![store_with(None), store_with(Some("shop"))], Vec::new());
+        let namespace_found_for = |namespace: &str| {
+            let found = stores.get(&ObjectKey { namespace: namespace.into(), name: "default".into() });
+            found.map(|found| found.namespace().unwrap_or_default())
+        };
+
+        assert_eq!(["", "shop", "other"].map(namespace_found_for), [Some(String::new()), Some("shop".into()), None]);
     }
 }
