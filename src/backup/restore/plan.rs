@@ -24,6 +24,8 @@ pub struct Options {
     pub id_margin: u32,
     pub skips_conflicts: bool,
     pub accepts_loss: bool,
+    /// Whether a newer backup is damaged, so that the target may have lost ids even if it lacks no version.
+    pub has_unknown_ids: bool,
 }
 
 /// Writes that may be sent concurrently.
@@ -70,7 +72,8 @@ impl Plan {
 }
 
 pub fn plan(wanted: &Contents, target: &Target, options: Options) -> Plan {
-    let placeholders = reserve::placeholders(wanted, target, options.id_margin, lacks_versions(wanted, target));
+    let needs_margin = options.has_unknown_ids || lacks_versions(wanted, target);
+    let placeholders = reserve::placeholders(wanted, target, options.id_margin, needs_margin);
     let Triage { mut imports, renumbered, undeleted, present, conflicts, unrestored, mut losses, skipped, mut kept } =
         triage(wanted, &placeholders, target);
     let reserving = imports.remove(0);

@@ -18,7 +18,7 @@ pub fn subject_in(context: &str) -> String {
 /// The placeholders that the target needs, or has from an earlier run of the same restore.
 ///
 /// A target that lacks nothing has lost no id that was issued after the backup either, and needs no margin.
-pub fn placeholders(wanted: &Contents, target: &Target, margin: u32, lacks_versions: bool) -> Vec<Arc<Archived>> {
+pub fn placeholders(wanted: &Contents, target: &Target, margin: u32, needs_margin: bool) -> Vec<Arc<Archived>> {
     let mut needed = Vec::new();
     for (context, highest) in highest_ids(wanted, target) {
         let has_highest =
@@ -31,7 +31,7 @@ pub fn placeholders(wanted: &Contents, target: &Target, margin: u32, lacks_versi
         let placeholder = Archived { global_id: global_id(wanted, target, margin, id), ..placeholder(context, id) };
         let issued = target.highest_ids.get(context).copied().unwrap_or_default();
         let exists = target.versions.iter().any(|version| version.id == id && version.subject == placeholder.subject);
-        if exists || (issued < id && highest < id && (lacks_versions || issued < highest)) {
+        if exists || (issued < id && highest < id && (needs_margin || issued < highest)) {
             needed.push(Arc::new(placeholder));
         }
     }

@@ -83,7 +83,17 @@ impl Followed {
 
     /// Why the newest backup was passed over, if it was. It may hold ids that no other one has.
     pub fn newest_error(&self) -> Option<&StoreError> {
-        self.passed_over.last().filter(|(name, _)| Some(name) > self.names.last()).map(|(_, error)| error)
+        self.newest_passed_over().map(|(_, error)| error)
+    }
+
+    /// The newest backup, if the owner wrote it and it was passed over.
+    pub fn unread_of_owner(&self) -> Option<&(Name, StoreError)> {
+        let writer = &self.owner.as_ref()?.writer;
+        self.newest_passed_over().filter(|(name, _)| name.resource() == Some(writer))
+    }
+
+    fn newest_passed_over(&self) -> Option<&(Name, StoreError)> {
+        self.passed_over.last().filter(|(name, _)| Some(name) > self.names.last())
     }
 }
 

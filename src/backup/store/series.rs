@@ -181,7 +181,7 @@ impl Series {
         let names = self.names().await?;
         if let Some(own) = names.iter().rfind(|name| name.writer == writer)
             && own.digest == name.digest
-            && self.outline(own, digests).await?.is_ok()
+            && matches!(self.outline(own, digests).await, Ok(Ok(_)))
         {
             return Ok((own.clone(), false));
         }

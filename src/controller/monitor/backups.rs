@@ -12,7 +12,7 @@ use crate::api::{BackupSpec, BackupStatus, DataKind, ManagedKind};
 use crate::backup::capture::{Captured, capture};
 use crate::backup::store::connect::{Address, ConnectError, Identity, connect};
 use crate::backup::store::followed::Followed;
-use crate::backup::store::series::{Series, StoreError};
+use crate::backup::store::series::{Name, Series, StoreError};
 use crate::controller::cache::api_reads::ReadError as ApiError;
 use crate::controller::context::Context;
 use crate::ids::danger::Danger;
@@ -22,6 +22,7 @@ use crate::reconcile::connection::backup_report::BackupReport;
 use crate::reconcile::connection::findings::Findings;
 use crate::reconcile::connection::id_check::compare::compare;
 use crate::reconcile::connection::id_check::evidence;
+use crate::reconcile::connection::id_messages;
 use crate::reconcile::connection::ledger::Backups;
 use crate::reconcile::{Connection, RegistryFailure};
 use crate::registry::archive::model::digest;
@@ -37,6 +38,8 @@ enum BackupError {
     DataLoss,
     #[error("no backup is taken of an empty registry, because {0}; if the registry is new, delete that object")]
     EmptyAfterUnread(String),
+    #[error("{0}")]
+    UnreadNewest(String),
     #[error("a ClusterSchemaRegistry governs this registry; set spec.backup there instead")]
     Governed,
     #[error(
@@ -88,7 +91,7 @@ pub async fn run(connection: &Connection, context: &Context) {
                 Followed::new(Some(owner(connection, context)), connection.ledger.digests.clone())
             });
             let result = back_up(spec, followed, connection, context).await;
-            let are_writes_waiting = matches!(*connection.ledger.backups.borrow(), Backups::Unreadable(_));
+            let are_writes_waiting = connection.ledger.has_unreadable_backups();
             pause = match &result {
                 Ok(_) => poll,
                 // These fail before the registry is read, so trying again costs little.
@@ -157,6 +160,13 @@ async fn back_up(
     if connection.ledger.suspension().is_some() || !context.is_leader() {
         return Err(BackupError::NotReady);
     }
+    if let Some((name, error)) = unread_newest(followed, connection, context)
+        && !followed.timeline.was_restored_since(&captured.snapshot)
+        && !is_past(&series.location(name), &captured, connection, context)
+    {
+        let message = id_messages::unread_newest_backup(&connection.resource, &error.to_string());
+        return Err(BackupError::UnreadNewest(message));
+    }
     let declarations = declarations(&followed.timeline, &findings, annotations, &captured, connection);
     let backup = captured.into_backup(declarations)?;
     let (name, is_new) = series.add(&backup, &writer(connection), &followed.digests).await?;
@@ -172,11 +182,33 @@ async fn back_up(
         let registry = &connection.registry;
         tracing::info!(registry = %registry.name, namespace = %registry.namespace, object = %status.object, "backup stored");
         followed.update(&series).await?;
+        note_unread_newest(followed, connection, context);
         connection.ledger.backups.send_replace(Backups::Read(followed.timeline.clone()));
     }
     connection.ledger.state().purged_subjects.retain(|_, purged_at| *purged_at >= started);
     let unpruned = series.prune(&writer(connection), spec.keep.unsigned_abs() as usize, &followed.digests).await.err();
     Ok(Stored { status, unpruned, is_prefix_shared: followed.timeline.is_shared() })
+}
+
+fn unread_newest<'a>(
+    followed: &'a Followed,
+    connection: &Connection,
+    context: &Context,
+) -> Option<&'a (Name, StoreError)> {
+    followed.unread_of_owner().filter(|_| !evidence::is_disposable(connection, &context.env))
+}
+
+fn note_unread_newest(followed: &Followed, connection: &Connection, context: &Context) {
+    let why = unread_newest(followed, connection, context).map(|(_, error)| error.to_string());
+    connection.ledger.state().unread_backup = why;
+}
+
+/// Whether the registry has issued the highest id that the resource's status records for this object.
+fn is_past(object: &str, captured: &Captured, connection: &Connection, context: &Context) -> bool {
+    let recorded = context.env.with_registry(&connection.registry, |registry| registry.status.as_ref()?.backup.clone());
+    recorded
+        .flatten()
+        .is_some_and(|backup| backup.object == object && backup.highest_id <= captured.summary.highest_id())
 }
 
 /// Reads the new backups of the prefix, and gives their ids to the connection. An error does not take earlier ones away.
@@ -192,6 +224,9 @@ async fn read_series(
         Ok(series)
     };
     let result = result.await;
+    if result.is_ok() {
+        note_unread_newest(followed, connection, context);
+    }
     connection.ledger.backups.send_modify(|backups| match &result {
         Ok(_) => {
             let has_no_ids = followed.timeline.known().next().is_none();

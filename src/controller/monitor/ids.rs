@@ -135,7 +135,7 @@ impl Announced {
         Announced {
             suspension: connection.ledger.suspension().as_ref().map(discriminant),
             epoch: evidence::annotations(connection, env).epoch,
-            is_store_failing: matches!(*connection.ledger.backups.borrow(), Backups::Unreadable(_)),
+            is_store_failing: connection.ledger.has_unreadable_backups(),
             findings: connection.ledger.findings(),
         }
     }

@@ -35,7 +35,7 @@ impl IdReport {
             is_checked: connection.watches_ids() && !is_disposable,
             suspension: connection.ledger.suspension(),
             findings: connection.ledger.findings(),
-            has_unread_backups: matches!(backups, Backups::Unread | Backups::Unreadable(_)),
+            has_unread_backups: matches!(backups, Backups::Unread) || connection.ledger.has_unreadable_backups(),
             deleted: if let Backups::Read(timeline) = backups { timeline.deleted_ids() } else { IdSet::default() },
         }
     }

@@ -105,6 +105,15 @@ pub fn unread_backups(resource: &SchemaRegistry, why: &str) -> String {
     )
 }
 
+/// The message for a backup whose ids are unknown, and that the registry may have lost.
+pub fn unread_newest_backup(resource: &SchemaRegistry, why: &str) -> String {
+    format!(
+        "nothing shows that the registry still has the ids of its newest backup, which cannot be read ({why}); repair \
+         that object, or delete it if you are sure that nothing was lost; otherwise, to skip those ids, run: {}",
+        restore_from_backups(resource, &[]).unwrap_or_default()
+    )
+}
+
 fn describe(ids: &IdSet, findings: &Findings) -> String {
     let named: Vec<_> = findings.schemas.iter().take(NAMED_SCHEMAS).map(String::as_str).collect();
     match (findings.schemas.len(), named.join(", ")) {

@@ -51,6 +51,8 @@ pub struct LedgerState {
     pub purged_subjects: HashMap<String, Instant>,
     /// The value of the accept-identity annotation, if this process has seen it being set.
     pub newly_accepted: Option<String>,
+    /// Why the newest own backup cannot be read. Its ids are unknown, so writes wait until a newer backup exists.
+    pub unread_backup: Option<String>,
     annotations: Option<Annotations>,
     /// The record of a loss that was last seen in status.
     record: Option<String>,
@@ -71,6 +73,12 @@ impl Ledger {
         lock(&self.state)
     }
 
+    /// Whether the last attempt to read the backups failed in a way that makes writes wait.
+    pub fn has_unreadable_backups(&self) -> bool {
+        let is_newest_unread = self.state().unread_backup.is_some();
+        is_newest_unread || matches!(*self.backups.borrow(), Backups::Unreadable(_))
+    }
+
     pub fn suspension(&self) -> Option<Suspension> {
         self.state().suspension.clone()
     }
@@ -81,7 +89,8 @@ impl Ledger {
 
     /// Continues the ledger of the connection that an edit of the spec has replaced. Its URL may have changed.
     pub fn inherit(&self, earlier: &Ledger) {
-        *self.state() = LedgerState { findings: None, witnesses: HashMap::new(), ..earlier.state().clone() };
+        *self.state() =
+            LedgerState { findings: None, witnesses: HashMap::new(), unread_backup: None, ..earlier.state().clone() };
     }
 }
 

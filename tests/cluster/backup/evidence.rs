@@ -168,6 +168,46 @@ async fn damaged_backup_is_no_proof_that_an_empty_registry_is_new() {
     stage.end().await;
 }
 
+#[rstest::rstest]
+#[tokio::test]
+async fn damaged_newest_backup_lets_writes_go_on_only_past_its_ids(#[values(true, false)] is_rolled_back: bool) {
+    let name = format!("damaged-newest-{is_rolled_back}");
+    let Some(store) = S3::start(&format!("s3-{name}")).await else { return };
+    let (stage, fake) = backed_up(shared().await, &name, &store, 30).await;
+    register_all(&stage, &["a"]).await;
+    until_backup_has(&stage, 1, 1).await;
+    let before = fake.backup();
+    add(&stage.registry, "produced", "Produced", "id:int").await;
+    // Each edit makes a new connection, which reads the prefix and takes a backup.
+    stage.connect(spec(&store, 31)).await;
+    until_backup_has(&stage, 2, 2).await;
+    let newest = store.objects("prod").pop().unwrap();
+    std::fs::write(store.path("prod").join(newest), b"\x1f\x8b").unwrap();
+    let mut without_keys = spec(&store, 32);
+    without_keys["backup"]["secretRef"]["name"] = json!("absent");
+    stage.connect(without_keys).await;
+    until_failed(&stage, "absent").await;
+    if is_rolled_back {
+        fake.restore(before);
+    }
+
+    stage.connect(spec(&store, 33)).await;
+
+    if is_rolled_back {
+        let waiting = until_failed(&stage, "nothing shows that the registry still has the ids").await;
+        stage.apply(&stage.schema("b", &text("b"))).await;
+        stage.until_schema_is("b", "False", "WaitingForBackups").await;
+        let message = waiting.condition("BackedUp").unwrap()["message"].as_str().unwrap();
+        let restore = message.split_once("run: schema-registrar ").unwrap().1;
+        Workspace::new().expect(&format!("{restore} --apply"), 0, "New schemas get ids above 1001").await;
+    } else {
+        until_backup_has(&stage, 2, 2).await;
+        stage.apply(&stage.schema("b", &text("b"))).await;
+    }
+    assert_eq!(stage.until_version("b", 1).await.object["status"]["id"], if is_rolled_back { 1002 } else { 3 });
+    stage.end_without_vetting().await;
+}
+
 /// Release 0.3.0 wrote this prefix for the SchemaRegistry `old-prefix/default`, on Confluent 8.3.1. One of its four ids
 /// was purged. Then the registry was wiped, and the loss accepted. X, Y and Z were registered, and X and Z purged.
 const OLD_PREFIX: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/cluster/backup/prefix-0.3.0");

@@ -92,6 +92,7 @@ pub async fn run(arguments: &RestoreArguments) -> Result<u8, CliError> {
         Some(name) => Some(arguments.store.resolve_location(name)?.load(selection).await?),
         None => None,
     };
+    let has_unknown_ids = backup.as_ref().is_some_and(|backup| backup.is_newest_damaged);
     let management = if arguments.apply { Management::Full } else { Management::Observe };
     let (remote, writer) = arguments.registry.connect_as(management).await?;
     let (connection, reader) = (&remote.session.connection, remote.session.connection.reader());
@@ -122,6 +123,7 @@ pub async fn run(arguments: &RestoreArguments) -> Result<u8, CliError> {
         id_margin: arguments.id_margin,
         skips_conflicts: arguments.skip_conflicts,
         accepts_loss: arguments.accept_loss,
+        has_unknown_ids,
     };
     let unreadable = |error| read_error(connection, error);
     let mut target = read_listed(connection, scan, method).await.map_err(unreadable)?;

@@ -53,8 +53,15 @@ pub async fn before_write(connection: &Connection, env: &Env, context: &str) -> 
             let message = id_messages::unread_backups(&owner.resource, &why);
             Err(RegistryFailure::transient(Reason::WaitingForBackups, message))
         }
-        _ => Ok(()),
+        _ => others.iter().map(Arc::as_ref).chain([connection]).try_for_each(expect_newest_backup_read),
     }
+}
+
+/// No known id proves anything about the higher ones that an unreadable backup may hold.
+fn expect_newest_backup_read(connection: &Connection) -> Result<()> {
+    let Some(why) = connection.ledger.state().unread_backup.clone() else { return Ok(()) };
+    let message = id_messages::unread_newest_backup(&connection.resource, &why);
+    Err(RegistryFailure::transient(Reason::WaitingForBackups, message))
 }
 
 /// The other connections whose backups and losses bind this one: the ClusterSchemaRegistries that govern it, or else
