@@ -122,9 +122,12 @@ async fn restart_neither_unblocks_a_change_nor_rewrites_a_status() {
         .await;
     }
     assert!(fake.log().len() < 120, "the consumers share their reads, but {} requests were made", fake.log().len());
+    // It may still retry a status write that timed out although it was stored.
+    world.kill_operator().await;
     let recorded = stage.record.all().len();
 
-    world.restart_operator_with(&[], &[]).await;
+    world.start_operator_again().await;
+    world.operator().await.ready(TIMEOUT).await;
 
     until("every resource to be reconciled", TIMEOUT, async || {
         let reconciles =

@@ -70,8 +70,13 @@ async fn flux_keeps_the_annotation_of_the_printed_command_and_removes_a_plain_on
     site.until("old", "InSync").await;
     site.fake.restore(empty);
     site.apply("new", "id:long").await;
-    let held = site.until("new", "RegistryIdentityChanged").await;
-    let (_, printed) = held["status"]["conditions"][0]["message"].as_str().unwrap().split_once("kubectl ").unwrap();
+    site.until("new", "RegistryIdentityChanged").await;
+    let advice = test_support::harness::until("the registry's advice", test_support::harness::TIMEOUT, async || {
+        let message = site.kubectl("get rregistry default -ojsonpath={.status.conditions[0].message}", "").await.ok();
+        if message.contains("accept-identity") { Ok(message) } else { Err(message) }
+    })
+    .await;
+    let (_, printed) = advice.rsplit_once("kubectl ").unwrap();
 
     site.kubectl(&printed.replace("$(date +%s)", "1"), "").await.ok();
     site.kubectl("annotate rregistry default plain=1", "").await.ok();
