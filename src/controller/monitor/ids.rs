@@ -121,7 +121,7 @@ async fn has_changed(findings: &Findings, connection: &Connection, env: &Env) ->
     }
 }
 
-/// What the resources have been told.
+/// The state that was last reported to the resources.
 #[derive(PartialEq)]
 struct Announced {
     suspension: Option<Discriminant<Suspension>>,

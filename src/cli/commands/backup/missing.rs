@@ -24,7 +24,7 @@ pub enum Decision {
     Skip,
 }
 
-/// What a command was told about the ids that the newest backup lacks.
+/// The flags that decide about the ids that the newest backup lacks.
 #[derive(Clone, Copy, Default)]
 pub struct Selection<'a> {
     pub decision: Option<Decision>,
