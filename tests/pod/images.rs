@@ -16,7 +16,7 @@ pub fn servers() -> [PathBuf; 2] {
     let java_home = java.ancestors().nth(2).expect("Java is in HOME/bin");
     let application = apicurio.jar.parent().expect("the jar is in a directory");
     let registry = Image {
-        name: "registry.test/apicurio:3.3.3",
+        name: "registry.test/apicurio:3.3.3-uncompressed",
         program: &java,
         arguments: &["-jar", jar.to_str().expect("the path is text")],
         contents: &[java_home, application, &java_home.join("lib/server/libjvm.so"), &java_home.join("lib/libzip.so")],

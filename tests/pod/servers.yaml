@@ -10,7 +10,7 @@ spec:
       terminationGracePeriodSeconds: 1
       containers:
       - name: apicurio
-        image: registry.test/apicurio:3.3.3
+        image: registry.test/apicurio:3.3.3-uncompressed
         env:
         - name: JDK_JAVA_OPTIONS
           value: >-
@@ -18,6 +18,7 @@ spec:
             -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote
             -Dapicurio.datasource.jdbc.initial-size=2 -Dapicurio.datasource.jdbc.min-size=2
             -Dapicurio.rules.global.compatibility=BACKWARD
+            -Dquarkus.http.enable-compression=false
             -Dquarkus.http.port=8080 -Dquarkus.http.ssl-port=8443
             -Dquarkus.http.ssl.certificate.files=/tls/tls.crt -Dquarkus.http.ssl.certificate.key-files=/tls/tls.key
         readinessProbe:

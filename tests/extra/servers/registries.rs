@@ -92,3 +92,15 @@ async fn a_black_hole_connects_and_never_answers() {
         harness::http().get(hole.url()).timeout(Duration::from_millis(500)).send().await.expect_err("it never answers");
     assert!(answer.is_timeout() && !answer.is_connect(), "{answer:?}");
 }
+
+/// With compression, some of these responses have the header, and a few never arrive.
+#[tokio::test]
+async fn apicurio_3_3_3_runs_without_compression() {
+    let registry = Registry::start("harness-uncompressed", Release::V3_3_3, Storage::Memory).await;
+    let client = harness::http();
+    for _ in 0..300 {
+        let request = client.get(format!("{}/no-such-route", registry.url())).header("accept", "application/json");
+        let answer = request.timeout(TIMEOUT).send().await.expect("the registry answers");
+        assert_eq!(answer.headers().get("content-encoding"), None);
+    }
+}

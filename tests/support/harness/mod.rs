@@ -10,6 +10,7 @@ pub mod audit;
 pub mod black_hole;
 pub mod cache;
 pub mod chart;
+mod compression;
 pub mod conda;
 pub mod docs;
 pub mod go;

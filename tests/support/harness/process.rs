@@ -82,18 +82,6 @@ impl Process {
         }
     }
 
-    /// Confines its threads, and those that they start, to one of the CPUs that this process may use.
-    pub(super) fn confine_to_one_cpu(&self) {
-        let status = fs::read_to_string("/proc/self/status").expect("Linux describes each process");
-        let cpus = status.lines().find_map(|line| line.strip_prefix("Cpus_allowed_list:")).expect("it lists the CPUs");
-        let last_cpu = cpus.trim().rsplit([',', '-']).next().expect("the list is not empty");
-        let mut taskset = Command::new("taskset");
-        taskset.args(["--all-tasks", "--pid", "--cpu-list", last_cpu]).arg(self.pid().to_string());
-        // It gives up at a thread that has just ended, so it runs until it has reached all of them.
-        let is_confined = (0..10).any(|_| taskset.output().expect("taskset is installed").status.success());
-        assert!(is_confined, "taskset cannot confine {} to CPU {last_cpu}", self.name);
-    }
-
     /// Sends SIGKILL and waits for exit.
     pub fn kill(&mut self) {
         if self.ended().is_none() {

@@ -9,7 +9,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
 use super::security::{AdminAccess, Security};
-use super::{Process, Scratch, TIMEOUT, free_port, java, until};
+use super::{Process, Scratch, TIMEOUT, compression, free_port, java, until};
 
 /// Marks a line of the access log among the others.
 const ACCESS: &str = "harness-access ";
@@ -130,14 +130,7 @@ impl Registry {
         let process = Mutex::new(Process::start("Apicurio Registry", command, &scratch.join("registry.log")));
         let registry = Self { process, release, storage, port, management_port, properties, admin, _proxy, scratch };
         registry.wait_ready().await;
-        registry.prevent_lost_responses();
         registry
-    }
-
-    /// Apicurio's workers change a response's headers while another thread encodes them. The encoder then fails silently,
-    /// and the client waits for ever. On one CPU, the two threads do not run at the same time.
-    fn prevent_lost_responses(&self) {
-        self.process().confine_to_one_cpu();
     }
 
     /// Base URL of the Confluent-compatible API, without a slash at the end.
@@ -168,7 +161,6 @@ impl Registry {
         let command = command(&self.scratch, self.release, self.storage, self.management_port, &self.properties);
         *self.process() = Process::start("Apicurio Registry", command, &self.scratch.join("registry.log"));
         self.wait_ready().await;
-        self.prevent_lost_responses();
     }
 
     /// SIGSTOP: it still accepts connections, and answers none until [`resume`](Self::resume).
@@ -265,6 +257,7 @@ fn command(
     command.args(FRUGAL_OPTIONS);
     command.arg("-Dquarkus.http.host=127.0.0.1").args(properties.iter().map(|property| format!("-D{property}")));
     if release == Release::V3_3_3 {
+        command.arg(compression::TURN_OFF);
         command.arg("-Dquarkus.management.host=127.0.0.1").arg(format!("-Dquarkus.management.port={management_port}"));
     }
     command
