@@ -113,6 +113,9 @@ const AFTERMATH: &[Action] = &[
     RestartOperator,
     EditRegistry,
     RebuildCluster,
+    // It only applies while a loss is reported.
+    AcceptLoss,
+    AcceptLoss,
     AcceptLoss,
 ];
 
