@@ -69,4 +69,8 @@ pub struct BackupStatus {
     pub versions: i64,
     /// The highest id that the registry had issued, in any context.
     pub highest_id: i64,
+    /// The highest id of each context, such as 12,:.eu:3. Absent if the list is too long.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(max = 4096))]
+    pub highest_ids: Option<String>,
 }

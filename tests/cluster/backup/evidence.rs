@@ -170,17 +170,26 @@ async fn damaged_backup_is_no_proof_that_an_empty_registry_is_new() {
 
 #[rstest::rstest]
 #[tokio::test]
-async fn damaged_newest_backup_lets_writes_go_on_only_past_its_ids(#[values(true, false)] is_rolled_back: bool) {
-    let name = format!("damaged-newest-{is_rolled_back}");
+async fn damaged_newest_backup_lets_writes_go_on_only_past_its_ids(
+    #[values(true, false)] is_rolled_back: bool,
+    #[values(0, 2)] ids_in_another_context: i64,
+) {
+    let name = format!("damaged-newest-{is_rolled_back}-{ids_in_another_context}");
     let Some(store) = S3::start(&format!("s3-{name}")).await else { return };
     let (stage, fake) = backed_up(shared().await, &name, &store, 30).await;
+    for number in 0..ids_in_another_context {
+        add(&stage.registry, &format!(":.eu:other{number}"), &format!("Other{number}"), "id:int").await;
+    }
     register_all(&stage, &["a"]).await;
-    until_backup_has(&stage, 1, 1).await;
+    let until_stored = async |ids: i64| {
+        until_backup_has(&stage, ids + ids_in_another_context, ids.max(ids_in_another_context)).await;
+    };
+    until_stored(1).await;
     let before = fake.backup();
     add(&stage.registry, "produced", "Produced", "id:int").await;
     // Each edit makes a new connection, which reads the prefix and takes a backup.
     stage.connect(spec(&store, 31)).await;
-    until_backup_has(&stage, 2, 2).await;
+    until_stored(2).await;
     let newest = store.objects("prod").pop().unwrap();
     std::fs::write(store.path("prod").join(newest), b"\x1f\x8b").unwrap();
     let mut without_keys = spec(&store, 32);
@@ -201,7 +210,7 @@ async fn damaged_newest_backup_lets_writes_go_on_only_past_its_ids(#[values(true
         let restore = message.split_once("run: schema-registrar ").unwrap().1;
         Workspace::new().expect(&format!("{restore} --apply"), 0, "New schemas get ids above 1001").await;
     } else {
-        until_backup_has(&stage, 2, 2).await;
+        until_stored(2).await;
         stage.apply(&stage.schema("b", &text("b"))).await;
     }
     assert_eq!(stage.until_version("b", 1).await.object["status"]["id"], if is_rolled_back { 1002 } else { 3 });

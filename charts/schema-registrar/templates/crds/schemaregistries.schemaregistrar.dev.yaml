@@ -680,6 +680,12 @@ spec:
                     description: The highest id that the registry had issued, in any context.
                     format: int64
                     type: integer
+                  highestIds:
+                    description: >-
+                      The highest id of each context, such as 12,:.eu:3. Absent if the list is too
+                      long.
+                    maxLength: 4096
+                    type: string
                   object:
                     description: The URL of the object.
                     maxLength: 1024

@@ -6,11 +6,14 @@ use super::error::BackupError;
 use super::prefix::{note_unread_newest, read_series, unread_newest, writer};
 use crate::api::{BackupSpec, BackupStatus};
 use crate::backup::capture::{Captured, capture};
+use crate::backup::contents::Summary;
 use crate::backup::store::followed::Followed;
 use crate::backup::store::series::StoreError;
 use crate::controller::context::Context;
+use crate::ids::account::Issued;
 use crate::ids::danger::Danger;
 use crate::ids::known::Annotations;
+use crate::ids::set::{Id, IdSet};
 use crate::ids::timeline::{Declarations, Timeline};
 use crate::reconcile::Connection;
 use crate::reconcile::connection::findings::Findings;
@@ -19,6 +22,9 @@ use crate::reconcile::connection::id_check::evidence;
 use crate::reconcile::connection::id_messages;
 use crate::reconcile::connection::ledger::Backups;
 use crate::registry::archive::versions::Scan;
+
+/// The CRD's limit for `status.backup.highestIds`.
+const MAX_HIGHEST_IDS: usize = 4096;
 
 /// The result of a backup.
 pub struct Stored {
@@ -71,6 +77,7 @@ pub async fn back_up(
         subjects: backup.summary.subjects as i64,
         versions: backup.summary.versions as i64,
         highest_id: backup.summary.highest_id(),
+        highest_ids: Some(highest_ids(&backup.summary).to_string()).filter(|list| list.len() <= MAX_HIGHEST_IDS),
     };
     drop(backup);
     if is_new {
@@ -85,12 +92,20 @@ pub async fn back_up(
     Ok(Stored { status, unpruned, is_prefix_shared: followed.timeline.is_shared() })
 }
 
-/// Whether the registry has issued the highest id that the resource's status records for this object.
+fn highest_ids(summary: &Summary) -> IdSet {
+    let issued = summary.highest_ids.iter().filter(|(_, number)| **number > 0);
+    issued.map(|(context, number)| Id { context, number: *number }).collect()
+}
+
+/// Whether the registry has issued, in each context, the highest id that the resource's status records for this object.
 fn is_past(object: &str, captured: &Captured, connection: &Connection, context: &Context) -> bool {
     let recorded = context.env.with_registry(&connection.registry, |registry| registry.status.as_ref()?.backup.clone());
-    recorded
-        .flatten()
-        .is_some_and(|backup| backup.object == object && backup.highest_id <= captured.summary.highest_id())
+    let recorded = recorded.flatten().filter(|backup| backup.object == object);
+    let Some(Ok(highest)) = recorded.and_then(|backup| backup.highest_ids).map(|list| list.parse::<IdSet>()) else {
+        return false;
+    };
+    let issued = Issued(captured.summary.highest_ids.clone());
+    highest.iter().all(|id| issued.covers(id))
 }
 
 fn declarations(
