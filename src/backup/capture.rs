@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use bytes::Bytes;
 use futures::{StreamExt, TryStreamExt, stream};
 use k8s_openapi::jiff::Timestamp;
 
@@ -19,7 +20,7 @@ use crate::registry::{Implementation, RegistryError};
 
 pub struct Backup {
     /// The file.
-    pub bytes: Vec<u8>,
+    pub bytes: Bytes,
     pub summary: Summary,
     pub taken_at: Timestamp,
     /// Equal for two backups of an unchanged registry.
@@ -42,7 +43,7 @@ impl Captured {
         let digest = if declarations == Declarations::default() { content } else { digest(&(content, &declarations)) };
         summary.ledger = Some(declarations);
         let bytes = encoder.finish(&scopes, &summary).ok_or(ReadError::TooLarge)?;
-        Ok(Backup { bytes, summary, taken_at, digest })
+        Ok(Backup { bytes: bytes.into(), summary, taken_at, digest })
     }
 }
 

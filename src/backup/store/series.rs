@@ -149,6 +149,16 @@ impl Series {
         Ok(object.bytes().await.map_err(self.failed("read", path))?.into())
     }
 
+    /// Compares an object piece by piece, so that no second copy of it is in memory.
+    async fn has_bytes(&self, path: &Path, mut expected: &[u8]) -> Result<bool, StoreError> {
+        let mut pieces = self.0.store.get(path).await.map_err(self.failed("read", path))?.into_stream();
+        while let Some(piece) = pieces.try_next().await.map_err(self.failed("read", path))? {
+            let Some(rest) = expected.strip_prefix(&piece[..]) else { return Ok(false) };
+            expected = rest;
+        }
+        Ok(expected.is_empty())
+    }
+
     pub async fn contents(&self, name: &Name) -> Result<Contents, StoreError> {
         let bytes = self.read(&self.path(name)).await?;
         file::decode(&bytes).map_err(|source| StoreError::File { location: self.location(name), source })
@@ -194,7 +204,7 @@ impl Series {
         }
         let path = self.path(&name);
         self.0.store.put(&path, backup.bytes.clone().into()).await.map_err(self.failed("write", &path))?;
-        if self.read(&path).await? != backup.bytes {
+        if !self.has_bytes(&path, &backup.bytes).await? {
             return Err(StoreError::NotHeld(self.location(&name)));
         }
         Ok((name, true))

@@ -17,8 +17,8 @@ use crate::ids::set::{Id, IdSet};
 use crate::ids::timeline::{Declarations, Timeline};
 use crate::reconcile::Connection;
 use crate::reconcile::connection::findings::Findings;
-use crate::reconcile::connection::id_check::compare::compare;
-use crate::reconcile::connection::id_check::evidence;
+use crate::reconcile::connection::id_check::compare::{Listing, compare};
+use crate::reconcile::connection::id_check::evidence::{self, Evidence};
 use crate::reconcile::connection::id_messages;
 use crate::reconcile::connection::ledger::Backups;
 use crate::registry::archive::versions::Scan;
@@ -47,6 +47,7 @@ pub async fn back_up(
     let reader = connection.reader();
     // With one request at a time, a reconcile never waits for more than one of the rate limit's tokens.
     let scan = Scan { reader: &reader, only: None, lanes: 1, progress: &|_, _| {} };
+    let recorded_before = Evidence::collect(connection, &context.env).ids_in_statuses();
     let captured = capture(scan, server.version.clone(), &followed.digests).await?;
 
     // An empty backup would pass for proof that the registry is new.
@@ -54,7 +55,8 @@ pub async fn back_up(
         return Err(BackupError::EmptyAfterUnread(error.to_string()));
     }
     let annotations = evidence::annotations(connection, &context.env);
-    let findings = compare(connection, &context.env, Some(&captured.snapshot)).await.map_err(BackupError::Registry)?;
+    let listing = Listing { snapshot: &captured.snapshot, recorded_before: &recorded_before };
+    let findings = compare(connection, &context.env, Some(listing)).await.map_err(BackupError::Registry)?;
     if findings.danger >= Danger::Unknown {
         return Err(BackupError::DataLoss);
     }

@@ -25,8 +25,23 @@ const MAX_SINGLE_READS: usize = 200;
 /// A listing may hide subjects, so what it lacks is read by id. After this many agreements in a row, it is believed.
 const ENOUGH_CONFIRMATIONS: usize = 32;
 
-/// `listing` is what the registry has, if the caller has just read all of it.
-pub async fn compare(connection: &Connection, env: &Env, listing: Option<&Snapshot>) -> Result<Arc<Findings>> {
+/// All that a registry has, as the caller has just read it.
+#[derive(Clone, Copy)]
+pub struct Listing<'a> {
+    pub snapshot: &'a Snapshot,
+    /// The ids that statuses had when the read began.
+    pub recorded_before: &'a IdSet,
+}
+
+impl Listing<'_> {
+    /// Whether the id was registered too late for this listing. The next one accounts for it.
+    fn predates(&self, known: &Known<'_>) -> bool {
+        let is_new = !known.is_from_backup() && !self.recorded_before.contains(known.id);
+        is_new && self.snapshot.serves(known) == Served::Nothing
+    }
+}
+
+pub async fn compare(connection: &Connection, env: &Env, listing: Option<Listing<'_>>) -> Result<Arc<Findings>> {
     compare_in_turn(connection.ledger.comparison_turn.lock().await, connection, env, listing).await
 }
 
@@ -44,7 +59,7 @@ pub(super) async fn compare_in_turn(
     _turn: MutexGuard<'_, ()>,
     connection: &Connection,
     env: &Env,
-    listing: Option<&Snapshot>,
+    listing: Option<Listing<'_>>,
 ) -> Result<Arc<Findings>> {
     connection.ledger.state().wants_comparison = false;
     let result = assess(connection, env, listing).await;
@@ -52,19 +67,23 @@ pub(super) async fn compare_in_turn(
     result
 }
 
-async fn assess(connection: &Connection, env: &Env, listing: Option<&Snapshot>) -> Result<Arc<Findings>> {
+async fn assess(connection: &Connection, env: &Env, listing: Option<Listing<'_>>) -> Result<Arc<Findings>> {
     let evidence = Evidence::collect(connection, env);
     let suspension = connection.ledger.suspension();
     // A person may declare the registry disposable during a loss.
     let binding = suspension.as_ref().filter(|_| !evidence::is_disposable(connection, env));
     let loss = binding.and_then(Suspension::loss);
     let mut records = evidence.records();
+    // To end a loss, every id needs an answer.
+    if let Some(listing) = listing.filter(|_| suspension.is_none()) {
+        records.retain(|record| !listing.predates(&record.known));
+    }
     expect_loaded(connection).await?;
     let own_listing = match listing.is_none() && is_worth_listing(connection, &records) {
         true => list(connection).await.ok(),
         false => None,
     };
-    let listing = listing.or(own_listing.as_ref());
+    let listing = listing.map(|listing| listing.snapshot).or(own_listing.as_ref());
     let earlier = connection.ledger.findings();
     let is_after_loss = suspension.is_some() || listing.is_some_and(|listing| evidence.was_restored_since(listing));
     for IdToCheck { known, .. } in &mut records {

@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use crate::api::{DeletionPolicy, RegistryKind, Schema};
 use crate::ids::known::{Annotations, Known, Source, in_status};
+use crate::ids::set::IdSet;
 use crate::ids::snapshot::Snapshot;
 use crate::ids::timeline::Timeline;
 use crate::reconcile::connection::ledger::Backups;
@@ -104,6 +105,10 @@ impl<'a> Evidence<'a> {
                 || self.purged_subjects.contains(known.subject),
         }));
         records
+    }
+
+    pub fn ids_in_statuses(&self) -> IdSet {
+        self.in_statuses().iter().map(|record| record.known.id).collect()
     }
 
     fn in_statuses(&self) -> Vec<IdToCheck<'_>> {
