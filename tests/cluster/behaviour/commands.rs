@@ -7,7 +7,7 @@ use test_support::harness::workspace::{Workspace, manifest, record};
 use crate::fixture::features::Feature;
 use crate::fixture::stage::Stage;
 
-fn flags(stage: &Stage<'_>) -> String {
+pub fn flags(stage: &Stage<'_>) -> String {
     format!("--requests-per-second 5000 --timeout 120 --registry {}", stage.registry.url())
 }
 
@@ -112,5 +112,21 @@ async fn plan_predicts_what_the_operator_does() {
         let (ready, reason) = if code == 1 { ("False", "Incompatible") } else { ("True", "InSync") };
         assert_eq!(stage.until_schema_is("a", ready, reason).await.latest(), Some(versions));
     }
+    stage.end().await;
+}
+
+#[tokio::test]
+async fn export_leaves_subjects_out_sets_a_drift_policy_and_names_what_it_discards() {
+    let (stage, it) = (Stage::new("export-options").await, Workspace::new());
+    for name in ["orders", "app-changelog"] {
+        stage.registry.register(&stage.subject(name), "AVRO", &record("Exported", "id:int")).await.ok();
+    }
+    let export = format!("export -d out --subject {} --exclude *-changelog {}", stage.subject("*"), flags(&stage));
+
+    it.expect(&format!("{export} --drift-policy Ignore"), 0, "out: 1.").await;
+
+    assert!(it.read("out/export-options.orders.yaml").contains("driftPolicy: Ignore"));
+    it.expect(&export, 2, "which would discard spec.driftPolicy of the Schema").await;
+    it.expect(&format!("{export} --force"), 0, "discarded spec.driftPolicy of the Schema").await;
     stage.end().await;
 }

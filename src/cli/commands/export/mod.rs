@@ -1,5 +1,7 @@
 //! `export`: writes resources that adopt a registry's subjects without changing them.
 
+mod overwritten;
+
 use std::collections::{BTreeMap, HashMap};
 use std::path::PathBuf;
 
@@ -29,13 +31,19 @@ pub struct ExportArguments {
     /// Only the subjects that match; * is any text and ? one character. Repeatable.
     #[arg(long, value_name = "GLOB", default_value = "*")]
     subject: Vec<String>,
+    /// Leaves out the subjects that match. Repeatable.
+    #[arg(long, value_name = "GLOB")]
+    exclude: Vec<String>,
+    /// The driftPolicy of the Schemas. Use Ignore for subjects that a connector or a Streams application registers.
+    #[arg(long, value_name = "POLICY", value_parser = ["Report", "Revert", "Ignore"])]
+    drift_policy: Option<String>,
     /// The namespace to write into the resources.
     #[arg(long, short)]
     namespace: Option<String>,
     /// Uses this ClusterSchemaRegistry instead of the SchemaRegistry named default.
     #[arg(long, value_name = "NAME")]
     cluster_registry: Option<String>,
-    /// Overwrites files that have other content.
+    /// Overwrites files that have other content. Without it, the command says what would be discarded.
     #[arg(long)]
     force: bool,
     #[command(flatten)]
@@ -49,8 +57,7 @@ struct ExportedSubject {
 }
 
 pub async fn run(arguments: &ExportArguments) -> Result<u8, CliError> {
-    let (all, mut skipped) =
-        read_all_subjects(&arguments.connection.connect().await?.session, &arguments.subject).await?;
+    let (all, mut skipped) = read_all_subjects(&arguments.connection.connect().await?.session, arguments).await?;
     let versions: HashMap<_, _> =
         all.iter().map(|exported| (exported.subject.as_str(), exported.latest.version)).collect();
     let (mut validator, mut texts) = (Validator::new(), BTreeMap::new());
@@ -65,15 +72,23 @@ pub async fn run(arguments: &ExportArguments) -> Result<u8, CliError> {
             resources.iter().map(files::to_lossless_yaml).collect::<Vec<_>>().join("---\n"),
         );
     }
-    if let Some((path, _)) = texts.iter().find(|(path, text)| {
-        !arguments.force && files::read_existing_file(path).is_some_and(|existing| existing != **text)
-    }) {
-        return Err(CliError::for_file(
-            path,
-            "exists with other content, so nothing was written; add --force to overwrite it",
-        ));
+    let changed = texts.iter().filter_map(|(path, text)| {
+        let existing = files::read_existing_file(path).filter(|existing| existing != text)?;
+        Some((path, overwritten::describe(&existing, text)))
+    });
+    let changed: Vec<_> = changed.collect();
+    if !arguments.force && !changed.is_empty() {
+        let refuse = |(path, loss): (&PathBuf, Option<String>)| {
+            let loss = loss.map(|loss| format!(", which would discard {loss}")).unwrap_or_default();
+            let why = format!("exists with other content, so nothing was written; add --force to overwrite it{loss}");
+            CliError::for_file(path, why)
+        };
+        return Err(CliError::Several(changed.into_iter().map(refuse).collect()));
     }
     texts.iter().try_for_each(|(path, text)| files::write_atomically(path, text))?;
+    for (path, loss) in changed.iter().filter_map(|(path, loss)| Some((path.display(), loss.as_ref()?))) {
+        eprintln!("warning: {}", message_line(&format!("{path}: discarded {loss}")));
+    }
     skipped.iter().for_each(|why| eprintln!("schema-registrar: skipped subject {}", message_line(why)));
     output::print(&format!("Subjects exported to {}: {}.\n", arguments.dir.display(), texts.len()))?;
     Ok(u8::from(!skipped.is_empty()))
@@ -82,16 +97,19 @@ pub async fn run(arguments: &ExportArguments) -> Result<u8, CliError> {
 /// The matching subjects, and the errors of those that cannot be read.
 async fn read_all_subjects(
     session: &Session,
-    patterns: &[String],
+    arguments: &ExportArguments,
 ) -> Result<(Vec<ExportedSubject>, Vec<String>), CliError> {
     let truncated = || {
         CliError::Usage("the registry truncates its subject list; on Apicurio, expose /apis/registry or raise apicurio.ccompat.max-subjects".into())
     };
     let mut names = session.connection.subjects().await?.ok_or_else(truncated)?;
     let total = names.len();
-    names.retain(|name| patterns.iter().any(|pattern| WildMatch::new(pattern).matches(name)));
+    let matches =
+        |patterns: &[String], name: &str| patterns.iter().any(|pattern| WildMatch::new(pattern).matches(name));
+    names.retain(|name| matches(&arguments.subject, name) && !matches(&arguments.exclude, name));
     if names.is_empty() && total > 0 {
-        return Err(CliError::Usage(format!("none of the registry's {total} subjects matches --subject")));
+        let apart = if arguments.exclude.is_empty() { "" } else { ", apart from those of --exclude" };
+        return Err(CliError::Usage(format!("none of the registry's {total} subjects matches --subject{apart}")));
     }
     let (bar, mut all, mut skipped) = (output::progress_bar(names.len()), Vec::new(), Vec::new());
     let mut results = stream::iter(&names).map(async |name| (name, read_subject(session, name).await)).buffered(16);
@@ -141,7 +159,7 @@ fn resources_for_subject(
         Some(latest.references.iter().map(reference).collect::<Vec<_>>()).filter(|references| !references.is_empty());
     let schema = (
         "Schema",
-        json!({"schemaType": latest.schema_type, "schema": indent_if_equivalent(latest), "references": references}),
+        json!({"schemaType": latest.schema_type, "schema": indent_if_equivalent(latest), "references": references, "driftPolicy": arguments.drift_policy}),
     );
     let resource = |(kind, mut spec): (&str, Value)| {
         spec["subject"] = subject.as_str().into();
