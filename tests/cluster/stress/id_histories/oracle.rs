@@ -106,7 +106,10 @@ impl Oracle {
 
     /// Those that the registry lacks, although nothing prevents their restore.
     pub fn restorable(&self, known: BTreeSet<Binding>) -> Vec<Binding> {
-        let has_reference = |it: &Binding| it.meaning.referenced.is_none_or(|text| self.contents.has_text(text));
+        // A version stays a conflict if its reference is one, even if that text has got another id since.
+        let has_lost_its_id = |text| self.issued.iter().any(|it| it.meaning.text == text && self.is_ambiguous(*it));
+        let is_usable = |text| self.contents.has_text(text) && !has_lost_its_id(text);
+        let has_reference = |it: &Binding| it.meaning.referenced.is_none_or(is_usable);
         let missing = known.into_iter().filter(|it| !self.contents.has(*it));
         missing.filter(|it| !self.is_ambiguous(*it) && has_reference(it)).collect()
     }
