@@ -45,6 +45,8 @@ rbac:
   namespaced: false
   # Lets the built-in view role read our resources, and edit and admin change all kinds except registries.
   aggregate: false
+  # Lets the operator list pods. Without it, a SchemaConsumer with spec.pods is never rolled out.
+  readPods: true
 
 webhook:
   enabled: false

@@ -161,6 +161,8 @@ pub mod condition {
     pub const RECONCILING: &str = "Reconciling";
     /// Another client registered a newer version. Present only while true.
     pub const DRIFTED: &str = "Drifted";
+    /// Whether a consumer's pods read with its schema. Present only with `spec.pods`.
+    pub(crate) const ROLLED_OUT: &str = "RolledOut";
     /// Whether the last attempt to back up the registry succeeded. Present only with `spec.backup`.
     pub(crate) const BACKED_UP: &str = "BackedUp";
     /// Whether every known id still stands for its schema.

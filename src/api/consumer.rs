@@ -6,8 +6,9 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::common::{RegistryRef, conditions_schema};
-use super::enforcement::Enforcement;
+use super::enforcement::{Enforcement, WhenUnsure};
 use super::references::{ReferenceStatus, SchemaReference, SchemaSource};
+use super::rollout::{ConsumerPods, RolloutStatus};
 use super::schema::AdviceStatus;
 use super::vocabulary::{Level, SchemaType};
 
@@ -29,6 +30,7 @@ use super::vocabulary::{Level, SchemaType};
     printcolumn(name = "Holds", type_ = "string", json_path = ".status.waitingChange.field"),
     printcolumn(name = "Reason", type_ = "string", json_path = ".status.conditions[?(@.type==\"Ready\")].reason"),
     printcolumn(name = "Age", type_ = "date", json_path = ".metadata.creationTimestamp"),
+    printcolumn(name = "Rollout", type_ = "string", json_path = ".status.conditions[?(@.type==\"RolledOut\")].reason"),
     printcolumn(name = "Registry", type_ = "string", json_path = ".spec.registryRef.name", priority = 1),
     printcolumn(name = "Contact", type_ = "string", json_path = ".spec.contact", priority = 1),
     printcolumn(
@@ -46,6 +48,10 @@ use super::vocabulary::{Level, SchemaType};
     validation = (
         "!has(self.version) || !has(self.references) || size(self.references) == 0",
         "a registered version has its own references; remove references, or set schema instead of version"
+    ),
+    validation = (
+        "!has(self.version) || !has(self.imports) || size(self.imports) == 0",
+        "a registered version has its own references; remove imports, or set schema instead of version"
     )
 )]
 #[serde(rename_all = "camelCase")]
@@ -85,6 +91,12 @@ pub struct SchemaConsumerSpec {
     #[schemars(length(max = 100), extend("x-kubernetes-list-type" = "map", "x-kubernetes-list-map-keys" = ["name"]))]
     pub references: Vec<SchemaReference>,
 
+    /// The application's own copies of other schemas, at most 100. List all that the text uses, directly or not, and
+    /// each after those that it uses. Unlike references, they need not be in the registry.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 100))]
+    pub imports: Vec<ImportedSchema>,
+
     /// The oldest version that is still in the application's data. Unset: the latest version, or all versions under a
     /// transitive level.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -96,10 +108,33 @@ pub struct SchemaConsumerSpec {
     #[serde(default)]
     pub enforcement: Enforcement,
 
+    /// With Block, the effect on a change that may break this consumer. An example is a Protobuf field that gets another
+    /// name. Unset or Warn: it is registered with the advice MayBreakConsumer. Hold: it is not registered.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub when_unsure: Option<WhenUnsure>,
+
+    /// The application's pods. With Block, an edit of the schema then releases a change only once it is rolled out.
+    /// Unset: an edit takes effect at once.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub pods: Option<ConsumerPods>,
+
     /// How to reach the application's team, such as a chat channel. It is shown to the producer.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 1, max = 128))]
     pub contact: Option<String>,
+}
+
+/// A schema that a consumer's text uses.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct ImportedSchema {
+    /// The name by which it is used. That is the full name of an Avro type, the path of a Protobuf import, or a JSON $ref.
+    #[schemars(length(min = 1, max = 1024))]
+    pub name: String,
+    /// Its text, in the consumer's format.
+    #[schemars(length(min = 1, max = 524288))]
+    pub schema: String,
 }
 
 /// Whether the consumer can read the subject.
@@ -120,6 +155,11 @@ pub struct SchemaConsumerStatus {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 1024))]
     pub subject: Option<String>,
+
+    /// The subject that the consumer reads, if its own is an alias.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(max = 1024))]
+    pub alias_of: Option<String>,
 
     /// The latest version of the subject when last read.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -148,7 +188,8 @@ pub struct SchemaConsumerStatus {
     #[schemars(length(max = 100))]
     pub references: Vec<ReferenceStatus>,
 
-    /// The enforcement in effect. It is Warn if spec.enforcement is Block, but no access rule allows that.
+    /// The enforcement in effect. It is Warn if spec.enforcement is Block, but no access rule allows that, or if
+    /// this cluster does not write to the registry.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub enforcement: Option<Enforcement>,
 
@@ -162,13 +203,17 @@ pub struct SchemaConsumerStatus {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub waiting_change: Option<WaitingChange>,
 
+    /// What the operator has seen of the pods. Present only with spec.pods.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub rollout: Option<RolloutStatus>,
+
     /// Warnings, such as fields that the consumer would never receive. A long list is truncated.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 32))]
     pub advice: Vec<AdviceStatus>,
 
     /// Ready is always present after the first reconcile. Stalled (a user has to act) and Reconciling (in progress) are
-    /// present while true.
+    /// present while true. RolledOut is present with spec.pods.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(schema_with = "conditions_schema")]
     pub conditions: Vec<Condition>,

@@ -15,13 +15,25 @@ pub enum Enforcement {
     Block,
 }
 
+/// The effect of a blocking consumer on a change that may break it.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+#[schemars(transform = crate::api::vocabulary::leave_the_description_to_the_field)]
+pub enum WhenUnsure {
+    /// The change is registered, with advice.
+    #[default]
+    Warn,
+    /// The change is not registered.
+    Hold,
+}
+
 /// The declared consumers of a subject.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
 pub struct ConsumersStatus {
     /// The consumers that the pending or the last change breaks, blocking ones first. Includes those that hold the
-    /// change because they cannot be evaluated. At most 10.
+    /// change because they cannot be evaluated, are not rolled out or are missing. At most 10.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 10))]
     pub broken: Vec<BrokenConsumer>,

@@ -14,6 +14,7 @@ mod enforcement;
 mod lifecycle;
 mod reason;
 mod references;
+mod rollout;
 mod schema;
 mod schema_registry;
 mod subject_config;
@@ -29,17 +30,20 @@ pub use common::{
     GROUP, KeyRef, LocalRef, PAUSED_ANNOTATION, RECONCILE_ANNOTATION, RegistryKind, RegistryRef, condition,
     find_condition,
 };
-pub use consumer::{ReadProblemStatus, SchemaConsumer, SchemaConsumerSpec, SchemaConsumerStatus, WaitingChange};
+pub use consumer::{
+    ImportedSchema, ReadProblemStatus, SchemaConsumer, SchemaConsumerSpec, SchemaConsumerStatus, WaitingChange,
+};
 pub use contract::{ContractRule, Metadata, RuleSet};
 pub(crate) use crds::{crd_of, kind_names};
 pub use crds::{crds, to_yaml};
 pub use credentials::{Auth, BasicAuth, BearerAuth, CaRef, ClientAuthentication, DataKind, Header, OAuth2, Tls};
-pub use enforcement::{BrokenConsumer, ConsumersStatus, Enforcement};
+pub use enforcement::{BrokenConsumer, ConsumersStatus, Enforcement, WhenUnsure};
 pub use lifecycle::{
     ConfigDeletionPolicy, DeletionPolicy, NamingStrategy, Override, OverrideStatus, RecordRole, SubjectNaming,
 };
 pub use reason::Reason;
 pub use references::{BrokenDependent, Follow, ReferenceStatus, SchemaReference, SchemaSource};
+pub use rollout::{ConsumerPods, PodDeclaration, PodSelector, RolloutStatus};
 pub use schema::{
     Acknowledgement, Adoption, AdviceStatus, CompatibilityStatus, DriftPolicy, LastApplied, LevelVerdict,
     LevelVerdicts, MissingVersion, Schema, SchemaSpec, SchemaStatus, ViolationStatus,

@@ -101,6 +101,14 @@ pub enum Reason {
     IdsExempt,
     /// Only the backups can show that the registry has lost no ids, and they cannot be read.
     WaitingForBackups,
+    /// The consumer's pods read with its schema.
+    RolledOut,
+    /// Pods of another schema may still run, or the current ones have not been Ready for long enough.
+    RolloutPending,
+    /// No pod has run with the consumer's schema.
+    NoPods,
+    /// The consumer's pods cannot be listed.
+    PodsUnknown,
 }
 
 impl Reason {
@@ -155,6 +163,10 @@ impl Reason {
             Reason::IdsMissing => "IdsMissing",
             Reason::IdsExempt => "IdsExempt",
             Reason::WaitingForBackups => "WaitingForBackups",
+            Reason::RolledOut => "RolledOut",
+            Reason::RolloutPending => "RolloutPending",
+            Reason::NoPods => "NoPods",
+            Reason::PodsUnknown => "PodsUnknown",
         }
     }
 }

@@ -7,8 +7,9 @@ use futures::future::BoxFuture;
 use k8s_openapi::api::core::v1::ConfigMap;
 use kube::core::DeserializeGuard;
 
+use super::consumer::rollout::{Pod, PodsError};
 use super::{CachedConsumer, CachedSchema, InputError, ObjectKey};
-use crate::api::{KeyRef, SchemaRegistry, SubjectConfig};
+use crate::api::{KeyRef, PodSelector, SchemaRegistry, SubjectConfig};
 use crate::schema::encoding::decode;
 
 /// The entries of `data` and `binaryData`.
@@ -41,6 +42,14 @@ pub trait Resources: Send + Sync {
     /// Whether SchemaConsumers may exist that cannot be listed.
     fn hides_consumers(&self) -> bool {
         false
+    }
+    /// Lists the pods of a consumer. Only the operator can.
+    fn pods<'a>(
+        &'a self,
+        _namespace: &'a str,
+        _selector: &'a PodSelector,
+    ) -> BoxFuture<'a, Result<Vec<Pod>, PodsError>> {
+        Box::pin(std::future::ready(Err(PodsError::Unavailable)))
     }
     /// Reads the text that `spec.schemaFrom` names.
     fn schema_text<'a>(

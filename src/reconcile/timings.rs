@@ -26,6 +26,8 @@ pub struct Timings {
     pub late_write_window: Duration,
     /// How long versions must stay missing to count as a data loss. A lagging node catches up within this time.
     pub data_loss_confirmation: Duration,
+    /// How long a consumer still holds a change after it has gone missing unseen. A restore may bring it back.
+    pub missing_holder: Duration,
 
     /// How long a deletion waits for resources in the same deletion. Short enough for a namespace to terminate within
     /// a minute.
@@ -52,6 +54,8 @@ pub struct Timings {
     pub idle_ping: Duration,
     /// The interval for checking whether a backup is due, or a Schema has a new version.
     pub backup_poll: Duration,
+    /// The interval for listing a consumer's pods during a rollout. At other times it is six times as long.
+    pub pod_poll: Duration,
 }
 
 impl Timings {
@@ -64,6 +68,7 @@ impl Timings {
         readback_timeout: Duration::from_secs(10),
         late_write_window: Duration::from_secs(30),
         data_loss_confirmation: Duration::from_secs(10),
+        missing_holder: Duration::from_secs(600),
         deletion_short_wait: Duration::from_secs(20),
         deletion_long_wait: Duration::from_secs(600),
         deletion_attempt: Duration::from_secs(30),
@@ -75,6 +80,7 @@ impl Timings {
         hold_poll: Duration::from_secs(2),
         idle_ping: Duration::from_secs(60),
         backup_poll: Duration::from_secs(20),
+        pod_poll: Duration::from_secs(5),
     };
 
     /// The annotation that holds a resource's timings, as JSON.

@@ -10,6 +10,7 @@ pub(crate) mod json_text;
 pub mod protobuf;
 mod reference;
 pub(crate) mod sanitize;
+pub(crate) mod spelling;
 pub(crate) mod stack;
 mod subject;
 mod text;

@@ -37,6 +37,12 @@ rules:
 - apiGroups: [""]
   resources: [configmaps]
   verbs: [get, list, watch]
+{{- if ne (toString ($.Values.rbac).readPods) "false" }}
+# Only the pods that a SchemaConsumer selects, to follow its rollout.
+- apiGroups: [""]
+  resources: [pods]
+  verbs: [list]
+{{- end }}
 - apiGroups: [events.k8s.io]
   resources: [events]
   verbs: [create, patch]

@@ -1,4 +1,4 @@
-//! `generate`: turns plain schema files into Schema resources.
+//! `generate`: turns plain schema files into Schema and SchemaConsumer resources.
 
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::path::{Path, PathBuf};
@@ -59,7 +59,7 @@ pub fn run(arguments: &GenerateArguments) -> Result<u8, CliError> {
     }
 }
 
-/// The YAML of each resource, by name. Fails with every file that the operator would reject.
+/// The YAML of each resource, by the name of its file. Fails with every file that the operator would reject.
 fn generate_manifests(
     scope: &Scope,
     project: &Rc<Project>,
@@ -75,7 +75,7 @@ fn generate_manifests(
     }
     inventory.resources.retain(|resource| resource.source.role != Role::Incidental);
     let revision = Revision::new(inventory, None);
-    if revision.schemas.is_empty() && errors.is_empty() {
+    if revision.schemas.is_empty() && project.consumers.is_empty() && errors.is_empty() {
         return Err(CliError::Usage(
             "found no Avro, Protobuf or JSON Schema file; name a directory, or run schema-registrar init".into(),
         ));
@@ -100,7 +100,7 @@ fn generate_manifests(
         .for_each(|finding| print_warning(&format!("{}: {}", finding.location, finding.message_with_hint())));
     Ok(checked
         .iter()
-        .map(|(resource, _)| (resource.key.name.clone(), files::to_lossless_yaml(&resource.document.value)))
+        .map(|(resource, _)| (resource.generated_file_name(), files::to_lossless_yaml(&resource.document.value)))
         .collect())
 }
 
@@ -162,7 +162,7 @@ fn synchronize_output_directory(
     due.extend(
         resources
             .into_iter()
-            .map(|(name, yaml)| (directory.join(name + ".yaml"), Some(format!("{GENERATED_FILE_HEADER}\n{yaml}")))),
+            .map(|(name, yaml)| (directory.join(name), Some(format!("{GENERATED_FILE_HEADER}\n{yaml}")))),
     );
     due.retain(|path, text| {
         !files::read_existing_file(path).zip(text.as_ref()).is_some_and(|(old, new)| is_current(&old, new))

@@ -67,7 +67,9 @@ impl Scope {
         let is_project = |file: &PathBuf| {
             let text = tree.text(file, 1).and_then(Result::ok).unwrap_or_default();
             let has_key = |key| text.lines().any(|line| line.starts_with(key));
-            ["include:", "output:", "compatibility:", "rules:", "exclude:", "environments:"].into_iter().any(has_key)
+            ["include:", "output:", "compatibility:", "rules:", "exclude:", "environments:", "consumers:"]
+                .into_iter()
+                .any(has_key)
         };
         let why = format!("the project file must be named {FILE_NAME}; rename it, or name it with --config");
         candidates.into_iter().find(is_project).map_or(Ok(()), |file| Err(CliError::for_file(tree.name(&file), why)))
@@ -157,10 +159,16 @@ impl Projects {
             .find(|project| Some(&project.file) == fallback.as_ref())
             .or(scope.later.as_ref().map(|later| &later.fallback));
         let is_active = |project: &&Rc<Project>| {
-            scope.paths.iter().any(|path| is_selected_by(project, path) || has_output(project, path, tree, listing))
+            let selects = |path: &PathBuf| {
+                is_selected_by(project, path)
+                    || has_consumer_in(project, path)
+                    || has_output(project, path, tree, listing)
+            };
+            scope.paths.iter().any(selects)
                 || scope.later.iter().flat_map(|later| &later.active).any(|later| later.file == project.file)
         };
-        let active = all.iter().filter(|project| !project.include.is_empty()).filter(is_active).cloned().collect();
+        let has_sources = |project: &&Rc<Project>| !project.include.is_empty() || !project.consumers.is_empty();
+        let active = all.iter().filter(has_sources).filter(is_active).cloned().collect();
         Ok(Projects { fallback: fallback.cloned().unwrap_or_default(), active, all })
     }
 
@@ -178,6 +186,14 @@ pub fn is_selected_by(project: &Project, path: &Path) -> bool {
     !project.include.is_empty()
         && (project.file.starts_with(path)
             || project.include.iter().any(|root| paths::one_contains_the_other(root, path)))
+}
+
+/// Whether a named path may have a file of the project's consumers. Their imports may be anywhere in its directory.
+fn has_consumer_in(project: &Project, path: &Path) -> bool {
+    let mut files = project.consumers.iter().flat_map(|consumer| consumer.import_paths.iter().chain([&consumer.file]));
+    files.any(|file| {
+        paths::one_contains_the_other(file, path) || paths::one_contains_the_other(project.directory(), path)
+    })
 }
 
 /// Whether a named path has resources that the project generated.

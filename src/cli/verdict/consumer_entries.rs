@@ -37,7 +37,7 @@ pub fn review_consumer(
         Ok(reader) => match latest {
             Some((snapshot, name)) => {
                 let source = Ok(Source::stored(&snapshot.stored, snapshot.references));
-                readability::check(&reader, &[Writer { version: Version::FIRST, name, source }], None).map(Some)
+                readability::check(&reader, &[Writer { version: Version::FIRST, name, source }], &[]).map(Some)
             }
             None => parse_reader(&reader, None).map(|_| None),
         },

@@ -110,7 +110,7 @@ impl EntryDetails<'_> {
         for one in all.iter().take(MAX_LISTED) {
             let advice = one.advice(false);
             if one.blocks() && is_held {
-                let reason = if one.is_broken() { Reason::BreaksConsumers } else { Reason::WaitingForConsumers };
+                let reason = if one.is_evaluated() { Reason::BreaksConsumers } else { Reason::WaitingForConsumers };
                 self.entry.reject(reason, advice.message, location());
             } else if !known.iter().any(|entry| acknowledges(entry, &advice)) {
                 self.entry.warn(&advice.code, advice.message, location());

@@ -196,7 +196,7 @@ fn stale_output(head: &Inventory) -> Vec<Diagnostic> {
                 if project
                     .output
                     .as_ref()
-                    .filter(|output| !is_generated(&output.join(format!("{}.yaml", resource.key.name))))
+                    .filter(|output| !is_generated(&output.join(resource.generated_file_name())))
                     .is_some_and(|output| has_output(&output)) =>
             {
                 "no resource has been generated for this file"

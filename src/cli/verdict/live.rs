@@ -232,6 +232,7 @@ fn report_planned_outcome(prediction: Prediction, details: &mut EntryDetails<'_>
     if action != Action::Unknown {
         details.add_consumers(&prediction.consumers, action != Action::Rejected);
     }
+    details.add_advice(prediction.lookup_advice);
     if let Some(mut advice) = prediction.advice {
         // Drop the advice on consumers, because status lists only the first few.
         advice.retain(|advice| !impact_messages::CODES.contains(&advice.code.as_str()));

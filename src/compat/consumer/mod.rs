@@ -3,6 +3,7 @@
 //! The answer is about data, so it is the same on every registry. Each format resolves a reader against a writer into a
 //! `Graph`. Everything else is derived from graphs, for all formats alike.
 
+mod additions;
 mod avro;
 mod cause;
 mod compare;
@@ -26,6 +27,7 @@ use cause::Cause;
 use graph::Graph;
 
 pub use crate::compat::formats::{Parsed, Unreadable};
+pub(crate) use additions::{Addition, first_addition};
 pub use cause::Effect;
 pub use fields::{Field, Fields};
 pub use problem::Problem;

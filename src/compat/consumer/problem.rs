@@ -27,6 +27,11 @@ impl Problem {
         messages::describe(&self.cause, &messages::place(&self.field, self.part), writer, is_change)
     }
 
+    /// Whether the writer lacks the field.
+    pub(crate) fn is_missing(&self) -> bool {
+        matches!(self.cause, Cause::Missing { .. })
+    }
+
     /// Whether the field is missing only because its Avro record lacks an alias.
     pub(crate) fn has_ignored_alias(&self) -> bool {
         matches!(self.cause, Cause::Missing { record_alias: Some(_), .. })

@@ -8,8 +8,10 @@ use kube::Client;
 use super::config_maps::ConfigMaps;
 use super::consumer_watch::Hidden;
 use super::forbidden::Forbidden;
+use super::pods;
 use super::stores::Stores;
-use crate::api::{KeyRef, SchemaRegistry, SubjectConfig};
+use crate::api::{KeyRef, PodSelector, SchemaRegistry, SubjectConfig};
+use crate::reconcile::consumer::rollout::{Pod, PodsError};
 use crate::reconcile::resources::SchemaText;
 use crate::reconcile::{CachedConsumer, CachedSchema, Guarded, InputError, NamespaceInfo, ObjectKey, Resources};
 use crate::sync::lock;
@@ -69,6 +71,10 @@ impl Resources for Cluster {
 
     fn hides_consumers(&self) -> bool {
         self.hidden_consumers.namespaces().iter().any(|namespace| !self.forbidden.contains(namespace))
+    }
+
+    fn pods<'a>(&'a self, namespace: &'a str, selector: &'a PodSelector) -> BoxFuture<'a, Result<Vec<Pod>, PodsError>> {
+        Box::pin(pods::list(&self.client, namespace, selector))
     }
 
     fn schema_text<'a>(

@@ -7,4 +7,5 @@ pub mod config_maps;
 pub mod consumer_watch;
 pub mod forbidden;
 pub mod namespaces;
+mod pods;
 pub mod stores;

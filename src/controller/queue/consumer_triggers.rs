@@ -29,6 +29,7 @@ pub fn on_consumer(context: &Context, event: &Event<Guarded<CachedConsumer>>) {
             Err(_) => mark_undecodable(context, key_of(object)),
         },
         Event::Delete(object) => {
+            context.env.index().consumers.note_deletion(&key_of(object), Instant::now());
             remove(context, &key_of(object));
             lock(&context.states.unreadable).remove(&("SchemaConsumer".to_owned(), key_of(object)));
         }

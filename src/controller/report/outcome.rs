@@ -37,8 +37,12 @@ pub async fn write<K: status_write::Object, S: serde::Serialize + Clone>(
 }
 
 pub fn with_backoff(waits: &mut u32) -> Action {
+    Action::requeue(next_backoff(waits))
+}
+
+pub fn next_backoff(waits: &mut u32) -> Duration {
     *waits += 1;
-    Action::requeue(backoff(*waits - 1, fastrand::f64()))
+    backoff(*waits - 1, fastrand::f64())
 }
 
 /// Resets the backoff, and requeues after `delay` or on the next change.

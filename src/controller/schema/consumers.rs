@@ -7,10 +7,10 @@ use crate::api::{Schema, SchemaStatus};
 use crate::controller::context::Context;
 use crate::controller::report::events::Transition;
 use crate::reconcile::consumer::impact::Affected;
-use crate::reconcile::key_of;
 use crate::reconcile::schema::drive::Outcome;
 use crate::reconcile::schema::report::consumers::first_of;
-use crate::reconcile::schema::{Plan, Wait};
+use crate::reconcile::schema::{Plan, Wait, holders};
+use crate::reconcile::{ObjectKey, key_of};
 
 const CONCURRENT_EVENTS: usize = 8;
 
@@ -33,6 +33,31 @@ pub fn record_holders(schema: &Schema, Outcome { observed, plan, .. }: &Outcome,
 pub fn new_version(before: &SchemaStatus, next: &SchemaStatus) -> Option<i64> {
     let (old, new) = (before.last_applied.as_ref()?.version, next.last_applied.as_ref()?.version);
     (new > old).then_some(new)
+}
+
+/// The consumers that only `before` names as holding a change.
+pub fn former_holders(before: &SchemaStatus, next: &SchemaStatus) -> Vec<ObjectKey> {
+    holders::recorded(before).map(|(key, _)| key).filter(|key| !holders::may_include(next, key)).collect()
+}
+
+/// Emits an event on both sides for each former holder that still asks for Block, but has lost the right to it.
+pub async fn report_revoked(schema: &Schema, former_holders: Vec<ObjectKey>, context: &Context) {
+    let env = &context.env;
+    for key in former_holders {
+        let Some(true) = env.with_producer(&key_of(schema), |producer| env.is_denied_blocking(&key, producer)) else {
+            continue;
+        };
+        let Some(consumer) = env.with_consumer(&key, |consumer| consumer.object_ref(&())) else { continue };
+        let note = format!(
+            "consumer {:?} no longer holds the change of Schema {:?}, because no access rule lets it block; if that \
+             is a mistake, restore the rule and check whether the change was registered",
+            key.qualified(),
+            key_of(schema).qualified()
+        );
+        let event = Transition { warning: true, reason: "HoldRevoked", note };
+        context.events.publish(&event, &schema.object_ref(&())).await;
+        context.events.publish(&event, &consumer).await;
+    }
 }
 
 /// Emits an event on the Schema and on each consumer that a registered version breaks.

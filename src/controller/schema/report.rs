@@ -44,6 +44,7 @@ pub async fn report(
     let (transition, audit) = (transition(outcome, &next), overridden(before, &next));
     let replaced_id = replaced_id(before, &next);
     let new_version = consumers::new_version(before, &next);
+    let former_holders = consumers::former_holders(before, &next);
     let result = write(schema, next, outcome, context, state).await;
     drop(check);
     match result {
@@ -68,6 +69,7 @@ pub async fn report(
     for transition in [loosened, transition, audit, replaced_id].into_iter().flatten() {
         context.events.publish(&transition, &schema.object_ref(&())).await;
     }
+    consumers::report_revoked(schema, former_holders, context).await;
     if let Some(version) = new_version {
         consumers::report_broken(schema, outcome, version, context).await;
     }
@@ -136,7 +138,9 @@ fn loosened(Outcome { observed, plan, registered, .. }: &Outcome, state: &mut Sc
 }
 
 fn next_action(observed: &Observed, plan: &Plan, state: &mut ObjectState<SchemaState>) -> Action {
+    let recheck_in = observed.consumers.verdicts.as_ref().and_then(|verdicts| verdicts.recheck_in);
     let delay = match (plan, &observed.registry) {
+        _ if plan.is_held() && recheck_in.is_some() => recheck_in,
         (Plan::Wait(Wait::RegistryFailed { .. }) | Plan::Blocked(Blocked::RegistryFails { .. }), _) => {
             let backoff = observed.failed.as_ref().and_then(|failed| failed.rest);
             Some(backoff.filter(|_| observed.unread_write.is_none()).unwrap_or(READBACK_EVERY))

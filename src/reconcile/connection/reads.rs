@@ -96,6 +96,18 @@ impl Connection {
         }
     }
 
+    /// The subject that this one is an alias of.
+    pub async fn alias_target(&self, subject: &Subject) -> Result<Option<Subject>> {
+        let settings = self.read_settings(Section::Config, Scope::Subject(subject), false).await?;
+        let alias = settings.get("alias").and_then(|alias| alias.as_str()).filter(|alias| !alias.is_empty());
+        Ok(alias.and_then(|alias| Subject::parse(&subject.qualify(alias)).ok()))
+    }
+
+    /// A version, even a soft-deleted one.
+    pub async fn version_even_if_deleted(&self, subject: &Subject, number: i64) -> Result<Option<Stored>> {
+        Ok(self.track(self.reader().version(subject, number).await)?.and_then(Archived::into_stored))
+    }
+
     /// The schema that has the id of `like`. HTTP 403 counts as not found, because Redpanda with ACLs returns it for an
     /// unknown id.
     pub async fn schema_by_id(&self, like: &Archived) -> Result<Option<Archived>> {

@@ -50,8 +50,8 @@ pub fn reference_behind(declared: &Declared, used: &ReferenceStatus) -> Option<A
     let newer =
         declared.current().ok().filter(|current| current > version && declared.follow == Follow::OnOwnChange)?;
     let message = format!(
-        "reference {name:?} uses version {version} of subject {subject:?}, but version {newer} exists; it moves with the \
-         next change of this consumer's text, so change that only once the application is built with version {newer}"
+        "reference {name:?} uses version {version} of subject {subject:?}, but version {newer} exists; the next change of \
+         this consumer's text moves it to the version that the subject then uses, so build the application with that one"
     );
     Some(advice(REFERENCE_BEHIND, &message, ""))
 }

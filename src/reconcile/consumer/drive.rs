@@ -6,11 +6,11 @@ use std::time::Duration;
 use tokio::time::Instant;
 
 use super::fault::Fault;
-use super::observed::{Checked, Observed, Reading};
-use super::readability::{FIELD_NOT_WRITTEN, Writer};
+use super::observed::{Checked, Observed, ObservedRollout, Reading};
+use super::readability::Writer;
 use super::reader::{self, IfPending, Resolver, Text};
 use super::subject::Reuse;
-use super::{advice, owner, readability, subject};
+use super::{advice, owner, pods, readability, subject};
 use crate::api::{Reason, SchemaConsumer, SchemaConsumerStatus};
 use crate::reconcile::common::messages::without_values;
 use crate::reconcile::{
@@ -50,6 +50,10 @@ pub async fn drive(
     state.generation_age(generation, before.observed_generation, Instant::now());
 
     let (mut fingerprint, paused_by) = (None, env.paused_by(consumer, &spec.registry_ref));
+    let name = subject.as_ref().ok().map(ToString::to_string);
+    let mut alias_of = before.alias_of.clone().filter(|_| before.subject == name);
+    let is_followed = pods::are_followed(consumer, env);
+    let mut rollout = if is_followed { ObservedRollout::Unassessed } else { ObservedRollout::NotFollowed };
     let result = async {
         if let Some(by) = paused_by {
             return Ok(Checked::Paused(by));
@@ -62,7 +66,10 @@ pub async fn drive(
         {
             state.mark_edited(Instant::now());
         }
-        check(consumer, (&subject, text), &before, env, state).await
+        if let Some(assessment) = pods::assess_rollout(consumer, text.as_ref(), Some(&before), env).await {
+            rollout = ObservedRollout::Assessed(assessment);
+        }
+        check(consumer, (&subject, text), (&before, &mut alias_of), env, state).await
     };
     let result = result.await;
     let fault = result.as_ref().err().map(Fault::reason);
@@ -76,7 +83,9 @@ pub async fn drive(
         now: env.now(),
         timings: Timings::of(meta),
         registry_name: spec.registry_ref.name.clone(),
-        subject: subject.ok().map(|it| it.to_string()),
+        subject: name,
+        alias_of,
+        rollout,
         fingerprint,
         enforcement: spec.enforcement,
         spec_advice: advice::of_spec(spec),
@@ -92,7 +101,7 @@ pub async fn drive(
 async fn check(
     consumer: &SchemaConsumer,
     (subject, text): (&Subject, Option<Text>),
-    before: &SchemaConsumerStatus,
+    (before, alias_of): (&SchemaConsumerStatus, &mut Option<String>),
     env: &Arc<Env>,
     state: &mut ObjectState<ConsumerState>,
 ) -> Result<Checked, Fault> {
@@ -125,7 +134,24 @@ async fn check(
     // The Schema's status says nothing about older versions.
     let may_rely_on_owner = is_new && consumer.spec.version.or(consumer.spec.oldest_version).is_none();
     let reported = may_rely_on_owner.then(|| owner::find(consumer, before, env)?.reported).flatten();
-    match read(consumer, (subject, text), before, &session, Reuse { since: state.outdated_since, reported }).await {
+    let reuse = Reuse { since: state.outdated_since, reported };
+    let result = async {
+        // Reading an alias fails, so only then is the subject's config read.
+        if alias_of.is_none() {
+            match read(consumer, (subject, text.clone()), before, &session, reuse).await {
+                Err(fault) if fault.reason() == Reason::InvalidSubject => {
+                    let target = connection.alias_target(subject).await?.ok_or(fault)?;
+                    *alias_of = Some(target.to_string());
+                    return read(consumer, (&target, text), before, &session, reuse).await;
+                }
+                result => return result,
+            }
+        }
+        let target = connection.alias_target(subject).await?;
+        *alias_of = target.as_ref().map(ToString::to_string);
+        read(consumer, (target.as_ref().unwrap_or(subject), text), before, &session, reuse).await
+    };
+    match result.await {
         Ok(reading) => {
             state.connection = Arc::downgrade(&connection);
             // `outdated_since` is cleared once the verdict is written to status.
@@ -173,19 +199,20 @@ async fn read(
     };
     let versions = writers.iter().map(|it| it.version).collect();
     let inputs = Arc::new((source, writers));
-    let check = async |previous: Option<Writer>| {
+    let check = async |earlier: Vec<Writer>| {
         let inputs = inputs.clone();
-        let checked = session.blocking(move || readability::check(&inputs.0, &inputs.1, previous.as_ref())).await;
+        let checked = session.blocking(move || readability::check(&inputs.0, &inputs.1, &earlier)).await;
         checked.unwrap_or_else(|| {
             Err(Fault::InvalidText("the check of this schema failed, which is a bug in the operator".to_owned()))
         })
     };
-    let mut readability = check(None).await?;
-    // The version before the latest shows whether a field was taken away, or has not been added yet.
-    if readability.advice.iter().any(|one| one.code == FIELD_NOT_WRITTEN)
-        && let Some(previous) = subject::before(latest.0, subject, session).await?
-    {
-        readability = check(Some(previous)).await?;
+    let mut readability = check(Vec::new()).await?;
+    // The versions before the latest show whether a field was taken away, or has not been added yet.
+    if readability.lacks_field {
+        let earlier = subject::before(latest.0, subject, session).await?;
+        if !earlier.is_empty() {
+            readability = check(earlier).await?;
+        }
     }
     Ok(Reading { latest, level, versions, references, readability })
 }

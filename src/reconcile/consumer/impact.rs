@@ -4,9 +4,10 @@ use std::cell::OnceCell;
 
 use super::fault::Gap;
 use super::readability::parse_reader;
+use super::rollout::Awaited;
 use super::source::Source;
-use crate::api::Enforcement;
-use crate::compat::consumer::{Effect, Problem, breaks, problems};
+use crate::api::{Enforcement, SchemaConsumerSpec, WhenUnsure};
+use crate::compat::consumer::{Addition, Effect, Problem, breaks, first_addition, problems};
 use crate::compat::formats::Parsed;
 use crate::reconcile::ObjectKey;
 use crate::schema::{Reading, Version};
@@ -18,6 +19,33 @@ pub struct Consumer {
     pub contact: Option<String>,
     /// The effective enforcement, after the access rules are applied.
     pub enforcement: Enforcement,
+    pub when_unsure: WhenUnsure,
+    /// Whether the Schema's status records that it holds this very change.
+    pub has_held: bool,
+    pub pods: Pods,
+}
+
+/// What is known about the code that a consumer runs.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Pods {
+    /// It reads with the declared text: the consumer names no pods, or they are rolled out.
+    AsDeclared,
+    Awaited(Awaited),
+    /// The consumer names pods, but has no valid text to compare them with.
+    Unassessed,
+}
+
+impl Consumer {
+    /// `spec` is None if the resource is missing or cannot be decoded.
+    pub fn new(key: ObjectKey, spec: Option<&SchemaConsumerSpec>, enforcement: Enforcement) -> Consumer {
+        let contact = spec.and_then(|spec| spec.contact.clone());
+        let when_unsure = spec.and_then(|spec| spec.when_unsure).unwrap_or_default();
+        Consumer { key, contact, enforcement, when_unsure, has_held: false, pods: Pods::AsDeclared }
+    }
+
+    fn holds_when_unsure(&self) -> bool {
+        self.when_unsure == WhenUnsure::Hold
+    }
 }
 
 /// A consumer that a change breaks, or may break.
@@ -40,13 +68,25 @@ pub enum Harm {
         gap: Gap,
         loss: Loss,
     },
+    /// The declared text can read the change, but pods of another text may still run.
+    NotRolledOut {
+        awaited: Awaited,
+        loss: Loss,
+    },
+    /// The consumer held a change, and is gone although nobody was seen to delete it.
+    Missing(Loss),
 }
 
-/// What a change does to a reader of everything that the subject writes.
+/// What a change may do to a reader whose text is unknown.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Loss {
     Nothing,
+    /// It harms a reader of everything that the subject writes.
     Known(Problem),
+    /// It harms a reader that is stricter than the subject's own text.
+    Added(Addition),
+    /// An earlier text of the consumer held this change.
+    Held,
     /// The change or the latest version cannot be analysed.
     Unknown,
 }
@@ -81,45 +121,82 @@ pub struct Change<'a> {
     /// Empty if the latest version cannot be analysed.
     earlier: Vec<Parsed>,
     next: Option<Parsed>,
-    loss: OnceCell<Loss>,
+    /// The problems that the change adds for a reader of everything.
+    general_problems: OnceCell<Vec<Problem>>,
+    addition: OnceCell<Option<Addition>>,
 }
 
 impl<'a> Change<'a> {
     pub fn new(Predecessors { latest, applied }: &'a Predecessors, candidate: &'a Source) -> Change<'a> {
         let earlier = [latest, applied].into_iter().map_while(|source| source.as_ref()?.parse().ok()).collect();
-        Change { latest: latest.as_ref(), candidate, earlier, next: candidate.parse().ok(), loss: OnceCell::new() }
+        Change {
+            latest: latest.as_ref(),
+            candidate,
+            earlier,
+            next: candidate.parse().ok(),
+            general_problems: OnceCell::new(),
+            addition: OnceCell::new(),
+        }
     }
 
     /// Whether it could break a reader of everything.
     pub fn is_risky(&self) -> bool {
-        *self.loss() != Loss::Nothing
+        self.loss(Problem::may_break_narrower_reader) != Loss::Nothing
     }
 
-    fn loss(&self) -> &Loss {
-        self.loss.get_or_init(|| {
-            let Some(next) = self.next.as_ref().filter(|_| !self.earlier.is_empty()) else { return Loss::Unknown };
-            let mut all = self.earlier.iter().flat_map(|earlier| breaks(earlier, Some(earlier), next));
-            all.find(Problem::may_break_narrower_reader).map_or(Loss::Nothing, Loss::Known)
-        })
+    /// The first problem that `counts` for a reader of everything.
+    fn loss(&self, counts: impl Fn(&Problem) -> bool) -> Loss {
+        let Some(next) = self.next.as_ref().filter(|_| !self.earlier.is_empty()) else { return Loss::Unknown };
+        let find_all = || self.earlier.iter().flat_map(|earlier| breaks(earlier, Some(earlier), next)).collect();
+        let problem = self.general_problems.get_or_init(find_all).iter().find(|problem| counts(problem));
+        problem.cloned().map_or(Loss::Nothing, Loss::Known)
+    }
+
+    /// What the change may do to this consumer, if the text that it reads with is unknown.
+    fn loss_for(&self, consumer: &Consumer) -> Loss {
+        let loss = self.loss(|problem| problem.may_break_narrower_reader() || consumer.holds_when_unsure());
+        if loss != Loss::Nothing {
+            return loss;
+        }
+        let find = || self.earlier.iter().find_map(|earlier| first_addition(earlier, self.next.as_ref()?));
+        let addition = (consumer.pods != Pods::AsDeclared).then(|| self.addition.get_or_init(find).clone());
+        addition.flatten().map(Loss::Added).or(consumer.has_held.then_some(Loss::Held)).unwrap_or(Loss::Nothing)
     }
 
     /// Checks the change against one consumer. None if the consumer is not affected.
     pub fn judge(&self, consumer: Consumer, reader: Result<&Source, Gap>) -> Option<Affected> {
-        let harm = match reader.and_then(|reader| Ok((reader, self.new_problems(reader)?))) {
-            Err(gap) => Harm::Unevaluated { gap, loss: self.loss().clone() },
-            Ok((reader, found)) => {
-                let mut found = found.into_iter();
-                match found.next()? {
-                    worst if worst.effect == Effect::Unknown => Harm::MayBreak(worst),
-                    worst => {
-                        let others = found.filter(|problem| problem.effect != Effect::Unknown);
-                        let other_fields = others.map(|problem| problem.field).collect();
-                        Harm::Breaks { worst, other_fields, outdated: self.outdated_part(reader) }
-                    }
-                }
-            }
+        let of_text = match reader.and_then(|reader| self.harm_to(reader)) {
+            Ok(harm) => harm,
+            Err(gap) => Some(Harm::Unevaluated { gap, loss: self.loss_for(&consumer) }),
+        };
+        let harm = match of_text {
+            Some(harm) if harm.is_reason_to_hold(&consumer) => harm,
+            of_text => self.harm_to_running_pods(&consumer).or(of_text)?,
         };
         Some(Affected { consumer, harm })
+    }
+
+    /// Checks the change against a recorded holder that no longer exists. None if it would not hold this change.
+    pub fn judge_missing(&self, consumer: Consumer) -> Option<Affected> {
+        let loss = self.loss_for(&consumer);
+        (loss != Loss::Nothing).then_some(Affected { consumer, harm: Harm::Missing(loss) })
+    }
+
+    fn harm_to(&self, reader: &Source) -> Result<Option<Harm>, Gap> {
+        let mut found = self.new_problems(reader)?.into_iter();
+        let Some(worst) = found.next() else { return Ok(None) };
+        if worst.effect == Effect::Unknown {
+            return Ok(Some(Harm::MayBreak(worst)));
+        }
+        let others = found.filter(|problem| problem.effect != Effect::Unknown);
+        let other_fields = others.map(|problem| problem.field).collect();
+        Ok(Some(Harm::Breaks { worst, other_fields, outdated: self.outdated_part(reader) }))
+    }
+
+    fn harm_to_running_pods(&self, consumer: &Consumer) -> Option<Harm> {
+        let Pods::Awaited(awaited) = &consumer.pods else { return None };
+        let loss = self.loss_for(consumer);
+        (loss != Loss::Nothing).then(|| Harm::NotRolledOut { awaited: awaited.clone(), loss })
     }
 
     /// The problems that the change adds, worst first. Without a predecessor to compare with, every problem counts.
@@ -156,6 +233,16 @@ pub fn sort(all: &mut [Affected]) {
     all.sort_by_cached_key(|affected| (!affected.blocks(), !affected.is_broken(), affected.consumer.key.clone()));
 }
 
+impl Harm {
+    fn is_reason_to_hold(&self, consumer: &Consumer) -> bool {
+        match self {
+            Harm::Breaks { .. } | Harm::NotRolledOut { .. } | Harm::Missing(_) => true,
+            Harm::MayBreak(_) => consumer.holds_when_unsure(),
+            Harm::Unevaluated { loss, .. } => *loss != Loss::Nothing,
+        }
+    }
+}
+
 impl Affected {
     /// A consumer of a change that cannot be analysed.
     pub fn unanalysed(consumer: Consumer) -> Affected {
@@ -166,13 +253,22 @@ impl Affected {
         matches!(self.harm, Harm::Breaks { .. })
     }
 
+    /// Whether the verdict is on the consumer's own text.
+    pub fn is_evaluated(&self) -> bool {
+        matches!(self.harm, Harm::Breaks { .. } | Harm::MayBreak(_))
+    }
+
     pub fn blocks(&self) -> bool {
-        let is_harmed = match &self.harm {
-            Harm::Breaks { .. } => true,
-            Harm::MayBreak(_) => false,
-            Harm::Unevaluated { loss, .. } => *loss != Loss::Nothing,
-        };
-        is_harmed && self.consumer.enforcement == Enforcement::Block
+        self.harm.is_reason_to_hold(&self.consumer) && self.consumer.enforcement == Enforcement::Block
+    }
+
+    /// Whether a user has to act before a hold without a verdict can end.
+    pub fn is_stalled(&self) -> bool {
+        match &self.harm {
+            Harm::Unevaluated { gap, .. } => gap.is_stalled,
+            Harm::NotRolledOut { awaited, .. } => awaited.is_stalled(),
+            _ => false,
+        }
     }
 
     /// Whether it belongs in a list of broken consumers.
@@ -188,10 +284,12 @@ impl Affected {
     /// The affected field. Empty if there is none.
     pub fn field(&self) -> &str {
         match &self.harm {
-            Harm::Breaks { worst: problem, .. }
-            | Harm::MayBreak(problem)
-            | Harm::Unevaluated { loss: Loss::Known(problem), .. } => &problem.field,
-            Harm::Unevaluated { .. } => "",
+            Harm::Breaks { worst: problem, .. } | Harm::MayBreak(problem) => &problem.field,
+            Harm::Unevaluated { loss, .. } | Harm::NotRolledOut { loss, .. } | Harm::Missing(loss) => match loss {
+                Loss::Known(problem) => &problem.field,
+                Loss::Added(Addition::Property { path }) => path,
+                _ => "",
+            },
         }
     }
 }

@@ -37,8 +37,13 @@ impl Affected {
                     "cannot be evaluated ({reason}), so it counts as a reader of everything, and {}",
                     described(problem)
                 ),
+                (Some(reason), Loss::Added(_) | Loss::Held) if self.blocks() => {
+                    format!("cannot be evaluated ({reason}), and {}", risk(loss, version))
+                }
                 (Some(reason), _) => format!("cannot be evaluated ({reason})"),
             },
+            Harm::NotRolledOut { loss, .. } => format!("is not rolled out, and {}", risk(loss, version)),
+            Harm::Missing(_) => "held a change, and is missing although its deletion was not seen".to_owned(),
         }
     }
 
@@ -48,6 +53,13 @@ impl Affected {
         let remedy = match &self.harm {
             Harm::Breaks { .. } if is_registered => "tell its team, or revert the change".to_owned(),
             Harm::Breaks { worst, .. } => format!("{}, or update that consumer first", worst.producer_fix()),
+            Harm::MayBreak(_) if is_held => {
+                "it has whenUnsure: Hold, so update that consumer first, or use spec.override".to_owned()
+            }
+            Harm::NotRolledOut { awaited, .. } => format!("for that consumer, {awaited}"),
+            Harm::Missing(_) => {
+                "the change waits for 10 minutes, in case a restore brings that consumer back".to_owned()
+            }
             Harm::Unevaluated { loss: Loss::Known(problem), .. } if is_held => {
                 format!("{}, or ask its team to correct that consumer", problem.producer_fix())
             }
@@ -66,7 +78,7 @@ impl Affected {
         let code = match self.harm {
             Harm::Breaks { .. } => BREAKS_CONSUMER,
             Harm::Unevaluated { gap, .. } if gap.reason.is_some() => CONSUMER_NOT_CHECKED,
-            Harm::MayBreak(_) | Harm::Unevaluated { .. } => MAY_BREAK_CONSUMER,
+            _ => MAY_BREAK_CONSUMER,
         };
         advice(code, &self.message(is_registered), self.field())
     }
@@ -84,11 +96,8 @@ impl Affected {
 
     /// The entry in the consumer's own status, for the schema with this fingerprint.
     pub fn waiting_change(&self, fingerprint: &str) -> WaitingChange {
-        let message = format!(
-            "a change to the subject is waiting, because this consumer {}; to release it, {}",
-            self.describe("the new version"),
-            self.release()
-        );
+        let (cause, release) = (self.describe("the new version"), self.release());
+        let message = format!("a change to the subject is waiting, because this consumer {cause}; {release}");
         WaitingChange {
             field: field_name(self.field()).unwrap_or_else(|| "(root)".to_owned()),
             fingerprint: fingerprint.to_owned(),
@@ -98,7 +107,9 @@ impl Affected {
 
     /// What the consumer's team has to do.
     fn release(&self) -> String {
-        match &self.harm {
+        let action = match &self.harm {
+            Harm::NotRolledOut { awaited, .. } => return awaited.to_string(),
+            Harm::Missing(_) => "wait for the Schema to see this consumer".to_owned(),
             Harm::Breaks { worst, outdated: Outdated::Text, .. } | Harm::MayBreak(worst) => {
                 format!("update the application and this resource: {}", worst.consumer_fix())
             }
@@ -108,8 +119,8 @@ impl Affected {
                     .to_owned()
             }
             Harm::Breaks { worst, outdated: Outdated::Reference { name, subject, version }, .. } => format!(
-                "update the application and this resource: {}; if its own text stays the same, give reference \
-                 {name:?} only the fields subject: {subject:?} and version: {version} besides its name",
+                "update the application and this resource: {}; for the shared type, give reference {name:?} only \
+                 the fields subject: {subject:?} and version: {version} besides its name",
                 worst.consumer_fix()
             ),
             Harm::Unevaluated { gap, .. } => match gap.reason {
@@ -121,7 +132,18 @@ impl Affected {
                     "correct what the Ready condition reports, with a schema that can read the change".to_owned()
                 }
             },
-        }
+        };
+        format!("to release it, {action}")
+    }
+}
+
+/// What the change may do to a text that is not known. `version` names the new version.
+fn risk(loss: &Loss, version: &str) -> String {
+    match loss {
+        Loss::Known(problem) => format!("may run code that {}", one_line(&problem.describe(version, true), 300)),
+        Loss::Added(addition) => format!("{version} adds {}, which its code may reject", addition.describe()),
+        Loss::Held => format!("its earlier schema held {version}"),
+        Loss::Nothing | Loss::Unknown => format!("{version} cannot be compared with an earlier one"),
     }
 }
 

@@ -27,7 +27,7 @@ fn judged(versions: &[&str], candidate: &str, reader: Result<&str, Gap>, enforce
     let mut versions = versions.iter().copied().map(source);
     let predecessors = Predecessors { latest: versions.next(), applied: versions.next() };
     let key = ObjectKey { namespace: "billing".into(), name: "invoicing".into() };
-    let consumer = Consumer { key, contact: Some("#billing".into()), enforcement };
+    let consumer = Consumer { contact: Some("#billing".into()), ..Consumer::new(key, None, enforcement) };
     Change::new(&predecessors, &source(candidate)).judge(consumer, reader.map(source).as_ref().map_err(|gap| *gap))
 }
 
@@ -65,4 +65,42 @@ fn hold_of_an_unevaluated_consumer_names_its_contact_and_the_cause() {
         held.message(false),
         r#"consumer "billing/invoicing" (#billing) cannot be evaluated (ConfigMapNotFound), so it counts as a reader of everything, and reads field "user_id", which this version no longer writes; keep the field, or ask its team to correct that consumer"#
     );
+}
+
+const REFUNDED: &str =
+    r#"{"type": "enum", "name": "State", "symbols": ["UNKNOWN", "PAID", "REFUNDED"], "default": "UNKNOWN"}"#;
+const OPEN_ENUM: &str = r#"syntax = "proto3"; message Order { State state = 1; } enum State { NEW = 0; }"#;
+const LONGER_ENUM: &str = r#"syntax = "proto3"; message Order { State state = 1; } enum State { NEW = 0; PAID = 1; }"#;
+const OPEN_OBJECT: &str = r#"{"type": "object", "properties": {"id": {}}}"#;
+const LONGER_OBJECT: &str = r#"{"type": "object", "properties": {"id": {}, "note": {}}}"#;
+
+/// The consumer declares the candidate's own text, so only its pods can be harmed.
+#[rstest]
+#[case::removed_field(ORIGINAL, "id", false, Some("may run code that reads field \"user_id\""))]
+#[case::added_field("id", ORIGINAL, false, None)]
+#[case::added_field_that_it_held("id", ORIGINAL, true, Some("its earlier schema held this version"))]
+#[case::symbol_of_an_enum_with_a_default(PAID, REFUNDED, false, Some("adds the value \"REFUNDED\" to enum \"State\""))]
+#[case::value_of_an_open_enum(OPEN_ENUM, LONGER_ENUM, false, Some("adds the value \"PAID\""))]
+#[case::property_of_an_open_object(OPEN_OBJECT, LONGER_OBJECT, false, Some("adds property \"note\""))]
+fn consumer_that_is_not_rolled_out_holds_what_could_break_an_unknown_reader(
+    #[case] latest: &str,
+    #[case] candidate: &str,
+    #[case] has_held: bool,
+    #[case] expected: Option<&str>,
+) {
+    let source = |text: &str| match text.contains("properties") {
+        true => Source { schema_type: SchemaType::Json, ..source(text) },
+        false => source(text),
+    };
+    let (predecessors, candidate) = (Predecessors { latest: Some(source(latest)), applied: None }, source(candidate));
+    let key = ObjectKey { namespace: "billing".into(), name: "invoicing".into() };
+    let hold = |pods: Pods| {
+        let consumer = Consumer { pods, has_held, ..Consumer::new(key.clone(), None, Enforcement::Block) };
+        Change::new(&predecessors, &candidate).judge(consumer, Ok(&candidate)).filter(Affected::blocks)
+    };
+
+    assert_eq!(hold(Pods::AsDeclared), None);
+    let message = hold(Pods::Awaited(Awaited::NoPods)).map(|held| held.message(false));
+    assert_eq!(message.is_some(), expected.is_some(), "{message:?}");
+    assert!(message.iter().zip(expected).all(|(message, part)| message.contains(part)), "{message:?}");
 }

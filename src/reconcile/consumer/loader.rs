@@ -5,11 +5,13 @@ use std::collections::HashMap;
 use futures::{StreamExt, stream};
 
 use super::fault::{Fault, Gap};
-use super::impact::Consumer;
+use super::impact::{Consumer, Pods};
+use super::pods;
 use super::readability::versions_in_data;
-use super::reader::{self, IfPending, Reader, Resolver};
+use super::reader::{self, IfPending, Reader, Resolver, Text};
+use super::rollout::Awaited;
 use super::source::Source;
-use crate::api::{Reason, SchemaConsumer, condition, find_condition};
+use crate::api::{Enforcement, Reason, SchemaConsumer, condition, find_condition};
 use crate::reconcile::{Result, RunMode, Session};
 use crate::registry::Stored;
 use crate::schema::{Subject, Version};
@@ -20,18 +22,23 @@ const CONCURRENCY: usize = 8;
 /// A consumer with its schema, or the reason why it has none.
 pub type Loaded = (Consumer, std::result::Result<Reader, Gap>);
 
+/// The result of [`reader::text`].
+type OwnText = std::result::Result<Option<Text>, Fault>;
+
 pub struct Loader<'a> {
     resolver: Resolver<'a>,
     /// The subject's live versions. Read only once a consumer names a version number.
     live: Option<Vec<Version>>,
     /// The versions that consumers read with.
     registered: HashMap<i32, Stored>,
+    /// Whether the change is still to be registered, so that rollouts matter.
+    is_pending: bool,
 }
 
 impl<'a> Loader<'a> {
-    pub fn new(session: &'a Session, subject: &'a Subject, latest: Option<&'a Source>) -> Loader<'a> {
+    pub fn new(session: &'a Session, subject: &'a Subject, latest: Option<&'a Source>, is_pending: bool) -> Loader<'a> {
         let resolver = Resolver { session, subject, latest, if_pending: IfPending::UseLastApplied };
-        Loader { resolver, live: None, registered: HashMap::new() }
+        Loader { resolver, live: None, registered: HashMap::new(), is_pending }
     }
 
     /// Loads a batch of consumers, without those that have been deleted.
@@ -46,9 +53,15 @@ impl<'a> Loader<'a> {
             self.read_versions(resource.spec.version).await?;
         }
         let this = &*self;
-        let load = |(consumer, resource): (Consumer, Option<SchemaConsumer>)| async move {
+        let load = |(mut consumer, resource): (Consumer, Option<SchemaConsumer>)| async move {
             let reader = match resource {
-                Some(resource) => this.reader_or_gap(&consumer, &resource).await,
+                Some(resource) => {
+                    let text = reader::text(&resource, &this.resolver.session.env).await;
+                    if this.is_pending && consumer.enforcement == Enforcement::Block {
+                        consumer.pods = this.pods(&resource, &text).await;
+                    }
+                    this.reader_or_gap(&consumer, &resource, text).await
+                }
                 None => Err(Gap { reason: Some(Reason::InvalidResource), is_stalled: false }),
             };
             (consumer, reader)
@@ -71,7 +84,26 @@ impl<'a> Loader<'a> {
         Ok(())
     }
 
-    async fn reader_or_gap(&self, consumer: &Consumer, resource: &SchemaConsumer) -> std::result::Result<Reader, Gap> {
+    /// A rollout counts once the consumer's status records it, and its pods still show it.
+    async fn pods(&self, consumer: &SchemaConsumer, text: &OwnText) -> Pods {
+        let (env, status) = (&self.resolver.session.env, consumer.status.as_ref());
+        let Ok(text) = text else {
+            return if pods::are_followed(consumer, env) { Pods::Unassessed } else { Pods::AsDeclared };
+        };
+        let Some(assessment) = pods::assess_rollout(consumer, text.as_ref(), status, env).await else {
+            return Pods::AsDeclared;
+        };
+        let recorded = status.and_then(|status| status.rollout.as_ref()?.rolled_out.as_ref());
+        let unrecorded = (recorded != assessment.record.rolled_out.as_ref()).then_some(Awaited::Unrecorded);
+        assessment.awaited.or(unrecorded).map_or(Pods::AsDeclared, Pods::Awaited)
+    }
+
+    async fn reader_or_gap(
+        &self,
+        consumer: &Consumer,
+        resource: &SchemaConsumer,
+        text: OwnText,
+    ) -> std::result::Result<Reader, Gap> {
         let session = self.resolver.session;
         // The consumer's own reconcile decides when something has been missing for too long.
         let status = resource.status.as_ref().filter(|own| own.observed_generation == resource.metadata.generation);
@@ -81,15 +113,15 @@ impl<'a> Loader<'a> {
         if let Some(reason) = session.env.registry_doubt(&registry, &session.registry_id()) {
             return Err(Gap { reason: Some(reason), is_stalled: timed_out });
         }
-        self.reader(resource).await.map_err(|fault| fault.gap(timed_out))
+        self.reader(resource, text).await.map_err(|fault| fault.gap(timed_out))
     }
 
-    async fn reader(&self, consumer: &SchemaConsumer) -> std::result::Result<Reader, Fault> {
+    async fn reader(&self, consumer: &SchemaConsumer, text: OwnText) -> std::result::Result<Reader, Fault> {
         let (Resolver { session, subject, .. }, spec) = (self.resolver, &consumer.spec);
         if let Some(live) = self.live.as_ref().filter(|_| names_version(consumer)) {
             versions_in_data(spec, subject.as_str(), live, None)?;
         }
-        if let Some(text) = reader::text(consumer, &session.env).await? {
+        if let Some(text) = text? {
             return self.resolver.with_references(consumer, &text, consumer.status.as_ref()).await;
         }
         let stored = spec.version.and_then(|number| self.registered.get(&number));

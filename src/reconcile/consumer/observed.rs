@@ -7,6 +7,7 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 use super::fault::Fault;
 use super::owner::Owner;
 use super::readability::Readability;
+use super::rollout::Assessment;
 use crate::api::{AdviceStatus, Enforcement, Level, ReferenceStatus};
 use crate::reconcile::Timings;
 use crate::reconcile::schema::references::Declared;
@@ -20,6 +21,9 @@ pub struct Observed {
     pub timings: Timings,
     pub registry_name: String,
     pub subject: Option<String>,
+    /// The subject that is read instead, as far as it is known.
+    pub alias_of: Option<String>,
+    pub rollout: ObservedRollout,
     /// None without a valid text.
     pub fingerprint: Option<Fingerprint>,
     /// The declared `spec.enforcement`.
@@ -30,6 +34,14 @@ pub struct Observed {
     /// The time since the spec or its text was edited. None if that edit was reported before this process saw it.
     pub age: Option<Duration>,
     pub result: Checked,
+}
+
+#[derive(Clone, Debug)]
+pub enum ObservedRollout {
+    NotFollowed,
+    /// The consumer names pods, but has no valid text.
+    Unassessed,
+    Assessed(Assessment),
 }
 
 /// The result of checking a consumer.

@@ -4,18 +4,22 @@
 
 use super::readability::versions_in_data;
 use crate::api::{
-    Enforcement, Follow, Level, ManagedKind, Reason, SchemaConsumer, SchemaConsumerStatus, SchemaStatus, WaitingChange,
-    condition, find_condition,
+    Enforcement, Follow, Level, ManagedKind, Management, Reason, Role, SchemaConsumer, SchemaConsumerStatus,
+    SchemaStatus, WaitingChange, condition, find_condition,
 };
 use crate::reconcile::common::messages::versions;
+use crate::reconcile::index::consumers::Producer;
 use crate::reconcile::schema::report::consumers::is_held;
 use crate::reconcile::schema::report::status::is_converged;
-use crate::reconcile::{Env, ObjectKey, has_reason, key_of};
+use crate::reconcile::{Env, ObjectKey, RunMode, has_reason, key_of};
 use crate::schema::Version;
 
 /// The Schema that owns a consumer's subject.
 #[derive(Clone, Debug)]
 pub struct Owner {
+    pub key: ObjectKey,
+    /// Whether this cluster registers the Schema's changes. If another one does, a hold here has no effect.
+    pub is_written_here: bool,
     /// The consumer's enforcement towards this Schema.
     pub enforcement: Enforcement,
     /// Whether a change is under way, which may make the consumer readable.
@@ -47,16 +51,21 @@ impl Reported {
 /// Finds the owner of a consumer's subject. `status` is the consumer's newest status.
 pub fn find(consumer: &SchemaConsumer, status: &SchemaConsumerStatus, env: &Env) -> Option<Owner> {
     let claim = env.consumer_claimant(consumer);
-    let key = match env.registry_id_at(&claim.registry) {
-        Some(id) => env.claimants(ManagedKind::Schema, &claim.subject, &id).into_iter().next()?,
-        // Without its registry resource, a consumer knows a Schema only by the change that it holds.
-        None => {
-            let index = env.index();
-            let is_holding =
-                |schema: &ObjectKey| index.consumers.holders(schema).is_some_and(|all| all.contains_key(&claim.object));
-            index.schemas.of_subject(&claim.subject).into_iter().find(is_holding)?
-        }
+    let id = env.registry_id_at(&claim.registry);
+    let owner = id.and_then(|id| env.claimants(ManagedKind::Schema, &claim.subject, &id).into_iter().next());
+    // While its registry is not identified, a consumer knows a Schema only by the change that it holds.
+    let key = owner.or_else(|| {
+        let index = env.index();
+        let is_holding =
+            |schema: &ObjectKey| index.consumers.holders(schema).is_some_and(|all| all.contains_key(&claim.object));
+        index.schemas.of_subject(&claim.subject).into_iter().find(is_holding)
+    })?;
+    let only_observes = |producer: &Producer<'_>| {
+        let spec = &producer.registry.spec;
+        spec.management == Management::Observe || spec.role == Some(Role::Replica)
     };
+    // A dry run observes every registry.
+    let is_written_here = env.mode == RunMode::OneShot || env.with_producer(&key, only_observes) != Some(true);
     let enforcement = env
         .with_producer(&key, |producer| env.enforcement(consumer.spec.enforcement, &claim.object.namespace, producer));
     env.with_schema(&key, |schema| {
@@ -65,13 +74,15 @@ pub fn find(consumer: &SchemaConsumer, status: &SchemaConsumerStatus, env: &Env)
         let is_unobserved = own.is_none_or(|it| it.observed_generation != schema.metadata.generation);
         let is_held = own.is_some_and(is_held) && schema.metadata.deletion_timestamp.is_none();
         Owner {
-            enforcement: enforcement.unwrap_or_default(),
+            key: key.clone(),
+            is_written_here,
+            enforcement: enforcement.filter(|_| is_written_here).unwrap_or_default(),
             is_changing: (is_unobserved && !has_reason(conditions, Reason::Paused))
                 || find_condition(conditions, condition::RECONCILING).is_some(),
             confirms: is_converged(schema) && own.is_some_and(|own| has_seen_the_same(consumer, status, own)),
             latest_version: own.and_then(|it| it.latest_version),
             reported: own.filter(|_| is_converged(schema)).and_then(Reported::of),
-            waiting_change: waiting_change(&key, is_held, &key_of(consumer), status, env),
+            waiting_change: waiting_change(&key, is_held, &key_of(consumer), status, env).filter(|_| is_written_here),
         }
     })
 }
@@ -112,5 +123,5 @@ pub fn has_verdict(consumer: &SchemaConsumer, status: &SchemaConsumerStatus) -> 
 pub fn needs_polling(consumer: &SchemaConsumer, env: &Env) -> bool {
     let follows_subject = consumer.spec.references.iter().any(|it| it.follow == Follow::Always && it.subject.is_some());
     let Some(status) = consumer.status.as_ref().filter(|it| has_verdict(consumer, it)) else { return true };
-    follows_subject || !find(consumer, status, env).is_some_and(|owner| owner.confirms)
+    follows_subject || status.alias_of.is_some() || !find(consumer, status, env).is_some_and(|owner| owner.confirms)
 }

@@ -14,10 +14,10 @@ pub struct Recorded<'a> {
     pub is_same_text: bool,
 }
 
-/// The version for each reference. It is kept while the text is the same, and moves to the newest when that changes.
+/// The version for each reference. It is kept while the text is the same.
 ///
-/// A reference without a record starts from the version that `latest`, the subject's latest version, uses. Otherwise
-/// recreating a consumer would accept the change of a shared type that it is holding.
+/// Otherwise it is the version that `latest`, the subject's latest version, uses. With a newer one, recreating a
+/// consumer or rolling it back would accept the change of a shared type that it is holding.
 pub fn choose(
     subject: &Subject,
     declared: &[Declared],
@@ -28,9 +28,9 @@ pub fn choose(
         let target = subject.qualify(&one.subject);
         let is_own = |known: &&ReferenceStatus| known.name == one.name && subject.qualify(&known.subject) == target;
         let version = match recorded.references.iter().find(is_own) {
-            Some(known) => recorded.is_same_text.then_some(known.version)?,
-            None if one.follow == Follow::Always => return None,
-            None => latest?.referenced_version(&target)?.number(),
+            Some(known) if recorded.is_same_text => known.version,
+            _ if one.follow == Follow::Always => return None,
+            _ => latest?.referenced_version(&target)?.number(),
         };
         Some(ReferenceStatus { name: one.name.clone(), subject: target, version, id: 0 })
     };
@@ -69,7 +69,8 @@ mod tests {
     #[case::new_with_a_type_of_its_own("other", Follow::OnOwnChange, Current(3), None, 3)]
     #[case::new_and_following("money", Follow::Always, Current(3), None, 3)]
     #[case::unchanged("money", Follow::OnOwnChange, Current(3), Some(true), 2)]
-    #[case::edited("money", Follow::OnOwnChange, Current(3), Some(false), 3)]
+    #[case::edited("money", Follow::OnOwnChange, Current(3), Some(false), 1)]
+    #[case::edited_with_a_type_of_its_own("other", Follow::OnOwnChange, Current(3), Some(false), 3)]
     #[case::pinned("money", Follow::OnOwnChange, Pinned(3), Some(true), 3)]
     #[case::following("money", Follow::Always, Current(3), Some(true), 3)]
     fn reference_uses_the_version_that_the_application_was_built_with(

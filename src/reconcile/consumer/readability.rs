@@ -31,6 +31,17 @@ pub struct Readability {
     /// Newest version first. A problem that several versions share is listed once.
     pub problems: Vec<ReadProblemStatus>,
     pub advice: Vec<AdviceStatus>,
+    /// Whether the latest version lacks a field that the consumer declares.
+    pub lacks_field: bool,
+    /// Those of these fields that an earlier version wrote.
+    pub lost: Vec<LostField>,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub struct LostField {
+    pub field: String,
+    /// The name of the last version that wrote it.
+    pub written_by: String,
 }
 
 /// The versions in a consumer's data, oldest first. Fails if the subject or a version that the spec names is missing.
@@ -79,9 +90,9 @@ pub fn parse_reader(reader: &Source, latest: Option<&Source>) -> Result<Parsed, 
     }
 }
 
-/// Checks a consumer against its versions, which are listed oldest first. `previous` is the version before the
-/// latest, if it is known.
-pub fn check(reader: &Source, writers: &[Writer], previous: Option<&Writer>) -> Result<Readability, Fault> {
+/// Checks a consumer against its versions, which are listed oldest first. `earlier` are the versions before
+/// the latest, newest first, as far as they are known.
+pub fn check(reader: &Source, writers: &[Writer], earlier: &[Writer]) -> Result<Readability, Fault> {
     let reader = parse_reader(reader, writers.last().and_then(|it| it.source.as_ref().ok()))?;
     let (mut found, mut seen) = (Readability::default(), Vec::<Problem>::new());
     for (age, writer) in writers.iter().rev().enumerate() {
@@ -98,10 +109,15 @@ pub fn check(reader: &Source, writers: &[Writer], previous: Option<&Writer>) -> 
                 continue;
             }
         };
-        let lost = previous.filter(|_| age == 0).and_then(|previous| lost_fields(&reader, previous, &parsed));
-        for problem in problems(&reader, &parsed) {
-            let written_by = lost.as_ref().filter(|(_, fields)| fields.contains(&problem.field)).map(|(name, _)| *name);
-            if !seen.contains(&problem) && found.add(&problem, writer, age == 0, written_by) {
+        let all = problems(&reader, &parsed);
+        if age == 0 {
+            found.lacks_field = all.iter().any(|problem| problem.is_missing() || problem.effect == Effect::Unfilled);
+            found.lost = lost_fields(&reader, earlier, &parsed);
+        }
+        for problem in all {
+            let lost = found.lost.iter().find(|lost| age == 0 && lost.field == problem.field);
+            let written_by = lost.map(|lost| lost.written_by.clone());
+            if !seen.contains(&problem) && found.add(&problem, writer, age == 0, written_by.as_deref()) {
                 seen.push(problem);
             }
         }
@@ -109,13 +125,22 @@ pub fn check(reader: &Source, writers: &[Writer], previous: Option<&Writer>) -> 
     Ok(found)
 }
 
-/// The name of the previous version, and the reader's fields that only it writes.
-fn lost_fields<'a>(reader: &Parsed, previous: &'a Writer, latest: &Parsed) -> Option<(&'a str, Vec<String>)> {
-    let parsed = previous.source.as_ref().ok()?.parse().ok()?;
-    Some((&previous.name, breaks(reader, Some(&parsed), latest).into_iter().map(|problem| problem.field).collect()))
+/// The reader's fields that one of the `earlier` versions writes, and the latest one does not.
+fn lost_fields(reader: &Parsed, earlier: &[Writer], latest: &Parsed) -> Vec<LostField> {
+    let mut lost: Vec<LostField> = Vec::new();
+    for writer in earlier {
+        let Some(parsed) = writer.source.as_ref().ok().and_then(|source| source.parse().ok()) else { continue };
+        for problem in breaks(reader, Some(&parsed), latest) {
+            let is_absent = problem.is_missing() || problem.effect == Effect::Unfilled;
+            if is_absent && lost.iter().all(|known| known.field != problem.field) {
+                lost.push(LostField { field: problem.field, written_by: writer.name.clone() });
+            }
+        }
+    }
+    lost
 }
 
-/// What to do about a field that receives no value. `written_by` is the previous version, if that wrote the field.
+/// What to do about a field that receives no value. `written_by` is an earlier version that wrote it.
 fn unfilled_remedy(problem: &Problem, written_by: Option<&str>) -> String {
     match written_by {
         _ if problem.has_ignored_alias() => problem.consumer_fix(),

@@ -5,7 +5,9 @@ use std::sync::Arc;
 use super::fault::Fault;
 use super::pins::{self, Recorded};
 use super::source::Source;
-use crate::api::{ReferenceStatus, SchemaConsumer, SchemaConsumerStatus, SchemaReference, SchemaType};
+use crate::api::{
+    ReferenceStatus, SchemaConsumer, SchemaConsumerSpec, SchemaConsumerStatus, SchemaReference, SchemaType,
+};
 use crate::reconcile::history::references::{self, Named};
 use crate::reconcile::schema::canonical::read_form;
 use crate::reconcile::schema::observe::referents::referent;
@@ -13,7 +15,9 @@ use crate::reconcile::schema::observe::resolve::fetch_referenced;
 use crate::reconcile::schema::references::{Available, Declared, pinned_version};
 use crate::reconcile::{Connection, Env, InputError, Session, key_of};
 use crate::registry::{Stored, StoredReference};
-use crate::schema::{Fingerprint, Reading, Subject, Version, comment_hides_definitions, is_plainly_another_type};
+use crate::schema::{
+    CanonicalForm, Fingerprint, Reading, Subject, Version, comment_hides_definitions, is_plainly_another_type,
+};
 
 /// A consumer's own schema text.
 #[derive(Clone, Debug)]
@@ -53,11 +57,23 @@ pub async fn text(consumer: &SchemaConsumer, env: &Env) -> Result<Option<Text>, 
         return Err(InputError::FoldedComment.into());
     }
     match read_form(spec.schema_type, &text, env).await {
-        Ok(form) => Ok(Some(Text { fingerprint: form.fingerprint(), text })),
+        Ok(form) => Ok(Some(Text { fingerprint: with_imports(form, spec, env).await?.fingerprint(), text })),
         Err(error) => {
             Err(Fault::InvalidText(is_plainly_another_type(spec.schema_type, &text).unwrap_or(error).to_string()))
         }
     }
+}
+
+/// Makes the imports part of a form, and so of its fingerprint.
+async fn with_imports(form: CanonicalForm, spec: &SchemaConsumerSpec, env: &Env) -> Result<CanonicalForm, Fault> {
+    let mut fingerprints = serde_json::Map::new();
+    for import in &spec.imports {
+        let invalid = |error| Fault::InvalidText(format!("import {:?}: {error}", import.name));
+        let text = import.schema.trim_start_matches('\u{feff}');
+        let fingerprint = read_form(spec.schema_type, text, env).await.map_err(invalid)?.fingerprint();
+        fingerprints.insert(import.name.clone(), fingerprint.as_str().into());
+    }
+    Ok(form.with_contract(fingerprints))
 }
 
 /// Resolves the references of one subject's consumers.
@@ -134,6 +150,7 @@ impl Resolver<'_> {
         });
         let references = transitive(self.subject.as_str(), &direct.collect::<Vec<_>>(), connection).await?;
         let source = Source { schema_type, text: text.text.clone(), references, reading: Reading::New };
+        let source = source.with_imports(&consumer.spec.imports);
         Ok(Reader { source, references: resolved, is_provisional: false })
     }
 }

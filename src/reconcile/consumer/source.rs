@@ -2,12 +2,12 @@
 
 use std::sync::Arc;
 
-use crate::api::SchemaType;
+use crate::api::{ImportedSchema, SchemaType};
 use crate::compat::consumer;
 use crate::compat::formats::{Parsed, Unreadable};
 use crate::reconcile::history::references::{Named, borrowed};
 use crate::registry::Stored;
-use crate::schema::{Reading, Version};
+use crate::schema::{Reading, SchemaId, Version};
 
 #[derive(Clone, Debug)]
 pub struct Source {
@@ -22,6 +22,26 @@ impl Source {
     /// A registered version, which is parsed leniently.
     pub fn stored(stored: &Stored, references: Vec<Named>) -> Source {
         Source { schema_type: stored.schema_type, text: stored.text.clone(), references, reading: Reading::Stored }
+    }
+
+    /// Adds a consumer's own copies of other schemas. They belong to no subject.
+    pub fn with_imports(mut self, imports: &[ImportedSchema]) -> Source {
+        let named = |import: &ImportedSchema| Named {
+            name: import.name.clone(),
+            stored: Stored {
+                subject: String::new(),
+                version: Version::FIRST,
+                id: SchemaId(0),
+                schema_type: self.schema_type,
+                text: import.schema.trim_start_matches('\u{feff}').into(),
+                references: Vec::new(),
+                properties: Default::default(),
+            },
+        };
+        let imported: Vec<_> = imports.iter().map(named).collect();
+        self.references.retain(|referenced| imports.iter().all(|import| import.name != referenced.name));
+        self.references.extend(imported);
+        self
     }
 
     pub fn parse(&self) -> Result<Parsed, Unreadable> {

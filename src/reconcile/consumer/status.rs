@@ -2,26 +2,41 @@
 
 use std::time::Duration;
 
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::Condition;
+
 use super::advice::{OF_SPEC, reference_behind};
 use super::fault::Fault;
-use super::observed::{Checked, Observed, Reading};
+use super::observed::{Checked, Observed, ObservedRollout, Reading};
 use super::readability::{MAY_BE_UNREADABLE, advice, describe_versions};
+use super::rollout_messages::ROLLED_OUT;
 use crate::api::{AdviceStatus, Enforcement, Reason, SchemaConsumerStatus, condition, find_condition};
 use crate::reconcile::common::messages::{consumer_registry_not_found, paused_message, versions, waiting_for_registry};
 use crate::reconcile::schema::report::advice::MORE;
-use crate::reconcile::{Progress, Truth, Verdict, conditions, frozen, has_reason};
+use crate::reconcile::{Progress, Truth, Verdict, conditions, frozen, has_reason, one_line};
 
 /// `enforcement: Block` acts as Warn, because no access rule allows it.
 pub const BLOCK_NOT_ALLOWED: &str = "BlockNotAllowed";
 /// `enforcement: Block` has no effect, because no Schema manages the subject.
 pub const SUBJECT_NOT_MANAGED: &str = "SubjectNotManaged";
+/// `enforcement: Block` has no effect, because this cluster does not write to the registry.
+pub const REGISTRY_NOT_WRITTEN: &str = "RegistryNotWritten";
 
+/// The codes of [`enforcement_advice`].
+const OF_ENFORCEMENT: [&str; 3] = [BLOCK_NOT_ALLOWED, SUBJECT_NOT_MANAGED, REGISTRY_NOT_WRITTEN];
+
+const MAX_MESSAGE: usize = 1024;
 const MAX_PROBLEMS: usize = 10;
 const MAX_ADVICE: usize = 8;
 
 /// The status to write, or None to keep the current one.
 pub fn status(observed: &Observed, before: &SchemaConsumerStatus) -> Option<SchemaConsumerStatus> {
-    let verdict = verdict(observed, before)?;
+    let Some(verdict) = verdict(observed, before) else {
+        // A rollout goes on while the registry is unavailable.
+        let is_same_spec =
+            before.observed_generation == Some(observed.generation) && before.observed_uid == observed.uid;
+        let is_assessed = matches!(observed.rollout, ObservedRollout::Assessed(_));
+        return (is_same_spec && is_assessed).then(|| with_rollout(before.clone(), observed, before));
+    };
     let fingerprint = observed.fingerprint.as_ref().map(|it| it.as_str().to_owned());
     let mut next = match &observed.result {
         Checked::Paused(_) => {
@@ -39,19 +54,58 @@ pub fn status(observed: &Observed, before: &SchemaConsumerStatus) -> Option<Sche
         },
         _ => SchemaConsumerStatus { fingerprint, ..SchemaConsumerStatus::default() },
     };
-    let is_derived = |code: &str| [BLOCK_NOT_ALLOWED, SUBJECT_NOT_MANAGED].contains(&code) || OF_SPEC.contains(&code);
+    // That the subject has had a version decides whether its next first version can be held.
+    if next.latest_version.is_none() && before.subject == observed.subject {
+        next.latest_version = before.latest_version;
+    }
+    let is_derived = |code: &str| OF_ENFORCEMENT.contains(&code) || OF_SPEC.contains(&code);
     next.advice.retain(|known| !is_derived(&known.code));
     next.advice.splice(0..0, enforcement_advice(observed));
     next.advice.extend(observed.spec_advice.iter().cloned());
-    Some(SchemaConsumerStatus {
+    let next = SchemaConsumerStatus {
         observed_generation: Some(observed.generation),
         observed_uid: observed.uid.clone(),
         subject: observed.subject.clone(),
+        alias_of: observed.alias_of.clone(),
         enforcement: Some(observed.owner.as_ref().map_or(observed.enforcement, |it| it.enforcement)),
         waiting_change: observed.owner.as_ref().and_then(|it| it.waiting_change.clone()),
         conditions: conditions(&verdict, &before.conditions, observed.generation, &observed.now),
         ..next
-    })
+    };
+    Some(with_rollout(next, observed, before))
+}
+
+/// Sets `status.rollout` and the condition RolledOut. Ready does not depend on them, because rollouts wait for Ready.
+fn with_rollout(
+    mut next: SchemaConsumerStatus,
+    observed: &Observed,
+    before: &SchemaConsumerStatus,
+) -> SchemaConsumerStatus {
+    next.conditions.retain(|known| known.type_ != condition::ROLLED_OUT);
+    let (record, status, reason, message) = match &observed.rollout {
+        ObservedRollout::NotFollowed => return SchemaConsumerStatus { rollout: None, ..next },
+        ObservedRollout::Unassessed => {
+            let message = "the pods are not checked until the schema can be read; see Ready".to_owned();
+            (before.rollout.clone(), "Unknown", Reason::RolloutPending, message)
+        }
+        ObservedRollout::Assessed(assessment) => {
+            let record = Some(assessment.record.clone());
+            match &assessment.awaited {
+                Some(awaited) => (record, "False", awaited.reason(), awaited.to_string()),
+                None => (record, "True", Reason::RolledOut, ROLLED_OUT.to_owned()),
+            }
+        }
+    };
+    let previous = find_condition(&before.conditions, condition::ROLLED_OUT).filter(|known| known.status == status);
+    next.conditions.push(Condition {
+        type_: condition::ROLLED_OUT.to_owned(),
+        status: status.to_owned(),
+        reason: reason.to_string(),
+        message: one_line(&message, MAX_MESSAGE),
+        observed_generation: Some(observed.generation),
+        last_transition_time: previous.map_or(&observed.now, |known| &known.last_transition_time).clone(),
+    });
+    SchemaConsumerStatus { rollout: record, ..next }
 }
 
 fn of_reading(reading: &Reading) -> SchemaConsumerStatus {
@@ -84,6 +138,11 @@ fn enforcement_advice(observed: &Observed) -> Option<AdviceStatus> {
     let has_verdict = matches!(observed.result, Checked::AsBefore | Checked::Read(_));
     match &observed.owner {
         _ if observed.enforcement != Enforcement::Block => None,
+        Some(owner) if !owner.is_written_here => {
+            let message = "enforcement: Block cannot hold changes, because this cluster does not write to the \
+                           registry; declare this consumer in the cluster that does";
+            Some(advice(REGISTRY_NOT_WRITTEN, message, ""))
+        }
         Some(owner) => (owner.enforcement != Enforcement::Block).then(block_not_allowed),
         None => has_verdict.then(|| {
             let message = "enforcement: Block cannot hold changes, because no Schema manages this subject; versions \

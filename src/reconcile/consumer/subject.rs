@@ -15,6 +15,9 @@ use crate::reconcile::{Connection, RegistryFailure, Result, Session};
 use crate::registry::Stored;
 use crate::schema::{SchemaId, Subject, Version};
 
+/// How many versions back a field that the latest one lacks is looked for.
+const MAX_EARLIER: usize = 10;
+
 /// The subject as one consumer needs it.
 pub struct SubjectRead {
     pub latest: (Version, SchemaId),
@@ -58,12 +61,17 @@ pub async fn read(
     with_view(subject, session, is_usable, async |view| complete(view, spec, subject, session).await).await
 }
 
-/// The live version before `latest`, from the read that has just found `latest`.
-pub async fn before(latest: Version, subject: &Subject, session: &Session) -> Result<Option<Writer>, Fault> {
+/// The last few live versions before `latest`, newest first, from the read that has just found `latest`.
+pub async fn before(latest: Version, subject: &Subject, session: &Session) -> Result<Vec<Writer>, Fault> {
     let read = async |view: &mut SubjectView| {
-        let Some(version) = view.live.iter().copied().rfind(|live| *live < latest) else { return Ok(None) };
-        let stored = stored(view, subject, version, session).await?;
-        Ok(Some(writer(version, source(&stored, session).await?)))
+        let versions: Vec<_> =
+            view.live.iter().rev().copied().filter(|live| *live < latest).take(MAX_EARLIER).collect();
+        let mut writers = Vec::new();
+        for version in versions {
+            let stored = stored(view, subject, version, session).await?;
+            writers.push(writer(version, source(&stored, session).await?));
+        }
+        Ok(writers)
     };
     with_view(subject, session, |view| view.live.contains(&latest), read).await
 }

@@ -108,8 +108,11 @@ pub(crate) async fn plan_with(
         store(&objects.schemas, cached);
     }
     for consumer in &mut consumers {
-        let SchemaConsumerStatus { fingerprint, references, .. } = consumer.status.take().unwrap_or_default();
-        consumer.status = Some(SchemaConsumerStatus { fingerprint, references, ..SchemaConsumerStatus::default() });
+        let SchemaConsumerStatus { subject, alias_of, fingerprint, references, .. } =
+            consumer.status.take().unwrap_or_default();
+        let subject = subject.filter(|_| alias_of.is_some());
+        consumer.status =
+            Some(SchemaConsumerStatus { subject, alias_of, fingerprint, references, ..Default::default() });
         let claimant = env.consumer_claimant(consumer);
         env.index().consumers.set(consumer, claimant);
         store(&objects.consumers, consumer.clone().into());

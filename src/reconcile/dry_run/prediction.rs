@@ -5,6 +5,7 @@ use std::sync::Arc;
 use crate::api::{AdviceStatus, Reason, SchemaConsumerStatus, SchemaStatus, SubjectConfigStatus, ViolationStatus};
 use crate::reconcile::consumer::impact::Affected;
 use crate::reconcile::schema::evaluate::Work;
+use crate::reconcile::schema::report::advice::NOT_FINDABLE;
 use crate::reconcile::schema::report::{status, verdicts};
 use crate::reconcile::schema::{self, Plan};
 use crate::reconcile::{Progress, Truth, Verdict, consumer, subject_config};
@@ -43,6 +44,8 @@ pub struct Prediction {
     pub compared: Option<Arc<Work>>,
     /// The two fingerprints that an override would need, and the end of the Compatible message that offers them.
     pub offer: Option<((String, String), String)>,
+    /// Why serializers may not find a version that needs no change.
+    pub lookup_advice: Vec<AdviceStatus>,
     /// The consumers that a pending change affects.
     pub consumers: Vec<Affected>,
 }
@@ -69,6 +72,7 @@ impl Prediction {
             plan,
             violations: Vec::new(),
             advice: None,
+            lookup_advice: Vec::new(),
             caveat: None,
             is_unverified: false,
             compared: None,
@@ -85,12 +89,14 @@ impl Prediction {
     /// The prediction for a Schema. `status` is the status that `outcome` would produce.
     pub fn of_schema(outcome: &schema::drive::Outcome, status: Option<&SchemaStatus>) -> Prediction {
         let (Some(status), observed) = (status, &outcome.observed) else { return Prediction::unread() };
+        let is_of_lookup = |advice: &&AdviceStatus| status.candidate.is_none() && advice.code == NOT_FINDABLE;
         let is_planned = matches!(outcome.plan, Plan::Planned(_));
         let base = Prediction::of(status::verdict(observed, &outcome.plan), status.plan.clone());
         Prediction {
             expected: if is_planned && observed.latest().is_none() { Expected::Create } else { base.expected },
             violations: status.compatibility.iter().flat_map(|it| it.violations.clone()).collect(),
             advice: status.candidate.as_ref().map(|_| status.advice.clone()),
+            lookup_advice: status.advice.iter().filter(is_of_lookup).cloned().collect(),
             caveat: observed.settings.caveat.filter(|_| is_planned),
             is_unverified: is_planned && observed.is_unverified(),
             compared: outcome.compared.clone(),

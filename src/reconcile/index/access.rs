@@ -4,7 +4,9 @@ use std::collections::BTreeMap;
 
 use wildmatch::WildMatch;
 
-use crate::api::{AccessRule, AnyDeletionPolicy, LabelOperator, Level, ManagedKind, Mode, NamespaceSelector};
+use crate::api::{
+    AccessRule, AnyDeletionPolicy, LabelOperator, LabelRequirement, Level, ManagedKind, Mode, NamespaceSelector,
+};
 
 pub type Labels = BTreeMap<String, String>;
 
@@ -55,8 +57,13 @@ pub fn allows_blocking(rules: &[AccessRule], context: Option<&str>, labels: &Lab
 }
 
 fn selects(selector: &NamespaceSelector, labels: &Labels) -> bool {
-    selector.match_labels.iter().flatten().all(|(key, value)| labels.get(key) == Some(value))
-        && selector.match_expressions.iter().flatten().all(|it| {
+    has_labels(labels, selector.match_labels.as_ref(), selector.match_expressions.as_deref())
+}
+
+/// Whether labels meet both parts of a label selector.
+pub fn has_labels(labels: &Labels, wanted: Option<&Labels>, requirements: Option<&[LabelRequirement]>) -> bool {
+    wanted.into_iter().flatten().all(|(key, value)| labels.get(key) == Some(value))
+        && requirements.into_iter().flatten().all(|it| {
             let value = labels.get(&it.key);
             let is_listed = it.values.iter().flatten().any(|listed| Some(listed) == value);
             match it.operator {

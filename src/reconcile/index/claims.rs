@@ -34,7 +34,9 @@ impl Env {
 
     pub fn consumer_claimant(&self, consumer: &SchemaConsumer) -> Claimant {
         let subject = self.consumer_subject(consumer).unwrap_or_else(|_| unnamed(&key_of(consumer)));
-        claimant(consumer, &consumer.spec.registry_ref, &subject)
+        let status = consumer.status.as_ref().filter(|status| status.subject.as_ref() == Some(&subject));
+        let alias_of = status.and_then(|status| status.alias_of.as_ref());
+        claimant(consumer, &consumer.spec.registry_ref, alias_of.unwrap_or(&subject))
     }
 
     /// A consumer's qualified subject. While its registry resource is missing, it keeps the context in its status.

@@ -12,6 +12,9 @@ use crate::api::{Enforcement, Schema, SchemaConsumer, SchemaStatus, WaitingChang
 use crate::reconcile::{ObjectKey, Timings, key_of};
 use crate::schema::Subject;
 
+/// For how long a deletion is remembered. A Schema that is paused for longer waits once more for its holder.
+const DELETION_MEMORY: Duration = Duration::from_secs(3600);
+
 /// The consumers that block one Schema's change.
 pub type Holders = HashMap<ObjectKey, WaitingChange>;
 
@@ -32,6 +35,8 @@ pub struct ConsumerIndex {
     holders: HashMap<ObjectKey, Holders>,
     /// By subject: the deadline for a deleted blocking consumer to be recreated.
     expected: HashMap<String, Instant>,
+    /// The consumers that this process saw being deleted, and when.
+    deleted: HashMap<ObjectKey, Instant>,
 }
 
 #[derive(Clone, Copy)]
@@ -50,6 +55,7 @@ impl ConsumerIndex {
         let replacement_wait = is_blocking.then(|| Timings::of(&consumer.metadata).grace);
         let before = self.entries.insert(key.clone(), Entry { stamp, replacement_wait });
         self.undecodable.remove(&key);
+        self.deleted.remove(&key);
         if before.is_some_and(|entry| entry.stamp == stamp) && self.subjects.claimant(&key) == Some(&claimant) {
             return Vec::new();
         }
@@ -80,6 +86,17 @@ impl ConsumerIndex {
             self.expected.extend(referenced.chain(own.clone()).map(|subject| (subject, now + wait)));
         }
         own
+    }
+
+    /// Notes that a consumer was deleted, as opposed to missing from a list. Call it before [`remove`](Self::remove).
+    pub fn note_deletion(&mut self, key: &ObjectKey, now: Instant) {
+        self.deleted.retain(|_, at| now.duration_since(*at) < DELETION_MEMORY);
+        self.deleted.insert(key.clone(), now);
+    }
+
+    /// Whether a consumer that is not cached was seen being deleted. A deletion reaches the cache before the index.
+    pub fn has_seen_deletion(&self, key: &ObjectKey) -> bool {
+        self.deleted.contains_key(key) || self.entries.contains_key(key) || self.undecodable.contains(key)
     }
 
     /// For how long a subject still waits for the replacement of a consumer.
@@ -136,6 +153,7 @@ pub fn stamp(consumer: &SchemaConsumer) -> u64 {
     (&consumer.metadata.uid, consumer.metadata.generation).hash(&mut hasher);
     let conditions = consumer.status.as_ref().map_or(&[][..], |status| &status.conditions);
     find_condition(conditions, condition::STALLED).is_some().hash(&mut hasher);
+    find_condition(conditions, condition::ROLLED_OUT).map(|rollout| &rollout.message).hash(&mut hasher);
     if let Some(status) = &consumer.status {
         let is_plain = consumer.spec.schema_from.is_none() && consumer.spec.references.is_empty();
         let names_versions = consumer.spec.version.or(consumer.spec.oldest_version).is_some();

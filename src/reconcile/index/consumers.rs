@@ -61,10 +61,11 @@ impl Env {
 
     /// Why it is not known whether a registry resource points to the registry `id`.
     pub fn registry_doubt(&self, registry: &ObjectKey, id: &RegistryId) -> Option<Reason> {
-        // Two URLs can lead to one registry, which only the first probe of a new resource shows.
+        // Two URLs can lead to one registry, which only a successful probe shows.
         let is_unidentified = |own: &SchemaRegistry| {
             self.mode == RunMode::Continuous
-                && own.status.as_ref().is_none_or(|status| status.conditions.is_empty())
+                && own.spec.identity.is_none()
+                && own.status.as_ref().is_none_or(|status| status.identity.is_none())
                 && self.connections.existing(own).and_then(|connection| connection.reported()).is_none()
                 && !self.registry_id(own).is_same(id)
         };
@@ -99,6 +100,16 @@ impl Env {
     pub fn enforcement_of(&self, consumer: &ObjectKey, producer: &Producer<'_>) -> Enforcement {
         let declared = self.with_consumer(consumer, |own: &SchemaConsumer| own.spec.enforcement);
         self.enforcement(declared.unwrap_or(Enforcement::Block), &consumer.namespace, producer)
+    }
+
+    /// Whether a consumer asks for Block, and the access rules deny it that, or the use of its registry.
+    pub fn is_denied_blocking(&self, key: &ObjectKey, producer: &Producer<'_>) -> bool {
+        let blocking = |own: &SchemaConsumer| {
+            (own.spec.enforcement == Enforcement::Block).then(|| key.registry(&own.spec.registry_ref))
+        };
+        let Some(registry) = self.with_consumer(key, blocking).flatten() else { return false };
+        self.enforcement_of(key, producer) != Enforcement::Block
+            || self.with_registry(&registry, |own| self.admit_consumer(own, key).is_err()) == Some(true)
     }
 
     /// The effect on a Schema of the enforcement that a consumer in `namespace` declares.

@@ -8,8 +8,8 @@ use std::time::Duration;
 
 use tokio::time::Instant;
 
+use super::holders::{self, Identification};
 use super::observed::ConsumerVerdicts;
-use super::report::consumers::is_held;
 use super::{Observed, SchemaState, Target};
 use crate::api::{Enforcement, Reason, Schema, SchemaConsumer, SchemaStatus};
 use crate::reconcile::consumer::impact::{self, Affected, Change, Consumer, Predecessors};
@@ -19,6 +19,7 @@ use crate::reconcile::history::{self, Texts, references};
 use crate::reconcile::index::consumer_index::stamp;
 use crate::reconcile::index::consumers::Producer;
 use crate::reconcile::{ObjectKey, Result, RunMode, Session, key_of};
+use crate::registry::Stored;
 use crate::schema::{Reading, Subject, Version};
 
 /// The number of consumers that are loaded and judged together. Bounds memory.
@@ -47,8 +48,20 @@ pub fn producer<'a>(schema: &Schema, subject: &'a Subject, session: &'a Session)
 }
 
 fn as_seen_by(producer: &Producer<'_>, key: ObjectKey, session: &Session) -> Consumer {
-    let contact = session.env.with_consumer(&key, |own: &SchemaConsumer| own.spec.contact.clone()).flatten();
-    Consumer { enforcement: session.env.enforcement_of(&key, producer), contact, key }
+    let enforcement = session.env.enforcement_of(&key, producer);
+    let cached = session.env.resources.consumer(&key);
+    let spec = cached.as_ref().and_then(|cached| cached.0.as_ref().ok()).map(|consumer| &consumer.spec);
+    Consumer::new(key, spec, enforcement)
+}
+
+/// The consumers that a change is judged against.
+#[derive(Default)]
+struct Readers {
+    present: Vec<Consumer>,
+    /// The recorded holders that are gone, although nobody was seen to delete them.
+    missing: Vec<Consumer>,
+    /// When to look again, because no watch shows the change that a recorded holder waits for.
+    recheck_in: Option<Duration>,
 }
 
 /// Judges the pending change. `before` is the Schema's status.
@@ -59,27 +72,95 @@ pub async fn of_candidate(
     state: &mut SchemaState,
 ) -> Result<ConsumerVerdicts> {
     let env = &target.session.env;
-    let all = find(schema, &target.subject, &target.session);
+    let present = find(schema, &target.subject, &target.session).into_iter().map(|(consumer, _)| consumer).collect();
+    let mut readers = Readers { present, ..Readers::default() };
+    if env.mode == RunMode::Continuous {
+        add_recorded_holders(&mut readers, (schema, before), observed, target, state);
+    }
     // A consumer can be recreated during the judging, or deleted during it, so the wait is read on both sides.
     let earlier_wait = env.replacement_wait(&target.subject);
     let needs_risk = observed.may_be_tightened.is_some() || observed.consumers.are_hidden;
     let mut verdicts = ConsumerVerdicts::default();
-    if needs_risk || !all.is_empty() {
-        let latest = observed.latest().map(|latest| latest.version);
+    if needs_risk || !readers.present.is_empty() || !readers.missing.is_empty() {
         let applied = observed.last_applied.as_ref().map(|applied| applied.version);
-        let predecessors = predecessors(latest, applied, target, &mut state.texts).await?;
-        verdicts = judge(all, predecessors, Reading::New, target).await?;
+        let predecessors = match observed.latest() {
+            Some(latest) => Some(predecessors(Some(latest.version), applied, target, &mut state.texts).await?),
+            None => deleted_predecessors(&mut readers, applied.is_some(), target).await?,
+        };
+        if let Some(predecessors) = predecessors {
+            verdicts = judge(readers, predecessors, Reading::New, target).await?;
+        }
     }
-    let after_start = wait_after_start(before, observed, state).filter(|_| env.mode == RunMode::Continuous);
-    let replacement_wait = earlier_wait.max(env.replacement_wait(&target.subject)).max(after_start);
-    Ok(ConsumerVerdicts { replacement_wait, ..verdicts })
+    Ok(ConsumerVerdicts { replacement_wait: earlier_wait.max(env.replacement_wait(&target.subject)), ..verdicts })
 }
 
-/// The consumer behind a hold that an earlier process reported may have been deleted a moment before this one started.
-fn wait_after_start(before: &SchemaStatus, observed: &Observed, state: &mut SchemaState) -> Option<Duration> {
-    let is_inherited = state.written.is_none() && is_held(before);
-    let since = is_inherited.then(|| *state.hold_inherited_at.get_or_insert_with(Instant::now))?;
-    observed.timings.grace.checked_sub(since.elapsed())
+/// Applies the record in status: a hold lasts until something releases it.
+fn add_recorded_holders(
+    readers: &mut Readers,
+    (schema, before): (&Schema, &SchemaStatus),
+    observed: &Observed,
+    target: &Target,
+    state: &mut SchemaState,
+) {
+    let (session, timings) = (&target.session, &observed.timings);
+    let producer = producer(schema, &target.subject, session);
+    let mut waits = Vec::new();
+    for (key, contact) in holders::recorded(before) {
+        if readers.present.iter().any(|consumer| consumer.key == key) {
+            continue;
+        }
+        if session.env.resources.consumer(&key).is_none() {
+            if !session.env.index().consumers.has_seen_deletion(&key) {
+                let contact = contact.map(str::to_owned);
+                readers.missing.push(Consumer { contact, ..Consumer::new(key, None, Enforcement::Block) });
+            }
+            continue;
+        }
+        let wait = match session.env.with_consumer(&key, holders::identification) {
+            Some(Identification::Pending) => timings.hold_poll,
+            Some(Identification::Failed) => 15 * timings.hold_poll,
+            Some(Identification::Known) | None => continue,
+        };
+        let consumer = as_seen_by(&producer, key, session);
+        if consumer.enforcement == Enforcement::Block {
+            readers.present.push(consumer);
+            waits.push(wait);
+        }
+    }
+    if readers.missing.is_empty() {
+        state.holder_missing_since = None;
+    } else {
+        let missing_for = state.holder_missing_since.get_or_insert_with(Instant::now).elapsed();
+        match timings.missing_holder.checked_sub(missing_for) {
+            Some(left) => waits.push(left),
+            None => readers.missing.clear(),
+        }
+    }
+    readers.recheck_in = waits.into_iter().min();
+    let is_same_change = before.candidate.as_deref() == observed.spec.fingerprint.as_ref().ok().map(|own| own.as_str());
+    for consumer in readers.present.iter_mut().chain(&mut readers.missing) {
+        consumer.has_held = is_same_change && holders::may_include(before, &consumer.key);
+    }
+}
+
+/// What a first version is compared with. None if nothing shows that the subject has had versions.
+async fn deleted_predecessors(
+    readers: &mut Readers,
+    has_applied: bool,
+    target: &Target,
+) -> Result<Option<Predecessors>> {
+    let Target { session, subject, .. } = target;
+    if let Some(number) = session.connection.highest_version(subject).await? {
+        let latest = source(session.connection.version_even_if_deleted(subject, number).await?, target).await?;
+        return Ok(Some(Predecessors { latest, applied: None }));
+    }
+    // After a permanent delete, only the statuses know.
+    let has_read = |own: &SchemaConsumer| own.status.as_ref().is_some_and(|status| status.latest_version.is_some());
+    let counts = |consumer: &Consumer| {
+        has_applied || consumer.has_held || session.env.with_consumer(&consumer.key, has_read) == Some(true)
+    };
+    readers.present.retain(counts);
+    Ok((has_applied || !readers.present.is_empty() || !readers.missing.is_empty()).then(Predecessors::default))
 }
 
 /// Checks the latest version, which equals the spec, against its predecessors. Cached until an input changes.
@@ -100,7 +181,8 @@ pub async fn of_latest(
         return Ok(ConsumerVerdicts::default());
     };
     let predecessors = predecessors(Some(previous), state.applied_before, target, &mut Texts::default()).await?;
-    let verdicts = judge(all, predecessors, Reading::Stored, target).await?;
+    let readers = Readers { present: all.into_iter().map(|(consumer, _)| consumer).collect(), ..Readers::default() };
+    let verdicts = judge(readers, predecessors, Reading::Stored, target).await?;
     state.consumers = (!verdicts.affected.is_empty()).then(|| Box::new((key, verdicts.clone())));
     Ok(verdicts)
 }
@@ -118,23 +200,26 @@ async fn predecessors(
 /// Loads a version with its references. None if any of them is gone.
 async fn load(version: Option<Version>, target: &Target, texts: &mut Texts) -> Result<Option<Source>> {
     let (Some(version), connection) = (version, &target.session.connection) else { return Ok(None) };
-    let Some(stored) = history::stored(connection, &target.subject, version, texts).await? else { return Ok(None) };
+    source(history::stored(connection, &target.subject, version, texts).await?, target).await
+}
+
+async fn source(stored: Option<Stored>, target: &Target) -> Result<Option<Source>> {
+    let (Some(stored), connection) = (stored, &target.session.connection) else { return Ok(None) };
     let references = references::resolve(&stored.subject, &stored.references, connection, None).await?;
     Ok(references.ok().map(|references| Source::stored(&stored, references)))
 }
 
 async fn judge(
-    all: Vec<(Consumer, u64)>,
+    Readers { present: all, missing, recheck_in }: Readers,
     predecessors: Predecessors,
     reading: Reading,
     target: &Target,
 ) -> Result<ConsumerVerdicts> {
     let Target { session, subject, candidate, .. } = target;
-    let all: Vec<_> = all.into_iter().map(|(consumer, _)| consumer).collect();
     let unanalysed = |batch: &[Consumer]| batch.iter().cloned().map(Affected::unanalysed).collect::<Vec<_>>();
-    let mut verdicts = ConsumerVerdicts { is_risky: true, ..ConsumerVerdicts::default() };
+    let mut verdicts = ConsumerVerdicts { is_risky: true, recheck_in, ..ConsumerVerdicts::default() };
     let Ok(references) = target.referenced().await? else {
-        verdicts.affected = unanalysed(&all);
+        verdicts.affected = unanalysed(&[all, missing].concat());
         impact::sort(&mut verdicts.affected);
         return Ok(verdicts);
     };
@@ -142,7 +227,15 @@ async fn judge(
     let sources = Arc::new((predecessors, new));
     let shared = sources.clone();
     verdicts.is_risky = session.blocking(move || Change::new(&shared.0, &shared.1).is_risky()).await.unwrap_or(true);
-    let mut loader = Loader::new(session, subject, sources.0.latest.as_ref());
+    if !missing.is_empty() {
+        let (shared, holders) = (sources.clone(), missing.clone());
+        let work = move || {
+            let change = Change::new(&shared.0, &shared.1);
+            holders.into_iter().filter_map(|holder| change.judge_missing(holder)).collect::<Vec<_>>()
+        };
+        verdicts.affected = session.blocking(work).await.unwrap_or_else(|| unanalysed(&missing));
+    }
+    let mut loader = Loader::new(session, subject, sources.0.latest.as_ref(), reading == Reading::New);
     for batch in all.chunks(BATCH) {
         let (readers, shared) = (loader.load(batch).await?, sources.clone());
         verdicts.is_provisional |= readers.iter().any(|(_, reader)| match reader {

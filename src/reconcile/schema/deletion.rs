@@ -228,10 +228,7 @@ mod tests {
 
     fn read_by_a_consumer(observed: Observed) -> Observed {
         let key = crate::reconcile::ObjectKey { namespace: "billing".into(), name: "invoicing".into() };
-        Observed {
-            consumers: vec![Consumer { key, contact: None, enforcement: crate::api::Enforcement::Block }],
-            ..observed
-        }
+        Observed { consumers: vec![Consumer::new(key, None, crate::api::Enforcement::Block)], ..observed }
     }
 
     fn referenced_by(live: &[&str], hidden: &[i64]) -> Observed {

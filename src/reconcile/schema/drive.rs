@@ -5,7 +5,7 @@ use std::sync::Arc;
 use tokio::time::Instant;
 
 use super::apply::Application;
-use super::observe::{self, normalize};
+use super::observe::{self, findable, normalize};
 use super::plan::plan;
 use super::report::consumers::names_consumers;
 use super::report::status;
@@ -119,6 +119,7 @@ async fn review(
         if registered.is_some() {
             updates.extend(normalize::observe(observed, target, false).await);
         }
+        updates.extend(findable::advice(observed, target, registered.is_some()).await.map(Update::NotFindable));
     }
     if let Plan::InSync(_) | Plan::Planned(_) | Plan::Refused(_) = plan {
         updates

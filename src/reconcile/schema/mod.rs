@@ -10,6 +10,7 @@ pub mod deletion;
 pub mod dependents;
 pub mod drive;
 pub mod evaluate;
+pub mod holders;
 pub mod observe;
 pub mod observed;
 mod override_pause;

@@ -74,6 +74,8 @@ pub struct Observed {
 pub struct Consumers {
     /// None before the registry's identity is known.
     pub(crate) count: Option<usize>,
+    /// Whether the stored status names consumers that hold a change.
+    pub(crate) has_recorded_hold: bool,
     /// Whether there may be consumers that the operator is not allowed to list.
     pub(crate) are_hidden: bool,
     /// For the pending change or, when in sync, for the last one. None if it was not judged.
@@ -89,6 +91,8 @@ pub struct ConsumerVerdicts {
     pub is_risky: bool,
     /// For how long a deleted blocking consumer may still be created again.
     pub(crate) replacement_wait: Option<Duration>,
+    /// When the verdicts may change without any watch showing it.
+    pub(crate) recheck_in: Option<Duration>,
     /// Whether a Schema that a consumer references is about to change.
     pub is_provisional: bool,
 }
@@ -168,6 +172,8 @@ pub struct SettingsState {
     /// Whether the latest version has to be registered again, normalized.
     pub(crate) normalize_due: bool,
     pub(crate) normalize_advice: Vec<AdviceStatus>,
+    /// Why serializers may not find the latest version.
+    pub(crate) lookup_advice: Option<AdviceStatus>,
     pub(crate) is_replica: bool,
     /// Whether the registry's data does not matter.
     pub(crate) is_disposable: bool,
@@ -352,6 +358,8 @@ pub struct Latest {
     pub refers: bool,
     /// Whether its text is that of the spec, whatever the references.
     pub has_same_text: bool,
+    /// Whether it is the spec in another order or spelling, which a serializer's lookup may miss.
+    pub(crate) is_respelled: bool,
     /// Its fingerprint, if it parses and differs from the spec's.
     pub stored: Option<Fingerprint>,
 }
@@ -532,9 +540,22 @@ impl Observed {
             && self.latest().is_some_and(|latest| latest.schema_type != self.spec.schema_type)
     }
 
+    /// Whether `spec.override` applies to the pending change.
+    pub(crate) fn is_overridden(&self) -> bool {
+        self.override_names_change() && self.consumer_beyond_override().is_none()
+    }
+
+    /// A blocking consumer that `spec.override` did not pass when it was last used.
+    pub(crate) fn consumer_beyond_override(&self) -> Option<&Affected> {
+        let record = self.settings.override_record.as_ref()?;
+        let was_used = record.version.is_some() && Some(&record.request) == self.settings.requested_override.as_ref();
+        let is_new = |affected: &&Affected| !record.consumers.contains(&affected.consumer.key.qualified());
+        self.consumers.blocking().find(is_new).filter(|_| was_used && self.override_names_change())
+    }
+
     /// Whether `spec.override` names the pending change. It may identify the latest version by the fingerprint of the
     /// spec that registered it, or by that of the stored text, which is the only one that the `plan` command knows.
-    pub(crate) fn is_overridden(&self) -> bool {
+    fn override_names_change(&self) -> bool {
         let Some((request, (_, replaced))) = self.settings.requested_override.as_ref().zip(self.override_pair()) else {
             return false;
         };

@@ -250,8 +250,17 @@ fn version_missing(observed: &Observed) -> Option<Plan> {
     };
     Some(match change.filter(|_| observed.replaces_missing_version() && observed.reverts.len() < REVERTS_AN_HOUR) {
         Some(change) => make(observed, change),
+        None if corrects_deleted_version(observed, applied.version) => return None,
         None => Plan::Blocked(Blocked::VersionMissing { applied: applied.version }),
     })
+}
+
+/// The spec was edited, and the deleted version's id still stands for its schema. So nothing needs a restore.
+fn corrects_deleted_version(observed: &Observed, deleted: Version) -> bool {
+    let ids = observed.provenance.recorded_ids.as_ref().filter(|_| !observed.settings.is_disposable);
+    observed.is_pending()
+        && ids.is_some_and(|ids| !ids.is_applied_id_gone)
+        && observed.latest().is_none_or(|latest| latest.version != deleted)
 }
 
 /// The spec is unchanged, and another client registered a newer version.
@@ -357,11 +366,11 @@ fn failing(observed: &Observed, _: Change) -> Option<Plan> {
     Some(failed(observed, resting))
 }
 
-/// The engine runs before any write. A first version needs it only for the consumers of a subject that was lost.
+/// The engine runs before any write. A first version needs it only for consumers, in case the subject has had others.
 fn evaluate_first(observed: &Observed, change: Change) -> Option<Plan> {
-    let may_have_consumers = observed.consumers.count > Some(0) || observed.consumers.are_hidden;
-    let replaces_lost_version = observed.last_applied.is_some() && observed.is_pending();
-    let is_needed = change != Change::First || (replaces_lost_version && may_have_consumers);
+    let consumers = &observed.consumers;
+    let may_have_consumers = consumers.count > Some(0) || consumers.are_hidden || consumers.has_recorded_hold;
+    let is_needed = change != Change::First || (observed.is_pending() && may_have_consumers);
     (is_needed && observed.judged.is_none() && observed.answer.is_none()).then_some(Plan::Act(Step::Judge(change)))
 }
 
@@ -399,7 +408,7 @@ fn check_before_consumers(observed: &Observed, change: Change) -> Option<Plan> {
     asks.then_some(Plan::Act(Step::Check(change)))
 }
 
-/// The change breaks a blocking consumer, or may break one that cannot be evaluated. `spec.override` bypasses both, once
+/// The change breaks a blocking consumer, or may break one whose code is unknown. `spec.override` bypasses both, once
 /// status records that.
 fn held_by_consumers(observed: &Observed, _: Change) -> Option<Plan> {
     if !(observed.consumers.may_hold() && passes_so_far(observed)) {
@@ -417,9 +426,9 @@ fn held_by_consumers(observed: &Observed, _: Change) -> Option<Plan> {
 
 fn hold(observed: &Observed) -> Plan {
     let mut blocking = observed.consumers.blocking();
-    if blocking.clone().any(Affected::is_broken) {
+    if blocking.clone().any(Affected::is_evaluated) {
         Plan::Blocked(Blocked::BreaksConsumers)
-    } else if blocking.any(|affected| affected.gap().is_some_and(|gap| gap.is_stalled)) {
+    } else if blocking.any(Affected::is_stalled) {
         Plan::Blocked(Blocked::UnevaluatedConsumers)
     } else {
         Plan::Wait(Wait::Consumers)

@@ -239,6 +239,7 @@ impl Scenario {
             },
             refers: false,
             has_same_text: false,
+            is_respelled: false,
             stored: None,
         });
         reading.spec_at = at(spec).filter(|_| latest != Some(spec));
@@ -257,6 +258,7 @@ impl Scenario {
                 sameness,
                 refers: false,
                 has_same_text: false,
+                is_respelled: false,
                 stored: None,
             })
         })
@@ -759,7 +761,7 @@ impl Scenario {
         self.with(|observed| {
             let affected = &mut observed.consumers.verdicts.get_or_insert_default().affected;
             let key = ObjectKey { namespace: "billing".into(), name: format!("reader-{}", affected.len()) };
-            affected.push(Affected { consumer: Consumer { key, contact: None, enforcement }, harm });
+            affected.push(Affected { consumer: Consumer::new(key, None, enforcement), harm });
             observed.consumers.count = Some(affected.len());
         })
     }

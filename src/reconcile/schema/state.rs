@@ -44,8 +44,8 @@ pub struct SchemaState {
     pub(crate) consumers: Option<Box<(ConsumersKey, ConsumerVerdicts)>>,
     /// The version that this resource had applied before the latest one.
     pub(crate) applied_before: Option<Version>,
-    /// When this process first judged a change that an earlier one had reported as held.
-    pub(crate) hold_inherited_at: Option<Instant>,
+    /// Since when a consumer that the status names as a holder has been missing.
+    pub(crate) holder_missing_since: Option<Instant>,
     /// Since when reads have returned an older latest version than the status has.
     regressed_since: Option<Instant>,
     /// The candidate and level of the last reported rejection.

@@ -27,6 +27,8 @@ pub enum Update {
     LevelFailed(RegistryFailure),
     /// The advice on normalization, and whether a normalized version is due.
     Normalization(Vec<AdviceStatus>, bool),
+    /// No serializer setting finds the latest version.
+    NotFindable(AdviceStatus),
     /// The engine's result. If it is for a declared level that the registry does not enforce, also that level.
     Evaluation(Evaluation, Option<(Level, Declarer)>),
     Answer(Answer),
@@ -152,6 +154,7 @@ impl Observed {
             (Update::Normalization(advice, is_due), _) => {
                 (settings.normalize_advice, settings.normalize_due) = (advice, is_due)
             }
+            (Update::NotFindable(advice), _) => settings.lookup_advice = Some(advice),
             (Update::Evaluation(evaluation, required), _) => {
                 self.config =
                     required.as_ref().map_or(self.config, |(demanded, _)| ConfigView::NotHeld { demanded: *demanded });

@@ -10,7 +10,9 @@ use wildmatch::WildMatch;
 use crate::api::SchemaType;
 use crate::registry::admin::Scope;
 use crate::registry::settings::Settings;
+use crate::registry::{Stored, StoredReference};
 use crate::schema::Subject;
+use crate::schema::{SchemaId, Version};
 
 /// The scope of `/config` and `/mode`. It covers the default context.
 pub const GLOBAL: &str = "";
@@ -74,6 +76,24 @@ impl fmt::Display for VersionKey {
 }
 
 impl Archived {
+    /// None if its number is not that of a version.
+    pub fn into_stored(self) -> Option<Stored> {
+        let reference = |ArchivedReference { name, subject, version, .. }| StoredReference {
+            name,
+            subject,
+            version: Version::new(version),
+        };
+        Some(Stored {
+            subject: self.subject,
+            version: Version::new(self.version)?,
+            id: SchemaId(self.id),
+            schema_type: self.schema_type,
+            text: self.schema.into(),
+            references: self.references.into_iter().map(reference).collect(),
+            properties: Default::default(),
+        })
+    }
+
     pub fn key(&self) -> VersionKey {
         VersionKey { subject: self.subject.clone(), version: self.version }
     }

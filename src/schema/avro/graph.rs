@@ -207,6 +207,10 @@ impl Schema {
         kinds.find(|kind| kind.names().is_some_and(|(name, _)| name.full() == full))
     }
 
+    pub(crate) fn enums(&self) -> impl Iterator<Item = &Enum> {
+        self.types.iter().filter_map(|node| if let Kind::Enum(of) = &node.kind { Some(&**of) } else { None })
+    }
+
     /// The full names of all types.
     pub fn full_names(&self) -> HashSet<&str> {
         self.types.iter().filter_map(|node| node.kind.names()).map(|(name, _)| name.full()).collect()

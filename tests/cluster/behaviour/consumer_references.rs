@@ -55,7 +55,7 @@ async fn consumer_keeps_the_referenced_version_that_it_was_built_with_even_if_it
 }
 
 #[tokio::test]
-async fn edited_consumer_moves_to_the_new_shared_type_even_if_the_edit_had_to_wait() {
+async fn edited_consumer_moves_to_the_shared_type_of_its_subject_even_if_the_edit_had_to_wait() {
     let stage = Stage::new("consumer-edited").await;
     register_with_consumer(&stage, "OnOwnChange").await;
     let mut edited = invoicing(&stage, money_reference("OnOwnChange"));
@@ -64,13 +64,13 @@ async fn edited_consumer_moves_to_the_new_shared_type_even_if_the_edit_had_to_wa
     waiting["spec"]["oldestVersion"] = 7.into();
     stage.apply(&waiting).await;
     stage.until_consumer_is("invoicing", "False", "VersionMissing").await;
-    stage.register("money", &record("Money", "units:long=0"), 2).await;
+    stage.register("money", &record("Money", "cents:long=0 units:long=0"), 2).await;
+    stage.until_version("orders", 2).await;
 
     stage.apply(&edited).await;
 
     let consumer = stage.until_consumer_is("invoicing", "True", "Readable").await;
     assert_eq!(consumer.object["status"]["references"][0]["version"], 2, "{consumer}");
-    stage.until_version("orders", 2).await;
     stage.end_without_vetting().await;
 }
 

@@ -277,6 +277,8 @@ async fn blocking_from_another_namespace_needs_an_access_rule() {
 
     shop.until_version("orders", 4).await;
     acts_as("Warn").await;
+    shop.until_event("Schema", "orders", "Warning HoldRevoked").await;
+    billing.until_event("SchemaConsumer", "invoicing", "Warning HoldRevoked").await;
     tokio::join!(shop.end(), billing.end());
 }
 

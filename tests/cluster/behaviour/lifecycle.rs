@@ -222,3 +222,22 @@ async fn observe_mode_reports_verdicts_without_writing() {
     assert_eq!(stage.registry.versions(&stage.subject("orders")).await, [1]);
     stage.end().await;
 }
+
+#[tokio::test]
+async fn correction_of_a_soft_deleted_version_is_registered() {
+    let text = |more: &str| test_support::harness::workspace::record("Corrected", &format!("id:string {more}"));
+    let stage = Stage::new("corrected").await;
+    stage.watch_for_drift().await;
+    stage.register("orders", &text("a:int=0"), 1).await;
+    stage.register("orders", &text("a:int=0 bad:int=0"), 2).await;
+    stage.vet().await;
+    let latest = format!("/subjects/{}/versions/2", stage.subject("orders"));
+    stage.registry.send(reqwest::Method::DELETE, &latest, None).await.ok();
+    stage.until_schema_is("orders", "False", "VersionMissing").await;
+
+    stage.apply(&stage.schema("orders", &text("a:int=0 good:int=0"))).await;
+
+    let orders = stage.until_decided("Schema", "orders").await;
+    assert_eq!((orders.reason(), orders.latest()), ("InSync", Some(3)), "{orders}");
+    stage.end_without_vetting().await;
+}

@@ -14,6 +14,7 @@ mod declared_levels;
 pub mod deletion;
 mod enforced_levels;
 mod equality;
+mod findable;
 mod lifecycle;
 mod modes;
 mod naming;

@@ -34,6 +34,7 @@ async fn chart_grants_exactly_the_permissions_that_the_operator_uses() {
     }
     stage.patch("Schema", "orders", json!({"spec": {"deletionPolicy": "SoftDelete"}})).await;
     stage.patch("SubjectConfig", "orders", json!({"spec": {"deletionPolicy": "Reset"}})).await;
+    stage.apply(&stage.consumer("with-pods", json!({"schema": V1, "pods": {"selector": {}}}))).await;
     provoke_status_conflicts(&stage).await;
 
     let granted = granted(&world).await;

@@ -48,3 +48,15 @@ async fn example_project_generates_its_resources() {
         )
         .await;
 }
+
+#[rstest::rstest]
+#[case::as_sent("", true)]
+#[case::normalized("normalize: true", false)]
+#[tokio::test]
+async fn sorting_the_keys_of_a_json_schema_is_a_warning(#[case] setting: &str, #[case] is_warned: bool) {
+    let project = format!("include: [schemas]\n{setting}");
+    let as_written = r#"{"type": "object", "properties": {"id": {"type": "string"}}}"#;
+    let it = super::repository::committed(&[("registrar.yaml", &project), ("schemas/orders-value.json", as_written)]);
+    it.write("schemas/orders-value.json", r#"{"properties": {"id": {"type": "string"}}, "type": "object"}"#);
+    assert_eq!(it.expect(super::repository::CHECK, 0, "").await.contains("warning[NotFindable]"), is_warned);
+}

@@ -7,5 +7,6 @@ mod check;
 mod compare;
 mod export;
 mod generate;
+mod generate_consumers;
 mod init;
 mod usage;

@@ -42,6 +42,9 @@ spec:
     - jsonPath: .metadata.creationTimestamp
       name: Age
       type: date
+    - jsonPath: .status.conditions[?(@.type=="RolledOut")].reason
+      name: Rollout
+      type: string
     - jsonPath: .spec.registryRef.name
       name: Registry
       priority: 1
@@ -78,12 +81,135 @@ spec:
                 - Warn
                 - Block
                 type: string
+              imports:
+                description: >-
+                  The application's own copies of other schemas, at most 100. List all that the
+                  text uses, directly or not, and each after those that it uses. Unlike references,
+                  they need not be in the registry.
+                items:
+                  description: A schema that a consumer's text uses.
+                  properties:
+                    name:
+                      description: >-
+                        The name by which it is used. That is the full name of an Avro type, the path
+                        of a Protobuf import, or a JSON $ref.
+                      maxLength: 1024
+                      minLength: 1
+                      type: string
+                    schema:
+                      description: Its text, in the consumer's format.
+                      maxLength: 524288
+                      minLength: 1
+                      type: string
+                  required:
+                  - name
+                  - schema
+                  type: object
+                maxItems: 100
+                type: array
               oldestVersion:
                 description: "The oldest version that is still in the application's data. Unset: the latest version, or all versions under a transitive level."
                 format: int32
                 maximum: 2147483647
                 minimum: 1
                 type: integer
+              pods:
+                description: "The application's pods. With Block, an edit of the schema then releases a change only once it is rolled out. Unset: an edit takes effect at once."
+                properties:
+                  current:
+                    description: "Selects those of them that read with this schema, for example by a version label. If the schema changes and this selector does not, only pods that are created afterwards count. Unset: all of them."
+                    properties:
+                      matchExpressions:
+                        description: Further requirements, all of which must hold.
+                        items:
+                          description: A requirement on one label.
+                          properties:
+                            key:
+                              description: The label key.
+                              maxLength: 317
+                              type: string
+                            operator:
+                              description: In, NotIn, Exists or DoesNotExist.
+                              enum:
+                              - In
+                              - NotIn
+                              - Exists
+                              - DoesNotExist
+                              type: string
+                            values:
+                              description: The values for In and NotIn.
+                              items:
+                                maxLength: 63
+                                minLength: 1
+                                type: string
+                              maxItems: 256
+                              type: array
+                          required:
+                          - key
+                          - operator
+                          type: object
+                        maxItems: 16
+                        type: array
+                      matchLabels:
+                        additionalProperties:
+                          maxLength: 63
+                          type: string
+                        description: Labels that the pod must have.
+                        maxProperties: 16
+                        type: object
+                    type: object
+                  minReadySeconds:
+                    default: 300
+                    description: "For how long the current pods must have been Ready, or have succeeded. Set it to the time in which a rollout may still be undone. Default: 300."
+                    format: int32
+                    maximum: 604800
+                    minimum: 0
+                    type: integer
+                  selector:
+                    description: Selects every pod of the application in this namespace, whatever its version.
+                    properties:
+                      matchExpressions:
+                        description: Further requirements, all of which must hold.
+                        items:
+                          description: A requirement on one label.
+                          properties:
+                            key:
+                              description: The label key.
+                              maxLength: 317
+                              type: string
+                            operator:
+                              description: In, NotIn, Exists or DoesNotExist.
+                              enum:
+                              - In
+                              - NotIn
+                              - Exists
+                              - DoesNotExist
+                              type: string
+                            values:
+                              description: The values for In and NotIn.
+                              items:
+                                maxLength: 63
+                                minLength: 1
+                                type: string
+                              maxItems: 256
+                              type: array
+                          required:
+                          - key
+                          - operator
+                          type: object
+                        maxItems: 16
+                        type: array
+                      matchLabels:
+                        additionalProperties:
+                          maxLength: 63
+                          type: string
+                        description: Labels that the pod must have.
+                        maxProperties: 16
+                        type: object
+                    type: object
+                required:
+                - selector
+                type: object
               references:
                 description: Other schemas that the text uses, at most 100, as on a Schema.
                 items:
@@ -218,6 +344,12 @@ spec:
                 maximum: 2147483647
                 minimum: 1
                 type: integer
+              whenUnsure:
+                description: "With Block, the effect on a change that may break this consumer. An example is a Protobuf field that gets another name. Unset or Warn: it is registered with the advice MayBreakConsumer. Hold: it is not registered."
+                enum:
+                - Warn
+                - Hold
+                type: string
             type: object
             x-kubernetes-validations:
             - message: set exactly one of schema, schemaFrom and version
@@ -226,6 +358,10 @@ spec:
                 a registered version has its own references; remove references, or set schema
                 instead of version
               rule: "!has(self.version) || !has(self.references) || size(self.references) == 0"
+            - message: >-
+                a registered version has its own references; remove imports, or set schema
+                instead of version
+              rule: "!has(self.version) || !has(self.imports) || size(self.imports) == 0"
           status:
             default:
               observedGeneration: -1
@@ -256,6 +392,10 @@ spec:
                   type: object
                 maxItems: 32
                 type: array
+              aliasOf:
+                description: The subject that the consumer reads, if its own is an alias.
+                maxLength: 1024
+                type: string
               checkedVersions:
                 description: The versions whose data the consumer was checked against, such as 3, or 1, 2, 3.
                 maxLength: 256
@@ -263,7 +403,8 @@ spec:
               conditions:
                 description: >-
                   Ready is always present after the first reconcile. Stalled (a user has to act)
-                  and Reconciling (in progress) are present while true.
+                  and Reconciling (in progress) are present while true. RolledOut is present with
+                  spec.pods.
                 items:
                   description: One aspect of the resource's state.
                   properties:
@@ -313,7 +454,7 @@ spec:
               enforcement:
                 description: >-
                   The enforcement in effect. It is Warn if spec.enforcement is Block, but no
-                  access rule allows that.
+                  access rule allows that, or if this cluster does not write to the registry.
                 enum:
                 - Warn
                 - Block
@@ -412,6 +553,85 @@ spec:
                   type: object
                 maxItems: 100
                 type: array
+              rollout:
+                description: What the operator has seen of the pods. Present only with spec.pods.
+                properties:
+                  declarations:
+                    description: >-
+                      The last 10 combinations of schema and spec.pods.current, oldest first. The
+                      newest one that matches a pod says which schema that pod reads with.
+                    items:
+                      description: The schema that some pods read with.
+                      properties:
+                        createdAfter:
+                          description: Only pods that were created after this time match.
+                          format: date-time
+                          maxLength: 64
+                          type: string
+                        current:
+                          description: The selector of those pods.
+                          properties:
+                            matchExpressions:
+                              description: Further requirements, all of which must hold.
+                              items:
+                                description: A requirement on one label.
+                                properties:
+                                  key:
+                                    description: The label key.
+                                    maxLength: 317
+                                    type: string
+                                  operator:
+                                    description: In, NotIn, Exists or DoesNotExist.
+                                    enum:
+                                    - In
+                                    - NotIn
+                                    - Exists
+                                    - DoesNotExist
+                                    type: string
+                                  values:
+                                    description: The values for In and NotIn.
+                                    items:
+                                      maxLength: 63
+                                      minLength: 1
+                                      type: string
+                                    maxItems: 256
+                                    type: array
+                                required:
+                                - key
+                                - operator
+                                type: object
+                              maxItems: 16
+                              type: array
+                            matchLabels:
+                              additionalProperties:
+                                maxLength: 63
+                                type: string
+                              description: Labels that the pod must have.
+                              maxProperties: 16
+                              type: object
+                          type: object
+                        fingerprint:
+                          description: A hash of the schema, its imports and its references.
+                          maxLength: 128
+                          type: string
+                      required:
+                      - current
+                      - fingerprint
+                      type: object
+                    maxItems: 10
+                    type: array
+                  rolledOut:
+                    description: >-
+                      The fingerprint of the schema that was last rolled out. It is removed when a
+                      pod of another schema runs.
+                    maxLength: 128
+                    type: string
+                  succeededAt:
+                    description: When the first current pod succeeded. Present only while the rollout is awaited.
+                    format: date-time
+                    maxLength: 64
+                    type: string
+                type: object
               subject:
                 description: The resolved subject.
                 maxLength: 1024

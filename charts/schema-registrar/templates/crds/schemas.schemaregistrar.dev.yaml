@@ -851,7 +851,8 @@ spec:
                   broken:
                     description: >-
                       The consumers that the pending or the last change breaks, blocking ones first.
-                      Includes those that hold the change because they cannot be evaluated. At most 10.
+                      Includes those that hold the change because they cannot be evaluated, are not
+                      rolled out or are missing. At most 10.
                     items:
                       description: A consumer that a change breaks.
                       properties:

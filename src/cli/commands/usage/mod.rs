@@ -7,6 +7,7 @@ use std::path::PathBuf;
 use std::rc::Rc;
 
 use self::table::{Column, Table};
+use crate::api::{condition, find_condition};
 use crate::cli::connect::RegistryFlags;
 use crate::cli::error::CliError;
 use crate::cli::output::{self, files};
@@ -109,7 +110,10 @@ pub async fn run(arguments: &UsageArguments) -> Result<u8, CliError> {
             }
             (Err(NoReader::Elsewhere(why)), None) => Err(why),
         };
-        columns.push(Column { consumer, reader, is_known_elsewhere });
+        let status = resource.consumer().and_then(|consumer| consumer.status.as_ref());
+        let rollout = status.and_then(|status| find_condition(&status.conditions, condition::ROLLED_OUT));
+        let awaited_rollout = rollout.filter(|rollout| rollout.status != "True").map(|rollout| rollout.message.clone());
+        columns.push(Column { consumer, reader, is_known_elsewhere, awaited_rollout });
     }
     columns.sort_by(|one, other| one.consumer.key.cmp(&other.consumer.key));
     if !arguments.cluster.cluster {

@@ -23,6 +23,8 @@ pub struct Column {
     pub reader: Result<Source, String>,
     /// Whether only this command lacks the schema, and the operator may have it.
     pub is_known_elsewhere: bool,
+    /// Why its status says that this schema is not rolled out.
+    pub awaited_rollout: Option<String>,
 }
 
 #[derive(Serialize)]
@@ -51,6 +53,9 @@ struct ConsumerEntry {
     checked: bool,
     /// Why it was not checked, or why it cannot read the schema.
     problem: Option<String>,
+    /// What its rollout waits for. Until then it counts as a reader of every field.
+    #[serde(rename = "awaitedRollout")]
+    awaited_rollout: Option<String>,
 }
 
 #[derive(Serialize)]
@@ -121,12 +126,17 @@ impl Table {
         let legend = self.consumers.iter().zip(1..).map(|(consumer, number): (_, usize)| {
             let (contact, problem) =
                 (consumer.contact.as_deref().unwrap_or_default(), consumer.problem.as_deref().unwrap_or_default());
+            let rollout = consumer.awaited_rollout.as_ref();
+            let rollout =
+                rollout.map(|why| format!("not rolled out, so it may read any field: {why}")).unwrap_or_default();
             vec![
                 number.to_string(),
                 message_line(&consumer.consumer),
                 format!("{:?}", consumer.enforcement),
                 message_line(contact),
-                message_line(problem),
+                message_line(
+                    &[problem, &rollout].into_iter().filter(|part| !part.is_empty()).collect::<Vec<_>>().join("; "),
+                ),
             ]
         });
         let unread = self.fields.iter().filter(|field| field.unread == Some(true)).count();
@@ -152,7 +162,7 @@ impl Table {
 
 /// A consumer's entry, and the paths that it reads.
 fn check_consumer(
-    Column { consumer, reader, is_known_elsewhere }: &Column,
+    Column { consumer, reader, is_known_elsewhere, awaited_rollout }: &Column,
     (source, writer): (&Source, &Parsed),
     written: &Fields,
 ) -> (ConsumerEntry, BTreeSet<String>) {
@@ -175,10 +185,13 @@ fn check_consumer(
         enforcement: consumer.enforcement,
         checked: parsed.is_ok(),
         problem: problem.map(|problem| one_line(&problem, 500)),
+        awaited_rollout: awaited_rollout.clone(),
     };
+    let everything = || written.all.iter().map(|field| field.path.clone()).collect();
     let read = match parsed {
+        _ if awaited_rollout.is_some() => everything(),
         Ok(reader) => fields_read(&reader, writer),
-        Err(_) if reads_everything => written.all.iter().map(|field| field.path.clone()).collect(),
+        Err(_) if reads_everything => everything(),
         Err(_) => BTreeSet::new(),
     };
     (entry, read)

@@ -67,8 +67,11 @@ impl Inventory {
         builder.skip_links();
         let (manifests, generated) = builder.manifest_resources();
         builder.result.resources = manifests;
-        let (attached, errors) = kustomize::attach_files(tree, listing.keys(), &mut builder.result.resources);
+        let (mut attached, errors) = kustomize::attach_files(tree, listing.keys(), &mut builder.result.resources);
         builder.result.errors.extend(errors);
+        for project in &projects.active {
+            attached.extend(builder.add_consumers(project));
+        }
         builder.plain_files(&attached, &generated);
         builder.generated_files(generated);
         Ok(builder.result)
@@ -92,6 +95,7 @@ impl Inventory {
         builder.skip_data();
         builder.skip_links();
         builder.plain_files(&HashSet::new(), &[]);
+        builder.add_consumers(&project);
         Ok(builder.result)
     }
 }
@@ -167,7 +171,7 @@ impl InventoryBuilder<'_> {
         all
     }
 
-    /// Builds the resources for plain schema files. `attached` are the files that kustomize puts into ConfigMaps.
+    /// Builds the resources for plain schema files. `attached` are the files of consumers and of generated ConfigMaps.
     fn plain_files(&mut self, attached: &HashSet<PathBuf>, generated: &[Rc<Resource>]) {
         let files = self.found.iter().filter(|(_, found)| !matches!(found.read.content, FileContent::Resources { .. }));
         let mut files: Vec<_> =

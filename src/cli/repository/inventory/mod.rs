@@ -3,6 +3,7 @@
 //! `scan` lists and classifies the files, and `assign` turns them into resources.
 
 mod assign;
+mod consumers;
 mod derive;
 mod kustomize;
 mod overlays;

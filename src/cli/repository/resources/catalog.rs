@@ -87,7 +87,8 @@ impl Catalog {
     /// The subject of a Schema, SubjectConfig or SchemaConsumer.
     pub fn subject_of(&self, resource: &Resource) -> Option<Result<String, InputError>> {
         let context = self.registry_of(resource).and_then(|registry| context_of(&registry.spec));
-        let reported = resource.document.text("/status/subject");
+        let alias_of = Some(resource.document.text("/status/aliasOf")).filter(|target| !target.is_empty());
+        let reported = alias_of.unwrap_or(resource.document.text("/status/subject"));
         let name = match resource.schema() {
             // Prefer the subject in status, because it may be derived from a ConfigMap that was not read.
             _ if resource.source.role == Role::Cluster && !reported.is_empty() => Ok(reported.to_owned()),

@@ -105,7 +105,7 @@ impl Catalog {
             None => !is_from_cluster(resource) || blocks_in_cluster(resource),
         };
         let enforcement = if may_block { spec.enforcement } else { Enforcement::Warn };
-        Some(Consumer { key: resource.key.clone(), contact: spec.contact.clone(), enforcement })
+        Some(Consumer::new(resource.key.clone(), Some(spec), enforcement))
     }
 
     fn may_block(&self, namespace: &str, producer: &Resource, subject: &str) -> bool {
@@ -193,18 +193,22 @@ impl Catalog {
             return Err(NoReader::Elsewhere(why));
         }
         let own = Source { reading: Reading::New, ..Source::stored(&snapshot.stored, snapshot.references) };
+        let own = own.with_imports(&spec.imports);
         let before = same_text
             .filter(|_| kept.is_none())
             .and_then(|(earlier, old)| earlier.snapshot(old, old.text_and_references()?).ok());
-        let is_new = earlier.is_some() && old.is_none();
-        let origin = before.as_ref().or(latest.filter(|_| is_new));
+        let is_new_text = earlier.is_some() && same_text.is_none();
+        let origin = before.as_ref().or(latest.filter(|_| is_new_text));
         Ok(origin.and_then(|origin| with_references_of(origin, &own, spec)).unwrap_or(own))
     }
 
     /// Whether two revisions of a consumer declare the same text and references.
     pub fn has_same_reader(&self, new: &Resource, (earlier, old): (&Catalog, &Resource)) -> bool {
         let references = |resource: &Resource| Some(resource.text_and_references()?.spec.references.clone());
-        self.reader_form(new) == earlier.reader_form(old) && references(new) == references(old)
+        let imports = |resource: &Resource| Some(resource.consumer()?.spec.imports.clone());
+        self.reader_form(new) == earlier.reader_form(old)
+            && references(new) == references(old)
+            && imports(new) == imports(old)
     }
 
     /// The canonical form of a consumer's text, or the text itself if that is invalid.

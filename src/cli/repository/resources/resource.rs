@@ -166,6 +166,15 @@ impl Resource {
         }
     }
 
+    /// The name of the file that `generate` writes for it. No object's name has an underscore, so two never collide.
+    pub fn generated_file_name(&self) -> String {
+        match (self.consumer(), self.document.text("/metadata/namespace")) {
+            (None, _) => format!("{}.yaml", self.key.name),
+            (Some(_), "") => format!("consumer_{}.yaml", self.key.name),
+            (Some(_), namespace) => format!("consumer_{namespace}_{}.yaml", self.key.name),
+        }
+    }
+
     /// Whether it gets an entry in the report.
     pub fn is_reported(&self) -> bool {
         self.document.is_ours() && !matches!(self.source.role, Role::Shadowed | Role::Cluster | Role::Context)

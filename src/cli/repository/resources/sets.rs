@@ -38,7 +38,7 @@ pub fn split_into_sets(resources: &[Rc<Resource>]) -> Vec<DeploymentSet> {
         let joins = match role {
             // Two overlays may each have a copy of a Schema.
             Role::Manifest => own.iter().all(|claim| claim.0 != "Schema" || !of_manifests.contains(claim)),
-            Role::Included => own.is_disjoint(&of_files),
+            Role::Included => own.iter().all(|claim| claim.0 != "Schema" || !of_files.contains(claim)),
             Role::Generated => own.is_disjoint(&of_files) && own.is_disjoint(&of_manifests),
             _ => false,
         };
@@ -46,7 +46,11 @@ pub fn split_into_sets(resources: &[Rc<Resource>]) -> Vec<DeploymentSet> {
             main.extend(members.iter().cloned());
             if *role == Role::Manifest { &mut of_manifests } else { &mut of_files }.extend(own);
         } else {
-            others.push(members);
+            // A project's consumers count for every Schema, also where its own Schemas are kept apart.
+            let is_shared = |member: &Rc<Resource>| *role == Role::Included && member.consumer().is_some();
+            let (shared, apart): (Vec<_>, Vec<_>) = members.iter().cloned().partition(is_shared);
+            main.extend(shared);
+            others.push(apart);
         }
     }
     let with_context = |members: &Vec<Rc<Resource>>| {
@@ -71,6 +75,6 @@ pub fn split_into_sets(resources: &[Rc<Resource>]) -> Vec<DeploymentSet> {
         all.extend(main.iter().filter(|other| other.kind != "Schema" && !is_replaced(other)).cloned());
         DeploymentSet { catalog: Catalog::new(all).into(), own: members.clone() }
     };
-    let others: Vec<_> = others.into_iter().map(with_context).collect();
+    let others: Vec<_> = others.iter().map(with_context).collect();
     [DeploymentSet { catalog: Catalog::new(main.clone()).into(), own: main }].into_iter().chain(others).collect()
 }

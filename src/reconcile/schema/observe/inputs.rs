@@ -14,9 +14,9 @@ use crate::ids::known::Annotations;
 use crate::reconcile::common::naming::{NamingError, schema_subject};
 use crate::reconcile::index::ownership::claimant;
 use crate::reconcile::schema::canonical::form_of;
-use crate::reconcile::schema::observed::{ContractState, Inputs, Provenance, SettingsState, Spec};
+use crate::reconcile::schema::observed::{Consumers, ContractState, Inputs, Provenance, SettingsState, Spec};
 use crate::reconcile::schema::report::status::{applied_from, is_unsettled};
-use crate::reconcile::schema::{ConfigView, Observed, RegistryView, SchemaState, contract, with_references};
+use crate::reconcile::schema::{ConfigView, Observed, RegistryView, SchemaState, contract, holders, with_references};
 use crate::reconcile::{
     Claim, Env, InputError, ObjectState, RegistryFailure, RunMode, Timings, key_of, within_the_hour,
 };
@@ -120,7 +120,7 @@ pub async fn observe(
         failed: None,
         judged: None,
         acknowledged: spec.acknowledge.clone(),
-        consumers: Default::default(),
+        consumers: Consumers { has_recorded_hold: holders::recorded(before).next().is_some(), ..Consumers::default() },
     };
     (observed, source)
 }

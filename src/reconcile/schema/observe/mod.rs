@@ -1,6 +1,7 @@
 //! Collects the planner's input for one `Schema`, in stages: inputs, references, subject, ids, levels. Reads only.
 
 pub mod equality;
+pub mod findable;
 pub mod identify;
 pub mod inputs;
 pub mod levels;

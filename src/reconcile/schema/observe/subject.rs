@@ -15,6 +15,7 @@ use crate::reconcile::schema::{
 };
 use crate::reconcile::{Result, RunMode};
 use crate::registry::{Implementation, LevelInForce, LevelSource, Placement, Stored};
+use crate::schema::spelling::is_spelled_alike;
 use crate::schema::{CanonicalForm, Fingerprint, Version};
 
 /// The placeholder for a level that may not be read.
@@ -204,6 +205,8 @@ async fn locate(
         sameness,
         refers: !stored.references.is_empty(),
         has_same_text: form.is_some_and(|form| form.has_same_text(&target.form)),
+        is_respelled: sameness != Sameness::Other
+            && !is_spelled_alike(stored.schema_type, &stored.text, &target.candidate.text),
         stored: stored_as,
     };
     if sameness != Sameness::Other {

@@ -26,6 +26,8 @@ const UNKNOWN_CODE: &str = "UnknownCode";
 pub const REFERENCE_BEHIND: &str = "ReferenceBehind";
 /// The latest version is not normalized, but should be.
 pub const NOT_NORMALIZED: &str = "NotNormalized";
+/// No serializer setting finds the latest version.
+pub const NOT_FINDABLE: &str = "NotFindable";
 /// The registry's config overrides `normalize: false`.
 pub const NORMALIZE_IGNORED: &str = "NormalizeIgnored";
 /// The level is NONE, and no resource declares that.
@@ -38,7 +40,8 @@ pub const REMOTE_REFERENCE: &str = "RemoteReference";
 /// The registry cannot compare this JSON Schema draft.
 const UNSUPPORTED_DRAFT: &str = "UnsupportedDraft";
 /// Advice that is derived again in every reconcile.
-const DERIVED: [&str; 9] = [
+const DERIVED: [&str; 10] = [
+    NOT_FINDABLE,
     LEVEL_NOT_REPLICATED,
     FINALIZER_NEEDS_ROLE,
     REGISTRY_IGNORED_CHANGE,
@@ -84,7 +87,10 @@ pub fn advice(observed: &Observed, plan: &Plan, previous: Option<&SchemaStatus>)
     all.splice(0..0, consumers::advice(observed, plan, previous, is_new));
     let settings = &observed.settings;
     let derived = settings.advice.iter().cloned().chain(settings.levels.inheritance.iter().flat_map(|it| it.advice()));
-    let derived = derived.chain(settings.normalize_advice.iter().cloned()).chain(unsupported_draft(observed));
+    let derived = derived
+        .chain(settings.normalize_advice.iter().cloned())
+        .chain(settings.lookup_advice.clone())
+        .chain(unsupported_draft(observed));
     all.extend(derived.chain(undeclared_none(observed)).chain(not_replicated(observed)).filter(is_new));
     all.extend(reference_advice(observed).filter(is_new).take(MAX_REFERENCE_ADVICE));
     let mut previous = HashSet::new();

@@ -12,20 +12,35 @@ const MAX_ADVICE: usize = 3;
 const MAX_STATUS_BYTES: usize = 16 << 10;
 
 /// Builds `status.consumers`. `previous` is the earlier status, if it describes the same change.
-pub fn summary(observed: &Observed, before: &SchemaStatus, previous: Option<&SchemaStatus>) -> Option<ConsumersStatus> {
+pub fn summary(
+    observed: &Observed,
+    plan: &Plan,
+    before: &SchemaStatus,
+    previous: Option<&SchemaStatus>,
+) -> Option<ConsumersStatus> {
+    let is_registered = matches!(plan, Plan::InSync(_));
     let count = match observed.consumers.count {
-        Some(count) => i64::try_from(count).ok().filter(|it| *it > 0)?,
+        Some(count) => i64::try_from(count).ok()?,
         None => before.consumers.as_ref()?.count,
     };
-    let Some(verdicts) = &observed.consumers.verdicts else {
-        return Some(ConsumersStatus { count, ..previous.and_then(|it| it.consumers.clone()).unwrap_or_default() });
+    let summary = match &observed.consumers.verdicts {
+        Some(verdicts) => {
+            let broken = || verdicts.affected.iter().filter(|affected| affected.is_listed());
+            ConsumersStatus {
+                broken: broken().take(MAX_LISTED).map(Affected::status).collect(),
+                broken_count: i64::try_from(broken().count()).ok().filter(|it| *it > 0),
+                count,
+            }
+        }
+        None => {
+            // Only a verdict ends a hold, so its record outlasts an outage and an invalid edit.
+            let keeps_hold = observed.consumers.has_recorded_hold && !is_registered;
+            let describes_change = previous.is_some() && count > 0;
+            let kept = before.consumers.clone().filter(|_| keeps_hold || describes_change);
+            ConsumersStatus { count, ..kept.unwrap_or_default() }
+        }
     };
-    let broken = || verdicts.affected.iter().filter(|affected| affected.is_listed());
-    Some(ConsumersStatus {
-        broken: broken().take(MAX_LISTED).map(Affected::status).collect(),
-        broken_count: i64::try_from(broken().count()).ok().filter(|it| *it > 0),
-        count,
-    })
+    Some(summary).filter(|summary| *summary != ConsumersStatus::default())
 }
 
 /// Drops listed consumers until the status fits its size limit. The count is unchanged.

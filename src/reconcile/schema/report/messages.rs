@@ -3,7 +3,7 @@
 use super::names::Names;
 use super::verdicts::{by_engine, incompatible, is_known_to_pass};
 use super::{consumers, external};
-use crate::api::{Level, Reason, SchemaType};
+use crate::api::{Level, Mode, Reason, SchemaType};
 use crate::reconcile::common::messages::{
     paused_message, registry_not_found, subject_conflict_message, waiting_for_registry,
 };
@@ -202,8 +202,9 @@ fn blocked(observed: &Observed, names: &Names, blocked: &Blocked) -> String {
         Blocked::VersionMissing { applied } => {
             let (refilled, how) =
                 if latest.is_empty() { ("", "") } else { (" and refilled", " with adoption: Update") };
+            let what = if observed.is_pending() { "the earlier text of this resource" } else { "this schema" };
             format!(
-                "registry {registry} no longer has this schema as version {applied} of subject {subject}: it was \
+                "registry {registry} no longer has {what} as version {applied} of subject {subject}: it was \
                  deleted, or the registry was wiped{refilled}; schema-registrar restore brings its id back; to register it again, set driftPolicy: Revert, or \
                  recreate this resource{how} after setting deletionPolicy: Retain"
             )
@@ -237,9 +238,15 @@ fn blocked(observed: &Observed, names: &Names, blocked: &Blocked) -> String {
             "registry {registry} is read-only for subject {subject} ({}); the change is registered once the mode is \
              READWRITE{}",
             one_line(why, 300),
-            match latest.is_empty() {
-                true => "; if a SubjectConfig sets this mode, change it to READWRITE until the first version exists",
-                false => "",
+            match observed.reading().map(|reading| reading.mode) {
+                Some(Mode::Import) => {
+                    "; if a restore was interrupted, run it again; only if nothing is left to restore, and no \
+                     resource declares this mode, set the mode to READWRITE with PUT /mode"
+                }
+                _ if latest.is_empty() => {
+                    "; if a SubjectConfig sets this mode, change it to READWRITE until the first version exists"
+                }
+                _ => "",
             }
         ),
         Blocked::RegistryFails { message } if is_compared(observed) => format!(

@@ -87,7 +87,7 @@ fn reported(observed: &Observed, plan: &Plan, before: &SchemaStatus) -> SchemaSt
         references: observed.inputs.resolved.as_ref().filter(|_| is_applied).unwrap_or(&before.references).clone(),
         broken_dependents,
         broken_dependent_count,
-        consumers: consumers::summary(observed, before, previous),
+        consumers: consumers::summary(observed, plan, before, previous),
         // A restored status stays marked until it has been checked against the registry.
         observed_uid: if is_unchecked { Some("restored".to_owned()) } else { provenance.uid.clone() },
         registry_epoch: if is_found { &provenance.epoch } else { &before.registry_epoch }.clone(),

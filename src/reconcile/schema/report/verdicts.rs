@@ -15,7 +15,7 @@ pub fn compatible(observed: &Observed, plan: &Plan) -> String {
     // Mention the consumers, because the offered override would bypass them too.
     let also = match observed.consumers.blocking().any(Affected::is_broken) {
         true => ", and it breaks consumers",
-        false if observed.consumers.may_hold() => ", and it may break consumers that cannot be evaluated",
+        false if observed.consumers.may_hold() => ", and it may break consumers",
         false => "",
     };
     let is_unchecked =
@@ -33,11 +33,11 @@ pub fn compatible(observed: &Observed, plan: &Plan) -> String {
         Plan::Refused(Refused::ByEngine) => {
             format!("not {judged} compatible, according to the operator's check{also}{offer}")
         }
-        Plan::Blocked(Blocked::BreaksConsumers) => {
+        Plan::Blocked(Blocked::BreaksConsumers) if observed.consumers.blocking().any(Affected::is_broken) => {
             format!("no known violation of {level}, but the change breaks consumers{offer}")
         }
         _ if plan.is_held() => {
-            format!("no known violation of {level}, but the change may break consumers that cannot be evaluated{offer}")
+            format!("no known violation of {level}, but the change may break consumers{offer}")
         }
         Plan::Planned(_) if observed.has_planned_level() => {
             format!("no known violation of {level}, which would be set first; nothing was written")
@@ -60,6 +60,13 @@ pub fn how_to_override(observed: &Observed) -> String {
         return "; this registry keeps one type for a subject at every level, so register it as another subject".into();
     }
     let Some((new, old)) = observed.override_pair().filter(|_| observed.is_pending()) else { return String::new() };
+    if let Some(affected) = observed.consumer_beyond_override() {
+        let name = affected.consumer.key.qualified();
+        return format!(
+            "; spec.override was used before, and did not pass consumer {name:?} then; to pass it now, give the \
+             override a new reason"
+        );
+    }
     let lead = match &observed.settings.requested_override {
         None => "to register it anyway, add to spec:",
         Some(_) if observed.is_overridden() => {

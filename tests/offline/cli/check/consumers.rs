@@ -204,3 +204,19 @@ async fn consumer_keeps_each_reference_that_does_not_follow(#[values("OnOwnChang
     repository.write("money.yaml", manifest("money", "", &record("Money", "units:long=0")));
     repository.expect(CHECK, 1, r#"reads field "total.cents""#).await;
 }
+
+#[rstest]
+#[case::by_default("", 0, "warning[MayBreakConsumer]")]
+#[case::held(", whenUnsure: Hold", 1, "error[BreaksConsumers]")]
+#[tokio::test]
+async fn when_unsure_decides_about_a_renamed_nested_record(#[case] more: &str, #[case] code: i32, #[case] part: &str) {
+    let order = |nested: &str| {
+        let field = json!({"name": "user", "type": {"type": "record", "name": nested, "fields": []}});
+        json!({"type": "record", "name": "Order", "fields": [field]}).to_string()
+    };
+    let producer = |nested: &str| manifest("orders-value", "compatibility: NONE", &order(nested));
+    let invoicing = consumer("invoicing", "orders-value", &format!("{BLOCK}{more}"), &order("User"));
+    let it = committed(&[("orders.yaml", &producer("User")), ("invoicing.yaml", &invoicing)]);
+    it.write("orders.yaml", producer("Customer"));
+    it.expect(CHECK, code, part).await;
+}

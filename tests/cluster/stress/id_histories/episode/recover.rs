@@ -12,6 +12,8 @@ use super::{Episode, Outcome};
 /// After this many polls, a message describes the registry as it is now. Acting on an older one fails no invariant.
 const POLLS_TO_REACT: usize = 3;
 
+const LEAVE_IMPORT_MODE: &str = "set the mode to READWRITE with PUT /mode";
+
 impl Episode<'_> {
     pub(super) async fn recover(&mut self) -> Outcome {
         for line in std::mem::take(&mut self.unfinished) {
@@ -52,6 +54,7 @@ impl Episode<'_> {
             }
             match advice {
                 Some(advice) => self.follow(&advice, &mut has_given_up_ids).await,
+                None if schema.message().contains(LEAVE_IMPORT_MODE) => self.leave_import_mode().await,
                 None => self.until_operator_reacts(None).await,
             }
         }
@@ -83,6 +86,13 @@ impl Episode<'_> {
         } else if let Some(arguments) = advice.acceptance().filter(|_| !*has_given_up_ids) {
             self.accept_loss(&arguments).await;
         }
+    }
+
+    /// Every interrupted restore has been run again by now.
+    async fn leave_import_mode(&mut self) {
+        self.journal.note(format_args!("  $ PUT /mode READWRITE"));
+        self.stage.registry.put("/mode", serde_json::json!({"mode": "READWRITE"})).await;
+        self.until_operator_reacts(None).await;
     }
 
     async fn give_up(&mut self, advice: &Advice, arguments: &str, ids: &[Id]) {

@@ -1,18 +1,21 @@
 //! `registrar.yaml`: which plain files a project has, and the settings of their resources.
 
+pub mod consumers;
+mod names;
+
 use std::collections::HashSet;
 use std::path::{Path, PathBuf};
 
 use serde::Deserialize;
-use sha2::{Digest, Sha256};
 use wildmatch::WildMatch;
 
+use self::consumers::ProjectConsumer;
+pub use self::names::resource_name;
 use super::environments::definition::Environment;
 use super::formats::pinpoint::Location;
 use super::formats::plain::PlainFile;
 use super::formats::position::Lines;
 use super::paths;
-use super::resources::validate::is_object_name;
 use crate::api::{Acknowledgement, Level, Override, RegistryRef, SchemaType};
 use crate::cli::error::CliError;
 
@@ -51,9 +54,9 @@ pub struct Project {
     pub compatibility: Option<Level>,
     /// Globs of files to skip.
     exclude: Vec<String>,
-    /// The namespace of generated Schemas.
+    /// The namespace of generated resources.
     pub namespace: Option<String>,
-    /// The registry of generated Schemas.
+    /// The registry of generated resources.
     pub registry_ref: Option<RegistryRef>,
     /// Copied into `spec.normalize` of generated Schemas.
     pub normalize: Option<bool>,
@@ -66,6 +69,8 @@ pub struct Project {
     overrides: Vec<SubjectOverride>,
     /// Advice that should no longer be reported.
     acknowledge: Vec<SubjectAcknowledgement>,
+    /// The schema files with which applications read subjects. `generate` writes a SchemaConsumer for each.
+    pub consumers: Vec<ProjectConsumer>,
     /// What `--render` renders and judges separately. Unset: every kustomize overlay and Helm chart with our kinds.
     pub environments: Vec<Environment>,
 }
@@ -140,30 +145,6 @@ fn expand_subject_template(template: Option<&str>, file: &PlainFile) -> Option<S
     Some(template.replace("{stem}", stem).replace("{path}", path).replace("{record}", record))
 }
 
-/// A valid object and file name for a subject. Any name that has to change gets a hash, so that names cannot collide.
-pub fn resource_name(subject: &str) -> String {
-    let looks_hashed =
-        subject.rsplit('-').next().is_some_and(|last| last.len() == 12 && last.bytes().all(|c| c.is_ascii_hexdigit()));
-    let first = subject.split('.').next().unwrap_or_default();
-    // Avoid the names of Windows devices, and of files that tools treat specially.
-    let is_reserved = matches!(
-        first.as_bytes(),
-        b"con" | b"prn" | b"aux" | b"nul" | [b'c', b'o', b'm', b'0'..=b'9'] | [b'l', b'p', b't', b'0'..=b'9']
-    ) || subject == "kustomization"
-        || subject == "registrar";
-    if is_object_name(subject) && subject.len() <= 200 && !looks_hashed && !is_reserved {
-        return subject.to_owned();
-    }
-    let start: String = subject.to_ascii_lowercase().chars().take(80).collect();
-    let hash: String = Sha256::digest(subject).iter().take(6).map(|byte| format!("{byte:02x}")).collect();
-    start
-        .split(|c: char| !c.is_ascii_alphanumeric())
-        .filter(|part| !part.is_empty())
-        .chain([&*hash])
-        .collect::<Vec<_>>()
-        .join("-")
-}
-
 fn glob_matches(glob: &str, name: &str) -> bool {
     WildMatch::new(glob).matches(name)
 }
@@ -198,6 +179,7 @@ impl Project {
             *path = paths::normalize(&file.with_file_name(&*path));
         }
         project.environments.iter_mut().for_each(|environment| environment.make_paths_absolute(file));
+        project.consumers.iter_mut().for_each(|consumer| consumer.make_paths_absolute(file));
         project.validation_error().map_or(Ok(project), |why| Err(invalid(why)))
     }
 
@@ -215,6 +197,9 @@ impl Project {
         let mut reasons = overrides.chain(self.acknowledge.iter().map(|entry| (&entry.subject, &entry.reason)));
         if let Some((subject, _)) = reasons.find(|(_, reason)| matches!(reason.trim(), "" | "WHY THIS IS SAFE")) {
             return Some(format!("the entry for subject {subject:?} needs a reason; say why it is safe"));
+        }
+        if let Some(problem) = consumers::validation_error(&self.consumers, self.namespace.as_ref()) {
+            return Some(problem);
         }
         let mut names = HashSet::new();
         for environment in &self.environments {
@@ -386,14 +371,5 @@ mod tests {
             "{} is outdated; run UPDATE_CRDS=1 cargo test --lib json_schema_for_editors",
             path.display()
         );
-    }
-
-    #[test]
-    fn derived_resource_names_are_valid_and_distinct() {
-        let (long, hashed) = ("x".repeat(900), resource_name("a_b"));
-        let subjects = ["a-b", "A-b", "a_b", "a/b", "../a-b", ":.c:a-b", "ü", "\n", "nul", &long, &hashed];
-        let names: HashSet<_> = subjects.map(resource_name).into();
-        assert_eq!(names.iter().filter(|name| is_object_name(name)).count(), subjects.len());
-        assert!(names.contains("a-b") && !names.contains("nul"));
     }
 }

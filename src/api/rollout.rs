@@ -1,0 +1,86 @@
+//! The pods of a consumer, and the record of which text they read with.
+
+use std::collections::BTreeMap;
+
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
+use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
+use serde::{Deserialize, Serialize};
+
+use super::access::LabelRequirement;
+
+/// The pods of the application.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct ConsumerPods {
+    /// Selects every pod of the application in this namespace, whatever its version.
+    pub selector: PodSelector,
+    /// Selects those of them that read with this schema, for example by a version label. If the schema changes and this
+    /// selector does not, only pods that are created afterwards count. Unset: all of them.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub current: Option<PodSelector>,
+    /// For how long the current pods must have been Ready, or have succeeded. Set it to the time in which a rollout may
+    /// still be undone. Default: 300.
+    #[serde(default = "default_min_ready_seconds")]
+    #[schemars(range(min = 0, max = 604_800))]
+    pub min_ready_seconds: i32,
+}
+
+fn default_min_ready_seconds() -> i32 {
+    300
+}
+
+/// A Kubernetes label selector.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct PodSelector {
+    /// Labels that the pod must have.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(extend("maxProperties" = 16, "additionalProperties" = {"type": "string", "maxLength": 63}))]
+    pub match_labels: Option<BTreeMap<String, String>>,
+    /// Further requirements, all of which must hold.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(max = 16))]
+    pub match_expressions: Option<Vec<LabelRequirement>>,
+}
+
+/// What the operator has seen of a consumer's rollouts.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct RolloutStatus {
+    /// The last 10 combinations of schema and spec.pods.current, oldest first. The newest one that matches a pod says
+    /// which schema that pod reads with.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 10))]
+    pub declarations: Vec<PodDeclaration>,
+    /// The fingerprint of the schema that was last rolled out. It is removed when a pod of another schema runs.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(max = 128))]
+    pub rolled_out: Option<String>,
+    /// When the first current pod succeeded. Present only while the rollout is awaited.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(schema_with = "time_schema")]
+    pub succeeded_at: Option<Time>,
+}
+
+/// The schema that some pods read with.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct PodDeclaration {
+    /// Only pods that were created after this time match.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(schema_with = "time_schema")]
+    pub created_after: Option<Time>,
+    /// The selector of those pods.
+    pub current: PodSelector,
+    /// A hash of the schema, its imports and its references.
+    #[schemars(length(max = 128))]
+    pub fingerprint: String,
+}
+
+fn time_schema(_: &mut SchemaGenerator) -> Schema {
+    json_schema!({"type": "string", "format": "date-time", "maxLength": 64})
+}

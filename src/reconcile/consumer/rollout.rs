@@ -1,0 +1,235 @@
+//! Decides whether a consumer's text is rolled out. Pure: a function of its pods, its record and the time.
+
+use std::time::Duration;
+
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
+use k8s_openapi::jiff::{SignedDuration, Timestamp};
+
+use crate::api::{ConsumerPods, PodDeclaration, PodSelector, Reason, RolloutStatus};
+use crate::reconcile::index::access::{Labels, has_labels};
+
+/// The CRD's limit for `status.rollout.declarations`.
+const MAX_DECLARATIONS: usize = 10;
+/// The number of pods that a message names.
+const MAX_NAMED: usize = 3;
+
+/// All that the operator keeps of a pod, for the duration of one reconcile.
+#[derive(Clone, Debug)]
+pub struct Pod {
+    pub name: String,
+    pub labels: Labels,
+    pub created_at: Timestamp,
+    pub state: PodState,
+    /// Whether it is meant to end, like the pod of a Job.
+    pub runs_once: bool,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum PodState {
+    NotReady,
+    Ready {
+        since: Timestamp,
+    },
+    /// It may still read, but says nothing about the health of its version.
+    Terminating,
+    Succeeded {
+        at: Timestamp,
+    },
+    Failed,
+}
+
+/// Why a consumer's pods are unknown.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum PodsError {
+    Forbidden,
+    InvalidSelector,
+    Unavailable,
+}
+
+/// Why a text is not rolled out.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Awaited {
+    /// These pods may read with another text. `match_current` says that some are told apart only by their age.
+    EarlierPods {
+        pods: PodNames,
+        match_current: bool,
+    },
+    UnreadyPods(PodNames),
+    /// The current pods are Ready, but the rollout may still be undone.
+    MinReady {
+        until: Timestamp,
+    },
+    NoPods,
+    Unknown(PodsError),
+    /// The pods show the rollout, but the consumer's status does not record it.
+    Unrecorded,
+}
+
+/// The first few of some pods, in the order of their names.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct PodNames {
+    pub first: Vec<String>,
+    pub count: usize,
+}
+
+/// The input of [`assess`].
+pub struct Rollout<'a> {
+    pub spec: &'a ConsumerPods,
+    /// Identifies the text that the consumer declares now.
+    pub fingerprint: &'a str,
+    pub record: Option<&'a RolloutStatus>,
+    /// The pods that `spec.selector` selects.
+    pub pods: Result<&'a [Pod], PodsError>,
+    pub now: Timestamp,
+    /// How long after a workload its consumer may arrive, if both are part of one apply.
+    pub grace: Duration,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub struct Assessment {
+    pub record: RolloutStatus,
+    /// None if the text is rolled out.
+    pub awaited: Option<Awaited>,
+}
+
+pub fn assess(rollout: &Rollout<'_>) -> Assessment {
+    let mut record = rollout.record.cloned().unwrap_or_default();
+    declare(&mut record, rollout);
+    let awaited = match rollout.pods {
+        Ok(pods) => {
+            await_earlier_pods(&mut record, pods, rollout).or_else(|| await_current_pods(&mut record, pods, rollout))
+        }
+        Err(error) => Some(Awaited::Unknown(error)),
+    };
+    Assessment { record, awaited }
+}
+
+/// Adds the declared text and selector to the record, if either is new.
+fn declare(record: &mut RolloutStatus, rollout: &Rollout<'_>) {
+    let current = rollout.spec.current.clone().unwrap_or_default();
+    match record.declarations.last() {
+        Some(last) if last.fingerprint == rollout.fingerprint && last.current == current => return,
+        Some(last) if last.fingerprint == rollout.fingerprint => {}
+        _ => record.succeeded_at = None,
+    }
+    // An edit does not change what a running pod reads with. Using the pods' own times avoids comparing two clocks.
+    let is_other = |fingerprint: &str| fingerprint != rollout.fingerprint;
+    let created_after = match rollout.pods {
+        Ok(pods) => {
+            let selected = pods.iter().filter(|pod| pod.matches(&current));
+            selected.filter(|pod| text_of(pod, record).is_some_and(is_other)).map(|pod| pod.created_at).max()
+        }
+        Err(_) => {
+            let same_selector = record.declarations.iter().rfind(|earlier| earlier.current == current);
+            same_selector.filter(|earlier| is_other(&earlier.fingerprint)).map(|_| rollout.now)
+        }
+    };
+    if created_after.is_none() {
+        record.declarations.retain(|earlier| earlier.current != current);
+    }
+    let fingerprint = rollout.fingerprint.to_owned();
+    record.declarations.push(PodDeclaration { created_after: created_after.map(whole_seconds), current, fingerprint });
+    record.declarations.drain(..record.declarations.len().saturating_sub(MAX_DECLARATIONS));
+}
+
+/// The fingerprint of the text that a pod reads with, if the record knows it.
+fn text_of<'a>(pod: &Pod, record: &'a RolloutStatus) -> Option<&'a str> {
+    let applies = |declaration: &&PodDeclaration| {
+        pod.matches(&declaration.current)
+            && declaration.created_after.as_ref().is_none_or(|after| pod.created_at > after.0)
+    };
+    record.declarations.iter().rfind(applies).map(|declaration| declaration.fingerprint.as_str())
+}
+
+fn await_earlier_pods(record: &mut RolloutStatus, pods: &[Pod], rollout: &Rollout<'_>) -> Option<Awaited> {
+    let is_earlier = |pod: &&Pod| pod.can_run() && text_of(pod, record) != Some(rollout.fingerprint);
+    let earlier: Vec<_> = pods.iter().filter(is_earlier).collect();
+    let oldest = earlier.iter().map(|pod| pod.created_at).min()?;
+    // A very young pod may have a new version label that the consumer is about to declare.
+    if rollout.now.duration_since(oldest) >= SignedDuration::try_from(rollout.grace).unwrap_or_default() {
+        record.rolled_out = None;
+    }
+    record.succeeded_at = None;
+    let current = rollout.spec.current.clone().unwrap_or_default();
+    let match_current = earlier.iter().any(|pod| pod.matches(&current));
+    Some(Awaited::EarlierPods { pods: PodNames::of(earlier), match_current })
+}
+
+fn await_current_pods(record: &mut RolloutStatus, pods: &[Pod], rollout: &Rollout<'_>) -> Option<Awaited> {
+    if record.rolled_out.as_deref() == Some(rollout.fingerprint) {
+        return None;
+    }
+    let current: Vec<_> = pods.iter().filter(|pod| text_of(pod, record) == Some(rollout.fingerprint)).collect();
+    // The time is recorded, because a CronJob deletes its finished pods.
+    let recorded_success = record.succeeded_at.as_ref().map(|time| time.0);
+    let succeeded_at = current.iter().filter_map(|pod| pod.succeeded_at()).chain(recorded_success).min();
+    record.succeeded_at = succeeded_at.map(Time);
+
+    // A CronJob always has a young pod, so one success stands for its later runs.
+    let deciding = || current.iter().copied().filter(|pod| !(pod.runs_once && succeeded_at.is_some()));
+    let unready: Vec<_> = deciding().filter(|pod| pod.state == PodState::NotReady).collect();
+    if !unready.is_empty() {
+        return Some(Awaited::UnreadyPods(PodNames::of(unready)));
+    }
+    let Some(since) = deciding().filter_map(Pod::ready_since).chain(succeeded_at).max() else {
+        return Some(Awaited::NoPods);
+    };
+    let min_ready = SignedDuration::from_secs(rollout.spec.min_ready_seconds.into());
+    let until = since.saturating_add(min_ready).unwrap_or(Timestamp::MAX);
+    if rollout.now < until {
+        return Some(Awaited::MinReady { until });
+    }
+    record.rolled_out = Some(rollout.fingerprint.to_owned());
+    record.succeeded_at = None;
+    None
+}
+
+/// The API server stores times in whole seconds.
+fn whole_seconds(time: Timestamp) -> Time {
+    Time(Timestamp::from_second(time.as_second()).unwrap_or(time))
+}
+
+impl Pod {
+    fn matches(&self, selector: &PodSelector) -> bool {
+        has_labels(&self.labels, selector.match_labels.as_ref(), selector.match_expressions.as_deref())
+    }
+
+    fn can_run(&self) -> bool {
+        !matches!(self.state, PodState::Succeeded { .. } | PodState::Failed)
+    }
+
+    fn ready_since(&self) -> Option<Timestamp> {
+        if let PodState::Ready { since } = self.state { Some(since) } else { None }
+    }
+
+    fn succeeded_at(&self) -> Option<Timestamp> {
+        if let PodState::Succeeded { at } = self.state { Some(at) } else { None }
+    }
+}
+
+impl PodNames {
+    fn of(mut pods: Vec<&Pod>) -> PodNames {
+        pods.sort_by_key(|pod| &pod.name);
+        PodNames { first: pods.iter().take(MAX_NAMED).map(|pod| pod.name.clone()).collect(), count: pods.len() }
+    }
+}
+
+impl Awaited {
+    /// The reason of the condition RolledOut.
+    pub fn reason(&self) -> Reason {
+        match self {
+            Awaited::NoPods => Reason::NoPods,
+            Awaited::Unknown(_) => Reason::PodsUnknown,
+            _ => Reason::RolloutPending,
+        }
+    }
+
+    /// Whether a user has to act.
+    pub fn is_stalled(&self) -> bool {
+        matches!(self, Awaited::NoPods | Awaited::Unknown(PodsError::Forbidden | PodsError::InvalidSelector))
+    }
+}
+
+#[cfg(test)]
+#[path = "rollout_tests.rs"]
+mod tests;

@@ -1,0 +1,56 @@
+//! Says what a rollout waits for. Pure.
+
+use std::fmt;
+
+use super::rollout::{Awaited, PodNames, PodsError};
+
+/// The message of RolledOut once it is True.
+pub const ROLLED_OUT: &str = "this schema is rolled out, and no pod of another one can run";
+
+impl fmt::Display for Awaited {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Awaited::EarlierPods { pods, match_current: false } => {
+                write!(
+                    f,
+                    "{pods} may read with another schema, as spec.pods.current does not match; finish the rollout"
+                )
+            }
+            Awaited::EarlierPods { pods, match_current: true } => write!(
+                f,
+                "{pods} existed before the schema was edited, and no label in spec.pods.current tells versions \
+                 apart; finish the rollout, or restart the application if it runs the new code already"
+            ),
+            Awaited::UnreadyPods(pods) => write!(f, "{pods} must become Ready"),
+            Awaited::MinReady { until } => {
+                write!(f, "the rollout may be undone until {until:.0}, according to spec.pods.minReadySeconds")
+            }
+            Awaited::NoPods => f.write_str(
+                "no pod has run with this schema; start the application, correct spec.pods, or remove spec.pods if \
+                 no other version can start",
+            ),
+            Awaited::Unknown(PodsError::Forbidden) => f.write_str(
+                "the operator may not list pods; install this release's chart with rbac.readPods: true, or remove \
+                 spec.pods",
+            ),
+            Awaited::Unknown(PodsError::InvalidSelector) => {
+                f.write_str("spec.pods.selector is not a valid label selector; correct its keys and values")
+            }
+            Awaited::Unknown(PodsError::Unavailable) => f.write_str("the API server did not list the pods; retrying"),
+            Awaited::Unrecorded => {
+                f.write_str("its status does not record the rollout yet; if that lasts, check whether it is paused")
+            }
+        }
+    }
+}
+
+impl fmt::Display for PodNames {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let names = self.first.join(", ");
+        match (self.count, self.count - self.first.len()) {
+            (1, _) => write!(f, "pod {names}"),
+            (_, 0) => write!(f, "pods {names}"),
+            (_, more) => write!(f, "pods {names} and {more} more"),
+        }
+    }
+}

@@ -1,0 +1,171 @@
+//! Tests rollouts as sequences of what the operator sees.
+
+use rstest::rstest;
+use serde_json::json;
+
+use super::*;
+
+const MIN_READY: i64 = 300;
+
+fn at(second: i64) -> Timestamp {
+    Timestamp::from_second(second).unwrap()
+}
+
+/// `LABEL@CREATED:STATE`. The name is the text before the colon. A state that starts with `job-` is that of a Job's pod.
+fn pod(notation: &str) -> Pod {
+    let (name, state) = notation.split_once(':').unwrap();
+    let (label, created) = name.split_once('@').unwrap();
+    let (word, since) =
+        state.trim_start_matches("job-").split_once('=').unwrap_or((state.trim_start_matches("job-"), "0"));
+    let since = at(since.parse().unwrap());
+    Pod {
+        name: name.to_owned(),
+        labels: [("version".to_owned(), label.to_owned())].into(),
+        created_at: at(created.parse().unwrap()),
+        runs_once: state.starts_with("job-"),
+        state: match word {
+            "starting" => PodState::NotReady,
+            "ready" => PodState::Ready { since },
+            "terminating" => PodState::Terminating,
+            "succeeded" => PodState::Succeeded { at: since },
+            "failed" => PodState::Failed,
+            other => panic!("unknown state {other}"),
+        },
+    }
+}
+
+/// Each step is `TIME TEXT/CURRENT POD... -> RESULT`. The selector `*` is unset, and the pod `forbidden` is that error.
+fn play(steps: &[&str]) {
+    let mut record = None;
+    for step in steps {
+        let (seen, expected) = step.split_once(" -> ").unwrap();
+        let mut words = seen.split_whitespace();
+        let now = at(words.next().unwrap().parse().unwrap());
+        let (fingerprint, label) = words.next().unwrap().split_once('/').unwrap();
+        let current = (label != "*").then(|| json!({"matchLabels": {"version": label}}));
+        let spec = json!({"selector": {}, "current": current, "minReadySeconds": MIN_READY});
+        let spec = serde_json::from_value(spec).unwrap();
+        let listed: Vec<_> = words.filter(|word| *word != "forbidden").map(pod).collect();
+        let pods = if seen.ends_with("forbidden") { Err(PodsError::Forbidden) } else { Ok(&listed[..]) };
+        let grace = Duration::from_secs(5);
+
+        let first = assess(&Rollout { spec: &spec, fingerprint, record: record.as_ref(), pods, now, grace });
+
+        let result = match &first.awaited {
+            None => "rolled out".to_owned(),
+            Some(Awaited::EarlierPods { pods, .. }) => format!("earlier {}", pods.first.join(" ")),
+            Some(Awaited::UnreadyPods(pods)) => format!("unready {}", pods.first.join(" ")),
+            Some(Awaited::MinReady { until }) => format!("until {}", until.as_second()),
+            Some(other) => other.reason().to_string(),
+        };
+        assert_eq!(result, expected, "{step}");
+        let second = assess(&Rollout { spec: &spec, fingerprint, record: Some(&first.record), pods, now, grace });
+        assert_eq!(second, first, "the record must not change again: {step}");
+        record = Some(first.record);
+    }
+}
+
+const RUNNING: &str = "1000 old/v1 v1@0:ready=0 -> rolled out";
+
+#[rstest]
+#[case::first_install(&[
+    "0 old/v1 -> NoPods",
+    "1 old/v1 v1@0:starting -> unready v1@0",
+    "10 old/v1 v1@0:ready=10 -> until 310",
+    "310 old/v1 v1@0:ready=10 -> rolled out",
+])]
+#[case::rolling_update(&[
+    RUNNING,
+    "1001 new/v2 v1@0:ready=0 v2@1000:starting -> earlier v1@0",
+    "1010 new/v2 v1@0:terminating v2@1000:ready=1010 v2@1010:starting -> earlier v1@0",
+    "1015 new/v2 v2@1000:ready=1010 v2@1010:starting -> unready v2@1010",
+    "1020 new/v2 v2@1000:ready=1010 v2@1010:ready=1020 -> until 1320",
+    "1320 new/v2 v2@1000:ready=1010 v2@1010:ready=1020 -> rolled out",
+])]
+#[case::failed_rollout_that_helm_rolls_back(&[
+    RUNNING,
+    "1001 new/v2 v1@0:ready=0 v2@1000:starting -> earlier v1@0",
+    "2000 old/v1 v1@0:ready=0 v2@1000:terminating -> earlier v2@1000",
+    "2005 old/v1 v1@0:ready=0 -> rolled out",
+])]
+#[case::recreate(&[
+    RUNNING,
+    "1001 new/v2 v1@0:terminating -> earlier v1@0",
+    "1005 new/v2 -> NoPods",
+    "2000 new/v2 v2@1006:starting -> unready v2@1006",
+])]
+#[case::crash_restarts_the_time(&[
+    "0 new/v2 v2@0:ready=0 -> until 300",
+    "299 new/v2 v2@0:ready=290 -> until 590",
+])]
+#[case::canary(&[
+    RUNNING,
+    "9000 new/v2 v1@0:ready=0 v2@1000:ready=1000 -> earlier v1@0",
+    "9010 new/v2 v2@1000:ready=1000 v2@9001:starting -> unready v2@9001",
+])]
+#[case::canary_before_the_declaration(&[RUNNING, "1100 old/v1 v1@0:ready=0 v2@1050:ready=1060 -> earlier v2@1050"])]
+#[case::stateful_set_with_a_partition(&[
+    RUNNING,
+    "5000 new/v2 v1@0:starting v2@1000:ready=1000 -> earlier v1@0",
+    "5020 new/v2 v2@5010:ready=5020 v2@1000:ready=1000 -> until 5320",
+])]
+#[case::cron_job_that_deletes_its_finished_pods(&[
+    "100 new/v2 v1@0:job-succeeded=10 -> NoPods",
+    "125 new/v2 v1@0:job-succeeded=10 v2@120:job-ready=121 -> until 421",
+    "185 new/v2 v2@120:job-succeeded=130 v2@180:job-starting -> until 430",
+    "430 new/v2 v2@360:job-succeeded=370 v2@420:job-starting -> rolled out",
+    "500 new/v2 -> rolled out",
+])]
+#[case::old_job_that_still_runs(&["900 new/v2 v1@0:job-ready=0 v2@100:job-succeeded=110 -> earlier v1@0"])]
+#[case::failed_job(&["900 new/v2 v2@100:job-failed -> NoPods"])]
+#[case::finished_hook_does_not_stand_for_a_server(&["900 new/v2 v2@0:job-succeeded=1 v2@5:starting -> unready v2@5"])]
+#[case::scaling_to_zero_and_up_again(&[RUNNING, "1100 old/v1 -> rolled out", "1200 old/v1 v1@1200:starting -> rolled out"])]
+#[case::edit_while_scaled_to_zero(&[RUNNING, "1100 new/v2 -> NoPods", "1200 old/v1 -> rolled out"])]
+#[case::evicted_pods(&[RUNNING, "2000 new/v2 v1@0:failed v2@1000:failed v2@1100:ready=1100 -> rolled out"])]
+#[case::new_label_with_the_same_text(&[
+    RUNNING,
+    "1101 old/v1 v1@0:ready=0 v2@1100:starting -> earlier v2@1100",
+    "1102 old/v2 v1@0:ready=0 v2@1100:starting -> rolled out",
+    "1200 old/v2 v1@1190:starting -> rolled out",
+])]
+#[case::kubectl_rollout_undo(&[
+    RUNNING,
+    "2000 new/v2 v2@1000:ready=1000 -> rolled out",
+    "2110 new/v2 v2@1000:ready=1000 v1@2100:starting -> earlier v1@2100",
+    "2200 new/v2 -> NoPods",
+    "2310 new/v2 v2@2300:ready=2310 -> until 2610",
+])]
+#[case::same_label_for_another_text(&[
+    RUNNING,
+    "1100 new/v1 v1@0:ready=0 -> earlier v1@0",
+    "1500 new/v1 v1@1101:ready=1110 -> rolled out",
+])]
+#[case::rollback_without_a_label(&[
+    "1000 old/* v1@0:ready=0 -> rolled out",
+    "1100 new/* v1@0:ready=0 -> earlier v1@0",
+    "1200 old/* v1@0:ready=0 v1@1101:starting -> earlier v1@1101",
+    "1210 old/* v1@0:ready=0 -> rolled out",
+])]
+#[case::selector_is_removed_with_the_edit(&[RUNNING, "1100 new/* v1@0:ready=0 -> earlier v1@0"])]
+#[case::label_of_an_earlier_text_is_used_again(&[
+    RUNNING,
+    "1100 new/v2 v1@0:ready=0 -> earlier v1@0",
+    "1200 newer/v1 v1@0:ready=0 -> earlier v1@0",
+])]
+#[case::pods_may_not_be_read(&[RUNNING, "1100 old/v1 forbidden -> PodsUnknown", "1200 old/v1 -> rolled out"])]
+#[case::edit_while_pods_may_not_be_read(&[
+    RUNNING,
+    "1100 new/v1 forbidden -> PodsUnknown",
+    "2000 new/v1 v1@1050:ready=1050 v1@1101:ready=1101 -> earlier v1@1050",
+])]
+fn text_is_rolled_out_once_only_its_pods_run_and_have_been_ready(#[case] steps: &[&str]) {
+    play(steps);
+}
+
+#[test]
+fn pod_of_a_forgotten_label_counts_as_earlier() {
+    let releases = (2..=11).map(|number| format!("2000 old/v{number} -> rolled out"));
+    let undo = "3000 old/v11 v1@2500:ready=2500 v2@2500:ready=2500 -> earlier v1@2500".to_owned();
+    let steps: Vec<_> = [RUNNING.to_owned()].into_iter().chain(releases).chain([undo]).collect();
+    play(&steps.iter().map(String::as_str).collect::<Vec<_>>());
+}

@@ -1,0 +1,259 @@
+//! A hold lasts until something releases it: no rollback, restore, deletion or earlier override ends it by accident.
+
+use kube::api::Patch;
+use reqwest::Method;
+use rstest::rstest;
+use serde_json::json;
+use test_support::fake::{Fake, Flavour};
+use test_support::harness::TIMEOUT;
+use test_support::harness::workspace::record;
+
+use crate::behaviour::consumers::{
+    ORIGINAL, READS_USER_ID, RENAMED, hold_rename, offered, order, reading, register_with_consumer, until_consumer,
+    until_held,
+};
+use crate::fixture::snapshot::Snapshot;
+use crate::fixture::stage::{Stage, with_spec};
+use crate::fixture::timings::{BRIEF, NEVER};
+
+async fn stage(namespace: &str) -> (Stage<'static>, Fake) {
+    Stage::with_fake(namespace, Flavour::Confluent).await
+}
+
+/// Waits until the Schema names this cause of a hold. A registered version fails the test without a timeout.
+async fn until_waiting(stage: &Stage<'_>, part: &str) {
+    let is_decided = |orders: &Snapshot| orders.is("Ready") || orders.message().contains(part);
+    let orders = stage.until("Schema", "orders", part, TIMEOUT, is_decided).await;
+    assert_eq!(orders.reason(), "WaitingForConsumers", "{orders}");
+}
+
+#[tokio::test]
+async fn rollback_of_a_consumer_does_not_move_its_reference_past_the_subject() {
+    let (stage, _fake) = stage("hold-rollback").await;
+    let references = |follow: &str| json!([{"name": "Money", "schemaRef": {"name": "money"}, "follow": follow}]);
+    let invoicing = |fields: &str| {
+        with_spec(reading(&stage, "invoicing", fields, "Block"), json!({"references": references("OnOwnChange")}))
+    };
+    stage.register("money", &record("Money", "cents:long=0"), 1).await;
+    stage.apply_schema("orders", &order("id:string total:Money"), json!({"references": references("Always")})).await;
+    stage.until_version("orders", 1).await;
+    stage.apply(&invoicing("id:string total:Money")).await;
+    stage.until_consumer_is("invoicing", "True", "Readable").await;
+    stage.register("money", &record("Money", "units:long=0"), 2).await;
+    stage.until_schema_is("orders", "False", "BreaksConsumers").await;
+
+    stage.apply(&invoicing("total:Money")).await;
+
+    let consumer = stage.until_consumer_is("invoicing", "True", "Readable").await;
+    assert_eq!(consumer.object["status"]["references"][0]["version"], 1, "{consumer}");
+    stage.pass_drift_checks().await;
+    assert_eq!(stage.registry.versions(&stage.subject("orders")).await, [1]);
+    stage.end_without_vetting().await;
+}
+
+#[tokio::test]
+async fn consumer_whose_connection_is_not_identified_keeps_holding() {
+    let (stage, fake) = stage("hold-unidentified").await;
+    fake.set_cluster_id("hold-unidentified");
+    stage.connect_and_wait(json!({"driftCheckSeconds": 5, "limits": {"requestsPerSecond": 999}})).await;
+    let other_name = fake.another_node().await;
+    let header = json!({"headers": [{"name": "X-Key", "secretKeyRef": {"name": "key", "key": "key"}}]});
+    stage.apply(&with_spec(stage.registry_resource("own", &other_name.url()), header)).await;
+    stage.until_registry_is("own", "False", "InvalidCredentials").await;
+    stage.register("orders", &order(ORIGINAL), 1).await;
+    let consumer = reading(&stage, "invoicing", READS_USER_ID, "Block");
+    stage.apply(&with_spec(consumer, json!({"registryRef": {"name": "own"}}))).await;
+    stage.until_consumer_is("invoicing", "False", "InvalidCredentials").await;
+
+    stage.apply(&stage.schema("orders", &order(RENAMED))).await;
+
+    until_waiting(&stage, "cannot be evaluated").await;
+    stage.apply_secret("key", json!({"key": "value"})).await;
+    stage.until_schema_is("orders", "False", "BreaksConsumers").await;
+    stage.end().await;
+}
+
+#[tokio::test]
+async fn consumer_of_an_alias_holds_the_changes_of_its_target() {
+    let (stage, _fake) = stage("hold-alias").await;
+    stage.register("orders", &order(ORIGINAL), 1).await;
+    stage.registry.put("/config/purchases", json!({"alias": stage.subject("orders")})).await;
+    stage
+        .apply(&with_spec(reading(&stage, "invoicing", READS_USER_ID, "Block"), json!({"subject": "purchases"})))
+        .await;
+    let consumer = stage.until_decided("SchemaConsumer", "invoicing").await;
+    assert_eq!((consumer.reason(), consumer.text("/status/aliasOf")), ("Readable", &*stage.subject("orders")));
+
+    hold_rename(&stage).await;
+
+    until_consumer(&stage, "invoicing", "holding", |own| own.text("/status/waitingChange/field") == "user_id").await;
+    stage.end().await;
+}
+
+#[rstest]
+#[tokio::test]
+async fn restored_schema_waits_for_the_holder_that_its_status_names(#[values(true, false)] comes_back: bool) {
+    let (stage, fake) = stage(&format!("hold-restored-{comes_back}")).await;
+    register_with_consumer(&stage, "Block").await;
+    let mut status = hold_rename(&stage).await.object["status"].clone();
+    // The operator sees this consumer being deleted, so the restored status names another one.
+    status["consumers"]["broken"][0]["consumer"] = json!(format!("{}/restored", stage.namespace));
+    stage.delete("Schema", "orders").await;
+    stage.delete("SchemaConsumer", "invoicing").await;
+    stage.set_timings(|timings| timings.missing_holder = NEVER);
+    // The pause stands for the moment between the creation of an object and the restore of its status.
+    let mut paused = stage.schema("orders", &order(RENAMED));
+    paused["metadata"]["annotations"] = json!({"schemaregistrar.dev/paused": "true"});
+    stage.apply(&paused).await;
+    test_support::harness::until("the pause", TIMEOUT, async || {
+        stage.record.newest("Schema", "orders").filter(|orders| orders.reason() == "Paused").ok_or("not yet")
+    })
+    .await;
+
+    let patch = Patch::Merge(json!({"status": status}));
+    stage.api("Schema").patch_status("orders", &Default::default(), &patch).await.unwrap();
+    stage.apply(&stage.schema("orders", &order(RENAMED))).await;
+
+    until_waiting(&stage, "is missing although its deletion was not seen").await;
+    assert_eq!(fake.count("POST /subjects/{}/versions"), 1);
+    if comes_back {
+        stage.apply(&reading(&stage, "restored", READS_USER_ID, "Block")).await;
+        stage.until_schema_is("orders", "False", "BreaksConsumers").await;
+    } else {
+        stage.retime(&[("Schema", "orders")], |timings| timings.missing_holder = BRIEF).await;
+        stage.until_version("orders", 2).await;
+    }
+    stage.end_without_vetting().await;
+}
+
+#[rstest]
+#[tokio::test]
+async fn first_version_after_a_deletion_is_held(#[values(true, false)] is_permanent: bool) {
+    let (stage, _fake) = stage(&format!("hold-recreated-{is_permanent}")).await;
+    register_with_consumer(&stage, "Block").await;
+    stage.vet().await;
+    stage.delete("Schema", "orders").await;
+    stage.registry.delete(&stage.subject("orders")).await;
+    if is_permanent {
+        stage
+            .registry
+            .send(Method::DELETE, &format!("/subjects/{}?permanent=true", stage.subject("orders")), None)
+            .await
+            .ok();
+    }
+    stage.until_consumer_is("invoicing", "False", "SubjectMissing").await;
+
+    hold_rename(&stage).await;
+
+    stage.apply(&stage.schema("orders", &order(ORIGINAL))).await;
+    stage.until_schema_is("orders", "True", "InSync").await;
+    stage.end_without_vetting().await;
+}
+
+#[tokio::test]
+async fn first_version_of_a_new_subject_is_not_held() {
+    let (stage, _fake) = stage("hold-new-subject").await;
+    stage.apply(&reading(&stage, "invoicing", READS_USER_ID, "Block")).await;
+    stage.until_consumer_is("invoicing", "False", "SubjectMissing").await;
+    stage.register("orders", &order(RENAMED), 1).await;
+    stage.end().await;
+}
+
+#[tokio::test]
+async fn override_that_was_used_does_not_pass_a_new_consumer() {
+    let (stage, _fake) = stage("hold-spent").await;
+    register_with_consumer(&stage, "Block").await;
+    let mut permit = offered(&*hold_rename(&stage).await);
+    stage.apply_schema("orders", &order(RENAMED), permit.clone()).await;
+    stage.until_version("orders", 2).await;
+    stage.register("orders", &order(ORIGINAL), 3).await;
+    stage.apply(&reading(&stage, "shipping", READS_USER_ID, "Block")).await;
+    stage.until_consumer_is("shipping", "True", "Readable").await;
+
+    stage.apply_schema("orders", &order(RENAMED), permit.clone()).await;
+
+    let held = until_held(&stage, "orders").await;
+    let verdict = held.condition("Compatible").unwrap()["message"].as_str().unwrap();
+    assert!(
+        verdict.ends_with(r#"consumer "hold-spent/shipping" then; to pass it now, give the override a new reason"#),
+        "{held}"
+    );
+    permit["override"]["reason"] = json!("shipping has agreed too");
+    stage.apply_schema("orders", &order(RENAMED), permit).await;
+    stage.until_version("orders", 4).await;
+    stage.end_without_vetting().await;
+}
+
+#[tokio::test]
+async fn when_unsure_holds_a_protobuf_field_that_gets_another_name() {
+    let (stage, _fake) = stage("hold-unsure").await;
+    let text = |name: &str| format!(r#"syntax = "proto3"; message Order {{ string id = 1; string {name} = 2; }}"#);
+    let invoicing = |name: &str| {
+        let spec =
+            json!({"schemaType": "PROTOBUF", "schema": text(name), "enforcement": "Block", "whenUnsure": "Hold"});
+        stage.consumer("invoicing", spec)
+    };
+    stage.apply_schema("orders", &text("email"), json!({"schemaType": "PROTOBUF"})).await;
+    stage.apply(&invoicing("email")).await;
+    stage.until_consumer_is("invoicing", "True", "Readable").await;
+
+    stage.apply_schema("orders", &text("coupon"), json!({"schemaType": "PROTOBUF"})).await;
+
+    assert!(until_held(&stage, "orders").await.message().contains("whenUnsure: Hold"));
+    stage.apply(&invoicing("coupon")).await;
+    stage.until_version("orders", 2).await;
+    stage.end().await;
+}
+
+#[tokio::test]
+async fn consumer_in_a_cluster_that_only_observes_says_that_it_cannot_hold() {
+    let (stage, _fake) = stage("hold-observed").await;
+    register_with_consumer(&stage, "Block").await;
+
+    stage.connect_and_wait(json!({"management": "Observe"})).await;
+    hold_rename(&stage).await;
+
+    let has_advice = |consumer: &Snapshot| consumer.advice("RegistryNotWritten").is_some();
+    let consumer = until_consumer(&stage, "invoicing", "advised", has_advice).await;
+    assert_eq!((consumer.text("/status/enforcement"), consumer.text("/status/waitingChange/field")), ("Warn", ""));
+    stage.end().await;
+}
+
+#[tokio::test]
+async fn rollback_after_the_change_is_reported_to_both_teams() {
+    let (stage, _fake) = stage("hold-too-late").await;
+    stage.register("orders", &order(ORIGINAL), 1).await;
+    stage.register("orders", &order(RENAMED), 2).await;
+    stage.register("orders", &order(&format!("{RENAMED} note:int=0")), 3).await;
+
+    stage.apply(&reading(&stage, "invoicing", READS_USER_ID, "Block")).await;
+
+    for (kind, name) in [("SchemaConsumer", "invoicing"), ("Schema", "orders")] {
+        let event = stage.until_event(kind, name, "Warning FieldNoLongerWritten").await;
+        assert!(event.contains(r#"field "user_id", which version 1 wrote and version 3 does not"#), "{event}");
+    }
+    stage.end().await;
+}
+
+#[tokio::test]
+async fn consumer_reads_with_its_own_copy_of_a_shared_type() {
+    let (stage, _fake) = stage("hold-imports").await;
+    let invoicing = |fields: &str| {
+        let imports = json!([{"name": "Money", "schema": record("Money", fields)}]);
+        with_spec(reading(&stage, "invoicing", "total:Money", "Block"), json!({"imports": imports}))
+    };
+    let references = json!([{"name": "Money", "schemaRef": {"name": "money"}, "follow": "Always"}]);
+    stage.register("money", &record("Money", "cents:long=0"), 1).await;
+    stage.apply_schema("orders", &order("total:Money"), json!({"references": references})).await;
+    stage.apply(&invoicing("cents:long=0")).await;
+    let before = stage.until_consumer_is("invoicing", "True", "Readable").await;
+    stage.register("money", &record("Money", "units:long=0"), 2).await;
+    stage.until_schema_is("orders", "False", "BreaksConsumers").await;
+
+    stage.apply(&invoicing("units:long=0")).await;
+
+    stage.until_version("orders", 2).await;
+    let after = stage.until_consumer_is("invoicing", "True", "Readable").await;
+    assert_ne!(before.text("/status/fingerprint"), after.text("/status/fingerprint"));
+    stage.end_without_vetting().await;
+}
