@@ -10,6 +10,9 @@ reads:
   orders: {subject: orders-value, schemaType: AVRO, file: schemas/order.avsc}
   payments: {subject: Shop_Payments-value, schemaType: PROTOBUF, file: schemas/payment.proto}
 
+# A held change is released once the new pods have been Ready for this long.
+minReadySeconds: 300
+
 rolloutCheck:
   image: registry.k8s.io/kubectl:v1.34.0
   timeout: 120s

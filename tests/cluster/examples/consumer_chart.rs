@@ -92,3 +92,24 @@ async fn the_rollout_waits_until_the_new_schemas_can_read_their_subjects() {
     assert!(event.contains(r#"this consumer reads field "currency""#), "{event}");
     stage.end_without_vetting().await;
 }
+
+#[tokio::test]
+async fn kustomize_example_gives_its_pods_and_its_consumer_one_label_that_follows_the_schema() {
+    let copy = Scratch::new("examples-consumer-kustomize");
+    let mut command = std::process::Command::new("cp");
+    command.arg("-R").arg(crate::examples::root().join("examples/consumers/shipping/.")).arg(copy.path());
+    tools::run("cp", command, "").await.ok();
+    let label = async || {
+        let rendered =
+            shared().await.server.kubectl(&["kustomize", copy.path().to_str().expect("text")], "").await.ok();
+        let objects: Vec<Value> = serde_saphyr::from_multiple(&rendered).expect("YAML");
+        let find = |pointer: &str| objects.iter().find_map(|object| object.pointer(pointer)).expect(pointer).clone();
+        assert_eq!(find("/spec/template/metadata/labels/schemas"), find("/spec/pods/current/matchLabels/schemas"));
+        find("/spec/template/metadata/labels/schemas")
+    };
+
+    let shipped = label().await;
+    copy.write("order.avsc", &record("Order", "id:string"));
+
+    assert_ne!(label().await, shipped);
+}

@@ -8,6 +8,13 @@ schemaType: {{ $read.schemaType }}
 schema: {{ $root.Files.Get $read.file | required (printf "the chart has no file %s" $read.file) | toJson }}
 {{- end }}
 
+{{/* The pods' version label. It changes with any of the schema files. */}}
+{{- define "invoicing.schemaHash" -}}
+{{- $texts := list }}
+{{- range .Values.reads }}{{ $texts = append $texts ($.Files.Get .file) }}{{ end }}
+{{- toJson $texts | sha256sum | trunc 12 | quote }}
+{{- end }}
+
 {{/* The annotations of a resource that exists only before a rollout. Takes its position. */}}
 {{- define "invoicing.beforeRollout" -}}
 helm.sh/hook: pre-install,pre-upgrade

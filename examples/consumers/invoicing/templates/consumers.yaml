@@ -6,5 +6,11 @@ metadata:
   name: {{ $.Release.Name }}-{{ $name }}
 spec:
   enforcement: Block
+  pods:
+    selector:
+      matchLabels: {app: {{ quote $.Release.Name }}}
+    current:
+      matchLabels: {schema-hash: {{ include "invoicing.schemaHash" $ }}}
+    minReadySeconds: {{ $.Values.minReadySeconds }}
   {{- include "invoicing.reads" (list $ $read) | nindent 2 }}
 {{- end }}

@@ -7,7 +7,7 @@ spec:
     matchLabels: {app: {{ quote .Release.Name }}}
   template:
     metadata:
-      labels: {app: {{ quote .Release.Name }}}
+      labels: {app: {{ quote .Release.Name }}, schema-hash: {{ include "invoicing.schemaHash" . }}}
     spec:
       containers:
         - name: invoicing
