@@ -13,4 +13,5 @@ mod interrupted_writes;
 mod many_subjects;
 mod outage;
 mod recreated_objects;
+mod rollout_histories;
 mod scale;
