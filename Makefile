@@ -89,6 +89,8 @@ test-random:
 		cargo test --locked --test cluster random_histories -- --nocapture
 	HISTORY_SEED=$(or $(SEED),$(shell date +%s)) HISTORY_SECONDS=$(or $(HISTORY_SECONDS),600) \
 		cargo test --locked --test cluster random_id_histories -- --nocapture
+	HISTORY_SEED=$(or $(SEED),$(shell date +%s)) HISTORY_SECONDS=$(or $(HISTORY_SECONDS),300) \
+		cargo test --locked --test cluster random_rollouts -- --nocapture
 
 IMAGE ?= schema-registrar:$(shell sed -n 's/^appVersion: //p' charts/schema-registrar/Chart.yaml)
 
@@ -157,12 +159,12 @@ endif
 	cargo bench --locked --bench converge
 endif
 
-## bench-scale: memory, CPU, restart and handover with up to 10,000 Schemas or consumers, and the cost of the known ids; ONLY=consumers or ONLY=ids selects a part
+## bench-scale: memory, CPU, restart and handover with up to 10,000 Schemas or consumers, and the cost of the known ids; ONLY=consumers, ONLY=pods or ONLY=ids selects a part
 bench-scale:
 ifneq ($(ONLY),ids)
 	cargo bench --locked --bench scale -- $(ONLY)
 endif
-ifneq ($(ONLY),consumers)
+ifeq ($(filter consumers pods,$(ONLY)),)
 	cargo bench --locked --bench ids
 endif
 

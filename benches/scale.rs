@@ -3,8 +3,9 @@
 use std::time::{Duration, Instant};
 
 use futures::{StreamExt, stream};
+use k8s_openapi::api::core::v1::Pod;
 use kube::Api;
-use kube::api::Patch;
+use kube::api::{Patch, PatchParams};
 use schema_registrar::api::{Schema, SchemaConsumer};
 use serde_json::json;
 use test_support::fake::{Fake, Flavour};
@@ -12,6 +13,7 @@ use test_support::harness::{self, ApiServer, Operator, chart};
 
 const FIELDS: usize = 64;
 const LEADER: &str = "schema_registrar_leader ";
+const WRITES_OF_CONSUMERS: &str = "status_writes_total{kind=\"SchemaConsumer\"";
 const TIMEOUT: Duration = Duration::from_secs(900);
 
 /// The text of a subject's schema with its first `fields` fields.
@@ -174,10 +176,80 @@ async fn measure_consumers() {
     }
 }
 
+/// Compares 1,000 consumers before and after they name ten pods each.
+async fn measure_pods() {
+    const CONSUMERS: usize = 1_000;
+    const PODS: usize = 10_000;
+    const NAMESPACES: usize = 20;
+    let (server, fake) = (ApiServer::start("scale").await, Fake::start(Flavour::Confluent).await);
+    chart::install(&server).await;
+    let client = server.client().await;
+    let namespace = |application: usize| format!("team{}", application % NAMESPACES);
+    for team in 0..NAMESPACES {
+        server.kubectl(&["create", "namespace", &namespace(team)], "").await.ok();
+    }
+    let spec =
+        json!({"urls": [fake.url()], "limits": {"requestsPerSecond": 100_000}, "access": [{"namespaceSelector": {}}]});
+    let registry = json!({"apiVersion": "schemaregistrar.dev/v1alpha1", "kind": "ClusterSchemaRegistry", "metadata": {"name": "main"}, "spec": spec});
+    server.kubectl(&["apply", "-f-"], &registry.to_string()).await.ok();
+    fake.store_verbatim("events", "AVRO", &text(0, FIELDS));
+    let create_pod = async |number: usize| {
+        let application = number % CONSUMERS;
+        create_ready_pod(&Api::namespaced(client.clone(), &namespace(application)), number, application).await;
+    };
+    stream::iter(0..PODS).for_each_concurrent(16, create_pod).await;
+    let apply_consumers = async |has_pods: bool| {
+        let apply = async |application: usize| {
+            let selector = json!({"matchLabels": {"app": format!("app{application}")}});
+            let mut consumer = json!({"apiVersion": "schemaregistrar.dev/v1alpha1", "kind": "SchemaConsumer", "spec": {
+                "registryRef": {"kind": "ClusterSchemaRegistry", "name": "main"},
+                "subject": "events", "schema": text(0, FIELDS), "enforcement": "Block",
+            }});
+            if has_pods {
+                consumer["spec"]["pods"] = json!({"selector": selector, "minReadySeconds": 0});
+            }
+            let api = Api::<SchemaConsumer>::namespaced(client.clone(), &namespace(application));
+            api.patch(&format!("c{application}"), &PatchParams::apply("bench"), &Patch::Apply(consumer))
+                .await
+                .expect("it is applied");
+        };
+        stream::iter(0..CONSUMERS).for_each_concurrent(16, apply).await;
+    };
+
+    println!(
+        "\n| {CONSUMERS} consumers | Peak memory | Status writes in a minute | CPU in that minute |\n|---|---|---|---|"
+    );
+    for (name, has_pods) in [("Without pods", false), ("With 10 pods each", true)] {
+        apply_consumers(has_pods).await;
+        let mut operator = start(&server).await;
+        reach(&operator, WRITES_OF_CONSUMERS, CONSUMERS, 1000).await;
+        let (writes, cpu) = (operator.metric(WRITES_OF_CONSUMERS).await, operator.cpu());
+        tokio::time::sleep(Duration::from_secs(60)).await;
+        let (writes, cpu) = (operator.metric(WRITES_OF_CONSUMERS).await - writes, operator.cpu() - cpu);
+        println!("| {name} | {} MiB | {writes} | {cpu:.1?} |", operator.peak_memory() >> 20);
+        operator.sigterm(TIMEOUT).await;
+    }
+    let path = r#"-ojsonpath={.items[*].status.conditions[?(@.type=="RolledOut")].status}"#;
+    assert_eq!(server.kubectl(&["get", "rconsumer", "-A", path], "").await.ok().matches("True").count(), CONSUMERS);
+}
+
+/// A pod with a spec of about 3 KiB.
+async fn create_ready_pod(api: &Api<Pod>, number: usize, application: usize) {
+    let env: Vec<_> = (0..40).map(|at| json!({"name": format!("SETTING_{at}"), "value": "x".repeat(40)})).collect();
+    let metadata = json!({"name": format!("p{number}"), "labels": {"app": format!("app{application}")}});
+    let pod = json!({"metadata": metadata, "spec": {"containers": [{"name": "app", "image": "app", "env": env}]}});
+    api.create(&Default::default(), &serde_json::from_value(pod).expect("a pod")).await.expect("it is created");
+    let ready = json!({"status": {"phase": "Running", "conditions": [{"type": "Ready", "status": "True"}]}});
+    api.patch_status(&format!("p{number}"), &Default::default(), &Patch::Merge(ready)).await.expect("it exists");
+}
+
 #[tokio::main]
 async fn main() {
     if std::env::args().any(|it| it == "consumers") {
         return measure_consumers().await;
+    }
+    if std::env::args().any(|it| it == "pods") {
+        return measure_pods().await;
     }
 
     println!(
@@ -187,4 +259,5 @@ async fn main() {
     let (small, large) = (measure(1_000).await, measure(10_000).await);
     println!("CPU ratio: {:.1}", large / small);
     measure_consumers().await;
+    measure_pods().await;
 }
