@@ -78,6 +78,7 @@ async fn cluster_role_has_exactly_the_expected_rules() {
         {"apiGroups": [""], "resources": ["namespaces"], "verbs": ["list", "watch"]},
         {"apiGroups": [""], "resources": ["secrets"], "verbs": ["get"]},
         {"apiGroups": [""], "resources": ["configmaps"], "verbs": ["get", "list", "watch"]},
+        {"apiGroups": [""], "resources": ["pods"], "verbs": ["list"]},
         {"apiGroups": ["events.k8s.io"], "resources": ["events"], "verbs": ["create", "patch"]},
     ]);
     assert_eq!(the("ClusterRole", &documents)["rules"], rules);
@@ -88,6 +89,13 @@ async fn cluster_role_has_exactly_the_expected_rules() {
     let subject = json!({"kind": "ServiceAccount", "name": account["name"], "namespace": account["namespace"]});
     assert_eq!(binding["subjects"], json!([subject]));
     assert_eq!(the("Deployment", &documents)["spec"]["template"]["spec"]["serviceAccountName"], account["name"]);
+}
+
+#[tokio::test]
+async fn value_takes_away_the_right_to_list_pods() {
+    let documents = rendered(&["--set", "rbac.readPods=false"]).await;
+    let rules = the("ClusterRole", &documents)["rules"].as_array().unwrap();
+    assert!(rules.iter().all(|rule| rule["resources"] != json!(["pods"])), "{rules:?}");
 }
 
 #[tokio::test]
