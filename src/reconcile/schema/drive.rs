@@ -119,7 +119,8 @@ async fn review(
         if registered.is_some() {
             updates.extend(normalize::observe(observed, target, false).await);
         }
-        updates.extend(findable::advice(observed, target, registered.is_some()).await.map(Update::NotFindable));
+        let not_findable = findable::advice(observed, before, target, registered.is_some()).await;
+        updates.extend(not_findable.map(Update::NotFindable));
     }
     if let Plan::InSync(_) | Plan::Planned(_) | Plan::Refused(_) = plan {
         updates

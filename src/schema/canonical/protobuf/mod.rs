@@ -45,19 +45,29 @@ pub(crate) fn comment_hides_definitions(text: &str) -> bool {
     text.lines().filter_map(|line| line.split_once("//")).any(hides) && tokens(text).is_ok_and(|code| !defines(&code))
 }
 
-/// Whether serializers would send a different text for this schema, because they write maps as messages and type names
-/// in full.
+/// Whether serializers would send a different text for this schema, because they write maps as messages, type names
+/// in full, and one statement for each reserved number or name.
 pub(crate) fn needs_normalize(text: &str) -> bool {
     let is_rewritten = |field: &Field| match &field.field_type {
         FieldType::Scalar(_) => false,
         FieldType::Map(_) => true,
         FieldType::Named(named) => !named.written.starts_with('.'),
     };
-    outline(text).is_ok_and(|schema| {
+    let has_rewritten_field = outline(text).is_ok_and(|schema| {
         schema
             .definitions()
             .any(|it| matches!(&it.body, Body::Message(message) if message.all_fields().any(is_rewritten)))
-    })
+    });
+    has_rewritten_field || tokens(text).is_ok_and(|code| code.split([';', '{', '}']).any(is_rewritten_statement))
+}
+
+fn is_rewritten_statement(statement: &str) -> bool {
+    let words: Vec<_> = statement.split_whitespace().collect();
+    match words[..] {
+        ["reserved", ..] => words.contains(&","),
+        ["rpc", _, "(", ..] => true,
+        _ => false,
+    }
 }
 
 fn push(out: &mut String, token: &str) {
@@ -92,4 +102,18 @@ fn not_closed(scanner: &Scanner<'_>, open: NotClosed) -> TextError {
 
 fn is_word(character: char) -> bool {
     character.is_alphanumeric() || matches!(character, '_' | '.')
+}
+
+#[cfg(test)]
+mod tests {
+    use rstest::rstest;
+
+    #[rstest]
+    #[case::scalars("message M { string rpc = 1; reserved 2; reserved \"a\"; }", false)]
+    #[case::reserved_numbers("message M { reserved 2, 3; }", true)]
+    #[case::reserved_names("message M { reserved \"a\",\"b\"; }", true)]
+    #[case::service("message M {} service S { rpc Get(M) returns (M); }", true)]
+    fn text_that_serializers_rewrite_needs_normalization(#[case] text: &str, #[case] expected: bool) {
+        assert_eq!(super::needs_normalize(&format!("syntax = \"proto3\"; {text}")), expected);
+    }
 }
