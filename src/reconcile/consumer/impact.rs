@@ -110,7 +110,7 @@ pub enum Outdated {
 pub struct Predecessors {
     /// None if it is gone, or its references are.
     pub latest: Option<Source>,
-    /// The Schema's own last version, if another client's is newer. Its producers still write that one.
+    /// What the Schema's producers still write, if it is soft-deleted or another client's version is newer.
     pub applied: Option<Source>,
 }
 

@@ -63,6 +63,9 @@ impl Affected {
             Harm::Unevaluated { loss: Loss::Known(problem), .. } if is_held => {
                 format!("{}, or ask its team to correct that consumer", problem.producer_fix())
             }
+            Harm::Unevaluated { gap, .. } if is_held && gap.reason == Some(Reason::SubjectMissing) => {
+                "if its team confirms that it can read this version, set it to Warn until that is registered".to_owned()
+            }
             Harm::Unevaluated { gap, .. } if is_held && gap.reason.is_some() => {
                 "ask its team to correct that consumer".to_owned()
             }

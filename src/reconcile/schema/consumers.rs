@@ -84,8 +84,14 @@ pub async fn of_candidate(
     if needs_risk || !readers.present.is_empty() || !readers.missing.is_empty() {
         let applied = observed.last_applied.as_ref().map(|applied| applied.version);
         let predecessors = match observed.latest() {
-            Some(latest) => Some(predecessors(Some(latest.version), applied, target, &mut state.texts).await?),
-            None => deleted_predecessors(&mut readers, applied.is_some(), target).await?,
+            Some(latest) => {
+                let mut found = predecessors(Some(latest.version), applied, target, &mut state.texts).await?;
+                if applied.is_none_or(|applied| applied > latest.version) {
+                    found.applied = highest_after(Some(latest.version), target).await?.flatten();
+                }
+                Some(found)
+            }
+            None => deleted_predecessors(&mut readers, observed, target).await?,
         };
         if let Some(predecessors) = predecessors {
             verdicts = judge(readers, predecessors, Reading::New, target).await?;
@@ -137,7 +143,9 @@ fn add_recorded_holders(
         }
     }
     readers.recheck_in = waits.into_iter().min();
-    let is_same_change = before.candidate.as_deref() == observed.spec.fingerprint.as_ref().ok().map(|own| own.as_str());
+    // After an invalid edit, the status no longer says which change was held.
+    let own = observed.spec.fingerprint.as_ref().ok().map(|own| own.as_str());
+    let is_same_change = before.candidate.as_deref().is_none_or(|held| Some(held) == own);
     for consumer in readers.present.iter_mut().chain(&mut readers.missing) {
         consumer.has_held = is_same_change && holders::may_include(before, &consumer.key);
     }
@@ -146,13 +154,16 @@ fn add_recorded_holders(
 /// What a first version is compared with. None if nothing shows that the subject has had versions.
 async fn deleted_predecessors(
     readers: &mut Readers,
-    has_applied: bool,
+    observed: &Observed,
     target: &Target,
 ) -> Result<Option<Predecessors>> {
-    let Target { session, subject, .. } = target;
-    if let Some(number) = session.connection.highest_version(subject).await? {
-        let latest = source(session.connection.version_even_if_deleted(subject, number).await?, target).await?;
+    if let Some(latest) = highest_after(None, target).await? {
         return Ok(Some(Predecessors { latest, applied: None }));
+    }
+    let (session, has_applied) = (&target.session, observed.last_applied.is_some());
+    // The text that was lost is registered again, so nothing changes for its readers.
+    if has_applied && !observed.is_pending() {
+        return Ok(None);
     }
     // After a permanent delete, only the statuses know.
     let has_read = |own: &SchemaConsumer| own.status.as_ref().is_some_and(|status| status.latest_version.is_some());
@@ -161,6 +172,14 @@ async fn deleted_predecessors(
     };
     readers.present.retain(counts);
     Ok((has_applied || !readers.present.is_empty() || !readers.missing.is_empty()).then(Predecessors::default))
+}
+
+/// The highest soft-deleted version after `latest`, which producers may still write. The inner None cannot be loaded.
+async fn highest_after(latest: Option<Version>, target: &Target) -> Result<Option<Option<Source>>> {
+    let (connection, subject) = (&target.session.connection, &target.subject);
+    let highest = connection.highest_version(subject).await?;
+    let Some(number) = highest.filter(|highest| Some(*highest) > latest.map(Version::number)) else { return Ok(None) };
+    source(connection.version_even_if_deleted(subject, number).await?, target).await.map(Some)
 }
 
 /// Checks the latest version, which equals the spec, against its predecessors. Cached until an input changes.

@@ -34,21 +34,17 @@ pub enum Identification {
     Known,
     /// It has not been reconciled since it was created or edited.
     Pending,
-    /// It cannot reach its registry, so a context or an alias is unknown.
+    /// It has not read its subject, so a context or an alias may be unknown.
     Failed,
 }
 
 pub fn identification(consumer: &SchemaConsumer) -> Identification {
-    const FAILURES: [Reason; 5] = [
-        Reason::RegistryNotFound,
-        Reason::RegistryUnavailable,
-        Reason::RegistryUnauthorized,
-        Reason::RegistryError,
-        Reason::InvalidCredentials,
-    ];
+    /// The reasons that prove that its subject was looked up, or that it has no right to it.
+    const KNOWN: [Reason; 5] =
+        [Reason::Readable, Reason::Unreadable, Reason::SubjectMissing, Reason::VersionMissing, Reason::AccessDenied];
     match consumer.status.as_ref().filter(|status| status.observed_generation == consumer.metadata.generation) {
         None => Identification::Pending,
-        Some(status) if FAILURES.iter().any(|reason| has_reason(&status.conditions, *reason)) => Identification::Failed,
-        Some(_) => Identification::Known,
+        Some(status) if KNOWN.iter().any(|reason| has_reason(&status.conditions, *reason)) => Identification::Known,
+        Some(_) => Identification::Failed,
     }
 }

@@ -150,6 +150,72 @@ async fn first_version_after_a_deletion_is_held(#[values(true, false)] is_perman
     stage.end_without_vetting().await;
 }
 
+#[rstest]
+#[tokio::test]
+async fn soft_deleted_latest_version_still_counts_as_what_producers_write(#[values(true, false)] is_recreated: bool) {
+    let (stage, _fake) = stage(&format!("hold-deleted-latest-{is_recreated}")).await;
+    stage.watch_for_drift().await;
+    stage.register("orders", &order("id:string"), 1).await;
+    stage.register("orders", &order(READS_USER_ID), 2).await;
+    stage.apply(&reading(&stage, "invoicing", READS_USER_ID, "Block")).await;
+    stage.until_consumer_is("invoicing", "True", "Readable").await;
+    stage.vet().await;
+    stage.registry.send(Method::DELETE, &format!("/subjects/{}/versions/2", stage.subject("orders")), None).await.ok();
+    stage.until_schema_is("orders", "False", "VersionMissing").await;
+    if is_recreated {
+        stage.delete("Schema", "orders").await;
+    }
+
+    let renamed = order(r#"id:string userId:string="""#);
+    stage.apply_schema("orders", &renamed, json!({"adoption": "Update"})).await;
+
+    assert_eq!(stage.until_decided("Schema", "orders").await.reason(), "BreaksConsumers");
+    stage.end_without_vetting().await;
+}
+
+#[tokio::test]
+async fn holder_whose_alias_is_unresolved_for_lack_of_its_config_map_keeps_holding() {
+    let (stage, _fake) = stage("hold-alias-unresolved").await;
+    stage.watch_for_drift().await;
+    stage.register("orders", &order(ORIGINAL), 1).await;
+    stage.registry.put("/config/receipts", json!({"alias": stage.subject("orders")})).await;
+    stage.apply(&reading(&stage, "invoicing", READS_USER_ID, "Block")).await;
+    stage.until_consumer_is("invoicing", "True", "Readable").await;
+    hold_rename(&stage).await;
+    let schema_from = json!({"configMapKeyRef": {"name": "absent", "key": "order.avsc"}});
+
+    let spec = json!({"subject": "receipts", "schemaFrom": schema_from, "enforcement": "Block"});
+    stage.apply(&stage.consumer("invoicing", spec)).await;
+
+    until_waiting(&stage, "cannot be evaluated").await;
+    stage.pass_drift_checks().await;
+    assert_eq!(stage.registry.versions(&stage.subject("orders")).await, [1]);
+    stage.end_without_vetting().await;
+}
+
+#[tokio::test]
+async fn consumer_of_a_registered_version_does_not_hold_the_return_of_the_unchanged_text() {
+    let (stage, _fake) = stage("hold-returning").await;
+    stage.connect_and_wait(json!({"disposable": true})).await;
+    stage.watch_for_drift().await;
+    stage.register("orders", &order(ORIGINAL), 1).await;
+    let spec = json!({"subject": stage.subject("orders"), "version": 1, "enforcement": "Block"});
+    stage.apply(&stage.consumer("invoicing", spec)).await;
+    stage.until_consumer_is("invoicing", "True", "Readable").await;
+    stage.vet().await;
+
+    stage.registry.delete(&stage.subject("orders")).await;
+    let purge = format!("/subjects/{}?permanent=true", stage.subject("orders"));
+    stage.registry.send(Method::DELETE, &purge, None).await.ok();
+
+    test_support::harness::until("the version to be registered again", TIMEOUT, async || {
+        let versions = stage.registry.versions(&stage.subject("orders")).await;
+        (versions == [1]).then_some(()).ok_or("not yet")
+    })
+    .await;
+    stage.end_without_vetting().await;
+}
+
 #[tokio::test]
 async fn first_version_of_a_new_subject_is_not_held() {
     let (stage, _fake) = stage("hold-new-subject").await;
