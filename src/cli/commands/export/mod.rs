@@ -159,7 +159,12 @@ fn resources_for_subject(
         Some(latest.references.iter().map(reference).collect::<Vec<_>>()).filter(|references| !references.is_empty());
     let schema = (
         "Schema",
-        json!({"schemaType": latest.schema_type, "schema": indent_if_equivalent(latest), "references": references, "driftPolicy": arguments.drift_policy}),
+        json!({
+            "schemaType": latest.schema_type,
+            "schema": indent_if_equivalent(latest),
+            "references": references,
+            "driftPolicy": arguments.drift_policy,
+        }),
     );
     let resource = |(kind, mut spec): (&str, Value)| {
         spec["subject"] = subject.as_str().into();

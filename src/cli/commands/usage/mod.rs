@@ -7,7 +7,7 @@ use std::path::PathBuf;
 use std::rc::Rc;
 
 use self::table::{Column, Table};
-use crate::api::{condition, find_condition};
+use crate::api::{SchemaConsumer, condition, find_condition};
 use crate::cli::connect::RegistryFlags;
 use crate::cli::error::CliError;
 use crate::cli::output::{self, files};
@@ -110,9 +110,7 @@ pub async fn run(arguments: &UsageArguments) -> Result<u8, CliError> {
             }
             (Err(NoReader::Elsewhere(why)), None) => Err(why),
         };
-        let status = resource.consumer().and_then(|consumer| consumer.status.as_ref());
-        let rollout = status.and_then(|status| find_condition(&status.conditions, condition::ROLLED_OUT));
-        let awaited_rollout = rollout.filter(|rollout| rollout.status != "True").map(|rollout| rollout.message.clone());
+        let awaited_rollout = resource.consumer().and_then(awaited_rollout);
         columns.push(Column { consumer, reader, is_known_elsewhere, awaited_rollout });
     }
     columns.sort_by(|one, other| one.consumer.key.cmp(&other.consumer.key));
@@ -224,5 +222,17 @@ fn consumers_of_subject<'a>(
     match producer {
         Some(producer) => catalog.consumers_of(producer, subject).collect(),
         None => catalog.of_subject("SchemaConsumer", subject).collect(),
+    }
+}
+
+/// Why a consumer's pods may read with another text. A file has no status, and stands for its declared text.
+fn awaited_rollout(consumer: &SchemaConsumer) -> Option<String> {
+    consumer.spec.pods.as_ref()?;
+    let generation = consumer.metadata.generation?;
+    let condition =
+        consumer.status.as_ref().and_then(|status| find_condition(&status.conditions, condition::ROLLED_OUT));
+    match condition.filter(|condition| condition.observed_generation == Some(generation)) {
+        Some(condition) => (condition.status != "True").then(|| condition.message.clone()),
+        None => Some("the operator has not checked its pods".to_owned()),
     }
 }
