@@ -608,6 +608,15 @@ spec:
                               maxProperties: 16
                               type: object
                           type: object
+                        earlierTemplates:
+                          description: >-
+                            The revisions of the pod template that ran an earlier schema. Their pods do not
+                            match, however new they are.
+                          items:
+                            maxLength: 63
+                            type: string
+                          maxItems: 8
+                          type: array
                         fingerprint:
                           description: A hash of the schema, its imports and its references.
                           maxLength: 128

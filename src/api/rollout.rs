@@ -74,6 +74,10 @@ pub struct PodDeclaration {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(schema_with = "time_schema")]
     pub created_after: Option<Time>,
+    /// The revisions of the pod template that ran an earlier schema. Their pods do not match, however new they are.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 8), inner(length(max = 63)))]
+    pub earlier_templates: Vec<String>,
     /// The selector of those pods.
     pub current: PodSelector,
     /// A hash of the schema, its imports and its references.

@@ -65,13 +65,15 @@ fn next_pod_list(observed: &Observed) -> Option<Duration> {
     let poll = observed.timings.pod_poll;
     // The jitter spreads the lists of consumers that were started together.
     let slow_poll = (6 * poll).mul_f64(1.0 - fastrand::f64() / 10.0);
+    let is_awaited = observed.owner.as_ref().is_some_and(|owner| owner.waiting_change.is_some());
     Some(match &assessment.awaited {
         Some(Awaited::MinReady { until }) => {
             let left = Duration::try_from(until.duration_since(observed.now.0)).unwrap_or_default();
             slow_poll.min(left + MARGIN)
         }
         Some(Awaited::Unknown(PodsError::Forbidden | PodsError::InvalidSelector)) | None => slow_poll,
-        Some(_) => poll,
+        Some(_) if is_awaited => poll,
+        Some(_) => slow_poll,
     })
 }
 
@@ -168,7 +170,7 @@ async fn report_lost_field(
     context: &Context,
 ) {
     let Checked::Read(reading) = &observed.result else { return };
-    let was_checked = before.checked_versions.is_some() && before.fingerprint == next.fingerprint;
+    let was_checked = before.checked_versions.is_some() && is_same_check(before, next);
     let Some(lost) = reading.readability.lost.first().filter(|_| !was_checked) else { return };
     let note = format!(
         "consumer {:?} reads field {:?}, which {} wrote and version {} does not; if the application was rolled back, \

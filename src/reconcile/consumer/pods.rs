@@ -2,7 +2,9 @@
 
 use super::reader::Text;
 use super::rollout::{Assessment, Rollout, assess};
-use crate::api::{SchemaConsumer, SchemaConsumerSpec, SchemaConsumerStatus};
+use crate::api::{
+    ConsumerPods, PodDeclaration, PodSelector, RolloutStatus, SchemaConsumer, SchemaConsumerSpec, SchemaConsumerStatus,
+};
 use crate::reconcile::{Env, RunMode, Timings, key_of};
 use crate::registry::archive::model::digest;
 
@@ -20,14 +22,24 @@ pub async fn assess_rollout(
 ) -> Option<Assessment> {
     let spec = consumer.spec.pods.as_ref().filter(|_| are_followed(consumer, env))?;
     let pods = env.resources.pods(&key_of(consumer).namespace, &spec.selector).await;
+    let record = status.and_then(|status| status.rollout.clone().or_else(|| record_before_edit(spec, text?, status)));
     Some(assess(&Rollout {
         spec,
         fingerprint: &fingerprint(&consumer.spec, text),
-        record: status.and_then(|status| status.rollout.as_ref()),
+        record: record.as_ref(),
         pods: pods.as_deref().map_err(|error| *error),
         now: env.now().0,
         grace: Timings::of(&consumer.metadata).grace,
     }))
+}
+
+/// If one edit changes the text and first names the pods, they read with the earlier text, unless a label says otherwise.
+fn record_before_edit(spec: &ConsumerPods, text: &Text, status: &SchemaConsumerStatus) -> Option<RolloutStatus> {
+    let fingerprint = status.fingerprint.clone().filter(|earlier| earlier != text.fingerprint.as_str())?;
+    let has_label = spec.current.as_ref().is_some_and(|current| *current != spec.selector);
+    let current = PodSelector::default();
+    let declaration = PodDeclaration { created_after: None, earlier_templates: Vec::new(), current, fingerprint };
+    (!has_label).then(|| RolloutStatus { declarations: vec![declaration], ..RolloutStatus::default() })
 }
 
 /// Identifies what the application reads with. Pinning a reference to another version changes that, too.

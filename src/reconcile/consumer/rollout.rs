@@ -1,15 +1,18 @@
 //! Decides whether a consumer's text is rolled out. Pure: a function of its pods, its record and the time.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 use k8s_openapi::jiff::{SignedDuration, Timestamp};
 
-use crate::api::{ConsumerPods, PodDeclaration, PodSelector, Reason, RolloutStatus};
+use crate::api::{ConsumerPods, LabelOperator, PodDeclaration, PodSelector, Reason, RolloutStatus};
 use crate::reconcile::index::access::{Labels, has_labels};
 
 /// The CRD's limit for `status.rollout.declarations`.
 const MAX_DECLARATIONS: usize = 10;
+/// The CRD's limit for `earlierTemplates`.
+const MAX_TEMPLATES: usize = 8;
 /// The number of pods that a message names.
 const MAX_NAMED: usize = 3;
 
@@ -49,7 +52,7 @@ pub enum PodsError {
 /// Why a text is not rolled out.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Awaited {
-    /// These pods may read with another text. `match_current` says that some are told apart only by their age.
+    /// These pods may read with another text. `match_current` says that some are told apart only by their age or their template.
     EarlierPods {
         pods: PodNames,
         match_current: bool,
@@ -112,24 +115,51 @@ fn declare(record: &mut RolloutStatus, rollout: &Rollout<'_>) {
         Some(last) if last.fingerprint == rollout.fingerprint => {}
         _ => record.succeeded_at = None,
     }
-    // An edit does not change what a running pod reads with. Using the pods' own times avoids comparing two clocks.
-    let is_other = |fingerprint: &str| fingerprint != rollout.fingerprint;
-    let created_after = match rollout.pods {
-        Ok(pods) => {
-            let selected = pods.iter().filter(|pod| pod.matches(&current));
-            selected.filter(|pod| text_of(pod, record).is_some_and(is_other)).map(|pod| pod.created_at).max()
-        }
-        Err(_) => {
-            let same_selector = record.declarations.iter().rfind(|earlier| earlier.current == current);
-            same_selector.filter(|earlier| is_other(&earlier.fingerprint)).map(|_| rollout.now)
-        }
-    };
-    if created_after.is_none() {
-        record.declarations.retain(|earlier| earlier.current != current);
-    }
-    let fingerprint = rollout.fingerprint.to_owned();
-    record.declarations.push(PodDeclaration { created_after: created_after.map(whole_seconds), current, fingerprint });
+    let declaration = declaration(record, current, rollout);
+    // An earlier selector that overlaps would go on claiming the pods that the new one leaves out.
+    record.declarations.retain(|earlier| match earlier.current == declaration.current {
+        true => declaration.created_after.is_some(),
+        false => !may_overlap(&earlier.current, &declaration.current),
+    });
+    record.declarations.push(declaration);
     record.declarations.drain(..record.declarations.len().saturating_sub(MAX_DECLARATIONS));
+}
+
+/// Declares the text for the pods that `current` selects, apart from those that may read with another one.
+fn declaration(record: &RolloutStatus, current: PodSelector, rollout: &Rollout<'_>) -> PodDeclaration {
+    // Only a selector that no earlier pod can match proves anything about a pod that is not known.
+    let is_ambiguous = record.declarations.iter().any(|earlier| may_overlap(&earlier.current, &current));
+    // An edit does not change what a running pod reads with.
+    let is_earlier = |pod: &&Pod| text_of(pod, record).map_or(is_ambiguous, |text| text != rollout.fingerprint);
+    let selected = rollout.pods.unwrap_or_default().iter().filter(|pod| pod.matches(&current));
+    let earlier: Vec<_> = selected.filter(is_earlier).collect();
+    let created_after = match rollout.pods {
+        // Using the pods' own times avoids comparing two clocks.
+        Ok(_) => earlier.iter().map(|pod| pod.created_at).max(),
+        Err(_) => is_ambiguous.then_some(rollout.now),
+    };
+    let templates: BTreeSet<_> = earlier.iter().filter_map(|pod| pod.template()).collect();
+    PodDeclaration {
+        created_after: created_after.map(whole_seconds),
+        earlier_templates: templates.into_iter().take(MAX_TEMPLATES).cloned().collect(),
+        current,
+        fingerprint: rollout.fingerprint.to_owned(),
+    }
+}
+
+/// False if the selectors require different values of one label.
+fn may_overlap(one: &PodSelector, other: &PodSelector) -> bool {
+    !required_values(one).any(|(key, values)| {
+        required_values(other)
+            .any(|(other_key, others)| key == other_key && !values.iter().any(|value| others.contains(value)))
+    })
+}
+
+/// Each label that a selector limits to some values.
+fn required_values(selector: &PodSelector) -> impl Iterator<Item = (&String, &[String])> {
+    let labels = selector.match_labels.iter().flatten().map(|(key, value)| (key, std::slice::from_ref(value)));
+    let sets = selector.match_expressions.iter().flatten().filter(|set| set.operator == LabelOperator::In);
+    labels.chain(sets.map(|set| (&set.key, set.values.as_deref().unwrap_or_default())))
 }
 
 /// The fingerprint of the text that a pod reads with, if the record knows it.
@@ -137,6 +167,7 @@ fn text_of<'a>(pod: &Pod, record: &'a RolloutStatus) -> Option<&'a str> {
     let applies = |declaration: &&PodDeclaration| {
         pod.matches(&declaration.current)
             && declaration.created_after.as_ref().is_none_or(|after| pod.created_at > after.0)
+            && pod.template().is_none_or(|template| !declaration.earlier_templates.contains(template))
     };
     record.declarations.iter().rfind(applies).map(|declaration| declaration.fingerprint.as_str())
 }
@@ -171,7 +202,10 @@ fn await_current_pods(record: &mut RolloutStatus, pods: &[Pod], rollout: &Rollou
     if !unready.is_empty() {
         return Some(Awaited::UnreadyPods(PodNames::of(unready)));
     }
-    let Some(since) = deciding().filter_map(Pod::ready_since).chain(succeeded_at).max() else {
+    let ready_since = deciding().filter_map(Pod::ready_since).max();
+    // A finished migration says nothing about servers that have failed or are being replaced.
+    let lacks_server = ready_since.is_none() && current.iter().any(|pod| !pod.runs_once);
+    let Some(since) = ready_since.max(succeeded_at).filter(|_| !lacks_server) else {
         return Some(Awaited::NoPods);
     };
     let min_ready = SignedDuration::from_secs(rollout.spec.min_ready_seconds.into());
@@ -194,6 +228,12 @@ impl Pod {
         has_labels(&self.labels, selector.match_labels.as_ref(), selector.match_expressions.as_deref())
     }
 
+    /// The revision of its template, if a Deployment, a StatefulSet, a DaemonSet or an Argo Rollout created it.
+    fn template(&self) -> Option<&String> {
+        const LABELS: [&str; 3] = ["pod-template-hash", "controller-revision-hash", "rollouts-pod-template-hash"];
+        LABELS.into_iter().find_map(|label| self.labels.get(label))
+    }
+
     fn can_run(&self) -> bool {
         !matches!(self.state, PodState::Succeeded { .. } | PodState::Failed)
     }
@@ -203,7 +243,11 @@ impl Pod {
     }
 
     fn succeeded_at(&self) -> Option<Timestamp> {
-        if let PodState::Succeeded { at } = self.state { Some(at) } else { None }
+        match self.state {
+            // A server that is evicted may exit cleanly too.
+            PodState::Succeeded { at } if self.runs_once => Some(at),
+            _ => None,
+        }
     }
 }
 

@@ -18,8 +18,9 @@ impl fmt::Display for Awaited {
             }
             Awaited::EarlierPods { pods, match_current: true } => write!(
                 f,
-                "{pods} existed before the schema was edited, and no label in spec.pods.current tells versions \
-                 apart; finish the rollout, or restart the application if it runs the new code already"
+                "{pods} existed before the schema was edited, or came from the same template, and no label in \
+                 spec.pods.current tells versions apart; finish the rollout, or run kubectl rollout restart if the \
+                 application has the new code already"
             ),
             Awaited::UnreadyPods(pods) => write!(f, "{pods} must become Ready"),
             Awaited::MinReady { until } => {
@@ -31,7 +32,7 @@ impl fmt::Display for Awaited {
             ),
             Awaited::Unknown(PodsError::Forbidden) => f.write_str(
                 "the operator may not list pods; install this release's chart with rbac.readPods: true, or remove \
-                 spec.pods",
+                 spec.pods once no pod of an earlier schema can run",
             ),
             Awaited::Unknown(PodsError::InvalidSelector) => {
                 f.write_str("spec.pods.selector is not a valid label selector; correct its keys and values")

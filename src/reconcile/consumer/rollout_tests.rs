@@ -11,7 +11,7 @@ fn at(second: i64) -> Timestamp {
     Timestamp::from_second(second).unwrap()
 }
 
-/// `LABEL@CREATED:STATE`. The name is the text before the colon. A state that starts with `job-` is that of a Job's pod.
+/// `LABEL[+TEMPLATE]@CREATED:STATE`. The name is the text before the colon. The states of a Job's pod start with `job-`.
 fn pod(notation: &str) -> Pod {
     let (name, state) = notation.split_once(':').unwrap();
     let (label, created) = name.split_once('@').unwrap();
@@ -20,7 +20,11 @@ fn pod(notation: &str) -> Pod {
     let since = at(since.parse().unwrap());
     Pod {
         name: name.to_owned(),
-        labels: [("version".to_owned(), label.to_owned())].into(),
+        labels: ["version", "pod-template-hash"]
+            .map(str::to_owned)
+            .into_iter()
+            .zip(label.split('+').map(str::to_owned))
+            .collect(),
         created_at: at(created.parse().unwrap()),
         runs_once: state.starts_with("job-"),
         state: match word {
@@ -157,6 +161,43 @@ const RUNNING: &str = "1000 old/v1 v1@0:ready=0 -> rolled out";
     RUNNING,
     "1100 new/v1 forbidden -> PodsUnknown",
     "2000 new/v1 v1@1050:ready=1050 v1@1101:ready=1101 -> earlier v1@1050",
+])]
+#[case::selector_is_removed_while_pods_may_not_be_read(&[
+    RUNNING,
+    "1100 new/* forbidden -> PodsUnknown",
+    "2000 new/* v1@0:ready=0 -> earlier v1@0",
+])]
+#[case::new_label_while_pods_may_not_be_read(&[
+    RUNNING,
+    "1100 new/v2 forbidden -> PodsUnknown",
+    "2000 new/v2 v2@1099:ready=1100 -> rolled out",
+])]
+#[case::undo_after_a_label_was_added(&[
+    "1000 old/* v1@0:ready=0 -> rolled out",
+    "1100 new/* v1@0:ready=0 -> earlier v1@0",
+    "2000 new/v2 v2@1101:ready=1101 -> rolled out",
+    "3000 new/v2 v1@2500:ready=2500 -> earlier v1@2500",
+])]
+#[case::selector_is_widened_to_a_pod_of_an_unknown_label(&[
+    RUNNING,
+    "2000 old/* v0@1500:ready=1500 -> earlier v0@1500",
+])]
+#[case::finished_hook_does_not_stand_for_servers_that_are_rolled_back(&[
+    "900 new/v2 v2@0:job-succeeded=1 v2@5:terminating -> NoPods",
+])]
+#[case::evicted_server_that_exits_cleanly(&["900 new/v2 v2@0:succeeded=1 -> NoPods"])]
+#[case::undo_without_a_label(&[
+    "1000 old/* v1+a@0:ready=0 -> rolled out",
+    "1100 new/* v1+a@0:ready=0 -> earlier v1+a@0",
+    "1200 new/* v1+b@1101:ready=1110 -> until 1410",
+    "2000 new/* v1+a@1300:ready=1310 -> earlier v1+a@1300",
+    "3000 new/* v1+b@2100:ready=2110 -> rolled out",
+])]
+#[case::rollback_of_both_without_a_label(&[
+    "1000 old/* v1+a@0:ready=0 -> rolled out",
+    "1100 new/* v1+a@0:ready=0 -> earlier v1+a@0",
+    "1200 old/* v1+a@1199:starting v1+b@1101:ready=1110 -> earlier v1+b@1101",
+    "2000 old/* v1+a@1199:ready=1210 v1+a@1210:ready=1220 -> rolled out",
 ])]
 fn text_is_rolled_out_once_only_its_pods_run_and_have_been_ready(#[case] steps: &[&str]) {
     play(steps);

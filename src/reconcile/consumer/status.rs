@@ -8,6 +8,7 @@ use super::advice::{OF_SPEC, reference_behind};
 use super::fault::Fault;
 use super::observed::{Checked, Observed, ObservedRollout, Reading};
 use super::readability::{MAY_BE_UNREADABLE, advice, describe_versions};
+use super::rollout::{Assessment, Awaited, PodsError};
 use super::rollout_messages::ROLLED_OUT;
 use crate::api::{AdviceStatus, Enforcement, Reason, SchemaConsumerStatus, condition, find_condition};
 use crate::reconcile::common::messages::{consumer_registry_not_found, paused_message, versions, waiting_for_registry};
@@ -82,6 +83,10 @@ fn with_rollout(
     before: &SchemaConsumerStatus,
 ) -> SchemaConsumerStatus {
     next.conditions.retain(|known| known.type_ != condition::ROLLED_OUT);
+    if let Some(kept) = kept_rollout_condition(observed, before) {
+        next.conditions.push(kept.clone());
+        return SchemaConsumerStatus { rollout: before.rollout.clone(), ..next };
+    }
     let (record, status, reason, message) = match &observed.rollout {
         ObservedRollout::NotFollowed => return SchemaConsumerStatus { rollout: None, ..next },
         ObservedRollout::Unassessed => {
@@ -106,6 +111,14 @@ fn with_rollout(
         last_transition_time: previous.map_or(&observed.now, |known| &known.last_transition_time).clone(),
     });
     SchemaConsumerStatus { rollout: record, ..next }
+}
+
+/// One failed list changes no condition. A producer lists the pods itself before it registers a change.
+fn kept_rollout_condition<'a>(observed: &Observed, before: &'a SchemaConsumerStatus) -> Option<&'a Condition> {
+    let ObservedRollout::Assessed(Assessment { record, awaited }) = &observed.rollout else { return None };
+    let is_kept = *awaited == Some(Awaited::Unknown(PodsError::Unavailable)) && before.rollout.as_ref() == Some(record);
+    find_condition(&before.conditions, condition::ROLLED_OUT)
+        .filter(|known| is_kept && known.observed_generation == Some(observed.generation))
 }
 
 fn of_reading(reading: &Reading) -> SchemaConsumerStatus {

@@ -59,6 +59,8 @@ async fn failed_rollout_releases_nothing_and_a_good_one_releases_the_change() {
     let workspace = Workspace::new();
     workspace.use_cluster(stage.world.server.admin());
     workspace.expect(&format!("usage {} --cluster", stage.subject("orders")), 0, "not rolled out").await;
+    workspace.expect(&format!("usage {} --cluster --html usage.html", stage.subject("orders")), 0, "").await;
+    assert!(workspace.read("usage.html").contains("not rolled out"));
 
     stage.apply(&invoicing(&stage, READS_USER_ID, "1")).await;
     stage.delete_pod("failing").await;
@@ -104,6 +106,20 @@ async fn without_a_new_label_only_pods_from_after_the_edit_count() {
     stage.run_pod("new", "invoicing", "1").await;
     stage.delete_pod("old").await;
     stage.until_version("orders", 2).await;
+    stage.end().await;
+}
+
+#[tokio::test]
+async fn pods_that_are_first_named_together_with_an_edit_read_with_the_earlier_text() {
+    let (stage, _fake) = running("rollout-named-late").await;
+    stage.apply(&reading(&stage, "invoicing", READS_USER_ID, "Block")).await;
+    stage.until_consumer_is("invoicing", "True", "Readable").await;
+    hold_rename(&stage).await;
+    let pods = json!({"pods": {"selector": {"matchLabels": {"app": "invoicing"}}, "minReadySeconds": 0}});
+
+    stage.apply(&with_spec(reading(&stage, "invoicing", READS_NEW_NAME, "Block"), pods)).await;
+
+    until_waiting(&stage, "pod old existed before the schema was edited").await;
     stage.end().await;
 }
 
