@@ -113,6 +113,7 @@ async fn choose_versions(
             adopted.into_iter().flatten().find(|it| it.name == reference.name).map_or(version, |it| it.version);
         let id = match applied.iter().find(|it| !is_pending && it.name == reference.name && it.version == version) {
             Some(known) => known.id,
+            None if adopted.is_some() => adopted_id(target, reference, version).await?,
             None => fetch(target, reference, Some(version)).await?.id.0,
         };
         let Declared { name, subject, .. } = reference.clone();
@@ -157,6 +158,17 @@ async fn adoptable(target: &Target, declared: &[Declared]) -> Result<Option<Vec<
     };
     // The texts may differ in a way that the registry ignores, so ask its lookup too.
     Ok((is_same || target.lookup(&references).await? == Some(latest.version)).then_some(references))
+}
+
+/// The id of a version that a registered one refers to. A restore may have put it under a soft-deleted spare number.
+async fn adopted_id(target: &Target, declared: &Declared, version: i64) -> Result<i64, Unresolved> {
+    let missing = match fetch(target, declared, Some(version)).await {
+        Err(Unresolved::Input(missing @ InputError::VersionNotFound { .. })) => missing,
+        result => return Ok(result?.id.0),
+    };
+    let Ok(subject) = Subject::parse(&target.subject.qualify(&declared.subject)) else { return Err(missing.into()) };
+    let deleted = target.session.connection.version_even_if_deleted(&subject, version).await?;
+    Ok(deleted.ok_or(missing)?.id.0)
 }
 
 async fn fetch(target: &Target, declared: &Declared, version: Option<i64>) -> Result<Stored, Unresolved> {
