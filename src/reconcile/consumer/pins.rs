@@ -4,7 +4,7 @@ use super::source::Source;
 use crate::api::{Follow, ReferenceStatus};
 use crate::reconcile::InputError;
 use crate::reconcile::schema::references::{self, Declared};
-use crate::schema::Subject;
+use crate::schema::{Subject, Version};
 
 /// The versions in a consumer's status.
 #[derive(Clone, Copy)]
@@ -12,6 +12,8 @@ pub struct Recorded<'a> {
     pub references: &'a [ReferenceStatus],
     /// Whether they were recorded for the current text.
     pub is_same_text: bool,
+    /// Whether they were recorded for the current spec. Otherwise one may come from a pin that has been removed.
+    pub is_same_spec: bool,
 }
 
 /// The version for each reference. It is kept while the text is the same.
@@ -27,10 +29,12 @@ pub fn choose(
     let kept = |one: &Declared| {
         let target = subject.qualify(&one.subject);
         let is_own = |known: &&ReferenceStatus| known.name == one.name && subject.qualify(&known.subject) == target;
-        let version = match recorded.references.iter().find(is_own) {
-            Some(known) if recorded.is_same_text => known.version,
-            _ if one.follow == Follow::Always => return None,
-            _ => latest?.referenced_version(&target)?.number(),
+        let of_subject = latest.and_then(|latest| latest.referenced_version(&target)).map(Version::number);
+        let version = match recorded.references.iter().find(is_own).filter(|_| recorded.is_same_text) {
+            Some(known) if recorded.is_same_spec => known.version,
+            Some(known) => of_subject.map_or(known.version, |version| version.min(known.version)),
+            None if one.follow == Follow::Always => return None,
+            None => of_subject?,
         };
         Some(ReferenceStatus { name: one.name.clone(), subject: target, version, id: 0 })
     };
@@ -47,7 +51,7 @@ mod tests {
     use crate::reconcile::history::references::Named;
     use crate::reconcile::schema::references::Available::{self, Current, Pinned};
     use crate::registry::Stored;
-    use crate::schema::{SchemaId, Version};
+    use crate::schema::SchemaId;
 
     /// A version that references version 1 of `money`.
     fn latest() -> Source {
@@ -83,7 +87,8 @@ mod tests {
         let declared = [Declared { name: "Money".into(), subject: target.into(), follow, available }];
         let known =
             is_same_text.map(|_| ReferenceStatus { name: "Money".into(), subject: target.into(), version: 2, id: 2 });
-        let recorded = Recorded { references: known.as_slice(), is_same_text: is_same_text == Some(true) };
+        let is_same_text = is_same_text == Some(true);
+        let recorded = Recorded { references: known.as_slice(), is_same_text, is_same_spec: is_same_text };
         let chosen = choose(&Subject::parse("orders").unwrap(), &declared, recorded, Some(&latest()));
         assert_eq!(chosen, Ok(vec![expected]));
     }

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use super::fault::Fault;
+use super::owner;
 use super::pins::{self, Recorded};
 use super::source::Source;
 use crate::api::{
@@ -98,6 +99,7 @@ impl Resolver<'_> {
         let recorded = Recorded {
             references: status.map_or(&[], |status| &status.references),
             is_same_text: status.and_then(|status| status.fingerprint.as_deref()) == Some(text.fingerprint.as_str()),
+            is_same_spec: status.is_some_and(|status| owner::has_verdict(consumer, status)),
         };
         let choose = |latest| pins::choose(self.subject, &declared, recorded, latest);
         let (versions, newest) = (choose(self.latest)?, choose(None));

@@ -3,7 +3,7 @@
 use kube::api::Patch;
 use reqwest::Method;
 use rstest::rstest;
-use serde_json::json;
+use serde_json::{Value, json};
 use test_support::fake::{Fake, Flavour};
 use test_support::harness::TIMEOUT;
 use test_support::harness::workspace::record;
@@ -48,6 +48,36 @@ async fn rollback_of_a_consumer_does_not_move_its_reference_past_the_subject() {
     assert_eq!(consumer.object["status"]["references"][0]["version"], 1, "{consumer}");
     stage.pass_drift_checks().await;
     assert_eq!(stage.registry.versions(&stage.subject("orders")).await, [1]);
+    stage.end_without_vetting().await;
+}
+
+#[tokio::test]
+async fn rollback_of_a_pin_returns_to_the_shared_type_of_the_subject() {
+    let (stage, _fake) = stage("hold-unpinned").await;
+    let consumer = |name: &str, reference: Value| {
+        with_spec(reading(&stage, name, "total:Money", "Block"), json!({"references": [reference]}))
+    };
+    let by_name = json!({"name": "Money", "schemaRef": {"name": "money"}});
+    let following = json!([{"name": "Money", "schemaRef": {"name": "money"}, "follow": "Always"}]);
+    stage.register("money", &record("Money", "cents:long=0"), 1).await;
+    stage.apply_schema("orders", &order("total:Money"), json!({"references": following})).await;
+    stage.until_version("orders", 1).await;
+    // The second consumer keeps the change held, as the pods of a failed rollout would.
+    for name in ["invoicing", "shipping"] {
+        stage.apply(&consumer(name, by_name.clone())).await;
+        stage.until_consumer_is(name, "True", "Readable").await;
+    }
+    stage.register("money", &record("Money", "units:long=0"), 2).await;
+    stage.until_schema_is("orders", "False", "BreaksConsumers").await;
+    stage
+        .apply(&consumer("invoicing", json!({"name": "Money", "subject": stage.subject("money"), "version": 2})))
+        .await;
+    stage.until_consumer_is("invoicing", "True", "Readable").await;
+
+    stage.apply(&consumer("invoicing", by_name)).await;
+
+    let rolled_back = stage.until_consumer_is("invoicing", "True", "Readable").await;
+    assert_eq!(rolled_back.object["status"]["references"][0]["version"], 1, "{rolled_back}");
     stage.end_without_vetting().await;
 }
 
@@ -203,16 +233,18 @@ async fn consumer_of_a_registered_version_does_not_hold_the_return_of_the_unchan
     stage.apply(&stage.consumer("invoicing", spec)).await;
     stage.until_consumer_is("invoicing", "True", "Readable").await;
     stage.vet().await;
-
+    let paused = |value: &str| json!({"metadata": {"annotations": {"schemaregistrar.dev/paused": value}}});
+    stage.patch("Schema", "orders", paused("true")).await;
+    stage.until_schema_is("orders", "Unknown", "Paused").await;
     stage.registry.delete(&stage.subject("orders")).await;
     let purge = format!("/subjects/{}?permanent=true", stage.subject("orders"));
     stage.registry.send(Method::DELETE, &purge, None).await.ok();
+    stage.until_consumer_is("invoicing", "False", "SubjectMissing").await;
 
-    test_support::harness::until("the version to be registered again", TIMEOUT, async || {
-        let versions = stage.registry.versions(&stage.subject("orders")).await;
-        (versions == [1]).then_some(()).ok_or("not yet")
-    })
-    .await;
+    stage.patch("Schema", "orders", paused("false")).await;
+
+    stage.until_schema_is("orders", "True", "InSync").await;
+    assert_eq!(stage.registry.versions(&stage.subject("orders")).await, [1]);
     stage.end_without_vetting().await;
 }
 
