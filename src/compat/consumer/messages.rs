@@ -177,7 +177,11 @@ pub(super) fn consumer_fix(cause: &Cause, is_filled: bool) -> String {
              reader schema ignores aliases, so its code must accept both names"
                 .to_owned()
         }
-        Cause::Missing { need: Need::Required, .. } if is_filled => "remove the field".to_owned(),
+        Cause::Missing { need: Need::Required | Need::Optional, .. } if is_filled => {
+            "remove the field; if another field replaces it, the code must read both, because older records have only \
+             this one"
+                .to_owned()
+        }
         Cause::Missing { need: Need::Optional | Need::HasDefault, .. } => "remove the field".to_owned(),
         Cause::Missing { need: Need::NoDefault, .. } => "give the field a default, or remove it".to_owned(),
         Cause::Missing { need: Need::InvalidDefault, .. } => "give the field a valid default, or remove it".to_owned(),
