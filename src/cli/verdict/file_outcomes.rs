@@ -196,7 +196,7 @@ fn stale_output(head: &Inventory) -> Vec<Diagnostic> {
                 if project
                     .output
                     .as_ref()
-                    .filter(|output| !is_generated(&output.join(resource.generated_file_name())))
+                    .filter(|output| !resource.generated_file_names().any(|name| is_generated(&output.join(name))))
                     .is_some_and(|output| has_output(&output)) =>
             {
                 "no resource has been generated for this file"

@@ -175,6 +175,12 @@ impl Resource {
         }
     }
 
+    /// The names that its generated file may have. A consumer's namespace may be a default that `generate` did not have.
+    pub fn generated_file_names(&self) -> impl Iterator<Item = String> {
+        let without_namespace = self.consumer().map(|_| format!("consumer_{}.yaml", self.key.name));
+        [self.generated_file_name()].into_iter().chain(without_namespace)
+    }
+
     /// Whether it gets an entry in the report.
     pub fn is_reported(&self) -> bool {
         self.document.is_ours() && !matches!(self.source.role, Role::Shadowed | Role::Cluster | Role::Context)
