@@ -66,7 +66,7 @@ pub struct RolloutStatus {
 }
 
 /// The schema that some pods read with.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
 pub struct PodDeclaration {
@@ -83,6 +83,10 @@ pub struct PodDeclaration {
     /// A hash of the schema, its imports and its references.
     #[schemars(length(max = 128))]
     pub fingerprint: String,
+    /// The last revisions of the pod template that were seen to run this schema.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 8), inner(length(max = 63)))]
+    pub templates: Vec<String>,
 }
 
 fn time_schema(_: &mut SchemaGenerator) -> Schema {

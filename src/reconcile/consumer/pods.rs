@@ -3,7 +3,7 @@
 use super::reader::Text;
 use super::rollout::{Assessment, Rollout, assess};
 use crate::api::{
-    ConsumerPods, PodDeclaration, PodSelector, RolloutStatus, SchemaConsumer, SchemaConsumerSpec, SchemaConsumerStatus,
+    ConsumerPods, PodDeclaration, RolloutStatus, SchemaConsumer, SchemaConsumerSpec, SchemaConsumerStatus,
 };
 use crate::reconcile::{Env, RunMode, Timings, key_of};
 use crate::registry::archive::model::digest;
@@ -37,8 +37,7 @@ pub async fn assess_rollout(
 fn record_before_edit(spec: &ConsumerPods, text: &Text, status: &SchemaConsumerStatus) -> Option<RolloutStatus> {
     let fingerprint = status.fingerprint.clone().filter(|earlier| earlier != text.fingerprint.as_str())?;
     let has_label = spec.current.as_ref().is_some_and(|current| *current != spec.selector);
-    let current = PodSelector::default();
-    let declaration = PodDeclaration { created_after: None, earlier_templates: Vec::new(), current, fingerprint };
+    let declaration = PodDeclaration { fingerprint, ..PodDeclaration::default() };
     (!has_label).then(|| RolloutStatus { declarations: vec![declaration], ..RolloutStatus::default() })
 }
 

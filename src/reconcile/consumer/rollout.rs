@@ -11,7 +11,7 @@ use crate::reconcile::index::access::{Labels, has_labels};
 
 /// The CRD's limit for `status.rollout.declarations`.
 const MAX_DECLARATIONS: usize = 10;
-/// The CRD's limit for `earlierTemplates`.
+/// The CRD's limit for each list of templates.
 const MAX_TEMPLATES: usize = 8;
 /// The number of pods that a message names.
 const MAX_NAMED: usize = 3;
@@ -100,6 +100,7 @@ pub fn assess(rollout: &Rollout<'_>) -> Assessment {
     declare(&mut record, rollout);
     let awaited = match rollout.pods {
         Ok(pods) => {
+            record_templates(&mut record, pods);
             await_earlier_pods(&mut record, pods, rollout).or_else(|| await_current_pods(&mut record, pods, rollout))
         }
         Err(error) => Some(Awaited::Unknown(error)),
@@ -118,7 +119,7 @@ fn declare(record: &mut RolloutStatus, rollout: &Rollout<'_>) {
     let declaration = declaration(record, current, rollout);
     // An earlier selector that overlaps would go on claiming the pods that the new one leaves out.
     record.declarations.retain(|earlier| match earlier.current == declaration.current {
-        true => declaration.created_after.is_some(),
+        true => declaration.created_after.is_some() || !declaration.earlier_templates.is_empty(),
         false => !may_overlap(&earlier.current, &declaration.current),
     });
     record.declarations.push(declaration);
@@ -138,13 +139,36 @@ fn declaration(record: &RolloutStatus, current: PodSelector, rollout: &Rollout<'
         Ok(_) => earlier.iter().map(|pod| pod.created_at).max(),
         Err(_) => is_ambiguous.then_some(rollout.now),
     };
-    let templates: BTreeSet<_> = earlier.iter().filter_map(|pod| pod.template()).collect();
+    // With the strategy Recreate, the earlier pods may be gone already.
+    let is_other =
+        |other: &&PodDeclaration| other.fingerprint != rollout.fingerprint && may_overlap(&other.current, &current);
+    let recorded = record.declarations.iter().filter(is_other).flat_map(|other| &other.templates);
+    let mut earlier_templates = Vec::new();
+    add_templates(&mut earlier_templates, recorded.chain(earlier.iter().filter_map(|pod| pod.template())));
     PodDeclaration {
         created_after: created_after.map(whole_seconds),
-        earlier_templates: templates.into_iter().take(MAX_TEMPLATES).cloned().collect(),
+        earlier_templates,
         current,
         fingerprint: rollout.fingerprint.to_owned(),
+        templates: Vec::new(),
     }
+}
+
+/// Notes the templates of the pods that the newest declaration applies to.
+fn record_templates(record: &mut RolloutStatus, pods: &[Pod]) {
+    let Some(newest) = record.declarations.last_mut() else { return };
+    // A fixed selection, so that more templates than the limit do not change the record at every list.
+    let seen: BTreeSet<_> = pods.iter().filter(|pod| pod.is_declared_by(newest)).filter_map(Pod::template).collect();
+    add_templates(&mut newest.templates, seen.into_iter().take(MAX_TEMPLATES));
+}
+
+/// Appends these templates, and forgets the oldest beyond the limit.
+fn add_templates<'a>(all: &mut Vec<String>, added: impl Iterator<Item = &'a String>) {
+    for template in added {
+        all.retain(|known| known != template);
+        all.push(template.clone());
+    }
+    all.drain(..all.len().saturating_sub(MAX_TEMPLATES));
 }
 
 /// False if the selectors require different values of one label.
@@ -164,12 +188,8 @@ fn required_values(selector: &PodSelector) -> impl Iterator<Item = (&String, &[S
 
 /// The fingerprint of the text that a pod reads with, if the record knows it.
 fn text_of<'a>(pod: &Pod, record: &'a RolloutStatus) -> Option<&'a str> {
-    let applies = |declaration: &&PodDeclaration| {
-        pod.matches(&declaration.current)
-            && declaration.created_after.as_ref().is_none_or(|after| pod.created_at > after.0)
-            && pod.template().is_none_or(|template| !declaration.earlier_templates.contains(template))
-    };
-    record.declarations.iter().rfind(applies).map(|declaration| declaration.fingerprint.as_str())
+    let newest = record.declarations.iter().rfind(|declaration| pod.is_declared_by(declaration))?;
+    Some(&newest.fingerprint)
 }
 
 fn await_earlier_pods(record: &mut RolloutStatus, pods: &[Pod], rollout: &Rollout<'_>) -> Option<Awaited> {
@@ -226,6 +246,12 @@ fn whole_seconds(time: Timestamp) -> Time {
 impl Pod {
     fn matches(&self, selector: &PodSelector) -> bool {
         has_labels(&self.labels, selector.match_labels.as_ref(), selector.match_expressions.as_deref())
+    }
+
+    fn is_declared_by(&self, declaration: &PodDeclaration) -> bool {
+        self.matches(&declaration.current)
+            && declaration.created_after.as_ref().is_none_or(|after| self.created_at > after.0)
+            && self.template().is_none_or(|template| !declaration.earlier_templates.contains(template))
     }
 
     /// The revision of its template, if a Deployment, a StatefulSet, a DaemonSet or an Argo Rollout created it.

@@ -18,16 +18,15 @@ impl fmt::Display for Awaited {
             }
             Awaited::EarlierPods { pods, match_current: true } => write!(
                 f,
-                "{pods} existed before the schema was edited, or came from the same template, and no label in \
-                 spec.pods.current tells versions apart; finish the rollout, or run kubectl rollout restart if the \
-                 application has the new code already"
+                "{pods} existed before the schema was edited, or came from an earlier pod template; finish the \
+                 rollout, or run kubectl rollout restart if the application has the new code already"
             ),
             Awaited::UnreadyPods(pods) => write!(f, "{pods} must become Ready"),
             Awaited::MinReady { until } => {
                 write!(f, "the rollout may be undone until {until:.0}, according to spec.pods.minReadySeconds")
             }
             Awaited::NoPods => f.write_str(
-                "no pod has run with this schema; start the application, correct spec.pods, or remove spec.pods if \
+                "no pod runs with this schema; start the application, correct spec.pods, or remove spec.pods if \
                  no other version can start",
             ),
             Awaited::Unknown(PodsError::Forbidden) => f.write_str(

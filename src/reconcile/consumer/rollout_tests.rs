@@ -199,6 +199,12 @@ const RUNNING: &str = "1000 old/v1 v1@0:ready=0 -> rolled out";
     "1200 old/* v1+a@1199:starting v1+b@1101:ready=1110 -> earlier v1+b@1101",
     "2000 old/* v1+a@1199:ready=1210 v1+a@1210:ready=1220 -> rolled out",
 ])]
+#[case::undo_of_a_recreate_without_a_label(&[
+    "1000 old/* v1+a@0:ready=0 -> rolled out",
+    "1100 new/* -> NoPods",
+    "2000 new/* v1+a@1300:ready=1310 -> earlier v1+a@1300",
+    "2100 old/* v1+a@1300:ready=1310 -> rolled out",
+])]
 fn text_is_rolled_out_once_only_its_pods_run_and_have_been_ready(#[case] steps: &[&str]) {
     play(steps);
 }

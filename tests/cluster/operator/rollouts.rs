@@ -185,3 +185,18 @@ async fn operator_that_may_not_list_pods_works_and_says_what_is_missing() {
     world.excuse_forbidden();
     stage.end().await;
 }
+
+#[tokio::test]
+async fn generated_consumer_is_up_to_date_in_the_namespace_of_the_cluster() {
+    let (stage, _fake) = Stage::with_fake("rollout-generated", Flavour::Confluent).await;
+    let workspace = Workspace::new();
+    workspace.use_cluster(stage.world.server.admin());
+    workspace.write("registrar.yaml", "output: out\nconsumers: [{file: order.avsc, subject: generated-value}]");
+    workspace.write("order.avsc", order(READS_USER_ID));
+    workspace.expect("generate", 0, "written").await;
+
+    let output = workspace.expect("check --cluster", 0, "").await;
+
+    assert!(!output.contains("StaleOutput"), "{output}");
+    stage.end().await;
+}

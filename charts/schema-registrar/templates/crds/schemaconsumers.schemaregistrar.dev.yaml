@@ -623,6 +623,13 @@ spec:
                           description: A hash of the schema, its imports and its references.
                           maxLength: 128
                           type: string
+                        templates:
+                          description: The last revisions of the pod template that were seen to run this schema.
+                          items:
+                            maxLength: 63
+                            type: string
+                          maxItems: 8
+                          type: array
                       required:
                       - current
                       - fingerprint
