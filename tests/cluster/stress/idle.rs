@@ -54,12 +54,14 @@ async fn converged_resources_cause_no_writes_and_no_events() {
 /// Waits for an average of `rounds` more drift checks per subject.
 async fn wait_for_drift_checks(stage: &Stage<'_>, rounds: u64) {
     let before = drift_check_requests(stage).await;
-    let wanted = rounds * SCHEMAS as u64;
-    until(&format!("{wanted} reads of subjects"), TIMEOUT, async || {
-        let made = drift_check_requests(stage).await - before;
-        if made >= wanted { Ok(()) } else { Err(format!("{made} were made")) }
-    })
-    .await;
+    // Each round has its own timeout, because other tests share the registry and slow it down.
+    for wanted in (1..=rounds).map(|round| round * SCHEMAS as u64) {
+        until(&format!("{wanted} reads of subjects"), TIMEOUT, async || {
+            let made = drift_check_requests(stage).await - before;
+            if made >= wanted { Ok(()) } else { Err(format!("{made} were made")) }
+        })
+        .await;
+    }
 }
 
 /// Counts the operator's requests for a version list or a latest version.
