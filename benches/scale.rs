@@ -205,13 +205,13 @@ async fn measure_pods() {
                 "registryRef": {"kind": "ClusterSchemaRegistry", "name": "main"},
                 "subject": "events", "schema": text(0, FIELDS), "enforcement": "Block",
             }});
+            let name = format!("c{application}");
+            consumer["metadata"] = json!({"name": name});
             if has_pods {
                 consumer["spec"]["pods"] = json!({"selector": selector, "minReadySeconds": 0});
             }
             let api = Api::<SchemaConsumer>::namespaced(client.clone(), &namespace(application));
-            api.patch(&format!("c{application}"), &PatchParams::apply("bench"), &Patch::Apply(consumer))
-                .await
-                .expect("it is applied");
+            api.patch(&name, &PatchParams::apply("bench"), &Patch::Apply(consumer)).await.expect("it is applied");
         };
         stream::iter(0..CONSUMERS).for_each_concurrent(16, apply).await;
     };

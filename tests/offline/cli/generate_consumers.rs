@@ -22,7 +22,7 @@ fn workspace(project: &str, files: &[(&str, &str)]) -> Workspace {
 }
 
 fn spec(workspace: &Workspace, file: &str) -> Value {
-    serde_saphyr::from_str::<Value>(&workspace.read(file)).unwrap()["spec"].take()
+    serde_saphyr::from_str::<Value>(&workspace.read(file)).expect("it is YAML")["spec"].take()
 }
 
 #[rstest]
