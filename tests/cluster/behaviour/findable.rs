@@ -35,8 +35,9 @@ async fn json_schema_with_sorted_keys_gets_advice_whose_remedy_works() {
 
 #[tokio::test]
 async fn import_that_is_not_normalized_is_reported_on_the_schema_that_uses_it() {
-    const MONEY: &str = "syntax = \"proto3\";\npackage findable;\noption java_package = \"a\";\n\
-                         option go_package = \"b\";\nmessage Money { Currency currency = 2; int64 cents = 1; }\n\
+    // Normalization writes the name `Currency` in full.
+    const MONEY: &str = "syntax = \"proto3\";\npackage findable;\n\
+                         message Money { int64 cents = 1; Currency currency = 2; }\n\
                          message Currency { string code = 1; }\n";
     let order = |more: &str| {
         format!(
