@@ -16,7 +16,7 @@ pub struct ConsumerPods {
     /// Selects every pod of the application in this namespace, whatever its version.
     pub selector: PodSelector,
     /// Selects those of them that read with this schema, for example by a version label. If the schema changes and this
-    /// selector does not, only pods that are created afterwards count. Unset: all of them.
+    /// selector does not, only pods that are created afterwards from a new pod template count. Unset: all of them.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub current: Option<PodSelector>,
     /// For how long the current pods must have been Ready, or have succeeded. Set it to the time in which a rollout may

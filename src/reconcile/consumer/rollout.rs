@@ -52,7 +52,8 @@ pub enum PodsError {
 /// Why a text is not rolled out.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Awaited {
-    /// These pods may read with another text. `match_current` says that some are told apart only by their age or their template.
+    /// These pods may read with another text.
+    /// `match_current` is true if `current` selects some of them, so that only their age or template excludes them.
     EarlierPods {
         pods: PodNames,
         match_current: bool,

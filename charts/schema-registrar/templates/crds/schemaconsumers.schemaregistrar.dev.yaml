@@ -117,7 +117,7 @@ spec:
                 description: "The application's pods. With Block, an edit of the schema then releases a change only once it is rolled out. Unset: an edit takes effect at once."
                 properties:
                   current:
-                    description: "Selects those of them that read with this schema, for example by a version label. If the schema changes and this selector does not, only pods that are created afterwards count. Unset: all of them."
+                    description: "Selects those of them that read with this schema, for example by a version label. If the schema changes and this selector does not, only pods that are created afterwards from a new pod template count. Unset: all of them."
                     properties:
                       matchExpressions:
                         description: Further requirements, all of which must hold.
