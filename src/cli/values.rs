@@ -1,6 +1,6 @@
 //! Parses the values of flags.
 
-use super::repository::resources::validate::is_object_name;
+use super::repository::formats::validate::is_object_name;
 use crate::api::{Level, SchemaType};
 use crate::compat::model::profile::{Policy, Profile};
 

@@ -5,7 +5,7 @@ use wildmatch::WildMatch;
 use crate::api::Level;
 use crate::cli::error::CliError;
 use crate::cli::output::message_line;
-use crate::cli::repository::resources::validate::did_you_mean;
+use crate::cli::repository::formats::validate::did_you_mean;
 
 const RULES: &str = include_str!("../../../docs/reference/compatibility-rules.md");
 const WARNINGS: [&str; 2] =

@@ -3,14 +3,15 @@
 //! A [`tree::Tree`] lists the files of one revision, `classify` says what each holds, and `inventory` turns them into
 //! resources. The working tree and every base go through the same steps.
 
-pub mod base;
 pub mod cluster;
 pub mod environments;
 pub mod formats;
 pub mod inventory;
+pub mod past;
 pub mod paths;
 pub mod project;
 pub mod references;
+pub mod renderers;
 pub mod resources;
 pub mod scope;
 pub mod tree;

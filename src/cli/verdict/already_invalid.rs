@@ -8,8 +8,8 @@ use super::offline::Assumptions;
 use super::preflight::CheckedResources;
 use crate::cli::codes;
 use crate::cli::output::report::{Action, Entry, Severity};
-use crate::cli::repository::base::merge::Counterparts;
-use crate::cli::repository::base::revision::Revision;
+use crate::cli::repository::past::merge::Counterparts;
+use crate::cli::repository::past::revision::Revision;
 use crate::cli::repository::resources::catalog::Catalog;
 use crate::cli::repository::resources::resource::{Resource, ResourceId};
 

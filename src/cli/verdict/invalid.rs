@@ -1,9 +1,9 @@
 //! Why a Schema's text is invalid, and where. No IO.
 
 use crate::api::SchemaType;
+use crate::cli::repository::formats::json_links::Links;
 use crate::cli::repository::formats::pinpoint;
 use crate::cli::repository::formats::position::{Lines, Position};
-use crate::cli::repository::references::json_links::Links;
 use crate::cli::repository::resources::catalog::Snapshot;
 use crate::compat::formats::Unreadable;
 use crate::compat::model::profile::{CONFLUENT_8_3, Profile};

@@ -12,14 +12,14 @@ use crate::cli::counterexample::SearchBudget;
 use crate::cli::error::CliError;
 use crate::cli::output::progress_bar;
 use crate::cli::output::report::{Action, Entry};
-use crate::cli::repository::base::SchemaPast;
-use crate::cli::repository::base::merge::Counterparts;
-use crate::cli::repository::base::revision::Revision;
 use crate::cli::repository::cluster;
+use crate::cli::repository::formats::validate::Validator;
+use crate::cli::repository::past::SchemaPast;
+use crate::cli::repository::past::merge::Counterparts;
+use crate::cli::repository::past::revision::Revision;
 use crate::cli::repository::resources::catalog::Catalog;
 use crate::cli::repository::resources::resource::{Resource, ResourceId, Role};
 use crate::cli::repository::resources::sets::DeploymentSet;
-use crate::cli::repository::resources::validate::Validator;
 
 pub struct Judge<'a> {
     head: &'a Revision,

@@ -1,7 +1,7 @@
 //! The levels and settings that apply to a Schema according to manifests alone. No IO.
 
 use crate::api::{ConfigDeletionPolicy, Level, SubjectConfigSpec};
-use crate::cli::repository::base::revision::PlacedSchema;
+use crate::cli::repository::past::revision::PlacedSchema;
 use crate::reconcile::schema::evaluate::needs_own_comparison;
 use crate::reconcile::settings;
 use crate::registry::settings::Settings;

@@ -6,14 +6,14 @@ use super::flags::CheckArguments;
 use crate::cli::codes;
 use crate::cli::error::CliError;
 use crate::cli::output::report::Diagnostic;
-use crate::cli::repository::base::origin::Origin;
-use crate::cli::repository::environments::definition::Environment;
 use crate::cli::repository::environments::discovery::{self, FoundEnvironments};
 use crate::cli::repository::environments::render::{RenderRequest, Renderer};
 use crate::cli::repository::environments::unchecked::{self, UncheckedChange};
 use crate::cli::repository::formats::pinpoint::Location;
 use crate::cli::repository::inventory::Inventory;
+use crate::cli::repository::past::origin::Origin;
 use crate::cli::repository::paths;
+use crate::cli::repository::renderers::definition::Environment;
 use crate::cli::repository::scope::Projects;
 use crate::cli::repository::tree::Tree;
 

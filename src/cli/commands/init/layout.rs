@@ -9,12 +9,12 @@ use super::rules::{Member, SubjectRule, format_rules, subject_rules};
 use super::survey::{ExistingResources, File, schema_files};
 use crate::api::{Level, SchemaType};
 use crate::cli::error::CliError;
-use crate::cli::repository::environments::definition::Environment;
 use crate::cli::repository::environments::discovery;
 use crate::cli::repository::formats::source::extension;
 use crate::cli::repository::paths;
 use crate::cli::repository::project::FILE_NAME;
 use crate::cli::repository::references::buf::Modules;
+use crate::cli::repository::renderers::definition::Environment;
 use crate::cli::repository::tree::Tree;
 use crate::cli::repository::tree::disk::{Disk, is_hidden};
 

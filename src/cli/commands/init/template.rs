@@ -5,7 +5,7 @@ use std::path::Path;
 use super::layout::{Layout, relative_path_text};
 use super::rules::SubjectRule;
 use crate::cli::output::escape_controls_in_json;
-use crate::cli::repository::environments::definition::Environment;
+use crate::cli::repository::renderers::definition::Environment;
 
 /// Quotes text as a JSON string, which is valid YAML, so that no file name is read as syntax.
 fn quoted(text: &str) -> String {

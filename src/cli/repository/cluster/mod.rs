@@ -10,9 +10,9 @@ use serde_json::Value;
 
 use self::api::{ApiServer, Forbidden, Kind};
 use super::formats::document::Document;
+use super::formats::validate::is_object_name;
 use super::resources::catalog::Catalog;
 use super::resources::resource::{Object, Resource, Role, Source};
-use super::resources::validate::is_object_name;
 use crate::api::{Enforcement, Reason, SchemaStatus};
 use crate::cli::error::CliError;
 use crate::cli::values;

@@ -3,12 +3,12 @@
 use std::collections::{BTreeSet, HashSet};
 use std::path::{Path, PathBuf};
 
-use super::definition::Environment;
-use super::inputs::Inputs;
-use crate::cli::repository::formats::chart;
-use crate::cli::repository::formats::kustomization::{self, Kustomization};
 use crate::cli::repository::paths;
 use crate::cli::repository::project::Project;
+use crate::cli::repository::renderers::chart;
+use crate::cli::repository::renderers::definition::Environment;
+use crate::cli::repository::renderers::inputs::Inputs;
+use crate::cli::repository::renderers::kustomization::{self, Kustomization};
 use crate::cli::repository::tree::Tree;
 use crate::cli::repository::tree::disk::is_hidden;
 

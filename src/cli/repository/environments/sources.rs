@@ -6,16 +6,16 @@ use std::hash::{DefaultHasher, Hash, Hasher};
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
-use super::definition::Environment;
-use super::inputs::Inputs;
-use crate::cli::repository::formats::chart;
-use crate::cli::repository::formats::classify::{FileContent, Hint};
 use crate::cli::repository::formats::document::Document;
-use crate::cli::repository::formats::kustomization::Kustomization;
 use crate::cli::repository::formats::outline::{OriginalText, SchemaFile, without_whitespace};
+use crate::cli::repository::inventory::classify::{FileContent, Hint};
 use crate::cli::repository::inventory::reader::FileClassifier;
 use crate::cli::repository::inventory::{File, FileState, Inventory};
 use crate::cli::repository::paths;
+use crate::cli::repository::renderers::chart;
+use crate::cli::repository::renderers::definition::Environment;
+use crate::cli::repository::renderers::inputs::Inputs;
+use crate::cli::repository::renderers::kustomization::Kustomization;
 use crate::cli::repository::resources::resource::{Resource, Role, Source};
 use crate::cli::repository::tree::Tree;
 

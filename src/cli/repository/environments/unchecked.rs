@@ -2,11 +2,11 @@
 
 use std::path::{Path, PathBuf};
 
-use super::definition::Environment;
-use super::inputs::Inputs;
-use crate::cli::repository::formats::classify::is_candidate;
-use crate::cli::repository::formats::kustomization::Kustomization;
 use crate::cli::repository::formats::source::extension;
+use crate::cli::repository::inventory::classify::is_candidate;
+use crate::cli::repository::renderers::definition::Environment;
+use crate::cli::repository::renderers::inputs::Inputs;
+use crate::cli::repository::renderers::kustomization::Kustomization;
 use crate::cli::repository::tree::{MAX_MIB, Tree};
 
 pub struct UncheckedChange {

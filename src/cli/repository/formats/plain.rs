@@ -4,9 +4,9 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
+use super::json_links::Links;
 use super::outline::OriginalText;
 use crate::api::SchemaType;
-use crate::cli::repository::references::json_links::Links;
 use crate::reconcile::common::naming::record_name;
 use crate::schema::json_text::Json;
 use crate::schema::protobuf;

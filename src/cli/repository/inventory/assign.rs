@@ -4,13 +4,13 @@ use std::collections::{BTreeMap, HashMap, HashSet};
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
+use super::classify::FileContent;
 use super::derive::{self, ProjectMember};
 use super::overlays::Overlays;
 use super::reader::FileClassifier;
 use super::scan::{InventoryBuilder, is_listed};
 use super::{FileState, Inventory, kustomize};
 use crate::cli::error::CliError;
-use crate::cli::repository::formats::classify::FileContent;
 use crate::cli::repository::formats::pinpoint::{Located, Location};
 use crate::cli::repository::formats::plain::PlainFile;
 use crate::cli::repository::formats::source;

@@ -8,20 +8,20 @@ use std::rc::Rc;
 
 use serde_json::json;
 
+use super::classify::{FileContent, Hint, is_candidate};
 use super::scan::InventoryBuilder;
 use super::{File, FileState};
 use crate::cli::error::CliError;
-use crate::cli::repository::formats::classify::{FileContent, Hint, is_candidate};
 use crate::cli::repository::formats::document::Document;
 use crate::cli::repository::formats::outline::SchemaFile;
 use crate::cli::repository::formats::plain::{PlainFile, SchemaBody};
 use crate::cli::repository::formats::source::extension;
+use crate::cli::repository::formats::validate::API_VERSION;
 use crate::cli::repository::paths;
 use crate::cli::repository::project::Project;
 use crate::cli::repository::project::consumers::ProjectConsumer;
 use crate::cli::repository::references::imports::ImportIndex;
 use crate::cli::repository::resources::resource::{Resource, Role, Source};
-use crate::cli::repository::resources::validate::API_VERSION;
 
 /// The schema files below each directory that has been searched.
 type Libraries = HashMap<PathBuf, Vec<PlainFile>>;

@@ -11,11 +11,11 @@ use crate::cli::codes;
 use crate::cli::repository::formats::document::Document;
 use crate::cli::repository::formats::outline::SchemaFile;
 use crate::cli::repository::formats::plain::PlainFile;
+use crate::cli::repository::formats::validate::API_VERSION;
 use crate::cli::repository::paths;
 use crate::cli::repository::project::{Project, SubjectPlacement, resource_name};
 use crate::cli::repository::references::imports::ImportIndex;
 use crate::cli::repository::resources::resource::{Resource, Role, Source};
-use crate::cli::repository::resources::validate::API_VERSION;
 
 /// A plain schema file, with the data needed to build its resource.
 pub struct ProjectMember {

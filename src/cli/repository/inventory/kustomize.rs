@@ -5,10 +5,10 @@ use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
 use crate::cli::error::CliError;
-use crate::cli::repository::formats::kustomization::{FILE_NAMES, GeneratedKey, Kustomization};
 use crate::cli::repository::formats::outline::SchemaFile;
 use crate::cli::repository::formats::source;
 use crate::cli::repository::paths;
+use crate::cli::repository::renderers::kustomization::{FILE_NAMES, GeneratedKey, Kustomization};
 use crate::cli::repository::resources::resource::Resource;
 use crate::cli::repository::tree::Tree;
 

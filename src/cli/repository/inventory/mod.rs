@@ -3,6 +3,7 @@
 //! `scan` lists and classifies the files, and `assign` turns them into resources.
 
 mod assign;
+pub mod classify;
 mod consumers;
 mod derive;
 mod kustomize;

@@ -3,10 +3,10 @@
 use std::collections::{BTreeSet, HashMap, HashSet};
 use std::path::{Path, PathBuf};
 
-use crate::cli::repository::formats::chart;
-use crate::cli::repository::formats::classify::FileContent;
-use crate::cli::repository::formats::kustomization::{FILE_NAMES, Kustomization};
+use super::classify::FileContent;
 use crate::cli::repository::paths;
+use crate::cli::repository::renderers::chart;
+use crate::cli::repository::renderers::kustomization::{FILE_NAMES, Kustomization};
 use crate::cli::repository::tree::{Listing, MAX_MIB, Tree};
 
 const PATCH: &str = "it is a kustomize patch";

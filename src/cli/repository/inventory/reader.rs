@@ -7,8 +7,8 @@ use std::rc::Rc;
 
 use sha2::{Digest, Sha256};
 
+use super::classify::{self, FileContent, Hint};
 use crate::api::SchemaType;
-use crate::cli::repository::formats::classify::{self, FileContent, Hint};
 use crate::cli::repository::formats::idl;
 use crate::cli::repository::formats::outline::OriginalText;
 use crate::cli::repository::formats::pinpoint::Located;

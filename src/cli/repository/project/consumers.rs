@@ -7,8 +7,8 @@ use serde::Deserialize;
 
 use super::names::resource_name;
 use crate::api::{Enforcement, SchemaType, WhenUnsure};
+use crate::cli::repository::formats::validate::is_object_name;
 use crate::cli::repository::paths;
-use crate::cli::repository::resources::validate::is_object_name;
 
 /// One application's schema for one subject.
 #[derive(Clone, Deserialize)]

@@ -11,11 +11,11 @@ use wildmatch::WildMatch;
 
 use self::consumers::ProjectConsumer;
 pub use self::names::resource_name;
-use super::environments::definition::Environment;
 use super::formats::pinpoint::Location;
 use super::formats::plain::PlainFile;
 use super::formats::position::Lines;
 use super::paths;
+use super::renderers::definition::Environment;
 use crate::api::{Acknowledgement, Level, Override, RegistryRef, SchemaType};
 use crate::cli::error::CliError;
 

@@ -2,7 +2,7 @@
 
 use sha2::{Digest, Sha256};
 
-use crate::cli::repository::resources::validate::is_object_name;
+use crate::cli::repository::formats::validate::is_object_name;
 
 /// A valid object and file name for a subject. Any name that has to change gets a hash, so that names cannot collide.
 pub fn resource_name(subject: &str) -> String {

@@ -6,7 +6,7 @@
 
 use std::collections::{HashMap, HashSet};
 
-use super::json_links::{Draft, Link};
+use crate::cli::repository::formats::json_links::{Draft, Link};
 use crate::cli::repository::formats::plain::PlainFile;
 use crate::cli::repository::paths;
 use crate::reconcile::history::references::MAX_REFERENCES;

@@ -71,7 +71,7 @@ impl<'a> Resolver<'a> {
     /// The `$ref`s that lead to other files. The parser reports those that lead nowhere.
     fn edges_of<'f>(&self, from: &'f PlainFile) -> Vec<RefEdge<'f>> {
         let links = &from.body.links;
-        let edge = |link: &'f super::json_links::Link| {
+        let edge = |link: &'f crate::cli::repository::formats::json_links::Link| {
             let base = link.scopes.iter().fold(links.id.clone(), |base, id| Some(resolve_uri(base.as_deref(), id)));
             let address = resolve_uri(base.as_deref(), &link.document);
             let by_path = self.find_file_by_path(from, &link.document).filter(|at| self.files[*at].path != from.path);

@@ -2,6 +2,5 @@
 
 pub mod buf;
 pub mod imports;
-pub mod json_links;
 pub mod json_loader;
 pub mod json_refs;

@@ -3,7 +3,7 @@
 use serde_json::Value;
 
 use crate::cli::repository::formats::document::Document;
-use crate::cli::repository::formats::kustomization::may_patch_our_resources;
+use crate::cli::repository::renderers::kustomization::may_patch_our_resources;
 
 pub const GROUP: &str = "kustomize.toolkit.fluxcd.io";
 

@@ -6,4 +6,3 @@ pub mod context;
 pub mod flux;
 pub mod resource;
 pub mod sets;
-pub mod validate;

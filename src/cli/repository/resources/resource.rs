@@ -9,10 +9,10 @@ use k8s_openapi::api::core::v1::ConfigMap;
 use serde::Deserialize;
 
 use super::flux;
-use super::validate::{API_VERSION, remove_null_fields};
 use crate::api::{RegistryRef, Schema, SchemaConsumer, SchemaRegistry, SubjectConfig};
 use crate::cli::repository::formats::document::Document;
 use crate::cli::repository::formats::plain::PlainFile;
+use crate::cli::repository::formats::validate::{API_VERSION, remove_null_fields};
 use crate::cli::repository::project::Project;
 use crate::reconcile::common::object::ObjectKey;
 use crate::schema::CanonicalForm;

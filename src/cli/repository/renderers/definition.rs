@@ -4,8 +4,8 @@ use std::path::{Path, PathBuf};
 
 use serde::Deserialize;
 
+use crate::cli::repository::formats::validate::is_object_name;
 use crate::cli::repository::paths;
-use crate::cli::repository::resources::validate::is_object_name;
 
 /// A kustomize overlay, or a Helm chart with its values.
 #[derive(Clone, Default, Deserialize)]

@@ -5,10 +5,10 @@ use std::collections::{HashMap, HashSet};
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
+use super::chart;
 use super::definition::Environment;
-use crate::cli::repository::formats::chart;
+use super::kustomization::{Kustomization, may_patch_our_resources};
 use crate::cli::repository::formats::document::{self, API_GROUP_PREFIX};
-use crate::cli::repository::formats::kustomization::{Kustomization, may_patch_our_resources};
 use crate::cli::repository::tree::{Listing, MAX_MIB, Tree};
 
 pub struct Inputs<'a> {

@@ -5,13 +5,13 @@ use std::rc::Rc;
 
 use serde_json::Value;
 
-use super::document::{self, API_GROUP_PREFIX};
-use super::outline::OriginalText;
-use super::plain::SchemaBody;
-use super::shape;
-use super::source::{self, decode_text, extension};
 use crate::api::SchemaType;
 use crate::cli::error::CliError;
+use crate::cli::repository::formats::document::{self, API_GROUP_PREFIX};
+use crate::cli::repository::formats::outline::OriginalText;
+use crate::cli::repository::formats::plain::SchemaBody;
+use crate::cli::repository::formats::shape;
+use crate::cli::repository::formats::source::{self, decode_text, extension};
 use crate::cli::repository::paths;
 use crate::cli::repository::project::{self, FILE_NAME};
 use crate::cli::repository::resources::flux;

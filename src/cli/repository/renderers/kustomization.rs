@@ -4,8 +4,8 @@ use std::path::{Path, PathBuf};
 
 use serde_json::Value;
 
-use super::document;
 use crate::cli::error::CliError;
+use crate::cli::repository::formats::document;
 use crate::cli::repository::paths;
 use crate::cli::repository::tree::Tree;
 

@@ -6,13 +6,13 @@ use std::process::Command;
 
 use tempfile::TempDir;
 
+use super::chart;
 use super::definition::Environment;
 use super::inputs::Inputs;
-use crate::cli::repository::formats::chart;
 use crate::cli::repository::formats::document::KINDS;
 use crate::cli::repository::formats::source::extension;
+use crate::cli::repository::formats::validate::{API_VERSION, is_object_name};
 use crate::cli::repository::paths;
-use crate::cli::repository::resources::validate::{API_VERSION, is_object_name};
 use crate::cli::repository::tree::disk::Disk;
 use crate::cli::repository::tree::{Entry, MAX_MIB, Tree};
 

@@ -6,8 +6,8 @@ use std::path::{Path, PathBuf};
 use flate2::read::GzDecoder;
 use serde_json::Value;
 
-use super::document::{self, API_GROUP_PREFIX};
-use super::source::extension;
+use crate::cli::repository::formats::document::{self, API_GROUP_PREFIX};
+use crate::cli::repository::formats::source::extension;
 use crate::cli::repository::paths;
 use crate::cli::repository::tree::{Entry, MAX_MIB, Tree};
 

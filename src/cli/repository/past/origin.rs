@@ -5,11 +5,11 @@ use std::rc::Rc;
 
 use super::checkout::GitIndex;
 use crate::cli::error::CliError;
-use crate::cli::repository::formats::classify::OTHER_KINDS;
-use crate::cli::repository::formats::kustomization;
 use crate::cli::repository::formats::source::{display_name, is_standard_input};
+use crate::cli::repository::inventory::classify::OTHER_KINDS;
 use crate::cli::repository::inventory::{FileState, Inventory};
 use crate::cli::repository::paths;
+use crate::cli::repository::renderers::kustomization;
 use crate::cli::repository::tree::commit::Commit;
 use crate::cli::repository::tree::disk::Disk;
 use crate::cli::repository::tree::{Tree, git};
