@@ -1,7 +1,7 @@
 //! Reads schemas and resources from files, directories and git.
 //!
-//! A [`tree::Tree`] lists the files of one revision, `classify` says what each holds, and `inventory` turns them into
-//! resources. The working tree and every base go through the same steps.
+//! A [`tree::Tree`] lists the files of one revision, and `inventory` or `environments` turns them into resources. The
+//! working tree and every base go through the same steps. docs/architecture.md has the order of these modules.
 
 pub mod cluster;
 pub mod environments;

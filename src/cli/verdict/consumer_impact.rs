@@ -4,10 +4,10 @@ use super::details::{EntryDetails, location_in_text};
 use crate::api::{Enforcement, Reason};
 use crate::cli::codes;
 use crate::cli::output::report::Action;
-use crate::cli::repository::cluster;
 use crate::cli::repository::past::revision::PlacedSchema;
 use crate::cli::repository::resources::catalog::Snapshot;
 use crate::cli::repository::resources::consumers::NoReader;
+use crate::cli::repository::resources::deployed;
 use crate::compat::consumer::problems;
 use crate::reconcile::consumer::impact::{self, Affected, Change, Consumer, Predecessors};
 use crate::reconcile::consumer::impact_messages::CONSUMER_NOT_CHECKED;
@@ -68,7 +68,7 @@ pub fn judge_without_latest(placed: &PlacedSchema, has_base: bool, new: &Snapsho
     let PlacedSchema { catalog, resource, subject, .. } = placed;
     let all: Vec<_> = catalog.consumers_of(resource, subject).collect();
     let is_unknown = match resource.schema()?.status.as_ref().filter(|status| status.latest_version.is_some()) {
-        Some(status) => !has_base || !cluster::is_latest(status),
+        Some(status) => !has_base || !deployed::is_latest(status),
         None => {
             !has_base
                 && all

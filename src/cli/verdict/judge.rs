@@ -12,12 +12,12 @@ use crate::cli::counterexample::SearchBudget;
 use crate::cli::error::CliError;
 use crate::cli::output::progress_bar;
 use crate::cli::output::report::{Action, Entry};
-use crate::cli::repository::cluster;
 use crate::cli::repository::formats::validate::Validator;
 use crate::cli::repository::past::SchemaPast;
 use crate::cli::repository::past::merge::Counterparts;
 use crate::cli::repository::past::revision::Revision;
 use crate::cli::repository::resources::catalog::Catalog;
+use crate::cli::repository::resources::deployed;
 use crate::cli::repository::resources::resource::{Resource, ResourceId, Role};
 use crate::cli::repository::resources::sets::DeploymentSet;
 
@@ -81,7 +81,7 @@ impl<'a> Judge<'a> {
                 let snapshot = catalog
                     .snapshot(schema, schema.schema()?)
                     .ok()
-                    .filter(|_| cluster::why_text_may_be_outdated(schema).is_none())?;
+                    .filter(|_| deployed::why_text_may_be_outdated(schema).is_none())?;
                 Some((snapshot, schema.document.file_name().to_owned()))
             }
         };

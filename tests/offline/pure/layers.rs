@@ -11,6 +11,10 @@ const LAYERS: &str = "sync backoff api schema compat::model compat::check compat
     compat::verdicts compat::hint compat::diff compat::decoding compat::consumer compat::advice compat::assess \
     compat::facade compat registry ids reconcile backup telemetry controller cli released";
 
+/// The same within `cli::repository`.
+const REPOSITORY_LAYERS: &str = "paths formats tree renderers project references resources scope inventory deployers \
+    environments cluster past coverage";
+
 /// Modules of one folder that import each other, directly or indirectly.
 struct Cycle {
     folder: &'static str,
@@ -244,6 +248,19 @@ fn imports_point_down_the_layers() {
         let is_of_root = |path: &&String| named(all, name, path).is_some_and(|(target, _)| target == "compat");
         assert_eq!(module.paths.iter().find(is_of_root), None, "{name} imports from the root of compat");
     }
+}
+
+#[test]
+fn imports_point_down_the_layers_of_the_repository() {
+    let layer = |name: &str| {
+        let folder = name.strip_prefix("cli::repository::")?.split("::").next()?;
+        Some(REPOSITORY_LAYERS.split(' ').position(|layer| layer == folder).expect(name))
+    };
+    let edges = imports(modules()).into_iter().flat_map(|(from, all)| all.into_iter().map(move |to| (from, to)));
+    let inner: Vec<_> = edges.filter(|(from, to)| layer(from).is_some() && layer(to).is_some()).collect();
+    assert!(inner.len() > 100, "only {} imports were found", inner.len());
+    let upward: Vec<_> = inner.iter().filter(|(from, to)| layer(from) < layer(to)).collect();
+    assert!(upward.is_empty(), "{upward:?}");
 }
 
 #[test]

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use regex::Regex;
 
 use crate::api::Level;
-use crate::cli::repository::inventory::classify::is_candidate;
+use crate::cli::repository::formats::file_names::is_candidate;
 use crate::cli::repository::paths;
 use crate::cli::repository::tree::disk::Disk;
 use crate::cli::repository::tree::{Listing, Tree};

@@ -4,9 +4,10 @@ use std::collections::{HashMap, HashSet};
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
+use crate::cli::repository::formats::file_names::is_candidate;
 use crate::cli::repository::formats::plain::SchemaBody;
 use crate::cli::repository::inventory::Inventory;
-use crate::cli::repository::inventory::classify::{FileContent, Hint, is_candidate};
+use crate::cli::repository::inventory::classify::{FileContent, Hint};
 use crate::cli::repository::inventory::reader::FileClassifier;
 use crate::cli::repository::paths;
 use crate::cli::repository::project::is_generated;

@@ -11,7 +11,7 @@ use crate::api::{SchemaConsumer, condition, find_condition};
 use crate::cli::connect::RegistryFlags;
 use crate::cli::error::CliError;
 use crate::cli::output::{self, files};
-use crate::cli::repository::cluster::{self, ClusterFlags};
+use crate::cli::repository::cluster::ClusterFlags;
 use crate::cli::repository::formats::document::KINDS;
 use crate::cli::repository::formats::validate::Validator;
 use crate::cli::repository::inventory::reader::FileClassifier;
@@ -19,6 +19,7 @@ use crate::cli::repository::inventory::{FileState, Inventory};
 use crate::cli::repository::past::revision::{Revision, require_registry, select_registry};
 use crate::cli::repository::resources::catalog::{Catalog, Snapshot};
 use crate::cli::repository::resources::consumers::NoReader;
+use crate::cli::repository::resources::deployed;
 use crate::cli::repository::resources::resource::{Resource, Role};
 use crate::cli::repository::scope::Scope;
 use crate::cli::repository::tree::disk::Disk;
@@ -68,7 +69,7 @@ pub async fn run(arguments: &UsageArguments) -> Result<u8, CliError> {
     let (writer, origin) = match (&remote, producer, &snapshot) {
         (Some(remote), ..) => registered::fetch_latest_version(&subject, &remote.session).await?,
         (None, Some((_, schema)), Some(Ok(snapshot))) => {
-            notes.extend(cluster::why_text_may_be_outdated(schema).map(|_| {
+            notes.extend(deployed::why_text_may_be_outdated(schema).map(|_| {
                 format!(
                     "{} is not in sync, so these may not be the fields of the latest version; add --registry",
                     schema.document.file_name()

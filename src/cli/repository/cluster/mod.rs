@@ -12,14 +12,11 @@ use self::api::{ApiServer, Forbidden, Kind};
 use super::formats::document::Document;
 use super::formats::validate::is_object_name;
 use super::resources::catalog::Catalog;
+use super::resources::deployed::{CLUSTER_PATH, blocks_in_cluster, is_from_cluster};
 use super::resources::resource::{Object, Resource, Role, Source};
-use crate::api::{Enforcement, Reason, SchemaStatus};
 use crate::cli::error::CliError;
 use crate::cli::values;
-use crate::reconcile::{ObjectKey, has_reason};
-
-/// The path of a resource that comes from the cluster. Files have absolute paths.
-const CLUSTER_PATH: &str = "cluster";
+use crate::reconcile::ObjectKey;
 
 /// The kinds that name a subject.
 const KINDS_WITH_SUBJECT: [Kind; 3] =
@@ -50,10 +47,6 @@ type Identity = (String, ObjectKey);
 
 fn identity_of(resource: &Resource) -> Identity {
     (resource.kind.clone(), resource.key.clone())
-}
-
-pub fn is_from_cluster(resource: &Resource) -> bool {
-    resource.source.path == Path::new(CLUSTER_PATH)
 }
 
 fn resource_from_object(value: Value) -> Rc<Resource> {
@@ -115,31 +108,6 @@ impl ClusterFlags {
         cluster.add_config_maps(&placed, &server).await?;
         Ok(cluster)
     }
-}
-
-/// Whether the operator lets a consumer of the cluster block, or has not decided yet.
-pub fn blocks_in_cluster(resource: &Resource) -> bool {
-    resource.consumer().is_some_and(|consumer| {
-        let reported =
-            consumer.status.as_ref().filter(|status| status.observed_generation == consumer.metadata.generation);
-        is_active(resource)
-            && reported.and_then(|status| status.enforcement).unwrap_or(consumer.spec.enforcement) == Enforcement::Block
-    })
-}
-
-/// False for a consumer of the cluster that the operator does not count, because no registry admits it.
-pub fn is_active(resource: &Resource) -> bool {
-    let Some(spec) = resource.consumer().map(|consumer| &consumer.spec) else { return true };
-    // For a ClusterSchemaRegistry, this reason also means that the namespace is not admitted.
-    let may_hold =
-        spec.enforcement == Enforcement::Block && resource.registry_key().is_some_and(|key| !key.is_cluster_scoped());
-    !reports_reason(resource, Reason::AccessDenied) && (may_hold || !reports_reason(resource, Reason::RegistryNotFound))
-}
-
-/// Whether a consumer of the cluster has this reason.
-pub fn reports_reason(resource: &Resource, reason: Reason) -> bool {
-    let status = resource.consumer().and_then(|consumer| consumer.status.as_ref());
-    is_from_cluster(resource) && status.is_some_and(|status| has_reason(&status.conditions, reason))
 }
 
 /// The ConfigMap that holds a resource's text. The names are validated, because they become part of a URL.
@@ -317,25 +285,4 @@ impl Cluster {
         };
         self.resources.iter().map(convert).collect()
     }
-}
-
-/// Whether a status says that its Schema's text is the subject's latest version.
-pub fn is_latest(status: &SchemaStatus) -> bool {
-    status.candidate.is_none()
-        && status.last_applied.as_ref().is_some_and(|applied| Some(applied.version) == status.latest_version)
-}
-
-/// Why the text of a Schema in the cluster may not be its subject's latest version.
-pub fn why_text_may_be_outdated(resource: &Resource) -> Option<String> {
-    let schema = resource.schema().filter(|_| is_from_cluster(resource))?;
-    let status = schema.status.as_ref();
-    let is_latest =
-        status.is_some_and(|status| status.observed_generation == schema.metadata.generation && is_latest(status));
-    let reason = status.and_then(|status| status.conditions.first()).map_or("not reconciled", |ready| &ready.reason);
-    (!is_latest).then(|| {
-        format!(
-            "{} is {reason}, so its text may not be the latest version; add --registry",
-            resource.document.file_name()
-        )
-    })
 }

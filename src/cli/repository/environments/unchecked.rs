@@ -2,8 +2,8 @@
 
 use std::path::{Path, PathBuf};
 
+use crate::cli::repository::formats::file_names::is_candidate;
 use crate::cli::repository::formats::source::extension;
-use crate::cli::repository::inventory::classify::is_candidate;
 use crate::cli::repository::renderers::definition::Environment;
 use crate::cli::repository::renderers::inputs::Inputs;
 use crate::cli::repository::renderers::kustomization::Kustomization;

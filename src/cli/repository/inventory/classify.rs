@@ -13,7 +13,7 @@ use crate::cli::repository::formats::plain::SchemaBody;
 use crate::cli::repository::formats::shape;
 use crate::cli::repository::formats::source::{self, decode_text, extension};
 use crate::cli::repository::paths;
-use crate::cli::repository::project::{self, FILE_NAME};
+use crate::cli::repository::project;
 use crate::cli::repository::resources::flux;
 use crate::cli::repository::resources::resource::Resource;
 use crate::cli::repository::tree::MAX_MIB;
@@ -54,17 +54,6 @@ pub struct Hint {
     pub is_named: bool,
     /// The format, if a project rule or a `$ref` to the file gives it.
     pub schema_type: Option<SchemaType>,
-}
-
-/// Whether a directory walk reads this file.
-pub fn is_candidate(path: &Path) -> bool {
-    paths::file_name(path) != FILE_NAME
-        && (is_schema_name(path) || matches!(&*extension(path), "json" | "yaml" | "yml" | "avpr"))
-}
-
-/// Whether the extension alone makes it a schema.
-pub fn is_schema_name(path: &Path) -> bool {
-    matches!(&*extension(path), "avsc" | "avdl" | "proto" | "jsonschema")
 }
 
 /// Classifies one file. `name` is for messages. `bytes` may be cut off after the size limit.

@@ -8,11 +8,12 @@ use std::rc::Rc;
 
 use serde_json::json;
 
-use super::classify::{FileContent, Hint, is_candidate};
+use super::classify::{FileContent, Hint};
 use super::scan::InventoryBuilder;
 use super::{File, FileState};
 use crate::cli::error::CliError;
 use crate::cli::repository::formats::document::Document;
+use crate::cli::repository::formats::file_names::is_candidate;
 use crate::cli::repository::formats::outline::SchemaFile;
 use crate::cli::repository::formats::plain::{PlainFile, SchemaBody};
 use crate::cli::repository::formats::source::extension;

@@ -6,6 +6,7 @@ mod assign;
 pub mod classify;
 mod consumers;
 mod derive;
+mod idl;
 mod kustomize;
 mod overlays;
 pub mod reader;

@@ -8,8 +8,9 @@ use std::rc::Rc;
 use sha2::{Digest, Sha256};
 
 use super::classify::{self, FileContent, Hint};
+use super::idl;
 use crate::api::SchemaType;
-use crate::cli::repository::formats::idl;
+use crate::cli::repository::formats::file_names::is_candidate;
 use crate::cli::repository::formats::outline::OriginalText;
 use crate::cli::repository::formats::pinpoint::Located;
 use crate::cli::repository::formats::plain::SchemaBody;
@@ -51,7 +52,7 @@ impl FileClassifier {
     pub fn read_ahead(&self, tree: &dyn Tree, listing: &Listing) {
         let is_needed = |(path, entry): &(&PathBuf, &Entry)| {
             let is_new = |id| !self.by_id.contains_key(&(id, path.to_path_buf(), Hint::default()));
-            entry.id.clone().is_some_and(is_new) && classify::is_candidate(path)
+            entry.id.clone().is_some_and(is_new) && is_candidate(path)
         };
         let entries: Vec<_> = listing.iter().filter(is_needed).map(|(_, entry)| entry).collect();
         if entries.len() > 1 {

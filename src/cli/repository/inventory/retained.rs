@@ -6,10 +6,11 @@ use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
 use super::FileState;
-use super::classify::{FileContent, Hint, is_candidate};
+use super::classify::{FileContent, Hint};
 use super::scan::{FoundFile, InventoryBuilder};
 use crate::api::SchemaType;
 use crate::cli::error::CliError;
+use crate::cli::repository::formats::file_names::is_candidate;
 use crate::cli::repository::formats::plain::PlainFile;
 use crate::cli::repository::formats::source::extension;
 use crate::cli::repository::project::{Project, is_generated, resource_name};

@@ -4,12 +4,13 @@ use std::collections::{BTreeMap, HashMap};
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
-use super::classify::{FileContent, Hint, is_candidate, is_schema_name};
+use super::classify::{FileContent, Hint};
 use super::overlays::Overlays;
 use super::reader::{ClassifiedFile, FileClassifier};
 use super::{File, FileState, Inventory};
 use crate::api::SchemaType;
 use crate::cli::error::CliError;
+use crate::cli::repository::formats::file_names::{is_candidate, is_schema_name};
 use crate::cli::repository::formats::source;
 use crate::cli::repository::paths;
 use crate::cli::repository::project::{FILE_NAME, Project};

@@ -10,7 +10,7 @@ use super::revision::{PlacedSchema, Revision, RevisionPair, is_new_version};
 use crate::api::DeletionPolicy;
 use crate::cli::error::CliError;
 use crate::cli::repository::formats::document::API_GROUP_PREFIX;
-use crate::cli::repository::inventory::classify::is_candidate;
+use crate::cli::repository::formats::file_names::is_candidate;
 use crate::cli::repository::paths;
 use crate::cli::repository::project::FILE_NAME;
 use crate::cli::repository::resources::catalog::Snapshot;

@@ -14,9 +14,10 @@ use self::lineage::{HistoryDepth, HistorySearch, Version};
 use self::loader::Loader;
 use self::origin::{Branch, Origin};
 use self::revision::{PlacedSchema, Relatives, Revision, RevisionPair};
-use super::cluster::{self, Cluster};
+use super::cluster::Cluster;
 use super::inventory::{FileState, Inventory};
 use super::paths;
+use super::resources::deployed;
 use super::resources::resource::Role;
 use super::tree::disk::Disk;
 use super::tree::{Omission, Tree, git};
@@ -266,7 +267,7 @@ impl Base {
             let Some((old, doubt)) = past
                 .predecessors
                 .first()
-                .and_then(|old| Some((old.resource.schema()?, cluster::why_text_may_be_outdated(&old.resource)?)))
+                .and_then(|old| Some((old.resource.schema()?, deployed::why_text_may_be_outdated(&old.resource)?)))
             else {
                 continue;
             };

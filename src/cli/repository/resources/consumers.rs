@@ -6,9 +6,9 @@
 use std::rc::Rc;
 
 use super::catalog::{Catalog, Snapshot};
+use super::deployed::{blocks_in_cluster, is_active, is_from_cluster, reports_reason};
 use super::resource::{Object, Resource, Role};
 use crate::api::{AccessRule, Enforcement, Follow, Reason, SchemaConsumerSpec, SchemaRegistry};
-use crate::cli::repository::cluster::{blocks_in_cluster, is_active, is_from_cluster, reports_reason};
 use crate::reconcile::common::messages::consumer_registry_not_found;
 use crate::reconcile::connection::registry_id::{Address, RegistryId};
 use crate::reconcile::consumer::fault::Fault;

@@ -3,6 +3,7 @@
 pub mod catalog;
 pub mod consumers;
 pub mod context;
+pub mod deployed;
 pub mod flux;
 pub mod resource;
 pub mod sets;

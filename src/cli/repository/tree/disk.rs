@@ -5,8 +5,8 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use super::{Entry, Listing, Omission, Tree, git};
+use crate::cli::repository::formats::file_names::is_candidate;
 use crate::cli::repository::formats::source::{InputError, display_name, is_standard_input, read_bytes};
-use crate::cli::repository::inventory::classify::is_candidate;
 use crate::cli::repository::paths;
 
 #[derive(Clone, Default)]

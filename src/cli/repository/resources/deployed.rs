@@ -1,0 +1,60 @@
+//! What the status of a resource from the cluster says about it. No IO.
+
+use std::path::Path;
+
+use super::resource::Resource;
+use crate::api::{Enforcement, Reason, SchemaStatus};
+use crate::reconcile::has_reason;
+
+/// The path of a resource that comes from the cluster. Files have absolute paths.
+pub const CLUSTER_PATH: &str = "cluster";
+
+pub fn is_from_cluster(resource: &Resource) -> bool {
+    resource.source.path == Path::new(CLUSTER_PATH)
+}
+
+/// Whether the operator lets a consumer of the cluster block, or has not decided yet.
+pub fn blocks_in_cluster(resource: &Resource) -> bool {
+    resource.consumer().is_some_and(|consumer| {
+        let reported =
+            consumer.status.as_ref().filter(|status| status.observed_generation == consumer.metadata.generation);
+        is_active(resource)
+            && reported.and_then(|status| status.enforcement).unwrap_or(consumer.spec.enforcement) == Enforcement::Block
+    })
+}
+
+/// False for a consumer of the cluster that the operator does not count, because no registry admits it.
+pub fn is_active(resource: &Resource) -> bool {
+    let Some(spec) = resource.consumer().map(|consumer| &consumer.spec) else { return true };
+    // For a ClusterSchemaRegistry, this reason also means that the namespace is not admitted.
+    let may_hold =
+        spec.enforcement == Enforcement::Block && resource.registry_key().is_some_and(|key| !key.is_cluster_scoped());
+    !reports_reason(resource, Reason::AccessDenied) && (may_hold || !reports_reason(resource, Reason::RegistryNotFound))
+}
+
+/// Whether a consumer of the cluster has this reason.
+pub fn reports_reason(resource: &Resource, reason: Reason) -> bool {
+    let status = resource.consumer().and_then(|consumer| consumer.status.as_ref());
+    is_from_cluster(resource) && status.is_some_and(|status| has_reason(&status.conditions, reason))
+}
+
+/// Whether a status says that its Schema's text is the subject's latest version.
+pub fn is_latest(status: &SchemaStatus) -> bool {
+    status.candidate.is_none()
+        && status.last_applied.as_ref().is_some_and(|applied| Some(applied.version) == status.latest_version)
+}
+
+/// Why the text of a Schema in the cluster may not be its subject's latest version.
+pub fn why_text_may_be_outdated(resource: &Resource) -> Option<String> {
+    let schema = resource.schema().filter(|_| is_from_cluster(resource))?;
+    let status = schema.status.as_ref();
+    let is_latest =
+        status.is_some_and(|status| status.observed_generation == schema.metadata.generation && is_latest(status));
+    let reason = status.and_then(|status| status.conditions.first()).map_or("not reconciled", |ready| &ready.reason);
+    (!is_latest).then(|| {
+        format!(
+            "{} is {reason}, so its text may not be the latest version; add --registry",
+            resource.document.file_name()
+        )
+    })
+}
