@@ -13,9 +13,9 @@ use crate::cli::error::CliError;
 use crate::cli::output::progress_bar;
 use crate::cli::output::report::{Action, Entry};
 use crate::cli::repository::formats::validate::Validator;
-use crate::cli::repository::past::SchemaPast;
 use crate::cli::repository::past::merge::Counterparts;
 use crate::cli::repository::past::revision::Revision;
+use crate::cli::repository::past::schema_past::SchemaPast;
 use crate::cli::repository::resources::catalog::Catalog;
 use crate::cli::repository::resources::deployed;
 use crate::cli::repository::resources::resource::{Resource, ResourceId, Role};
@@ -74,7 +74,7 @@ impl<'a> Judge<'a> {
         let latest = |(catalog, schema): (&Catalog, &Rc<Resource>)| match rejected.contains(&schema.id) {
             true => self
                 .past_of(schema)?
-                .versions
+                .versions()
                 .last()
                 .map(|latest| (latest.snapshot.clone(), format!("the version in {}", latest.label))),
             false => {

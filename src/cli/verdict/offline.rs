@@ -7,9 +7,9 @@ use crate::api::{Level, Reason, RecordRole, Schema};
 use crate::cli::codes;
 use crate::cli::counterexample::SearchBudget;
 use crate::cli::output::report::{Action, Entry};
-use crate::cli::repository::past::SchemaPast;
 use crate::cli::repository::past::lineage::Version;
 use crate::cli::repository::past::revision::{PlacedSchema, is_new_version};
+use crate::cli::repository::past::schema_past::{Past, SchemaPast};
 use crate::cli::repository::resources::catalog::Snapshot;
 use crate::compat::advice::names_a_key;
 use crate::compat::model::profile::Profile;
@@ -77,7 +77,7 @@ impl<'a> SchemaReview<'a> {
     }
 
     fn earlier_versions(&self) -> &'a [Version] {
-        self.past.map_or(&[], |past| &past.versions)
+        self.past.map_or(&[], SchemaPast::versions)
     }
 
     fn predecessor(&self) -> Option<&'a PlacedSchema> {
@@ -160,12 +160,12 @@ impl<'a> SchemaReview<'a> {
     }
 
     fn earlier_version_facts(&self) -> EarlierVersions<'a> {
-        match self.past {
-            None => EarlierVersions::NoBase,
-            Some(past) if !past.versions.is_empty() => EarlierVersions::Version,
-            Some(SchemaPast { doubt: Some(why), .. }) => EarlierVersions::Unknown(why),
-            Some(past) if past.predecessors.is_empty() => EarlierVersions::Nothing,
-            Some(_) => EarlierVersions::InvalidText,
+        let Some(SchemaPast { past, predecessors, .. }) = self.past else { return EarlierVersions::NoBase };
+        match past {
+            Past::Versions(_) => EarlierVersions::Version,
+            Past::Unknown(why) => EarlierVersions::Unknown(why),
+            Past::Absent if predecessors.is_empty() => EarlierVersions::Nothing,
+            Past::Absent => EarlierVersions::InvalidText,
         }
     }
 

@@ -24,7 +24,7 @@ pub fn drop_invalid_undeclared_files(
     checked: &mut CheckedResources,
     is_plan: bool,
 ) -> HashMap<PathBuf, String> {
-    let latest = |resource: &Rc<Resource>| judge.past_of(resource)?.versions.last().map(|version| &version.snapshot);
+    let latest = |resource: &Rc<Resource>| judge.past_of(resource)?.versions().last().map(|version| &version.snapshot);
     let mut declared: HashMap<&str, Vec<_>> = HashMap::new();
     for placed in head.schemas.iter().filter(|placed| placed.resource.source.role != Role::Incidental) {
         declared.entry(schema_text(&placed.resource)).or_default().extend(latest(&placed.resource));

@@ -11,9 +11,9 @@ use crate::api::{DeletionPolicy, Level, SchemaType};
 use crate::cli::codes;
 use crate::cli::output::report::{Action, Diagnostic, Entry, Report};
 use crate::cli::repository::inventory::FileState;
-use crate::cli::repository::past::SchemaPast;
 use crate::cli::repository::past::merge::Counterparts;
 use crate::cli::repository::past::revision::{PlacedSchema, Revision};
+use crate::cli::repository::past::schema_past::SchemaPast;
 use crate::cli::repository::resources::flux;
 use crate::cli::repository::resources::resource::{Object, Resource, Role};
 use crate::reconcile::schema::report::advice::NOT_FINDABLE;
@@ -23,7 +23,7 @@ pub fn add_schema_warnings(placed: &PlacedSchema, past: &SchemaPast, assumptions
     let (document, predecessor) = (&placed.resource.document, past.predecessors.first());
     let case = std::cell::LazyCell::new(|| SchemaReview::new(placed, past, assumptions));
     if let Some((old, new)) =
-        levels::loosened_level(placed, predecessor, assumptions.level).filter(|_| !past.versions.is_empty())
+        levels::loosened_level(placed, predecessor, assumptions.level).filter(|_| !past.versions().is_empty())
         && let Some(case) = &*case
     {
         // If another resource loosens the level, the warning goes there, unless this Schema also changes.
@@ -36,7 +36,7 @@ pub fn add_schema_warnings(placed: &PlacedSchema, past: &SchemaPast, assumptions
         };
         let verdict = match case.is_unchanged() {
             true => (predecessor.map(own) != Some(own(placed))).then(|| "the schema itself is unchanged".to_owned()),
-            false => Some(match case.first_violation(&past.versions, Some(old)) {
+            false => Some(match case.first_violation(past.versions(), Some(old)) {
                 Some(Some(violation)) => format!("{old} would reject this change: {violation}"),
                 Some(None) => format!("this change is also {old} compatible"),
                 None => format!("this change cannot be checked at {old}"),
@@ -52,7 +52,7 @@ pub fn add_schema_warnings(placed: &PlacedSchema, past: &SchemaPast, assumptions
     }
     let at_text = || details::location_in_text(&placed.catalog, &placed.resource, None);
     if let Some(old) =
-        predecessor.filter(|_| past.versions.last().is_some_and(|latest| !placed.has_subject_of(&latest.snapshot)))
+        predecessor.filter(|_| past.versions().last().is_some_and(|latest| !placed.has_subject_of(&latest.snapshot)))
     {
         let (from, to, file) = (&old.subject, &placed.subject, old.resource.document.file_name());
         let message = format!(
@@ -69,7 +69,7 @@ pub fn add_schema_warnings(placed: &PlacedSchema, past: &SchemaPast, assumptions
                        normalize.schemas=true in producers, or undo the change";
         entry.warn(NOT_FINDABLE, message.to_owned(), at_text());
     }
-    for other in past.others.iter().filter(|_| past.versions.is_empty()) {
+    for other in past.others.iter().filter(|_| past.versions().is_empty()) {
         if let Some(violation) =
             case.as_ref().and_then(|case| case.first_violation(std::slice::from_ref(other), None)?)
         {
@@ -84,7 +84,7 @@ pub fn add_schema_warnings(placed: &PlacedSchema, past: &SchemaPast, assumptions
 
 /// Whether a JSON Schema that is not normalized has another spelling than in the base, and nobody has acknowledged that.
 fn is_reordered(placed: &PlacedSchema, past: &SchemaPast) -> bool {
-    let Some((schema, latest)) = placed.resource.schema().zip(past.versions.last()) else { return false };
+    let Some((schema, latest)) = placed.resource.schema().zip(past.versions().last()) else { return false };
     let is_respelled = |text: Arc<str>| !is_spelled_alike(SchemaType::Json, &text, &latest.snapshot.stored.text);
     schema.spec.schema_type == SchemaType::Json
         && schema.spec.normalize != Some(true)
@@ -147,11 +147,10 @@ pub fn removed_resources(
     head: &Revision,
     pasts: &[SchemaPast],
 ) -> (Vec<(Rc<Resource>, Entry)>, Vec<String>) {
-    let continued = head
-        .schemas
-        .iter()
-        .zip(pasts)
-        .filter(|(placed, past)| past.versions.last().is_none_or(|latest| placed.has_subject_of(&latest.snapshot)));
+    let continued =
+        head.schemas.iter().zip(pasts).filter(|(placed, past)| {
+            past.versions().last().is_none_or(|latest| placed.has_subject_of(&latest.snapshot))
+        });
     let continued: HashSet<_> = continued.flat_map(|(_, past)| &past.predecessors).map(|old| old.resource.id).collect();
     let (now, mut all, mut notes) = (Counterparts::new(&head.inventory.resources), Vec::new(), Vec::new());
     for (set, old) in base.sets.iter().flat_map(|set| set.own.iter().map(move |old| (set, old))) {

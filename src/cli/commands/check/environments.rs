@@ -7,7 +7,7 @@ use crate::cli::codes;
 use crate::cli::error::CliError;
 use crate::cli::output::report::Diagnostic;
 use crate::cli::repository::environments::discovery::{self, FoundEnvironments};
-use crate::cli::repository::environments::render::{RenderRequest, Renderer};
+use crate::cli::repository::environments::render::{RenderRequest, Renderer, Rendering};
 use crate::cli::repository::environments::unchecked::{self, UncheckedChange};
 use crate::cli::repository::formats::pinpoint::Location;
 use crate::cli::repository::inventory::Inventory;
@@ -32,7 +32,7 @@ pub struct RenderedEnvironment {
     pub environment: Environment,
     pub head: Inventory,
     /// None unless the base is a copy of the repository.
-    pub base: Option<Inventory>,
+    pub base: Option<Rendering>,
 }
 
 impl<'a> Environments<'a> {
@@ -98,7 +98,14 @@ impl<'a> Environments<'a> {
         );
         let mut heads = renderer.render_all(&requests.collect::<Vec<_>>());
         let mut bases = heads.split_off(selected.len()).into_iter();
-        let errors: Vec<_> = heads.iter_mut().flat_map(Inventory::take_errors).collect();
+        let (mut inventories, mut errors) = (Vec::new(), Vec::new());
+        for head in heads {
+            match head {
+                Rendering::Complete(inventory) => inventories.push(inventory),
+                Rendering::DidNotExist => inventories.push(Inventory::default()),
+                Rendering::Failed(error) => errors.push(error),
+            }
+        }
         if !errors.is_empty() {
             return Err(CliError::Several(errors));
         }
@@ -107,11 +114,11 @@ impl<'a> Environments<'a> {
             head,
             base: bases.next(),
         };
-        Ok(selected.into_iter().zip(heads).map(rendered).collect())
+        Ok(selected.into_iter().zip(inventories).map(rendered).collect())
     }
 
     /// Renders the environments that the change removes or renames. Warns of those that the base has gained since.
-    pub fn render_removed_environments(&self, renderer: &Renderer) -> (Vec<Inventory>, Vec<Diagnostic>) {
+    pub fn render_removed_environments(&self, renderer: &Renderer) -> (Vec<Rendering>, Vec<Diagnostic>) {
         let Some(tree) = self.base_files().filter(|_| self.arguments.render) else { return Default::default() };
         let current = self.found.selected.iter().chain(&self.found.unlisted);
         let continued: Vec<_> =

@@ -9,8 +9,9 @@ use crate::cli::connect::block_on;
 use crate::cli::error::CliError;
 use crate::cli::output::combine;
 use crate::cli::output::report::{Action, Entry, Report};
+use crate::cli::repository::past::base::Base;
 use crate::cli::repository::past::revision::Revision;
-use crate::cli::repository::past::{Base, SchemaPast};
+use crate::cli::repository::past::schema_past::SchemaPast;
 use crate::cli::repository::paths;
 use crate::cli::repository::project::Project;
 use crate::cli::repository::resources::resource::Resource;
@@ -82,14 +83,14 @@ impl Review<'_> {
     /// What the base knows about each Schema. Empty without a base.
     fn schema_pasts(&self, unit: &ReviewUnit, notes: &mut Vec<String>) -> Result<Vec<SchemaPast>, CliError> {
         let Some(base) = &unit.base else { return Ok(Vec::new()) };
-        let mut pasts = base.schema_pasts(&unit.head, self.disk, &self.input.left_an_environment)?;
+        let mut pasts =
+            base.schema_pasts(&unit.head, self.disk, &self.input.departures, self.arguments.allow_empty_base)?;
         notes.extend(base.note.clone());
         if !self.is_live() {
             let is_transitive = |placed: &_, past: &SchemaPast| {
                 SchemaReview::new(placed, past, self.assumptions()).is_some_and(|case| case.needs_history())
             };
             notes.extend(base.add_history(&unit.head, &mut pasts, is_transitive)?);
-            base.mark_unreliable_bases(&unit.head, &mut pasts, self.arguments.allow_empty_base);
         }
         if let Some(deployed) = &unit.deployed {
             deployed.fill_missing_pasts(&unit.head, self.disk, &mut pasts)?;

@@ -11,14 +11,16 @@ use super::flags::CheckArguments;
 use crate::cli::connect::block_on;
 use crate::cli::error::CliError;
 use crate::cli::output::report::{Diagnostic, Entry};
-use crate::cli::repository::environments::render::Renderer;
+use crate::cli::repository::environments::render::{Renderer, Rendering};
 use crate::cli::repository::formats::source::display_name;
 use crate::cli::repository::inventory::reader::FileClassifier;
 use crate::cli::repository::inventory::{FileState, Inventory};
-use crate::cli::repository::past::loader::Loader;
+use crate::cli::repository::past::base::Base;
+use crate::cli::repository::past::loader::{Loader, Reading};
+use crate::cli::repository::past::merge;
 use crate::cli::repository::past::origin::Origin;
 use crate::cli::repository::past::revision::{PlacedSchema, Revision, require_registry};
-use crate::cli::repository::past::{Base, merge};
+use crate::cli::repository::past::search::Departures;
 use crate::cli::repository::paths;
 use crate::cli::repository::resources::context::{self, Group};
 use crate::cli::repository::resources::resource::{Object, Resource, Role};
@@ -28,7 +30,7 @@ use crate::cli::repository::tree::disk::Disk;
 pub struct CheckInput {
     pub units: Vec<ReviewUnit>,
     /// The Schemas of the base whose environment no longer has their subject. They may have moved to another unit.
-    pub left_an_environment: Vec<PlacedSchema>,
+    pub departures: Departures,
     /// The files of the environments that only the base has.
     former_files: HashSet<PathBuf>,
     /// The warnings about environments that are not rendered.
@@ -99,15 +101,17 @@ pub fn read_input(arguments: &CheckArguments, disk: &Disk) -> Result<CheckInput,
     }
     for RenderedEnvironment { environment, head, base } in rendered {
         let scope = Scope { rendered: Rc::default(), ..loader.scope.clone() };
-        let loader = Loader { scope, environment: Some((environment, renderer.clone())), ..loader.clone() };
+        let loader =
+            Loader { scope, reading: Reading::Environment(Box::new(environment), renderer.clone()), ..loader.clone() };
         units.push(builder.build_unit(head, base, loader, &shared)?);
     }
     let (former, mut unchecked) = environments.render_removed_environments(&renderer);
     unchecked.extend(environments.unchecked_changes());
-    let former_files = former.iter().flat_map(|inventory| inventory.files.keys()).cloned().collect();
-    let former = former.into_iter().flat_map(|inventory| loader.revision_of_inventory(inventory).schemas);
-    let left_an_environment = units.iter().flat_map(ReviewUnit::schemas_that_left).chain(former).collect();
-    Ok(CheckInput { units, left_an_environment, former_files, unchecked })
+    let former: Vec<_> = former.into_iter().map(|rendering| loader.revision_of(rendering)).collect();
+    let former_files = former.iter().flat_map(|revision| revision.inventory.files.keys()).cloned().collect();
+    let former = former.into_iter().flat_map(|revision| revision.schemas);
+    let schemas = units.iter().flat_map(ReviewUnit::schemas_that_left).chain(former).collect();
+    Ok(CheckInput { units, departures: Departures { schemas, failure: None }, former_files, unchecked })
 }
 
 /// Fails if the paths have nothing that concerns schemas, because that is usually a wrong path.
@@ -157,12 +161,14 @@ impl UnitBuilder<'_> {
     fn build_unit(
         &self,
         mut head: Inventory,
-        rendered_base: Option<Inventory>,
+        rendered_base: Option<Rendering>,
         mut loader: Loader,
         files_beside: &[Rc<Resource>],
     ) -> Result<ReviewUnit, CliError> {
-        let environment = loader.environment.as_ref().map(|(environment, _)| environment.name.clone());
-        let stage = loader.environment.as_ref().map(|(environment, _)| environment.stage_name());
+        let (environment, stage) = match &loader.reading {
+            Reading::Files => (None, None),
+            Reading::Environment(environment, _) => (Some(environment.name.clone()), Some(environment.stage_name())),
+        };
         let environments =
             self.of_environments.iter().map(|(stage, resources)| Group { resources, stage: Some(stage) });
         let neighbours: Vec<_> = environments.chain([Group { resources: files_beside, stage: None }]).collect();
@@ -176,7 +182,10 @@ impl UnitBuilder<'_> {
         }
         let mut deployed = loader.cluster.as_ref().map(|cluster| Base::of_cluster(cluster, &head, loader.clone()));
         let mut base = match (self.origin.cloned(), rendered_base) {
-            (Some(origin), Some(rendered)) => Some(Base::of_environment(origin, loader.clone(), rendered, &head)?),
+            (Some(origin), Some(rendered)) => {
+                let fork = origin.merge_base().map(|fork| loader.read(fork)).transpose()?;
+                Some(Base::of_environment(origin, loader.clone(), (rendered, fork), &head)?)
+            }
             (Some(origin), None) => Some(Base::of_files(origin, loader.clone())?),
             (None, _) => deployed.take(),
         };

@@ -33,6 +33,19 @@ pub struct Renderer {
     pub project_sources: Vec<Rc<Resource>>,
 }
 
+pub enum Rendering {
+    Complete(Inventory),
+    /// The revision does not have the environment.
+    DidNotExist,
+    Failed(CliError),
+}
+
+impl Rendering {
+    pub fn failure(&self) -> Option<&CliError> {
+        if let Rendering::Failed(error) = self { Some(error) } else { None }
+    }
+}
+
 pub struct RenderRequest<'a> {
     pub environment: &'a Environment,
     pub tree: &'a dyn Tree,
@@ -46,12 +59,13 @@ struct PreparedRender<'a> {
 }
 
 impl Renderer {
-    pub fn render_earlier(&self, environment: &Environment, tree: &dyn Tree) -> Inventory {
-        self.render_all(&[RenderRequest { environment, tree, is_earlier: true }]).pop().unwrap_or_default()
+    pub fn render_earlier(&self, environment: &Environment, tree: &dyn Tree) -> Rendering {
+        let mut all = self.render_all(&[RenderRequest { environment, tree, is_earlier: true }]);
+        all.remove(0)
     }
 
-    /// One inventory for each request. That of a failed rendering has only the error.
-    pub fn render_all(&self, requests: &[RenderRequest<'_>]) -> Vec<Inventory> {
+    /// One rendering for each request.
+    pub fn render_all(&self, requests: &[RenderRequest<'_>]) -> Vec<Rendering> {
         let prepared: Vec<_> = requests.iter().map(prepare_job).collect();
         let job = |(request, prepared): (&RenderRequest<'_>, &Option<PreparedRender<'_>>)| {
             let PreparedRender { environment, inputs } = prepared.as_ref()?;
@@ -63,14 +77,18 @@ impl Renderer {
                 let read = prepared
                     .zip(output)
                     .map(|(prepared, output)| self.read_rendered_output(&prepared, request.tree, output));
-                let mut inventory = read.unwrap_or_else(|| Ok(Inventory::default())).unwrap_or_else(|why| {
-                    let environment = request.environment.name.clone();
-                    let is_discovered = request.environment.project_file.is_none() && !request.is_earlier;
-                    let why = if is_discovered { format!("{why} ({SELECTION_ADVICE})") } else { why };
-                    Inventory { errors: vec![CliError::Render { environment, why }], ..Inventory::default() }
-                });
-                inventory.projects = self.projects.clone();
-                inventory
+                match read {
+                    None => Rendering::DidNotExist,
+                    Some(Ok(inventory)) => {
+                        Rendering::Complete(Inventory { projects: self.projects.clone(), ..inventory })
+                    }
+                    Some(Err(why)) => {
+                        let environment = request.environment.name.clone();
+                        let is_discovered = request.environment.project_file.is_none() && !request.is_earlier;
+                        let why = if is_discovered { format!("{why} ({SELECTION_ADVICE})") } else { why };
+                        Rendering::Failed(CliError::Render { environment, why })
+                    }
+                }
             };
         requests.iter().zip(prepared).zip(outputs).map(inventory).collect()
     }

@@ -32,6 +32,8 @@ pub struct Inventory {
     pub projects: Rc<Projects>,
     /// Errors that are not about the content of one file. They fail a command, but in git history only leave a gap.
     pub errors: Vec<CliError>,
+    /// The parts of an earlier revision that had to be left out. They may have further Schemas.
+    pub gaps: Vec<String>,
 }
 
 pub struct File {

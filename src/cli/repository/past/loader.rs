@@ -7,7 +7,7 @@ use std::rc::Rc;
 use super::revision::Revision;
 use crate::cli::error::CliError;
 use crate::cli::repository::cluster::Cluster;
-use crate::cli::repository::environments::render::Renderer;
+use crate::cli::repository::environments::render::{Renderer, Rendering};
 use crate::cli::repository::inventory::Inventory;
 use crate::cli::repository::inventory::reader::FileClassifier;
 use crate::cli::repository::renderers::definition::Environment;
@@ -24,17 +24,37 @@ pub struct Loader {
     pub cluster: Option<Rc<Cluster>>,
     /// The resources from outside the scope that the change depends on.
     pub context: Vec<Rc<Resource>>,
-    /// If it is set, a revision is this environment's rendering instead of the scope's files.
-    pub environment: Option<(Environment, Rc<Renderer>)>,
+    pub reading: Reading,
+}
+
+/// How a tree becomes resources.
+#[derive(Clone, Default)]
+pub enum Reading {
+    /// The scope's files are read as they are.
+    #[default]
+    Files,
+    Environment(Box<Environment>, Rc<Renderer>),
 }
 
 impl Loader {
+    pub fn read(&self, tree: &dyn Tree) -> Result<Rendering, CliError> {
+        Ok(match &self.reading {
+            Reading::Files => Rendering::Complete(Inventory::load(tree, &mut self.reader.borrow_mut(), &self.scope)?),
+            Reading::Environment(environment, renderer) => renderer.render_earlier(environment, tree),
+        })
+    }
+
+    /// A commit of the history. If it cannot be rendered, it deployed nothing.
     pub fn load(&self, tree: &dyn Tree) -> Result<Revision, CliError> {
-        let inventory = match &self.environment {
-            Some((environment, renderer)) => renderer.render_earlier(environment, tree),
-            None => Inventory::load(tree, &mut self.reader.borrow_mut(), &self.scope)?,
-        };
-        Ok(self.revision_of_inventory(inventory))
+        Ok(self.revision_of(self.read(tree)?))
+    }
+
+    /// Only a complete rendering has resources of its own.
+    pub fn revision_of(&self, rendering: Rendering) -> Revision {
+        self.revision_of_inventory(match rendering {
+            Rendering::Complete(inventory) => inventory,
+            Rendering::DidNotExist | Rendering::Failed(_) => Inventory::default(),
+        })
     }
 
     /// All the files below `top`, whatever the scope is, and without rendering.
@@ -57,10 +77,10 @@ impl Loader {
         Revision::new(inventory, self.registry.as_deref())
     }
 
-    /// Whether [``](Self::) reads everything at a path.
+    /// Whether [`load`](Self::load) reads everything at a path.
     pub fn loads_everything_at(&self, path: &Path) -> bool {
         let projects = self.scope.later.iter().flat_map(|projects| &projects.active);
         let mut roots = self.scope.paths.iter().chain(projects.flat_map(|project| &project.include));
-        self.environment.is_none() && roots.any(|root| path.starts_with(root))
+        matches!(self.reading, Reading::Files) && roots.any(|root| path.starts_with(root))
     }
 }

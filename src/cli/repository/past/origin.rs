@@ -97,12 +97,17 @@ impl Origin {
         }
     }
 
-    /// Like [`tree_and_root`](Self::tree_and_root), as they were before the change.
-    pub fn files_before(&self) -> Option<&dyn Tree> {
+    /// The merge base, if the revision has moved on since.
+    pub fn merge_base(&self) -> Option<&dyn Tree> {
         match self {
             Origin::Git(Branch { fork: Some(fork), .. }) => Some(fork),
-            _ => self.tree_and_root().map(|(tree, _)| tree),
+            _ => None,
         }
+    }
+
+    /// Like [`tree_and_root`](Self::tree_and_root), as they were before the change.
+    pub fn files_before(&self) -> Option<&dyn Tree> {
+        self.merge_base().or(self.tree_and_root().map(|(tree, _)| tree))
     }
 
     pub fn report_missing_submodules(&self, checked: &[PathBuf], head: &mut Inventory) -> Result<(), CliError> {
