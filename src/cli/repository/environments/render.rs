@@ -99,7 +99,8 @@ impl Renderer {
         tree: &dyn Tree,
         output: Result<String, String>,
     ) -> Result<Inventory, String> {
-        let documents = document::parse("its output", &output?).map_err(|error| error.to_string())?;
+        let documents = document::parse_selected("its output", &output?, &["ConfigMap", "Namespace", "Kustomization"])
+            .map_err(|error| error.to_string())?;
         let reader = &mut self.reader.borrow_mut();
         Ok(Sources::new(&prepared.environment, &prepared.inputs, tree, reader, &self.project_sources)
             .inventory_of_output(documents))

@@ -5,6 +5,7 @@ use std::cell::OnceCell;
 use std::rc::Rc;
 
 use serde_json::Value;
+use serde_saphyr::DuplicateKeyPolicy;
 
 use super::manifest;
 use super::outline::{Outline, SchemaFile};
@@ -46,16 +47,45 @@ struct Origin {
     outline: OnceCell<Outline>,
 }
 
-/// Parses each document separately, so that the parser's limits apply per document and not per stream.
+/// Parses a file. An object of another kind may repeat a key, because Helm and Flux accept that.
 pub fn parse(file: &str, text: &str) -> Result<Vec<Document>, CliError> {
+    parse_each_document(file, text, |part| {
+        parse_values(part).or_else(|why| {
+            let is_ours = |value: &Value| Document::without_file(value.clone(), String::new()).is_ours();
+            let has_ours =
+                |value: &Value| is_ours(value) || value["items"].as_array().into_iter().flatten().any(is_ours);
+            parse_values_leniently(part).ok().filter(|values| !values.iter().any(has_ours)).ok_or(why)
+        })
+    })
+}
+
+/// Parses the documents of a rendering that contain one of these words. Only one with our resources has to be valid.
+pub fn parse_selected(file: &str, text: &str, words: &[&str]) -> Result<Vec<Document>, CliError> {
+    parse_each_document(file, text, |part| match part.contains(API_GROUP_PREFIX) {
+        true => parse_values_leniently(part),
+        false if words.iter().any(|word| part.contains(word)) => Ok(parse_values_leniently(part).unwrap_or_default()),
+        false => Ok(Vec::new()),
+    })
+}
+
+/// The documents of a YAML stream, each with its marker.
+pub fn split_documents(text: &str) -> impl Iterator<Item = &str> {
     let markers =
         text.match_indices("\n---").map(|(at, _)| at + 1).filter(|at| text[at + 3..].starts_with(char::is_whitespace));
-    let (mut all, mut start, mut lines_before, mut size) = (Vec::new(), 0, 0, (0, 0));
-    for end in markers.chain([text.len()]) {
-        let part = &text[std::mem::replace(&mut start, end)..end];
+    markers.chain([text.len()]).scan(0, |start, end| Some(&text[std::mem::replace(start, end)..end]))
+}
+
+/// Parses each document separately, so that the parser's limits apply per document and not per stream.
+fn parse_each_document(
+    file: &str,
+    text: &str,
+    parse_part: impl Fn(&str) -> Result<Vec<Value>, String>,
+) -> Result<Vec<Document>, CliError> {
+    let (mut all, mut lines_before, mut size) = (Vec::new(), 0, (0, 0));
+    for part in split_documents(text) {
         // On failure, parse again with blank lines in front, so that the error has the line number in the file.
-        let values = parse_values(part)
-            .or_else(|_| parse_values(&("\n".repeat(lines_before) + part)))
+        let values = parse_part(part)
+            .or_else(|_| parse_part(&("\n".repeat(lines_before) + part)))
             .map_err(|why| CliError::for_file(file, why))?;
         size.0 += usize::from(values.is_empty());
         values.iter().for_each(|value| count_values(value, &mut size));
@@ -78,11 +108,21 @@ pub fn parse(file: &str, text: &str) -> Result<Vec<Document>, CliError> {
 
 /// The documents of a YAML or JSON text, within limits on their depth and size.
 pub fn parse_values(text: &str) -> Result<Vec<Value>, String> {
+    parse_values_with(text, DuplicateKeyPolicy::Error)
+}
+
+/// Like [`parse_values`], but the last value of a repeated key wins.
+pub fn parse_values_leniently(text: &str) -> Result<Vec<Value>, String> {
+    parse_values_with(text, DuplicateKeyPolicy::LastWins)
+}
+
+fn parse_values_with(text: &str, duplicate_keys: DuplicateKeyPolicy) -> Result<Vec<Value>, String> {
     if text.trim_start().starts_with(['{', '[']) {
         within_limits(measure_json(text))?;
     }
-    let parsed = serde_json::from_str(text).map(|value| vec![value]).or_else(|_| serde_saphyr::from_multiple(text));
-    parsed.map_err(|error| invalid_yaml(&error))
+    let as_yaml =
+        |_| serde_saphyr::from_multiple_with_options(text, serde_saphyr::options! { duplicate_keys: duplicate_keys });
+    serde_json::from_str(text).map(|value| vec![value]).or_else(as_yaml).map_err(|error| invalid_yaml(&error))
 }
 
 pub fn invalid_yaml(error: &serde_saphyr::Error) -> String {
@@ -170,8 +210,11 @@ impl Document {
             group.starts_with(API_GROUP_PREFIX) || (group.len() < 30 && strsim::damerau_levenshtein(&group, GROUP) <= 3)
         };
         let version = self.text("/apiVersion");
-        let lacks_group =
-            !version.contains(['.', '/']) && self.value["spec"].is_object() && self.value["metadata"].is_object();
+        // ns4kafka has a Schema of its own in `v1`.
+        let lacks_group = version != "v1"
+            && !version.contains(['.', '/'])
+            && self.value["spec"].is_object()
+            && self.value["metadata"].is_object();
         version.starts_with(GROUP) || (KINDS.contains(&self.text("/kind")) && (lacks_group || is_near(version)))
     }
 
