@@ -70,10 +70,14 @@ fn add_unnamed(path: &str, object: &mut Map<String, Value>, content: &mut Conten
         }
     }
     for keyword in ["allOf", "anyOf", "oneOf"] {
-        if let Some(Value::Array(branches)) = object.get_mut(keyword) {
-            for (at, branch) in branches.iter_mut().enumerate() {
-                add_subschema(&format!("{keyword} branch {}{}", at + 1, parent_suffix(path)), branch.take(), content);
+        if let Some(value) = object.get_mut(keyword)
+            && let Value::Array(branches) = value
+        {
+            let count = branches.len();
+            for (at, branch) in branches.drain(..).enumerate() {
+                add_subschema(&format!("{keyword} branch {}{}", at + 1, parent_suffix(path)), branch, content);
             }
+            *value = format!("{count} branch{}", if count == 1 { "" } else { "es" }).into();
         }
     }
 }
