@@ -5,9 +5,10 @@
 use std::collections::{BTreeSet, HashMap, HashSet};
 use std::path::PathBuf;
 
+use super::dangling;
 use super::loader::Loader;
 use super::revision::{PlacedSchema, Revision, RevisionPair, is_new_version};
-use crate::api::DeletionPolicy;
+use crate::api::{DeletionPolicy, SchemaType};
 use crate::cli::error::CliError;
 use crate::cli::repository::formats::document::API_GROUP_PREFIX;
 use crate::cli::repository::formats::file_names::is_candidate;
@@ -49,6 +50,13 @@ impl Version {
             Err(_) => !snapshot.parse(Reading::Stored, &CONFLUENT_8_3).is_err_and(|error| error.is_refusal()),
         };
         let snapshot = placed.snapshot().filter(is_valid).or_else(|| borrowed_from_later().filter(is_valid))?;
+        let repaired = match snapshot.stored.schema_type {
+            SchemaType::Json => {
+                later.snapshot().and_then(|later| dangling::with_references_of_repair(&snapshot, &later))
+            }
+            _ => None,
+        };
+        let snapshot = repaired.unwrap_or(snapshot);
         Some(Version { label: label.to_owned(), description: String::new(), snapshot, placed: placed.clone() })
     }
 }

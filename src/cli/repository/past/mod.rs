@@ -3,6 +3,7 @@
 mod absence;
 pub mod base;
 mod checkout;
+mod dangling;
 pub mod lineage;
 pub mod loader;
 pub mod merge;
