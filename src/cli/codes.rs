@@ -1,6 +1,8 @@
 //! The codes of the warnings that only the command line reports. docs/reference/check.md explains each.
 
 pub const LEVEL_LOOSENED: &str = "LevelLoosened";
+pub const LEVEL_RETAINED: &str = "LevelRetained";
+pub const NOT_DEPLOYED: &str = "NotDeployed";
 pub const SUBJECT_CHANGED: &str = "SubjectChanged";
 pub const SUBJECT_DELETED: &str = "SubjectDeleted";
 pub const SUBJECT_SHARED: &str = "SubjectShared";
@@ -13,7 +15,9 @@ pub const CONSUMER_NOT_READY: &str = "ConsumerNotReady";
 pub const FORCED_DELETION: &str = "ForcedDeletion";
 pub const ALREADY_INVALID: &str = "AlreadyInvalid";
 
-pub const COMMAND_LINE_WARNINGS: [&str; 11] = [
+pub const COMMAND_LINE_WARNINGS: [&str; 13] = [
+    LEVEL_RETAINED,
+    NOT_DEPLOYED,
     ALREADY_INVALID,
     FORCED_DELETION,
     CONSUMER_NOT_READY,

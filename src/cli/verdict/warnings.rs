@@ -50,6 +50,18 @@ pub fn add_schema_warnings(placed: &PlacedSchema, past: &SchemaPast, assumptions
             )
         });
     }
+    if let Some(level) = predecessor.and_then(|old| levels::undeclared_level(placed, old)) {
+        let message = format!(
+            "the level {level} is no longer declared, but the registry keeps it; declare the level that the subject should have"
+        );
+        entry.warn(codes::LEVEL_RETAINED, message, document.locate_field("/spec"));
+    }
+    if let Some(holder) = levels::resource_with_unknown_level(placed).filter(|_| entry.action == Action::Update) {
+        let message = "this level is a variable without a known value, so the default level was used; \
+                       set it in postBuild or in a ConfigMap of this repository, and check with --render";
+        let field = if holder.registry().is_some() { "/spec/global/compatibility" } else { "/spec/compatibility" };
+        entry.warn(codes::FILE_SKIPPED, message.to_owned(), holder.document.locate_field(field));
+    }
     let at_text = || details::location_in_text(&placed.catalog, &placed.resource, None);
     if let Some(old) =
         predecessor.filter(|_| past.versions().last().is_some_and(|latest| !placed.has_subject_of(&latest.snapshot)))

@@ -16,7 +16,7 @@ use crate::cli::repository::renderers::chart;
 use crate::cli::repository::renderers::definition::Environment;
 use crate::cli::repository::renderers::inputs::Inputs;
 use crate::cli::repository::renderers::kustomization::Kustomization;
-use crate::cli::repository::resources::resource::{Resource, Role, Source};
+use crate::cli::repository::resources::resource::{Resource, Source};
 use crate::cli::repository::tree::Tree;
 
 /// A shorter text, such as `"string"`, is found inside other files by chance.
@@ -102,7 +102,7 @@ impl<'a> Sources<'a> {
         let path =
             written.map_or_else(|| self.source_template_of(&rendered.document), |written| written.source.path.clone());
         used.insert(path.clone());
-        let mut source = Source::new(&path, Role::Manifest);
+        let mut source = Source { path: path.clone(), ..rendered.source.clone() };
         let has_text =
             |other: &&Rc<Resource>| text.is_some() && other.document.value["spec"]["schema"].as_str() == text;
         if let Some(plain) =

@@ -13,3 +13,4 @@ pub mod shape;
 pub mod source;
 mod unwrap;
 pub mod validate;
+pub mod variables;

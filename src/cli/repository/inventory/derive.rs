@@ -106,13 +106,11 @@ pub fn derive_resources(
         let unnamed =
             || "it has no record name for {record}; correct the schema, or add a rule with another subject".to_owned();
         let source = Source {
-            path: plain.path.clone(),
-            role: if is_duplicate(member, subject) { Role::Incidental } else { member.role },
             inputs: [&member.inputs[..], std::slice::from_ref(&project.file)].concat(),
-            overlay: None,
             project: Some(project.clone()),
             plain: Some(plain.clone()),
             problem: problem.or_else(|| lacks_record.then(unnamed)),
+            ..Source::new(&plain.path, if is_duplicate(member, subject) { Role::Incidental } else { member.role })
         };
         let file = SchemaFile { name: member.shown.clone(), text: body.text.clone(), original: body.original.clone() };
         Resource::new(Document::for_plain_file(value, file), source)

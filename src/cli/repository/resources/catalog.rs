@@ -67,12 +67,15 @@ impl Catalog {
             .filter(move |resource| resource.kind == kind)
     }
 
+    /// The registry resources with the name that a resource refers to. Several environments may each have one.
+    pub fn registries_of(&self, user: &Resource) -> impl Iterator<Item = &Rc<Resource>> + use<'_> {
+        user.registry_key().into_iter().flat_map(|key| {
+            self.resources_named(if key.is_cluster_scoped() { "ClusterSchemaRegistry" } else { "SchemaRegistry" }, key)
+        })
+    }
+
     pub fn registry_of(&self, user: &Resource) -> Option<&SchemaRegistry> {
-        let key = user.registry_key()?;
-        let found = self
-            .resources_named(if key.is_cluster_scoped() { "ClusterSchemaRegistry" } else { "SchemaRegistry" }, key)
-            .next()?;
-        if let Object::Registry(registry) = &found.object { Some(registry) } else { None }
+        self.registries_of(user).next()?.registry()
     }
 
     /// Whether two resources use one registry. None if that depends on a registry resource that is not in the set.
@@ -203,13 +206,7 @@ impl Catalog {
                 .schema_from
                 .iter()
                 .flat_map(|from| self.resources_named("ConfigMap", next.key.sibling(&from.config_map_key_ref.name)));
-            let registries = next
-                .registry_key()
-                .into_iter()
-                .flat_map(|key| {
-                    ["SchemaRegistry", "ClusterSchemaRegistry"].map(|kind| self.resources_named(kind, key.clone()))
-                })
-                .flatten();
+            let registries = self.registries_of(&next);
             all.extend(targets.chain(holders).chain(registries).filter(|input| seen.insert(input.id)).cloned());
         }
         all

@@ -13,6 +13,7 @@ use crate::api::{RegistryRef, Schema, SchemaConsumer, SchemaRegistry, SubjectCon
 use crate::cli::repository::formats::document::Document;
 use crate::cli::repository::formats::plain::PlainFile;
 use crate::cli::repository::formats::validate::{API_VERSION, remove_null_fields};
+use crate::cli::repository::formats::variables;
 use crate::cli::repository::project::Project;
 use crate::reconcile::common::object::ObjectKey;
 use crate::schema::CanonicalForm;
@@ -53,6 +54,10 @@ pub struct Source {
     pub plain: Option<Rc<PlainFile>>,
     /// Why no reliable resource can be derived from the plain file.
     pub problem: Option<String>,
+    /// Whether its level is a variable without a known value.
+    pub has_unknown_level: bool,
+    /// Whether it comes from elsewhere, and may not be deployed with the checked resources. It then loosens nothing.
+    pub is_doubtful: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -97,19 +102,22 @@ impl Source {
             project: None,
             plain: None,
             problem: None,
+            has_unknown_level: false,
+            is_doubtful: false,
         }
     }
 }
 
 impl Resource {
     /// The resource for a manifest. None for a kind that does not affect schemas.
-    pub fn of_manifest(document: Document, path: &Path) -> Option<Rc<Resource>> {
-        let source = Source::new(path, Role::Manifest);
-        (document.is_ours()
-            || matches!(document.text("/kind"), "ConfigMap" | "Namespace")
-            || flux::forces_all(&document)
-            || flux::patches_our_resources(&document))
-        .then(|| Resource::new(document, source))
+    pub fn of_manifest(mut document: Document, path: &Path) -> Option<Rc<Resource>> {
+        let is_context = matches!(document.text("/kind"), "ConfigMap" | "Namespace");
+        if !(document.is_ours() || is_context || flux::forces_all(&document) || flux::patches_our_resources(&document))
+        {
+            return None;
+        }
+        let has_unknown_level = (document.is_ours() || is_context) && variables::remove_unfilled(&mut document.value);
+        Some(Resource::new(document, Source { has_unknown_level, ..Source::new(path, Role::Manifest) }))
     }
 
     pub fn new(mut document: Document, source: Source) -> Rc<Resource> {
@@ -192,6 +200,10 @@ impl Resource {
 
     pub fn config(&self) -> Option<&SubjectConfig> {
         if let Object::Config(config) = &self.object { Some(config) } else { None }
+    }
+
+    pub fn registry(&self) -> Option<&SchemaRegistry> {
+        if let Object::Registry(registry) = &self.object { Some(registry) } else { None }
     }
 
     pub fn consumer(&self) -> Option<&SchemaConsumer> {

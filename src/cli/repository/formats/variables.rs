@@ -1,0 +1,125 @@
+//! Flux's variables, such as `${LEVEL:=FULL}`. No IO.
+
+use std::collections::BTreeMap;
+use std::sync::LazyLock;
+
+use regex::{Captures, Regex};
+use serde_json::Value;
+
+/// The groups are the escape, the name, and what follows the name.
+static VARIABLE: LazyLock<Option<Regex>> = LazyLock::new(|| Regex::new(r"(\$)?\$\{([A-Za-z_]\w*)([^{}\n]*)\}").ok());
+
+/// Fields that hold users' own text, in which `${` needs no value.
+const FREE_TEXT_KEYS: [&str; 7] = ["schema", "ruleSet", "properties", "annotations", "reason", "data", "stringData"];
+
+/// Fields that identify something, so that they need a value even if it is unknown.
+const NAME_KEYS: [&str; 8] = ["name", "namespace", "subject", "subjects", "topic", "key", "context", "clientId"];
+
+/// The values of one Flux Kustomization.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Variables {
+    pub values: BTreeMap<String, String>,
+    /// Whether the repository has all its sources, so that any other variable is unset.
+    pub is_complete: bool,
+}
+
+impl Variables {
+    /// Fills in a YAML document. A variable without a known value stays as it is.
+    pub fn substitute(&self, text: &str) -> String {
+        replace_variables(text, |found| {
+            if found.get(1).is_some() {
+                return found[0][1..].to_owned();
+            }
+            self.value_of(&found[2], &found[3]).unwrap_or(&found[0]).to_owned()
+        })
+    }
+
+    fn value_of<'a>(&'a self, name: &str, operation: &'a str) -> Option<&'a str> {
+        let value = self.values.get(name).map(String::as_str);
+        if operation.is_empty() {
+            return value;
+        }
+        let default = [":=", ":-", "="].iter().find_map(|operator| operation.strip_prefix(operator))?;
+        match value {
+            Some("") => Some(default),
+            Some(value) => Some(value),
+            None => self.is_complete.then_some(default),
+        }
+    }
+}
+
+fn replace_variables(text: &str, replacement: impl Fn(&Captures<'_>) -> String) -> String {
+    VARIABLE.as_ref().map_or_else(|| text.to_owned(), |pattern| pattern.replace_all(text, replacement).into_owned())
+}
+
+/// A text in which each variable is replaced by a word that is valid in any name.
+pub fn with_placeholders(text: &str) -> String {
+    replace_variables(text, |found| format!("var-{}", found[2].to_lowercase().replace('_', "-").trim_end_matches('-')))
+}
+
+/// Makes a resource valid although some variables have no value: a name gets a placeholder, and another field counts
+/// as unset. Returns whether a level was among them.
+pub fn remove_unfilled(resource: &mut Value) -> bool {
+    let has_variable =
+        |pointer| resource.pointer(pointer).and_then(Value::as_str).is_some_and(|text| text.contains("${"));
+    let has_unknown_level = ["/spec/compatibility", "/spec/global/compatibility"].into_iter().any(has_variable);
+    replace_in_field("", resource);
+    has_unknown_level
+}
+
+fn replace_in_field(key: &str, value: &mut Value) {
+    match value {
+        _ if FREE_TEXT_KEYS.contains(&key) => {}
+        Value::Object(members) => members.iter_mut().for_each(|(key, member)| replace_in_field(key, member)),
+        Value::Array(items) => items.iter_mut().for_each(|item| replace_in_field(key, item)),
+        Value::String(text) if text.contains("${") => *value = stand_in(key, text),
+        _ => {}
+    }
+}
+
+fn stand_in(key: &str, text: &str) -> Value {
+    let filled = with_placeholders(text);
+    let is_only_variables = replace_variables(text, |_| String::new()).is_empty();
+    match key {
+        "url" | "urls" | "tokenUrl" if text.starts_with("${") => format!("https://{filled}").into(),
+        // A port has to be a number.
+        "url" | "urls" | "tokenUrl" => with_placeholders(&text.replace(":${", "-${")).into(),
+        "compatibility" => Value::Null,
+        _ if is_only_variables && !NAME_KEYS.contains(&key) && key != "value" => Value::Null,
+        _ => filled.into(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use rstest::rstest;
+    use serde_json::json;
+
+    use super::*;
+
+    #[rstest]
+    #[case::set("${A}-x", true, "1-x")]
+    #[case::set_with_a_default("${A:=2}", true, "1")]
+    #[case::empty("${EMPTY:-2}", true, "2")]
+    #[case::unset_with_a_default("${B:=2}", true, "2")]
+    #[case::may_be_set_elsewhere("${B:=2}", false, "${B:=2}")]
+    #[case::unset("${B}", true, "${B}")]
+    #[case::other_function("${A^^}", true, "${A^^}")]
+    #[case::escaped("$${A}", true, "${A}")]
+    #[case::without_braces("$A $ref", true, "$A $ref")]
+    fn only_known_values_are_filled_in(#[case] text: &str, #[case] is_complete: bool, #[case] expected: &str) {
+        let values = [("A", "1"), ("EMPTY", "")].map(|(name, value)| (name.to_owned(), value.to_owned())).into();
+        assert_eq!(Variables { values, is_complete }.substitute(text), expected);
+    }
+
+    #[rstest]
+    #[case::level(json!({"compatibility": "${L}"}), json!({"compatibility": null}), true)]
+    #[case::subject(json!({"subject": "${MY_ENV}.a"}), json!({"subject": "var-my-env.a"}), false)]
+    #[case::url(json!({"urls": ["${U}", "http://a:${P}"]}), json!({"urls": ["https://var-u", "http://a-var-p"]}), false)]
+    #[case::other_field(json!({"normalize": "${N}"}), json!({"normalize": null}), false)]
+    #[case::schema_text(json!({"schema": "${S}"}), json!({"schema": "${S}"}), false)]
+    fn an_unfilled_field_is_unknown(#[case] spec: Value, #[case] expected: Value, #[case] is_level: bool) {
+        let mut resource = json!({"spec": spec});
+        assert_eq!((remove_unfilled(&mut resource), &resource["spec"]), (is_level, &expected));
+    }
+}
