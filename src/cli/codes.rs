@@ -5,6 +5,7 @@ pub const LEVEL_RETAINED: &str = "LevelRetained";
 pub const NOT_DEPLOYED: &str = "NotDeployed";
 pub const SUBJECT_CHANGED: &str = "SubjectChanged";
 pub const SUBJECT_DELETED: &str = "SubjectDeleted";
+pub const SUBJECT_NOT_REGISTERED: &str = "SubjectNotRegistered";
 pub const SUBJECT_SHARED: &str = "SubjectShared";
 pub const FILE_SKIPPED: &str = "FileSkipped";
 pub const STALE_OUTPUT: &str = "StaleOutput";
@@ -15,7 +16,8 @@ pub const CONSUMER_NOT_READY: &str = "ConsumerNotReady";
 pub const FORCED_DELETION: &str = "ForcedDeletion";
 pub const ALREADY_INVALID: &str = "AlreadyInvalid";
 
-pub const COMMAND_LINE_WARNINGS: [&str; 13] = [
+pub const COMMAND_LINE_WARNINGS: [&str; 14] = [
+    SUBJECT_NOT_REGISTERED,
     LEVEL_RETAINED,
     NOT_DEPLOYED,
     ALREADY_INVALID,

@@ -7,6 +7,7 @@ use super::offline::{self, Assumptions};
 use super::preflight::{self, CheckedResources};
 use super::{consumer_entries, live, warnings};
 use crate::api::Reason;
+use crate::cli::codes;
 use crate::cli::connect::RegistryConnection;
 use crate::cli::counterexample::SearchBudget;
 use crate::cli::error::CliError;
@@ -138,6 +139,7 @@ impl<'a> Judge<'a> {
     pub async fn check_against_registry(
         &mut self,
         remote: &RegistryConnection,
+        is_plan: bool,
     ) -> Result<(CheckedResources, Vec<String>), CliError> {
         let (mut all, mut notes) = (CheckedResources::new(), Vec::new());
         for set in self.head.sets.iter().filter(|set| set.own.iter().any(|resource| resource.is_reported())) {
@@ -169,11 +171,35 @@ impl<'a> Judge<'a> {
                 )
                 .await?,
             );
+            checked
+                .iter_mut()
+                .for_each(|(resource, entry)| self.compare_unregistered_with_base(resource, entry, is_plan));
             let own: HashSet<_> = set.own.iter().map(|resource| resource.id).collect();
             all.extend(checked.into_iter().filter(|(resource, _)| own.contains(&resource.id)));
         }
         notes.dedup();
         Ok((self.add_warnings_and_drop_unreported(all), notes))
+    }
+
+    /// A registry that lacks a subject accepts any text, but the subject's name may only be wrong. So the base's
+    /// version counts too. `plan` shows what the operator would do, and only warns.
+    fn compare_unregistered_with_base(&mut self, resource: &Rc<Resource>, entry: &mut Entry, is_plan: bool) {
+        let past = self.past_of(resource).filter(|past| entry.action == Action::Create && !past.versions().is_empty());
+        let Some((at, past)) = self.positions.get(&resource.id).zip(past) else { return };
+        let placed = &self.head.schemas[*at];
+        let mut compared = preflight::empty_entry(&placed.catalog, resource);
+        offline::review_schema(placed, Some(past), self.assumptions, &mut compared, &mut self.searches);
+        if !compared.is_incompatible {
+            return;
+        }
+        let message = format!(
+            "the registry has no subject {:?}, and the change is {} with the base; if the registry has this schema under another subject, use that one",
+            placed.subject, compared.summary
+        );
+        if !is_plan {
+            *entry = compared;
+        }
+        entry.warn(codes::SUBJECT_NOT_REGISTERED, message, resource.document.locate_field("/spec/subject"));
     }
 
     /// A catalog of the base: the predecessors of a set's Schemas, and the base's resources of other kinds.

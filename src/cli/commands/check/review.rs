@@ -35,9 +35,9 @@ impl Review<'_> {
         let pasts = self.schema_pasts(unit, &mut notes)?;
         let mut judge = Judge::new(head, base.map(|base| (&base.tip, &pasts[..])), self.assumptions());
         let (mut checked, of_verdicts) = match self.is_live() {
-            true => {
-                block_on(async { judge.check_against_registry(&self.arguments.connection.connect().await?).await })?
-            }
+            true => block_on(async {
+                judge.check_against_registry(&self.arguments.connection.connect().await?, self.is_plan).await
+            })?,
             false => judge.check_offline(),
         };
         let before = base.and_then(Base::inventory_before_change);
