@@ -7,6 +7,7 @@ use super::openapi;
 use super::plugins::Declarations;
 use super::rules::{Member, SubjectRule, format_rules, subject_rules};
 use super::survey::{ExistingResources, File, schema_files};
+use super::unrelated;
 use crate::api::{Level, SchemaType};
 use crate::cli::error::CliError;
 use crate::cli::repository::environments::discovery;
@@ -64,6 +65,8 @@ struct SourceCriteria<'a> {
     projects: Vec<&'a Path>,
     charts: Vec<&'a Path>,
     api_fragments: HashSet<PathBuf>,
+    /// The files that have nothing to do with Kafka, as far as the repository shows, each with the reason.
+    unrelated: HashMap<PathBuf, &'static str>,
 }
 
 /// The file or directory through which a file is left out.
@@ -91,6 +94,7 @@ impl SourceCriteria<'_> {
                 _ if self.api_fragments.contains(part) && !is_declared => {
                     ("it is part of an OpenAPI description", false)
                 }
+                _ if self.unrelated.contains_key(part) && !is_declared => (self.unrelated[part], false),
                 _ if outside_module == Some(part) => ("buf excludes it", false),
                 _ if NON_SOURCE_FOLDERS.contains(&name) && is_sample() => {
                     ("it looks like tests, examples or foreign code", true)
@@ -133,8 +137,10 @@ impl Layout {
             projects: project_files.map(|file| paths::parent(file)).collect(),
             charts: environments.iter().filter_map(|environment| environment.chart.as_deref()).collect(),
             api_fragments: openapi::openapi_fragment_files(&disk, &listing, &files, top).unwrap_or_default(),
+            unrelated: unrelated::unrelated_files(&files, &existing),
         };
         let omitted = criteria.files_to_omit();
+        let unrelated = criteria.unrelated;
         files.retain(|file| !omitted.contains_key(&file.path));
         let roots = include_directories(top, &files, &modules, &disk);
         let root_of = |path: &Path| roots.iter().map(|(root, _)| root).find(|root| path.starts_with(root));
@@ -145,7 +151,8 @@ impl Layout {
         let mut layout = Layout { output, environments, level: declarations.global_level, ..Layout::default() };
         for Omission { part, why, .. } in omitted.into_values() {
             let glob = relative_path_text(&part, top) + if part.is_dir() { "/*" } else { "" };
-            layout.exclude.extend(root_of(&part).map(|_| glob));
+            let is_read = root_of(&part).is_some() || unrelated.get(&part) == Some(&why);
+            layout.exclude.extend(is_read.then_some(glob));
             layout.left_out.insert(relative_path_text(&part, top), why);
         }
         for (root, origin) in &roots {

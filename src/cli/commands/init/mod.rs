@@ -6,6 +6,7 @@ mod plugins;
 mod rules;
 mod survey;
 mod template;
+mod unrelated;
 
 use std::io::Write;
 use std::path::{Path, PathBuf};

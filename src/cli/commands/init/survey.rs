@@ -6,6 +6,7 @@ use std::rc::Rc;
 
 use crate::cli::repository::formats::file_names::is_candidate;
 use crate::cli::repository::formats::plain::SchemaBody;
+use crate::cli::repository::inventory::FileState;
 use crate::cli::repository::inventory::Inventory;
 use crate::cli::repository::inventory::classify::{FileContent, Hint};
 use crate::cli::repository::inventory::reader::FileClassifier;
@@ -26,6 +27,8 @@ pub struct File {
 /// The Schema resources that exist already.
 #[derive(Default)]
 pub struct ExistingResources {
+    /// Whether any Schema is written by hand, also as a template.
+    pub has_written_schemas: bool,
     /// The files whose subject or text a hand-written Schema has.
     pub declared: HashSet<PathBuf>,
     /// The directory that `generate` has written to before, and the subjects that it gave the files.
@@ -45,6 +48,8 @@ impl ExistingResources {
             body.iter().for_each(|body| by_text.entry(body.text.trim()).or_default().push(path.clone()));
             by_stem.entry(path.file_stem().unwrap_or_default().to_string_lossy()).or_default().push(path.clone());
         }
+        existing.has_written_schemas =
+            inventory.files.values().any(|file| matches!(file.state, FileState::Incomplete(_)));
         for resource in inventory.resources.iter().filter(|resource| resource.source.role == Role::Manifest) {
             let (Some(schema), path) = (resource.schema(), &resource.source.path) else { continue };
             let subject = schema.spec.subject.as_ref().unwrap_or(&resource.key.name);
@@ -58,6 +63,7 @@ impl ExistingResources {
                         .map(|path| (path, subject.clone())),
                 );
             } else {
+                existing.has_written_schemas = true;
                 existing
                     .declared
                     .extend(same_text.into_iter().chain(by_stem.get(&**subject).cloned().unwrap_or_default()));
