@@ -18,6 +18,9 @@ const GROUP: &str = "schemaregistrar.dev";
 /// Every file with this operator's resources contains this text, even if the rest of the API group is misspelt.
 pub const API_GROUP_PREFIX: &str = "schemaregistrar";
 
+/// The start of the `apiVersion` of our resources.
+pub const API_VERSION_PREFIX: &str = "schemaregistrar.dev/v1";
+
 pub const KINDS: [&str; 5] = ["Schema", "SubjectConfig", "SchemaConsumer", "SchemaRegistry", "ClusterSchemaRegistry"];
 
 /// The limit on objects and lists in one file. Each takes up to 1 KiB of memory.

@@ -1,6 +1,7 @@
 //! Recognises and parses single files, and maps a place in their content back to a line.
 
 pub mod document;
+pub mod embedded;
 pub mod file_names;
 pub mod idl;
 pub mod json_links;

@@ -9,7 +9,7 @@ use crate::api::SchemaType;
 use crate::schema::json_text::{Json, Value};
 
 const JSON_TYPES: [&str; 7] = ["object", "array", "string", "number", "integer", "boolean", "null"];
-const AVRO_PRIMITIVES: [&str; 8] = ["null", "boolean", "int", "long", "float", "double", "bytes", "string"];
+pub const AVRO_PRIMITIVES: [&str; 8] = ["null", "boolean", "int", "long", "float", "double", "bytes", "string"];
 
 /// The schema format, or None for data. An invalid schema still counts, so that its error is reported.
 pub fn schema_type(json: &Json) -> Option<SchemaType> {
