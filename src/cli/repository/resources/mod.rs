@@ -5,5 +5,6 @@ pub mod consumers;
 pub mod context;
 pub mod deployed;
 pub mod flux;
+pub mod place;
 pub mod resource;
 pub mod sets;
