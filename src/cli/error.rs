@@ -12,6 +12,8 @@ pub enum CliError {
     Input(#[from] InputError),
     #[error("{file}: {why}")]
     File { file: String, why: String },
+    #[error("{}: no such file or directory", super::repository::paths::display(.0))]
+    Missing(std::path::PathBuf),
     #[error("{}", describe_registry_error(.0))]
     Registry(RegistryFailure),
     /// Its message says whether the token endpoint rejected the client, or the registry rejected the token.

@@ -3,7 +3,7 @@
 use std::collections::hash_map::Entry as Slot;
 use std::collections::{BTreeMap, HashMap};
 
-use super::report::{Action, Entry, FileEntry, Report, Status};
+use super::report::{Action, Diagnostic, Entry, FileEntry, Report, Status};
 
 /// Marks everything in a report as found in this environment.
 pub fn label_with_environment(report: &mut Report, environment: &str) {
@@ -120,6 +120,10 @@ fn merge_file_entries(separate: Vec<FileEntry>) -> Vec<FileEntry> {
             if rank(&known) >= rank(&file) {
                 std::mem::swap(&mut known, &mut file);
             }
+            let is_new = |finding: &Diagnostic| {
+                file.findings.iter().all(|own| (&own.code, &own.message) != (&finding.code, &finding.message))
+            };
+            known.findings.retain(is_new);
             file.findings.extend(known.findings);
         }
         merged.insert(file.file.clone(), file);

@@ -22,6 +22,7 @@ pub fn render_json(report: &Report) -> String {
         "removed": report.removed,
         "files": report.files,
         "totals": BTreeMap::from(report.action_totals()),
+        "coverage": report.coverage,
         "notes": report.notes,
     });
     escape_controls_in_json(&format!("{all:#}"))
@@ -34,6 +35,7 @@ pub fn render_sarif(report: &Report, root: &RepositoryRoot) -> String {
     let run = json!({
         "tool": {"driver": {"name": TOOL, "version": env!("CARGO_PKG_VERSION"), "rules": rules}},
         "artifacts": report.related_files().map(artifact).collect::<Value>(),
+        "properties": {"coverage": report.coverage.map(|coverage| coverage.to_string())},
         "columnKind": "unicodeCodePoints",
         "results": report.findings().map(|(entry, finding)| sarif_result(entry, finding, root)).collect::<Value>(),
     });
@@ -112,6 +114,7 @@ pub fn render_junit(report: &Report) -> std::io::Result<String> {
         report
             .related_files()
             .map(|file| message_line(&format!("{}: {}", file.file, file.status_with_reason())) + "\n")
+            .chain(report.coverage.map(|coverage| format!("{coverage}\n")))
             .collect::<String>(),
     );
     quick_junit::Report::new(TOOL).add_test_suite(suite).to_string().map_err(std::io::Error::other)

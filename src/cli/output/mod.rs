@@ -1,6 +1,7 @@
 //! Terminal output: colour, width, closed pipes, and sanitizing of control characters.
 
 pub mod combine;
+pub mod coverage;
 pub mod files;
 mod machine;
 pub mod render;

@@ -57,7 +57,7 @@ fn totals_line(report: &Report) -> String {
     )
 }
 
-/// With --verbose, a line for each file. Then their totals.
+/// With --verbose, a line for each file. Then the coverage, and the totals of the files.
 fn file_lines(report: &Report) -> Vec<String> {
     let listed = report
         .files
@@ -67,6 +67,7 @@ fn file_lines(report: &Report) -> Vec<String> {
     let has_hidden = !report.is_verbose && report.files.iter().any(|file| file.status == Status::Skipped);
     let more = if has_hidden { "; --verbose says why" } else { "" };
     listed
+        .chain(report.coverage.map(|coverage| coverage.to_string()))
         .chain([format!(
             "{}: {}{more}.",
             count_with_noun(report.files.len(), "file"),
@@ -125,9 +126,10 @@ fn human_lines(report: &Report, is_coloured: bool) -> Vec<String> {
         }));
         lines.push(String::new());
     }
-    lines.extend(
-        report.files.iter().flat_map(|file| &file.findings).flat_map(|diagnostic| [finding(diagnostic), String::new()]),
-    );
+    lines.extend(report.files.iter().flat_map(|file| &file.findings).flat_map(|diagnostic| {
+        let hint = diagnostic.hint.iter().map(|hint| format!("  help: {}", message_line(hint)));
+        [finding(diagnostic)].into_iter().chain(hint).chain([String::new()])
+    }));
     let folded = report.all_entries().filter(|entry| entry.findings.iter().any(|finding| is_folded(report, finding)));
     if let count @ 1.. = folded.count() {
         let label = paint(AnsiColor::Yellow.on_default().bold(), &format!("warning[{}]", Code::LatestClients.as_str()));

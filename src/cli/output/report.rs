@@ -1,7 +1,10 @@
 //! The report as data. Its JSON form is stable: keys may be added.
 
+use std::collections::HashSet;
+
 use serde::Serialize;
 
+use super::coverage::Coverage;
 use crate::api::BrokenConsumer;
 use crate::cli::repository::formats::pinpoint::Location;
 
@@ -13,6 +16,8 @@ pub struct Report {
     pub files: Vec<FileEntry>,
     /// Assumptions behind the result.
     pub notes: Vec<String>,
+    /// None without a base.
+    pub coverage: Option<Coverage>,
     /// The values of `--fail-on`: `error`, `advice`, or codes.
     pub fail_on: Vec<String>,
     pub is_verbose: bool,
@@ -217,6 +222,19 @@ impl Report {
             ("unknown", Unknown),
         ]
         .map(|(word, action)| (word, self.count_with_action(action)))
+    }
+
+    /// A change counts once, even if environments give it different verdicts.
+    pub fn coverage_of_entries(&self) -> Coverage {
+        let count = |actions: &[Action]| {
+            let schemas = self.entries.iter().filter(|entry| entry.kind == "Schema" && actions.contains(&entry.action));
+            schemas.map(|entry| (&entry.file, &entry.subject, &entry.changes)).collect::<HashSet<_>>().len()
+        };
+        Coverage {
+            compared: count(&[Action::Update, Action::Rejected]),
+            new: count(&[Action::Create]),
+            not_checked: count(&[Action::Unknown]),
+        }
     }
 
     pub fn file_totals(&self) -> [(&'static str, usize); 5] {

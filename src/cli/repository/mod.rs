@@ -4,6 +4,8 @@
 //! working tree and every base go through the same steps. docs/architecture.md has the order of these modules.
 
 pub mod cluster;
+pub mod coverage;
+pub mod deployers;
 pub mod environments;
 pub mod formats;
 pub mod inventory;

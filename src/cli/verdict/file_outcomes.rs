@@ -117,7 +117,8 @@ pub fn project_warnings(head: &Revision, rendered_subjects: &[String]) -> Vec<Di
     stale_output(&head.inventory).into_iter().chain(unused).collect()
 }
 
-/// Adds findings to the files that they are about. A `FileSkipped` replaces an earlier, less exact one.
+/// Adds findings to the files that they are about. A `FileSkipped` or an error replaces an earlier `FileSkipped` about the
+/// whole file or the same place.
 pub fn attach_findings(files: &mut Vec<FileEntry>, findings: Vec<Diagnostic>) {
     let mut positions: HashMap<_, _> = files.iter().enumerate().map(|(at, entry)| (entry.file.clone(), at)).collect();
     for finding in findings {
@@ -130,7 +131,15 @@ pub fn attach_findings(files: &mut Vec<FileEntry>, findings: Vec<Diagnostic>) {
             files.len() - 1
         });
         files[at].is_unrelated = false;
-        files[at].findings.retain(|known| !is_skipped || known.code != finding.code);
+        let is_less_exact = |known: &Diagnostic| {
+            [Location::start_of(&known.location.file).position, finding.location.position]
+                .contains(&known.location.position)
+        };
+        files[at].findings.retain(|known| {
+            known.code != codes::FILE_SKIPPED
+                || !is_less_exact(known)
+                || !(is_skipped || finding.severity == Severity::Error)
+        });
         files[at].findings.push(finding);
     }
 }

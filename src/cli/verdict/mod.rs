@@ -3,9 +3,11 @@
 pub mod already_invalid;
 mod consumer_entries;
 mod consumer_impact;
+pub mod deployment;
 pub mod details;
 pub mod diff;
 pub mod file_outcomes;
+pub mod in_place;
 pub mod invalid;
 pub mod judge;
 mod levels;

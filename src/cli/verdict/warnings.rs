@@ -143,11 +143,13 @@ pub fn warn_of_forced_deletions(input: &[Rc<Resource>], checked: &mut CheckedRes
     }
 }
 
-/// Warns of each Flux Kustomization whose patches could give a changed Schema another verdict. Nothing renders them.
-pub fn flux_patch_warnings(input: &[Rc<Resource>], report: &Report) -> Vec<Diagnostic> {
+/// Warns of each Flux Kustomization whose patches could give a changed Schema another verdict, unless it is among the
+/// names that were `applied`.
+pub fn flux_patch_warnings(input: &[Rc<Resource>], applied: &HashSet<String>, report: &Report) -> Vec<Diagnostic> {
     let has_changes = report.count_with_action(Action::Update) > 0;
     let patching = input.iter().filter(|resource| has_changes && flux::patches_our_resources(&resource.document));
-    let message = "Flux applies these patches after rendering, so they are not checked; move them into an overlay, or list this file under exclude in registrar.yaml";
+    let patching = patching.filter(|flux| !applied.contains(&flux.key.name));
+    let message = "Flux applies these patches, but they are not checked; use --render and a path in this repository, or list this file under exclude in registrar.yaml";
     patching
         .map(|flux| Diagnostic::warning(codes::FILE_SKIPPED, message, flux.document.locate_field("/spec/patches")))
         .collect()

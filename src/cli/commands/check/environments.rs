@@ -1,171 +1,276 @@
-//! Selects and renders the environments of a command.
+//! Finds and renders the environments of a command, in the change and in its base.
 
+use std::collections::HashSet;
 use std::path::{Path, PathBuf};
 
+use super::doubt::{Concern, Doubt};
 use super::flags::CheckArguments;
-use crate::cli::codes;
+use super::selection::select_environments;
+use super::unrendered::{self, file_skipped};
 use crate::cli::error::CliError;
 use crate::cli::output::report::Diagnostic;
-use crate::cli::repository::environments::discovery::{self, FoundEnvironments};
-use crate::cli::repository::environments::render::{RenderRequest, Renderer, Rendering};
-use crate::cli::repository::environments::unchecked::{self, UncheckedChange};
-use crate::cli::repository::formats::pinpoint::Location;
+use crate::cli::repository::environments::discovery::Found;
+use crate::cli::repository::environments::earlier::{Counterpart, counterpart_of, is_removed, is_same_environment};
+use crate::cli::repository::environments::relevance::Change;
+use crate::cli::repository::environments::render::{EnvironmentReader, Rendering};
 use crate::cli::repository::inventory::Inventory;
-use crate::cli::repository::past::origin::Origin;
-use crate::cli::repository::paths;
+use crate::cli::repository::renderers::cached_tree::CachedTree;
 use crate::cli::repository::renderers::definition::Environment;
-use crate::cli::repository::scope::Projects;
-use crate::cli::repository::tree::Tree;
+use crate::cli::repository::renderers::inputs::Inputs;
+use crate::cli::repository::renderers::selection::inputs_of;
 
-/// The environments that the checked paths concern.
-pub struct Environments<'a> {
-    arguments: &'a CheckArguments,
-    disk: &'a dyn Tree,
-    origin: Option<&'a Origin>,
-    projects: &'a Projects,
-    /// The checked paths, and the directories that their projects generate into.
-    paths: Vec<PathBuf>,
-    found: FoundEnvironments,
+/// The environments of a command.
+#[derive(Default)]
+pub struct Environments {
+    pub found: Found,
+    pub rendered: Vec<RenderedEnvironment>,
+    /// Those that only the base has.
+    pub former: Vec<FormerEnvironment>,
+    /// The inputs of those that the change does not touch, and that were not rendered.
+    pub untouched_files: HashSet<PathBuf>,
+    pub warnings: Vec<Diagnostic>,
+    pub doubts: Vec<Doubt>,
+    pub notes: Vec<String>,
 }
 
 pub struct RenderedEnvironment {
     pub environment: Environment,
+    pub purpose: Purpose,
     pub head: Inventory,
-    /// None unless the base is a copy of the repository.
-    pub base: Option<Rendering>,
+    /// At the base's tip and at the merge base. None unless the base is a copy of the repository.
+    pub base: Option<(Rendering, Option<Rendering>)>,
 }
 
-impl<'a> Environments<'a> {
-    pub fn find(
-        arguments: &'a CheckArguments,
-        disk: &'a dyn Tree,
-        origin: Option<&'a Origin>,
-        projects: &'a Projects,
-        checked: &[PathBuf],
-    ) -> Environments<'a> {
-        let outputs = projects.active.iter().filter_map(|project| project.output.clone());
-        let paths = checked.iter().cloned().chain(outputs).collect();
-        let mut all = Environments { arguments, disk, origin, projects, paths, found: FoundEnvironments::default() };
-        if arguments.render || origin.is_some_and(|origin| origin.tree_and_root().is_some()) {
-            all.found = all.find_in_tree(disk);
+#[derive(Clone, Copy, PartialEq)]
+pub enum Purpose {
+    Judged,
+    /// It may not be deployed, so its rejections are only warnings.
+    Possible,
+    /// `--environment` leaves it out, but its levels and consumers count.
+    Context,
+}
+
+pub struct FormerEnvironment {
+    pub name: String,
+    pub rendering: Rendering,
+    /// False if it is still deployed, and only found in another way.
+    pub is_removed: bool,
+}
+
+pub struct EnvironmentSearch<'a> {
+    pub arguments: &'a CheckArguments,
+    pub reader: &'a EnvironmentReader,
+    pub head: &'a CachedTree<'a>,
+    pub tip: Option<&'a CachedTree<'a>>,
+    /// The merge base, if that is an earlier commit than `tip`.
+    pub fork: Option<&'a CachedTree<'a>>,
+    pub change: Option<&'a Change<'a>>,
+    /// Whether the result also depends on a registry or a cluster, which may differ from an unchanged file.
+    pub is_live: bool,
+}
+
+/// An earlier revision with its environments.
+struct Earlier<'a> {
+    files: &'a CachedTree<'a>,
+    found: Found,
+}
+
+impl<'a> EnvironmentSearch<'a> {
+    /// `files` is the inventory of the working tree.
+    pub fn find_and_render(&self, files: &Inventory) -> Result<Environments, CliError> {
+        let search = &self.reader.search;
+        if !self.arguments.render {
+            let has_directories =
+                search.has_copies() || files.projects.all().iter().any(|project| !project.environments.is_empty());
+            let is_needed = self.change.is_some() || has_directories;
+            return self.read_without_programs(if is_needed {
+                search.find(self.head, None, false)
+            } else {
+                Found::default()
+            });
         }
-        all
-    }
-
-    fn find_in_tree(&self, tree: &dyn Tree) -> FoundEnvironments {
-        let project_files: Vec<_> = self.projects.all().iter().map(|project| project.file.clone()).collect();
-        discovery::find_environments(tree, &self.paths, &project_files)
-    }
-
-    fn base_files(&self) -> Option<&'a dyn Tree> {
-        self.origin?.tree_and_root().map(|(tree, _)| tree)
-    }
-
-    /// Those that the flags select.
-    fn selected_by_flags(&self) -> Result<Vec<&Environment>, CliError> {
-        let all: Vec<_> = self.found.selected.iter().filter(|_| self.arguments.render).collect();
-        let names = all.iter().map(|environment| format!("{:?}", environment.name)).collect::<Vec<_>>().join(", ");
-        let Some(name) = &self.arguments.environment else {
-            let needs_one = self.arguments.connection.registry.is_some() || self.arguments.cluster.cluster;
-            let why =
-                format!("a registry or cluster belongs to one environment; add --environment with one of {names}");
-            return if needs_one && all.len() > 1 { Err(CliError::Usage(why)) } else { Ok(all) };
-        };
-        let directory = paths::absolute(Path::new(name));
-        let is_named = |environment: &&Environment| environment.name == *name;
-        let mut matching: Vec<_> = all.iter().copied().filter(is_named).collect();
-        if matching.is_empty() {
-            matching.extend(all.iter().filter(|environment| environment.directory() == directory));
-        }
-        Err(CliError::Usage(match matching.len() {
-            1 => return Ok(matching),
-            0 if all.is_empty() => {
-                format!("found no environment at these paths; list {name:?} under environments in registrar.yaml")
+        let has_filter = self.arguments.environment.is_some() || self.arguments.registry_name.is_some();
+        if let Some(change) = self.change.filter(|_| !self.is_live && !has_filter) {
+            let found = search.find(self.head, None, false);
+            if !change.may_affect_any(&found, files) {
+                return Ok(self.untouched(found));
             }
-            0 => format!("there is no environment {name:?} at these paths; use one of {names}"),
-            _ => format!("several environments match {name:?}; name the path of its project, or use one of {names}"),
-        }))
+        }
+        let found = search.find(self.head, Some(&self.reader.outputs), false);
+        let earlier =
+            |files: &'a CachedTree<'a>| Earlier { files, found: search.find(files, Some(&self.reader.outputs), true) };
+        let (tip, fork) = (self.tip.map(earlier), self.fork.map(earlier));
+        let mut all = Environments::default();
+        self.render_current(&self.with_purposes(&found)?, tip.as_ref(), fork.as_ref(), &mut all)?;
+        if let Some(tip) = &tip {
+            self.render_former(&found, tip, fork.as_ref(), &mut all)?;
+        }
+        if let Some(change) = self.change.filter(|_| self.is_live && self.arguments.environment.is_none()) {
+            all.warnings.extend(unrendered::unlisted_warnings(&found.possible, change));
+        }
+        all.doubts.extend(unrendered::deployer_doubts(&found, self.head));
+        Ok(Environments { found, ..all })
     }
 
-    /// Renders the change and the base. Fails if the change cannot be rendered.
-    pub fn render_change_and_base(&self, renderer: &Renderer) -> Result<Vec<RenderedEnvironment>, CliError> {
-        let selected = self.selected_by_flags()?;
-        let trees = [(Some(self.disk), false), (self.base_files(), true)];
-        let requests = trees.into_iter().filter_map(|(tree, is_earlier)| Some((tree?, is_earlier))).flat_map(
-            |(tree, is_earlier)| {
-                selected.iter().map(move |environment| RenderRequest { environment, tree, is_earlier })
-            },
-        );
-        let mut heads = renderer.render_all(&requests.collect::<Vec<_>>());
-        let mut bases = heads.split_off(selected.len()).into_iter();
-        let (mut inventories, mut errors) = (Vec::new(), Vec::new());
-        for head in heads {
+    /// Without `--render`, only directories of manifests are environments.
+    fn read_without_programs(&self, found: Found) -> Result<Environments, CliError> {
+        let mut all = Environments::default();
+        let directories = found.directories.iter().filter(|_| !self.is_live);
+        let directories: Vec<_> = directories.map(|environment| (environment, Purpose::Judged)).collect();
+        let earlier = |files| Earlier { files, found: Found::default() };
+        self.render_current(&directories, self.tip.map(earlier).as_ref(), self.fork.map(earlier).as_ref(), &mut all)?;
+        all.warnings
+            .extend(self.change.into_iter().flat_map(|change| unrendered::warnings_without_rendering(&found, change)));
+        Ok(Environments { found, ..all })
+    }
+
+    fn untouched(&self, found: Found) -> Environments {
+        let inputs = found.selected.iter().flat_map(|environment| inputs_of(environment, self.head).files);
+        let note = "the change touches no input of an environment, so none was rendered";
+        let notes = found.selected.first().map(|_| note.to_owned()).into_iter().collect();
+        Environments { untouched_files: inputs.collect(), notes, found, ..Environments::default() }
+    }
+
+    /// The environments that have to be rendered.
+    fn with_purposes<'f>(&self, found: &'f Found) -> Result<Vec<(&'f Environment, Purpose)>, CliError> {
+        let judged = select_environments(self.arguments, &found.selected)?;
+        let mut all: Vec<_> = judged.iter().map(|environment| (*environment, Purpose::Judged)).collect();
+        let has_settings =
+            |environment: &Environment| unrendered::has_settings(&inputs_of(environment, self.head), self.head);
+        if self.is_live {
+            return Ok(all);
+        } else if self.arguments.environment.is_some() {
+            let others = found.selected.iter().filter(|other| judged.iter().all(|one| !std::ptr::eq(*one, *other)));
+            if others.clone().any(has_settings) {
+                all.extend(others.map(|environment| (environment, Purpose::Context)));
+            }
+        } else if let Some(change) = self.change {
+            let matters = |one: &&Environment| change.touches(&inputs_of(one, self.head), &[]) || has_settings(one);
+            all.extend(found.possible.iter().filter(matters).map(|environment| (environment, Purpose::Possible)));
+        }
+        Ok(all)
+    }
+
+    fn render_current(
+        &self,
+        wanted: &[(&Environment, Purpose)],
+        tip: Option<&Earlier<'_>>,
+        fork: Option<&Earlier<'_>>,
+        all: &mut Environments,
+    ) -> Result<(), CliError> {
+        let environments: Vec<_> = wanted.iter().map(|(environment, _)| *environment).collect();
+        let mut errors = Vec::new();
+        for (&(environment, purpose), head) in wanted.iter().zip(self.reader.render(&environments, self.head, false)) {
             match head {
-                Rendering::Complete(inventory) => inventories.push(inventory),
-                Rendering::DidNotExist => inventories.push(Inventory::default()),
-                Rendering::Failed(error) => errors.push(error),
+                Rendering::Complete(head) => {
+                    all.rendered.push(RenderedEnvironment {
+                        environment: environment.clone(),
+                        purpose,
+                        head,
+                        base: None,
+                    });
+                }
+                Rendering::Failed(error)
+                    if purpose == Purpose::Judged && self.is_touched(environment, &environments, fork.or(tip)) =>
+                {
+                    errors.push(error);
+                }
+                Rendering::Failed(error) => self.record_failure(environment, purpose, &error, all),
+                Rendering::DidNotExist => {}
             }
         }
         if !errors.is_empty() {
             return Err(CliError::Several(errors));
         }
-        let rendered = |(environment, head): (&Environment, _)| RenderedEnvironment {
-            environment: environment.clone(),
-            head,
-            base: bases.next(),
+        let complete: Vec<_> = all.rendered.iter().map(|rendered| &rendered.environment).collect();
+        let render =
+            |earlier: &Earlier<'_>| self.reader.render_earlier(&complete, earlier.files, &earlier.found).into_iter();
+        let (mut tips, mut forks) = (tip.map(render), fork.map(render));
+        for rendered in &mut all.rendered {
+            rendered.base =
+                tips.as_mut().and_then(Iterator::next).map(|tip| (tip, forks.as_mut().and_then(Iterator::next)));
+        }
+        Ok(())
+    }
+
+    /// Whether the change may be why an environment does not render. Without a base, everything counts as changed.
+    fn is_touched(&self, environment: &Environment, all: &[&Environment], before: Option<&Earlier<'_>>) -> bool {
+        let is_only_a_comparison = !self.is_live && self.arguments.environment.is_none();
+        let Some((change, before)) = self.change.zip(before).filter(|_| is_only_a_comparison) else { return true };
+        let Counterpart::Exists(earlier) = counterpart_of(environment, before.files, &before.found) else {
+            return true;
         };
-        Ok(selected.into_iter().zip(inventories).map(rendered).collect())
+        let values_of_others =
+            all.iter().flat_map(|other| &other.values).filter(|file| !environment.values.contains(file));
+        let values_of_others: Vec<&Path> =
+            values_of_others.filter(|file| !file.ends_with("values.yaml")).map(PathBuf::as_path).collect();
+        earlier.description() != environment.description()
+            || change.touches(&inputs_of(environment, self.head), &values_of_others)
+    }
+
+    /// Records an environment that does not render, and that cannot fail the check.
+    fn record_failure(&self, environment: &Environment, purpose: Purpose, error: &CliError, all: &mut Environments) {
+        let inputs = inputs_of(environment, self.head);
+        if purpose == Purpose::Possible {
+            // A chart that does not render with its default values, or with a file that only resembles values, is not
+            // deployed in that way.
+            let has_own_values = environment.values.iter().any(|file| file.starts_with(environment.root()));
+            if environment.chart.is_some() && !has_own_values {
+                return;
+            }
+            all.warnings.extend(
+                self.change.and_then(|change| unrendered::failed_possible_warning(environment, &inputs, change)),
+            );
+        } else {
+            all.notes.push(format!("{error}; the change does not touch it"));
+            all.untouched_files.extend(inputs.files.iter().cloned());
+        }
+        all.doubts.extend(self.unknown_settings(&inputs, error));
+    }
+
+    fn unknown_settings(&self, inputs: &Inputs, error: &CliError) -> Option<Doubt> {
+        let file = unrendered::files_with_settings(inputs, self.head).next()?;
+        let message = format!("the levels and consumers in this file are not checked; {error}");
+        let is_for_all =
+            unrendered::files_with_settings(inputs, self.head).any(|file| self.head.text(file).contains("global:"));
+        let concern = if is_for_all { Concern::Any } else { Concern::NamedIn(unrendered::all_text(inputs, self.head)) };
+        Some(Doubt { finding: file_skipped(file, message), concern })
     }
 
     /// Renders the environments that the change removes or renames. Warns of those that the base has gained since.
-    pub fn render_removed_environments(&self, renderer: &Renderer) -> (Vec<Rendering>, Vec<Diagnostic>) {
-        let Some(tree) = self.base_files().filter(|_| self.arguments.render) else { return Default::default() };
-        let current = self.found.selected.iter().chain(&self.found.unlisted);
-        let continued: Vec<_> =
-            current.filter_map(|environment| discovery::environment_in_revision(environment, tree)).collect();
-        let mut others = self.find_in_tree(tree).selected;
-        others.retain(|environment| !continued.iter().any(|other| other.has_same_sources(environment)));
-        let before = self.origin.and_then(Origin::files_before).unwrap_or(tree);
-        let (former, added): (Vec<_>, Vec<_>) =
-            others.iter().partition(|environment| discovery::environment_in_revision(environment, before).is_some());
-        let requests: Vec<_> =
-            former.into_iter().map(|environment| RenderRequest { environment, tree, is_earlier: true }).collect();
-        let warning = |environment: &Environment| {
+    fn render_former(
+        &self,
+        found: &Found,
+        tip: &Earlier<'_>,
+        fork: Option<&Earlier<'_>>,
+        all: &mut Environments,
+    ) -> Result<(), CliError> {
+        let continued: Vec<_> = (found.selected.iter())
+            .map(|current| counterpart_of(current, tip.files, &tip.found))
+            .filter_map(|counterpart| if let Counterpart::Exists(old) = counterpart { Some(old) } else { None })
+            .collect();
+        let others =
+            tip.found.selected.iter().filter(|old| !continued.iter().any(|known| is_same_environment(known, old)));
+        let is_older_than_the_branch = |old: &&Environment| {
+            fork.is_none_or(|fork| matches!(counterpart_of(old, fork.files, &fork.found), Counterpart::Exists(_)))
+        };
+        let (former, added): (Vec<_>, Vec<_>) = others.partition(is_older_than_the_branch);
+        for environment in added {
             let message = format!(
                 "environment {:?} is not checked, because only the base has it; merge the base into this branch",
                 environment.name
             );
-            Diagnostic::warning(
-                codes::FILE_SKIPPED,
-                message,
-                Location::start_of(&paths::display(&discovery::kustomization_or_chart_file(tree, environment))),
-            )
-        };
-        (renderer.render_all(&requests), added.into_iter().map(warning).collect())
-    }
-
-    /// A warning for each environment that the change may affect, but that is not rendered.
-    pub fn unchecked_changes(&self) -> Vec<Diagnostic> {
-        let Some(before) = self.origin.and_then(Origin::files_before) else { return Vec::new() };
-        let unrendered = self.found.selected.iter().filter(|_| !self.arguments.render);
-        let unlisted = self.found.unlisted.iter().filter(|_| self.arguments.environment.is_none());
-        let unrendered = unrendered.map(|environment| (environment, "add --render"));
-        let unlisted =
-            unlisted.map(|environment| (environment, "list it under environments in registrar.yaml, and use --render"));
-        let warning = |(environment, remedy): (&Environment, &str)| {
-            let UncheckedChange { changed, transformation } =
-                unchecked::find_unchecked_change(environment, self.disk, before)?;
-            let cause = match changed == transformation {
-                true => "this file changed".to_owned(),
-                false => format!("{} changed, and this file affects what is deployed", paths::display(&changed)),
-            };
-            let message = format!("{cause}, but environment {:?} is not checked; {remedy}", environment.name);
-            Some(Diagnostic::warning(
-                codes::FILE_SKIPPED,
-                message,
-                Location::start_of(&paths::display(&transformation)),
-            ))
-        };
-        unrendered.chain(unlisted).filter_map(warning).collect()
+            all.warnings.push(file_skipped(&unrendered::defining_file(environment, tip.files), message));
+        }
+        for (environment, rendering) in former.iter().zip(self.reader.render(&former, tip.files, true)) {
+            let is_removed = is_removed(environment, self.head, found);
+            if let Some(failure) =
+                found.deployed.failures.iter().find(|failure| is_removed && failure.leads_to(environment))
+            {
+                return Err(CliError::Render { environment: environment.name.clone(), why: failure.why.clone() });
+            }
+            all.former.push(FormerEnvironment { name: environment.name.clone(), rendering, is_removed });
+        }
+        Ok(())
     }
 }

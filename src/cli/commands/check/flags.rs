@@ -23,7 +23,7 @@ pub struct CheckArguments {
     /// Accepts a base that is empty, or that lacks a rendered file. Their Schemas count as new.
     #[arg(long)]
     pub allow_empty_base: bool,
-    /// Renders each kustomize overlay and Helm chart with your kustomize, kubectl or helm, and judges each separately.
+    /// Renders each overlay and chart as Flux or Argo CD would, with your kustomize, kubectl or helm, and judges each separately.
     #[arg(long)]
     pub render: bool,
     /// With --render: only this environment. --registry and --cluster need it if there are several.
@@ -57,4 +57,15 @@ pub struct CheckArguments {
     pub connection: RegistryFlags,
     #[command(flatten)]
     pub cluster: ClusterFlags,
+}
+
+impl CheckArguments {
+    pub fn asks_a_registry(&self, is_plan: bool) -> bool {
+        self.connection.registry.is_some() || (is_plan && !self.cluster.cluster)
+    }
+
+    /// Whether the input is compared with one registry or one cluster.
+    pub fn has_one_target(&self) -> bool {
+        self.connection.registry.is_some() || self.cluster.cluster
+    }
 }

@@ -2,36 +2,61 @@
 //!
 //! The input is read as *units*, which are judged separately: each rendered environment, and the remaining files.
 
+mod doubt;
 mod environments;
 pub mod flags;
+mod gaps;
+mod input;
+mod possible;
 mod review;
+mod selection;
 mod units;
+mod unrendered;
+
+use std::collections::HashSet;
 
 use self::flags::CheckArguments;
 use self::review::Review;
 use crate::cli::error::CliError;
+use crate::cli::output;
 use crate::cli::output::render::render_report;
-use crate::cli::output::report::Report;
-use crate::cli::output::{self, combine};
+use crate::cli::output::report::{Diagnostic, Report};
 use crate::cli::repository::paths;
 use crate::cli::repository::tree::disk::Disk;
 use crate::cli::verdict::{file_outcomes, warnings};
 
 pub fn run(arguments: &CheckArguments, is_plan: bool) -> Result<u8, CliError> {
     let disk = Disk::excluding_path(arguments.against.as_deref().map(paths::absolute));
-    let input = units::read_input(arguments, &disk)?;
+    let input = input::read_input(arguments, &disk, arguments.asks_a_registry(is_plan))?;
     let review = Review { arguments, is_plan, disk: &disk, input: &input };
-    let reports = input.units.iter().map(|unit| review.report_on(unit)).collect::<Result<_, _>>()?;
-    let mut report = Report {
-        fail_on: arguments.fail_on.clone(),
-        is_verbose: arguments.verbose,
-        ..combine::combine_reports(reports)
-    };
-    file_outcomes::attach_findings(&mut report.files, input.unchecked.clone());
-    let flux_patches = warnings::flux_patch_warnings(&input.forcing_or_patching_kustomizations(), &report);
-    file_outcomes::attach_findings(&mut report.files, flux_patches);
+    let mut report =
+        Report { fail_on: arguments.fail_on.clone(), is_verbose: arguments.verbose, ..review.report_on_all()? };
+    let unchecked = unchecked_parts(&review, &report)?;
+    file_outcomes::attach_findings(&mut report.files, unchecked);
+    report.notes.extend(input.notes.iter().cloned());
+    if arguments.against.is_some() || arguments.against_git.is_some() {
+        let mut coverage = report.coverage_of_entries();
+        coverage.compared += input.gaps.as_ref().map_or(0, |gaps| gaps.rejected_texts);
+        coverage.not_checked += input.gaps.as_ref().map_or(0, |gaps| gaps.unchecked_texts);
+        report.coverage = Some(coverage);
+    }
     output::print(&render_report(&report, arguments.output)?)?;
     // The process is about to end, and freeing a large repository piece by piece takes a tenth of the command's time.
     std::mem::forget(input);
     Ok(report.exit_code(is_plan))
+}
+
+/// The findings about everything that the verdicts in `report` do not cover, the most exact ones last.
+fn unchecked_parts(review: &Review<'_>, report: &Report) -> Result<Vec<Diagnostic>, CliError> {
+    let input = review.input;
+    let mut all = doubt::relevant_findings(&input.doubts, report);
+    all.extend(input.gaps.iter().flat_map(|gaps| doubt::relevant_findings(&gaps.doubts, report)));
+    all.extend(input.warnings.iter().cloned());
+    all.extend(warnings::flux_patch_warnings(&input.flux_kustomizations, &input.applied_deployers, report));
+    for (unit, file) in &input.possible_units {
+        let own = review.report_on(unit, &mut HashSet::new())?;
+        all.extend(possible::unreported_problem(unit.environment.as_deref().unwrap_or_default(), file, &own, report));
+    }
+    all.extend(input.gaps.iter().flat_map(|gaps| gaps.findings.iter().cloned()));
+    Ok(all)
 }

@@ -1,25 +1,31 @@
 //! Judges one unit of the input.
 
+use std::collections::HashSet;
+use std::path::Path;
 use std::rc::Rc;
 
 use super::flags::CheckArguments;
-use super::units::{CheckInput, ReviewUnit};
+use super::input::CheckInput;
+use super::units::ReviewUnit;
 use crate::cli::codes;
 use crate::cli::connect::block_on;
 use crate::cli::error::CliError;
 use crate::cli::output::combine;
-use crate::cli::output::report::{Action, Entry, Report};
+use crate::cli::output::report::{Action, Diagnostic, Entry, Report};
+use crate::cli::repository::inventory::Inventory;
 use crate::cli::repository::past::base::Base;
 use crate::cli::repository::past::revision::Revision;
 use crate::cli::repository::past::schema_past::SchemaPast;
 use crate::cli::repository::paths;
 use crate::cli::repository::project::Project;
-use crate::cli::repository::resources::resource::Resource;
+use crate::cli::repository::renderers::kustomization::Kustomization;
+use crate::cli::repository::resources::resource::{Resource, ResourceId, Role, Source};
+use crate::cli::repository::tree::Tree;
 use crate::cli::repository::tree::disk::Disk;
 use crate::cli::verdict::judge::Judge;
 use crate::cli::verdict::offline::{Assumptions, SchemaReview};
 use crate::cli::verdict::preflight::CheckedResources;
-use crate::cli::verdict::{already_invalid, file_outcomes, undeclared, warnings};
+use crate::cli::verdict::{already_invalid, deployment, file_outcomes, undeclared, warnings};
 
 pub struct Review<'a> {
     pub arguments: &'a CheckArguments,
@@ -29,10 +35,39 @@ pub struct Review<'a> {
 }
 
 impl Review<'_> {
-    pub fn report_on(&self, unit: &ReviewUnit) -> Result<Report, CliError> {
+    /// The report on all units that are judged.
+    pub fn report_on_all(&self) -> Result<Report, CliError> {
+        let mut continued = HashSet::new();
+        let mut reports = Vec::new();
+        for unit in &self.input.units {
+            reports.push(self.report_on(unit, &mut continued)?);
+        }
+        let removed = self.input.removed_environments.iter();
+        reports.extend(removed.map(|(name, revision)| self.report_on_removed_environment(name, revision, &continued)));
+        Ok(combine::combine_reports(reports))
+    }
+
+    /// The Schemas of an environment that no longer exists, unless they have moved.
+    fn report_on_removed_environment(&self, name: &str, former: &Revision, continued: &HashSet<ResourceId>) -> Report {
+        let (mut removed, _) = warnings::removed_resources(former, &Revision::new(Inventory::default(), None), &[]);
+        let plain_files =
+            self.input.units.iter().filter(|unit| unit.environment.is_none()).flat_map(|unit| &unit.head.schemas);
+        let is_plain_now = |old: &Resource| {
+            !self.input.has_only_known_deployers && plain_files.clone().any(|placed| placed.path() == old.source.path)
+        };
+        removed.retain(|(old, _)| old.kind == "Schema" && !continued.contains(&old.id) && !is_plain_now(old));
+        let removed = removed.into_iter().map(|(old, entry)| without_acknowledged(former, &old, entry)).collect();
+        let mut report = Report { removed, ..Report::default() };
+        combine::label_with_environment(&mut report, name);
+        report
+    }
+
+    /// Adds the Schemas of the base that the unit continues to `continued`.
+    pub fn report_on(&self, unit: &ReviewUnit, continued: &mut HashSet<ResourceId>) -> Result<Report, CliError> {
         let (head, base) = (&unit.head, unit.base.as_ref());
         let mut notes = unit.notes.clone();
         let pasts = self.schema_pasts(unit, &mut notes)?;
+        continued.extend(pasts.iter().flat_map(|past| &past.predecessors).map(|old| old.resource.id));
         let mut judge = Judge::new(head, base.map(|base| (&base.tip, &pasts[..])), self.assumptions());
         let (mut checked, of_verdicts) = match self.is_live() {
             true => block_on(async {
@@ -45,11 +80,15 @@ impl Review<'_> {
         if let Some(base) = base.filter(|_| before.is_some()) {
             already_invalid::excuse_unchanged_failures(&mut checked, head, &base.tip, self.assumptions());
         }
-        warnings::warn_of_forced_deletions(&self.input.forcing_or_patching_kustomizations(), &mut checked);
+        warnings::warn_of_forced_deletions(&self.input.flux_kustomizations, &mut checked);
         let (mut removed, renamed) =
             base.map(|base| warnings::removed_resources(&base.tip, head, &pasts)).unwrap_or_default();
         removed
             .retain(|(resource, entry)| unit.environment.is_some() || !self.input.is_in_environment(resource, entry));
+        match unit.environment {
+            Some(_) => deployment::warn_of_moved_subjects(&mut checked, &removed),
+            None => self.warn_of_undeployed_schemas(&mut checked),
+        }
         notes.extend(of_verdicts.into_iter().chain(renamed));
         if !self.is_live() {
             notes.extend(note_on_assumptions(base, &checked).map(str::to_owned));
@@ -57,6 +96,7 @@ impl Review<'_> {
         }
 
         let mut files = file_outcomes::file_entries(head, before, &checked, &removed, &skipped);
+        file_outcomes::attach_findings(&mut files, self.unread_level_warnings(head, &pasts, &checked));
         if unit.environment.is_none() {
             file_outcomes::attach_findings(
                 &mut files,
@@ -72,12 +112,53 @@ impl Review<'_> {
         Ok(report)
     }
 
+    fn warn_of_undeployed_schemas(&self, checked: &mut CheckedResources) {
+        let Some(gaps) = &self.input.gaps else { return };
+        let is_below_a_kustomization = |file: &Path| {
+            let top = self.disk.top_of(file).unwrap_or(paths::current_directory());
+            let mut folders = file.ancestors().skip(1).take_while(|folder| folder.starts_with(top));
+            folders.any(|folder| Kustomization::file_in(self.disk, folder).is_some())
+        };
+        for (resource, entry) in
+            checked.iter_mut().filter(|(resource, entry)| resource.kind == "Schema" && entry.action == Action::Create)
+        {
+            let Source { role, overlay, path, .. } = &resource.source;
+            let is_unlisted = *role == Role::Manifest && overlay.is_none() && !gaps.deployed_files.contains(path);
+            if is_unlisted && (self.input.has_only_known_deployers || is_below_a_kustomization(path)) {
+                deployment::warn_of_undeployed_schema(resource, entry);
+            }
+        }
+    }
+
+    /// A registry knows the real level, so there are none with `--registry`.
+    fn unread_level_warnings(
+        &self,
+        head: &Revision,
+        pasts: &[SchemaPast],
+        checked: &CheckedResources,
+    ) -> Vec<Diagnostic> {
+        let Some(gaps) = self.input.gaps.as_ref().filter(|gaps| !gaps.unread_levels.is_empty() && !self.is_live())
+        else {
+            return Vec::new();
+        };
+        let updated = checked
+            .iter()
+            .filter(|(resource, entry)| entry.action == Action::Update && resource.source.role == Role::Manifest);
+        let updated: HashSet<_> = updated.map(|(resource, _)| resource.id).collect();
+        let schemas = head.schemas.iter().zip(pasts).filter(|(placed, _)| updated.contains(&placed.resource.id));
+        schemas
+            .flat_map(|(placed, past)| {
+                deployment::stricter_unread_levels(placed, past, self.assumptions(), &gaps.unread_levels)
+            })
+            .collect()
+    }
+
     fn assumptions(&self) -> Assumptions {
         Assumptions { level: self.arguments.level, profile: self.arguments.profile }
     }
 
     fn is_live(&self) -> bool {
-        self.arguments.connection.registry.is_some() || (self.is_plan && !self.arguments.cluster.cluster)
+        self.arguments.asks_a_registry(self.is_plan)
     }
 
     /// What the base knows about each Schema. Empty without a base.

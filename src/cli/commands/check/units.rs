@@ -1,41 +1,22 @@
-//! Reads the change and its base as units that are judged separately.
+//! Completes the resources of an environment, or those outside all of them, with their context and their base.
 
-use std::cell::RefCell;
-use std::collections::HashSet;
-use std::path::PathBuf;
 use std::rc::Rc;
-use std::time::Duration;
 
-use super::environments::{Environments, RenderedEnvironment};
+use super::environments::{Purpose, RenderedEnvironment};
 use super::flags::CheckArguments;
 use crate::cli::connect::block_on;
 use crate::cli::error::CliError;
-use crate::cli::output::report::{Diagnostic, Entry};
-use crate::cli::repository::environments::render::{Renderer, Rendering};
-use crate::cli::repository::formats::source::display_name;
-use crate::cli::repository::inventory::reader::FileClassifier;
-use crate::cli::repository::inventory::{FileState, Inventory};
+use crate::cli::repository::environments::render::Rendering;
+use crate::cli::repository::inventory::Inventory;
 use crate::cli::repository::past::base::Base;
-use crate::cli::repository::past::loader::{Loader, Reading};
+use crate::cli::repository::past::loader::Loader;
 use crate::cli::repository::past::merge;
 use crate::cli::repository::past::origin::Origin;
-use crate::cli::repository::past::revision::{PlacedSchema, Revision, require_registry};
-use crate::cli::repository::past::search::Departures;
+use crate::cli::repository::past::revision::{PlacedSchema, Revision};
 use crate::cli::repository::paths;
-use crate::cli::repository::resources::context::{self, Group};
-use crate::cli::repository::resources::resource::{Object, Resource, Role};
-use crate::cli::repository::scope::Scope;
-use crate::cli::repository::tree::disk::Disk;
-
-pub struct CheckInput {
-    pub units: Vec<ReviewUnit>,
-    /// The Schemas of the base whose environment no longer has their subject. They may have moved to another unit.
-    pub departures: Departures,
-    /// The files of the environments that only the base has.
-    former_files: HashSet<PathBuf>,
-    /// The warnings about environments that are not rendered.
-    pub unchecked: Vec<Diagnostic>,
-}
+use crate::cli::repository::resources::context::{Group, related_resources};
+use crate::cli::repository::resources::place::Place;
+use crate::cli::repository::resources::resource::Resource;
 
 /// One rendered environment, or the files outside all of them.
 pub struct ReviewUnit {
@@ -49,132 +30,128 @@ pub struct ReviewUnit {
     pub notes: Vec<String>,
 }
 
-pub fn read_input(arguments: &CheckArguments, disk: &Disk) -> Result<CheckInput, CliError> {
-    let mut scope = Scope::new(&arguments.paths, arguments.config.as_deref())?;
-    let reader = Rc::new(RefCell::new(FileClassifier::default()));
-    let mut files = Inventory::load(disk, &mut reader.borrow_mut(), &scope)?;
-    if !files.errors.is_empty() {
-        return Err(CliError::Several(files.take_errors()));
-    }
-    let origin = match (&arguments.against, &arguments.against_git) {
-        (Some(directory), _) => Some(Origin::from_directory(directory, &files, &scope.paths)?),
-        (_, Some(revision)) => Some(Origin::from_git_revision(revision, &scope.paths)?),
-        _ => None,
-    };
-    let projects = files.projects.clone();
-    let environments = Environments::find(arguments, disk, origin.as_ref(), &projects, &scope.paths);
-    let renderer = Rc::new(Renderer {
-        timeout: Duration::from_secs(arguments.render_timeout.into()),
-        reader: reader.clone(),
-        projects: projects.clone(),
-        project_sources: files
-            .resources
-            .iter()
-            .filter(|resource| resource.source.role == Role::Included)
-            .cloned()
-            .collect(),
-    });
-    let rendered = environments.render_change_and_base(&renderer)?;
-    if rendered.is_empty() {
-        require_schemas(arguments, &files)?;
-    } else {
-        scope.rendered = Rc::new(rendered.iter().flat_map(|one| one.head.files.keys()).cloned().collect());
-        files = Inventory::load(disk, &mut reader.borrow_mut(), &scope)?;
-    }
-    origin.iter().try_for_each(|origin| origin.report_missing_submodules(&scope.paths, &mut files))?;
-    let of_environments: Vec<_> =
-        rendered.iter().map(|one| (one.environment.stage_name(), one.head.resources.clone())).collect();
-    let all: Vec<_> =
-        of_environments.iter().flat_map(|(_, resources)| resources).chain(&files.resources).cloned().collect();
-    require_registry(&all, arguments.registry_name.as_deref())?;
-
-    let outside = rest_of_projects(disk, &mut reader.borrow_mut(), &scope, &files);
-    // A manifest in an overlay belongs to that overlay's environments alone.
-    let shared = files.resources.iter().chain(&outside).filter(|resource| resource.source.overlay.is_none());
-    let shared: Vec<_> = shared.cloned().collect();
-    let loader = Loader { reader, registry: arguments.registry_name.clone(), ..Loader::default() };
-    let loader = Loader { scope: Scope { later: Some(projects.clone()), ..scope }, ..loader };
-    let builder = UnitBuilder { arguments, origin: origin.as_ref(), of_environments: &of_environments };
-    let mut units = Vec::new();
-    if arguments.environment.is_none() {
-        units.push(builder.build_unit(files, None, loader.clone(), &outside)?);
-    }
-    for RenderedEnvironment { environment, head, base } in rendered {
-        let scope = Scope { rendered: Rc::default(), ..loader.scope.clone() };
-        let loader =
-            Loader { scope, reading: Reading::Environment(Box::new(environment), renderer.clone()), ..loader.clone() };
-        units.push(builder.build_unit(head, base, loader, &shared)?);
-    }
-    let (former, mut unchecked) = environments.render_removed_environments(&renderer);
-    unchecked.extend(environments.unchecked_changes());
-    let former: Vec<_> = former.into_iter().map(|rendering| loader.revision_of(rendering)).collect();
-    let former_files = former.iter().flat_map(|revision| revision.inventory.files.keys()).cloned().collect();
-    let former = former.into_iter().flat_map(|revision| revision.schemas);
-    let schemas = units.iter().flat_map(ReviewUnit::schemas_that_left).chain(former).collect();
-    Ok(CheckInput { units, departures: Departures { schemas, failure: None }, former_files, unchecked })
+/// The resources that units can borrow from each other.
+pub struct Neighbours {
+    /// One for each rendered environment.
+    environments: Vec<Neighbour>,
+    /// The manifests that are in no overlay, because one in an overlay belongs to that overlay's environments alone.
+    shared: Group,
+    /// What the files outside the environments borrow.
+    context_of_files: Vec<Rc<Resource>>,
 }
 
-/// Fails if the paths have nothing that concerns schemas, because that is usually a wrong path.
-fn require_schemas(arguments: &CheckArguments, files: &Inventory) -> Result<(), CliError> {
-    let is_reported = |state: &FileState| {
-        matches!(state, FileState::Invalid { is_declared: true, .. } | FileState::Failed(_) | FileState::Incomplete(_))
-    };
-    if files.resources.iter().any(|resource| resource.is_reported())
-        || files.files.values().any(|file| is_reported(&file.state))
-    {
-        return Ok(());
-    }
-    let names: Vec<_> = arguments.paths.iter().map(|path| display_name(path)).collect();
-    let skipped = files.files.values().find_map(|file| match &file.state {
-        FileState::Skipped(why) => Some(format!("; skipped {}: {why}", file.name)),
-        _ => None,
-    });
-    let why = "found no schemaregistrar.dev resource and no Avro, Protobuf or JSON Schema file";
-    Err(CliError::for_file(names.join(", "), format!("{why}{}", skipped.unwrap_or_default())))
+struct Neighbour {
+    /// As it will be after the merge.
+    current: Group,
+    earlier: Option<Group>,
+    /// An environment that may not be deployed lends nothing.
+    lends: bool,
 }
 
-/// The resources of the projects around the checked paths that those paths leave out.
-fn rest_of_projects(disk: &Disk, reader: &mut FileClassifier, scope: &Scope, checked: &Inventory) -> Vec<Rc<Resource>> {
-    let around = scope.paths.iter().map(|path| (path, checked.projects.nearest_project(path)));
-    let around = around.filter(|(path, project)| project.file.is_absolute() && path.starts_with(project.directory()));
-    let mut directories: Vec<_> = around.map(|(_, project)| project.directory().to_owned()).collect();
-    directories.retain(|directory| !scope.paths.iter().any(|path| directory.starts_with(path)));
-    if directories.is_empty() {
-        return Vec::new();
+impl Neighbours {
+    /// `outside` is the rest of the projects around the checked paths.
+    pub fn new(rendered: &[RenderedEnvironment], files: &[Rc<Resource>], outside: &[Rc<Resource>]) -> Neighbours {
+        let shared =
+            files.iter().chain(outside).filter(|resource| !rendered.is_empty() && resource.source.overlay.is_none());
+        let shared = Group::new(&shared.cloned().collect::<Vec<_>>(), None);
+        let environments: Vec<_> = rendered.iter().map(Neighbour::new).collect();
+        let mut context_of_files = Vec::new();
+        if !rendered.is_empty() || !outside.is_empty() {
+            let outside = Group::new(outside, None);
+            let lenders = environments.iter().filter(|other| other.lends).map(|other| &other.current);
+            context_of_files =
+                related_resources(&Group::new(files, None), &lenders.chain([&outside]).collect::<Vec<_>>());
+        }
+        Neighbours { environments, shared, context_of_files }
     }
-    // An error outside the checked paths is reported by the check that names it.
-    let mut all =
-        Inventory::load(disk, reader, &Scope { paths: directories, ..scope.clone() }).unwrap_or_default().resources;
-    all.retain(|resource| !checked.files.contains_key(&resource.source.path));
-    all
+
+    /// The resources of each unit that is judged, and those that it borrows.
+    pub fn judged_with_context<'a>(
+        &'a self,
+        rendered: &'a [RenderedEnvironment],
+        files: &'a [Rc<Resource>],
+    ) -> impl Iterator<Item = (&'a [Rc<Resource>], Vec<Rc<Resource>>)> {
+        let judged = rendered.iter().enumerate().filter(|(_, one)| one.purpose == Purpose::Judged);
+        let of_environments = judged.map(|(position, one)| (&one.head.resources[..], self.context_of(position)));
+        of_environments.chain([(files, self.context_of_files.clone())])
+    }
+
+    fn others(&self, position: usize) -> impl Iterator<Item = &Neighbour> {
+        let all = self.environments.iter().enumerate();
+        all.filter(move |(at, other)| *at != position && other.lends).map(|(_, other)| other)
+    }
+
+    fn context_of(&self, position: usize) -> Vec<Rc<Resource>> {
+        let lenders: Vec<_> = self.others(position).map(|other| &other.current).chain([&self.shared]).collect();
+        related_resources(&self.environments[position].current, &lenders)
+    }
+
+    /// The SubjectConfigs that other environments had before the change. The registry keeps their levels.
+    fn former_settings_of(&self, position: usize) -> Vec<Rc<Resource>> {
+        let lenders: Vec<_> = self.others(position).filter_map(|other| other.earlier.as_ref()).collect();
+        let mut all = related_resources(&self.environments[position].current, &lenders);
+        all.retain(|resource| resource.config().is_some());
+        all
+    }
 }
 
-/// Completes a unit with its context, its base and the cluster.
-struct UnitBuilder<'a> {
-    arguments: &'a CheckArguments,
-    origin: Option<&'a Origin>,
-    /// The stage and the resources of each rendered environment.
-    of_environments: &'a [(String, Vec<Rc<Resource>>)],
+impl Neighbour {
+    fn new(rendered: &RenderedEnvironment) -> Neighbour {
+        let group =
+            |resources: &[Rc<Resource>]| Group::new(resources, Some(Place::of_paths(rendered.environment.places())));
+        let tip = rendered.base.as_ref().and_then(|(tip, _)| tip.inventory());
+        let fork = rendered.base.as_ref().and_then(|(_, fork)| fork.as_ref()?.inventory());
+        let current = match tip.zip(fork) {
+            Some((tip, fork)) => {
+                group(&merge::merge_three_way(&rendered.head.resources, &fork.resources, &tip.resources))
+            }
+            None => group(&rendered.head.resources),
+        };
+        Neighbour {
+            current,
+            earlier: tip.map(|tip| group(&tip.resources)),
+            lends: rendered.purpose != Purpose::Possible,
+        }
+    }
+}
+
+pub struct UnitBuilder<'a> {
+    pub arguments: &'a CheckArguments,
+    pub origin: Option<&'a Origin>,
+    pub neighbours: &'a Neighbours,
 }
 
 impl UnitBuilder<'_> {
+    pub fn unit_of_files(&self, mut head: Inventory, mut loader: Loader) -> Result<ReviewUnit, CliError> {
+        loader.context = self.neighbours.context_of_files.clone();
+        head.resources.extend(loader.context.iter().cloned());
+        self.build_unit(None, head, None, loader)
+    }
+
+    /// `position` is that of the environment among the rendered ones.
+    pub fn unit_of_environment(
+        &self,
+        position: usize,
+        rendered: RenderedEnvironment,
+        mut loader: Loader,
+    ) -> Result<ReviewUnit, CliError> {
+        let RenderedEnvironment { environment, mut head, base, .. } = rendered;
+        let context = self.neighbours.context_of(position);
+        let is_gone =
+            |old: &Rc<Resource>| !context.iter().any(|current| current.kind == old.kind && current.key == old.key);
+        loader.context =
+            self.neighbours.former_settings_of(position).into_iter().filter(is_gone).chain(context.clone()).collect();
+        head.resources.extend(context);
+        self.build_unit(Some(environment.name), head, base, loader)
+    }
+
     fn build_unit(
         &self,
+        environment: Option<String>,
         mut head: Inventory,
-        rendered_base: Option<Rendering>,
+        rendered_base: Option<(Rendering, Option<Rendering>)>,
         mut loader: Loader,
-        files_beside: &[Rc<Resource>],
     ) -> Result<ReviewUnit, CliError> {
-        let (environment, stage) = match &loader.reading {
-            Reading::Files => (None, None),
-            Reading::Environment(environment, _) => (Some(environment.name.clone()), Some(environment.stage_name())),
-        };
-        let environments =
-            self.of_environments.iter().map(|(stage, resources)| Group { resources, stage: Some(stage) });
-        let neighbours: Vec<_> = environments.chain([Group { resources: files_beside, stage: None }]).collect();
-        loader.context =
-            context::related_resources(Group { resources: &head.resources, stage: stage.as_deref() }, &neighbours);
-        head.resources.extend(loader.context.iter().cloned());
         if self.arguments.cluster.cluster {
             let cluster = block_on(self.arguments.cluster.read(&head.resources, None))?;
             head.resources = cluster.apply_cluster_state(&head.resources);
@@ -182,10 +159,7 @@ impl UnitBuilder<'_> {
         }
         let mut deployed = loader.cluster.as_ref().map(|cluster| Base::of_cluster(cluster, &head, loader.clone()));
         let mut base = match (self.origin.cloned(), rendered_base) {
-            (Some(origin), Some(rendered)) => {
-                let fork = origin.merge_base().map(|fork| loader.read(fork)).transpose()?;
-                Some(Base::of_environment(origin, loader.clone(), (rendered, fork), &head)?)
-            }
+            (Some(origin), Some(rendered)) => Some(Base::of_environment(origin, loader.clone(), rendered, &head)?),
             (Some(origin), None) => Some(Base::of_files(origin, loader.clone())?),
             (None, _) => deployed.take(),
         };
@@ -212,43 +186,12 @@ impl UnitBuilder<'_> {
 }
 
 impl ReviewUnit {
-    fn schemas_that_left(&self) -> impl Iterator<Item = PlacedSchema> {
+    /// The Schemas of the base whose subject this environment no longer has.
+    pub fn schemas_that_left(&self) -> impl Iterator<Item = PlacedSchema> {
         let base =
             self.base.iter().filter(|base| self.environment.is_some() && base.inventory_before_change().is_some());
         base.flat_map(|base| &base.tip.schemas)
             .filter(|old| self.head.schemas_of_subject(&old.subject).next().is_none())
             .cloned()
-    }
-}
-
-impl CheckInput {
-    fn environment_units(&self) -> impl Iterator<Item = &ReviewUnit> {
-        self.units.iter().filter(|unit| unit.environment.is_some())
-    }
-
-    pub fn rendered_subjects(&self) -> Vec<String> {
-        let schemas = self.environment_units().flat_map(|unit| &unit.head.schemas);
-        schemas.map(|placed| placed.subject.clone()).collect::<HashSet<_>>().into_iter().collect()
-    }
-
-    /// The Flux Kustomizations that enable force or have patches. They usually lie outside what they apply.
-    pub fn forcing_or_patching_kustomizations(&self) -> Vec<Rc<Resource>> {
-        let all = self.units.iter().flat_map(|unit| &unit.head.inventory.resources);
-        all.filter(|resource| matches!(resource.object, Object::FluxKustomization)).cloned().collect()
-    }
-
-    /// Whether an environment reports on a resource that has disappeared from the remaining files.
-    pub fn is_in_environment(&self, old: &Resource, entry: &Entry) -> bool {
-        let was_only_a_text = old.is_outside_project() && self.former_files.contains(&old.source.path);
-        was_only_a_text
-            || self.environment_units().any(|unit| {
-                let is_continued =
-                    |new: &Rc<Resource>| new.is_reported() && new.kind == old.kind && new.key.name == old.key.name;
-                unit.base.iter().any(|base| base.tip.inventory.files.contains_key(&old.source.path))
-                    || unit.head.inventory.resources.iter().any(is_continued)
-                    || entry.subject.as_ref().is_some_and(|subject| {
-                        old.schema().is_some() && unit.head.schemas_of_subject(subject).next().is_some()
-                    })
-            })
     }
 }

@@ -10,7 +10,7 @@ use super::survey::{ExistingResources, File, schema_files};
 use super::unrelated;
 use crate::api::{Level, SchemaType};
 use crate::cli::error::CliError;
-use crate::cli::repository::environments::discovery;
+use crate::cli::repository::environments::suggestion::{self, Suggestion};
 use crate::cli::repository::formats::source::extension;
 use crate::cli::repository::paths;
 use crate::cli::repository::project::FILE_NAME;
@@ -47,6 +47,8 @@ pub struct Layout {
     pub unresolved_subjects: BTreeMap<String, String>,
     pub output: String,
     pub environments: Vec<Environment>,
+    /// Whether there is any environment, also one that a deployer applies.
+    pub needs_rendering: bool,
 }
 
 pub struct Root {
@@ -126,7 +128,7 @@ impl Layout {
         let modules = Modules::read_above(&disk, protobuf);
         let existing = ExistingResources::find(&disk, top, &files);
         let declarations = Declarations::read_build_files(&disk, &listing);
-        let environments = discovery::suggest_environments(&disk, top);
+        let Suggestion { environments, charts, needs_rendering } = suggestion::suggest_environments(&disk, top);
         let project_files = listing.keys().filter(|file| paths::file_name(file) == FILE_NAME);
         let criteria = SourceCriteria {
             top,
@@ -135,7 +137,7 @@ impl Layout {
             existing: &existing,
             declarations: &declarations,
             projects: project_files.map(|file| paths::parent(file)).collect(),
-            charts: environments.iter().filter_map(|environment| environment.chart.as_deref()).collect(),
+            charts: charts.iter().map(PathBuf::as_path).collect(),
             api_fragments: openapi::openapi_fragment_files(&disk, &listing, &files, top).unwrap_or_default(),
             unrelated: unrelated::unrelated_files(&files, &existing),
         };
@@ -148,7 +150,8 @@ impl Layout {
         let default_output = if top.join("manifests").exists() { "manifests/schemas" } else { "manifests" };
         let output =
             existing.output.as_ref().map_or(default_output.to_owned(), |output| relative_path_text(output, top));
-        let mut layout = Layout { output, environments, level: declarations.global_level, ..Layout::default() };
+        let mut layout =
+            Layout { output, environments, needs_rendering, level: declarations.global_level, ..Layout::default() };
         for Omission { part, why, .. } in omitted.into_values() {
             let glob = relative_path_text(&part, top) + if part.is_dir() { "/*" } else { "" };
             let is_read = root_of(&part).is_some() || unrelated.get(&part) == Some(&why);

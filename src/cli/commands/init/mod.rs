@@ -48,11 +48,7 @@ pub fn run(arguments: &InitArguments) -> Result<u8, CliError> {
     lines.extend(layout.roots.iter().map(|root| format!("  {}: {}", root.path, root.description)));
     lines.extend(layout.left_out.iter().map(|(path, why)| format!("  {path}: left out, because {why}")));
     lines.extend(layout.environments.iter().map(|environment| {
-        format!(
-            "  {}: environment {}",
-            layout::relative_path_text(environment.directory(), &directory),
-            environment.name
-        )
+        format!("  {}: environment {}", layout::relative_path_text(environment.root(), &directory), environment.name)
     }));
     lines.extend(layout.unresolved_subjects.iter().map(|(subject, path)| {
         format!("  {subject}: this subject was not copied, because {path} was not found; add a rule with its file")
@@ -60,15 +56,14 @@ pub fn run(arguments: &InitArguments) -> Result<u8, CliError> {
     lines.extend(layout.unplaced_levels.iter().map(|(subject, level)| {
         format!("  {subject}: its level {level} was not copied, because no file has this subject; add a rule with both")
     }));
-    if layout.roots.is_empty() && layout.environments.is_empty() {
+    if layout.roots.is_empty() && !layout.needs_rendering {
         lines.push(
             "Found no schema file that needs a resource. When you add some, list their directory under include.".into(),
         );
     }
     lines.extend([String::new(), if place == "." { "Next:".into() } else { format!("Next, in {place}:") }]);
     let apply = format!("kubectl apply --server-side -f {}", layout.output);
-    let check =
-        if layout.environments.is_empty() { "schema-registrar check" } else { "schema-registrar check --render" };
+    let check = if layout.needs_rendering { "schema-registrar check --render" } else { "schema-registrar check" };
     let steps = [
         (&*format!("{check} --verbose"), "validate the files, and see which ones are read", true),
         ("schema-registrar generate", "write a Schema resource for each", !layout.roots.is_empty()),

@@ -23,7 +23,7 @@ fn environment_as_yaml(environment: &Environment, directory: &Path) -> String {
     let key = if environment.chart.is_some() { "chart" } else { "kustomize" };
     let values: Vec<_> = environment.values.iter().map(|file| path(file)).collect();
     let values = if values.is_empty() { String::new() } else { format!(", values: [{}]", values.join(", ")) };
-    format!("{{name: {}, {key}: {}{values}}}", quoted(&environment.name), path(environment.directory()))
+    format!("{{name: {}, {key}: {}{values}}}", quoted(&environment.name), path(environment.root()))
 }
 
 pub fn render_project_file(layout: &Layout, directory: &Path) -> String {
@@ -71,7 +71,8 @@ output: {output}
 # Serializers look for TOPIC-value or TOPIC-key by default, so rename these before the first apply.
 {rules}
 
-# What `check --render` renders and judges separately. Unset: every kustomize overlay and Helm chart with these kinds.
+# What `check --render` renders and judges separately. Whatever Flux and Argo CD objects apply is added.
+# Unset: every kustomize overlay and Helm chart with these kinds.
 {environments}
 
 # Each entry permits one incompatible change. `check` prints the line to add.

@@ -1,189 +1,278 @@
-//! Finds the environments of a revision: those that registrar.yaml lists, or else its overlays and charts.
+//! Finds the environments of one revision: those that are listed, those that deployers apply, and the others.
 
 use std::collections::{BTreeSet, HashSet};
 use std::path::{Path, PathBuf};
 
+use super::deployed::{Deployed, DeployerSearch};
+use super::names::assign_names;
+use crate::cli::repository::formats::embedded::has_level;
+use crate::cli::repository::formats::source::extension;
 use crate::cli::repository::paths;
 use crate::cli::repository::project::Project;
-use crate::cli::repository::renderers::chart;
-use crate::cli::repository::renderers::definition::Environment;
+use crate::cli::repository::renderers::cached_tree::CachedTree;
+use crate::cli::repository::renderers::definition::{Environment, Settings};
 use crate::cli::repository::renderers::inputs::Inputs;
-use crate::cli::repository::renderers::kustomization::{self, Kustomization};
-use crate::cli::repository::tree::Tree;
+use crate::cli::repository::renderers::kustomization::FILE_NAMES;
+use crate::cli::repository::renderers::outputs::Outputs;
+use crate::cli::repository::renderers::renderer::{PlainResource, Standing, Survey};
+use crate::cli::repository::renderers::selection::{RENDERERS, inputs_of};
+use crate::cli::repository::renderers::values_files::{named_variants, variants_by_content};
 use crate::cli::repository::tree::disk::is_hidden;
+use crate::cli::repository::tree::{Tree, git};
 
-/// The environments that read a file below some paths.
+/// What to look for. It is the same for every revision.
+pub struct Search {
+    /// Only the environments that read a file below these paths count.
+    named: Vec<PathBuf>,
+    project_files: Vec<PathBuf>,
+    plain_resources: Vec<PlainResource>,
+    /// The directory that the paths in deployers start from.
+    pub top: PathBuf,
+    remotes: Vec<String>,
+}
+
 #[derive(Default)]
-pub struct FoundEnvironments {
-    /// Those that `--render` renders.
+pub struct Found {
+    /// The environments that are judged.
     pub selected: Vec<Environment>,
-    /// Those in a project that lists others, and charts with the values files that no environment has.
-    pub unlisted: Vec<Environment>,
+    /// Those that may be deployed too, such as a values file that nothing uses. They can only cause a warning.
+    pub possible: Vec<Environment>,
+    /// The listed and discovered directories of manifests, whatever deploys them.
+    pub directories: Vec<Environment>,
+    pub deployed: Deployed,
+    /// Whether ApplicationSets or helmfile may deploy more.
+    pub has_other_deployers: bool,
+    /// The files of the repository, without those in hidden directories.
+    pub listing: Vec<PathBuf>,
 }
 
-pub fn find_environments(tree: &dyn Tree, named: &[PathBuf], project_files: &[PathBuf]) -> FoundEnvironments {
-    let projects: Vec<_> = project_files.iter().filter_map(|file| read_project(tree, file)).collect();
-    let listed = projects.iter().flat_map(|project| &project.environments);
-    let is_named = |environment: &&Environment| {
-        let is_below = |file: &Path| named.iter().any(|path| file.starts_with(path));
+struct Candidate {
+    environment: Environment,
+    standing: Standing,
+    inputs: Inputs,
+}
+
+/// The search in one revision.
+struct RevisionSearch<'a> {
+    search: &'a Search,
+    files: &'a CachedTree<'a>,
+    projects: Vec<Project>,
+    listed: Vec<Environment>,
+    yaml_files: Vec<PathBuf>,
+}
+
+impl Search {
+    pub fn new(tree: &dyn Tree, named: &[PathBuf], project_files: Vec<PathBuf>, plain: Vec<PlainResource>) -> Search {
+        let named: Vec<_> = named.iter().filter(|path| path.is_absolute()).cloned().collect();
+        let top = named.first().map_or(paths::current_directory(), |path| tree.top_of(path).unwrap_or(path)).to_owned();
+        let remotes = if tree.is_top(&top) { git::remote_urls(&top) } else { Vec::new() };
+        Search { named, project_files, plain_resources: plain, top, remotes }
+    }
+
+    /// Whether some manifests declare the same resource, so that their folders may be environments.
+    pub fn has_copies(&self) -> bool {
+        !self.plain_resources.is_empty()
+    }
+
+    /// Without `outputs` no program runs, and deployers are read as they are written.
+    pub fn find(&self, files: &CachedTree<'_>, outputs: Option<&Outputs>, is_earlier: bool) -> Found {
+        let tops: BTreeSet<_> = self.named.iter().map(|path| files.tree.top_of(path).unwrap_or(path)).collect();
+        let is_named = |file: &Path| self.named.iter().any(|path| file.starts_with(path) && !is_hidden(file, path));
+        let mut listing = Vec::new();
+        for top in tops {
+            listing
+                .extend(files.tree.walk_files(top).into_iter().filter(|file| !is_hidden(file, top) || is_named(file)));
+        }
+        listing.sort();
+        listing.dedup();
+        self.find_among(listing, files, outputs, is_earlier)
+    }
+
+    /// Like [`find`](Self::find), starting from these files only.
+    pub fn find_among(
+        &self,
+        listing: Vec<PathBuf>,
+        files: &CachedTree<'_>,
+        outputs: Option<&Outputs>,
+        is_earlier: bool,
+    ) -> Found {
+        let projects: Vec<_> = self.project_files.iter().filter_map(|file| read_project(files.tree, file)).collect();
+        let listed = projects.iter().flat_map(|project| project.environments.clone()).collect();
+        let is_yaml = |file: &&PathBuf| {
+            matches!(&*extension(file), "yaml" | "yml") || FILE_NAMES.contains(&paths::file_name(file))
+        };
+        let yaml_files = listing.iter().filter(is_yaml).cloned().collect();
+        Found {
+            listing,
+            ..RevisionSearch { search: self, files, projects, listed, yaml_files }.find(outputs, is_earlier)
+        }
+    }
+}
+
+impl RevisionSearch<'_> {
+    fn find(&self, outputs: Option<&Outputs>, is_earlier: bool) -> Found {
+        let mut candidates = self.discover();
+        let mut deployed = self.follow_deployers(&candidates, outputs, is_earlier);
+        candidates.retain(|candidate| {
+            candidate.inputs.has_our_resources() && self.is_named(&candidate.environment, &candidate.inputs)
+        });
+        deployed.environments.retain(|environment| self.is_named(environment, &inputs_of(environment, self.files)));
+        self.assign_names(&mut candidates, &mut deployed.environments);
+
+        let is_named = |environment: &&Environment| self.is_named(environment, &inputs_of(environment, self.files));
+        let mut found = Found { selected: self.listed.iter().filter(is_named).cloned().collect(), ..Found::default() };
+        found.directories = found.selected.iter().filter(|listed| listed.directory.is_some()).cloned().collect();
+        found.selected.extend(deployed.environments.iter().filter(|environment| !self.is_listed(environment)).cloned());
+        let deployed_files: HashSet<_> =
+            deployed.environments.iter().flat_map(|environment| inputs_of(environment, self.files).files).collect();
+        let other_deployers = self.texts_of_other_deployers();
+        found.has_other_deployers = !other_deployers.is_empty();
+        let mut variants = Vec::new();
+        for candidate in candidates {
+            variants.extend(self.values_variants(&candidate, &deployed.environments));
+            let is_mentioned =
+                other_deployers.iter().any(|text| mentions(text, candidate.environment.root(), &self.search.top));
+            self.place(candidate, &deployed, &deployed_files, is_mentioned, &mut found);
+        }
+        let is_used =
+            |file: &PathBuf| self.listed.iter().chain(&deployed.environments).any(|other| other.values.contains(file));
+        variants.retain(|variant| !variant.values.iter().any(|file| is_used(file) || self.is_excluded(file)));
+        found.possible.extend(variants);
+        Found { deployed, ..found }
+    }
+
+    /// Adds a discovered environment to those that are judged, to the possible ones, or to neither.
+    fn place(
+        &self,
+        candidate: Candidate,
+        deployed: &Deployed,
+        deployed_files: &HashSet<PathBuf>,
+        is_mentioned: bool,
+        found: &mut Found,
+    ) {
+        let Candidate { environment, standing, inputs } = candidate;
+        let has_same_root = |other: &Environment| other.root() == environment.root();
+        if self.listed.iter().any(|listed| listed.has_same_sources(&environment)) {
+            return;
+        } else if environment.directory.is_some() {
+            let is_in_a_listed_one =
+                found.directories.iter().any(|listed| paths::one_contains_the_other(listed.root(), environment.root()));
+            if !is_in_a_listed_one {
+                let is_deployed = inputs.with_our_resources.iter().any(|file| deployed_files.contains(file));
+                found.selected.extend((!is_deployed).then(|| environment.clone()));
+                found.directories.push(environment);
+            }
+            return;
+        }
+        let is_included = deployed_files.contains(&inputs.main_file);
+        let is_replaced =
+            deployed.environments.iter().any(has_same_root) || (is_included && standing == Standing::Outermost);
+        let is_unlisted = self.projects_around(environment.root()).any(|project| !project.environments.is_empty());
+        if is_replaced {
+            found.possible.extend(is_mentioned.then_some(environment));
+        } else if is_included || is_unlisted || standing == Standing::Part || self.listed.iter().any(has_same_root) {
+            found.possible.push(environment);
+        } else {
+            found.selected.push(environment);
+        }
+    }
+
+    fn discover(&self) -> Vec<Candidate> {
+        let survey = Survey { files: &self.yaml_files, plain_resources: &self.search.plain_resources };
+        let discovered = RENDERERS.iter().flat_map(|renderer| renderer.discover(self.files, &survey));
+        let candidates = discovered.map(|found| Candidate {
+            inputs: inputs_of(&found.environment, self.files),
+            environment: found.environment,
+            standing: found.standing,
+        });
+        candidates.filter(|candidate| !self.is_excluded(&candidate.inputs.main_file)).collect()
+    }
+
+    fn follow_deployers(&self, candidates: &[Candidate], outputs: Option<&Outputs>, is_earlier: bool) -> Deployed {
+        let listed: Vec<_> =
+            self.listed.iter().map(|environment| (environment, inputs_of(environment, self.files))).collect();
+        let is_listed =
+            |candidate: &Candidate| self.listed.iter().any(|listed| listed.root() == candidate.environment.root());
+        let discovered =
+            candidates.iter().filter(|candidate| candidate.standing != Standing::Part && !is_listed(candidate));
+        let known: Vec<_> = (listed.iter().map(|(environment, inputs)| (*environment, inputs)))
+            .chain(discovered.map(|candidate| (&candidate.environment, &candidate.inputs)))
+            .collect();
+        let Search { top, remotes, .. } = self.search;
+        let is_excluded = |file: &Path| self.is_excluded(file);
+        let listing: Vec<_> = self.yaml_files.iter().filter(|file| !is_excluded(file)).cloned().collect();
+        DeployerSearch { files: self.files, outputs, is_earlier, top, remotes, is_excluded: &is_excluded }
+            .follow(&listing, &known)
+    }
+
+    fn assign_names(&self, candidates: &mut [Candidate], deployed: &mut [Environment]) {
+        // A name must not change because a part of an environment is found too.
+        let (parts, others): (Vec<_>, Vec<_>) =
+            candidates.iter_mut().partition(|candidate| candidate.standing == Standing::Part);
+        let has_deployer =
+            |candidate: &&mut Candidate| deployed.iter().any(|other| other.root() == candidate.environment.root());
+        let (replaced, others): (Vec<_>, Vec<_>) = others.into_iter().partition(has_deployer);
+        let mut named: Vec<_> =
+            others.into_iter().map(|candidate| &mut candidate.environment).chain(deployed).collect();
+        let mut copies: Vec<_> = named.iter().map(|environment| (**environment).clone()).collect();
+        assign_names(&mut copies, &self.listed);
+        named.iter_mut().zip(copies).for_each(|(environment, copy)| environment.name = copy.name);
+        for Candidate { environment, .. } in parts.into_iter().chain(replaced) {
+            environment.name = paths::file_name(environment.root()).to_owned();
+        }
+    }
+
+    /// A chart with each file that may be its values. It gets the parameters that a deployer passes, apart from levels.
+    fn values_variants(&self, candidate: &Candidate, deployed: &[Environment]) -> Vec<Environment> {
+        let mut environment = candidate.environment.clone();
+        if let Some(other) = deployed.iter().find(|other| other.root() == environment.root()) {
+            environment.settings.parameters =
+                other.settings.parameters.iter().filter(|flag| !has_level(flag)).cloned().collect();
+        }
+        let mut all = named_variants(&environment, self.files);
+        all.extend(variants_by_content(&environment, &candidate.inputs, self.files, &self.yaml_files));
+        all
+    }
+
+    /// Whether a listed environment is the same as one that a deployer applies.
+    fn is_listed(&self, deployed: &Environment) -> bool {
+        deployed.settings == Settings::default() && self.listed.iter().any(|listed| listed.has_same_sources(deployed))
+    }
+
+    fn is_named(&self, environment: &Environment, inputs: &Inputs) -> bool {
+        let is_below = |file: &Path| self.search.named.iter().any(|path| file.starts_with(path));
         environment.project_file.as_deref().is_some_and(is_below)
-            || is_below(environment.directory())
-            || Inputs::of_environment(environment, tree).files.keys().any(|file| is_below(file))
-    };
-    let mut found =
-        FoundEnvironments { selected: listed.clone().filter(is_named).cloned().collect(), unlisted: Vec::new() };
-    for environment in discover_environments(tree, named) {
-        let directory = environment.directory();
-        let around = || projects.iter().filter(|project| directory.starts_with(project.directory()));
-        let is_excluded = |file: &Path| around().any(|project| project.excludes(file, project.directory()));
-        if is_excluded(&kustomization_or_chart_file(tree, &environment)) {
-            continue;
-        }
-        let is_unused = |variant: &Environment| {
-            variant
-                .values
-                .iter()
-                .all(|file| !is_excluded(file) && listed.clone().all(|other| !other.values.contains(file)))
+            || environment.places().any(is_below)
+            || inputs.files.iter().any(|file| is_below(file))
+    }
+
+    fn projects_around<'s>(&'s self, path: &'s Path) -> impl Iterator<Item = &'s Project> {
+        self.projects.iter().filter(move |project| path.starts_with(project.directory()))
+    }
+
+    fn is_excluded(&self, file: &Path) -> bool {
+        self.projects_around(file).any(|project| project.excludes(file, project.directory()))
+    }
+
+    /// The files of the deployers that are not read.
+    fn texts_of_other_deployers(&self) -> Vec<std::rc::Rc<str>> {
+        let is_other = |file: &&PathBuf| {
+            !self.is_excluded(file)
+                && (file.iter().any(|part| part.to_string_lossy().starts_with("helmfile"))
+                    || self.files.text(file).contains("kind: ApplicationSet"))
         };
-        found.unlisted.extend(values_variants(tree, &environment).into_iter().filter(is_unused));
-        if listed.clone().all(|other| other.directory() != directory) {
-            let is_unlisted = around().any(|project| !project.environments.is_empty());
-            if is_unlisted { &mut found.unlisted } else { &mut found.selected }.push(environment);
-        }
-    }
-    found
-}
-
-/// The environments for a new registrar.yaml. A chart gets one for each of its further values files, and one for its
-/// default values unless production has a file of its own.
-pub fn suggest_environments(tree: &dyn Tree, directory: &Path) -> Vec<Environment> {
-    let mut all = Vec::new();
-    let discovered = discover_environments(tree, &[directory.to_owned()]);
-    for environment in discovered.into_iter().filter(|environment| environment.directory().starts_with(directory)) {
-        let variants = values_variants(tree, &environment);
-        let has_production = variants
-            .iter()
-            .any(|variant| ["prod", "prd", "live"].iter().any(|word| variant.stage_name().starts_with(word)));
-        all.extend(Some(environment).filter(|_| !has_production).into_iter().chain(variants));
-    }
-    all
-}
-
-/// An environment for each file such as values-production.yaml or values/production.yaml in a chart.
-fn values_variants(tree: &dyn Tree, environment: &Environment) -> Vec<Environment> {
-    let Some(chart) = &environment.chart else { return Vec::new() };
-    let variant = |file: PathBuf| {
-        let name = file.strip_prefix(chart).ok()?.to_str()?;
-        let stem = name.strip_suffix(".yaml").or(name.strip_suffix(".yml"))?;
-        let suffix = stem.strip_prefix("values")?.strip_prefix(['-', '.', '_', '/'])?;
-        (!suffix.contains('/') && !suffix.contains("secret")).then(|| Environment {
-            name: format!("{}-{suffix}", environment.name),
-            values: vec![file.clone()],
-            ..environment.clone()
-        })
-    };
-    Inputs::of_environment(environment, tree).files.into_keys().filter_map(variant).collect()
-}
-
-/// An environment as an earlier revision defines it. None if it did not exist yet.
-pub fn environment_in_revision(environment: &Environment, tree: &dyn Tree) -> Option<Environment> {
-    let project = environment.project_file.as_ref().and_then(|file| read_project(tree, file));
-    let listed = project.into_iter().flat_map(|project| project.environments).find(|old| old.name == environment.name);
-    let mut earlier = listed.unwrap_or_else(|| environment.clone());
-    let has_values = !earlier.values.is_empty();
-    earlier.values.retain(|file| tree.file(file).is_some());
-    let exists =
-        tree.file(&kustomization_or_chart_file(tree, &earlier)).is_some() && has_values != earlier.values.is_empty();
-    exists.then_some(earlier)
-}
-
-/// Its kustomization file or its Chart.yaml.
-pub fn kustomization_or_chart_file(tree: &dyn Tree, environment: &Environment) -> PathBuf {
-    let directory = environment.directory();
-    match environment.chart {
-        Some(_) => directory.join(chart::FILE_NAME),
-        None => Kustomization::file_in(tree, directory).unwrap_or_else(|| directory.join(kustomization::FILE_NAMES[0])),
+        self.yaml_files.iter().filter(is_other).map(|file| self.files.text(file)).collect()
     }
 }
 
-fn read_project(tree: &dyn Tree, file: &Path) -> Option<Project> {
+/// Whether a text names a directory, or a pattern that may match it.
+fn mentions(text: &str, directory: &Path, top: &Path) -> bool {
+    let relative = directory.strip_prefix(top).unwrap_or(directory);
+    let is_pattern_below =
+        |parent: &Path| ["*", "{{"].iter().any(|start| text.contains(&format!("{}/{start}", parent.display())));
+    text.contains(&*relative.to_string_lossy()) || relative.ancestors().skip(1).any(is_pattern_below)
+}
+
+pub fn read_project(tree: &dyn Tree, file: &Path) -> Option<Project> {
     Project::parse(file, &tree.text(file, 1)?.ok()?).ok()
-}
-
-/// The outermost kustomizations and charts that have one of our kinds, and read a file below the named paths. An
-/// overlay may lie anywhere in the repository.
-fn discover_environments(tree: &dyn Tree, named: &[PathBuf]) -> Vec<Environment> {
-    let named: Vec<_> = named.iter().filter(|path| path.is_absolute()).collect();
-    let names = [&kustomization::FILE_NAMES[..], &[chart::FILE_NAME]].concat();
-    let tops: BTreeSet<_> = named.iter().map(|path| tree.top_of(path).unwrap_or(path)).collect();
-    let mut files = BTreeSet::new();
-    for top in tops {
-        let is_named = |file: &Path| named.iter().any(|path| file.starts_with(path) && !is_hidden(file, path));
-        files.extend(tree.find(top, &names).into_iter().filter(|file| !is_hidden(file, top) || is_named(file)));
-    }
-    let (charts, kustomizations): (Vec<_>, Vec<_>) = files.iter().partition(|file| file.ends_with(chart::FILE_NAME));
-    let mut all = outermost_kustomizations(tree, &kustomizations);
-    all.extend(outermost_charts(tree, &charts));
-    all.retain(|environment| {
-        let inputs = Inputs::of_environment(environment, tree);
-        inputs.files.keys().any(|file| named.iter().any(|path| file.starts_with(path)))
-            && inputs.files_with_our_resources().next().is_some()
-    });
-    assign_unique_names(&mut all);
-    all
-}
-
-fn outermost_kustomizations(tree: &dyn Tree, files: &[&PathBuf]) -> Vec<Environment> {
-    let directories: BTreeSet<_> = files.iter().map(|file| paths::parent(file)).collect();
-    let all: Vec<_> = directories.iter().filter_map(|directory| Kustomization::read(tree, directory).ok()?).collect();
-    let is_overlay = |kustomization: &&Kustomization| {
-        let has_base = kustomization.resource_paths().iter().any(|path| directories.contains(&**path));
-        has_base
-            && (kustomization.sets_namespace()
-                || kustomization.may_change_our_resources()
-                || !kustomization.patch_paths().is_empty())
-    };
-    let overlays: HashSet<_> = all.iter().filter(is_overlay).map(Kustomization::directory).collect();
-    let mut included = HashSet::new();
-    for kustomization in &all {
-        // An overlay stays an environment if the one beside it builds on it, as a preview does on staging.
-        let is_peer = |path: &PathBuf| {
-            overlays.contains(&**path) && path.parent() == kustomization.directory().parent() && !is_shared_layer(path)
-        };
-        let parts = kustomization.resource_paths().into_iter().filter(|path| !is_peer(path));
-        included.extend(parts.chain(kustomization.plugin_configurations()));
-        included.extend(kustomization.is_component().then(|| kustomization.directory().to_owned()));
-    }
-    let outermost = directories.into_iter().filter(|directory| !included.contains(*directory));
-    outermost.map(|directory| Environment { kustomize: Some(directory.to_owned()), ..Environment::default() }).collect()
-}
-
-fn is_shared_layer(directory: &Path) -> bool {
-    ["base", "common", "shared", "default", "template"].iter().any(|word| paths::file_name(directory).contains(word))
-}
-
-fn outermost_charts(tree: &dyn Tree, files: &[&PathBuf]) -> Vec<Environment> {
-    let charts: Vec<_> = files.iter().map(|file| paths::parent(file)).collect();
-    let dependencies = charts.iter().flat_map(|chart| chart::dependencies(tree, chart));
-    let local: HashSet<_> = dependencies.filter_map(|dependency| dependency.directory).collect();
-    let is_part = |chart: &Path| {
-        local.contains(chart)
-            || charts.iter().any(|outer| chart.starts_with(outer.join("charts")))
-            || chart::read_metadata(tree, chart)["type"] == "library"
-    };
-    let outermost = charts.iter().filter(|chart| !is_part(chart));
-    outermost.map(|chart| Environment { chart: Some(chart.to_path_buf()), ..Environment::default() }).collect()
-}
-
-/// Names each environment after its directory, with as many parents as make the name unique.
-fn assign_unique_names(all: &mut [Environment]) {
-    let directories: Vec<_> = all.iter().map(|environment| environment.directory().to_owned()).collect();
-    for (environment, directory) in all.iter_mut().zip(&directories) {
-        let mut endings = directory.ancestors().skip(1).filter_map(|parent| directory.strip_prefix(parent).ok());
-        let is_unique = |ending: &&Path| directories.iter().all(|other| other == directory || !other.ends_with(ending));
-        let is_shared =
-            environment.chart.is_some() && directories.iter().filter(|other| *other == directory).count() > 1;
-        let suffix = if is_shared { "-chart" } else { "" };
-        environment.name = format!("{}{suffix}", endings.find(is_unique).unwrap_or(directory).display());
-    }
 }

@@ -1,6 +1,12 @@
-//! Kustomize overlays and Helm charts. Rendering one is another way to turn a revision into an inventory.
+//! Finds the environments of a revision, and turns each into an inventory.
 
+pub mod deployed;
 pub mod discovery;
+pub mod earlier;
+mod holder;
+mod names;
+pub mod relevance;
 pub mod render;
 mod sources;
+pub mod suggestion;
 pub mod unchecked;

@@ -12,20 +12,19 @@ use crate::cli::repository::inventory::classify::{FileContent, Hint};
 use crate::cli::repository::inventory::reader::FileClassifier;
 use crate::cli::repository::inventory::{File, FileState, Inventory};
 use crate::cli::repository::paths;
+use crate::cli::repository::renderers::cached_tree::CachedTree;
 use crate::cli::repository::renderers::chart;
 use crate::cli::repository::renderers::definition::Environment;
 use crate::cli::repository::renderers::inputs::Inputs;
-use crate::cli::repository::renderers::kustomization::Kustomization;
 use crate::cli::repository::resources::resource::{Resource, Source};
-use crate::cli::repository::tree::Tree;
 
 /// A shorter text, such as `"string"`, is found inside other files by chance.
 const MIN_SEARCHED_LENGTH: usize = 24;
 
 pub struct Sources<'a> {
     environment: &'a Environment,
-    inputs: &'a Inputs<'a>,
-    tree: &'a dyn Tree,
+    inputs: &'a Inputs,
+    files: &'a CachedTree<'a>,
     /// The resources in the manifests that kustomizations list, by name.
     manifests: HashMap<String, Vec<Rc<Resource>>>,
     project_sources: HashMap<&'a str, &'a Rc<Resource>>,
@@ -43,34 +42,33 @@ struct InputFile<'a> {
 impl<'a> Sources<'a> {
     pub fn new(
         environment: &'a Environment,
-        inputs: &'a Inputs<'a>,
-        tree: &'a dyn Tree,
+        inputs: &'a Inputs,
+        files: &'a CachedTree<'a>,
         reader: &mut FileClassifier,
         project_sources: &'a [Rc<Resource>],
     ) -> Sources<'a> {
         let mut manifests: HashMap<_, Vec<_>> = HashMap::new();
-        for path in inputs.kustomizations.iter().flat_map(Kustomization::resource_paths) {
-            let Some(entry) = inputs.files.get(&path) else { continue };
+        for path in &inputs.manifests {
+            // Any other file is only parsed if it may have a ConfigMap.
+            let is_relevant = files.mentions_our_group(path) || files.text(path).contains("ConfigMap");
+            let Some(entry) = files.tree.file(path).filter(|_| is_relevant) else { continue };
             if let FileContent::Resources { all, .. } =
-                &reader.read_and_classify(tree, &path, entry, Hint::default()).content
+                &reader.read_and_classify(files.tree, path, &entry, Hint::default()).content
             {
                 all.iter()
                     .for_each(|written| manifests.entry(written.key.name.clone()).or_default().push(written.clone()));
             }
         }
         let project_sources = project_sources.iter().map(|source| (&*source.key.name, source)).collect();
-        Sources { environment, inputs, tree, manifests, project_sources, texts: OnceCell::new() }
+        Sources { environment, inputs, files, manifests, project_sources, texts: OnceCell::new() }
     }
 
-    pub fn inventory_of_output(&self, documents: Vec<Document>) -> Inventory {
-        let namespace = self.environment.namespace.as_deref().unwrap_or_default();
-        let rendered = documents
-            .iter()
-            .filter_map(|document| Resource::of_manifest(document.in_namespace(namespace), Path::new("")));
+    pub fn inventory_of_output(&self, documents: &[Document]) -> Inventory {
+        let rendered = documents.iter().filter_map(|document| Resource::of_manifest(document.clone(), Path::new("")));
         let (config_maps, others): (Vec<_>, Vec<_>) = rendered.partition(|resource| resource.kind == "ConfigMap");
         let by_key: HashMap<_, _> = config_maps.iter().map(|config_map| (&config_map.key, config_map)).collect();
         let mut used: BTreeSet<_> =
-            self.inputs.files_with_our_resources().cloned().chain(self.inputs.transforming_files()).collect();
+            self.inputs.with_our_resources.iter().chain(&self.inputs.transforming).cloned().collect();
         let mut inventory = Inventory::default();
         let mut needed = Vec::new();
         for resource in &others {
@@ -113,7 +111,7 @@ impl<'a> Sources<'a> {
         }
         let mut document = match written {
             Some(written) => written.document.with_value(value),
-            None => Document::without_file(value, self.tree.name(&path)),
+            None => Document::without_file(value, self.files.tree.name(&path)),
         };
         let is_ambiguous = rendered
             .text_and_references()
@@ -122,19 +120,17 @@ impl<'a> Sources<'a> {
             let holders = self.files_containing(text);
             source.inputs = holders.iter().map(|holder| holder.path.to_owned()).collect();
             used.extend(source.inputs.iter().cloned());
-            match holders
-                .iter()
-                .max_by_key(|holder| paths::common_prefix_length(holder.path, self.environment.directory()))
+            match holders.iter().max_by_key(|holder| paths::common_prefix_length(holder.path, self.environment.root()))
             {
                 Some(holder) => {
                     let original = Some(OriginalText::Rendered(holder.content.clone()));
                     document = document.with_schema_file(SchemaFile {
-                        name: self.tree.name(holder.path),
+                        name: self.files.tree.name(holder.path),
                         text: text.into(),
                         original,
                     });
                 }
-                None => source.inputs = self.inputs.files.keys().cloned().collect(),
+                None => source.inputs = self.searched_files().cloned().collect(),
             }
         }
         Resource::new(document, source)
@@ -164,32 +160,56 @@ impl<'a> Sources<'a> {
 
     /// The template in Helm's comment, or else the environment's own file.
     fn source_template_of(&self, document: &Document) -> PathBuf {
-        let directory = self.environment.directory();
         let comment = document.source_yaml().lines().find_map(|line| line.strip_prefix("# Source: "));
-        let template = comment.and_then(|path| path.split_once('/')).map(|(_chart, path)| directory.join(path));
-        let own = self.inputs.kustomizations.first().map(|kustomization| kustomization.file.clone());
-        let template = template.filter(|path| self.inputs.files.contains_key(path));
-        template.or(own).unwrap_or_else(|| directory.join(chart::FILE_NAME))
+        let own_file = || match &self.environment.deployer {
+            Some(deployer) if !self.files.has_file(&self.inputs.main_file) => deployer.file.clone(),
+            _ => self.inputs.main_file.clone(),
+        };
+        comment.and_then(|path| self.template_at(path)).unwrap_or_else(own_file)
     }
 
-    /// The files that consist of a text, or else those that contain it.
+    /// The file for a path such as `app/charts/common/templates/a.yaml`, which has the names of charts, not of folders.
+    fn template_at(&self, path: &str) -> Option<PathBuf> {
+        let (_, mut rest) = path.split_once('/')?;
+        let mut chart = self.environment.root().to_owned();
+        while let Some((name, inner)) = rest.strip_prefix("charts/").and_then(|rest| rest.split_once('/')) {
+            let mut all = chart::dependencies(self.files.tree, &chart).into_iter();
+            let source = all.find(|found| found.name == name || found.aliases.iter().any(|alias| alias == name));
+            chart = source.and_then(|found| found.directory).unwrap_or_else(|| chart.join("charts").join(name));
+            rest = inner;
+        }
+        Some(chart.join(rest)).filter(|template| self.inputs.files.contains(template))
+    }
+
+    /// The environment's own files, and then those of its deployer.
+    fn searched_files(&self) -> impl Iterator<Item = &'a PathBuf> + use<'a> {
+        let (inputs, deployer) = (self.inputs, self.environment.deployer.as_ref());
+        let more = deployer.into_iter().flat_map(|deployer| &deployer.sources);
+        inputs.files.iter().chain(more.filter(|file| !inputs.files.contains(*file)))
+    }
+
+    /// The files that consist of a text, or else those that contain it. Values win over a chart's other files.
     fn files_containing(&self, text: &str) -> Vec<&InputFile<'a>> {
         let read = |path: &'a PathBuf| {
-            let content = self.inputs.file_text(path);
+            let content = self.files.text(path);
             InputFile { path, without_whitespace: without_whitespace(&content), content }
         };
-        let all = self.texts.get_or_init(|| self.inputs.files.keys().map(read).collect());
+        let all = self.texts.get_or_init(|| self.searched_files().map(read).collect());
         let wanted = without_whitespace(text);
         let whole: Vec<_> = all.iter().filter(|file| !wanted.is_empty() && file.without_whitespace == wanted).collect();
         if !whole.is_empty() || wanted.len() < MIN_SEARCHED_LENGTH {
             return whole;
         }
-        all.iter().filter(|file| file.without_whitespace.contains(&wanted)).collect()
+        let is_values = |file: &&InputFile<'_>| {
+            self.environment.values.iter().any(|values| values == file.path)
+                || self.environment.deployer.iter().any(|deployer| deployer.file == file.path)
+        };
+        paths::highest_scoring(all.iter().filter(|file| file.without_whitespace.contains(&wanted)).collect(), is_values)
     }
 
     fn inventory_file(&self, path: &Path) -> File {
         let mut hasher = DefaultHasher::new();
-        self.inputs.file_text(path).lines().for_each(|line| line.hash(&mut hasher));
-        File { name: self.tree.name(path), digest: hasher.finish(), state: FileState::Used }
+        self.files.text(path).lines().for_each(|line| line.hash(&mut hasher));
+        File { name: self.files.tree.name(path), digest: hasher.finish(), state: FileState::Used }
     }
 }

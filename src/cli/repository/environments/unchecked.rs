@@ -1,61 +1,86 @@
 //! Finds the changes whose effect on an environment stays unknown because it is not rendered.
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
+use super::relevance::Change;
 use crate::cli::repository::formats::file_names::is_candidate;
 use crate::cli::repository::formats::source::extension;
-use crate::cli::repository::renderers::definition::Environment;
+use crate::cli::repository::renderers::cached_tree::CachedTree;
+use crate::cli::repository::renderers::definition::{Environment, Settings};
 use crate::cli::repository::renderers::inputs::Inputs;
-use crate::cli::repository::renderers::kustomization::Kustomization;
-use crate::cli::repository::tree::{MAX_MIB, Tree};
+use crate::cli::repository::renderers::kustomization::may_patch_our_resources;
+use crate::cli::repository::renderers::selection::inputs_of;
 
 pub struct UncheckedChange {
     pub changed: PathBuf,
-    /// The template or patch that has to be rendered.
+    /// The template, patch or deployer that has to be rendered.
     pub transformation: PathBuf,
 }
 
-pub fn find_unchecked_change(environment: &Environment, head: &dyn Tree, before: &dyn Tree) -> Option<UncheckedChange> {
-    let inputs = Inputs::of_environment(environment, head);
-    let content = |tree: &dyn Tree, path: &Path| {
-        let bytes = tree.read(&tree.file(path)?, MAX_MIB << 20).ok()?;
-        Some(bytes.into_iter().filter(|byte| *byte != b'\r').collect::<Vec<_>>())
-    };
-    let is_changed = |path: &&PathBuf| content(head, path) != content(before, path);
+/// `foreign_level` is a file with a level that the environment does not have, but that unrendered manifests would get.
+pub fn find_unchecked_change(
+    environment: &Environment,
+    change: &Change<'_>,
+    foreign_level: Option<&PathBuf>,
+) -> Option<UncheckedChange> {
+    let inputs = inputs_of(environment, change.head);
+    let is_changed = |path: &&PathBuf| change.changes.has(path);
     let itself = |changed: &PathBuf| UncheckedChange { changed: changed.clone(), transformation: changed.clone() };
-    let transformations = inputs.transforming_files();
+    let mut transformations = inputs.transforming.clone();
+    transformations.extend(transforming_deployer(environment, &inputs, change.head));
     if let Some(changed) = transformations.iter().find(is_changed) {
         return Some(itself(changed));
     }
-    let edited = inputs.kustomizations.iter().map(|kustomization| &kustomization.file).find(is_changed);
+    let edited = inputs.kustomizations.iter().map(|read| &read.kustomization.file).find(is_changed);
     if let Some(edited) =
-        edited.filter(|_| has_dropped_a_source(&inputs, &Inputs::of_environment(environment, before), head))
+        edited.filter(|_| has_dropped_a_source(&inputs, &inputs_of(environment, change.before), change.head))
     {
         return Some(itself(edited));
     }
-    let transformation = transformations.into_iter().next()?;
-    let changed = schema_sources(environment, &inputs).iter().find(is_changed)?.clone();
+    let transformation = transformations.first().or(foreign_level)?.clone();
+    let changed = schema_sources(environment, &inputs, change.head).iter().find(is_changed)?.clone();
     Some(UncheckedChange { changed, transformation })
 }
 
+/// The files of an environment that set a level for resources in other files.
+pub fn files_with_levels(inputs: &Inputs, files: &CachedTree<'_>) -> Vec<PathBuf> {
+    let has_level = |file: &&PathBuf| {
+        let text = files.text(file);
+        text.contains("compatibility") && (text.contains("SubjectConfig") || text.contains("global:"))
+    };
+    inputs.with_our_resources.iter().filter(has_level).cloned().collect()
+}
+
+/// The file of a deployer that may give one of our resources another subject, text or level.
+fn transforming_deployer(environment: &Environment, inputs: &Inputs, files: &CachedTree<'_>) -> Option<PathBuf> {
+    let Settings { kustomization, variables, values, parameters, .. } = &environment.settings;
+    let has_variables =
+        variables.is_some() && inputs.with_our_resources.iter().any(|file| files.text(file).contains("${"));
+    let transforms = has_variables
+        || !values.is_empty()
+        || !parameters.is_empty()
+        || ["namePrefix", "nameSuffix"].iter().any(|key| kustomization.contains_key(*key))
+        || kustomization.get("patches").is_some_and(|patches| may_patch_our_resources(&patches.to_string()));
+    environment.deployer.as_ref().filter(|_| transforms).map(|deployer| deployer.file.clone())
+}
+
 /// Whether an overlay has lost a patch, or has switched from one manifest to another, as a promotion does.
-fn has_dropped_a_source(now: &Inputs<'_>, earlier: &Inputs<'_>, head: &dyn Tree) -> bool {
-    let transformations = now.transforming_files();
-    earlier.transforming_files().iter().any(|path| !transformations.contains(path))
-        || earlier.files_with_our_resources().any(|path| !now.files.contains_key(path) && head.file(path).is_some())
+fn has_dropped_a_source(now: &Inputs, earlier: &Inputs, head: &CachedTree<'_>) -> bool {
+    earlier.transforming.iter().any(|path| !now.transforming.contains(path))
+        || earlier.with_our_resources.iter().any(|path| !now.files.contains(path) && head.has_file(path))
 }
 
 /// The files that may hold our resources or their texts.
-fn schema_sources(environment: &Environment, inputs: &Inputs<'_>) -> Vec<PathBuf> {
+fn schema_sources(environment: &Environment, inputs: &Inputs, files: &CachedTree<'_>) -> Vec<PathBuf> {
     if environment.chart.is_some() {
         // A template can read any file of its chart. Packaged dependencies are rarely in git.
-        return inputs.files.keys().filter(|path| extension(path) != "tgz").cloned().collect();
+        return inputs.files.iter().filter(|path| !matches!(&*extension(path), "tgz" | "md")).cloned().collect();
     }
-    let mut sources: Vec<_> = inputs.files_with_our_resources().cloned().collect();
-    if sources.iter().any(|path| inputs.file_text(path).contains("schemaFrom")) {
-        let keys = inputs.kustomizations.iter().flat_map(Kustomization::generated_keys);
+    let mut sources = inputs.with_our_resources.clone();
+    if sources.iter().any(|path| files.text(path).contains("schemaFrom")) {
+        let keys = inputs.kustomizations.iter().flat_map(|read| read.kustomization.generated_keys());
         sources.extend(keys.map(|key| key.path).filter(|path| is_candidate(path)));
-        sources.extend(inputs.files.keys().filter(|path| inputs.file_text(path).contains("kind: ConfigMap")).cloned());
+        sources.extend(inputs.files.iter().filter(|path| files.text(path).contains("kind: ConfigMap")).cloned());
     }
     sources
 }

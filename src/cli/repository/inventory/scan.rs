@@ -53,7 +53,7 @@ impl InventoryBuilder<'_> {
             }
             let found = self.tree.list(root)?;
             if found.is_empty() && self.scope.later.is_none() && !root.exists() {
-                self.result.errors.push(CliError::for_file(self.tree.name(root), "no such file or directory"));
+                self.result.errors.push(CliError::Missing(root.clone()));
             }
             listing.remove(root);
             listing.extend(found);

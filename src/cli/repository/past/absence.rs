@@ -13,7 +13,7 @@ use super::schema_past::Past;
 use crate::cli::repository::inventory::FileState;
 use crate::cli::repository::paths;
 use crate::cli::repository::resources::resource::Role;
-use crate::cli::repository::tree::{Omission, Tree};
+use crate::cli::repository::tree::{Omission, Tree, git};
 
 pub struct AbsenceCheck<'a> {
     base: &'a Base,
@@ -75,7 +75,7 @@ impl<'a> AbsenceCheck<'a> {
         }
         let is_ignored = || {
             let mut known = self.ignored_files.borrow_mut();
-            *known.entry(placed.path().to_owned()).or_insert_with(|| checkout::is_ignored(placed.path()))
+            *known.entry(placed.path().to_owned()).or_insert_with(|| git::is_ignored(placed.path()))
         };
         let has_templates = || *self.has_templates.get_or_init(|| checkout::has_templates(tip, hash));
         (!predecessors.is_empty() || has_templates() || is_ignored()).then(|| {

@@ -53,8 +53,9 @@ impl Base {
         if let (Origin::Git(branch), Reading::Environment(environment, _), Rendering::Failed(error)) =
             (&origin, &loader.reading, &tip)
         {
-            let folders = head.files.keys().chain(&environment.values).map(|file| paths::parent(file));
-            let folders: BTreeSet<_> = folders.chain([environment.directory()]).collect();
+            let deployer = environment.deployer.iter().map(|deployer| &deployer.file);
+            let folders = head.files.keys().chain(&environment.values).chain(deployer).map(|file| paths::parent(file));
+            let folders: BTreeSet<_> = folders.chain([environment.root()]).collect();
             for earlier in branch.earlier_states(&Vec::from_iter(folders)) {
                 if let state @ Rendering::Complete(_) = loader.read(&earlier.tip)? {
                     let base = Base::new(Origin::Git(earlier), loader.clone(), state, None);

@@ -56,10 +56,6 @@ impl GitIndex {
     }
 }
 
-pub fn is_ignored(path: &Path) -> bool {
-    git::run(paths::parent(path), &["check-ignore", "--", paths::file_name(path)]).is_ok()
-}
-
 /// Whether a commit has sources of resources that only another tool can read, or kustomize settings that change subjects.
 pub fn has_templates(commit: &Commit, hash: &str) -> bool {
     let pattern = format!("{API_GROUP_PREFIX}|^name(Prefix|Suffix):|spec[./]subject");

@@ -7,7 +7,7 @@ use std::rc::Rc;
 use super::revision::Revision;
 use crate::cli::error::CliError;
 use crate::cli::repository::cluster::Cluster;
-use crate::cli::repository::environments::render::{Renderer, Rendering};
+use crate::cli::repository::environments::render::{EnvironmentReader, Rendering};
 use crate::cli::repository::inventory::Inventory;
 use crate::cli::repository::inventory::reader::FileClassifier;
 use crate::cli::repository::renderers::definition::Environment;
@@ -33,14 +33,14 @@ pub enum Reading {
     /// The scope's files are read as they are.
     #[default]
     Files,
-    Environment(Box<Environment>, Rc<Renderer>),
+    Environment(Box<Environment>, Rc<EnvironmentReader>),
 }
 
 impl Loader {
     pub fn read(&self, tree: &dyn Tree) -> Result<Rendering, CliError> {
         Ok(match &self.reading {
             Reading::Files => Rendering::Complete(Inventory::load(tree, &mut self.reader.borrow_mut(), &self.scope)?),
-            Reading::Environment(environment, renderer) => renderer.render_earlier(environment, tree),
+            Reading::Environment(environment, reader) => reader.render_in_history(environment, tree),
         })
     }
 

@@ -10,6 +10,7 @@ use crate::cli::repository::inventory::classify::OTHER_KINDS;
 use crate::cli::repository::inventory::{FileState, Inventory};
 use crate::cli::repository::paths;
 use crate::cli::repository::renderers::kustomization;
+use crate::cli::repository::tree::changes::Changes;
 use crate::cli::repository::tree::commit::Commit;
 use crate::cli::repository::tree::disk::Disk;
 use crate::cli::repository::tree::{Tree, git};
@@ -43,6 +44,8 @@ pub struct Branch {
     pub hash: Option<String>,
     /// The merge base, if that is an earlier commit.
     pub fork: Option<Commit>,
+    /// The commit that the change starts from: the merge base, or else the tip.
+    start: Option<String>,
     pub index: Rc<GitIndex>,
 }
 
@@ -74,9 +77,21 @@ impl Origin {
         let hash = git::resolve_revision(&top, revision)?;
         // A shallow clone may lack the merge base. Then every difference from the revision counts as a change.
         let merge_base = |hash: &String| git::run(&top, &["merge-base", "HEAD", hash]).ok().filter(|fork| fork != hash);
-        let fork = hash.as_ref().and_then(merge_base).map(|fork| Commit::open(&top, Some(&fork))).transpose()?;
+        let fork_hash = hash.as_ref().and_then(merge_base);
+        let fork = fork_hash.as_ref().map(|fork| Commit::open(&top, Some(fork))).transpose()?;
+        let start = fork_hash.or(hash.clone());
         let tip = Commit::open(&top, hash.as_deref())?;
-        Ok(Origin::Git(Branch { name: revision.to_owned(), tip, hash, fork, index: Rc::new(GitIndex::read(&top)?) }))
+        let index = Rc::new(GitIndex::read(&top)?);
+        Ok(Origin::Git(Branch { name: revision.to_owned(), tip, hash, fork, start, index }))
+    }
+
+    /// The files that the change touches. None if the base is no copy of the working tree.
+    pub fn changes(&self, disk: &Disk) -> Result<Option<Changes>, CliError> {
+        let Some((before, (_, root))) = self.files_before().zip(self.tree_and_root()) else { return Ok(None) };
+        Ok(Some(match self {
+            Origin::Git(branch) => Changes::since_commit(root, branch.start.as_deref(), [disk, before])?,
+            _ => Changes::by_content(root, [disk, before]),
+        }))
     }
 
     /// Its name in messages.
@@ -131,6 +146,7 @@ impl Branch {
             Some(Branch {
                 name: format!("commit {hash:.8}"),
                 tip,
+                start: Some(hash.clone()),
                 hash: Some(hash),
                 fork: None,
                 index: self.index.clone(),

@@ -71,7 +71,7 @@ pub struct Project {
     acknowledge: Vec<SubjectAcknowledgement>,
     /// The schema files with which applications read subjects. `generate` writes a SchemaConsumer for each.
     pub consumers: Vec<ProjectConsumer>,
-    /// What `--render` renders and judges separately. Unset: every kustomize overlay and Helm chart with our kinds.
+    /// What `--render` renders and judges separately, besides what Flux and Argo CD objects apply. Unset: every kustomize overlay and Helm chart with our kinds.
     pub environments: Vec<Environment>,
 }
 

@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use serde_json::Value;
+use serde_json::{Map, Value, json};
 
 use crate::cli::error::CliError;
 use crate::cli::repository::formats::document;
@@ -17,6 +17,7 @@ const PATCH_KEYS: [&str; 5] = ["patches", "patchesStrategicMerge", "patchesJson6
 /// A longer string is not tried as a path.
 const MAX_PATH: usize = 500;
 
+#[derive(Clone)]
 pub struct Kustomization {
     pub file: PathBuf,
     settings: Value,
@@ -32,7 +33,7 @@ pub struct GeneratedKey {
 impl Kustomization {
     /// The kustomization file of a directory.
     pub fn file_in(tree: &dyn Tree, directory: &Path) -> Option<PathBuf> {
-        FILE_NAMES.iter().map(|name| directory.join(name)).find(|file| tree.file(file).is_some())
+        FILE_NAMES.iter().map(|name| directory.join(name)).find(|file| tree.has_file(file))
     }
 
     /// None if the directory has no kustomization.
@@ -41,6 +42,45 @@ impl Kustomization {
         let text = tree.text(&file, 1).transpose()?.unwrap_or_default();
         let mut documents = document::parse_values(&text).map_err(|why| CliError::for_file(tree.name(&file), why))?;
         Ok(Some(Kustomization { file, settings: documents.pop().unwrap_or_default() }))
+    }
+
+    /// If the text has a syntax error, each of its words may be a resource. So its environment is still found, and
+    /// kustomize reports the error.
+    pub fn of_any_text(file: &Path, text: &str) -> Kustomization {
+        let guess = |_| {
+            let words = text.split(|character: char| character.is_whitespace() || "[]{},'\"".contains(character));
+            let words: Vec<_> = words.filter(|word| !word.is_empty()).collect();
+            json!({"resources": words, "patches": [{"patch": text}]})
+        };
+        let settings = document::parse_values(text).map_or_else(guess, |mut all| all.pop().unwrap_or_default());
+        Kustomization { file: file.to_owned(), settings }
+    }
+
+    /// The kustomization that Flux generates for a directory without one.
+    pub fn of_resources(directory: &Path, resources: &[PathBuf]) -> Kustomization {
+        let names: Vec<_> = resources.iter().filter_map(|path| path.strip_prefix(directory).ok()).collect();
+        Kustomization { file: directory.join(FILE_NAMES[0]), settings: json!({"resources": names}) }
+    }
+
+    /// A copy with a deployer's fields. Lists are appended, and other fields replaced.
+    pub fn with_fields(&self, fields: &Map<String, Value>) -> Kustomization {
+        let mut settings = self.settings.as_object().cloned().unwrap_or_default();
+        for (key, value) in fields {
+            match (settings.get_mut(key), value) {
+                (Some(Value::Array(own)), Value::Array(more)) => own.extend(more.iter().cloned()),
+                _ => drop(settings.insert(key.clone(), value.clone())),
+            }
+        }
+        Kustomization { file: self.file.clone(), settings: settings.into() }
+    }
+
+    pub fn to_json(&self) -> String {
+        self.settings.to_string()
+    }
+
+    /// Whether a patch in its own text names a level.
+    pub fn has_inline_level(&self) -> bool {
+        PATCH_KEYS.iter().any(|key| self.settings[key].to_string().contains("compatibility"))
     }
 
     pub fn directory(&self) -> &Path {

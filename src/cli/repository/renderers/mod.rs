@@ -1,8 +1,17 @@
-//! What kustomize and Helm read, and how they are run.
+//! Turns an environment into the objects that it deploys: with kustomize, with Helm, or by reading a directory.
 
+pub mod cached_tree;
 pub mod chart;
-pub mod command;
 pub mod definition;
+mod dependencies;
+mod directory;
+mod helm;
 pub mod inputs;
 pub mod kustomization;
-pub mod program;
+mod kustomize;
+pub mod outputs;
+mod program;
+pub mod renderer;
+mod scratch;
+pub mod selection;
+pub mod values_files;

@@ -1,129 +1,192 @@
 //! Selects the resources outside the checked input that its verdicts depend on. No IO.
+//!
+//! Doubt only tightens: a level that may belong to another cluster is added to the default, and does not replace it.
 
+use std::cmp::Reverse;
 use std::collections::HashSet;
 use std::rc::Rc;
 
 use super::catalog::Catalog;
+use super::place::{Belonging, Place, Site, belonging};
 use super::resource::{Resource, Role, Source};
 use crate::cli::repository::paths;
 use crate::reconcile::ObjectKey;
 
-/// Resources that are deployed together.
+/// The resources of one environment, or those outside all of them.
+pub struct Group {
+    catalog: Catalog,
+    /// None outside the environments, where each resource has the place of its own file.
+    place: Option<Place>,
+}
+
+/// A resource of another group.
 #[derive(Clone, Copy)]
-pub struct Group<'a> {
-    pub resources: &'a [Rc<Resource>],
-    /// The last word of an environment's path, such as `production`. None for the files outside all environments.
-    pub stage: Option<&'a str>,
+struct Foreign<'a> {
+    resource: &'a Rc<Resource>,
+    group: &'a Group,
+}
+
+/// A resource to add to the input, and the resource of the input that needs it.
+struct Needed<'a> {
+    foreign: Foreign<'a>,
+    user: &'a Resource,
+    is_doubtful: bool,
+}
+
+impl Group {
+    pub fn new(resources: &[Rc<Resource>], place: Option<Place>) -> Group {
+        Group { catalog: Catalog::new(resources.to_vec()), place }
+    }
+
+    fn site_of<'a>(&self, resource: &'a Resource) -> Site<'a> {
+        let place = self.place.clone().unwrap_or_else(|| Place::of_paths([&*resource.source.path]));
+        Site { place, namespace: resource.document.text("/metadata/namespace") }
+    }
+
+    fn of_subject<'a>(&'a self, kind: &'a str, subject: &str) -> impl Iterator<Item = Foreign<'a>> + use<'a> {
+        let all = self
+            .catalog
+            .of_subject(kind, subject)
+            .filter(|resource| resource.is_reported() && !resource.is_outside_project());
+        all.map(|resource| Foreign { resource, group: self })
+    }
 }
 
 /// The consumers and settings of the input's subjects, the Schemas that its consumers read, and the resources that it
 /// names but lacks.
-pub fn related_resources(input: Group<'_>, neighbours: &[Group<'_>]) -> Vec<Rc<Resource>> {
-    if neighbours.iter().all(|neighbour| neighbour.resources.is_empty()) {
+pub fn related_resources(input: &Group, neighbours: &[&Group]) -> Vec<Rc<Resource>> {
+    let mut neighbours: Vec<_> =
+        neighbours.iter().copied().filter(|group| !group.catalog.resources.is_empty()).collect();
+    // The neighbour with the most similar path has the best claim to a name.
+    neighbours.sort_by_key(|group| {
+        Reverse(group.place.as_ref().zip(input.place.as_ref()).map(|(theirs, ours)| theirs.shared_words(ours)))
+    });
+    if neighbours.is_empty() {
         return Vec::new();
     }
-    let catalog = |group: &Group<'_>| {
-        Catalog::new(group.resources.iter().filter(|resource| !resource.is_outside_project()).cloned().collect())
-    };
-    let neighbours: Vec<_> =
-        neighbours.iter().map(|group| Neighbour { catalog: catalog(group), stage: group.stage }).collect();
-    let search = RelatedResourceSearch {
-        ours: Catalog::new(input.resources.to_vec()),
-        stage: input.stage,
-        neighbours: &neighbours,
-    };
-    // A neighbour of the same stage has the better claim to a name.
-    let mut ordered: Vec<_> = neighbours.iter().collect();
-    ordered.sort_by_key(|neighbour| neighbour.stage != input.stage);
-    let mut context: Vec<_> = ordered.into_iter().flat_map(|neighbour| search.needed_from(neighbour)).collect();
+    let search = RelatedResourceSearch { input, neighbours };
+    let ours = || input.catalog.resources.iter();
+    let for_schemas =
+        ours().filter(|resource| resource.kind == "Schema").flat_map(|schema| search.settings_and_consumers_of(schema));
+    let needed: Vec<_> = for_schemas.chain(ours().flat_map(|user| search.named_by(user))).collect();
+
+    let mut context = Vec::new();
+    let (mut names, mut forms) = (HashSet::new(), HashSet::new());
     // Environments may have several forms of one consumer or one setting, and each of them counts.
-    let mut seen = HashSet::new();
-    context.retain(|resource| {
-        let has_forms = resource.consumer().is_some() || resource.config().is_some();
-        seen.insert((
-            resource.kind.clone(),
-            resource.key.clone(),
-            has_forms.then(|| resource.document.value["spec"].to_string()),
-        ))
-    });
+    for Needed { foreign, user, is_doubtful } in &needed {
+        let resource = as_context(foreign.resource, user, *is_doubtful);
+        let is_new_name = names.insert((resource.kind.clone(), resource.key.clone()));
+        let has_forms = user.kind == "Schema" && resource.kind != "Schema" && resource.kind != "ConfigMap";
+        let form =
+            || (resource.kind.clone(), resource.key.clone(), resource.document.value["spec"].to_string(), *is_doubtful);
+        if if has_forms { forms.insert(form()) } else { is_new_name } {
+            context.push(resource);
+        }
+    }
+    for Needed { foreign: Foreign { resource, group }, user, .. } in &needed {
+        for part in group.catalog.dependency_closure(resource).iter().skip(1) {
+            let copy = as_context(part, user, true);
+            if !is_declared(part, &input.catalog, &group.catalog) && names.insert((copy.kind.clone(), copy.key.clone()))
+            {
+                context.push(copy);
+            }
+        }
+    }
+    context.sort_by_key(|resource| resource.source.is_doubtful);
     context
 }
 
-struct Neighbour<'a> {
-    catalog: Catalog,
-    stage: Option<&'a str>,
-}
-
 struct RelatedResourceSearch<'a> {
-    ours: Catalog,
-    stage: Option<&'a str>,
-    neighbours: &'a [Neighbour<'a>],
+    input: &'a Group,
+    neighbours: Vec<&'a Group>,
 }
 
-impl RelatedResourceSearch<'_> {
-    fn needed_from(&self, neighbour: &Neighbour<'_>) -> Vec<Rc<Resource>> {
-        let theirs = &neighbour.catalog;
-        let by_subject = theirs.resources.iter().filter(|resource| resource.is_reported());
-        let by_subject = by_subject.filter_map(|resource| Some((resource, self.affected_by(resource, neighbour)?)));
-        let by_name = self.ours.resources.iter().flat_map(|user| {
-            self.missing_names(user, neighbour)
-                .into_iter()
-                .filter_map(move |(kind, key)| Some((find_by_name(theirs, kind, key)?, user)))
-        });
-        let mut context = Vec::new();
-        for (resource, user) in
-            by_subject.chain(by_name).filter(|(resource, _)| !is_declared(resource, &self.ours, theirs))
-        {
-            let needed = theirs.dependency_closure(resource);
-            let needed = needed.iter().filter(|needed| !is_declared(needed, &self.ours, theirs));
-            context.extend(needed.map(|needed| as_context(needed, user)));
+impl<'a> RelatedResourceSearch<'a> {
+    /// The SubjectConfigs, consumers and registry resources that a Schema of the input has to satisfy.
+    fn settings_and_consumers_of(&self, schema: &'a Rc<Resource>) -> Vec<Needed<'a>> {
+        let Some(Ok(subject)) = self.input.catalog.subject_of(schema) else { return Vec::new() };
+        let mut candidates = self.candidates_for(schema, &subject);
+        if candidates.is_empty() {
+            return Vec::new();
         }
-        context
-    }
-
-    /// The resource of the input whose subject a neighbour's Schema, consumer or SubjectConfig has.
-    fn affected_by(&self, resource: &Resource, neighbour: &Neighbour<'_>) -> Option<&Rc<Resource>> {
-        let subject = neighbour.catalog.subject_of(resource)?.ok()?;
-        if resource.kind == "Schema" {
-            return self.ours.of_subject("SchemaConsumer", &subject).next();
-        }
-        let producer = self.ours.of_subject("Schema", &subject).next()?;
-        let namespace = |resource: &Resource| resource.document.text("/metadata/namespace").to_owned();
-        // How well a Schema of this subject fits the resource. Only the files of one folder tree can be near each other.
-        let fit = |schema: &Resource, stage: Option<&str>| {
-            let is_same_namespace = !namespace(resource).is_empty() && namespace(schema) == namespace(resource);
-            let nearness = neighbour
-                .stage
-                .is_none()
-                .then(|| paths::common_prefix_length(&schema.source.path, &resource.source.path));
-            (is_same_namespace, stage.is_some() && stage == neighbour.stage, nearness)
+        let copies = self.other_copies(schema, &subject);
+        candidates.retain(|candidate| !copies.iter().any(|copy| is_deployed_with(candidate, copy)));
+        let here = self.input.site_of(schema);
+        let sites: Vec<_> = copies.iter().map(|copy| copy.group.site_of(copy.resource)).collect();
+        let belongs = |candidate: &Foreign<'_>| match sites.is_empty() {
+            true => Belonging::Here,
+            false => belonging(&candidate.group.site_of(candidate.resource), &here, &sites),
         };
-        let has_own_producer =
-            neighbour.stage.is_some() && neighbour.catalog.of_subject("Schema", &subject).next().is_some();
-        let own_fit = fit(producer, self.stage);
-        let has_better_producer = self
-            .neighbours
-            .iter()
-            .any(|other| other.catalog.of_subject("Schema", &subject).any(|schema| fit(schema, other.stage) > own_fit));
-        (!has_own_producer && !has_better_producer).then_some(producer)
+        let candidates: Vec<_> = candidates.into_iter().map(|candidate| (belongs(&candidate), candidate)).collect();
+        let has_a_match =
+            self.input.catalog.registry_of(schema).is_some() || candidates.iter().any(|(to, _)| *to == Belonging::Here);
+        let needed = |(to, foreign): (Belonging, Foreign<'a>)| {
+            let may_be_undeployed = self.input.place.is_some() && foreign.group.place.is_none();
+            let is_doubtful = to != Belonging::Here || may_be_undeployed;
+            (to != Belonging::Elsewhere || !has_a_match).then_some(Needed { foreign, user: schema, is_doubtful })
+        };
+        candidates.into_iter().filter_map(needed).collect()
     }
 
-    /// The Schemas, the ConfigMap and the registry resource that a resource names, and that the input lacks.
-    fn missing_names(&self, user: &Resource, neighbour: &Neighbour<'_>) -> Vec<(&'static str, ObjectKey)> {
+    fn candidates_for(&self, schema: &Resource, subject: &str) -> Vec<Foreign<'a>> {
+        let mut candidates = Vec::new();
+        for group in &self.neighbours {
+            candidates.extend(
+                ["SubjectConfig", "SchemaConsumer"].into_iter().flat_map(|kind| group.of_subject(kind, subject)),
+            );
+            candidates.extend(self.registry_in(group, schema));
+        }
+        candidates.retain(|Foreign { resource, group }| !is_declared(resource, &self.input.catalog, &group.catalog));
+        candidates
+    }
+
+    /// The Schemas elsewhere with the same subject. A plain file and the manifest that is generated from it are one copy.
+    fn other_copies(&self, schema: &Resource, subject: &str) -> Vec<Foreign<'a>> {
+        let is_source_or_output = |copy: &Foreign<'_>| {
+            let [one, other] = [schema, copy.resource].map(|side| &side.source);
+            (one.role == Role::Manifest) != (other.role == Role::Manifest)
+                && one.project.is_some()
+                && other.project.is_some()
+        };
+        let all = self.neighbours.iter().flat_map(|group| group.of_subject("Schema", subject));
+        all.filter(|copy| !is_source_or_output(copy)).collect()
+    }
+
+    fn registry_in(&self, group: &'a Group, user: &Resource) -> Option<Foreign<'a>> {
+        // Naming a path is how a user selects a registry among plain manifests.
+        let key = user.registry_key().filter(|_| self.input.place.is_some() || group.place.is_some())?;
+        let kind = if key.is_cluster_scoped() { "ClusterSchemaRegistry" } else { "SchemaRegistry" };
+        let is_missing = self.input.catalog.registries_of(user).next().is_none();
+        Some(Foreign { resource: find_by_name(&group.catalog, kind, key).filter(|_| is_missing)?, group })
+    }
+
+    /// The resources that one of the input names or reads, and that the input lacks.
+    fn named_by(&self, user: &'a Rc<Resource>) -> Vec<Needed<'a>> {
         let spec = user.text_and_references().map(|body| &body.spec);
         let targets =
             spec.into_iter().flat_map(|spec| &spec.references).filter_map(|reference| reference.schema_ref.as_ref());
         let mut names: Vec<_> = targets.map(|target| ("Schema", user.key.sibling(&target.name))).collect();
         let source = spec.and_then(|spec| spec.schema_from.as_ref());
         names.extend(source.map(|source| ("ConfigMap", user.key.sibling(&source.config_map_key_ref.name))));
-        // Naming a path is how a user selects a registry among plain manifests.
-        let registry = user.registry_key().filter(|_| self.stage.is_some() || neighbour.stage.is_some());
-        names.extend(
-            registry.map(|key| (if key.is_cluster_scoped() { "ClusterSchemaRegistry" } else { "SchemaRegistry" }, key)),
-        );
-        names.retain(|(kind, key)| self.ours.resources_named(kind, key.clone()).next().is_none());
-        names
+        let read_subject = user.consumer().and_then(|_| self.input.catalog.subject_of(user)?.ok());
+        let mut found = Vec::new();
+        for group in &self.neighbours {
+            let named = names.iter().filter_map(|(kind, key)| find_by_name(&group.catalog, kind, key.clone()));
+            found.extend(named.map(|resource| Foreign { resource, group }));
+            found.extend(read_subject.iter().flat_map(|subject| group.of_subject("Schema", subject)));
+            found.extend((user.kind != "Schema").then(|| self.registry_in(group, user)).flatten());
+        }
+        found.retain(|Foreign { resource, group }| !is_declared(resource, &self.input.catalog, &group.catalog));
+        found.into_iter().map(|foreign| Needed { foreign, user, is_doubtful: true }).collect()
     }
+}
+
+/// Whether a SubjectConfig or a consumer is in one environment, or one folder, with a copy of its Schema.
+fn is_deployed_with(candidate: &Foreign<'_>, copy: &Foreign<'_>) -> bool {
+    let [one, other] = [candidate, copy].map(|side| paths::parent(&side.resource.source.path));
+    candidate.resource.registry().is_none()
+        && std::ptr::eq(candidate.group, copy.group)
+        && (candidate.group.place.is_some() || one == other)
 }
 
 /// The resource with this name. One that names no namespace may be in any.
@@ -131,8 +194,8 @@ fn find_by_name<'a>(catalog: &'a Catalog, kind: &str, key: ObjectKey) -> Option<
     let unplaced = ObjectKey { namespace: "default".to_owned(), name: key.name.clone() };
     let mut unplaced = catalog
         .resources_named(kind, unplaced)
-        .filter(|resource| resource.document.text("/metadata/namespace").is_empty());
-    catalog.resources_named(kind, key).next().or_else(|| unplaced.next())
+        .filter(|resource| resource.document.text("/metadata/namespace").is_empty() && !resource.is_outside_project());
+    catalog.resources_named(kind, key).find(|resource| !resource.is_outside_project()).or_else(|| unplaced.next())
 }
 
 /// Whether the input has a resource of this name, or one that owns its subject.
@@ -143,7 +206,9 @@ fn is_declared(resource: &Resource, ours: &Catalog, theirs: &Catalog) -> bool {
 }
 
 /// A resource without a namespace is taken to be in that of its user, where it has the most effect.
-fn as_context(resource: &Resource, user: &Resource) -> Rc<Resource> {
+fn as_context(resource: &Resource, user: &Resource, is_doubtful: bool) -> Rc<Resource> {
     let namespace = user.document.text("/metadata/namespace");
-    Resource::new(resource.document.in_namespace(namespace), Source::new(&resource.source.path, Role::Context))
+    let has_unknown_level = resource.source.has_unknown_level;
+    let source = Source { is_doubtful, has_unknown_level, ..Source::new(&resource.source.path, Role::Context) };
+    Resource::new(resource.document.in_namespace(namespace), source)
 }

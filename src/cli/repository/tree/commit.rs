@@ -177,9 +177,9 @@ impl Tree for Commit {
         self.read_blob(&entry.real, entry.id.as_deref().unwrap_or_default(), limit)
     }
 
-    fn find(&self, directory: &Path, names: &[&str]) -> Vec<PathBuf> {
-        let named = self.nodes.keys().filter(|path| names.contains(&paths::file_name(path)));
-        named.filter(|path| path.starts_with(directory)).cloned().collect()
+    fn walk_files(&self, directory: &Path) -> Vec<PathBuf> {
+        let below = self.nodes.range(directory.to_owned()..).map(|(path, _)| path);
+        below.take_while(|path| path.starts_with(directory)).cloned().collect()
     }
 
     fn read_ahead(&self, entries: &[&Entry]) {

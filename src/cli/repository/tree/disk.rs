@@ -18,6 +18,9 @@ pub struct Disk {
 }
 
 impl Disk {
+    /// All files, under their own paths.
+    pub const WHOLE: Disk = Disk { mount: None, without: None };
+
     /// Shows the files of `copy` under the paths of `original`, and nothing else.
     pub fn mounted(original: PathBuf, copy: PathBuf) -> Disk {
         Disk { mount: Some((original, copy)), without: None }
@@ -138,6 +141,10 @@ impl Tree for Disk {
         Some(file_entry(&self.path_on_disk(path)?)).filter(|entry| entry.omission.is_none())
     }
 
+    fn has_file(&self, path: &Path) -> bool {
+        self.path_on_disk(path).is_some_and(|actual| actual.is_file())
+    }
+
     fn read(&self, entry: &Entry, limit: u64) -> io::Result<Vec<u8>> {
         read_bytes(&entry.real, limit)
     }
@@ -146,13 +153,13 @@ impl Tree for Disk {
         self.path_on_disk(path)
     }
 
-    fn find(&self, directory: &Path, names: &[&str]) -> Vec<PathBuf> {
+    fn walk_files(&self, directory: &Path) -> Vec<PathBuf> {
         let Some(root) = self.path_on_disk(directory) else { return Vec::new() };
         let without = self.without.clone();
         let is_walked = move |entry: &ignore::DirEntry| is_walked(entry, without.as_deref());
         let walk = ignore::WalkBuilder::new(root).hidden(false).ignore(false).filter_entry(is_walked).build();
-        let named = walk.flatten().filter(|entry| names.iter().any(|name| entry.file_name() == *name));
-        named.map(|entry| self.path_in_working_tree(entry.path())).collect()
+        let files = walk.flatten().filter(|entry| entry.file_type().is_some_and(|kind| !kind.is_dir()));
+        files.map(|entry| self.path_in_working_tree(entry.path())).collect()
     }
 
     fn name(&self, path: &Path) -> String {

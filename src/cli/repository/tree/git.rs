@@ -7,6 +7,7 @@ use std::process::{Child, ChildStdin, ChildStdout, Command, Stdio};
 use std::rc::Rc;
 
 use crate::cli::error::CliError;
+use crate::cli::repository::paths;
 
 fn git_command(directory: &Path) -> Command {
     let mut git = Command::new("git");
@@ -35,7 +36,7 @@ pub fn repository_root(path: &Path) -> Result<PathBuf, CliError> {
     let of = |directory: &Path| run(directory, &["rev-parse", "--show-toplevel"]).map(PathBuf::from);
     let top = of(path.ancestors().find(|directory| directory.is_dir()).unwrap_or(path))?;
     let outer = run(&top, &["rev-parse", "--show-superproject-working-tree"]).unwrap_or_default();
-    let is_entered = crate::cli::repository::paths::current_directory().starts_with(&top);
+    let is_entered = paths::current_directory().starts_with(&top);
     if outer.is_empty() || is_entered { Ok(top) } else { self::repository_root(Path::new(&outer)) }
 }
 
@@ -57,6 +58,16 @@ pub fn merge_text(texts: [&str; 3]) -> Option<String> {
     names.iter().zip(texts).try_for_each(|(name, text)| std::fs::write(directory.path().join(name), text)).ok()?;
     let output = git_command(directory.path()).args(["merge-file", "--stdout"]).args(names).output().ok()?;
     String::from_utf8(output.stdout).ok().filter(|_| output.status.success())
+}
+
+pub fn is_ignored(path: &Path) -> bool {
+    run(paths::parent(path), &["check-ignore", "--", paths::file_name(path)]).is_ok()
+}
+
+/// The URLs that the repository is fetched from.
+pub fn remote_urls(top: &Path) -> Vec<String> {
+    let settings = run(top, &["config", "--get-regexp", r"^remote\..*\.url$"]).unwrap_or_default();
+    settings.lines().filter_map(|line| Some(line.split_once(' ')?.1.to_owned())).collect()
 }
 
 pub fn is_shallow(top: &Path) -> bool {

@@ -1,5 +1,6 @@
 //! The files of one revision. The working directory, a base directory and a commit all look the same through [`Tree`].
 
+pub mod changes;
 pub mod commit;
 pub mod disk;
 pub mod git;
@@ -65,6 +66,10 @@ pub trait Tree {
     /// The entry at a path. None unless it is a file.
     fn file(&self, path: &Path) -> Option<Entry>;
 
+    fn has_file(&self, path: &Path) -> bool {
+        self.file(path).is_some()
+    }
+
     /// Reads at most `limit` bytes of a file.
     fn read(&self, entry: &Entry, limit: u64) -> std::io::Result<Vec<u8>>;
 
@@ -87,8 +92,8 @@ pub trait Tree {
         None
     }
 
-    /// The files below a directory that have one of these names. It follows no links, and is quicker than a listing.
-    fn find(&self, directory: &Path, names: &[&str]) -> Vec<PathBuf>;
+    /// The paths of the files below a directory. It follows no links, and is quicker than a listing.
+    fn walk_files(&self, directory: &Path) -> Vec<PathBuf>;
 
     /// The text of a file. None if there is no such file.
     fn text(&self, path: &Path, mib: u64) -> Option<Result<String, InputError>> {

@@ -1,0 +1,190 @@
+//! The coverage pass: reports each change to a schema that got no verdict.
+
+use std::collections::HashSet;
+use std::path::{Path, PathBuf};
+
+use super::doubt::{Concern, Doubt};
+use super::environments::{Environments, Purpose};
+use super::flags::CheckArguments;
+use super::unrendered::{all_text, file_skipped};
+use crate::api::Level;
+use crate::cli::codes;
+use crate::cli::output::report::{Diagnostic, Severity};
+use crate::cli::repository::coverage::judged::JudgedTexts;
+use crate::cli::repository::coverage::levels::{UnreadLevel, unread_levels};
+use crate::cli::repository::coverage::revisions::changed_revisions;
+use crate::cli::repository::coverage::texts::{declared_kinds, declares_our_kinds, may_be_deployed, unjudged_texts};
+use crate::cli::repository::environments::relevance::Change;
+use crate::cli::repository::formats::file_names::{is_candidate, is_schema_name};
+use crate::cli::repository::inventory::{FileState, Inventory};
+use crate::cli::repository::paths;
+use crate::cli::repository::renderers::chart;
+use crate::cli::repository::renderers::inputs::Inputs;
+use crate::cli::repository::renderers::selection::inputs_of;
+use crate::cli::verdict::in_place::{InPlaceComparison, finding_for_text};
+
+const RENDERING_ADVICE: &str =
+    "list an environment in registrar.yaml that renders it, pass both renderings with --against, or exclude the file";
+
+#[derive(Default)]
+pub struct Gaps {
+    pub findings: Vec<Diagnostic>,
+    pub doubts: Vec<Doubt>,
+    /// The changed texts that were only compared with their earlier selves, and rejected.
+    pub rejected_texts: usize,
+    pub unchecked_texts: usize,
+    pub unread_levels: Vec<UnreadLevel>,
+    /// The files that some environment reads.
+    pub deployed_files: HashSet<PathBuf>,
+}
+
+pub struct CoveragePass<'a> {
+    pub arguments: &'a CheckArguments,
+    pub change: &'a Change<'a>,
+    /// The checked paths.
+    pub paths: &'a [PathBuf],
+    /// The files outside the environments.
+    pub files: &'a Inventory,
+    pub environments: &'a Environments,
+}
+
+impl CoveragePass<'_> {
+    pub fn find_gaps(&self, judged: &JudgedTexts) -> Gaps {
+        let found = &self.environments.found;
+        let changed: Vec<_> = self.change.changes.files().filter(|file| self.is_in_scope(file)).collect();
+        let mut gaps = Gaps::default();
+        if changed.is_empty() {
+            return gaps;
+        }
+        gaps.findings = changed.iter().filter_map(|file| self.unread_declaration(file, judged)).collect();
+        self.add_unjudged_texts(&changed, judged, &mut gaps);
+        let message = "this revision changed, and may bring other schemas, but only the working tree is checked; check the change in the repository that it comes from";
+        let revisions = changed_revisions(&changed, self.change, &Vec::from_iter(&found.selected));
+        gaps.findings
+            .extend(revisions.into_iter().map(|location| Diagnostic::warning(codes::FILE_SKIPPED, message, location)));
+        // Nothing else can matter unless a Schema changed.
+        let is_untouched = self.environments.rendered.is_empty() && !self.environments.untouched_files.is_empty();
+        if self.arguments.environment.is_some()
+            || (is_untouched && !changed.iter().any(|file| judged.has_text_from(file)))
+        {
+            return gaps;
+        }
+        let judged_environments =
+            self.environments.rendered.iter().filter(|rendered| rendered.purpose == Purpose::Judged);
+        for environment in judged_environments.map(|rendered| &rendered.environment).filter(|one| one.chart.is_some()) {
+            self.add_silent_templates(
+                &inputs_of(environment, self.change.head),
+                environment.deployer.is_some(),
+                judged,
+                &mut gaps,
+            );
+        }
+        let all = found.selected.iter().chain(&found.possible).chain(&found.deployed.holders);
+        for environment in all {
+            gaps.deployed_files.extend(inputs_of(environment, self.change.head).files);
+            gaps.deployed_files.extend(environment.deployer.iter().flat_map(|deployer| &deployer.sources).cloned());
+        }
+        let resources = self.files.resources.iter().filter(|resource| resource.document.is_ours());
+        let read =
+            resources.map(|resource| resource.source.path.clone()).chain(gaps.deployed_files.iter().cloned()).collect();
+        let listing = found.listing.iter().filter(|file| self.is_in_scope(file));
+        gaps.unread_levels = unread_levels(listing, self.change.head, &read, &found.deployed.resolved_names);
+        gaps
+    }
+
+    fn is_in_scope(&self, file: &Path) -> bool {
+        if self.arguments.environment.is_some() {
+            let mut rendered = self.environments.rendered.iter();
+            return rendered.any(|one| one.purpose == Purpose::Judged && one.head.files.contains_key(file));
+        }
+        let project = self.files.projects.nearest_project(file);
+        self.paths.iter().any(|root| file.starts_with(root) && !project.excludes(file, root))
+            && !matches!(self.files.state_of_file(file), Some(FileState::Covered(_) | FileState::Excluded(_)))
+    }
+
+    fn add_unjudged_texts(&self, changed: &[&PathBuf], judged: &JudgedTexts, gaps: &mut Gaps) {
+        let plain: HashSet<_> = self.files.plain_files().map(|plain| &plain.path).collect();
+        let is_plain = |file: &PathBuf| plain.contains(file) || self.files.has_failed(file);
+        let others: Vec<_> = changed.iter().copied().filter(|file| !is_plain(file)).collect();
+        let texts = unjudged_texts(&others, self.change, judged);
+        for text in &texts {
+            let project = self.files.projects.nearest_project(&text.file);
+            let advice = match self.files.state_of_file(&text.file) {
+                Some(FileState::Skipped(why)) => why,
+                _ if self.arguments.render => RENDERING_ADVICE,
+                _ => "add --render, or exclude the file in registrar.yaml if no Schema resource has this text",
+            };
+            let comparison = InPlaceComparison {
+                advice,
+                default_level: self.arguments.level.or(project.compatibility).unwrap_or(Level::Backward),
+                profile: self.arguments.profile,
+                renders: self.arguments.render,
+            };
+            let finding = finding_for_text(text, &self.change.head.text(&text.file), &comparison);
+            *if finding.severity == Severity::Error { &mut gaps.rejected_texts } else { &mut gaps.unchecked_texts } +=
+                1;
+            gaps.findings.push(finding);
+        }
+        let is_skipped = |file: &&&PathBuf| {
+            matches!(self.files.state_of_file(file), Some(FileState::Skipped(_) | FileState::Invalid { .. }))
+                && texts.iter().all(|text| text.file != ***file)
+        };
+        gaps.unchecked_texts += changed.iter().filter(is_skipped).count();
+    }
+
+    /// The warning about a changed template or program that declares our kinds, but from which none was read.
+    fn unread_declaration(&self, file: &Path, judged: &JudgedTexts) -> Option<Diagnostic> {
+        let is_template = chart::chart_of_template(self.change.head.tree, file).is_some();
+        let is_in_environment =
+            self.environments.rendered.iter().any(|rendered| rendered.head.files.contains_key(file));
+        let message = if is_template && self.arguments.render && !paths::file_name(file).starts_with('_') {
+            "this template changed, but yields no resource in any environment; list an environment in registrar.yaml whose values or apiVersions enable it"
+        } else if !is_template && !is_in_environment && !is_candidate(file) && may_be_deployed(file) {
+            "this file changed, but only another tool can read its resources; render both revisions, and pass them with --against"
+        } else {
+            return None;
+        };
+        let is_unread = judged.resources_from(file) == 0 && declares_our_kinds(&self.change.head.text(file));
+        is_unread.then(|| file_skipped(file, message.to_owned()))
+    }
+
+    /// A template that yields nothing may be enabled by values that are not known.
+    fn add_silent_templates(&self, inputs: &Inputs, has_deployer: bool, judged: &JudgedTexts, gaps: &mut Gaps) {
+        let files = self.change.head;
+        let is_silent = |file: &&PathBuf| {
+            judged.resources_from(file) == 0
+                && !paths::file_name(file).starts_with('_')
+                && chart::chart_of_template(files.tree, file).is_some()
+        };
+        let advice = "list an environment in registrar.yaml whose values or apiVersions enable it";
+        let is_rendered = |file: &Path| {
+            self.environments
+                .rendered
+                .iter()
+                .any(|one| one.purpose == Purpose::Judged && one.head.files.contains_key(file))
+        };
+        for template in inputs.with_our_resources.iter().filter(is_silent) {
+            let text = files.text(template);
+            let is_unread_schema = |file: &&Path| {
+                (is_schema_name(file) || self.files.plain_files().any(|plain| plain.path == *file))
+                    && !is_rendered(file)
+            };
+            if let Some(schema) =
+                inputs.changed_files(self.change.changes).find(is_unread_schema).filter(|_| text.contains(".Files"))
+            {
+                let message = format!(
+                    "{} changed, and this template may use it, but yields no resource; {advice}",
+                    paths::display(schema)
+                );
+                gaps.findings.push(file_skipped(template, message));
+            } else if !has_deployer && declared_kinds(&text).any(|kind| kind != "Schema") {
+                let message =
+                    format!("this template yields no resource, so its levels and consumers are not checked; {advice}");
+                gaps.doubts.push(Doubt {
+                    finding: file_skipped(template, message),
+                    concern: Concern::NamedIn(all_text(inputs, files)),
+                });
+            }
+        }
+    }
+}

@@ -1,0 +1,139 @@
+//! The warnings about environments that are not rendered, or only in part.
+
+use std::path::{Path, PathBuf};
+
+use super::doubt::{Concern, Doubt};
+use crate::cli::codes;
+use crate::cli::output::report::Diagnostic;
+use crate::cli::repository::environments::discovery::Found;
+use crate::cli::repository::environments::relevance::Change;
+use crate::cli::repository::environments::unchecked::{UncheckedChange, files_with_levels, find_unchecked_change};
+use crate::cli::repository::formats::pinpoint::Location;
+use crate::cli::repository::paths;
+use crate::cli::repository::renderers::cached_tree::CachedTree;
+use crate::cli::repository::renderers::definition::Environment;
+use crate::cli::repository::renderers::inputs::Inputs;
+use crate::cli::repository::renderers::selection::inputs_of;
+
+pub const LISTING_ADVICE: &str = "list it under environments in registrar.yaml, and use --render";
+
+pub fn file_skipped(file: &Path, message: String) -> Diagnostic {
+    Diagnostic::warning(codes::FILE_SKIPPED, message, Location::start_of(&paths::display(file)))
+}
+
+/// The file that makes something an environment.
+pub fn defining_file(environment: &Environment, files: &CachedTree<'_>) -> PathBuf {
+    let deployer = environment.deployer.as_ref().map(|deployer| &deployer.file);
+    deployer.or(environment.values.last()).cloned().unwrap_or_else(|| inputs_of(environment, files).main_file)
+}
+
+/// The inputs that may have a level or a consumer for a Schema elsewhere.
+pub fn files_with_settings<'a>(inputs: &'a Inputs, files: &'a CachedTree<'_>) -> impl Iterator<Item = &'a PathBuf> {
+    inputs.with_our_resources.iter().filter(|file| {
+        let text = files.text(file);
+        ["SubjectConfig", "SchemaConsumer", "global:"].iter().any(|word| text.contains(word))
+    })
+}
+
+pub fn has_settings(inputs: &Inputs, files: &CachedTree<'_>) -> bool {
+    files_with_settings(inputs, files).next().is_some()
+}
+
+pub fn all_text(inputs: &Inputs, files: &CachedTree<'_>) -> String {
+    inputs.files.iter().fold(String::new(), |all, file| all + &files.text(file))
+}
+
+/// A warning for each environment that the change may affect, in a command without `--render`.
+pub fn warnings_without_rendering(found: &Found, change: &Change<'_>) -> Vec<Diagnostic> {
+    let inputs: Vec<_> = found.selected.iter().map(|environment| inputs_of(environment, change.head)).collect();
+    let has_schemas = |inputs: &&Inputs| {
+        inputs
+            .with_our_resources
+            .iter()
+            .any(|file| change.head.text(file).lines().any(|line| line.trim() == "kind: Schema"))
+    };
+    // Unrendered, every level applies to every copy of a Schema.
+    let has_copies = inputs.iter().filter(has_schemas).count() > 1;
+    let levels: Vec<_> =
+        inputs.iter().filter(|_| has_copies).flat_map(|inputs| files_with_levels(inputs, change.head)).collect();
+    let mut warnings = unlisted_warnings(&found.possible, change);
+    for (environment, inputs) in
+        found.selected.iter().zip(&inputs).filter(|(environment, _)| environment.directory.is_none())
+    {
+        let foreign_level = levels.iter().find(|file| !inputs.files.contains(*file));
+        let unchecked = find_unchecked_change(environment, change, foreign_level);
+        warnings.extend(unchecked.map(|unchecked| warning(environment, unchecked, "add --render")));
+    }
+    warnings
+}
+
+pub fn unlisted_warnings(possible: &[Environment], change: &Change<'_>) -> Vec<Diagnostic> {
+    let of =
+        |environment| Some(warning(environment, find_unchecked_change(environment, change, None)?, LISTING_ADVICE));
+    possible.iter().filter_map(of).collect()
+}
+
+/// The warning about a possible environment that does not render, so that nothing shows whether it differs.
+pub fn failed_possible_warning(environment: &Environment, inputs: &Inputs, change: &Change<'_>) -> Option<Diagnostic> {
+    let own_file = environment.values.last().unwrap_or(&inputs.main_file);
+    let unchecked = find_unchecked_change(environment, change, Some(own_file))?;
+    let is_of_another = environment.chart.is_some()
+        && unchecked.changed != *own_file
+        && paths::file_name(&unchecked.changed).starts_with("values-");
+    let unchecked = UncheckedChange { transformation: own_file.clone(), ..unchecked };
+    (!is_of_another).then(|| {
+        warning(environment, unchecked, "list it under environments in registrar.yaml, or this file under exclude")
+    })
+}
+
+fn warning(
+    environment: &Environment,
+    UncheckedChange { changed, transformation }: UncheckedChange,
+    remedy: &str,
+) -> Diagnostic {
+    let cause = match changed == transformation {
+        true => "this file changed".to_owned(),
+        false => format!("{} changed, and this file affects what is deployed", paths::display(&changed)),
+    };
+    file_skipped(&transformation, format!("{cause}, but environment {:?} is not checked; {remedy}", environment.name))
+}
+
+/// The parts of deployers that could not be applied.
+pub fn deployer_doubts(found: &Found, files: &CachedTree<'_>) -> Vec<Doubt> {
+    let mut doubts = Vec::new();
+    for (environment, deployer) in found.selected.iter().filter_map(|one| Some((one, one.deployer.as_ref()?))) {
+        let name = &environment.name;
+        let mut add = |file: &Path, message| {
+            doubts.push(Doubt { finding: file_skipped(file, message), concern: Concern::InEnvironment(name.clone()) });
+        };
+        for failure in found.deployed.failures.iter().filter(|failure| failure.leads_to(environment)) {
+            add(
+                &failure.file,
+                format!("its patches of the deployer of environment {name:?} are not checked; {}", failure.why),
+            );
+        }
+        if deployer.has_unapplied_patches {
+            add(
+                &deployer.file,
+                format!(
+                    "the patches that Flux applies to environment {name:?} after rendering are not checked; use values or spec.patches instead"
+                ),
+            );
+        }
+        let takes_level_from_values = || {
+            let templates = inputs_of(environment, files).with_our_resources;
+            templates
+                .iter()
+                .any(|file| files.text(file).lines().any(|line| line.contains("compatibility") && line.contains("{{")))
+        };
+        if let Some(source) = deployer.missing_values.first().filter(|_| takes_level_from_values()) {
+            add(
+                &deployer.file,
+                format!(
+                    "{source} is not in this repository, and may set the level in environment {name:?}; deploy it from here, or write the level into the template"
+                ),
+            );
+        }
+    }
+    doubts
+}

@@ -1,0 +1,76 @@
+//! Finds the changed schema texts that got no verdict.
+
+use std::cell::LazyCell;
+use std::collections::HashSet;
+use std::path::{Path, PathBuf};
+
+use super::judged::{JudgedTexts, comparable_form};
+use crate::cli::repository::environments::relevance::Change;
+use crate::cli::repository::formats::document::API_VERSION_PREFIX;
+use crate::cli::repository::formats::embedded::{EmbeddedText, find_texts};
+use crate::cli::repository::formats::file_names::is_schema_name;
+use crate::cli::repository::formats::source::{self, extension};
+
+/// Prose and program code, whose examples and test data are not deployed.
+const UNDEPLOYED_EXTENSIONS: &str = "md mdx rst adoc html svg ipynb avpr lock log snap java kt scala groovy go py rb rs js mjs jsx ts \
+    tsx cs c h cc cpp php swift ex exs clj dart";
+
+pub struct UnjudgedText {
+    pub file: PathBuf,
+    pub current: EmbeddedText,
+    /// The text at the same place before the change.
+    pub earlier: Option<EmbeddedText>,
+}
+
+/// Whether a file may be an input of some deployment tool.
+pub fn may_be_deployed(file: &Path) -> bool {
+    let extension = extension(file);
+    !is_schema_name(file) && !UNDEPLOYED_EXTENSIONS.split(' ').any(|known| known == extension)
+}
+
+/// `files` are the changed files to look at.
+pub fn unjudged_texts(files: &[&PathBuf], change: &Change<'_>, judged: &JudgedTexts) -> Vec<UnjudgedText> {
+    let earlier_texts = |file: &Path| find_texts(file, &change.before.text(file));
+    let moved = LazyCell::new(|| {
+        let all = change.changes.files().filter(|file| may_be_deployed(file)).flat_map(|file| earlier_texts(file));
+        all.map(|embedded| comparable_form(&embedded.text)).collect::<HashSet<_>>()
+    });
+    let mut unjudged = Vec::new();
+    for file in files.iter().filter(|file| may_be_deployed(file)) {
+        let text = change.head.text(file);
+        let has_only_judged_resources =
+            !text.contains("{{") && (1..=judged.resources_from(file)).contains(&text.matches("apiVersion").count());
+        if has_only_judged_resources || text.len() as u64 > source::MAX_MIB << 20 {
+            continue;
+        }
+        let current = find_texts(file, &text);
+        let mut earlier = if current.is_empty() { Vec::new() } else { earlier_texts(file) };
+        let mut changed_forms = Vec::new();
+        for current in current {
+            let form = comparable_form(&current.text);
+            let earlier = earlier.iter().position(|old| old.place == current.place).map(|at| earlier.swap_remove(at));
+            if earlier.as_ref().map_or_else(|| moved.contains(&form), |old| comparable_form(&old.text) == form) {
+                continue;
+            }
+            // One verdict does not cover a second copy of the text, which may go to another cluster.
+            let copies = changed_forms.iter().filter(|known| **known == form).count();
+            changed_forms.push(form);
+            if judged.count(file, &current.text) <= copies {
+                unjudged.push(UnjudgedText { file: (*file).clone(), current, earlier });
+            }
+        }
+    }
+    unjudged
+}
+
+/// Whether a text declares a resource that has a schema or a level.
+pub fn declares_our_kinds(text: &str) -> bool {
+    text.contains(API_VERSION_PREFIX) && declared_kinds(text).next().is_some()
+}
+
+/// Those of Schema, SubjectConfig and SchemaConsumer that are the value of a `kind`, in any notation.
+pub fn declared_kinds(text: &str) -> impl Iterator<Item = &str> {
+    let values = text.split("kind").skip(1).map(|rest| rest.trim_start_matches([' ', ':', '=', '"', '\'']));
+    let words = values.filter_map(|value| value.split(|letter: char| !letter.is_alphanumeric()).next());
+    words.filter(|kind| matches!(*kind, "Schema" | "SubjectConfig" | "SchemaConsumer"))
+}

@@ -1,0 +1,6 @@
+//! Turns the objects of Flux and Argo CD into environments. The list of kinds and fields is closed.
+
+mod argo;
+mod flux;
+pub mod object;
+pub mod surroundings;

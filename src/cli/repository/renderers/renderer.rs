@@ -1,0 +1,72 @@
+//! What every way of rendering provides.
+
+use std::path::PathBuf;
+use std::process::Command;
+
+use super::cached_tree::CachedTree;
+use super::definition::Environment;
+use super::inputs::Inputs;
+use super::scratch::ScratchDirectory;
+
+pub trait Renderer {
+    /// The environments of this sort that the files suggest, whatever they deploy.
+    fn discover(&self, files: &CachedTree<'_>, survey: &Survey<'_>) -> Vec<Discovered>;
+
+    /// A missing or invalid file is left for the program to report.
+    fn inputs(&self, environment: &Environment, files: &CachedTree<'_>) -> Inputs;
+
+    /// Prepares the rendering, or says why there can be none.
+    fn prepare(&self, request: &Request<'_>, inputs: &Inputs) -> Result<Job, String>;
+}
+
+/// What discovery starts from.
+pub struct Survey<'a> {
+    /// The YAML files and kustomizations of the repository.
+    pub files: &'a [PathBuf],
+    /// Our resources that are in no kustomization or chart, and that are declared several times.
+    pub plain_resources: &'a [PlainResource],
+}
+
+pub struct PlainResource {
+    pub file: PathBuf,
+    /// Its kind, namespace and name.
+    pub identity: String,
+}
+
+pub struct Discovered {
+    pub environment: Environment,
+    pub standing: Standing,
+}
+
+/// How likely it is that something is deployed by itself.
+#[derive(Clone, Copy, PartialEq)]
+pub enum Standing {
+    /// Nothing includes it.
+    Outermost,
+    /// Another overlay builds on it, but it has the marks of an environment.
+    Stage,
+    /// It may only be a part of what includes it.
+    Part,
+}
+
+#[derive(Clone, Copy)]
+pub struct Request<'a> {
+    pub environment: &'a Environment,
+    pub files: &'a CachedTree<'a>,
+    /// False for the change under review, which is not trusted.
+    pub is_earlier: bool,
+}
+
+pub enum Job {
+    /// No program is needed.
+    Output(String),
+    Program(ProgramJob),
+}
+
+pub struct ProgramJob {
+    /// Commands with the same output. The first one that is installed is used.
+    pub alternatives: Vec<Command>,
+    pub scratch: ScratchDirectory,
+    /// The parts that had to be left out.
+    pub gaps: Vec<String>,
+}
