@@ -88,7 +88,7 @@ fn compare(text: &UnjudgedText, level: Level, profile: &'static Profile) -> Outc
         text: text.as_str().into(),
         references: Vec::new(),
         reading: Reading::New,
-        history: History::from_versions([("the base".to_owned(), stored, Vec::new())].into_iter()),
+        history: History::from_versions([("the text in the base".to_owned(), stored, Vec::new())].into_iter()),
         level,
         profile,
         is_key: false,

@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 
 use super::deployed::{Deployed, DeployerSearch};
 use super::names::assign_names;
+use super::other_tools::OtherTools;
 use crate::cli::repository::formats::embedded::has_level;
 use crate::cli::repository::formats::source::extension;
 use crate::cli::repository::paths;
@@ -40,9 +41,9 @@ pub struct Found {
     /// The listed and discovered directories of manifests, whatever deploys them.
     pub directories: Vec<Environment>,
     pub deployed: Deployed,
-    /// Whether ApplicationSets or helmfile may deploy more.
+    /// Whether an ApplicationSet, helmfile or a script may deploy more.
     pub has_other_deployers: bool,
-    /// The files of the repository, without those in hidden directories.
+    /// The files of the repository.
     pub listing: Vec<PathBuf>,
 }
 
@@ -58,6 +59,8 @@ struct RevisionSearch<'a> {
     files: &'a CachedTree<'a>,
     projects: Vec<Project>,
     listed: Vec<Environment>,
+    listing: &'a [PathBuf],
+    /// Without those in hidden directories.
     yaml_files: Vec<PathBuf>,
 }
 
@@ -77,12 +80,7 @@ impl Search {
     /// Without `outputs` no program runs, and deployers are read as they are written.
     pub fn find(&self, files: &CachedTree<'_>, outputs: Option<&Outputs>, is_earlier: bool) -> Found {
         let tops: BTreeSet<_> = self.named.iter().map(|path| files.tree.top_of(path).unwrap_or(path)).collect();
-        let is_named = |file: &Path| self.named.iter().any(|path| file.starts_with(path) && !is_hidden(file, path));
-        let mut listing = Vec::new();
-        for top in tops {
-            listing
-                .extend(files.tree.walk_files(top).into_iter().filter(|file| !is_hidden(file, top) || is_named(file)));
-        }
+        let mut listing: Vec<_> = tops.into_iter().flat_map(|top| files.tree.walk_files(top)).collect();
         listing.sort();
         listing.dedup();
         self.find_among(listing, files, outputs, is_earlier)
@@ -98,14 +96,20 @@ impl Search {
     ) -> Found {
         let projects: Vec<_> = self.project_files.iter().filter_map(|file| read_project(files.tree, file)).collect();
         let listed = projects.iter().flat_map(|project| project.environments.clone()).collect();
-        let is_yaml = |file: &&PathBuf| {
-            matches!(&*extension(file), "yaml" | "yml") || FILE_NAMES.contains(&paths::file_name(file))
+        let is_yaml =
+            |file: &Path| matches!(&*extension(file), "yaml" | "yml") || FILE_NAMES.contains(&paths::file_name(file));
+        let is_named = |file: &Path| self.named.iter().any(|path| file.starts_with(path) && !is_hidden(file, path));
+        let yaml_files = listing.iter().filter(|file| is_yaml(file) && (!is_hidden(file, &self.top) || is_named(file)));
+        let search = RevisionSearch {
+            search: self,
+            files,
+            projects,
+            listed,
+            listing: &listing,
+            yaml_files: yaml_files.cloned().collect(),
         };
-        let yaml_files = listing.iter().filter(is_yaml).cloned().collect();
-        Found {
-            listing,
-            ..RevisionSearch { search: self, files, projects, listed, yaml_files }.find(outputs, is_earlier)
-        }
+        let found = search.find(outputs, is_earlier);
+        Found { listing, ..found }
     }
 }
 
@@ -125,13 +129,13 @@ impl RevisionSearch<'_> {
         found.selected.extend(deployed.environments.iter().filter(|environment| !self.is_listed(environment)).cloned());
         let deployed_files: HashSet<_> =
             deployed.environments.iter().flat_map(|environment| inputs_of(environment, self.files).files).collect();
-        let other_deployers = self.texts_of_other_deployers();
-        found.has_other_deployers = !other_deployers.is_empty();
+        let included = self.listing.iter().filter(|file| !self.is_excluded(file));
+        let other_tools = OtherTools::read(included.filter(|_| !candidates.is_empty()), self.files);
+        found.has_other_deployers = other_tools.deploys_anything();
         let mut variants = Vec::new();
         for candidate in candidates {
             variants.extend(self.values_variants(&candidate, &deployed.environments));
-            let is_mentioned =
-                other_deployers.iter().any(|text| mentions(text, candidate.environment.root(), &self.search.top));
+            let is_mentioned = other_tools.may_deploy(candidate.environment.root(), &self.search.top);
             self.place(candidate, &deployed, &deployed_files, is_mentioned, &mut found);
         }
         let is_used =
@@ -168,7 +172,7 @@ impl RevisionSearch<'_> {
         let is_replaced =
             deployed.environments.iter().any(has_same_root) || (is_included && standing == Standing::Outermost);
         let is_unlisted = self.projects_around(environment.root()).any(|project| !project.environments.is_empty());
-        if is_replaced {
+        if is_replaced || standing == Standing::Base {
             found.possible.extend(is_mentioned.then_some(environment));
         } else if is_included || is_unlisted || standing == Standing::Part || self.listed.iter().any(has_same_root) {
             found.possible.push(environment);
@@ -194,7 +198,7 @@ impl RevisionSearch<'_> {
         let is_listed =
             |candidate: &Candidate| self.listed.iter().any(|listed| listed.root() == candidate.environment.root());
         let discovered =
-            candidates.iter().filter(|candidate| candidate.standing != Standing::Part && !is_listed(candidate));
+            candidates.iter().filter(|candidate| candidate.standing.is_environment() && !is_listed(candidate));
         let known: Vec<_> = (listed.iter().map(|(environment, inputs)| (*environment, inputs)))
             .chain(discovered.map(|candidate| (&candidate.environment, &candidate.inputs)))
             .collect();
@@ -208,7 +212,7 @@ impl RevisionSearch<'_> {
     fn assign_names(&self, candidates: &mut [Candidate], deployed: &mut [Environment]) {
         // A name must not change because a part of an environment is found too.
         let (parts, others): (Vec<_>, Vec<_>) =
-            candidates.iter_mut().partition(|candidate| candidate.standing == Standing::Part);
+            candidates.iter_mut().partition(|candidate| !candidate.standing.is_environment());
         let has_deployer =
             |candidate: &&mut Candidate| deployed.iter().any(|other| other.root() == candidate.environment.root());
         let (replaced, others): (Vec<_>, Vec<_>) = others.into_iter().partition(has_deployer);
@@ -253,24 +257,6 @@ impl RevisionSearch<'_> {
     fn is_excluded(&self, file: &Path) -> bool {
         self.projects_around(file).any(|project| project.excludes(file, project.directory()))
     }
-
-    /// The files of the deployers that are not read.
-    fn texts_of_other_deployers(&self) -> Vec<std::rc::Rc<str>> {
-        let is_other = |file: &&PathBuf| {
-            !self.is_excluded(file)
-                && (file.iter().any(|part| part.to_string_lossy().starts_with("helmfile"))
-                    || self.files.text(file).contains("kind: ApplicationSet"))
-        };
-        self.yaml_files.iter().filter(is_other).map(|file| self.files.text(file)).collect()
-    }
-}
-
-/// Whether a text names a directory, or a pattern that may match it.
-fn mentions(text: &str, directory: &Path, top: &Path) -> bool {
-    let relative = directory.strip_prefix(top).unwrap_or(directory);
-    let is_pattern_below =
-        |parent: &Path| ["*", "{{"].iter().any(|start| text.contains(&format!("{}/{start}", parent.display())));
-    text.contains(&*relative.to_string_lossy()) || relative.ancestors().skip(1).any(is_pattern_below)
 }
 
 pub fn read_project(tree: &dyn Tree, file: &Path) -> Option<Project> {

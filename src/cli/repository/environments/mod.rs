@@ -5,6 +5,7 @@ pub mod discovery;
 pub mod earlier;
 mod holder;
 mod names;
+mod other_tools;
 pub mod relevance;
 pub mod render;
 mod sources;

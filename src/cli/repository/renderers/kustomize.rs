@@ -41,7 +41,7 @@ impl Renderer for Kustomize {
             let has_base = read.directories.iter().any(|path| directories.contains(&**path));
             let standing = match (included.contains(directory), included_by_a_sibling.contains(directory)) {
                 (false, false) => Standing::Outermost,
-                _ if !has_base => return None,
+                _ if !has_base => Standing::Base,
                 _ if sets_a_level(read, files) => Standing::Stage,
                 // A preview may build on the staging overlay beside it.
                 (false, true) if changes_its_base(&read.kustomization) && !is_shared_layer(directory) => {
@@ -50,9 +50,9 @@ impl Renderer for Kustomize {
                 _ => Standing::Part,
             };
             let environment = Environment { kustomize: Some(directory.to_owned()), ..Environment::default() };
-            Some(Discovered { environment, standing })
+            Discovered { environment, standing }
         };
-        all.iter().filter_map(discovered).collect()
+        all.iter().map(discovered).collect()
     }
 
     fn inputs(&self, environment: &Environment, files: &CachedTree<'_>) -> Inputs {

@@ -47,6 +47,14 @@ pub enum Standing {
     Stage,
     /// It may only be a part of what includes it.
     Part,
+    /// Others build on it, and it builds on nothing.
+    Base,
+}
+
+impl Standing {
+    pub fn is_environment(self) -> bool {
+        matches!(self, Standing::Outermost | Standing::Stage)
+    }
 }
 
 #[derive(Clone, Copy)]
