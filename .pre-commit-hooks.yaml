@@ -1,3 +1,4 @@
+# Checks what you are about to commit. It is no gate for CI, where nothing differs from HEAD.
 - id: schema-registrar
   name: Check schema compatibility
   entry: schema-registrar check --against-git HEAD

@@ -29,7 +29,7 @@ runs:
       run: bash "$GITHUB_ACTION_PATH/scripts/action-setup.sh"
     - id: cache
       if: steps.release.outputs.build-key
-      uses: actions/cache/restore@v6
+      uses: actions/cache/restore@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
       with:
         path: ${{ runner.temp }}/schema-registrar
         key: ${{ steps.release.outputs.build-key }}
@@ -38,7 +38,7 @@ runs:
       run: cargo install --locked --force --path "$GITHUB_ACTION_PATH" --root "$RUNNER_TEMP/schema-registrar"
     # actions/cache would save at the end of the job, and only if the check has passed.
     - if: steps.release.outputs.build-key && steps.cache.outputs.cache-hit != 'true'
-      uses: actions/cache/save@v6
+      uses: actions/cache/save@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
       with:
         path: ${{ runner.temp }}/schema-registrar
         key: ${{ steps.release.outputs.build-key }}

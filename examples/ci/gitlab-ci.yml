@@ -15,8 +15,13 @@ schemas:
     - command -v kustomize || test -x .tools/bin/kustomize || curl -fsSL "https://github.com/kubernetes-sigs/kustomize/releases/download/kustomize/v5.8.1/kustomize_v5.8.1_linux_amd64.tar.gz" | tar -xz -C .tools/bin
     - command -v helm || test -x .tools/bin/helm || curl -fsSL "https://get.helm.sh/helm-v4.2.0-linux-amd64.tar.gz" | tar -xz -C .tools/bin --strip-components=1 linux-amd64/helm
     - export PATH="$PWD/.tools/bin:$PATH"
+    # If a chart with schemas has dependencies from a chart repository, run helm dependency build for it here.
   script:
-    - set -o pipefail; schema-registrar check --render --against-git "$CI_MERGE_REQUEST_DIFF_BASE_SHA" -o junit | tee schemas.xml
+    # The target branch may have gained a stricter level since this branch left it, so its tip is the base.
+    - |
+      set -o pipefail
+      git fetch --quiet origin "$CI_MERGE_REQUEST_TARGET_BRANCH_NAME"
+      schema-registrar check --render --against-git FETCH_HEAD -o junit | tee schemas.xml
   artifacts:
     when: always
     reports:

@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use test_support::harness::workspace::Workspace;
+use test_support::harness::workspace::{Workspace, manifest, record};
 use test_support::harness::{Output, operator, programs, tools};
 
 /// Runs a script in a repository, with the product, kubectl and Helm on its path.
@@ -62,7 +62,7 @@ async fn case(
 #[case::action("action.yml", "/runs/steps/4/run", ("RENDER", "true"), 1)]
 #[case::action_without_rendering("action.yml", "/runs/steps/4/run", ("RENDER", "false"), 0)]
 #[case::action_for_one_environment("action.yml", "/runs/steps/4/run", ("ENVIRONMENT", "staging"), 0)]
-#[case::gitlab("examples/ci/gitlab-ci.yml", "/schemas/script/0", ("CI_MERGE_REQUEST_DIFF_BASE_SHA", "HEAD~1"), 1)]
+#[case::gitlab("examples/ci/gitlab-ci.yml", "/schemas/script/0", ("CI_MERGE_REQUEST_TARGET_BRANCH_NAME", "target"), 1)]
 #[tokio::test]
 async fn ci_definitions_render(
     #[case] file: &str,
@@ -74,14 +74,40 @@ async fn ci_definitions_render(
     for commit in ["v1", "v2"] {
         commit_copy(&workspace, &root.join("tests/cases/overlay-sets-the-level").join(commit)).await;
     }
-    let definition: serde_json::Value =
-        serde_saphyr::from_str(&std::fs::read_to_string(root.join(file)).unwrap()).unwrap();
+    workspace.git("branch target HEAD~1");
+    workspace.git("remote add origin .");
     // The bash of macOS has no mapfile.
-    let script = format!("enable -n mapfile readarray\n{}", definition.pointer(pointer).unwrap().as_str().unwrap());
+    let script = format!("enable -n mapfile readarray\n{}", script_in(file, pointer));
     let variables = [("PATHS", "base\n\nproduction\n"), ("BASE", "HEAD~1"), ("FAIL_ON", "error"), variable];
 
     let ran = bash(&workspace, &script, &variables).await;
 
     assert_eq!(ran.code, code, "{}", ran.stdout);
     assert_eq!(ran.stdout.contains("(in production)"), code == 1, "{}", ran.stdout);
+}
+
+fn script_in(file: &str, pointer: &str) -> String {
+    let text = std::fs::read_to_string(Path::new(test_support::ROOT).join(file)).expect(file);
+    let definition: serde_json::Value = serde_saphyr::from_str(&text).expect(file);
+    definition.pointer(pointer).and_then(|script| script.as_str()).expect(pointer).to_owned()
+}
+
+#[tokio::test]
+async fn the_gitlab_job_applies_a_level_that_the_target_branch_has_gained() {
+    let workspace = Workspace::new();
+    let commit = |level: &str, fields: &str| {
+        workspace.write("a.yaml", manifest("a", &format!("compatibility: {level}"), &record("A", fields)));
+        workspace.commit();
+    };
+    commit("BACKWARD", "id:string note:string");
+    workspace.git("checkout --quiet -b target");
+    commit("FULL", "id:string note:string");
+    workspace.git("checkout --quiet -b change HEAD~1");
+    commit("BACKWARD", "id:string");
+    workspace.git("remote add origin .");
+    let variables = [("CI_MERGE_REQUEST_TARGET_BRANCH_NAME", "target"), ("CI_MERGE_REQUEST_DIFF_BASE_SHA", "HEAD~1")];
+
+    let ran = bash(&workspace, &script_in("examples/ci/gitlab-ci.yml", "/schemas/script/0"), &variables).await;
+
+    assert!(ran.code == 1 && ran.stdout.contains("READER_FIELD_MISSING_DEFAULT_VALUE"), "{}", ran.stdout);
 }

@@ -125,6 +125,7 @@ async fn the_usage_page_shows_markup_as_text_and_filters_unread_fields() {
 #[tokio::test]
 async fn the_ci_definitions_fail_on_a_breaking_change() {
     let it = broken();
+    it.git("remote add origin .");
     let directory = std::path::Path::new(env!("CARGO_BIN_EXE_schema-registrar")).parent().unwrap();
     for (file, pointer) in [
         ("action.yml", "/runs/steps/4/run"),
@@ -143,7 +144,7 @@ async fn the_ci_definitions_fail_on_a_breaking_change() {
             ("BASE", "HEAD"),
             ("REGISTRY", ""),
             ("FAIL_ON", "error"),
-            ("CI_MERGE_REQUEST_DIFF_BASE_SHA", "HEAD"),
+            ("CI_MERGE_REQUEST_TARGET_BRANCH_NAME", "HEAD"),
         ]);
         shell.args(["-eo", "pipefail", "-c", definition.pointer(pointer).unwrap().as_str().unwrap()]);
         let ran = tools::run("bash", shell, "").await;

@@ -114,3 +114,12 @@ fn the_build_is_saved_before_the_check_can_fail() {
     assert!(order.is_sorted(), "{order:?}");
     assert_eq!(steps[order[0]]["with"], steps[order[2]]["with"]);
 }
+
+/// An organisation can demand that, also of the steps inside an action.
+#[test]
+fn other_actions_are_pinned_to_a_commit() {
+    let steps = steps();
+    let used: Vec<_> = steps.iter().filter_map(|step| step["uses"].as_str()?.split_once('@')).collect();
+    let is_commit = |revision: &str| revision.len() == 40 && revision.bytes().all(|digit| digit.is_ascii_hexdigit());
+    assert!(used.len() == 2 && used.iter().all(|(_, revision)| is_commit(revision)), "{used:?}");
+}
