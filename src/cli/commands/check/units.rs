@@ -137,8 +137,11 @@ impl UnitBuilder<'_> {
     ) -> Result<ReviewUnit, CliError> {
         let RenderedEnvironment { environment, mut head, base, .. } = rendered;
         let context = self.neighbours.context_of(position);
-        let is_gone =
-            |old: &Rc<Resource>| !context.iter().any(|current| current.kind == old.kind && current.key == old.key);
+        let is_gone = |old: &Rc<Resource>| {
+            !context
+                .iter()
+                .any(|current| current.kind == old.kind && current.key == old.key && !current.source.is_doubtful)
+        };
         loader.context =
             self.neighbours.former_settings_of(position).into_iter().filter(is_gone).chain(context.clone()).collect();
         head.resources.extend(context);

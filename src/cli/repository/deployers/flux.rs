@@ -27,7 +27,8 @@ pub fn kustomization(object: &Value, surroundings: &Surroundings<'_>) -> Option<
         fields.extend((!list.is_empty()).then(|| (key.to_owned(), list.into())));
     }
     let variables = spec["postBuild"].is_object().then(|| variables_of(&spec["postBuild"], surroundings));
-    let settings = Settings { kustomization: fields, variables, ..Settings::default() };
+    let generates_kustomization = surroundings.files.kustomization(&directory).is_none();
+    let settings = Settings { kustomization: fields, generates_kustomization, variables, ..Settings::default() };
     let has_old_patches =
         ["patchesStrategicMerge", "patchesJson6902"].iter().any(|key| may_patch_our_resources(&spec[key].to_string()));
     Some(Applied {

@@ -50,6 +50,8 @@ pub struct Environment {
 pub struct Settings {
     /// Fields for the kustomization. Lists are appended to its own.
     pub kustomization: Map<String, Value>,
+    /// Whether the directory has no kustomization, so that all its manifests are applied.
+    pub generates_kustomization: bool,
     pub variables: Option<Variables>,
     /// Helm values in YAML or JSON, which come after the values files.
     pub values: Vec<String>,

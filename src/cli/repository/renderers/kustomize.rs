@@ -134,7 +134,7 @@ fn own_kustomization(environment: &Environment, files: &CachedTree<'_>) -> Optio
     let kustomization = match files.kustomization(environment.root()) {
         Some(written) if fields.is_empty() => return Some(written),
         Some(written) => written.kustomization.clone(),
-        None if environment.deployer.is_some() => generated_kustomization(environment.root(), files),
+        None if environment.settings.generates_kustomization => generated_kustomization(environment.root(), files),
         None => return None,
     };
     Some(Rc::new(files.find_named_paths(kustomization.with_fields(fields))))
