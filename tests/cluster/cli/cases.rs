@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
+use test_support::fake::{Fake, Flavour};
 use test_support::harness::workspace::{Workspace, manifest, record};
 use test_support::harness::{Output, operator, programs, tools};
 
@@ -46,7 +47,15 @@ async fn case(
         commit_copy(&workspace, &commit).await;
     }
 
-    let Output { code, stdout, .. } = bash(&workspace, &script, &[]).await;
+    let registry = match script.contains("$EMPTY_REGISTRY") {
+        true => Some(Fake::start(Flavour::Confluent).await),
+        false => None,
+    };
+    let url = registry.as_ref().map(|registry| registry.url()).unwrap_or_default();
+    let folder = file.with_file_name("");
+
+    let Output { code, stdout, .. } =
+        bash(&workspace, &script, &[("CASE", &folder.to_string_lossy()), ("EMPTY_REGISTRY", &url)]).await;
 
     assert_eq!(comments("# expected exit code: ").collect::<Vec<_>>(), [code.to_string()], "{stdout}");
     for text in comments("# prints: ") {

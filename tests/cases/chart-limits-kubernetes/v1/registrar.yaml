@@ -1,0 +1,2 @@
+environments:
+  - {name: live, chart: chart, kubeVersion: "1.29"}

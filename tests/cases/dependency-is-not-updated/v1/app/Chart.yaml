@@ -1,0 +1,4 @@
+apiVersion: v2
+name: app
+version: 1.0.0
+dependencies: [{name: parcels, version: 1.0.0, repository: 'https://charts.example.test'}]

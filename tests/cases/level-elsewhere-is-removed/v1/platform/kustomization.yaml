@@ -1,0 +1,1 @@
+resources: [c.yaml, r.yaml]

@@ -1,0 +1,1 @@
+images: [{name: web, newTag: v2}]

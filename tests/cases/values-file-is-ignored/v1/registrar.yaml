@@ -1,0 +1,2 @@
+environments:
+  - {name: live, chart: chart, values: [live.yaml]}
