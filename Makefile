@@ -84,7 +84,7 @@ test-random:
 	PROPERTY_SEED=$(or $(SEED),$(shell date +%s)) cargo test --locked --test offline -- properties:: soundness::
 	PROPERTY_SEED=$(or $(SEED),$(shell date +%s)) cargo test --locked --test offline hidden_breaks
 	PROPERTY_SEED=$(or $(SEED),$(shell date +%s)) cargo test --locked --test cluster random_losses
-	PROPERTY_SEED=$(or $(SEED),$(shell date +%s)) cargo test --locked --test cluster stress::gate
+	PROPERTY_SEED=$(or $(SEED),$(shell date +%s)) cargo test --locked --test cluster -- stress::gate cli::layouts
 	HISTORY_SEED=$(or $(SEED),$(shell date +%s)) HISTORY_SECONDS=$(or $(HISTORY_SECONDS),1200) HISTORY_REGISTRY="$$REGISTRY_URL" \
 		cargo test --locked --test cluster random_histories -- --nocapture
 	HISTORY_SEED=$(or $(SEED),$(shell date +%s)) HISTORY_SECONDS=$(or $(HISTORY_SECONDS),600) \

@@ -3,7 +3,9 @@
 mod cases;
 mod cluster;
 mod examples;
+mod layouts;
 mod oauth;
+mod other_tools;
 mod output_formats;
 pub mod registry;
 
