@@ -138,9 +138,38 @@ fn environments() {
     );
 }
 
+/// A hundred teams with a base and twelve overlays each. One of them has a Schema.
+fn many_kustomizations() {
+    let workspace = Workspace::new();
+    let object = |kind: &str| format!("apiVersion: v1\nkind: {kind}\nmetadata:\n  name: web\n");
+    for team in 0..100 {
+        let own_schema = if team == 0 { ", s0.yaml" } else { "" };
+        workspace.write(
+            &format!("team{team}/base/kustomization.yaml"),
+            format!("resources: [a.yaml, b.yaml, c.yaml{own_schema}]\n"),
+        );
+        for (file, kind) in [("a", "Service"), ("b", "ConfigMap"), ("c", "ServiceAccount")] {
+            workspace.write(&format!("team{team}/base/{file}.yaml"), object(kind));
+        }
+        for cluster in 0..12 {
+            let settings = "resources: [../base]\nimages: [{name: web, newTag: v1}]\npatches: [{path: patch.yaml}]\n";
+            workspace.write(&format!("team{team}/cluster{cluster}/kustomization.yaml"), settings);
+            workspace.write(&format!("team{team}/cluster{cluster}/patch.yaml"), object("Service"));
+        }
+    }
+    write_schema(&workspace, "team0/base", 0, 0);
+    workspace.commit();
+    let file = "team7/cluster3/kustomization.yaml";
+    workspace.write(file, workspace.read(file).replace("v1", "v2"));
+    let [median] =
+        medians(5, [&|| seconds(workspace.command("check --render --against-git HEAD"), "none was rendered")]);
+    println!("1,300 kustomizations, and a change that touches no Schema: {median:.2} s");
+}
+
 fn main() {
     manifests();
     history();
     against_buf();
     environments();
+    many_kustomizations();
 }
