@@ -45,6 +45,13 @@ pub fn common_prefix_length(one: &Path, other: &Path) -> usize {
 
 /// An absolute path for messages: relative to the current directory, unless that takes more than three `..`.
 pub fn display(path: &Path) -> String {
+    // Most paths lie below the current directory, and comparing text is much quicker than comparing components.
+    let below = path.to_str().zip(current_directory().to_str()).and_then(|(path, current)| path.strip_prefix(current));
+    if let Some(rest) =
+        below.and_then(|rest| rest.strip_prefix(std::path::MAIN_SEPARATOR)).filter(|rest| !rest.is_empty())
+    {
+        return rest.trim_end_matches(std::path::MAIN_SEPARATOR).to_owned();
+    }
     let common = common_prefix_length(path, current_directory());
     let steps_up = current_directory().components().count() - common;
     if path.is_relative() || steps_up > 3 || (steps_up > 0 && common <= 1) {

@@ -62,6 +62,9 @@ pub fn read_input(arguments: &CheckArguments, disk: &Disk, is_live: bool) -> Res
     let mut files = Inventory::load(disk, &mut classifier.borrow_mut(), &scope)?;
     let origin = open_base(arguments, &mut files, &scope)?;
     let changes = origin.as_ref().map(|origin| origin.changes(disk)).transpose()?.flatten();
+    if let Some((changes, before)) = changes.as_ref().zip(origin.as_ref().and_then(Origin::files_before)) {
+        classifier.borrow_mut().reuse_unchanged(before, changes);
+    }
     let head = CachedTree::new(disk);
     let tip = origin.as_ref().and_then(Origin::tree_and_root).map(|(tree, _)| CachedTree::new(tree));
     let fork = origin.as_ref().and_then(Origin::merge_base).map(CachedTree::new);

@@ -260,7 +260,9 @@ pub fn read_bytes(file: &Path, limit: u64) -> io::Result<Vec<u8>> {
     if is_standard_input(file) {
         io::stdin().lock().take(limit).read_to_end(&mut bytes)?;
     } else {
-        File::open(file)?.take(limit).read_to_end(&mut bytes)?;
+        let file = File::open(file)?;
+        bytes.reserve(file.metadata().map_or(0, |metadata| metadata.len().min(limit)) as usize + 1);
+        file.take(limit).read_to_end(&mut bytes)?;
     }
     Ok(bytes)
 }

@@ -22,9 +22,12 @@ pub struct Overlays {
 
 impl Overlays {
     pub fn read(tree: &dyn Tree, listing: &Listing, roots: &[PathBuf]) -> Overlays {
-        let listed = listing.keys().filter(|file| FILE_NAMES.contains(&paths::file_name(file)));
+        let listed: Vec<_> = listing.iter().filter(|(file, _)| FILE_NAMES.contains(&paths::file_name(file))).collect();
+        let mut entries = listed.clone();
+        entries.sort_by_key(|(file, _)| paths::parent(file));
+        tree.read_ahead(&Vec::from_iter(entries.into_iter().map(|(_, entry)| entry)));
         let above = roots.iter().filter(|root| root.is_absolute()).flat_map(|root| root.ancestors().skip(1));
-        let directories: BTreeSet<_> = listed.map(|file| paths::parent(file)).chain(above).collect();
+        let directories: BTreeSet<_> = listed.into_iter().map(|(file, _)| paths::parent(file)).chain(above).collect();
         let mut overlays = Overlays::default();
         for kustomization in
             directories.into_iter().filter_map(|directory| Kustomization::read(tree, directory).ok()?)

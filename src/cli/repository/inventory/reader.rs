@@ -16,6 +16,7 @@ use crate::cli::repository::formats::pinpoint::Located;
 use crate::cli::repository::formats::plain::SchemaBody;
 use crate::cli::repository::formats::source::InputError;
 use crate::cli::repository::project::names_a_subject;
+use crate::cli::repository::tree::changes::Changes;
 use crate::cli::repository::tree::{Entry, Listing, MAX_MIB, Tree};
 
 /// The size limit for caching by content hash. Larger files are mostly data, which is quicker to classify than to hash.
@@ -33,6 +34,8 @@ pub type SchemaBodies = Vec<(Option<String>, Rc<SchemaBody>)>;
 #[derive(Default)]
 pub struct FileClassifier {
     by_id: HashMap<(Rc<str>, PathBuf, Hint), Rc<ClassifiedFile>>,
+    /// Files on disk, by their real path and the path that leads there.
+    by_location: HashMap<(PathBuf, PathBuf, Hint), Rc<ClassifiedFile>>,
     by_content: HashMap<([u8; 32], String, Hint), Rc<ClassifiedFile>>,
     compiled: HashMap<idl::Sources, Result<SchemaBodies, Located>>,
 }
@@ -65,6 +68,10 @@ impl FileClassifier {
         if let Some(known) = key.as_ref().and_then(|key| self.by_id.get(key)) {
             return known.clone();
         }
+        let location = entry.id.is_none().then(|| (entry.real.clone(), path.to_owned(), hint));
+        if let Some(known) = location.as_ref().and_then(|location| self.by_location.get(location)) {
+            return known.clone();
+        }
         let name = tree.name(path);
         let read = match tree.read(entry, (MAX_MIB << 20) + 1) {
             // Cache by content, because most files are the same on disk and in the base.
@@ -82,7 +89,18 @@ impl FileClassifier {
             }),
         };
         self.by_id.extend(key.map(|key| (key, read.clone())));
+        self.by_location.extend(location.map(|location| (location, read.clone())));
         read
+    }
+
+    /// Spares reading the unrelated files of a commit that the working tree has unchanged.
+    pub fn reuse_unchanged(&mut self, commit: &dyn Tree, changes: &Changes) {
+        for ((real, path, hint), read) in &self.by_location {
+            if matches!(read.content, FileContent::Other(_)) && real == path && !changes.lists(path) {
+                let key = commit.file(path).and_then(|entry| Some((entry.id?, path.clone(), *hint)));
+                self.by_id.extend(key.map(|key| (key, read.clone())));
+            }
+        }
     }
 
     /// Compiles an Avro IDL file. Also returns the files that were read.

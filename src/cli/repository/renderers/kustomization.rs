@@ -1,6 +1,9 @@
 //! The files that a kustomization names, and what it does with them.
 
+use std::cell::RefCell;
+use std::collections::HashMap;
 use std::path::{Path, PathBuf};
+use std::rc::Rc;
 
 use serde_json::{Map, Value, json};
 
@@ -20,7 +23,7 @@ const MAX_PATH: usize = 500;
 #[derive(Clone)]
 pub struct Kustomization {
     pub file: PathBuf,
-    settings: Value,
+    settings: Rc<Value>,
 }
 
 /// A file that `configMapGenerator` turns into a key.
@@ -40,8 +43,8 @@ impl Kustomization {
     pub fn read(tree: &dyn Tree, directory: &Path) -> Result<Option<Kustomization>, CliError> {
         let Some(file) = Self::file_in(tree, directory) else { return Ok(None) };
         let text = tree.text(&file, 1).transpose()?.unwrap_or_default();
-        let mut documents = document::parse_values(&text).map_err(|why| CliError::for_file(tree.name(&file), why))?;
-        Ok(Some(Kustomization { file, settings: documents.pop().unwrap_or_default() }))
+        let settings = parse_once(&text).map_err(|why| CliError::for_file(tree.name(&file), why))?;
+        Ok(Some(Kustomization { file, settings }))
     }
 
     /// If the text has a syntax error, each of its words may be a resource. So its environment is still found, and
@@ -50,16 +53,16 @@ impl Kustomization {
         let guess = |_| {
             let words = text.split(|character: char| character.is_whitespace() || "[]{},'\"".contains(character));
             let words: Vec<_> = words.filter(|word| !word.is_empty()).collect();
-            json!({"resources": words, "patches": [{"patch": text}]})
+            Rc::new(json!({"resources": words, "patches": [{"patch": text}]}))
         };
-        let settings = document::parse_values(text).map_or_else(guess, |mut all| all.pop().unwrap_or_default());
+        let settings = parse_once(text).unwrap_or_else(guess);
         Kustomization { file: file.to_owned(), settings }
     }
 
     /// The kustomization that Flux generates for a directory without one.
     pub fn of_resources(directory: &Path, resources: &[PathBuf]) -> Kustomization {
         let names: Vec<_> = resources.iter().filter_map(|path| path.strip_prefix(directory).ok()).collect();
-        Kustomization { file: directory.join(FILE_NAMES[0]), settings: json!({"resources": names}) }
+        Kustomization { file: directory.join(FILE_NAMES[0]), settings: Rc::new(json!({"resources": names})) }
     }
 
     /// A copy with a deployer's fields. Lists are appended, and other fields replaced.
@@ -71,7 +74,7 @@ impl Kustomization {
                 _ => drop(settings.insert(key.clone(), value.clone())),
             }
         }
-        Kustomization { file: self.file.clone(), settings: settings.into() }
+        Kustomization { file: self.file.clone(), settings: Rc::new(settings.into()) }
     }
 
     pub fn to_json(&self) -> String {
@@ -165,6 +168,19 @@ impl Kustomization {
     fn resolve_path(&self, relative: &str) -> PathBuf {
         paths::normalize(&self.directory().join(relative))
     }
+}
+
+/// A repository may have thousands of kustomizations, which several steps read in several revisions.
+fn parse_once(text: &str) -> Result<Rc<Value>, String> {
+    thread_local! {
+        static PARSED: RefCell<HashMap<String, Rc<Value>>> = RefCell::default();
+    }
+    if let Some(known) = PARSED.with_borrow(|parsed| parsed.get(text).cloned()) {
+        return Ok(known);
+    }
+    let settings = Rc::new(document::parse_values(text)?.pop().unwrap_or_default());
+    PARSED.with_borrow_mut(|parsed| parsed.insert(text.to_owned(), settings.clone()));
+    Ok(settings)
 }
 
 /// Whether a patch names one of our kinds, or one of their fields that decide a verdict.

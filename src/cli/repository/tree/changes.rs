@@ -39,6 +39,10 @@ impl Changes {
         self.files.iter()
     }
 
+    pub fn lists(&self, path: &Path) -> bool {
+        self.files.contains(path)
+    }
+
     /// Whether a file changed, or the file that it is a link to.
     pub fn has(&self, path: &Path) -> bool {
         self.changed_file_at(path).is_some()

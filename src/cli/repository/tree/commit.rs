@@ -168,6 +168,10 @@ impl Tree for Commit {
     }
 
     fn file(&self, path: &Path) -> Option<Entry> {
+        // No link or submodule has entries below it, so a path that is there leads through none.
+        if let Some(Node::File(id)) = self.nodes.get(path) {
+            return Some(Entry { real: path.to_owned(), is_link: false, id: Some(id.clone()), omission: None });
+        }
         let real = self.resolve_links(path).ok()?;
         let Node::File(id) = self.nodes.get(&real)? else { return None };
         Some(Entry { is_link: real != path, id: Some(id.clone()), real, omission: None })

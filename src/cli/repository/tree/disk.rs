@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 
 use super::{Entry, Listing, Omission, Tree, git};
 use crate::cli::repository::formats::file_names::is_candidate;
-use crate::cli::repository::formats::source::{InputError, display_name, is_standard_input, read_bytes};
+use crate::cli::repository::formats::source::{InputError, decode_text, display_name, is_standard_input, read_bytes};
 use crate::cli::repository::paths;
 
 #[derive(Clone, Default)]
@@ -51,25 +51,42 @@ impl Disk {
             .follow_links(true)
             .filter_entry(is_walked)
             .build();
-        let (mut listing, mut directories) = (Listing::new(), HashSet::new());
+        let (mut files, mut directories) = (Vec::new(), HashSet::new());
         let mut followed = 0;
+        // Resolving the links in every path is slow, and most directories have none.
+        let real_root = root.canonicalize().unwrap_or_else(|_| root.to_owned());
+        let mut linked_directory: Option<PathBuf> = None;
         // Ignore walk errors here; those entries are listed below.
         for found in walk.flatten() {
             followed += usize::from(found.path_is_symlink());
             super::within_limit(followed, root)?;
-            if found.file_type().is_some_and(|kind| kind.is_dir()) {
-                directories.insert(found.into_path());
-            } else {
-                listing.insert(found.path().to_owned(), file_entry(found.path()));
+            let path = found.path();
+            let is_below_a_link = linked_directory.as_ref().is_some_and(|link| path.starts_with(link));
+            match (found.file_type(), path.strip_prefix(root)) {
+                (Some(kind), _) if kind.is_dir() => {
+                    let is_outermost_link = found.path_is_symlink() && found.depth() > 0 && !is_below_a_link;
+                    linked_directory = is_outermost_link.then(|| path.to_owned()).or(linked_directory);
+                    directories.insert(found.into_path());
+                }
+                (Some(kind), Ok(rest)) if kind.is_file() && !found.path_is_symlink() && !is_below_a_link => {
+                    files.push((
+                        path.to_owned(),
+                        Entry { real: real_root.join(rest), is_link: false, id: None, omission: None },
+                    ));
+                }
+                _ => files.push((path.to_owned(), file_entry(path))),
             }
         }
+        let mut listing = Listing::from_iter(files);
         for directory in &directories {
             let children = match std::fs::read_dir(directory) {
                 Err(_) if is_hidden(directory, root) => continue,
                 other => other.map_err(|error| InputError::Unreadable { file: paths::display(directory), error })?,
             };
             for path in children.flatten().map(|child| child.path()).filter(|path| !directories.contains(path)) {
-                if let Some(why) = self.why_omitted(&path).filter(|_| !listing.contains_key(&path)) {
+                if let Some(why) =
+                    Some(&path).filter(|path| !listing.contains_key(*path)).and_then(|path| self.why_omitted(path))
+                {
                     listing.insert(path.clone(), Entry::omitted(&path, why));
                 }
             }
@@ -147,6 +164,13 @@ impl Tree for Disk {
 
     fn read(&self, entry: &Entry, limit: u64) -> io::Result<Vec<u8>> {
         read_bytes(&entry.real, limit)
+    }
+
+    fn text(&self, path: &Path, mib: u64) -> Option<Result<String, InputError>> {
+        let actual = self.path_on_disk(path).filter(|actual| actual.is_file())?;
+        let bytes = read_bytes(&actual, (mib << 20) + 1)
+            .map_err(|error| InputError::Unreadable { file: self.name(path), error });
+        Some(bytes.and_then(|bytes| decode_text(self.name(path), &bytes, mib)))
     }
 
     fn on_disk(&self, path: &Path) -> Option<PathBuf> {
