@@ -43,7 +43,11 @@ fn chart_environment(helm: &Value, chart: PathBuf, sources: &[&Value], surroundi
     values.retain(|file| helm["ignoreMissingValueFiles"] != true || surroundings.files.has_file(file));
     // `valuesObject` replaces `values`.
     let inline = [&helm["valuesObject"], &helm["values"]].into_iter().find(|values| !values.is_null());
-    let file_parameter = |parameter: &Value| Some((parameter["name"].as_str()?.to_owned(), find(&parameter["path"])?));
+    let file_parameter = |parameter: &Value| {
+        // Helm would take what follows one of these characters for another path.
+        let key = parameter["name"].as_str().filter(|key| !key.contains([',', '=']))?;
+        Some((key.to_owned(), find(&parameter["path"])?))
+    };
     let settings = Settings {
         values: inline.map(scalar_text).into_iter().collect(),
         parameters: items(&helm["parameters"]).map(set_flag).collect(),

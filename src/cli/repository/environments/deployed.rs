@@ -32,14 +32,17 @@ pub struct Deployed {
 
 /// A holder that cannot be rendered. Its deployers were read as they are written, if they are no templates.
 pub struct HolderFailure {
-    id: String,
+    id: Vec<String>,
     pub file: PathBuf,
     pub why: String,
 }
 
 impl HolderFailure {
     pub fn leads_to(&self, environment: &Environment) -> bool {
-        environment.deployer.as_ref().is_some_and(|deployer| deployer.id.starts_with(&format!("{} > ", self.id)))
+        environment
+            .deployer
+            .as_ref()
+            .is_some_and(|deployer| deployer.id.len() > self.id.len() && deployer.id.starts_with(&self.id))
     }
 }
 
@@ -58,7 +61,7 @@ struct Node {
     inputs: Rc<Inputs>,
     is_holder: bool,
     /// The id of the outermost deployer that leads to it.
-    branch: String,
+    branch: Vec<String>,
     root: Rc<Holder>,
 }
 
@@ -87,10 +90,19 @@ impl DeployerSearch<'_> {
         let roots = self.roots(&deployer_files, known);
         let mut deployed = Deployed { holders: roots.clone(), ..Deployed::default() };
         let mut pending: Vec<_> = roots.into_iter().map(|environment| Pending { environment, parent: None }).collect();
-        let mut nodes = Vec::new();
+        let (mut nodes, mut seen) = (Vec::new(), HashSet::new());
         for _ in 0..MAX_DEPTH {
             for holder in self.read_holders(&reader, std::mem::take(&mut pending), &mut deployed.failures) {
                 for node in self.children_of(&holder, &reader, &mut deployed.resolved_names) {
+                    // Deployers that apply each other would be found in every order.
+                    let object = node
+                        .environment
+                        .deployer
+                        .as_ref()
+                        .map(|deployer| (deployer.kind.clone(), deployer.name.clone()));
+                    if !seen.insert((node.branch.clone(), object, node.environment.description())) {
+                        continue;
+                    }
                     let parent = Some(holder.clone());
                     pending.extend(node.is_holder.then(|| Pending { environment: node.environment.clone(), parent }));
                     nodes.push(node);
@@ -143,8 +155,10 @@ impl DeployerSearch<'_> {
         let outputs = reader.read_all(&requests);
         let mut holders = Vec::new();
         for ((Pending { environment, parent }, inputs), (output, failure)) in all.into_iter().zip(inputs).zip(outputs) {
-            let id =
-                environment.deployer.as_ref().map_or_else(|| root_id(&environment), |deployer| deployer.id.clone());
+            let id = environment
+                .deployer
+                .as_ref()
+                .map_or_else(|| vec![root_id(&environment)], |deployer| deployer.id.clone());
             let file = environment.deployer.as_ref().map_or(&inputs.main_file, |deployer| &deployer.file);
             failures.extend(failure.map(|why| HolderFailure { id: id.clone(), file: file.clone(), why }));
             holders.push(Rc::new(Holder { environment, id, inputs, output, parent }));
@@ -165,14 +179,13 @@ impl DeployerSearch<'_> {
                 inputs.has_our_resources() || has_deployers(&inputs) || applied.environment.chart.is_some()
             };
             // A deployer often applies the directory that it lies in.
-            let is_own_ancestor =
-                holder.chain().any(|outer| outer.id.contains(&format!(" > {} #", object_id(document))));
+            let is_own_ancestor = holder.id.contains(&object_id(document));
             if is_own_ancestor || !candidates.iter().any(matters) {
                 continue;
             }
             let (all, value_sources) = reader.applied(&document.value, holder);
             for (number, applied) in all.into_iter().enumerate() {
-                let id = format!("{} > {} #{number}", holder.id, object_id(document));
+                let id = [&holder.id[..], &[object_id(document), format!("source {number}")]].concat();
                 let environment = self.with_deployer(applied, document, id.clone(), holder, &value_sources);
                 let inputs = Rc::new(inputs_of(&environment, self.files));
                 let outermost = holder.chain().filter(|outer| outer.parent.is_some()).last();
@@ -195,7 +208,7 @@ impl DeployerSearch<'_> {
         &self,
         applied: Applied,
         document: &Document,
-        id: String,
+        id: Vec<String>,
         holder: &Holder,
         more: &[PathBuf],
     ) -> Environment {

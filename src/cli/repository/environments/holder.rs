@@ -20,7 +20,7 @@ use crate::cli::repository::renderers::selection::inputs_of;
 pub struct Holder {
     pub environment: Environment,
     /// The same in every revision.
-    pub id: String,
+    pub id: Vec<String>,
     pub inputs: Inputs,
     pub output: Rc<Output>,
     pub parent: Option<Rc<Holder>>,
@@ -137,8 +137,11 @@ impl HolderReader<'_> {
             Some((only_object(&documents, kind, name)?, files.collect()))
         };
         holder.chain().find_map(|holder| {
-            let place =
-                if holder.is_single_file() { format!("{:?}", holder.environment.root()) } else { holder.id.clone() };
+            let place = if holder.is_single_file() {
+                format!("{:?}", holder.environment.root())
+            } else {
+                holder.id.join(" > ")
+            };
             self.remember([format!("siblings in {place}"), kind.to_owned(), name.to_owned()], || search(holder))
         })
     }

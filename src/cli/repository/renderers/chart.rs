@@ -50,6 +50,11 @@ pub fn dependencies(tree: &dyn Tree, chart: &Path) -> Vec<Dependency> {
     };
     let locked = std::cell::LazyCell::new(|| entries_in(["Chart.lock", "requirements.lock"]));
     let entries = entries_in([FILE_NAME, "requirements.yaml"]);
+    // A chart outside the repository has no earlier revision, and is not for a pull request to read.
+    let is_source = |file: &Path| match tree.top_of(chart) {
+        Some(_) => tree.is_in_repository_of(file, chart),
+        None => tree.has_file(file),
+    };
     let dependency = |entry: &Value| {
         // The name becomes a folder's.
         let name = paths::file_name(Path::new(entry["name"].as_str()?)).to_owned();
@@ -62,7 +67,7 @@ pub fn dependencies(tree: &dyn Tree, chart: &Path) -> Vec<Dependency> {
         Some(Dependency {
             aliases: namesakes.filter_map(|other| other["alias"].as_str()).map(str::to_owned).collect(),
             exact_version: Some(&*version).filter(|version| is_exact(version)).or_else(of_lock).map(str::to_owned),
-            directory: sources.find(|directory| tree.has_file(&directory.join(FILE_NAME))),
+            directory: sources.find(|directory| is_source(&directory.join(FILE_NAME))),
             name,
             version,
         })

@@ -75,8 +75,8 @@ pub struct FileSelection {
 
 /// A Flux Kustomization, a HelmRelease or an Argo CD Application.
 pub struct Deployer {
-    /// The same in every revision. It starts with that of whatever applies this object.
-    pub id: String,
+    /// The same in every revision: a step for each thing that leads to it, and one for itself.
+    pub id: Vec<String>,
     pub kind: String,
     pub name: String,
     pub file: PathBuf,

@@ -110,10 +110,15 @@ fn value_files(environment: &Environment) -> impl Iterator<Item = &PathBuf> {
 /// secrets, unless it has a schema: that would only be compared with itself.
 fn tree_with_values<'a>(file: &Path, request: &Request<'a>) -> Result<&'a dyn Tree, String> {
     static WORKING_TREE: Disk = Disk::WHOLE;
+    let (name, tree) = (paths::display(file), request.files.tree);
     if request.files.has_file(file) {
-        return Ok(request.files.tree);
+        let may_be_read = request.is_earlier
+            || request.environment.deployer.is_none()
+            || tree.is_in_repository_of(file, request.environment.root());
+        return may_be_read
+            .then_some(tree)
+            .ok_or(format!("its values file {name} leads outside the repository; commit the file itself"));
     }
-    let name = paths::display(file);
     match WORKING_TREE.text(file, 1).and_then(Result::ok).filter(|_| request.is_earlier) {
         Some(text) if embedded::find_texts(file, &text).is_empty() => Ok(&WORKING_TREE),
         Some(_) => Err(format!("{name} has a schema, but is not in git; commit it")),

@@ -17,8 +17,8 @@ pub const FILE_NAMES: [&str; 3] = ["kustomization.yaml", "kustomization.yml", "K
 /// The keys whose entries are files, or else inline patches.
 const PATCH_KEYS: [&str; 5] = ["patches", "patchesStrategicMerge", "patchesJson6902", "replacements", "transformers"];
 
-/// A longer string is not tried as a path.
-const MAX_PATH: usize = 500;
+/// No system opens a longer path.
+const MAX_PATH: usize = 4096;
 
 #[derive(Clone)]
 pub struct Kustomization {
@@ -132,17 +132,18 @@ impl Kustomization {
     /// Like [`possible_paths`](Self::possible_paths), for a plugin configuration.
     pub fn possible_paths_in(&self, value: &Value) -> Vec<PathBuf> {
         match value {
-            Value::String(text) if text.contains('\n') => {
-                let inline = document::parse_values(text).unwrap_or_default();
-                inline
-                    .iter()
-                    .filter(|value| value.is_object())
-                    .flat_map(|value| self.possible_paths_in(value))
-                    .collect()
-            }
-            Value::String(text) if (1..MAX_PATH).contains(&text.len()) => {
+            Value::String(text) => {
+                let inline =
+                    if text.contains('\n') { document::parse_values(text).unwrap_or_default() } else { Vec::new() };
+                let named_inline =
+                    inline.iter().filter(|value| value.is_object()).flat_map(|value| self.possible_paths_in(value));
                 let after_key = text.split_once('=').map(|(_, path)| path);
-                after_key.into_iter().chain([&**text]).map(|path| self.resolve_path(path)).collect()
+                let own = after_key
+                    .into_iter()
+                    .chain([&**text])
+                    .filter(|path| !path.is_empty())
+                    .map(|path| self.resolve_path(path));
+                own.filter(|path| path.as_os_str().len() < MAX_PATH).chain(named_inline).collect()
             }
             Value::Array(items) => items.iter().flat_map(|item| self.possible_paths_in(item)).collect(),
             Value::Object(members) => members.values().flat_map(|member| self.possible_paths_in(member)).collect(),

@@ -97,7 +97,8 @@ impl Renderer for Kustomize {
             Some(directory) => directory,
             None => {
                 // A copy of a link would get around kustomize's own restriction.
-                let may_be_read = |file: &&PathBuf| may_leave_roots || is_in_repository(file, inputs, files.tree);
+                let may_be_read =
+                    |file: &&PathBuf| may_leave_roots || files.tree.is_in_repository_of(file, &inputs.main_file);
                 inputs.files.iter().filter(may_be_read).try_for_each(|file| scratch.copy(files.tree, file, file))?;
                 if let Some(own) = edited {
                     scratch.write(&inputs.main_file, own.kustomization.to_json().as_bytes())?;
@@ -184,10 +185,5 @@ fn names_files_outside_its_root(inputs: &Inputs, tree: &dyn Tree) -> bool {
 }
 
 fn stays_in_repository(inputs: &Inputs, tree: &dyn Tree) -> bool {
-    inputs.files.iter().all(|file| is_in_repository(file, inputs, tree))
-}
-
-fn is_in_repository(file: &Path, inputs: &Inputs, tree: &dyn Tree) -> bool {
-    let top = tree.top_of(&inputs.main_file).unwrap_or(paths::current_directory()).canonicalize();
-    top.ok().zip(tree.file(file)).is_some_and(|(top, entry)| entry.real.starts_with(top))
+    inputs.files.iter().all(|file| tree.is_in_repository_of(file, &inputs.main_file))
 }
