@@ -31,6 +31,16 @@ pub fn warn_of_moved_subjects(checked: &mut CheckedResources, removed: &CheckedR
     }
 }
 
+/// Only its folder says that a new, incompatible copy of a Schema goes to another registry.
+pub fn warn_of_conflicting_copies(checked: &mut CheckedResources) {
+    for (resource, entry) in
+        checked.iter_mut().filter(|(_, entry)| entry.findings.iter().any(|found| found.code == codes::SUBJECT_SHARED))
+    {
+        let message = "this copy counts as new, because its folder is taken for another environment; if it is one, list it under environments in registrar.yaml";
+        entry.warn(codes::FILE_SKIPPED, message.to_owned(), resource.document.locate_field("/metadata/name"));
+    }
+}
+
 pub fn warn_of_undeployed_schema(resource: &Resource, entry: &mut Entry) {
     let message = "no kustomization lists this file and no deployer applies it, so this Schema will not be registered; add the file to resources";
     entry.warn(codes::NOT_DEPLOYED, message.to_owned(), resource.document.locate_field("/metadata/name"));

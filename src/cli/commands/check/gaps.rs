@@ -1,5 +1,6 @@
 //! The coverage pass: reports each change to a schema that got no verdict.
 
+use std::cell::LazyCell;
 use std::collections::HashSet;
 use std::path::{Path, PathBuf};
 
@@ -13,7 +14,9 @@ use crate::cli::output::report::{Diagnostic, Severity};
 use crate::cli::repository::coverage::judged::JudgedTexts;
 use crate::cli::repository::coverage::levels::{UnreadLevel, unread_levels};
 use crate::cli::repository::coverage::revisions::changed_revisions;
-use crate::cli::repository::coverage::texts::{declared_kinds, declares_our_kinds, may_be_deployed, unjudged_texts};
+use crate::cli::repository::coverage::texts::{
+    declared_kinds, declares_our_kinds, has_lost_a_text, may_be_deployed, unjudged_texts,
+};
 use crate::cli::repository::environments::relevance::Change;
 use crate::cli::repository::formats::file_names::{is_candidate, is_schema_name};
 use crate::cli::repository::inventory::{FileState, Inventory};
@@ -21,6 +24,7 @@ use crate::cli::repository::paths;
 use crate::cli::repository::renderers::chart;
 use crate::cli::repository::renderers::inputs::Inputs;
 use crate::cli::repository::renderers::selection::inputs_of;
+use crate::cli::repository::renderers::values_files::keys_in_templates;
 use crate::cli::verdict::in_place::{InPlaceComparison, finding_for_text};
 
 const RENDERING_ADVICE: &str =
@@ -45,6 +49,7 @@ pub struct CoveragePass<'a> {
     pub paths: &'a [PathBuf],
     /// The files outside the environments.
     pub files: &'a Inventory,
+    pub plain_files: HashSet<&'a Path>,
     pub environments: &'a Environments,
 }
 
@@ -62,11 +67,31 @@ impl CoveragePass<'_> {
         let revisions = changed_revisions(&changed, self.change, &Vec::from_iter(&found.selected));
         gaps.findings
             .extend(revisions.into_iter().map(|location| Diagnostic::warning(codes::FILE_SKIPPED, message, location)));
+        if self.arguments.environment.is_some() {
+            return gaps;
+        }
+        for environment in found.selected.iter().chain(&found.possible).chain(&found.deployed.holders) {
+            let inputs = inputs_of(environment, self.change.head);
+            gaps.findings
+                .extend(environment.chart.iter().flat_map(|chart| self.changed_values_of_other_tools(chart, &inputs)));
+            gaps.deployed_files.extend(inputs.files);
+            gaps.deployed_files.extend(environment.deployer.iter().flat_map(|deployer| &deployer.sources).cloned());
+        }
+        let resources = self.files.resources.iter().filter(|resource| resource.document.is_ours());
+        let read: HashSet<_> =
+            resources.map(|resource| resource.source.path.clone()).chain(gaps.deployed_files.iter().cloned()).collect();
+        let is_unread = |file: &&&PathBuf| {
+            !read.contains(**file) && !self.change.before.mentions_our_group(file) && !self.is_plain(file)
+        };
+        for file in changed.iter().filter(is_unread).filter(|file| has_lost_a_text(file, self.change)) {
+            let message = format!(
+                "a schema text was removed from this file, and what replaces it got no verdict; {RENDERING_ADVICE}"
+            );
+            gaps.findings.push(file_skipped(file, message));
+            gaps.unchecked_texts += 1;
+        }
         // Nothing else can matter unless a Schema changed.
-        let is_untouched = self.environments.rendered.is_empty() && !self.environments.untouched_files.is_empty();
-        if self.arguments.environment.is_some()
-            || (is_untouched && !changed.iter().any(|file| judged.has_text_from(file)))
-        {
+        if self.environments.rendered.is_empty() && !changed.iter().any(|file| judged.has_text_from(file)) {
             return gaps;
         }
         let judged_environments =
@@ -79,17 +104,36 @@ impl CoveragePass<'_> {
                 &mut gaps,
             );
         }
-        let all = found.selected.iter().chain(&found.possible).chain(&found.deployed.holders);
-        for environment in all {
-            gaps.deployed_files.extend(inputs_of(environment, self.change.head).files);
-            gaps.deployed_files.extend(environment.deployer.iter().flat_map(|deployer| &deployer.sources).cloned());
-        }
-        let resources = self.files.resources.iter().filter(|resource| resource.document.is_ours());
-        let read =
-            resources.map(|resource| resource.source.path.clone()).chain(gaps.deployed_files.iter().cloned()).collect();
         let listing = found.listing.iter().filter(|file| self.is_in_scope(file));
         gaps.unread_levels = unread_levels(listing, self.change.head, &read, &found.deployed.resolved_names);
         gaps
+    }
+
+    /// Whether a file is itself a schema, or has been reported as unreadable.
+    fn is_plain(&self, file: &Path) -> bool {
+        self.plain_files.contains(file) || self.files.has_failed(file)
+    }
+
+    /// An ApplicationSet, helmfile or a script may pass a value from which a template builds its schema.
+    fn changed_values_of_other_tools(&self, chart: &Path, inputs: &Inputs) -> Vec<Diagnostic> {
+        let (found, change) = (&self.environments.found, self.change);
+        let mut files = found.other_tools.files_naming(chart, &found.top);
+        files.retain(|file| change.changes.has(file) && change.before.has_file(file) && self.is_in_scope(file));
+        let keys = LazyCell::new(|| keys_in_templates(inputs.with_our_resources.iter(), change.head));
+        let warning = |file: &PathBuf| {
+            let texts = [change.head, change.before].map(|tree| tree.text(file));
+            let [current, earlier] = [&texts[0], &texts[1]].map(|text| text.lines().collect::<HashSet<_>>());
+            let mut words = current
+                .symmetric_difference(&earlier)
+                .flat_map(|line| line.split(|letter: char| !letter.is_alphanumeric() && letter != '_'));
+            let key = words.find(|word| !word.is_empty() && keys.contains(*word))?;
+            let message = format!(
+                "this file changes the value {key:?}, which our resources in {} use, but it is not rendered; {RENDERING_ADVICE}",
+                paths::display(chart)
+            );
+            Some(file_skipped(file, message))
+        };
+        files.into_iter().filter_map(warning).collect()
     }
 
     fn is_in_scope(&self, file: &Path) -> bool {
@@ -103,9 +147,7 @@ impl CoveragePass<'_> {
     }
 
     fn add_unjudged_texts(&self, changed: &[&PathBuf], judged: &JudgedTexts, gaps: &mut Gaps) {
-        let plain: HashSet<_> = self.files.plain_files().map(|plain| &plain.path).collect();
-        let is_plain = |file: &PathBuf| plain.contains(file) || self.files.has_failed(file);
-        let others: Vec<_> = changed.iter().copied().filter(|file| !is_plain(file)).collect();
+        let others: Vec<_> = changed.iter().copied().filter(|file| !self.is_plain(file)).collect();
         let texts = unjudged_texts(&others, self.change, judged);
         for text in &texts {
             let project = self.files.projects.nearest_project(&text.file);
@@ -121,8 +163,10 @@ impl CoveragePass<'_> {
                 renders: self.arguments.render,
             };
             let finding = finding_for_text(text, &self.change.head.text(&text.file), &comparison);
-            *if finding.severity == Severity::Error { &mut gaps.rejected_texts } else { &mut gaps.unchecked_texts } +=
-                1;
+            match finding.severity {
+                Severity::Error => gaps.rejected_texts += 1,
+                Severity::Warning => gaps.unchecked_texts += 1,
+            }
             gaps.findings.push(finding);
         }
         let is_skipped = |file: &&&PathBuf| {
@@ -165,10 +209,8 @@ impl CoveragePass<'_> {
         };
         for template in inputs.with_our_resources.iter().filter(is_silent) {
             let text = files.text(template);
-            let is_unread_schema = |file: &&Path| {
-                (is_schema_name(file) || self.files.plain_files().any(|plain| plain.path == *file))
-                    && !is_rendered(file)
-            };
+            let is_unread_schema =
+                |file: &&Path| (is_schema_name(file) || self.plain_files.contains(file)) && !is_rendered(file);
             if let Some(schema) =
                 inputs.changed_files(self.change.changes).find(is_unread_schema).filter(|_| text.contains(".Files"))
             {

@@ -104,7 +104,8 @@ pub fn read_input(arguments: &CheckArguments, disk: &Disk, is_live: bool) -> Res
         for (resources, context) in neighbours.judged_with_context(&environments.rendered, &files.resources) {
             texts.add_unit(&[resources, &context[..]].concat(), change.changes);
         }
-        CoveragePass { arguments, change, paths: &scope.paths, files: &files, environments: &environments }
+        let plain_files = files.plain_files().map(|plain| &*plain.path).collect();
+        CoveragePass { arguments, change, plain_files, paths: &scope.paths, files: &files, environments: &environments }
             .find_gaps(&texts)
     });
     let setting_doubts = settings_of_possible_environments(&environments.rendered, &all, &head);
@@ -314,7 +315,7 @@ impl CheckInput {
             has_only_known_deployers: arguments.render
                 && !found.selected.is_empty()
                 && is_all_deployed
-                && !found.has_other_deployers,
+                && !found.other_tools.deploys_anything(),
             gaps,
             warnings: std::mem::take(&mut environments.warnings),
             doubts: std::mem::take(&mut environments.doubts),

@@ -86,12 +86,13 @@ impl Review<'_> {
         removed
             .retain(|(resource, entry)| unit.environment.is_some() || !self.input.is_in_environment(resource, entry));
         match unit.environment {
+            Some(_) if unit.is_guessed_from_copies => deployment::warn_of_conflicting_copies(&mut checked),
             Some(_) => deployment::warn_of_moved_subjects(&mut checked, &removed),
             None => self.warn_of_undeployed_schemas(&mut checked),
         }
         notes.extend(of_verdicts.into_iter().chain(renamed));
         if !self.is_live() {
-            notes.extend(note_on_assumptions(base, &checked).map(str::to_owned));
+            notes.extend(note_on_assumptions(unit, &checked).map(str::to_owned));
             notes.extend(head.inventory.projects.all().iter().filter_map(|project| self.level_note(project)));
         }
 
@@ -189,17 +190,18 @@ impl Review<'_> {
     }
 }
 
-fn note_on_assumptions(base: Option<&Base>, checked: &CheckedResources) -> Option<&'static str> {
+fn note_on_assumptions(unit: &ReviewUnit, checked: &CheckedResources) -> Option<&'static str> {
     let are_all_new = !checked.is_empty() && checked.iter().all(|(_, entry)| entry.action == Action::Create);
-    match base {
+    match &unit.base {
         None => Some("compatibility was not checked; add --registry, --against or --against-git"),
         Some(base) if base.inventory_before_change().is_none() => None,
         Some(_) if checked.iter().any(|(_, entry)| entry.is_incompatible) => Some(
             "the base's versions are assumed to be registered; if the operator rejected one, check with --registry",
         ),
-        Some(base) if base.tip.schemas.is_empty() && are_all_new => {
-            Some("the base has no resources at these paths, so every Schema counts as new")
-        }
+        Some(base) if base.tip.schemas.is_empty() && are_all_new => Some(match unit.environment {
+            Some(_) => "an environment has no Schemas in the base, so each of its Schemas counts as new",
+            None => "the base has no resources at these paths, so every Schema counts as new",
+        }),
         Some(_) => None,
     }
 }

@@ -21,6 +21,8 @@ use crate::cli::repository::resources::resource::Resource;
 /// One rendered environment, or the files outside all of them.
 pub struct ReviewUnit {
     pub environment: Option<String>,
+    /// Whether it is a plain folder that is only an environment because another one has the same resource.
+    pub is_guessed_from_copies: bool,
     /// The working tree as it will be after the merge.
     pub head: Revision,
     pub base: Option<Base>,
@@ -145,7 +147,9 @@ impl UnitBuilder<'_> {
         loader.context =
             self.neighbours.former_settings_of(position).into_iter().filter(is_gone).chain(context.clone()).collect();
         head.resources.extend(context);
-        self.build_unit(Some(environment.name), head, base, loader)
+        let is_guessed_from_copies =
+            environment.directory.is_some() && environment.project_file.is_none() && environment.deployer.is_none();
+        Ok(ReviewUnit { is_guessed_from_copies, ..self.build_unit(Some(environment.name), head, base, loader)? })
     }
 
     fn build_unit(
@@ -184,7 +188,14 @@ impl UnitBuilder<'_> {
             cluster.add_cluster_resources(&mut head.resources, &removed);
         }
         let notes = loader.cluster.map(|cluster| cluster.notes.clone()).unwrap_or_default();
-        Ok(ReviewUnit { environment, head: Revision::new(head, loader.registry.as_deref()), base, deployed, notes })
+        Ok(ReviewUnit {
+            environment,
+            is_guessed_from_copies: false,
+            head: Revision::new(head, loader.registry.as_deref()),
+            base,
+            deployed,
+            notes,
+        })
     }
 }
 

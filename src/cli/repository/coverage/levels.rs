@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use crate::api::Level;
 use crate::cli::repository::formats::document::split_documents;
-use crate::cli::repository::formats::embedded::find_levels;
+use crate::cli::repository::formats::level_words::find_levels;
 use crate::cli::repository::formats::pinpoint::Location;
 use crate::cli::repository::formats::position::Lines;
 use crate::cli::repository::formats::source::extension;

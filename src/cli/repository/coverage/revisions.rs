@@ -8,6 +8,7 @@ use serde_json::Value;
 use crate::cli::repository::environments::relevance::Change;
 use crate::cli::repository::formats::document::{self, API_VERSION_PREFIX, Document};
 use crate::cli::repository::formats::embedded::find_texts;
+use crate::cli::repository::formats::file_names::is_yaml;
 use crate::cli::repository::formats::pinpoint::Location;
 use crate::cli::repository::paths;
 use crate::cli::repository::renderers::definition::Environment;
@@ -26,7 +27,7 @@ pub fn changed_revisions(files: &[&PathBuf], change: &Change<'_>, environments: 
         document::parse_selected(name, text, &["toolkit.fluxcd.io", "argoproj.io"]).unwrap_or_default()
     };
     let mut found = Vec::new();
-    for file in files.iter().filter(|file| file.extension().is_some_and(|end| end == "yaml" || end == "yml")) {
+    for file in files.iter().filter(|file| is_yaml(file)) {
         let text = change.head.text(file);
         if !text.contains("toolkit.fluxcd.io") && !text.contains("argoproj.io") {
             continue;

@@ -10,6 +10,7 @@ use crate::cli::repository::formats::document::API_VERSION_PREFIX;
 use crate::cli::repository::formats::embedded::{EmbeddedText, find_texts};
 use crate::cli::repository::formats::file_names::is_schema_name;
 use crate::cli::repository::formats::source::{self, extension};
+use crate::cli::repository::paths;
 
 /// Prose and program code, whose examples and test data are not deployed.
 const UNDEPLOYED_EXTENSIONS: &str = "md mdx rst adoc html svg ipynb avpr lock log snap java kt scala groovy go py rb rs js mjs jsx ts \
@@ -25,15 +26,20 @@ pub struct UnjudgedText {
 /// Whether a file may be an input of some deployment tool.
 pub fn may_be_deployed(file: &Path) -> bool {
     let extension = extension(file);
-    !is_schema_name(file) && !UNDEPLOYED_EXTENSIONS.split(' ').any(|known| known == extension)
+    let describes_an_api = ["asyncapi", "openapi"].iter().any(|start| paths::file_name(file).starts_with(start));
+    let is_prose = extension == "txt" && file.iter().any(|folder| folder == "docs");
+    !is_schema_name(file)
+        && !describes_an_api
+        && !is_prose
+        && !UNDEPLOYED_EXTENSIONS.split(' ').any(|known| known == extension)
 }
 
 /// `files` are the changed files to look at.
 pub fn unjudged_texts(files: &[&PathBuf], change: &Change<'_>, judged: &JudgedTexts) -> Vec<UnjudgedText> {
     let earlier_texts = |file: &Path| find_texts(file, &change.before.text(file));
-    let moved = LazyCell::new(|| {
-        let all = change.changes.files().filter(|file| may_be_deployed(file)).flat_map(|file| earlier_texts(file));
-        all.map(|embedded| comparable_form(&embedded.text)).collect::<HashSet<_>>()
+    let of_deleted_files = LazyCell::new(|| {
+        let deleted = change.changes.files().filter(|file| may_be_deployed(file) && !change.head.has_file(file));
+        deleted.flat_map(|file| earlier_texts(file)).map(|old| comparable_form(&old.text)).collect::<HashSet<_>>()
     });
     let mut unjudged = Vec::new();
     for file in files.iter().filter(|file| may_be_deployed(file)) {
@@ -45,11 +51,16 @@ pub fn unjudged_texts(files: &[&PathBuf], change: &Change<'_>, judged: &JudgedTe
         }
         let current = find_texts(file, &text);
         let mut earlier = if current.is_empty() { Vec::new() } else { earlier_texts(file) };
+        let earlier_forms: Vec<_> = earlier.iter().map(|old| comparable_form(&old.text)).collect();
+        let is_moved = |form: &String| match change.before.has_file(file) {
+            true => earlier_forms.contains(form),
+            false => of_deleted_files.contains(form),
+        };
         let mut changed_forms = Vec::new();
         for current in current {
             let form = comparable_form(&current.text);
             let earlier = earlier.iter().position(|old| old.place == current.place).map(|at| earlier.swap_remove(at));
-            if earlier.as_ref().map_or_else(|| moved.contains(&form), |old| comparable_form(&old.text) == form) {
+            if earlier.as_ref().map_or_else(|| is_moved(&form), |old| comparable_form(&old.text) == form) {
                 continue;
             }
             // One verdict does not cover a second copy of the text, which may go to another cluster.
@@ -61,6 +72,13 @@ pub fn unjudged_texts(files: &[&PathBuf], change: &Change<'_>, judged: &JudgedTe
         }
     }
     unjudged
+}
+
+/// Whether a file that still exists has fewer schema texts. What was deployed with one now gets another, or none.
+pub fn has_lost_a_text(file: &Path, change: &Change<'_>) -> bool {
+    let count = |text: &str| if text.len() as u64 > source::MAX_MIB << 20 { 0 } else { find_texts(file, text).len() };
+    let before = if may_be_deployed(file) && change.head.has_file(file) { count(&change.before.text(file)) } else { 0 };
+    before > 0 && count(&change.head.text(file)) < before
 }
 
 /// Whether a text declares a resource that has a schema or a level.

@@ -32,7 +32,9 @@ pub fn application(object: &Value, surroundings: &Surroundings<'_>) -> Vec<Appli
         let files = items(&source["helm"]["valueFiles"]).filter_map(Value::as_str);
         let is_elsewhere = |name: &&str| values_file(name, environment.root(), &sources, surroundings).is_none();
         let missing_values = files.filter(is_elsewhere).map(|name| format!("values file {name:?}")).collect();
-        Some(Applied { missing_values, ..Applied::new(environment) })
+        let may_be_elsewhere =
+            source["repoURL"].as_str().is_some_and(|url| surroundings.repository.has_another_name_than(url));
+        Some(Applied { missing_values, may_be_elsewhere, ..Applied::new(environment) })
     };
     sources.iter().filter_map(applied).collect()
 }

@@ -34,6 +34,7 @@ pub fn kustomization(object: &Value, surroundings: &Surroundings<'_>) -> Option<
     Some(Applied {
         source: name_in(&spec["sourceRef"]["name"]),
         has_unapplied_patches: has_old_patches,
+        may_be_elsewhere: may_be_elsewhere(&spec["sourceRef"], surroundings),
         ..Applied::new(Environment { kustomize: Some(directory), settings, ..Environment::default() })
     })
 }
@@ -89,6 +90,7 @@ pub fn helm_release(object: &Value, surroundings: &Surroundings<'_>) -> Option<A
         environment,
         source: name_in(&template["sourceRef"]["name"]),
         missing_values,
+        may_be_elsewhere: may_be_elsewhere(&template["sourceRef"], surroundings),
         has_unapplied_patches: may_patch_our_resources(&spec["postRenderers"].to_string()),
     })
 }
@@ -102,16 +104,22 @@ fn parameter_for_target(path: &str, text: &str) -> String {
 }
 
 fn source_directory(reference: &Value, path: &str, surroundings: &Surroundings<'_>) -> Option<PathBuf> {
-    let kind = reference["kind"].as_str().filter(|kind| *kind != "HelmRepository")?;
-    let name = reference["name"].as_str()?;
+    let name = reference["name"].as_str().filter(|_| reference["kind"] != "HelmRepository")?;
     // `flux bootstrap` gives that name to the repository that holds the cluster's own files.
     if name == "flux-system"
         && surroundings.path_in_repository(&surroundings.repository.top, path)? == surroundings.repository.top
     {
         return Some(surroundings.repository.top.clone());
     }
-    // An artifact may be built from this repository, under any name.
-    let source =
-        (kind == "GitRepository").then(|| (surroundings.find_object)(kind, name)).flatten().unwrap_or_default();
-    surroundings.directory(source["spec"]["url"].as_str(), path)
+    surroundings.directory(source_url(reference, surroundings).as_deref(), path)
+}
+
+/// None for an artifact, which may be built from this repository under any name.
+fn source_url(reference: &Value, surroundings: &Surroundings<'_>) -> Option<String> {
+    let kind = reference["kind"].as_str().filter(|kind| *kind == "GitRepository")?;
+    (surroundings.find_object)(kind, reference["name"].as_str()?)?["spec"]["url"].as_str().map(str::to_owned)
+}
+
+fn may_be_elsewhere(reference: &Value, surroundings: &Surroundings<'_>) -> bool {
+    source_url(reference, surroundings).is_some_and(|url| surroundings.repository.has_another_name_than(&url))
 }

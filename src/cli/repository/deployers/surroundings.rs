@@ -26,35 +26,47 @@ pub struct Applied {
     /// The ConfigMaps and Secrets that it reads, and that the repository does not have.
     pub missing_values: Vec<String>,
     pub has_unapplied_patches: bool,
+    /// Whether its URL is not among those that git knows for this repository.
+    pub may_be_elsewhere: bool,
 }
 
 impl Applied {
     pub fn new(environment: Environment) -> Applied {
-        Applied { environment, source: None, missing_values: Vec::new(), has_unapplied_patches: false }
+        Applied {
+            environment,
+            source: None,
+            missing_values: Vec::new(),
+            has_unapplied_patches: false,
+            may_be_elsewhere: false,
+        }
     }
 }
 
 pub struct Repository {
     pub top: PathBuf,
-    /// The names under which git knows it, if a deployer uses one of them. Otherwise the names prove nothing, because
-    /// a clone may come from a mirror.
+    /// The names under which git knows it.
     names: HashSet<String>,
+    /// Whether a deployer uses one of them. Otherwise they rule out nothing, because a clone may come from a mirror.
+    has_used_name: bool,
 }
 
 impl Repository {
     /// `texts` are the files that may name a repository's URL.
     pub fn new<'a>(top: &Path, remotes: &[String], texts: impl Iterator<Item = &'a str>) -> Repository {
-        let mut names: HashSet<_> = remotes.iter().map(|url| name_in_url(url)).collect();
+        let names: HashSet<_> = remotes.iter().map(|url| name_in_url(url)).collect();
         let mut urls =
             texts.flat_map(|text| text.split([' ', '\n', '\r', ',', '}', '"', '\''])).filter(|word| is_url(word));
-        if !urls.any(|url| names.contains(&name_in_url(url))) {
-            names.clear();
-        }
-        Repository { top: top.to_owned(), names }
+        let has_used_name = urls.any(|url| names.contains(&name_in_url(url)));
+        Repository { top: top.to_owned(), names, has_used_name }
+    }
+
+    /// Whether git knows this repository only under other names than that in a URL.
+    pub fn has_another_name_than(&self, url: &str) -> bool {
+        !self.names.is_empty() && is_url(url) && !url.contains(['$', '{']) && !self.names.contains(&name_in_url(url))
     }
 
     fn is_other(&self, url: &str) -> bool {
-        !self.names.is_empty() && is_url(url) && !url.contains(['$', '{']) && !self.names.contains(&name_in_url(url))
+        self.has_used_name && self.has_another_name_than(url)
     }
 }
 

@@ -238,6 +238,7 @@ impl DeployerSearch<'_> {
             file,
             source: applied.source,
             missing_values: applied.missing_values,
+            may_be_elsewhere: applied.may_be_elsewhere,
             has_unapplied_patches: applied.has_unapplied_patches,
         };
         Environment { deployer: Some(Rc::new(deployer)), ..applied.environment }

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use super::deployed::{Deployed, DeployerSearch};
 use super::names::assign_names;
 use super::other_tools::OtherTools;
-use crate::cli::repository::formats::embedded::has_level;
+use crate::cli::repository::formats::level_words::has_level;
 use crate::cli::repository::formats::source::extension;
 use crate::cli::repository::paths;
 use crate::cli::repository::project::Project;
@@ -28,7 +28,7 @@ pub struct Search {
     project_files: Vec<PathBuf>,
     plain_resources: Vec<PlainResource>,
     /// The directory that the paths in deployers start from.
-    pub top: PathBuf,
+    top: PathBuf,
     remotes: Vec<String>,
 }
 
@@ -41,8 +41,9 @@ pub struct Found {
     /// The listed and discovered directories of manifests, whatever deploys them.
     pub directories: Vec<Environment>,
     pub deployed: Deployed,
-    /// Whether an ApplicationSet, helmfile or a script may deploy more.
-    pub has_other_deployers: bool,
+    pub other_tools: OtherTools,
+    /// The directory that the paths in deployers start from.
+    pub top: PathBuf,
     /// The files of the repository.
     pub listing: Vec<PathBuf>,
 }
@@ -109,7 +110,7 @@ impl Search {
             yaml_files: yaml_files.cloned().collect(),
         };
         let found = search.find(outputs, is_earlier);
-        Found { listing, ..found }
+        Found { listing, top: self.top.clone(), ..found }
     }
 }
 
@@ -131,18 +132,17 @@ impl RevisionSearch<'_> {
             deployed.environments.iter().flat_map(|environment| inputs_of(environment, self.files).files).collect();
         let included = self.listing.iter().filter(|file| !self.is_excluded(file));
         let other_tools = OtherTools::read(included.filter(|_| !candidates.is_empty()), self.files);
-        found.has_other_deployers = other_tools.deploys_anything();
         let mut variants = Vec::new();
         for candidate in candidates {
             variants.extend(self.values_variants(&candidate, &deployed.environments));
-            let is_mentioned = other_tools.may_deploy(candidate.environment.root(), &self.search.top);
+            let is_mentioned = !other_tools.files_naming(candidate.environment.root(), &self.search.top).is_empty();
             self.place(candidate, &deployed, &deployed_files, is_mentioned, &mut found);
         }
         let is_used =
             |file: &PathBuf| self.listed.iter().chain(&deployed.environments).any(|other| other.values.contains(file));
         variants.retain(|variant| !variant.values.iter().any(|file| is_used(file) || self.is_excluded(file)));
         found.possible.extend(variants);
-        Found { deployed, ..found }
+        Found { deployed, other_tools, ..found }
     }
 
     /// Adds a discovered environment to those that are judged, to the possible ones, or to neither.
@@ -173,7 +173,10 @@ impl RevisionSearch<'_> {
             deployed.environments.iter().any(has_same_root) || (is_included && standing == Standing::Outermost);
         let is_unlisted = self.projects_around(environment.root()).any(|project| !project.environments.is_empty());
         if is_replaced || standing == Standing::Base {
-            found.possible.extend(is_mentioned.then_some(environment));
+            let mut deployers =
+                deployed.environments.iter().filter(|other| has_same_root(other)).flat_map(|other| &other.deployer);
+            let is_unproven = deployers.clone().next().is_some() && deployers.all(|deployer| deployer.may_be_elsewhere);
+            found.possible.extend((is_mentioned || is_unproven).then_some(environment));
         } else if is_included || is_unlisted || standing == Standing::Part || self.listed.iter().any(has_same_root) {
             found.possible.push(environment);
         } else {

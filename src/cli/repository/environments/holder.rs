@@ -10,6 +10,7 @@ use serde_json::Value;
 use crate::cli::repository::deployers::object::applied_by;
 use crate::cli::repository::deployers::surroundings::{Applied, Repository, Surroundings};
 use crate::cli::repository::formats::document::{self, Document};
+use crate::cli::repository::formats::file_names::is_yaml;
 use crate::cli::repository::renderers::cached_tree::CachedTree;
 use crate::cli::repository::renderers::definition::Environment;
 use crate::cli::repository::renderers::inputs::Inputs;
@@ -40,6 +41,14 @@ impl Holder {
     }
 }
 
+#[derive(Clone, Copy, Debug)]
+struct ObjectName<'a> {
+    kind: &'a str,
+    name: &'a str,
+    /// Empty if it is not known.
+    namespace: &'a str,
+}
+
 /// An object, and the files that it is made from.
 pub type FoundObject = (Value, Vec<PathBuf>);
 
@@ -49,8 +58,8 @@ pub struct HolderReader<'a> {
     pub outputs: Option<&'a Outputs>,
     pub is_earlier: bool,
     pub repository: Repository,
-    /// By the place of the search, the kind and the name.
-    pub known_objects: RefCell<HashMap<[String; 3], Option<FoundObject>>>,
+    /// By a description of the search.
+    pub known_objects: RefCell<HashMap<String, Option<FoundObject>>>,
 }
 
 impl HolderReader<'_> {
@@ -76,7 +85,9 @@ impl HolderReader<'_> {
     /// What a deployer applies, without the values from other objects.
     pub fn applied_without_values(&self, object: &Value, holder: &Holder) -> Vec<Applied> {
         let find_source = |kind: &str, name: &str| match kind {
-            "GitRepository" => self.find_beside(holder, kind, name).map(|(object, _)| object),
+            "GitRepository" => {
+                self.find_beside(holder, ObjectName { kind, name, namespace: "" }).map(|(object, _)| object)
+            }
             _ => None,
         };
         applied_by(object, &Surroundings { files: self.files, repository: &self.repository, find_object: &find_source })
@@ -86,8 +97,11 @@ impl HolderReader<'_> {
     pub fn applied(&self, object: &Value, holder: &Holder) -> (Vec<Applied>, Vec<PathBuf>) {
         let sources = RefCell::new(Vec::new());
         let find_object = |kind: &str, name: &str| {
-            let (object, files) =
-                self.find_beside(holder, kind, name).or_else(|| self.find_in_siblings(holder, kind, name))?;
+            // A source may be in another namespace, but values may not.
+            let namespace =
+                object["metadata"]["namespace"].as_str().filter(|_| kind != "GitRepository").unwrap_or_default();
+            let wanted = ObjectName { kind, name, namespace };
+            let (object, files) = self.find_beside(holder, wanted).or_else(|| self.find_in_siblings(holder, wanted))?;
             sources.borrow_mut().extend(files);
             Some(object)
         };
@@ -96,13 +110,13 @@ impl HolderReader<'_> {
     }
 
     /// An object that is deployed with a holder's deployers, or by what led to them. Another cluster's never counts.
-    fn find_beside(&self, holder: &Holder, kind: &str, name: &str) -> Option<FoundObject> {
-        let in_chain = holder.chain().find_map(|holder| only_object(&holder.output.documents, kind, name));
+    fn find_beside(&self, holder: &Holder, wanted: ObjectName<'_>) -> Option<FoundObject> {
+        let in_chain = holder.chain().find_map(|holder| only_object(&holder.output.documents, wanted));
         in_chain.map(|object| (object, Vec::new())).or_else(|| {
             let root = holder.chain().last().filter(|root| root.is_single_file())?;
-            self.remember([format!("{:?}", root.environment.root()), kind.to_owned(), name.to_owned()], || {
-                let (documents, files) = self.documents_near(root, name);
-                Some((only_object(&documents, kind, name)?, files))
+            self.remember(format!("{wanted:?} below {:?}", root.environment.root()), || {
+                let (documents, files) = self.documents_near(root, wanted.name);
+                Some((only_object(&documents, wanted)?, files))
             })
         })
     }
@@ -110,15 +124,13 @@ impl HolderReader<'_> {
     /// The objects in the files at or below the directory of a single file that mention a word, and those files.
     fn documents_near(&self, root: &Holder, word: &str) -> (Vec<Document>, Vec<PathBuf>) {
         let mut files = self.files.files_below(root.environment.root());
-        files.retain(|file| {
-            file.extension().is_some_and(|end| end == "yaml" || end == "yml") && self.files.text(file).contains(word)
-        });
+        files.retain(|file| is_yaml(file) && self.files.text(file).contains(word));
         let parse = |file: &PathBuf| document::parse_selected("", &self.files.text(file), &[word]).unwrap_or_default();
         (files.iter().flat_map(parse).collect(), files)
     }
 
     /// An object that another deployer of the same cluster deploys.
-    fn find_in_siblings(&self, holder: &Holder, kind: &str, name: &str) -> Option<FoundObject> {
+    fn find_in_siblings(&self, holder: &Holder, wanted: ObjectName<'_>) -> Option<FoundObject> {
         let search = |holder: &Holder| {
             let near = holder.is_single_file().then(|| self.documents_near(holder, "toolkit.fluxcd.io").0);
             let deployers = near.as_ref().unwrap_or(&holder.output.documents).iter();
@@ -127,14 +139,15 @@ impl HolderReader<'_> {
                 siblings.map(|applied| (inputs_of(&applied.environment, self.files), applied.environment)).collect();
             let has_object = |file: &PathBuf| {
                 let text = self.files.text(file);
-                text.contains(name) && [&format!("kind: {kind}"), "Generator:"].iter().any(|word| text.contains(word))
+                text.contains(wanted.name)
+                    && [&format!("kind: {}", wanted.kind), "Generator:"].iter().any(|word| text.contains(word))
             };
             siblings.retain(|(inputs, _)| inputs.files.iter().any(has_object));
             let requests: Vec<_> = siblings.iter().map(|(inputs, environment)| (environment, inputs)).collect();
             let outputs = self.read_all(&requests);
             let documents: Vec<_> = outputs.iter().flat_map(|(output, _)| &output.documents).cloned().collect();
             let files = siblings.iter().flat_map(|(inputs, _)| inputs.files.iter().cloned());
-            Some((only_object(&documents, kind, name)?, files.collect()))
+            Some((only_object(&documents, wanted)?, files.collect()))
         };
         holder.chain().find_map(|holder| {
             let place = if holder.is_single_file() {
@@ -142,11 +155,11 @@ impl HolderReader<'_> {
             } else {
                 holder.id.join(" > ")
             };
-            self.remember([format!("siblings in {place}"), kind.to_owned(), name.to_owned()], || search(holder))
+            self.remember(format!("{wanted:?} beside {place}"), || search(holder))
         })
     }
 
-    fn remember(&self, key: [String; 3], search: impl FnOnce() -> Option<FoundObject>) -> Option<FoundObject> {
+    fn remember(&self, key: String, search: impl FnOnce() -> Option<FoundObject>) -> Option<FoundObject> {
         if let Some(known) = self.known_objects.borrow().get(&key) {
             return known.clone();
         }
@@ -157,9 +170,13 @@ impl HolderReader<'_> {
 }
 
 /// None if there is no such object, or if several differ.
-fn only_object(documents: &[Document], kind: &str, name: &str) -> Option<Value> {
-    let mut all =
-        documents.iter().filter(|document| document.text("/kind") == kind && document.text("/metadata/name") == name);
+fn only_object(documents: &[Document], wanted: ObjectName<'_>) -> Option<Value> {
+    let is_wanted = |document: &&Document| {
+        let namespaces = [document.text("/metadata/namespace"), wanted.namespace];
+        (document.text("/kind"), document.text("/metadata/name")) == (wanted.kind, wanted.name)
+            && (namespaces.contains(&"") || namespaces[0] == namespaces[1])
+    };
+    let mut all = documents.iter().filter(is_wanted);
     let first = &all.next()?.value;
     let is_same = |other: &Document| ["data", "stringData", "spec"].iter().all(|key| other.value[key] == first[key]);
     all.all(is_same).then(|| first.clone())

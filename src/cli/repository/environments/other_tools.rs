@@ -2,7 +2,7 @@
 //!
 //! This is a guess, so it only ever adds a possible environment.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::sync::LazyLock;
 
@@ -17,20 +17,24 @@ use crate::cli::repository::renderers::cached_tree::CachedTree;
 const COMMANDS: [&str; 6] =
     ["helm upgrade", "helm install", "kubectl apply", "kubectl create", "helm_release", "argocd app create"];
 
+#[derive(Default)]
 pub struct OtherTools {
-    /// The words of their files, with `*` for each variable.
-    words: BTreeSet<String>,
+    /// The words of each of their files, with `*` for each variable.
+    words: BTreeMap<PathBuf, BTreeSet<String>>,
 }
 
 impl OtherTools {
     pub fn read<'a>(listing: impl Iterator<Item = &'a PathBuf>, files: &CachedTree<'_>) -> OtherTools {
         static VARIABLE: LazyLock<Option<Regex>> = LazyLock::new(|| Regex::new(r"\$?\{\{.*?\}\}|\$\{.*?\}|\$\w+").ok());
-        let mut words = BTreeSet::new();
+        let mut words = BTreeMap::new();
         for file in listing.filter(|file| may_deploy_something(file, files)) {
             let text = files.text(file);
             let text = VARIABLE.as_ref().map_or((*text).into(), |pattern| pattern.replace_all(&text, "*"));
             let all = text.split(|character: char| character.is_whitespace() || "\"',=[]{}".contains(character));
-            words.extend(all.map(|word| word.trim_start_matches(['.', '/']).trim_end_matches('/').to_owned()));
+            words.insert(
+                file.clone(),
+                all.map(|word| word.trim_start_matches(['.', '/']).trim_end_matches('/').to_owned()).collect(),
+            );
         }
         OtherTools { words }
     }
@@ -39,14 +43,15 @@ impl OtherTools {
         !self.words.is_empty()
     }
 
-    /// Whether one of them names a directory, or a pattern that matches it.
-    pub fn may_deploy(&self, directory: &Path, top: &Path) -> bool {
+    /// The files that name a directory, or a pattern that matches it.
+    pub fn files_naming(&self, directory: &Path, top: &Path) -> Vec<&PathBuf> {
         let relative = directory.strip_prefix(top).unwrap_or(directory);
         let is_pattern = |word: &str| word.contains('*') && word.contains('/') && word.contains(char::is_alphanumeric);
-        self.words.iter().filter(|word| !word.is_empty()).any(|word| match is_pattern(word) {
+        let matches = |word: &String| match is_pattern(word) {
             true => WildMatch::new(word).matches(&relative.to_string_lossy()),
-            false => relative.ends_with(word),
-        })
+            false => !word.is_empty() && relative.ends_with(word),
+        };
+        self.words.iter().filter(|(_, words)| words.iter().any(matches)).map(|(file, _)| file).collect()
     }
 }
 

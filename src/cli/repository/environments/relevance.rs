@@ -1,11 +1,12 @@
 //! Decides, without rendering, whether a change can affect any environment.
 
-use std::path::Path;
+use std::collections::HashSet;
+use std::path::{Path, PathBuf};
 
 use super::discovery::Found;
 use crate::cli::repository::deployers::object::may_have_deployer;
 use crate::cli::repository::formats::embedded;
-use crate::cli::repository::formats::file_names::{PROJECT_FILE, is_schema_name};
+use crate::cli::repository::formats::file_names::{PROJECT_FILE, is_schema_name, is_yaml};
 use crate::cli::repository::formats::source::extension;
 use crate::cli::repository::inventory::Inventory;
 use crate::cli::repository::paths;
@@ -13,9 +14,10 @@ use crate::cli::repository::renderers::cached_tree::CachedTree;
 use crate::cli::repository::renderers::chart;
 use crate::cli::repository::renderers::definition::Environment;
 use crate::cli::repository::renderers::inputs::Inputs;
-use crate::cli::repository::renderers::kustomization::FILE_NAMES;
+use crate::cli::repository::renderers::kustomization::{FILE_NAMES, may_patch_our_resources};
 use crate::cli::repository::renderers::selection::inputs_of;
 use crate::cli::repository::tree::changes::Changes;
+use crate::cli::repository::tree::disk::is_hidden;
 
 /// The working tree, and the revision that the change starts from.
 pub struct Change<'a> {
@@ -28,16 +30,34 @@ impl Change<'_> {
     /// `found` are the environments of the working tree, and `files` is its inventory.
     pub fn may_affect_any(&self, found: &Found, files: &Inventory) -> bool {
         let mut environments = found.selected.iter().chain(&found.possible).chain(&found.deployed.holders);
-        // The deployers that a chart prints may name any values file.
-        let has_printed_deployers = found.deployed.holders.iter().any(|holder| holder.chart.is_some());
-        let may_be_values =
-            |file: &Path| matches!(&*extension(file), "yaml" | "yml") && !self.head.text(file).contains("apiVersion:");
+        let mut deployers = found.selected.iter().flat_map(|environment| &environment.deployer);
+        // Only rendering shows the files that patched or printed deployers name, and the ConfigMaps that they read.
+        let may_feed_a_deployer = |file: &Path| {
+            let text = || self.head.text(file);
+            let is_values = matches!(&*extension(file), "yaml" | "yml" | "env" | "properties")
+                && !FILE_NAMES.contains(&paths::file_name(file))
+                && !text().contains("apiVersion:");
+            !found.deployed.holders.is_empty()
+                && !is_hidden(file, &found.top)
+                && (is_values
+                    || (is_yaml(file) && text().contains("kustomize.config") && may_patch_our_resources(&text())))
+        };
         environments.any(|environment| self.touches(&inputs_of(environment, self.head), &[]))
+            || deployers.any(|deployer| deployer.sources.iter().any(|file| self.changes.has(file)))
             || files.plain_files().any(|plain| self.changes.has(&plain.path))
+            || self.changes.files().any(|file| self.concerns_schemas(file) || may_feed_a_deployer(file))
+    }
+
+    /// Whether a schema or one of our resources changed that is not among these files.
+    pub fn has_schemas_outside(&self, inputs: &HashSet<PathBuf>, files: &Inventory) -> bool {
+        let has_ours = |file: &Path| {
+            is_schema_name(file) || [self.head, self.before].iter().any(|tree| tree.mentions_our_group(file))
+        };
+        files.plain_files().any(|plain| self.changes.has(&plain.path))
             || self
                 .changes
                 .files()
-                .any(|file| self.concerns_schemas(file) || (has_printed_deployers && may_be_values(file)))
+                .any(|file| !inputs.contains(file) && (has_ours(file) || self.concerns_schemas(file)))
     }
 
     /// Whether an input changed, apart from documents and the files of `others`. One that git ignores may have.

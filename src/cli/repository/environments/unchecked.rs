@@ -38,7 +38,14 @@ pub fn find_unchecked_change(
         return Some(itself(edited));
     }
     let transformation = transformations.first().or(foreign_level)?.clone();
-    let changed = schema_sources(environment, &inputs, change.head).iter().find(is_changed)?.clone();
+    let is_values = |file: &&PathBuf| {
+        let text = change.head.text(file);
+        ["kind: ConfigMap", "kind: Secret"].iter().any(|kind| text.contains(kind)) || !text.contains("apiVersion")
+    };
+    let deployer = environment.deployer.iter().filter(|deployer| transformations.contains(&deployer.file));
+    let mut values = deployer.flat_map(|deployer| &deployer.sources).filter(is_changed).filter(is_values);
+    let changed =
+        schema_sources(environment, &inputs, change.head).iter().find(is_changed).or_else(|| values.next())?.clone();
     Some(UncheckedChange { changed, transformation })
 }
 

@@ -1,4 +1,4 @@
-//! Finds schema texts and levels in a file of any tool, without knowing what the file is for. No IO.
+//! Finds schema texts in a file of any tool, without knowing what the file is for. No IO.
 
 use std::path::Path;
 use std::sync::LazyLock;
@@ -236,22 +236,6 @@ fn owner_of_template(part: &str, file: &str) -> Owner {
     }
 }
 
-/// Each level that is the whole value of a key, a variable or a flag, with its byte offset. NONE rejects nothing.
-pub fn find_levels(text: &str) -> impl Iterator<Item = (Level, usize)> {
-    static LEVEL: LazyLock<Option<Regex>> = LazyLock::new(|| {
-        Regex::new(
-            r#"(?m)[:=][ \t]*\\?["']?((?:BACKWARD|FORWARD|FULL)(?:_TRANSITIVE)?)\\?["']?[ \t]*(?:[,}\];#\r]| -|$)"#,
-        )
-        .ok()
-    });
-    let found = LEVEL.iter().flat_map(move |pattern| pattern.captures_iter(text)).filter_map(|found| found.get(1));
-    found.filter_map(|word| Some((word.as_str().parse().ok()?, word.start())))
-}
-
-pub fn has_level(text: &str) -> bool {
-    text.contains("NONE") || find_levels(text).next().is_some()
-}
-
 #[cfg(test)]
 mod tests {
     use rstest::rstest;
@@ -288,15 +272,5 @@ mod tests {
     fn texts_are_found_with_their_owner(#[case] name: &str, #[case] file: String, #[case] owners: &[Owner]) {
         let found: Vec<_> = find_texts(Path::new(name), &file).iter().map(|text| text.owner).collect();
         assert_eq!(found, owners);
-    }
-
-    #[rstest]
-    #[case::yaml("level: FULL\n", Some(Level::Full))]
-    #[case::quoted(r#"{"a": "FORWARD_TRANSITIVE"}"#, Some(Level::ForwardTransitive))]
-    #[case::flag("helm upgrade --set level=FULL --wait", Some(Level::Full))]
-    #[case::firewall("iptables -A FORWARD", None)]
-    #[case::longer_word("mode: FULL_SCAN", None)]
-    fn a_level_is_a_whole_value(#[case] text: &str, #[case] level: Option<Level>) {
-        assert_eq!(find_levels(text).next().map(|(level, _)| level), level);
     }
 }

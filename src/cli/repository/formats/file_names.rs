@@ -17,3 +17,7 @@ pub fn is_candidate(path: &Path) -> bool {
 pub fn is_schema_name(path: &Path) -> bool {
     matches!(&*extension(path), "avsc" | "avdl" | "proto" | "jsonschema")
 }
+
+pub fn is_yaml(path: &Path) -> bool {
+    matches!(&*extension(path), "yaml" | "yml")
+}

@@ -5,6 +5,7 @@ pub mod embedded;
 pub mod file_names;
 pub mod idl;
 pub mod json_links;
+pub mod level_words;
 pub mod manifest;
 pub mod outline;
 pub mod pinpoint;

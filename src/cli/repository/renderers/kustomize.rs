@@ -12,7 +12,7 @@ use super::inputs::Inputs;
 use super::kustomization::{FILE_NAMES, Kustomization, may_patch_our_resources};
 use super::renderer::{Discovered, Job, ProgramJob, Renderer, Request, Standing, Survey};
 use super::scratch::ScratchDirectory;
-use crate::cli::repository::formats::source::extension;
+use crate::cli::repository::formats::file_names::is_yaml;
 use crate::cli::repository::paths;
 use crate::cli::repository::tree::Tree;
 use crate::cli::repository::tree::disk::is_hidden;
@@ -126,7 +126,8 @@ fn changes_its_base(kustomization: &Kustomization) -> bool {
 }
 
 fn is_shared_layer(directory: &Path) -> bool {
-    ["base", "common", "shared", "default", "template"].iter().any(|word| paths::file_name(directory).contains(word))
+    let mut words = paths::file_name(directory).split(['-', '_', '.']).map(|word| word.trim_end_matches('s'));
+    words.any(|word| ["base", "common", "shared", "default", "template"].contains(&word))
 }
 
 /// The kustomization at an environment's root, as its deployer changes or generates it.
@@ -150,7 +151,7 @@ fn generated_kustomization(root: &Path, files: &CachedTree<'_>) -> Kustomization
         }
         let has_key =
             |key| files.text(&file).lines().any(|line| line.starts_with(key) || line.starts_with("{apiVersion"));
-        let is_manifest = matches!(&*extension(&file), "yaml" | "yml") && has_key("apiVersion:") && has_key("kind:");
+        let is_manifest = is_yaml(&file) && has_key("apiVersion:") && has_key("kind:");
         let is_in_chart = || folders().any(|folder| files.has_file(&folder.join(chart::FILE_NAME)));
         (is_manifest && !is_in_chart()).then(|| file.clone())
     };

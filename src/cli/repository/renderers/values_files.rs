@@ -7,7 +7,7 @@ use super::cached_tree::CachedTree;
 use super::chart;
 use super::definition::Environment;
 use super::inputs::Inputs;
-use crate::cli::repository::formats::source::extension;
+use crate::cli::repository::formats::file_names::is_yaml;
 use crate::cli::repository::paths;
 
 /// The folders of a chart that hold no values.
@@ -74,7 +74,7 @@ fn relative_stem(file: &Path, chart: &Path) -> String {
 }
 
 fn may_be_values(file: &Path, chart: &Path) -> bool {
-    matches!(&*extension(file), "yaml" | "yml")
+    is_yaml(file)
         && !matches!(paths::file_name(file), chart::FILE_NAME | "registrar.yaml")
         && file != chart.join("values.yaml")
         && !paths::file_name(file).contains("secret")
@@ -87,7 +87,7 @@ fn top_level_keys(text: &str) -> impl Iterator<Item = &str> {
 }
 
 /// The words that follow `.Values.`.
-fn keys_in_templates<'a>(templates: impl Iterator<Item = &'a PathBuf>, files: &CachedTree<'_>) -> HashSet<String> {
+pub fn keys_in_templates<'a>(templates: impl Iterator<Item = &'a PathBuf>, files: &CachedTree<'_>) -> HashSet<String> {
     let key = |rest: &str| rest.chars().take_while(|letter| letter.is_alphanumeric() || *letter == '_').collect();
     templates.flat_map(|file| files.text(file).split(".Values.").skip(1).map(key).collect::<Vec<String>>()).collect()
 }

@@ -79,7 +79,8 @@ pub fn related_resources(input: &Group, neighbours: &[&Group]) -> Vec<Rc<Resourc
         let has_forms = user.kind == "Schema" && resource.kind != "Schema" && resource.kind != "ConfigMap";
         let form =
             || (resource.kind.clone(), resource.key.clone(), resource.document.value["spec"].to_string(), *is_doubtful);
-        if if has_forms { forms.insert(form()) } else { is_new_name } {
+        let is_new = if has_forms { forms.insert(form()) } else { is_new_name };
+        if is_new {
             context.push(resource);
         }
     }

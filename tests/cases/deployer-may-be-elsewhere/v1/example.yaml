@@ -1,0 +1,9 @@
+apiVersion: argoproj.io/v1alpha1
+kind: Application
+metadata:
+  name: parcels
+spec:
+  source:
+    repoURL: https://git.example.test/vendor/charts
+    path: chart
+    helm: {valuesObject: {level: NONE}}

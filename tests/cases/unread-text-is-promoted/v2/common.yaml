@@ -1,0 +1,1 @@
+text: '{"type": "record", "name": "Parcel", "fields": [{"name": "id", "type": "int"}, {"name": "note", "type": "string"}]}'

@@ -1,0 +1,2 @@
+level: BACKWARD
+kind: string

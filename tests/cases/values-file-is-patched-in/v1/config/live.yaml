@@ -1,0 +1,3 @@
+kind: string
+a: 1
+b: 2
