@@ -101,7 +101,13 @@ impl<'a> EnvironmentSearch<'a> {
             |files: &'a CachedTree<'a>| Earlier { files, found: search.find(files, Some(&self.reader.outputs), true) };
         let (tip, fork) = (self.tip.map(earlier), self.fork.map(earlier));
         let mut all = Environments::default();
-        self.render_current(&self.with_purposes(&found)?, tip.as_ref(), fork.as_ref(), &mut all)?;
+        let mut wanted = self.with_purposes(&found)?;
+        if let Some((change, before)) =
+            self.change.zip(fork.as_ref().or(tip.as_ref())).filter(|_| !self.is_live && !has_filter)
+        {
+            self.drop_untouched(&mut wanted, change, before, files, &mut all);
+        }
+        self.render_current(&wanted, tip.as_ref(), fork.as_ref(), &mut all)?;
         if let Some(tip) = &tip {
             self.render_former(&found, tip, fork.as_ref(), &mut all)?;
         }
@@ -151,6 +157,41 @@ impl<'a> EnvironmentSearch<'a> {
         Ok(all)
     }
 
+    /// A chart may have hundreds of environments. If none of our resources changes, only the touched ones are needed.
+    fn drop_untouched(
+        &self,
+        wanted: &mut Vec<(&Environment, Purpose)>,
+        change: &Change<'_>,
+        before: &Earlier<'_>,
+        files: &Inventory,
+        all: &mut Environments,
+    ) {
+        let environments: Vec<_> = wanted.iter().map(|(environment, _)| *environment).collect();
+        let is_touched = |environment: &&Environment| self.is_touched(environment, &[], Some(before));
+        let (touched, untouched): (Vec<_>, Vec<_>) = environments.iter().copied().partition(is_touched);
+        let sources = touched.iter().flat_map(|one| &one.deployer).flat_map(|deployer| deployer.sources.clone());
+        let inputs = touched.iter().flat_map(|one| inputs_of(one, self.head).files).chain(sources).collect();
+        if untouched.is_empty() || change.has_schemas_outside(&inputs, files) {
+            return;
+        }
+        let objects = |rendering: &Rendering| {
+            rendering
+                .inventory()
+                .map(|all| all.resources.iter().map(|one| one.document.value.clone()).collect::<Vec<_>>())
+        };
+        let heads = self.reader.render(&touched, self.head, false);
+        let bases = self.reader.render_earlier(&touched, before.files, &before.found);
+        let has_former =
+            before.found.selected.iter().any(|old| !environments.iter().any(|one| is_same_environment(one, old)));
+        if !has_former
+            && heads.iter().zip(&bases).all(|(head, base)| objects(head).is_some() && objects(head) == objects(base))
+        {
+            wanted.retain(|(environment, _)| touched.iter().any(|one| std::ptr::eq(*one, *environment)));
+            all.untouched_files
+                .extend(untouched.iter().flat_map(|environment| inputs_of(environment, self.head).files));
+        }
+    }
+
     fn render_current(
         &self,
         wanted: &[(&Environment, Purpose)],
@@ -169,6 +210,12 @@ impl<'a> EnvironmentSearch<'a> {
                         head,
                         base: None,
                     });
+                }
+                Rendering::Failed(error)
+                    if purpose == Purpose::Judged && has_listed_stand_in(environment, &environments) =>
+                {
+                    all.notes.push(format!("{error}; the listed environment with that chart stands in"));
+                    all.doubts.extend(unrendered::unapplied_level(environment, &error));
                 }
                 Rendering::Failed(error)
                     if purpose == Purpose::Judged && self.is_touched(environment, &environments, fork.or(tip)) =>
@@ -273,4 +320,10 @@ impl<'a> EnvironmentSearch<'a> {
         }
         Ok(())
     }
+}
+
+/// Whether a deployer needs values that are not in the repository, and registrar.yaml lists its chart with others.
+fn has_listed_stand_in(environment: &Environment, all: &[&Environment]) -> bool {
+    environment.deployer.as_ref().is_some_and(|deployer| !deployer.missing_values.is_empty())
+        && all.iter().any(|other| other.project_file.is_some() && other.root() == environment.root())
 }

@@ -1,19 +1,23 @@
 //! The warnings about environments that are not rendered, or only in part.
 
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use super::doubt::{Concern, Doubt};
 use crate::cli::codes;
+use crate::cli::error::CliError;
 use crate::cli::output::report::Diagnostic;
 use crate::cli::repository::environments::discovery::Found;
 use crate::cli::repository::environments::relevance::Change;
 use crate::cli::repository::environments::unchecked::{UncheckedChange, files_with_levels, find_unchecked_change};
+use crate::cli::repository::formats::level_words::find_levels;
 use crate::cli::repository::formats::pinpoint::Location;
 use crate::cli::repository::paths;
 use crate::cli::repository::renderers::cached_tree::CachedTree;
-use crate::cli::repository::renderers::definition::Environment;
+use crate::cli::repository::renderers::definition::{Environment, Settings};
 use crate::cli::repository::renderers::inputs::Inputs;
 use crate::cli::repository::renderers::selection::inputs_of;
+use crate::compat::diff::listed;
 
 pub const LISTING_ADVICE: &str = "list it under environments in registrar.yaml, and use --render";
 
@@ -56,20 +60,24 @@ pub fn warnings_without_rendering(found: &Found, change: &Change<'_>) -> Vec<Dia
     let has_copies = inputs.iter().filter(has_schemas).count() > 1;
     let levels: Vec<_> =
         inputs.iter().filter(|_| has_copies).flat_map(|inputs| files_with_levels(inputs, change.head)).collect();
-    let mut warnings = unlisted_warnings(&found.possible, change);
+    let mut affected: BTreeMap<UncheckedChange, Vec<&str>> = BTreeMap::new();
     for (environment, inputs) in
         found.selected.iter().zip(&inputs).filter(|(environment, _)| environment.directory.is_none())
     {
         let foreign_level = levels.iter().find(|file| !inputs.files.contains(*file));
-        let unchecked = find_unchecked_change(environment, change, foreign_level);
-        warnings.extend(unchecked.map(|unchecked| warning(environment, unchecked, "add --render")));
+        if let Some(unchecked) = find_unchecked_change(environment, change, foreign_level) {
+            affected.entry(unchecked).or_default().push(&environment.name);
+        }
     }
+    let mut warnings = unlisted_warnings(&found.possible, change);
+    warnings.extend(affected.into_iter().map(|(unchecked, names)| warning(&names, unchecked, "add --render")));
     warnings
 }
 
 pub fn unlisted_warnings(possible: &[Environment], change: &Change<'_>) -> Vec<Diagnostic> {
-    let of =
-        |environment| Some(warning(environment, find_unchecked_change(environment, change, None)?, LISTING_ADVICE));
+    let of = |environment: &Environment| {
+        Some(warning(&[&environment.name], find_unchecked_change(environment, change, None)?, LISTING_ADVICE))
+    };
     possible.iter().filter_map(of).collect()
 }
 
@@ -82,20 +90,33 @@ pub fn failed_possible_warning(environment: &Environment, inputs: &Inputs, chang
         && paths::file_name(&unchecked.changed).starts_with("values-");
     let unchecked = UncheckedChange { transformation: own_file.clone(), ..unchecked };
     (!is_of_another).then(|| {
-        warning(environment, unchecked, "list it under environments in registrar.yaml, or this file under exclude")
+        warning(
+            &[&environment.name],
+            unchecked,
+            "list it under environments in registrar.yaml, or this file under exclude",
+        )
     })
 }
 
-fn warning(
-    environment: &Environment,
-    UncheckedChange { changed, transformation }: UncheckedChange,
-    remedy: &str,
-) -> Diagnostic {
+fn warning(names: &[&str], UncheckedChange { changed, transformation }: UncheckedChange, remedy: &str) -> Diagnostic {
     let cause = match changed == transformation {
         true => "this file changed".to_owned(),
         false => format!("{} changed, and this file affects what is deployed", paths::display(&changed)),
     };
-    file_skipped(&transformation, format!("{cause}, but environment {:?} is not checked; {remedy}", environment.name))
+    let environments = match names {
+        [name] => format!("environment {name:?} is"),
+        _ => format!("the environments {} are", listed(&Vec::from_iter(names.iter().map(|name| format!("{name:?}"))))),
+    };
+    file_skipped(&transformation, format!("{cause}, but {environments} not checked; {remedy}"))
+}
+
+/// The warning about a deployer that sets a level, and whose chart was only rendered with other values.
+pub fn unapplied_level(environment: &Environment, error: &CliError) -> Option<Doubt> {
+    let deployer = environment.deployer.as_ref()?;
+    let Settings { values, parameters, .. } = &environment.settings;
+    let message = format!("the level in its values is not checked; {error}");
+    let has_own_level = values.iter().chain(parameters).any(|text| find_levels(text).next().is_some());
+    has_own_level.then(|| Doubt { finding: file_skipped(&deployer.file, message), concern: Concern::Any })
 }
 
 /// The parts of deployers that could not be applied.

@@ -34,12 +34,18 @@ fn unique_name(environment: &Environment, all: &[Environment], listed: &[Environ
         return name;
     }
     let own = distinguishing_words(environment);
-    let is_own = |word: &&String| rivals.iter().all(|other| !distinguishing_words(other).contains(word));
-    let shared_by_fewest = || {
-        let count = |word: &&String| rivals.iter().filter(|other| distinguishing_words(other).contains(word)).count();
-        own.iter().min_by_key(count)
-    };
-    format!("{name}-{}", own.iter().find(is_own).or_else(shared_by_fewest).unwrap_or(&deployer.name))
+    let mut rivals: Vec<_> = rivals.into_iter().map(distinguishing_words).collect();
+    let mut words = Vec::new();
+    // Each further word rules out as many of the other environments as possible.
+    while let Some(word) = own.iter().min_by_key(|word| rivals.iter().filter(|other| other.contains(word)).count()) {
+        let before = rivals.len();
+        rivals.retain(|other| other.contains(word));
+        if rivals.len() == before {
+            break;
+        }
+        words.push(word.as_str());
+    }
+    format!("{name}-{}", if words.is_empty() { deployer.name.clone() } else { words.join("-") })
 }
 
 /// The deployer's name, the stage of its last values file, and the folders and files that lead to it.

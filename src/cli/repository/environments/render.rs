@@ -107,7 +107,13 @@ fn selection_advice(Request { environment, files, is_earlier }: &Request<'_>) ->
     match &environment.deployer {
         _ if *is_earlier || environment.project_file.is_some() => String::new(),
         Some(deployer) => {
-            format!(" (it is applied by {} {:?} in {})", deployer.kind, deployer.name, files.tree.name(&deployer.file))
+            let place = format!("{} {:?} in {}", deployer.kind, deployer.name, files.tree.name(&deployer.file));
+            match deployer.missing_values.first() {
+                Some(source) => format!(
+                    " ({place} needs {source}, which is not in this repository; list the chart with other values under environments in registrar.yaml)"
+                ),
+                None => format!(" (it is applied by {place}; exclude in registrar.yaml can leave that file out)"),
+            }
         }
         None => " (environments in registrar.yaml can leave it out, or give a chart its values)".to_owned(),
     }

@@ -8,6 +8,7 @@ use std::rc::Rc;
 
 use crate::cli::repository::formats::document::Document;
 use crate::cli::repository::formats::outline::{OriginalText, SchemaFile, without_whitespace};
+use crate::cli::repository::formats::variables::PLACEHOLDER_PREFIX;
 use crate::cli::repository::inventory::classify::{FileContent, Hint};
 use crate::cli::repository::inventory::reader::FileClassifier;
 use crate::cli::repository::inventory::{File, FileState, Inventory};
@@ -136,7 +137,7 @@ impl<'a> Sources<'a> {
         Resource::new(document, source)
     }
 
-    /// Kustomize may have added a prefix and a suffix to its name, and replaced its namespace.
+    /// Kustomize may have added a prefix and a suffix to its name, and replaced its namespace. Flux may have filled it in.
     fn source_manifest_of(&self, rendered: &Resource) -> Option<&Rc<Resource>> {
         let name = &rendered.key.name;
         let is_same_kind = |written: &&Rc<Resource>| written.kind == rendered.kind;
@@ -144,6 +145,10 @@ impl<'a> Sources<'a> {
         if candidates.is_empty() {
             let renamed = self.manifests.iter().filter(|(written, _)| name.contains(&**written));
             candidates.extend(renamed.flat_map(|(_, all)| all).filter(is_same_kind));
+        }
+        if candidates.is_empty() {
+            let with_variables = self.manifests.iter().filter(|(written, _)| written.contains(PLACEHOLDER_PREFIX));
+            candidates.extend(with_variables.flat_map(|(_, all)| all).filter(is_same_kind));
         }
         let spec = |resource: &'_ Resource, field: &str| resource.document.value["spec"][field].clone();
         let likeness = |written: &&Rc<Resource>| {

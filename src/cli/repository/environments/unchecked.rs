@@ -11,6 +11,7 @@ use crate::cli::repository::renderers::inputs::Inputs;
 use crate::cli::repository::renderers::kustomization::may_patch_our_resources;
 use crate::cli::repository::renderers::selection::inputs_of;
 
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
 pub struct UncheckedChange {
     pub changed: PathBuf,
     /// The template, patch or deployer that has to be rendered.

@@ -9,6 +9,8 @@ use serde_json::Value;
 /// The groups are the escape, the name, and what follows the name.
 static VARIABLE: LazyLock<Option<Regex>> = LazyLock::new(|| Regex::new(r"(\$)?\$\{([A-Za-z_]\w*)([^{}\n]*)\}").ok());
 
+pub const PLACEHOLDER_PREFIX: &str = "var-";
+
 /// Fields that hold users' own text, in which `${` needs no value.
 const FREE_TEXT_KEYS: [&str; 7] = ["schema", "ruleSet", "properties", "annotations", "reason", "data", "stringData"];
 
@@ -54,7 +56,9 @@ fn replace_variables(text: &str, replacement: impl Fn(&Captures<'_>) -> String) 
 
 /// A text in which each variable is replaced by a word that is valid in any name.
 pub fn with_placeholders(text: &str) -> String {
-    replace_variables(text, |found| format!("var-{}", found[2].to_lowercase().replace('_', "-").trim_end_matches('-')))
+    replace_variables(text, |found| {
+        format!("{PLACEHOLDER_PREFIX}{}", found[2].to_lowercase().replace('_', "-").trim_end_matches('-'))
+    })
 }
 
 /// Makes a resource valid although some variables have no value: a name gets a placeholder, and another field counts

@@ -1,0 +1,1 @@
+# {{ required "set a password" .Values.password }}

@@ -1,0 +1,9 @@
+apiVersion: helm.toolkit.fluxcd.io/v2
+kind: HelmRelease
+metadata:
+  name: parcels
+spec:
+  chart:
+    spec: {chart: ./chart, sourceRef: {kind: GitRepository, name: own}}
+  valuesFrom: [{kind: Secret, name: password}]
+  values: {replicas: 2}

@@ -1,0 +1,2 @@
+level: FULL
+apps: [orders, billing]

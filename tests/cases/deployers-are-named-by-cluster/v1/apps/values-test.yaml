@@ -1,0 +1,2 @@
+level: NONE
+apps: [orders, billing]
