@@ -10,6 +10,7 @@ use super::doubt::{Concern, Doubt};
 use super::environments::{EnvironmentSearch, Environments, Purpose, RenderedEnvironment};
 use super::flags::CheckArguments;
 use super::gaps::{CoveragePass, Gaps};
+use super::revisions::{Revisions, open_revisions};
 use super::units::{Neighbours, ReviewUnit, UnitBuilder};
 use super::{possible, unrendered};
 use crate::cli::error::CliError;
@@ -59,12 +60,8 @@ pub struct CheckInput {
 pub fn read_input(arguments: &CheckArguments, disk: &Disk, is_live: bool) -> Result<CheckInput, CliError> {
     let mut scope = Scope::new(&arguments.paths, arguments.config.as_deref())?;
     let classifier = Rc::new(RefCell::new(FileClassifier::default()));
-    let mut files = Inventory::load(disk, &mut classifier.borrow_mut(), &scope)?;
-    let origin = open_base(arguments, &mut files, &scope)?;
-    let changes = origin.as_ref().map(|origin| origin.changes(disk)).transpose()?.flatten();
-    if let Some((changes, before)) = changes.as_ref().zip(origin.as_ref().and_then(Origin::files_before)) {
-        classifier.borrow_mut().reuse_unchanged(before, changes);
-    }
+    let Revisions { mut files, origin, changes } =
+        open_revisions(arguments, disk, &scope, &mut classifier.borrow_mut())?;
     let head = CachedTree::new(disk);
     let tip = origin.as_ref().and_then(Origin::tree_and_root).map(|(tree, _)| CachedTree::new(tree));
     let fork = origin.as_ref().and_then(Origin::merge_base).map(CachedTree::new);
@@ -132,24 +129,6 @@ pub fn read_input(arguments: &CheckArguments, disk: &Disk, is_live: bool) -> Res
     }
     input.departures.schemas.splice(0..0, input.units.iter().flat_map(ReviewUnit::schemas_that_left));
     Ok(input)
-}
-
-/// Fails with the errors of the working tree. A missing path is none if the change has deleted it.
-fn open_base(arguments: &CheckArguments, files: &mut Inventory, scope: &Scope) -> Result<Option<Origin>, CliError> {
-    let origin = match (&arguments.against, &arguments.against_git) {
-        (Some(directory), _) => Origin::from_directory(directory, files, &scope.paths).map(Some),
-        (_, Some(revision)) => Origin::from_git_revision(revision, &scope.paths).map(Some),
-        _ => Ok(None),
-    };
-    let before = origin.as_ref().ok().and_then(|origin| origin.as_ref()?.files_before());
-    let was_deleted = |error: &CliError| match (error, before) {
-        (CliError::Missing(path), Some(before)) => {
-            before.list(path).is_ok_and(|all| all.values().any(|entry| entry.omission.is_none()))
-        }
-        _ => false,
-    };
-    files.errors.retain(|error| !was_deleted(error));
-    if files.errors.is_empty() { origin } else { Err(CliError::Several(files.take_errors())) }
 }
 
 fn environment_reader(

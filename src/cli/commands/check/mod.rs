@@ -9,6 +9,7 @@ mod gaps;
 mod input;
 mod possible;
 mod review;
+mod revisions;
 mod selection;
 mod units;
 mod unrendered;

@@ -10,7 +10,6 @@ use crate::cli::repository::inventory::classify::OTHER_KINDS;
 use crate::cli::repository::inventory::{FileState, Inventory};
 use crate::cli::repository::paths;
 use crate::cli::repository::renderers::kustomization;
-use crate::cli::repository::tree::changes::Changes;
 use crate::cli::repository::tree::commit::Commit;
 use crate::cli::repository::tree::disk::Disk;
 use crate::cli::repository::tree::{Tree, git};
@@ -45,7 +44,7 @@ pub struct Branch {
     /// The merge base, if that is an earlier commit.
     pub fork: Option<Commit>,
     /// The commit that the change starts from: the merge base, or else the tip.
-    start: Option<String>,
+    pub start: Option<String>,
     pub index: Rc<GitIndex>,
 }
 
@@ -83,15 +82,6 @@ impl Origin {
         let tip = Commit::open(&top, hash.as_deref())?;
         let index = Rc::new(GitIndex::read(&top)?);
         Ok(Origin::Git(Branch { name: revision.to_owned(), tip, hash, fork, start, index }))
-    }
-
-    /// The files that the change touches. None if the base is no copy of the working tree.
-    pub fn changes(&self, disk: &Disk) -> Result<Option<Changes>, CliError> {
-        let Some((before, (_, root))) = self.files_before().zip(self.tree_and_root()) else { return Ok(None) };
-        Ok(Some(match self {
-            Origin::Git(branch) => Changes::since_commit(root, branch.start.as_deref(), [disk, before])?,
-            _ => Changes::by_content(root, [disk, before]),
-        }))
     }
 
     /// Its name in messages.

@@ -1,5 +1,6 @@
 //! Finds the past of each Schema in a base, and in its git history.
 
+use std::cell::LazyCell;
 use std::cmp::Reverse;
 
 use super::absence::{AbsenceCheck, is_uncommitted};
@@ -125,17 +126,17 @@ impl Base {
         let (Origin::Git(Branch { tip: commit, hash: Some(hash), .. }), None) = (&self.origin, &self.failure) else {
             return Ok(None);
         };
+        let is_shallow = LazyCell::new(|| git::is_shallow(&commit.top));
         let (mut searches, mut owners) = (Vec::new(), Vec::new());
         for (at, (placed, past)) in head.schemas.iter().zip(&*pasts).enumerate() {
             let depth = if is_transitive(placed, past) { HistoryDepth::Subject } else { HistoryDepth::Latest };
             let is_unknown = past.versions().is_empty();
             let is_skipped =
                 is_unknown && placed.resource.source.role == Role::Incidental && !past.predecessors.is_empty();
-            // An invalid Schema is rejected whatever its history is.
-            if (depth == HistoryDepth::Subject || is_unknown)
-                && !is_skipped
-                && Version::declared_by(placed, placed, "").is_some()
-            {
+            // An invalid Schema is rejected whatever its history is. Parsing costs more than following a known one.
+            let is_worth_a_search =
+                || (!is_unknown && !*is_shallow) || Version::declared_by(placed, placed, "").is_some();
+            if (depth == HistoryDepth::Subject || is_unknown) && !is_skipped && is_worth_a_search() {
                 searches.push(HistorySearch::new(placed, past.predecessors.first(), depth));
                 owners.push(at);
             }
@@ -143,10 +144,9 @@ impl Base {
         if searches.is_empty() {
             return Ok(None);
         }
-        let is_shallow = git::is_shallow(&commit.top);
         let is_known =
             |at: &usize| !pasts[*at].predecessors.is_empty() || self.tip.inventory.has_failed(head.schemas[*at].path());
-        if is_shallow && owners.iter().any(is_known) {
+        if *is_shallow && owners.iter().any(is_known) {
             return Err(CliError::Git(SHALLOW_CLONE_ERROR.into()));
         }
         lineage::follow_git_history(&mut searches, commit.clone(), hash, &self.tip, &self.loader)?;

@@ -3,8 +3,7 @@
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
-use super::{MAX_MIB, Tree, git};
-use crate::cli::error::CliError;
+use super::{MAX_MIB, Tree};
 
 pub struct Changes {
     /// Edited, added and deleted files.
@@ -12,23 +11,11 @@ pub struct Changes {
 }
 
 impl Changes {
-    /// Asks git, which need not read the files. `hash` is None before the first commit.
-    pub fn since_commit(top: &Path, hash: Option<&str>, trees: [&dyn Tree; 2]) -> Result<Changes, CliError> {
-        let edited = match hash {
-            Some(hash) => {
-                git::run(top, &["diff", "--name-only", "--no-renames", "--ignore-submodules=none", "-z", hash, "--"])?
-            }
-            None => git::run(top, &["ls-files", "-z"])?,
-        };
-        let added = git::run(top, &["ls-files", "--others", "--exclude-standard", "-z"])?;
-        let mut files = BTreeSet::new();
-        for path in
-            [&edited, &added].into_iter().flat_map(|names| names.split_terminator('\0')).map(|name| top.join(name))
-        {
-            // A submodule, or a link to a directory.
-            files.extend(if path.is_dir() { differing_files(&path, trees) } else { vec![path] });
-        }
-        Ok(Changes { files })
+    /// Takes what git reports. A directory among the paths is a submodule or a link.
+    pub fn of_paths(changed: Vec<PathBuf>, trees: [&dyn Tree; 2]) -> Changes {
+        let files =
+            changed.into_iter().flat_map(|path| if path.is_dir() { differing_files(&path, trees) } else { vec![path] });
+        Changes { files: files.collect() }
     }
 
     pub fn by_content(directory: &Path, trees: [&dyn Tree; 2]) -> Changes {

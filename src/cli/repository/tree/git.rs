@@ -60,6 +60,16 @@ pub fn merge_text(texts: [&str; 3]) -> Option<String> {
     String::from_utf8(output.stdout).ok().filter(|_| output.status.success())
 }
 
+/// The paths that differ between the working tree and a commit. `hash` is None before the first commit.
+pub fn changed_paths(top: &Path, hash: Option<&str>) -> Result<Vec<PathBuf>, CliError> {
+    let edited = match hash {
+        Some(hash) => run(top, &["diff", "--name-only", "--no-renames", "--ignore-submodules=none", "-z", hash, "--"])?,
+        None => run(top, &["ls-files", "-z"])?,
+    };
+    let added = run(top, &["ls-files", "--others", "--exclude-standard", "-z"])?;
+    Ok(edited.split_terminator('\0').chain(added.split_terminator('\0')).map(|name| top.join(name)).collect())
+}
+
 pub fn is_ignored(path: &Path) -> bool {
     run(paths::parent(path), &["check-ignore", "--", paths::file_name(path)]).is_ok()
 }

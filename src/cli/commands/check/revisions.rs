@@ -1,0 +1,66 @@
+//! Reads the working tree, opens the base, and finds the files that differ.
+
+use super::flags::CheckArguments;
+use crate::cli::error::CliError;
+use crate::cli::repository::inventory::Inventory;
+use crate::cli::repository::inventory::reader::FileClassifier;
+use crate::cli::repository::past::origin::Origin;
+use crate::cli::repository::scope::Scope;
+use crate::cli::repository::tree::changes::Changes;
+use crate::cli::repository::tree::disk::Disk;
+use crate::cli::repository::tree::git;
+
+pub struct Revisions {
+    pub files: Inventory,
+    pub origin: Option<Origin>,
+    /// None unless the base is a copy of the repository.
+    pub changes: Option<Changes>,
+}
+
+pub fn open_revisions(
+    arguments: &CheckArguments,
+    disk: &Disk,
+    scope: &Scope,
+    classifier: &mut FileClassifier,
+) -> Result<Revisions, CliError> {
+    let of_git = arguments.against_git.as_ref().map(|revision| Origin::from_git_revision(revision, &scope.paths));
+    let start = match &of_git {
+        Some(Ok(Origin::Git(branch))) => Some((&branch.tip.top, branch.start.as_deref())),
+        _ => None,
+    };
+    // Both read every file of a large change, so git runs meanwhile.
+    let (files, changed_paths) = std::thread::scope(|threads| {
+        let search = start.map(|(top, hash)| threads.spawn(move || git::changed_paths(top, hash)));
+        let files = Inventory::load(disk, classifier, scope);
+        (files, search.map(|search| search.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic))))
+    });
+    let mut files = files?;
+    let of_directory = || Some(Origin::from_directory(arguments.against.as_ref()?, &files, &scope.paths));
+    let origin = of_git.or_else(of_directory).transpose();
+    require_named_paths(&mut files, origin.as_ref().ok().and_then(Option::as_ref))?;
+    let origin = origin?;
+    let mut changes = None;
+    if let Some((before, (_, root))) =
+        origin.as_ref().and_then(|origin| origin.files_before().zip(origin.tree_and_root()))
+    {
+        let found = match changed_paths.transpose()? {
+            Some(paths) => Changes::of_paths(paths, [disk, before]),
+            None => Changes::by_content(root, [disk, before]),
+        };
+        classifier.reuse_unchanged(before, &found);
+        changes = Some(found);
+    }
+    Ok(Revisions { files, origin, changes })
+}
+
+/// Fails with the errors of the working tree. A missing path is none if the change has deleted it.
+fn require_named_paths(files: &mut Inventory, origin: Option<&Origin>) -> Result<(), CliError> {
+    let was_deleted = |error: &CliError| match (error, origin.and_then(Origin::files_before)) {
+        (CliError::Missing(path), Some(before)) => {
+            before.list(path).is_ok_and(|all| all.values().any(|entry| entry.omission.is_none()))
+        }
+        _ => false,
+    };
+    files.errors.retain(|error| !was_deleted(error));
+    if files.errors.is_empty() { Ok(()) } else { Err(CliError::Several(files.take_errors())) }
+}
