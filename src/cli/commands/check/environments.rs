@@ -51,7 +51,9 @@ pub enum Purpose {
 }
 
 pub struct FormerEnvironment {
-    pub name: String,
+    pub environment: Environment,
+    /// The name of the one new environment with the same definition.
+    pub successor: Option<String>,
     pub rendering: Rendering,
     /// False if it is still deployed, and only found in another way.
     pub is_removed: bool,
@@ -316,7 +318,22 @@ impl<'a> EnvironmentSearch<'a> {
             {
                 return Err(CliError::Render { environment: environment.name.clone(), why: failure.why.clone() });
             }
-            all.former.push(FormerEnvironment { name: environment.name.clone(), rendering, is_removed });
+            all.warnings.extend(self.change.and_then(|change| unrendered::missing_directory(environment, change)));
+            let description = environment.description();
+            let is_new = |current: &&Environment| {
+                matches!(counterpart_of(current, tip.files, &tip.found), Counterpart::DidNotExist)
+            };
+            let successors: Vec<_> =
+                found.selected.iter().filter(|current| current.description() == description).filter(is_new).collect();
+            let is_unique =
+                successors.len() == 1 && former.iter().filter(|other| other.description() == description).count() == 1;
+            let successor = is_unique.then(|| successors[0].name.clone());
+            all.former.push(FormerEnvironment {
+                environment: (*environment).clone(),
+                successor,
+                rendering,
+                is_removed,
+            });
         }
         Ok(())
     }

@@ -22,13 +22,14 @@ use crate::cli::repository::environments::render::EnvironmentReader;
 use crate::cli::repository::formats::source::display_name;
 use crate::cli::repository::inventory::reader::FileClassifier;
 use crate::cli::repository::inventory::{FileState, Inventory};
+use crate::cli::repository::past::departures::{Departure, Departures};
 use crate::cli::repository::past::loader::{Loader, Reading};
 use crate::cli::repository::past::origin::Origin;
-use crate::cli::repository::past::revision::{Revision, require_registry};
-use crate::cli::repository::past::search::Departures;
+use crate::cli::repository::past::revision::{PlacedSchema, Revision, require_registry};
 use crate::cli::repository::renderers::cached_tree::CachedTree;
 use crate::cli::repository::renderers::outputs::Outputs;
 use crate::cli::repository::renderers::renderer::PlainResource;
+use crate::cli::repository::resources::place::Place;
 use crate::cli::repository::resources::resource::{Object, Resource, Role};
 use crate::cli::repository::scope::Scope;
 use crate::cli::repository::tree::Tree;
@@ -276,10 +277,17 @@ impl CheckInput {
                 departures.failure = former.rendering.failure().map(ToString::to_string);
             }
             let revision = loader.revision_of(former.rendering);
-            departures.schemas.extend(revision.schemas.iter().cloned());
+            let place = Place::of_paths(former.environment.places());
+            let departure = |schema: &PlacedSchema| Departure {
+                schema: schema.clone(),
+                place: place.clone(),
+                successor: former.successor.clone(),
+            };
+            departures.schemas.extend(revision.schemas.iter().map(departure));
             former_files.extend(revision.inventory.files.keys().cloned());
-            removed_environments
-                .extend((former.is_removed && arguments.environment.is_none()).then_some((former.name, revision)));
+            removed_environments.extend(
+                (former.is_removed && arguments.environment.is_none()).then_some((former.environment.name, revision)),
+            );
         }
         let found = &environments.found;
         let is_all_deployed = found.selected.iter().all(|environment| environment.deployer.is_some());

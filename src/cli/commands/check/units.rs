@@ -9,10 +9,11 @@ use crate::cli::error::CliError;
 use crate::cli::repository::environments::render::Rendering;
 use crate::cli::repository::inventory::Inventory;
 use crate::cli::repository::past::base::Base;
+use crate::cli::repository::past::departures::Departure;
 use crate::cli::repository::past::loader::Loader;
 use crate::cli::repository::past::merge;
 use crate::cli::repository::past::origin::Origin;
-use crate::cli::repository::past::revision::{PlacedSchema, Revision};
+use crate::cli::repository::past::revision::Revision;
 use crate::cli::repository::paths;
 use crate::cli::repository::resources::context::{Group, related_resources};
 use crate::cli::repository::resources::place::Place;
@@ -21,6 +22,7 @@ use crate::cli::repository::resources::resource::Resource;
 /// One rendered environment, or the files outside all of them.
 pub struct ReviewUnit {
     pub environment: Option<String>,
+    place: Place,
     /// Whether it is a plain folder that is only an environment because another one has the same resource.
     pub is_guessed_from_copies: bool,
     /// The working tree as it will be after the merge.
@@ -149,7 +151,8 @@ impl UnitBuilder<'_> {
         head.resources.extend(context);
         let is_guessed_from_copies =
             environment.directory.is_some() && environment.project_file.is_none() && environment.deployer.is_none();
-        Ok(ReviewUnit { is_guessed_from_copies, ..self.build_unit(Some(environment.name), head, base, loader)? })
+        let place = Place::of_paths(environment.places());
+        Ok(ReviewUnit { place, is_guessed_from_copies, ..self.build_unit(Some(environment.name), head, base, loader)? })
     }
 
     fn build_unit(
@@ -190,6 +193,7 @@ impl UnitBuilder<'_> {
         let notes = loader.cluster.map(|cluster| cluster.notes.clone()).unwrap_or_default();
         Ok(ReviewUnit {
             environment,
+            place: Place::default(),
             is_guessed_from_copies: false,
             head: Revision::new(head, loader.registry.as_deref()),
             base,
@@ -201,11 +205,11 @@ impl UnitBuilder<'_> {
 
 impl ReviewUnit {
     /// The Schemas of the base whose subject this environment no longer has.
-    pub fn schemas_that_left(&self) -> impl Iterator<Item = PlacedSchema> {
+    pub fn schemas_that_left(&self) -> impl Iterator<Item = Departure> {
         let base =
             self.base.iter().filter(|base| self.environment.is_some() && base.inventory_before_change().is_some());
         base.flat_map(|base| &base.tip.schemas)
             .filter(|old| self.head.schemas_of_subject(&old.subject).next().is_none())
-            .cloned()
+            .map(|old| Departure { schema: old.clone(), place: self.place.clone(), successor: None })
     }
 }

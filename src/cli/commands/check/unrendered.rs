@@ -119,6 +119,20 @@ pub fn unapplied_level(environment: &Environment, error: &CliError) -> Option<Do
     has_own_level.then(|| Doubt { finding: file_skipped(&deployer.file, message), concern: Concern::Any })
 }
 
+/// The warning about a deployer of the base that is still there, while the directory that it applies is gone.
+pub fn missing_directory(former: &Environment, change: &Change<'_>) -> Option<Diagnostic> {
+    let deployer = former.deployer.as_ref()?;
+    let is_left_behind =
+        change.head.list(former.root()).is_empty() && !deployer.sources.iter().any(|file| change.changes.has(file));
+    let (kind, name, root) = (&deployer.kind, &deployer.name, paths::display(former.root()));
+    is_left_behind.then(|| {
+        file_skipped(
+            &deployer.file,
+            format!("{kind} {name:?} applies {root}, which no longer exists; correct its path, or remove it"),
+        )
+    })
+}
+
 /// The parts of deployers that could not be applied.
 pub fn deployer_doubts(found: &Found, files: &CachedTree<'_>) -> Vec<Doubt> {
     let mut doubts = Vec::new();

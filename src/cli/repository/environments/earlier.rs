@@ -4,6 +4,7 @@ use super::discovery::{Found, read_project};
 use crate::cli::repository::renderers::cached_tree::CachedTree;
 use crate::cli::repository::renderers::definition::Environment;
 use crate::cli::repository::renderers::selection::inputs_of;
+use crate::cli::repository::resources::place::Place;
 use crate::cli::repository::tree::git;
 
 pub enum Counterpart {
@@ -26,6 +27,15 @@ pub fn counterpart_of(environment: &Environment, files: &CachedTree<'_>, found: 
         (None, Some(failure)) => Counterpart::Unknown(failure.why.clone()),
         (None, None) => Counterpart::DidNotExist,
     }
+}
+
+/// The environment of an earlier revision that renders the same directory, and that a renamed one probably was.
+pub fn most_similar<'a>(environment: &Environment, earlier: &'a [Environment]) -> Option<&'a Environment> {
+    let place = Place::of_paths(environment.places());
+    let likeness = |old: &&Environment| {
+        (old.description() == environment.description(), Place::of_paths(old.places()).similar_words(&place))
+    };
+    earlier.iter().filter(|old| old.root() == environment.root()).max_by_key(likeness)
 }
 
 /// Whether two environments of different revisions are the same one.

@@ -4,7 +4,7 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use super::discovery::{Found, Search};
-use super::earlier::{Counterpart, counterpart_of};
+use super::earlier::{Counterpart, counterpart_of, most_similar};
 use super::sources::Sources;
 use crate::cli::error::CliError;
 use crate::cli::repository::inventory::Inventory;
@@ -76,14 +76,21 @@ impl EnvironmentReader {
         counterparts.iter().zip(environments).filter_map(rendering).collect()
     }
 
-    /// Renders one environment in a commit of the history. Its deployer is only sought in the files that have it now.
-    pub fn render_in_history(&self, environment: &Environment, tree: &dyn Tree) -> Rendering {
+    /// Renders one environment in a commit of the history. Its deployer is first sought in the files that have it now.
+    pub fn render_in_history(&self, environment: &Environment, tree: &dyn Tree, follows_renames: bool) -> Rendering {
         let files = CachedTree::new(tree);
         let found = environment.deployer.as_ref().map_or_else(Found::default, |deployer| {
             let listing = deployer.sources.iter().filter(|file| files.has_file(file)).cloned().collect();
             self.search.find_among(listing, &files, Some(&self.outputs), true)
         });
-        self.render_earlier(&[environment], &files, &found).remove(0)
+        match self.render_earlier(&[environment], &files, &found).remove(0) {
+            Rendering::DidNotExist if follows_renames && environment.deployer.is_some() => {
+                let found = self.search.find(&files, Some(&self.outputs), true);
+                let former = most_similar(environment, &found.selected);
+                former.map_or(Rendering::DidNotExist, |former| self.render(&[former], &files, true).remove(0))
+            }
+            rendering => rendering,
+        }
     }
 
     fn read_outcome(&self, request: &Request<'_>, outcome: Outcome) -> Rendering {

@@ -25,6 +25,8 @@ pub struct Loader {
     /// The resources from outside the scope that the change depends on.
     pub context: Vec<Rc<Resource>>,
     pub reading: Reading,
+    /// Whether a commit without the environment's deployer may have had it under another name.
+    pub follows_renamed_deployers: bool,
 }
 
 /// How a tree becomes resources.
@@ -36,11 +38,19 @@ pub enum Reading {
     Environment(Box<Environment>, Rc<EnvironmentReader>),
 }
 
+impl Reading {
+    pub fn environment(&self) -> Option<&Environment> {
+        if let Reading::Environment(environment, _) = self { Some(environment) } else { None }
+    }
+}
+
 impl Loader {
     pub fn read(&self, tree: &dyn Tree) -> Result<Rendering, CliError> {
         Ok(match &self.reading {
             Reading::Files => Rendering::Complete(Inventory::load(tree, &mut self.reader.borrow_mut(), &self.scope)?),
-            Reading::Environment(environment, reader) => reader.render_in_history(environment, tree),
+            Reading::Environment(environment, reader) => {
+                reader.render_in_history(environment, tree, self.follows_renamed_deployers)
+            }
         })
     }
 

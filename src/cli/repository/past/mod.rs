@@ -4,6 +4,7 @@ mod absence;
 pub mod base;
 mod checkout;
 mod dangling;
+pub mod departures;
 pub mod lineage;
 pub mod loader;
 pub mod merge;

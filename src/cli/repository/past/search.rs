@@ -1,11 +1,12 @@
 //! Finds the past of each Schema in a base, and in its git history.
 
 use std::cell::LazyCell;
-use std::cmp::Reverse;
 
 use super::absence::{AbsenceCheck, is_uncommitted};
 use super::base::Base;
+use super::departures::Departures;
 use super::lineage::{self, HistoryDepth, HistorySearch, Version};
+use super::loader::Loader;
 use super::origin::{Branch, Origin};
 use super::revision::{PlacedSchema, Relatives, Revision, RevisionPair};
 use super::schema_past::{Past, SchemaPast};
@@ -18,14 +19,6 @@ use crate::cli::repository::tree::git;
 
 pub const SHALLOW_CLONE_ERROR: &str =
     "this shallow clone lacks the earlier versions; run git fetch --unshallow, or check out with depth 0";
-
-/// What the change takes out of environments. A Schema that looks new elsewhere may only have moved.
-#[derive(Default)]
-pub struct Departures {
-    pub schemas: Vec<PlacedSchema>,
-    /// Why the Schemas of a removed environment are not among them.
-    pub failure: Option<String>,
-}
 
 impl Base {
     /// The past of each Schema in `head`. One that the base lacks may be among the `departures`, or anywhere else in the
@@ -44,9 +37,7 @@ impl Base {
         }
         let mut found = RevisionPair { earlier: &self.tip, later: head, later_tree: None }.relatives(&wanted, |_| true);
         for (placed, relatives) in wanted.iter().zip(&mut found).filter(|(_, found)| found.predecessors.is_empty()) {
-            let same_subject = departures.schemas.iter().filter(|old| old.subject == placed.subject).cloned().collect();
-            relatives.predecessors =
-                paths::highest_scoring(same_subject, |old| (old.has_same_registry(placed), path_likeness(old, placed)));
+            relatives.predecessors = departures.predecessors_of(placed, self.loader.reading.environment());
         }
         let missing: Vec<_> = (0..found.len()).filter(|at| found[*at].predecessors.is_empty()).collect();
         if let Some((tree, top)) =
@@ -149,7 +140,9 @@ impl Base {
         if *is_shallow && owners.iter().any(is_known) {
             return Err(CliError::Git(SHALLOW_CLONE_ERROR.into()));
         }
-        lineage::follow_git_history(&mut searches, commit.clone(), hash, &self.tip, &self.loader)?;
+        let is_deployed_before = pasts.iter().any(|past| !past.predecessors.is_empty());
+        let loader = Loader { follows_renamed_deployers: is_deployed_before, ..self.loader.clone() };
+        lineage::follow_git_history(&mut searches, commit.clone(), hash, &self.tip, &loader)?;
         for (at, search) in owners.into_iter().zip(searches).filter(|(_, search)| !search.versions.is_empty()) {
             pasts[at].past = Past::Versions(search.versions.into_iter().rev().collect());
         }
@@ -166,10 +159,4 @@ fn past_of_outdated_text(old: &PlacedSchema) -> Option<Past> {
     // The operator has read the subject, and found no version.
     let is_new = status.is_some_and(|status| status.latest_version.is_none() && status.compatibility.is_some());
     Some(if is_new { Past::Absent } else { Past::Unknown(doubt) })
-}
-
-/// Tells which of several environments a moved Schema came from: by the end of its path, and then by the spelling.
-fn path_likeness(old: &PlacedSchema, new: &PlacedSchema) -> (usize, Reverse<usize>) {
-    let common_end = old.path().iter().rev().zip(new.path().iter().rev()).take_while(|(old, new)| old == new).count();
-    (common_end, Reverse(strsim::levenshtein(&old.path().to_string_lossy(), &new.path().to_string_lossy())))
 }

@@ -42,6 +42,15 @@ impl Place {
         Place(words)
     }
 
+    /// Like [`shared_words`](Self::shared_words), but `prod` also matches `production`.
+    pub fn similar_words(&self, other: &Place) -> usize {
+        let is_short_for = |short: &str, long: &str| short == long || (short.len() > 2 && long.starts_with(short));
+        self.0
+            .iter()
+            .filter(|own| other.0.iter().any(|word| is_short_for(own, word) || is_short_for(word, own)))
+            .count()
+    }
+
     pub fn shared_words(&self, other: &Place) -> usize {
         self.0.intersection(&other.0).count()
     }

@@ -1,0 +1,2 @@
+level: BACKWARD
+file: one.avsc
