@@ -11,6 +11,7 @@ pub struct Doubt {
 pub enum Concern {
     Any,
     InEnvironment(String),
+    PlainFiles,
     /// Those whose subject or topic this text names.
     NamedIn(String),
 }
@@ -19,6 +20,7 @@ impl Concern {
     fn includes(&self, entry: &Entry) -> bool {
         match self {
             Concern::Any => true,
+            Concern::PlainFiles => entry.is_plain,
             Concern::InEnvironment(name) => entry.environments.contains(name),
             Concern::NamedIn(text) => entry.subject.iter().any(|subject| {
                 let topic = subject.strip_suffix("-value").or(subject.strip_suffix("-key")).unwrap_or(subject);

@@ -46,7 +46,7 @@ pub enum Purpose {
     Judged,
     /// It may not be deployed, so its rejections are only warnings.
     Possible,
-    /// `--environment` leaves it out, but its levels and consumers count.
+    /// The paths or `--environment` leave it out, but its levels and consumers count.
     Context,
 }
 
@@ -147,12 +147,16 @@ impl<'a> EnvironmentSearch<'a> {
             |environment: &Environment| unrendered::has_settings(&inputs_of(environment, self.head), self.head);
         if self.is_live {
             return Ok(all);
-        } else if self.arguments.environment.is_some() {
-            let others = found.selected.iter().filter(|other| judged.iter().all(|one| !std::ptr::eq(*one, *other)));
-            if others.clone().any(has_settings) {
-                all.extend(others.map(|environment| (environment, Purpose::Context)));
-            }
-        } else if let Some(change) = self.change {
+        }
+        let others = found
+            .selected
+            .iter()
+            .filter(|other| judged.iter().all(|one| !std::ptr::eq(*one, *other)))
+            .chain(&found.outside);
+        if others.clone().any(has_settings) {
+            all.extend(others.map(|environment| (environment, Purpose::Context)));
+        }
+        if let Some(change) = self.change.filter(|_| self.arguments.environment.is_none()) {
             let matters = |one: &&Environment| change.touches(&inputs_of(one, self.head), &[]) || has_settings(one);
             all.extend(found.possible.iter().filter(matters).map(|environment| (environment, Purpose::Possible)));
         }

@@ -6,13 +6,13 @@ use std::path::PathBuf;
 use std::rc::Rc;
 use std::time::Duration;
 
-use super::doubt::{Concern, Doubt};
-use super::environments::{EnvironmentSearch, Environments, Purpose, RenderedEnvironment};
+use super::doubt::Doubt;
+use super::environments::{EnvironmentSearch, Environments, Purpose};
 use super::flags::CheckArguments;
 use super::gaps::{CoveragePass, Gaps};
 use super::revisions::{Revisions, open_revisions};
 use super::units::{Neighbours, ReviewUnit, UnitBuilder};
-use super::{possible, unrendered};
+use super::{borrowed, unrendered};
 use crate::cli::error::CliError;
 use crate::cli::output::report::{Diagnostic, Entry};
 use crate::cli::repository::coverage::judged::JudgedTexts;
@@ -97,17 +97,21 @@ pub fn read_input(arguments: &CheckArguments, disk: &Disk, is_live: bool) -> Res
 
     let outside = rest_of_projects(disk, &mut classifier.borrow_mut(), &scope, &files);
     let neighbours = Neighbours::new(&environments.rendered, &files.resources, &outside);
+    let mut text_doubts = Vec::new();
     let gaps = change.map(|change| {
         let mut texts = JudgedTexts::default();
         for (resources, context) in neighbours.judged_with_context(&environments.rendered, &files.resources) {
             texts.add_unit(&[resources, &context[..]].concat(), change.changes);
+            if !std::ptr::eq(resources, &files.resources[..]) {
+                text_doubts.extend(borrowed::texts_from_outside(resources, &context, &files.resources));
+            }
         }
         let plain_files = files.plain_files().map(|plain| &*plain.path).collect();
         CoveragePass { arguments, change, plain_files, paths: &scope.paths, files: &files, environments: &environments }
             .find_gaps(&texts)
     });
-    let setting_doubts = settings_of_possible_environments(&environments.rendered, &all, &head);
-    environments.doubts.extend(setting_doubts);
+    let setting_doubts = borrowed::settings_of_possible_environments(&environments.rendered, &all, &head);
+    environments.doubts.extend(setting_doubts.into_iter().chain(text_doubts));
 
     let scope = Scope { later: Some(files.projects.clone()), ..scope };
     let loader = Loader { reader: classifier, scope, registry: arguments.registry_name.clone(), ..Loader::default() };
@@ -177,35 +181,6 @@ fn flux_kustomizations_in(inventory: &Inventory) -> Vec<Rc<Resource>> {
         .filter(|resource| matches!(resource.object, Object::FluxKustomization))
         .cloned()
         .collect()
-}
-
-/// The levels and consumers that only a possible environment has. They are not applied to the other environments.
-fn settings_of_possible_environments(
-    rendered: &[RenderedEnvironment],
-    judged: &[Rc<Resource>],
-    head: &CachedTree<'_>,
-) -> Vec<Doubt> {
-    let mut doubts = Vec::new();
-    for one in rendered.iter().filter(|one| one.purpose == Purpose::Possible) {
-        let own = Revision::new(Inventory { resources: one.head.resources.clone(), ..Inventory::default() }, None);
-        let catalogs = own.catalogs_by_resource();
-        for setting in
-            one.head.resources.iter().filter(|resource| resource.consumer().is_some() || resource.config().is_some())
-        {
-            let is_judged = |other: &Rc<Resource>| {
-                other.kind == setting.kind && other.document.value["spec"] == setting.document.value["spec"]
-            };
-            let Some(Ok(subject)) = catalogs.get(&setting.id).and_then(|catalog| catalog.subject_of(setting)) else {
-                continue;
-            };
-            if !judged.iter().any(is_judged) && own.schemas_of_subject(&subject).next().is_none() {
-                let file = unrendered::defining_file(&one.environment, head);
-                let finding = possible::unused_setting(&one.environment.name, &file, setting);
-                doubts.push(Doubt { finding, concern: Concern::NamedIn(subject) });
-            }
-        }
-    }
-    doubts
 }
 
 fn has_schemas(files: &Inventory) -> bool {

@@ -2,6 +2,7 @@
 //!
 //! The input is read as *units*, which are judged separately: each rendered environment, and the remaining files.
 
+mod borrowed;
 mod doubt;
 mod environments;
 pub mod flags;

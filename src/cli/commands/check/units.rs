@@ -40,8 +40,9 @@ pub struct Neighbours {
     environments: Vec<Neighbour>,
     /// The manifests that are in no overlay, because one in an overlay belongs to that overlay's environments alone.
     shared: Group,
-    /// What the files outside the environments borrow.
+    /// What the files outside the environments borrow, after and before the change.
     context_of_files: Vec<Rc<Resource>>,
+    former_context_of_files: Vec<Rc<Resource>>,
 }
 
 struct Neighbour {
@@ -59,14 +60,16 @@ impl Neighbours {
             files.iter().chain(outside).filter(|resource| !rendered.is_empty() && resource.source.overlay.is_none());
         let shared = Group::new(&shared.cloned().collect::<Vec<_>>(), None);
         let environments: Vec<_> = rendered.iter().map(Neighbour::new).collect();
-        let mut context_of_files = Vec::new();
+        let (mut context_of_files, mut former) = (Vec::new(), Vec::new());
         if !rendered.is_empty() || !outside.is_empty() {
-            let outside = Group::new(outside, None);
-            let lenders = environments.iter().filter(|other| other.lends).map(|other| &other.current);
+            let (files, outside) = (Group::new(files, None), Group::new(outside, None));
+            let lenders = || environments.iter().filter(|other| other.lends);
             context_of_files =
-                related_resources(&Group::new(files, None), &lenders.chain([&outside]).collect::<Vec<_>>());
+                related_resources(&files, &Vec::from_iter(lenders().map(|other| &other.current).chain([&outside])));
+            former = related_resources(&files, &Vec::from_iter(lenders().filter_map(|other| other.earlier.as_ref())));
         }
-        Neighbours { environments, shared, context_of_files }
+        let former_context_of_files = with_former_texts(&context_of_files, former);
+        Neighbours { environments, shared, context_of_files, former_context_of_files }
     }
 
     /// The resources of each unit that is judged, and those that it borrows.
@@ -90,19 +93,29 @@ impl Neighbours {
         related_resources(&self.environments[position].current, &lenders)
     }
 
-    /// The SubjectConfigs that other environments had before the change. The registry keeps their levels.
-    fn former_settings_of(&self, position: usize) -> Vec<Rc<Resource>> {
+    /// What an environment borrowed before the change. It keeps the current consumers and settings, and adds the
+    /// SubjectConfigs that are gone, because the registry keeps their levels.
+    fn former_context_of(&self, position: usize, current: &[Rc<Resource>]) -> Vec<Rc<Resource>> {
         let lenders: Vec<_> = self.others(position).filter_map(|other| other.earlier.as_ref()).collect();
-        let mut all = related_resources(&self.environments[position].current, &lenders);
-        all.retain(|resource| resource.config().is_some());
-        all
+        with_former_texts(current, related_resources(&self.environments[position].current, &lenders))
     }
+}
+
+fn with_former_texts(current: &[Rc<Resource>], mut former: Vec<Rc<Resource>>) -> Vec<Rc<Resource>> {
+    let is_same = |one: &Resource, other: &Resource| one.kind == other.kind && one.key == other.key;
+    let has_text = |resource: &Resource| matches!(&*resource.kind, "Schema" | "ConfigMap");
+    let is_gone = |old: &Resource| !current.iter().any(|kept| is_same(kept, old) && !kept.source.is_doubtful);
+    former.retain(|old| has_text(old) || (old.config().is_some() && is_gone(old)));
+    let kept = current.iter().filter(|kept| !has_text(kept) || !former.iter().any(|old| is_same(kept, old)));
+    former.iter().chain(kept).cloned().collect()
 }
 
 impl Neighbour {
     fn new(rendered: &RenderedEnvironment) -> Neighbour {
-        let group =
-            |resources: &[Rc<Resource>]| Group::new(resources, Some(Place::of_paths(rendered.environment.places())));
+        let cluster = rendered.environment.deployer.as_ref().and_then(|deployer| deployer.route.first());
+        let group = |resources: &[Rc<Resource>]| {
+            Group::new(resources, Some(Place::of_paths(rendered.environment.places()))).in_cluster(cluster.cloned())
+        };
         let tip = rendered.base.as_ref().and_then(|(tip, _)| tip.inventory());
         let fork = rendered.base.as_ref().and_then(|(_, fork)| fork.as_ref()?.inventory());
         let current = match tip.zip(fork) {
@@ -127,8 +140,8 @@ pub struct UnitBuilder<'a> {
 
 impl UnitBuilder<'_> {
     pub fn unit_of_files(&self, mut head: Inventory, mut loader: Loader) -> Result<ReviewUnit, CliError> {
-        loader.context = self.neighbours.context_of_files.clone();
-        head.resources.extend(loader.context.iter().cloned());
+        loader.context = self.neighbours.former_context_of_files.clone();
+        head.resources.extend(self.neighbours.context_of_files.iter().cloned());
         self.build_unit(None, head, None, loader)
     }
 
@@ -141,13 +154,7 @@ impl UnitBuilder<'_> {
     ) -> Result<ReviewUnit, CliError> {
         let RenderedEnvironment { environment, mut head, base, .. } = rendered;
         let context = self.neighbours.context_of(position);
-        let is_gone = |old: &Rc<Resource>| {
-            !context
-                .iter()
-                .any(|current| current.kind == old.kind && current.key == old.key && !current.source.is_doubtful)
-        };
-        loader.context =
-            self.neighbours.former_settings_of(position).into_iter().filter(is_gone).chain(context.clone()).collect();
+        loader.context = self.neighbours.former_context_of(position, &context);
         head.resources.extend(context);
         let is_guessed_from_copies =
             environment.directory.is_some() && environment.project_file.is_none() && environment.deployer.is_none();

@@ -38,6 +38,8 @@ pub struct Found {
     pub selected: Vec<Environment>,
     /// Those that may be deployed too, such as a values file that nothing uses. They can only cause a warning.
     pub possible: Vec<Environment>,
+    /// Those that read nothing below the named paths. Their levels and consumers still count.
+    pub outside: Vec<Environment>,
     /// The listed and discovered directories of manifests, whatever deploys them.
     pub directories: Vec<Environment>,
     pub deployed: Deployed,
@@ -118,14 +120,20 @@ impl RevisionSearch<'_> {
     fn find(&self, outputs: Option<&Outputs>, is_earlier: bool) -> Found {
         let mut candidates = self.discover();
         let mut deployed = self.follow_deployers(&candidates, outputs, is_earlier);
-        candidates.retain(|candidate| {
-            candidate.inputs.has_our_resources() && self.is_named(&candidate.environment, &candidate.inputs)
-        });
-        deployed.environments.retain(|environment| self.is_named(environment, &inputs_of(environment, self.files)));
+        candidates.retain(|candidate| candidate.inputs.has_our_resources());
+        let is_named = |environment: &Environment| self.is_named(environment, &inputs_of(environment, self.files));
+        let (listed, mut outside): (Vec<_>, Vec<_>) = self.listed.iter().cloned().partition(is_named);
+        outside.extend(deployed.environments.extract_if(.., |environment| !is_named(environment)));
+        for candidate in
+            candidates.extract_if(.., |candidate| !self.is_named(&candidate.environment, &candidate.inputs))
+        {
+            let is_known = outside.iter().any(|known| known.root() == candidate.environment.root());
+            outside.extend((candidate.standing.is_environment() && !is_known).then_some(candidate.environment));
+        }
+        outside.iter_mut().filter(|one| one.name.is_empty()).for_each(|one| one.name = paths::display(one.root()));
         self.assign_names(&mut candidates, &mut deployed.environments);
 
-        let is_named = |environment: &&Environment| self.is_named(environment, &inputs_of(environment, self.files));
-        let mut found = Found { selected: self.listed.iter().filter(is_named).cloned().collect(), ..Found::default() };
+        let mut found = Found { selected: listed, outside, ..Found::default() };
         found.directories = found.selected.iter().filter(|listed| listed.directory.is_some()).cloned().collect();
         found.selected.extend(deployed.environments.iter().filter(|environment| !self.is_listed(environment)).cloned());
         let deployed_files: HashSet<_> =
@@ -248,9 +256,11 @@ impl RevisionSearch<'_> {
 
     fn is_named(&self, environment: &Environment, inputs: &Inputs) -> bool {
         let is_below = |file: &Path| self.search.named.iter().any(|path| file.starts_with(path));
+        let is_link_into_them = |file: &PathBuf| self.files.tree.file(file).is_some_and(|entry| is_below(&entry.real));
         environment.project_file.as_deref().is_some_and(is_below)
             || environment.places().any(is_below)
             || inputs.files.iter().any(|file| is_below(file))
+            || (inputs.has_our_resources() && inputs.files.iter().any(is_link_into_them))
     }
 
     fn projects_around<'s>(&'s self, path: &'s Path) -> impl Iterator<Item = &'s Project> {

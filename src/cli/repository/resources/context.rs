@@ -4,6 +4,7 @@
 
 use std::cmp::Reverse;
 use std::collections::HashSet;
+use std::path::PathBuf;
 use std::rc::Rc;
 
 use super::catalog::Catalog;
@@ -17,6 +18,8 @@ pub struct Group {
     catalog: Catalog,
     /// None outside the environments, where each resource has the place of its own file.
     place: Option<Place>,
+    /// The directory of the outermost deployer that leads to it.
+    cluster: Option<PathBuf>,
 }
 
 /// A resource of another group.
@@ -35,7 +38,11 @@ struct Needed<'a> {
 
 impl Group {
     pub fn new(resources: &[Rc<Resource>], place: Option<Place>) -> Group {
-        Group { catalog: Catalog::new(resources.to_vec()), place }
+        Group { catalog: Catalog::new(resources.to_vec()), place, cluster: None }
+    }
+
+    pub fn in_cluster(self, cluster: Option<PathBuf>) -> Group {
+        Group { cluster, ..self }
     }
 
     fn site_of<'a>(&self, resource: &'a Resource) -> Site<'a> {
@@ -112,6 +119,13 @@ impl<'a> RelatedResourceSearch<'a> {
         }
         let copies = self.other_copies(schema, &subject);
         candidates.retain(|candidate| !copies.iter().any(|copy| is_deployed_with(candidate, copy)));
+        // Deployers show that a resource goes to a cluster which has a copy of its own.
+        let is_in_another_cluster = |Foreign { group, .. }: &Foreign<'_>| {
+            let is_other =
+                group.cluster.as_ref().zip(self.input.cluster.as_ref()).is_some_and(|(theirs, ours)| theirs != ours);
+            is_other && copies.iter().any(|copy| copy.group.cluster == group.cluster)
+        };
+        candidates.retain(|candidate| !is_in_another_cluster(candidate));
         let here = self.input.site_of(schema);
         let sites: Vec<_> = copies.iter().map(|copy| copy.group.site_of(copy.resource)).collect();
         let belongs = |candidate: &Foreign<'_>| match sites.is_empty() {

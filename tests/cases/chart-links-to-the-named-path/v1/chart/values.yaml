@@ -1,0 +1,2 @@
+level: FULL
+file: link.avsc

@@ -1,0 +1,1 @@
+configMapGenerator: [{name: texts, files: [parcel.avsc], options: {disableNameSuffixHash: true}}]
