@@ -89,9 +89,7 @@ impl<'a> SchemaReview<'a> {
     }
 
     pub fn is_unchanged(&self) -> bool {
-        let is_same = |latest: &Version| !is_new_version(&latest.snapshot, &self.snapshot);
-        self.earlier_versions().last().is_some_and(is_same)
-            && self.past.iter().flat_map(|past| &past.rivals).all(is_same)
+        self.earlier_versions().last().is_some_and(|latest| !is_new_version(&latest.snapshot, &self.snapshot))
     }
 
     /// Whether its level, or the one that it had, compares the change with all versions.

@@ -38,7 +38,12 @@ impl Departures {
             )
         };
         let same_subject = self.schemas.iter().filter(|old| old.schema.subject == placed.subject).collect();
-        paths::highest_scoring(same_subject, likeness).into_iter().map(|old| old.schema.clone()).collect()
+        let mut all: Vec<_> =
+            paths::highest_scoring(same_subject, likeness).into_iter().map(|old| old.schema.clone()).collect();
+        // The first one decides whether the Schema counts as changed, and a promotion gives it the text of another.
+        let own = placed.snapshot();
+        all.sort_by_cached_key(|old| old.snapshot().zip(own.as_ref()).is_some_and(|(old, own)| old.has_same_text(own)));
+        all
     }
 }
 
