@@ -10,7 +10,7 @@ use super::unrendered::{self, file_skipped};
 use crate::cli::error::CliError;
 use crate::cli::output::report::Diagnostic;
 use crate::cli::repository::environments::discovery::Found;
-use crate::cli::repository::environments::earlier::{Counterpart, counterpart_of, is_removed, is_same_environment};
+use crate::cli::repository::environments::earlier::{Counterpart, counterpart_of, is_same_environment};
 use crate::cli::repository::environments::relevance::Change;
 use crate::cli::repository::environments::render::{EnvironmentReader, Rendering};
 use crate::cli::repository::inventory::Inventory;
@@ -72,9 +72,9 @@ pub struct EnvironmentSearch<'a> {
 }
 
 /// An earlier revision with its environments.
-struct Earlier<'a> {
-    files: &'a CachedTree<'a>,
-    found: Found,
+pub(super) struct Earlier<'a> {
+    pub files: &'a CachedTree<'a>,
+    pub found: Found,
 }
 
 impl<'a> EnvironmentSearch<'a> {
@@ -288,58 +288,6 @@ impl<'a> EnvironmentSearch<'a> {
             unrendered::files_with_settings(inputs, self.head).any(|file| self.head.text(file).contains("global:"));
         let concern = if is_for_all { Concern::Any } else { Concern::NamedIn(unrendered::all_text(inputs, self.head)) };
         Some(Doubt { finding: file_skipped(file, message), concern })
-    }
-
-    /// Renders the environments that the change removes or renames. Warns of those that the base has gained since.
-    fn render_former(
-        &self,
-        found: &Found,
-        tip: &Earlier<'_>,
-        fork: Option<&Earlier<'_>>,
-        all: &mut Environments,
-    ) -> Result<(), CliError> {
-        let continued: Vec<_> = (found.selected.iter())
-            .map(|current| counterpart_of(current, tip.files, &tip.found))
-            .filter_map(|counterpart| if let Counterpart::Exists(old) = counterpart { Some(old) } else { None })
-            .collect();
-        let others =
-            tip.found.selected.iter().filter(|old| !continued.iter().any(|known| is_same_environment(known, old)));
-        let is_older_than_the_branch = |old: &&Environment| {
-            fork.is_none_or(|fork| matches!(counterpart_of(old, fork.files, &fork.found), Counterpart::Exists(_)))
-        };
-        let (former, added): (Vec<_>, Vec<_>) = others.partition(is_older_than_the_branch);
-        for environment in added {
-            let message = format!(
-                "environment {:?} is not checked, because only the base has it; merge the base into this branch",
-                environment.name
-            );
-            all.warnings.push(file_skipped(&unrendered::defining_file(environment, tip.files), message));
-        }
-        for (environment, rendering) in former.iter().zip(self.reader.render(&former, tip.files, true)) {
-            let is_removed = is_removed(environment, self.head, found);
-            if let Some(failure) =
-                found.deployed.failures.iter().find(|failure| is_removed && failure.leads_to(environment))
-            {
-                return Err(CliError::Render { environment: environment.name.clone(), why: failure.why.clone() });
-            }
-            all.warnings.extend(self.change.and_then(|change| unrendered::missing_directory(environment, change)));
-            let description = environment.description();
-            let is_new = |current: &&Environment| {
-                matches!(counterpart_of(current, tip.files, &tip.found), Counterpart::DidNotExist)
-            };
-            let successors: Vec<_> =
-                found.selected.iter().filter(|current| current.description() == description).filter(is_new).collect();
-            let is_unique =
-                successors.len() == 1 && former.iter().filter(|other| other.description() == description).count() == 1;
-            let successor = is_unique.then(|| successors[0].name.clone());
-            all.former.push(FormerEnvironment {
-                environment: (*environment).clone(),
-                successor,
-                rendering,
-                is_removed,
-            });
-        }
-        Ok(())
     }
 }
 

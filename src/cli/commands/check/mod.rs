@@ -6,6 +6,7 @@ mod borrowed;
 mod doubt;
 mod environments;
 pub mod flags;
+mod former;
 mod gaps;
 mod input;
 mod possible;
