@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use crate::api::{ConfigDeletionPolicy, Level, SubjectConfigSpec};
 use crate::cli::repository::past::revision::PlacedSchema;
-use crate::cli::repository::resources::resource::Resource;
+use crate::cli::repository::resources::resource::{Resource, Role};
 use crate::reconcile::schema::evaluate::needs_own_comparison;
 use crate::reconcile::settings;
 use crate::registry::settings::Settings;
@@ -17,9 +17,15 @@ fn config_resources(placed: &PlacedSchema) -> impl Iterator<Item = &Rc<Resource>
     all.filter(move |config| catalog.share_registry(resource, config).unwrap_or(is_only_schema))
 }
 
+/// Whether a SubjectConfig is borrowed on a guess, or is in no kustomization while the Schema is in one.
+fn may_not_apply(config: &Resource, placed: &PlacedSchema) -> bool {
+    let is_unlisted = config.source.role == Role::Manifest && config.source.overlay.is_none();
+    config.source.is_doubtful || (is_unlisted && placed.resource.source.overlay.is_some())
+}
+
 /// The SubjectConfigs that are known to apply to a Schema.
 pub fn subject_configs_for(placed: &PlacedSchema) -> Vec<&SubjectConfigSpec> {
-    let certain = config_resources(placed).filter(|config| !config.source.is_doubtful);
+    let certain = config_resources(placed).filter(|config| !may_not_apply(config, placed));
     certain.filter_map(|config| Some(&config.config()?.spec)).collect()
 }
 
@@ -68,7 +74,7 @@ pub fn levels_to_pass(placed: &PlacedSchema, predecessor: Option<&PlacedSchema>,
     if levels.is_empty() {
         levels = default_levels(placed, predecessor, flag);
     }
-    let doubtful = config_resources(placed).filter(|config| config.source.is_doubtful);
+    let doubtful = config_resources(placed).filter(|config| may_not_apply(config, placed));
     let mut levels = levels.into_iter().chain(doubtful.filter_map(|config| config.config()?.spec.compatibility));
     let enforced = levels.next().unwrap_or(Level::Backward);
     levels.filter(|level| needs_own_comparison(*level, enforced)).chain([enforced]).collect()

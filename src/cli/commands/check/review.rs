@@ -53,7 +53,8 @@ impl Review<'_> {
         let plain_files =
             self.input.units.iter().filter(|unit| unit.environment.is_none()).flat_map(|unit| &unit.head.schemas);
         let is_plain_now = |old: &Resource| {
-            !self.input.has_only_known_deployers && plain_files.clone().any(|placed| placed.path() == old.source.path)
+            !self.needs_to_be_listed(&old.source.path)
+                && plain_files.clone().any(|placed| placed.path() == old.source.path)
         };
         removed.retain(|(old, _)| old.kind == "Schema" && !continued.contains(&old.id) && !is_plain_now(old));
         let removed = removed.into_iter().map(|(old, entry)| without_acknowledged(former, &old, entry)).collect();
@@ -113,19 +114,21 @@ impl Review<'_> {
         Ok(report)
     }
 
+    /// Whether a manifest needs a kustomization or a deployer that names it, to reach a cluster.
+    fn needs_to_be_listed(&self, file: &Path) -> bool {
+        let top = self.disk.top_of(file).unwrap_or(paths::current_directory());
+        let mut folders = file.ancestors().skip(1).take_while(|folder| folder.starts_with(top));
+        self.input.has_only_known_deployers || folders.any(|folder| Kustomization::file_in(self.disk, folder).is_some())
+    }
+
     fn warn_of_undeployed_schemas(&self, checked: &mut CheckedResources) {
         let Some(gaps) = &self.input.gaps else { return };
-        let is_below_a_kustomization = |file: &Path| {
-            let top = self.disk.top_of(file).unwrap_or(paths::current_directory());
-            let mut folders = file.ancestors().skip(1).take_while(|folder| folder.starts_with(top));
-            folders.any(|folder| Kustomization::file_in(self.disk, folder).is_some())
-        };
         for (resource, entry) in
             checked.iter_mut().filter(|(resource, entry)| resource.kind == "Schema" && entry.action == Action::Create)
         {
             let Source { role, overlay, path, .. } = &resource.source;
             let is_unlisted = *role == Role::Manifest && overlay.is_none() && !gaps.deployed_files.contains(path);
-            if is_unlisted && (self.input.has_only_known_deployers || is_below_a_kustomization(path)) {
+            if is_unlisted && self.needs_to_be_listed(path) {
                 deployment::warn_of_undeployed_schema(resource, entry);
             }
         }

@@ -58,8 +58,10 @@ pub fn warnings_without_rendering(found: &Found, change: &Change<'_>) -> Vec<Dia
     };
     // Unrendered, every level applies to every copy of a Schema.
     let has_copies = inputs.iter().filter(has_schemas).count() > 1;
-    let levels: Vec<_> =
-        inputs.iter().filter(|_| has_copies).flat_map(|inputs| files_with_levels(inputs, change.head)).collect();
+    let has_deployers = found.selected.iter().any(|environment| environment.deployer.is_some());
+    let may_not_apply = |environment: &Environment| has_copies || (has_deployers && environment.deployer.is_none());
+    let doubtful = found.selected.iter().zip(&inputs).filter(|(environment, _)| may_not_apply(environment));
+    let levels: Vec<_> = doubtful.flat_map(|(_, inputs)| files_with_levels(inputs, change.head)).collect();
     let mut affected: BTreeMap<UncheckedChange, Vec<&str>> = BTreeMap::new();
     for (environment, inputs) in
         found.selected.iter().zip(&inputs).filter(|(environment, _)| environment.directory.is_none())

@@ -136,7 +136,8 @@ impl<'a> RelatedResourceSearch<'a> {
         let has_a_match =
             self.input.catalog.registry_of(schema).is_some() || candidates.iter().any(|(to, _)| *to == Belonging::Here);
         let needed = |(to, foreign): (Belonging, Foreign<'a>)| {
-            let may_be_undeployed = self.input.place.is_some() && foreign.group.place.is_none();
+            let may_be_undeployed = (self.input.place.is_some() && foreign.group.place.is_none())
+                || (self.input.cluster.is_some() && foreign.group.cluster.is_none());
             let is_doubtful = to != Belonging::Here || may_be_undeployed;
             (to != Belonging::Elsewhere || !has_a_match).then_some(Needed { foreign, user: schema, is_doubtful })
         };

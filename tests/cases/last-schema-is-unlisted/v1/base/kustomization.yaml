@@ -1,0 +1,1 @@
+resources: [s.yaml, web.yaml]

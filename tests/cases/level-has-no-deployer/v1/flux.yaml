@@ -1,0 +1,7 @@
+apiVersion: kustomize.toolkit.fluxcd.io/v1
+kind: Kustomization
+metadata:
+  name: parcels
+spec:
+  sourceRef: {kind: GitRepository, name: own}
+  path: ./base
