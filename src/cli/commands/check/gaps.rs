@@ -56,11 +56,16 @@ pub struct CoveragePass<'a> {
 impl CoveragePass<'_> {
     pub fn find_gaps(&self, judged: &JudgedTexts) -> Gaps {
         let found = &self.environments.found;
-        let changed: Vec<_> = self.change.changes.files().filter(|file| self.is_in_scope(file)).collect();
+        let mut changed: Vec<_> = self.change.changes.files().filter(|file| self.is_in_scope(file)).collect();
         let mut gaps = Gaps::default();
         if changed.is_empty() {
             return gaps;
         }
+        let has_judged_texts = changed.iter().any(|file| judged.has_text_from(file));
+        let is_judged = |file: &Path| {
+            self.change.head.count_if_only_ours(file).is_some_and(|count| count <= judged.resources_from(file))
+        };
+        changed.retain(|file| !is_judged(file));
         gaps.findings = changed.iter().filter_map(|file| self.unread_declaration(file, judged)).collect();
         self.add_unjudged_texts(&changed, judged, &mut gaps);
         let message = "this revision changed, and may bring other schemas, but only the working tree is checked; check the change in the repository that it comes from";
@@ -91,7 +96,7 @@ impl CoveragePass<'_> {
             gaps.unchecked_texts += 1;
         }
         // Nothing else can matter unless a Schema changed.
-        if self.environments.rendered.is_empty() && !changed.iter().any(|file| judged.has_text_from(file)) {
+        if self.environments.rendered.is_empty() && !has_judged_texts {
             return gaps;
         }
         let judged_environments =

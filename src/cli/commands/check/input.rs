@@ -61,9 +61,9 @@ pub struct CheckInput {
 pub fn read_input(arguments: &CheckArguments, disk: &Disk, is_live: bool) -> Result<CheckInput, CliError> {
     let mut scope = Scope::new(&arguments.paths, arguments.config.as_deref())?;
     let classifier = Rc::new(RefCell::new(FileClassifier::default()));
-    let Revisions { mut files, origin, changes } =
+    let Revisions { mut files, only_ours, origin, changes } =
         open_revisions(arguments, disk, &scope, &mut classifier.borrow_mut())?;
-    let head = CachedTree::new(disk);
+    let head = CachedTree::new(disk).knowing(only_ours);
     let tip = origin.as_ref().and_then(Origin::tree_and_root).map(|(tree, _)| CachedTree::new(tree));
     let fork = origin.as_ref().and_then(Origin::merge_base).map(CachedTree::new);
     let change = changes.as_ref().zip(fork.as_ref().or(tip.as_ref())).map(|(changes, before)| Change {

@@ -1,5 +1,8 @@
 //! Reads the working tree, opens the base, and finds the files that differ.
 
+use std::collections::HashMap;
+use std::path::PathBuf;
+
 use super::flags::CheckArguments;
 use crate::cli::error::CliError;
 use crate::cli::repository::inventory::Inventory;
@@ -12,6 +15,8 @@ use crate::cli::repository::tree::git;
 
 pub struct Revisions {
     pub files: Inventory,
+    /// The number of resources in each file of the working tree that has only ours.
+    pub only_ours: HashMap<PathBuf, usize>,
     pub origin: Option<Origin>,
     /// None unless the base is a copy of the repository.
     pub changes: Option<Changes>,
@@ -35,6 +40,7 @@ pub fn open_revisions(
         (files, search.map(|search| search.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic))))
     });
     let mut files = files?;
+    let only_ours = classifier.files_with_only_our_resources();
     let of_directory = || Some(Origin::from_directory(arguments.against.as_ref()?, &files, &scope.paths));
     let origin = of_git.or_else(of_directory).transpose();
     require_named_paths(&mut files, origin.as_ref().ok().and_then(Option::as_ref))?;
@@ -45,12 +51,14 @@ pub fn open_revisions(
     {
         let found = match changed_paths.transpose()? {
             Some(paths) => Changes::of_paths(paths, [disk, before]),
-            None => Changes::by_content(root, [disk, before]),
+            None => Changes::by_content(root, [disk, before], &mut |path, [own, old]| {
+                classifier.compare_resources(path, own, (before, old))
+            }),
         };
         classifier.reuse_unchanged(before, &found);
         changes = Some(found);
     }
-    Ok(Revisions { files, origin, changes })
+    Ok(Revisions { files, only_ours, origin, changes })
 }
 
 /// Fails with the errors of the working tree. A missing path is none if the change has deleted it.

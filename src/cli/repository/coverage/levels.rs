@@ -32,7 +32,7 @@ pub fn unread_levels<'a>(
     resolved: &HashSet<String>,
 ) -> Vec<UnreadLevel> {
     let mut found: Vec<UnreadLevel> = Vec::new();
-    for file in listing.filter(|file| has_settings(file)) {
+    for file in listing.filter(|file| files.count_if_only_ours(file).is_none() && has_settings(file)) {
         let text = files.text(file);
         if read.contains(file) && !text.contains("argoproj.io") && !text.contains("toolkit.fluxcd.io") {
             continue;

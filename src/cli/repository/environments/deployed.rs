@@ -74,7 +74,8 @@ struct Pending {
 impl DeployerSearch<'_> {
     /// `listing` has the YAML files, and `known` the environments that nothing includes.
     pub fn follow(&self, listing: &[PathBuf], known: &[(&Environment, &Inputs)]) -> Deployed {
-        let deployer_files: Vec<_> = listing.iter().filter(|file| may_have_deployer(&self.files.text(file))).collect();
+        let others = listing.iter().filter(|file| self.files.count_if_only_ours(file).is_none());
+        let deployer_files: Vec<_> = others.filter(|file| may_have_deployer(&self.files.text(file))).collect();
         if deployer_files.is_empty() {
             return Deployed::default();
         }

@@ -105,7 +105,7 @@ impl InventoryBuilder<'_> {
     fn manifest_resources(&self) -> (Vec<Rc<Resource>>, Vec<Rc<Resource>>) {
         let (mut written, mut generated) = (Vec::new(), Vec::new());
         for (path, found) in &self.found {
-            let FileContent::Resources { all, is_generated } = &found.read.content else { continue };
+            let FileContent::Resources { all, is_generated, .. } = &found.read.content else { continue };
             let has_sources = *is_generated && !self.result.projects.active.is_empty();
             let list = if has_sources { &mut generated } else { &mut written };
             let link_target = Some(&found.entry.real).filter(|real| *real != path);

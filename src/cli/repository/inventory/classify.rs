@@ -31,6 +31,8 @@ pub enum FileContent {
     Resources {
         all: Vec<Rc<Resource>>,
         is_generated: bool,
+        /// Whether every object in the file is one of our resources.
+        is_only_ours: bool,
     },
     Schema(Rc<SchemaBody>),
     /// Avro IDL, which cannot be compiled without its imports.
@@ -140,10 +142,11 @@ fn classify_by_content(path: &Path, name: &str, text: &str, is_yaml: bool, is_na
             Ok(documents) => {
                 why =
                     if documents.iter().all(|document| document.text("/kind").is_empty()) { why } else { OTHER_KINDS };
+                let is_only_ours = documents.iter().all(|document| document.is_ours());
                 let all: Vec<_> =
                     documents.into_iter().filter_map(|document| Resource::of_manifest(document, path)).collect();
                 if !all.is_empty() {
-                    return FileContent::Resources { all, is_generated: project::is_generated(text) };
+                    return FileContent::Resources { all, is_only_ours, is_generated: project::is_generated(text) };
                 }
             }
             Err(error) if is_wanted => return FileContent::Invalid(error.to_string()),

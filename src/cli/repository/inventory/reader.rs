@@ -93,6 +93,22 @@ impl FileClassifier {
         read
     }
 
+    /// The files on disk that have only our resources, each with their number.
+    pub fn files_with_only_our_resources(&self) -> HashMap<PathBuf, usize> {
+        let count = |read: &ClassifiedFile| match &read.content {
+            FileContent::Resources { all, is_only_ours: true, .. } => Some(all.len()),
+            _ => None,
+        };
+        self.by_location.iter().filter_map(|((_, path, _), read)| Some((path.clone(), count(read)?))).collect()
+    }
+
+    /// Whether a file with resources differs in another tree, which is then read anyway. None for any other file.
+    pub fn compare_resources(&mut self, path: &Path, own: &Entry, other: (&dyn Tree, &Entry)) -> Option<bool> {
+        let known = self.by_location.get(&(own.real.clone(), path.to_owned(), Hint::default()))?;
+        let digest = matches!(known.content, FileContent::Resources { .. }).then_some(known.digest)?;
+        Some(self.read_and_classify(other.0, path, other.1, Hint::default()).digest != digest)
+    }
+
     /// Spares reading the unrelated files of a commit that the working tree has unchanged.
     pub fn reuse_unchanged(&mut self, commit: &dyn Tree, changes: &Changes) {
         for ((real, path, hint), read) in &self.by_location {

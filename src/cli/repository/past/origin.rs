@@ -187,7 +187,10 @@ fn directory_copied_from(copy: &Path, head: &Inventory, named: &[PathBuf]) -> Op
     let is_copied =
         |original: &Path, path: &Path| path.strip_prefix(original).is_ok_and(|rest| copy.join(rest).exists());
     let common = |original: &&Path| used.iter().filter(|path| is_copied(original, path)).count();
-    let best = paths::highest_scoring(candidates, common).first().copied().filter(|original| common(original) > 0);
+    let best = paths::highest_scoring(candidates, common)
+        .first()
+        .copied()
+        .filter(|original| used.iter().any(|path| is_copied(original, path)));
     let has_paths = named.iter().any(|path| is_copied(paths::current_directory(), path));
     best.or(has_paths.then(paths::current_directory)).map(Path::to_owned)
 }

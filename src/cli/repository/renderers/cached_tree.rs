@@ -13,6 +13,7 @@ use crate::cli::repository::tree::{Listing, MAX_MIB, Tree};
 
 pub struct CachedTree<'a> {
     pub tree: &'a dyn Tree,
+    only_ours: HashMap<PathBuf, usize>,
     files: Memo<bool>,
     texts: Memo<Rc<str>>,
     listings: Memo<Rc<Listing>>,
@@ -52,6 +53,7 @@ impl<'a> CachedTree<'a> {
     pub fn new(tree: &'a dyn Tree) -> CachedTree<'a> {
         CachedTree {
             tree,
+            only_ours: HashMap::new(),
             files: Memo::new(),
             texts: Memo::new(),
             listings: Memo::new(),
@@ -59,6 +61,16 @@ impl<'a> CachedTree<'a> {
             chart_files: Memo::new(),
             kustomizations: Memo::new(),
         }
+    }
+
+    /// Takes the number of resources in the files that have only ours. Those need not be searched for anything else.
+    pub fn knowing(self, only_ours: HashMap<PathBuf, usize>) -> CachedTree<'a> {
+        CachedTree { only_ours, ..self }
+    }
+
+    /// None unless a file is known to have only our resources.
+    pub fn count_if_only_ours(&self, path: &Path) -> Option<usize> {
+        self.only_ours.get(path).copied()
     }
 
     pub fn has_file(&self, path: &Path) -> bool {

@@ -3,7 +3,10 @@
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
-use super::{MAX_MIB, Tree};
+use super::{Entry, MAX_MIB, Tree};
+
+/// Says whether a file's two entries differ, if it can tell without reading them again.
+pub type Shortcut<'a> = dyn FnMut(&Path, [&Entry; 2]) -> Option<bool> + 'a;
 
 pub struct Changes {
     /// Edited, added and deleted files.
@@ -13,13 +16,14 @@ pub struct Changes {
 impl Changes {
     /// Takes what git reports. A directory among the paths is a submodule or a link.
     pub fn of_paths(changed: Vec<PathBuf>, trees: [&dyn Tree; 2]) -> Changes {
-        let files =
-            changed.into_iter().flat_map(|path| if path.is_dir() { differing_files(&path, trees) } else { vec![path] });
+        let files = changed
+            .into_iter()
+            .flat_map(|path| if path.is_dir() { differing_files(&path, trees, &mut |_, _| None) } else { vec![path] });
         Changes { files: files.collect() }
     }
 
-    pub fn by_content(directory: &Path, trees: [&dyn Tree; 2]) -> Changes {
-        Changes { files: differing_files(directory, trees).into_iter().collect() }
+    pub fn by_content(directory: &Path, trees: [&dyn Tree; 2], shortcut: &mut Shortcut<'_>) -> Changes {
+        Changes { files: differing_files(directory, trees, shortcut).into_iter().collect() }
     }
 
     pub fn files(&self) -> impl Iterator<Item = &PathBuf> {
@@ -47,19 +51,20 @@ impl Changes {
 }
 
 /// Line endings do not count.
-fn differing_files(directory: &Path, trees: [&dyn Tree; 2]) -> Vec<PathBuf> {
-    let listings = trees.map(|tree| tree.list(directory).unwrap_or_default());
-    let content = |side: usize, path: &Path| {
-        let entry = listings[side].get(path).filter(|entry| entry.omission.is_none())?;
-        trees[side].read(entry, MAX_MIB << 20).ok()
+fn differing_files(directory: &Path, trees: [&dyn Tree; 2], shortcut: &mut Shortcut<'_>) -> Vec<PathBuf> {
+    let [current, mut earlier] = trees.map(|tree| tree.list(directory).unwrap_or_default());
+    let content = |side: usize, entry: &Entry| {
+        let bytes = trees[side].read(entry, MAX_MIB << 20).ok()?;
+        Some(bytes.into_iter().filter(|byte| *byte != b'\r').collect::<Vec<_>>())
     };
-    let differs = |path: &&PathBuf| match (content(0, path), content(1, path)) {
-        (Some(one), Some(other)) => {
-            let without_returns = |bytes: Vec<u8>| bytes.into_iter().filter(|byte| *byte != b'\r');
-            one != other && without_returns(one).ne(without_returns(other))
+    earlier.retain(|_, entry| entry.omission.is_none());
+    let mut differing = Vec::new();
+    for (path, entry) in current.into_iter().filter(|(_, entry)| entry.omission.is_none()) {
+        let differs =
+            |old: Entry| shortcut(&path, [&entry, &old]).unwrap_or_else(|| content(0, &entry) != content(1, &old));
+        if earlier.remove(&path).is_none_or(differs) {
+            differing.push(path);
         }
-        (one, other) => one.is_some() != other.is_some(),
-    };
-    let all: BTreeSet<_> = listings.iter().flat_map(|listing| listing.keys()).collect();
-    all.into_iter().filter(differs).cloned().collect()
+    }
+    differing.into_iter().chain(earlier.into_keys()).collect()
 }
