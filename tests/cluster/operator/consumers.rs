@@ -158,8 +158,12 @@ async fn converged_consumers_of_a_managed_subject_cause_no_request_and_no_write(
     const CHECKS: usize = 12;
     fake.until_count("GET /config", CHECKS + 1).await;
 
+    // Each check also reads one version with the highest id, which these two subjects share.
+    let mut log = fake.log();
+    let id_reads = log.extract_if(.., |logged| logged.request.path.last().is_some_and(|last| last == "1")).count();
+    assert!(id_reads < 2 * CHECKS, "{id_reads} reads of a version");
     let requests =
-        |name: &str| fake.log().iter().filter(|it| it.request.subject() == Some(&stage.subject(name))).count();
+        |name: &str| log.iter().filter(|logged| logged.request.subject() == Some(&stage.subject(name))).count();
     assert!(requests("orders") < requests("unread") + CHECKS, "{} and {}", requests("orders"), requests("unread"));
     assert_eq!(stage.record.all().len(), recorded);
     assert_eq!(stage.all_events().await, Vec::<String>::new());
