@@ -48,7 +48,7 @@ pub fn find_texts(path: &Path, text: &str) -> Vec<EmbeddedText> {
             None => scan_text(part, text, &mut found),
         }
     }
-    // Blocks with the same name and key are told apart by their order.
+    // Their order distinguishes blocks with the same name and key.
     let mut counts = std::collections::HashMap::new();
     for embedded in &mut found {
         let count = counts.entry(embedded.place.clone()).or_insert(0);
