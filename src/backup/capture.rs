@@ -12,11 +12,12 @@ use super::file::Encoder;
 use crate::ids::meaning::DigestCache;
 use crate::ids::snapshot::{Snapshot, SnapshotBuilder};
 use crate::ids::timeline::Declarations;
+use crate::registry::RegistryError;
 use crate::registry::admin::LEVEL;
 use crate::registry::archive::model::{ALL_CONTEXTS, Archived, GLOBAL, OwnSettings, READWRITE, digest, is_subject};
 use crate::registry::archive::reader::Reader;
 use crate::registry::archive::versions::{self, Inventory, ReadError, Scan};
-use crate::registry::{Implementation, RegistryError};
+use crate::registry::products::Dialect;
 
 pub struct Backup {
     /// The file.
@@ -80,8 +81,7 @@ pub async fn capture(scan: Scan<'_>, release: Option<String>, digests: &DigestCa
             names.extend(inventory.highest_ids.keys().cloned().chain(reader.contexts().await?));
             names.insert(ALL_CONTEXTS.to_owned());
         }
-        if reader.product() == Implementation::Karapace {
-            // It also lists the subjects that only have a level.
+        if reader.dialect().listing.lists_subjects_without_versions {
             names.extend(reader.subjects().await?);
         }
     }
@@ -89,13 +89,13 @@ pub async fn capture(scan: Scan<'_>, release: Option<String>, digests: &DigestCa
 
     let summary = Summary {
         created_at: format!("{taken_at:.0}"),
-        product: reader.product().to_string(),
+        product: reader.dialect().name.to_owned(),
         release,
         has_contexts: reader.has_contexts(),
         only: scan.only.map(<[String]>::to_vec),
         subjects: inventory.subjects.len(),
         versions: inventory.count,
-        unknown: unknown(reader.product(), &inventory, knows_highest_ids),
+        unknown: unknown(reader.dialect(), &inventory, knows_highest_ids),
         highest_ids: inventory.highest_ids,
         ambiguous_ids,
         ledger: None,
@@ -134,9 +134,9 @@ pub async fn read_scopes(scan: Scan<'_>, names: BTreeSet<String>) -> Result<Scop
 }
 
 async fn read_scope(reader: &Reader, name: String) -> Result<(String, OwnSettings), RegistryError> {
-    let mut settings = match reader.product() {
-        Implementation::Apicurio if is_subject(&name) => reader.artifact_settings(&name).await?,
-        _ => reader.settings(&name).await?,
+    let mut settings = match reader.dialect().has_native_api() && is_subject(&name) {
+        true => reader.artifact_settings(&name).await?,
+        false => reader.settings(&name).await?,
     };
     // This scope reads as the defaults while nothing is set.
     if name == ALL_CONTEXTS {
@@ -148,16 +148,17 @@ async fn read_scope(reader: &Reader, name: String) -> Result<(String, OwnSetting
     Ok((name, settings))
 }
 
-fn unknown(product: Implementation, inventory: &Inventory, knows_highest_ids: bool) -> Vec<String> {
-    let is_karapace = product == Implementation::Karapace;
-    let lacks_guids = product == Implementation::Confluent && inventory.count > 0 && !inventory.has_guids;
-    let gaps = [
+fn unknown(dialect: Dialect, inventory: &Inventory, knows_highest_ids: bool) -> Vec<String> {
+    let listing = dialect.listing;
+    let lacks_guids = listing.has_guids && inventory.count > 0 && !inventory.has_guids;
+    let mut gaps = vec![
         (!knows_highest_ids, "ids above the highest one in this backup that were permanently deleted"),
-        (!is_karapace, "settings and modes of subjects without versions, such as aliases"),
-        (is_karapace, "subjects that ACLs hide from this account"),
-        (product == Implementation::Apicurio, "Apicurio's labels, and its rules other than the compatibility level"),
+        (!listing.lists_subjects_without_versions, "settings and modes of subjects without versions, such as aliases"),
+    ];
+    gaps.extend(listing.never_listed.iter().map(|gap| (true, *gap)));
+    gaps.extend([
         (lacks_guids, "GUIDs"),
         (!inventory.dangling.is_empty(), "permanently deleted versions that soft-deleted ones reference"),
-    ];
+    ]);
     gaps.into_iter().filter(|(applies, _)| *applies).map(|(_, gap)| gap.to_owned()).collect()
 }

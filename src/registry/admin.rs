@@ -146,13 +146,9 @@ impl Client {
         let (path, query) =
             (format!("/subjects/{}", segment(subject.as_str())), if permanent { "permanent=true" } else { "" });
         let result = written(&self.request(Endpoint("DELETE", "/subjects/{subject}"), &path, query, None).await?)?;
-        if result != Written::Referenced
-            || permanent
-            || self.implementation() != crate::registry::server_info::Implementation::Apicurio
-        {
+        if result != Written::Referenced || permanent || !self.dialect().quirks.deleted_referrer_blocks_subject {
             return Ok(result);
         }
-        // On Apicurio a soft-deleted referrer blocks deleting the subject, but not its versions.
         for version in self.versions(subject).await? {
             let endpoint = Endpoint("DELETE", "/subjects/{subject}/versions/{version}");
             let result = written(&self.request(endpoint, &format!("{path}/versions/{version}"), "", None).await?)?;

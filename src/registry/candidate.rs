@@ -5,7 +5,6 @@ use super::client::{Client, Placement, Submission};
 use super::error::RegistryError;
 use super::features::Contexts;
 use super::reply::Reply;
-use super::server_info::Implementation;
 use super::wire::CandidateBody;
 use crate::api::{ReferenceStatus, SchemaType};
 use crate::schema::Subject;
@@ -42,10 +41,9 @@ impl Client {
         self.send_json(route, path, query, &CandidateBody::new(submission, placement, false)).await
     }
 
-    /// The subject name to send for a reference from `from`. Only Confluent is known to resolve an unqualified name in
-    /// the context of `from`.
+    /// The subject name to send for a reference from `from`.
     pub(super) fn spelling(&self, from: &Subject, referenced: &str) -> String {
-        let is_understood = self.implementation() == Implementation::Confluent
+        let is_understood = self.dialect().quirks.resolves_references_in_context
             || (referenced.starts_with(":.") && !self.lacks_contexts());
         if is_understood { referenced.to_owned() } else { from.qualify(referenced) }
     }

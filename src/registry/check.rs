@@ -4,9 +4,9 @@ use super::base_url::segment;
 use super::calls::Route;
 use super::client::{Candidate, Client, Placement, Submission};
 use super::error::RegistryError;
+use super::products::Quirks;
 use super::rejection::Rejection;
 use super::reply::Reply;
-use super::server_info::Implementation;
 use super::subjects::successful;
 use super::text::about_schema;
 use super::transport::normalize_query;
@@ -52,8 +52,7 @@ impl Client {
         submission: Submission<'_>,
         level: Level,
     ) -> Result<Check, RegistryError> {
-        // Apicurio's route for all versions checks all of them, whatever the level.
-        if self.implementation() == Implementation::Apicurio && !level.is_transitive() {
+        if self.dialect().quirks.check_of_all_ignores_level && !level.is_transitive() {
             let answer = self.check_each(subject, submission, level).await?;
             if answer != Check::Unavailable {
                 return Ok(answer);
@@ -76,8 +75,7 @@ impl Client {
         submission: Submission<'_>,
         level: Level,
     ) -> Result<Check, RegistryError> {
-        // At a transitive level, Redpanda checks all versions whichever one the request names.
-        let (versions, is_all) = if level.is_transitive() && self.implementation() != Implementation::Redpanda {
+        let (versions, is_all) = if level.is_transitive() && !self.dialect().quirks.check_of_one_follows_level {
             newest(&self.versions(subject).await?)
         } else {
             (vec!["/latest".to_owned()], true)
@@ -114,7 +112,7 @@ impl Client {
         match (reply.status, reply.code()) {
             (200, _) => {
                 let body: CheckBody = successful(reply)?;
-                Ok(verdict(body, self.implementation()))
+                Ok(verdict(body, self.dialect().quirks))
             }
             // Karapace also returns 404 if the account lacks permission.
             (404, _) if reply.is_not_found() => match self.versions(subject).await?.is_empty() {
@@ -138,15 +136,14 @@ fn newest(versions: &[Version]) -> (Vec<String>, bool) {
     (newest, versions.len() <= MAX_CHECKED)
 }
 
-fn verdict(body: CheckBody, implementation: Implementation) -> Check {
+fn verdict(body: CheckBody, quirks: Quirks) -> Check {
     if body.is_compatible {
         return Check::Compatible;
     }
     let messages = body.messages.unwrap_or_default();
-    // A parse error is reported as 200 and "incompatible", with a single message. Redpanda's has no fixed wording, but
-    // its violations are always followed by the level.
+    // A parse error is reported as 200 and "incompatible", with a single message.
     if let [message] = messages.as_slice()
-        && (implementation == Implementation::Redpanda
+        && (quirks.single_message_is_parse_error
             || ["Invalid schema", "Empty schema"].iter().any(|start| message.starts_with(start)))
     {
         return Check::Invalid { message: about_schema(message) };
@@ -161,8 +158,9 @@ mod tests {
     #[test]
     fn check_without_messages_is_still_incompatible() {
         for messages in [None, Some(Vec::new())] {
+            let quirks = Quirks { single_message_is_parse_error: true, ..Quirks::default() };
             let body = CheckBody { is_compatible: false, messages };
-            assert!(matches!(verdict(body, Implementation::Redpanda), Check::Incompatible(_)));
+            assert!(matches!(verdict(body, quirks), Check::Incompatible(_)));
         }
     }
 

@@ -14,7 +14,8 @@ use super::error::RegistryError;
 use super::features::Features;
 use super::gate::WriteGate;
 use super::limits::Bucket;
-use super::server_info::{Capabilities, Implementation, Release, ServerInfo};
+use super::products::{Capabilities, Dialect, Implementation};
+use super::server_info::ServerInfo;
 use crate::api::{ReferenceStatus, SchemaType};
 
 /// The default response size limit, 4 MiB. Registries limit schemas to about 1 MB.
@@ -101,7 +102,7 @@ pub(super) struct Inner {
     pub counts: Arc<CallCounts>,
     pub endpoint_counts: std::sync::Mutex<HashMap<(Endpoint, Outcome), u64>>,
     capabilities: RwLock<Capabilities>,
-    server: RwLock<(Implementation, Option<Release>)>,
+    dialect: RwLock<Dialect>,
     /// None until they have been detected.
     features: RwLock<Option<Features>>,
 }
@@ -127,7 +128,7 @@ impl Client {
             explanations: RwLock::default(),
             counts: Arc::default(),
             endpoint_counts: Default::default(),
-            server: RwLock::default(),
+            dialect: RwLock::new(Dialect::of(Implementation::Unknown, None)),
             features: RwLock::default(),
             capabilities: RwLock::new(Capabilities::of(Implementation::Unknown, None)),
         };
@@ -173,8 +174,7 @@ impl Client {
     /// Adapts later requests to the probed product and release.
     pub fn learn(&self, facts: &ServerInfo) {
         self.update(|known| *known = facts.capabilities);
-        let server = (facts.implementation, facts.version.as_deref().and_then(Release::parse));
-        *self.inner.server.write().unwrap_or_else(PoisonError::into_inner) = server;
+        *self.inner.dialect.write().unwrap_or_else(PoisonError::into_inner) = facts.dialect();
     }
 
     /// Records the result of [`Client::detect_features`].
@@ -184,15 +184,11 @@ impl Client {
 
     pub(crate) fn features(&self) -> Features {
         let detected = *self.inner.features.read().unwrap_or_else(PoisonError::into_inner);
-        detected.unwrap_or_else(|| Features::of(self.implementation()))
+        detected.unwrap_or_else(|| self.dialect().features)
     }
 
-    pub(super) fn implementation(&self) -> Implementation {
-        self.inner.server.read().unwrap_or_else(PoisonError::into_inner).0
-    }
-
-    pub(super) fn release(&self) -> Option<Release> {
-        self.inner.server.read().unwrap_or_else(PoisonError::into_inner).1
+    pub(crate) fn dialect(&self) -> Dialect {
+        *self.inner.dialect.read().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// The known capabilities of the registry.

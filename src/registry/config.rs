@@ -6,25 +6,16 @@ use super::base_url::segment;
 use super::calls::Route;
 use super::client::Client;
 use super::error::{Problem, RegistryError};
+use super::products::Capabilities;
 use super::reply::Reply;
-use super::server_info::Capabilities;
-use super::settings::Settings;
+use super::server_info::GlobalSettings;
 use super::subjects::successful;
-use super::wire::{LevelBody, ModeBody, SetLevelBody};
+use super::wire::{LevelBody, ModeBody, SetLevelBody, Settings};
 use crate::api::{Level, Mode};
 use crate::schema::Subject;
 
 /// Requests the effective value, including an inherited one.
 pub(super) const EFFECTIVE: &str = "defaultToGlobal=true";
-
-/// The settings of a registry as a whole.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct GlobalSettings {
-    /// The default level of subjects. None if the account may not read it.
-    pub level: Option<Level>,
-    /// The global mode. READWRITE if the registry does not enforce modes.
-    pub mode: Mode,
-}
 
 /// The effective level of a subject.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

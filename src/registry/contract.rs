@@ -6,7 +6,6 @@ use super::base_url::segment;
 use super::calls::{Endpoint, Route};
 use super::client::Client;
 use super::error::RegistryError;
-use super::server_info::Implementation;
 use super::subjects::successful;
 use super::transport::versions_path;
 use crate::schema::{Subject, Version};
@@ -30,10 +29,9 @@ impl Client {
         Ok(contract)
     }
 
-    /// Whether the registry is known to store rules: it is Confluent Cloud, which hides its release, or it has a rule
-    /// of this type. No route tells the community edition, which drops rules, from the others.
+    /// Whether the registry is known to store rules, from its dialect or because it has a rule of this type.
     pub(crate) async fn is_known_to_store_rules(&self, rule_type: &str) -> Result<bool, RegistryError> {
-        if self.implementation() == Implementation::Confluent && self.release().is_none() {
+        if self.dialect().quirks.stores_rules {
             return Ok(true);
         }
         let query = format!("ruleType={}&limit=1", segment(rule_type));

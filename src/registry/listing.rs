@@ -9,7 +9,6 @@ use super::base_url::segment;
 use super::calls::Endpoint;
 use super::client::Client;
 use super::error::RegistryError;
-use super::server_info::Implementation;
 use super::subjects::successful;
 
 /// The largest page that Confluent and Apicurio return.
@@ -31,9 +30,8 @@ impl Client {
             }
             all.extend(reply.list::<String>()?);
             if all.len() == known {
-                let is_complete = self.implementation() != Implementation::Apicurio
-                    || self.add_artifacts(&mut all).await?
-                    || known != PAGE;
+                let is_complete =
+                    !self.dialect().has_native_api() || self.add_artifacts(&mut all).await? || known != PAGE;
                 return Ok(is_complete.then_some(all));
             }
         }

@@ -3,16 +3,22 @@
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 
+use super::base_url::segment;
 use super::calls::{Endpoint, Route};
 use super::client::Client;
 use super::error::RegistryError;
+use super::features::{Contexts, Contracts, Features};
+use super::products::{Capabilities, Dialect, Implementation};
 use super::reply::Reply;
-use super::server_info::{Capabilities, Implementation, ServerInfo};
+use super::server_info::ServerInfo;
 use super::settings::GROUP_HEADER;
 use super::text::one_line;
 
 /// The prefix of Apicurio's Confluent-compatible API.
 const APICURIO_PREFIX: &str = "/apis/ccompat/";
+
+/// The scope above all contexts. It always has a level, unless it is just the name of an unknown subject.
+const GLOBAL_CONTEXT: &str = ":.__GLOBAL:";
 
 /// The response of `GET /v1/metadata/version` (Confluent since 7.1.2), and of Apicurio's system info endpoint.
 #[derive(Deserialize)]
@@ -110,6 +116,27 @@ impl Client {
         }
     }
 
+    /// Finds the features of this registry. Makes requests only if its dialect does not settle them.
+    pub(crate) async fn detect_features(
+        &self,
+        dialect: Dialect,
+        detection: Detection,
+    ) -> Result<Features, RegistryError> {
+        if !dialect.quirks.features_vary {
+            return Ok(dialect.features);
+        }
+        // This route and metadata came with the same release. The route exists even while contexts are disabled.
+        let listing = answered(self.request(Endpoint("GET", "/contexts"), "/contexts", "", None).await, detection)?;
+        let has_metadata = listing.is_some_and(|reply| reply.status == 200);
+        let path = format!("/config/{}", segment(GLOBAL_CONTEXT));
+        let contexts = match answered(self.get(Route::GetLevel, &path, "").await, detection)? {
+            Some(reply) if reply.status == 200 => Contexts::Present,
+            Some(reply) if reply.is_not_found() => Contexts::Absent,
+            _ => Contexts::Unknown,
+        };
+        Ok(Features { contexts, contracts: if has_metadata { Contracts::Properties } else { Contracts::None } })
+    }
+
     async fn identify(&self, detection: Detection) -> Result<Identity, RegistryError> {
         if self.base().path().contains(APICURIO_PREFIX) {
             return self.apicurio(detection).await;
@@ -134,8 +161,8 @@ impl Client {
 
     /// Whether Apicurio ignores the group header that this client sends. It does in group-concat mode, where it also
     /// rejects a subject without a group.
-    pub(crate) async fn ignores_group(&self, implementation: Implementation) -> Result<bool, RegistryError> {
-        if implementation != Implementation::Apicurio || !self.channel()?.headers.contains_key(GROUP_HEADER) {
+    pub(crate) async fn ignores_group(&self, dialect: Dialect) -> Result<bool, RegistryError> {
+        if !dialect.has_native_api() || !self.channel()?.headers.contains_key(GROUP_HEADER) {
             return Ok(false);
         }
         let reply = self.get(Route::Versions, "/subjects/probe/versions", "").await;
@@ -150,7 +177,7 @@ impl Client {
 
     /// Whether Karapace is replaying its topic. It then serves old versions, or none, without any error.
     pub(crate) async fn is_loading(&self) -> Result<bool, RegistryError> {
-        if self.implementation() != Implementation::Karapace {
+        if !self.dialect().quirks.serves_while_loading {
             return Ok(false);
         }
         let reply = self.get_detection(Route::KarapaceHealth).await?;

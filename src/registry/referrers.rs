@@ -8,7 +8,6 @@ use super::base_url::segment;
 use super::calls::Endpoint;
 use super::client::Client;
 use super::error::RegistryError;
-use super::server_info::Implementation;
 use super::transport::versions_path;
 use crate::schema::{Subject, Version};
 
@@ -52,9 +51,8 @@ impl Client {
                 200 => reply.list()?,
                 _ if reply.is_missing_route() => break,
                 404 => return Ok(None),
-                // Redpanda needs a registry-wide permission here. Skipping is safe: only Karapace deletes a referenced
-                // subject.
-                403 if self.implementation() != Implementation::Karapace => break,
+                // This may need a registry-wide permission. Skipping is safe if the registry refuses the delete itself.
+                403 if !self.dialect().quirks.deletes_referenced_subjects => break,
                 _ => return Err(reply.error()),
             };
             for id in ids {
@@ -88,7 +86,6 @@ impl Client {
                 live.push((it.subject.clone(), version));
             }
         }
-        // Apicurio still lists the id of a permanently deleted referrer.
-        Ok((!uses.is_empty() || self.implementation() == Implementation::Apicurio).then_some(live))
+        Ok((!uses.is_empty() || self.dialect().quirks.lists_purged_referrers).then_some(live))
     }
 }

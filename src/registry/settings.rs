@@ -1,22 +1,18 @@
 //! Resolves a subject's effective level and settings, and their source, for each implementation.
 
-use std::collections::BTreeMap;
-
 use serde_json::Value;
 
 use super::base_url::segment;
 use super::calls::Route;
 use super::client::Client;
-use super::config::{Comparison, EFFECTIVE, GlobalSettings, LevelInForce, LevelSource, level_in};
+use super::config::{Comparison, EFFECTIVE, LevelInForce, LevelSource, level_in};
 use super::error::RegistryError;
 use super::reply::Reply;
-use super::server_info::{Implementation, Release};
+use super::server_info::GlobalSettings;
 use super::subjects::{another, successful};
+pub use super::wire::Settings;
 use crate::api::Level;
 use crate::schema::Subject;
-
-/// Settings by the registry's names.
-pub type Settings = BTreeMap<String, Value>;
 
 /// Apicurio keeps separate subjects for each value of this header.
 pub const GROUP_HEADER: &str = "X-Registry-GroupId";
@@ -45,8 +41,7 @@ impl Client {
         if let Some(target) = successful::<Value>(&reply)?["alias"].as_str().filter(|alias| !alias.is_empty()) {
             return Err(another(&reply, subject, target));
         }
-        let is_apicurio = self.implementation() == Implementation::Apicurio;
-        if is_apicurio || (own == Level::None && self.capabilities().unset_level_reads_none) {
+        if self.dialect().has_native_api() || (own == Level::None && self.capabilities().unset_level_reads_none) {
             return self.own_or_default(subject, own, global).await;
         }
         Ok(own_level(own))
@@ -68,11 +63,8 @@ impl Client {
         reported: Level,
         global: &GlobalSettings,
     ) -> Result<LevelInForce, RegistryError> {
-        // Older releases ignore defaultToGlobal, and cannot override the global level with NONE.
-        let effective = match self.release() {
-            Some(release) if release < Release(3, 0, 4) && reported == Level::None => global.level,
-            _ => self.effective_level(subject).await?,
-        };
+        let is_ambiguous = self.dialect().quirks.ignores_default_to_global && reported == Level::None;
+        let effective = if is_ambiguous { global.level } else { self.effective_level(subject).await? };
         let Some(effective) = effective else { return self.inherited(subject, global).await };
         Ok(match effective {
             _ if effective != reported => global_level(effective),
@@ -88,7 +80,7 @@ impl Client {
     async fn has_apicurio_rule(&self, subject: &Subject) -> Result<Option<bool>, RegistryError> {
         let channel = self.channel()?;
         let group = channel.headers.get(GROUP_HEADER).and_then(|group| group.to_str().ok()).unwrap_or("default");
-        let api = if self.release().is_some_and(|release| release.0 < 3) { "v2" } else { "v3" };
+        let api = self.dialect().listing.native_api;
         // In group-concat mode the subject is `group:artifact`.
         for (group, artifact) in std::iter::once((group, subject.as_str())).chain(subject.as_str().split_once(':')) {
             let reply = self
@@ -126,7 +118,7 @@ impl Client {
 
     /// Whether a config holds more than a level.
     pub(crate) fn has_settings(&self) -> bool {
-        matches!(self.implementation(), Implementation::Confluent | Implementation::Unknown)
+        self.dialect().quirks.has_settings
     }
 }
 

@@ -8,7 +8,6 @@ use super::calls::{Endpoint, Route};
 use super::client::{Candidate, Client, Placement, Submission};
 use super::error::{Problem, RegistryError};
 use super::reply::Reply;
-use super::server_info::{Implementation, KARAPACE_WITH_MODES};
 use super::transport::versions_path;
 use super::wire::{MetadataBody, ReferenceBody, StoredBody};
 use crate::api::SchemaType;
@@ -77,9 +76,9 @@ impl Client {
         self.listed(&format!("latestOnly=true&offset={offset}&limit={limit}{prefix}")).await
     }
 
-    /// Every version that Karapace has, including the soft-deleted ones. Older releases invert `deleted`.
+    /// Every version, including the soft-deleted ones, of a registry that lists them at once.
     pub(crate) async fn all_versions(&self) -> Result<Vec<Stored>, RegistryError> {
-        self.listed(&format!("deleted={}", self.release() >= Some(KARAPACE_WITH_MODES))).await
+        self.listed(&format!("deleted={}", !self.dialect().listing.inverts_deleted)).await
     }
 
     async fn listed(&self, query: &str) -> Result<Vec<Stored>, RegistryError> {
@@ -111,7 +110,7 @@ impl Client {
     /// In group-concat mode, Apicurio answers for `group:name` with `name`.
     fn stored_body(&self, reply: &Reply, asked: &Subject) -> Result<StoredBody, RegistryError> {
         let mut body: StoredBody = successful(reply)?;
-        if self.implementation() == Implementation::Apicurio && asked.as_str().ends_with(&body.subject) {
+        if self.dialect().has_native_api() && asked.as_str().ends_with(&body.subject) {
             body.subject = asked.as_str().to_owned();
         }
         // A registry without contexts does not resolve a reference relative to the subject's prefix, so mark it as

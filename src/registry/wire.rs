@@ -6,7 +6,10 @@ use serde::{Deserialize, Serialize};
 
 use super::client::{Placement, Submission};
 
-/// The body of a lookup, check or register request. Omits unset keys, which old Confluent and Redpanda reject.
+/// Settings by the registry's names.
+pub type Settings = BTreeMap<String, serde_json::Value>;
+
+/// The body of a lookup, check or register request. Omits unset keys, which some registries reject.
 #[derive(Serialize)]
 pub(super) struct CandidateBody<'a> {
     schema: &'a str,
@@ -44,7 +47,7 @@ impl<'a> CandidateBody<'a> {
 pub(super) struct SetLevelBody {
     pub compatibility: String,
     #[serde(flatten)]
-    pub settings: BTreeMap<String, serde_json::Value>,
+    pub settings: Settings,
 }
 
 /// A version of a subject, from `GET …/versions/{version}` and from a lookup.

@@ -12,10 +12,11 @@ use crate::backup::ambiguous;
 use crate::backup::capture::{raise_highest_ids, read_scopes};
 use crate::backup::contents::Contents;
 use crate::reconcile::{Connection, RegistryFailure, Writer};
+use crate::registry::RegistryError;
 use crate::registry::archive::model::Archived;
 use crate::registry::archive::versions::{self, Inventory, ReadError, Scan};
 use crate::registry::import::write::{Answer, Write};
-use crate::registry::{Implementation, RegistryError};
+use crate::registry::products::IdWithoutVersion;
 
 /// How often a stage is sent. A node that lags does not show the first attempt at once.
 const ATTEMPTS: usize = 3;
@@ -59,7 +60,7 @@ pub async fn read_target(
 pub async fn read_listed(connection: &Connection, scan: Scan<'_>, method: Method) -> Result<Target, ReadError> {
     let reader = scan.reader;
     let mut target = Target {
-        product: reader.product(),
+        dialect: reader.dialect(),
         method,
         has_contexts: reader.has_contexts(),
         contracts: connection.contracts(),
@@ -80,14 +81,14 @@ pub async fn read_listed(connection: &Connection, scan: Scan<'_>, method: Method
 /// Adds the schemas that the registry keeps under wanted ids although no version has them.
 pub async fn read_unlisted(scan: Scan<'_>, wanted: &Contents, target: &mut Target) -> Result<(), ReadError> {
     let reader = scan.reader;
-    // Confluent forgets an id with its last version. The other products keep it, and would link an import to it.
-    if target.product != Implementation::Confluent {
+    // A registry that keeps an id without a version would link an import to it.
+    if target.dialect.listing.id_without_version != IdWithoutVersion::Forgotten {
         let index = target.index();
         let unknown = wanted.versions.iter().filter(|version| index.with_id_of(version).is_none());
         let unknown: BTreeMap<_, _> = unknown.map(|version| (version.id, version)).collect();
-        let probe = async |version: &Arc<Archived>| match reader.product() {
-            Implementation::Apicurio => reader.content(Archived::clone(version)).await,
-            _ => reader.by_id(version).await,
+        let probe = async |version: &Arc<Archived>| match reader.dialect().has_native_api() {
+            true => reader.content(Archived::clone(version)).await,
+            false => reader.by_id(version).await,
         };
         let found: Vec<_> = stream::iter(unknown.into_values()).map(probe).buffered(scan.lanes).try_collect().await?;
         target.unlisted.extend(found.into_iter().flatten().map(Arc::new));

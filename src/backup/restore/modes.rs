@@ -8,7 +8,6 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::target::Target;
 use crate::backup::contents::Scopes;
-use crate::registry::Implementation;
 use crate::registry::archive::model::{
     ALL_CONTEXTS, Archived, GLOBAL, IMPORT, READWRITE, VersionKey, describe_scope, digest, is_subject,
 };
@@ -172,8 +171,9 @@ impl<'a> Modes<'a> {
         for key in &self.live {
             notes.insert(live_note(key), (self.effective(&key.subject) == IMPORT).then_some(READWRITE));
         }
-        // Karapace shows a subject's mode only if it differs from the global one.
-        let hides_readwrite = self.target.product == Implementation::Karapace && self.effective(GLOBAL) != IMPORT;
+        // Such a registry shows a subject's mode only if it differs from the global one.
+        let hides_readwrite =
+            self.target.dialect.listing.subjects_report_global_mode && self.effective(GLOBAL) != IMPORT;
         let visible = if hides_readwrite { IMPORT } else { READWRITE };
         for (note, is_needed) in &self.spare_notes {
             notes.insert(note.clone(), is_needed.then_some(visible));

@@ -7,7 +7,6 @@ use std::sync::Arc;
 use super::target::{Method, Target};
 use crate::backup::compare::State;
 use crate::backup::contents::Contents;
-use crate::registry::Implementation;
 use crate::registry::archive::model::{Archived, VersionKey, describe_scope};
 
 #[derive(Clone, Debug, PartialEq)]
@@ -51,8 +50,7 @@ pub fn about_imports(wanted: &Contents, target: &Target, imports: &[Arc<Archived
     let source = wanted.index();
     let mut notices = Vec::new();
     // Elsewhere, losing the GUIDs needs consent.
-    let with_guid =
-        imports.iter().filter(|version| version.guid.is_some() && target.product == Implementation::Confluent);
+    let with_guid = imports.iter().filter(|version| version.guid.is_some() && target.dialect.listing.has_guids);
     let (repointed, others): (Vec<_>, Vec<_>) = with_guid.partition(|version| {
         source.with_id_of(version).is_some_and(|original| original.references != version.references)
     });

@@ -14,8 +14,9 @@ use super::target::{Method, Target};
 use crate::backup::contents::{Contents, Scopes, Summary};
 use crate::registry::Implementation;
 use crate::registry::archive::model::{Archived, ArchivedReference, VersionKey};
-use crate::registry::features::{Contracts, Features};
+use crate::registry::features::Contracts;
 use crate::registry::import::write::Write;
+use crate::registry::products::Dialect;
 
 const RESERVED: &str = "schema-registrar.reserved-ids";
 
@@ -84,11 +85,12 @@ fn contents(words: &str) -> Contents {
 
 fn target(product: Implementation, words: &str) -> Target {
     let Contents { summary, versions, scopes } = contents(words);
+    let dialect = Dialect::of(product, None);
     Target {
-        product,
+        dialect,
         method: if product == Implementation::Apicurio { Method::Native } else { Method::ImportMode },
         has_contexts: product == Implementation::Confluent,
-        contracts: Features::of(product).contracts,
+        contracts: dialect.features.contracts,
         is_known_to_store_rules: false,
         versions,
         unlisted: Vec::new(),

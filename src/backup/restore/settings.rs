@@ -5,11 +5,8 @@ use serde_json::json;
 use super::loss::{Loss, Losses};
 use super::target::{Method, Target};
 use crate::backup::contents::{Contents, Scopes};
-use crate::registry::Implementation;
 use crate::registry::admin::LEVEL;
-use crate::registry::archive::model::{
-    GLOBAL, IMPORT, OwnSettings, READWRITE, context_scope, describe_scope, is_subject,
-};
+use crate::registry::archive::model::{GLOBAL, OwnSettings, READWRITE, context_scope, describe_scope, is_subject};
 use crate::registry::import::write::Write;
 use crate::registry::settings::Settings;
 
@@ -23,11 +20,9 @@ pub fn fit(wanted: &Contents, target: &Target, losses: &mut Losses) -> Scopes {
             continue;
         }
         let OwnSettings { mut config, mut mode } = settings.clone();
-        config.retain(|key, _| key == LEVEL || target.product == Implementation::Confluent);
-        // Redpanda removes the level of a subject that has no live version, and Apicurio cannot set it.
-        let needs_version = matches!(target.product, Implementation::Redpanda | Implementation::Apicurio);
+        config.retain(|key, _| key == LEVEL || target.dialect.import.keeps_settings);
         let is_live = || wanted.versions.iter().any(|version| version.subject == *scope && !version.deleted);
-        if needs_version && is_subject(scope) && !config.is_empty() && !is_live() {
+        if target.dialect.import.level_needs_live_version && is_subject(scope) && !config.is_empty() && !is_live() {
             config.clear();
         }
         if config != settings.config {
@@ -42,20 +37,13 @@ pub fn fit(wanted: &Contents, target: &Target, losses: &mut Losses) -> Scopes {
 }
 
 fn has_mode(target: &Target, mode: &str) -> bool {
-    match target.product {
-        _ if target.method != Method::ImportMode => false,
-        // It does not show whether READWRITE is a subject's own mode.
-        Implementation::Karapace => mode == IMPORT,
-        Implementation::Redpanda => [READWRITE, IMPORT, "READONLY"].contains(&mode),
-        _ => true,
-    }
+    target.method == Method::ImportMode && target.dialect.import.modes.is_none_or(|modes| modes.contains(&mode))
 }
 
 /// The configs to write, and the differences that stay. Only a scope without a config of its own gets one.
 pub fn configs(wanted: &Scopes, target: &Target) -> (Vec<Write>, Vec<String>) {
     // The global scope always reads as having a config, so its default counts as none.
-    let default_level = if target.product == Implementation::Apicurio { "NONE" } else { "BACKWARD" };
-    let default = Settings::from([(LEVEL.to_owned(), json!(default_level))]);
+    let default = Settings::from([(LEVEL.to_owned(), json!(target.dialect.import.default_level))]);
     let (mut writes, mut kept) = (Vec::new(), Vec::new());
     for (scope, OwnSettings { config, .. }) in wanted.iter().filter(|(_, settings)| !settings.config.is_empty()) {
         let found = target.scopes.get(scope).map(|settings| &settings.config).filter(|found| !found.is_empty());

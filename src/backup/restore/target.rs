@@ -7,10 +7,10 @@ use serde_json::{Value, json};
 
 use crate::backup::compare::Index;
 use crate::backup::contents::Scopes;
-use crate::registry::Implementation;
 use crate::registry::archive::model::{ALL_CONTEXTS, Archived, GLOBAL, id_space};
 use crate::registry::features::Contracts;
 use crate::registry::import::write::Write;
+use crate::registry::products::Dialect;
 
 /// How versions get into the registry with their ids.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -24,7 +24,7 @@ pub enum Method {
 
 #[derive(Clone, Debug)]
 pub struct Target {
-    pub product: Implementation,
+    pub dialect: Dialect,
     pub method: Method,
     pub has_contexts: bool,
     pub contracts: Contracts,

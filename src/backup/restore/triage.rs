@@ -11,9 +11,9 @@ use super::target::{Method, Target};
 use crate::api::SchemaType;
 use crate::backup::compare::{Conflict, ConflictKind, Index, State, in_dependency_order};
 use crate::backup::contents::Contents;
-use crate::registry::Implementation;
 use crate::registry::archive::model::{Archived, ArchivedReference, GLOBAL, VersionKey, context_scope};
 use crate::registry::import::write::Write;
+use crate::registry::products::{BlockingReferrers, IdWithoutVersion};
 use crate::schema::Subject;
 
 #[derive(Default)]
@@ -165,11 +165,10 @@ impl<'a> Rules<'a> {
             sorted.sort_by_key(|version| (!version.deleted, version.version));
             sorted.into_iter().map(|version| (version.subject.as_str(), version))
         };
-        // When Karapace reads its compacted topic, it drops even a soft-deleted referrer of a soft-deleted version.
-        let pins = |referrer: &&Arc<Archived>| match target.product {
-            Implementation::Apicurio => false,
-            Implementation::Karapace => true,
-            _ => !referrer.deleted,
+        let pins = |referrer: &&Arc<Archived>| match target.dialect.import.blocking_referrers {
+            BlockingReferrers::None => false,
+            BlockingReferrers::Live => !referrer.deleted,
+            BlockingReferrers::All => true,
         };
         let deleted = target.versions.iter().filter(|version| version.deleted);
         let stored = target.index();
@@ -238,15 +237,12 @@ impl<'a> Rules<'a> {
     fn unsupported(&self, version: &Arc<Archived>) -> Option<Obstacle> {
         let has_other_type =
             self.latest.get(version.subject.as_str()).is_some_and(|latest| latest.schema_type != version.schema_type);
-        match self.target.product {
-            Implementation::Karapace if version.schema_type == SchemaType::Json && !version.references.is_empty() => {
-                Some(Obstacle::Lost(Loss::JsonReferences))
-            }
-            Implementation::Apicurio | Implementation::Redpanda if has_other_type => {
-                Some(Obstacle::Lost(Loss::OtherType))
-            }
-            _ => None,
+        let dialect = &self.target.dialect;
+        let has_json_references = version.schema_type == SchemaType::Json && !version.references.is_empty();
+        if has_json_references && !dialect.import.has_json_references {
+            return Some(Obstacle::Lost(Loss::JsonReferences));
         }
+        (has_other_type && dialect.capabilities.one_type_a_subject).then_some(Obstacle::Lost(Loss::OtherType))
     }
 
     /// A reference with the number that the referenced id has in the target. With another schema in that place, the
@@ -269,9 +265,8 @@ impl<'a> Rules<'a> {
             let skipped = Obstacle::Skipped(format!("references {key}, which cannot be restored"));
             return Err(if at_number.is_some() { conflict(ConflictKind::Reference(key)) } else { skipped });
         };
-        // Karapace drops the referrer of a soft-deleted version. What Redpanda does is not known.
-        let can_reference_spares = matches!(self.target.product, Implementation::Confluent | Implementation::Apicurio);
-        if found.version == reference.version || !found.deleted || can_reference_spares {
+        if found.version == reference.version || !found.deleted || self.target.dialect.import.allows_deleted_references
+        {
             return Ok(ArchivedReference { version: found.version, ..reference.clone() });
         }
         let is_substitute =
@@ -282,10 +277,10 @@ impl<'a> Rules<'a> {
             .ok_or_else(|| conflict(ConflictKind::SpareReference(key)))
     }
 
-    /// When Karapace reads a soft-deleted version, it forgets that the subject has that schema. A producer of a live
-    /// version with the same schema would then register it as a new version, unless that one is written again.
+    /// The live versions with a spare's schema, if the registry would forget them. Their producers would then register
+    /// the schema as a new version, unless they are written again.
     fn twins(&self, spare: &Archived) -> Vec<Arc<Archived>> {
-        if self.target.product != Implementation::Karapace {
+        if !self.target.dialect.import.forgets_live_twins {
             return Vec::new();
         }
         let live = self.target.versions.iter().filter(|found| found.subject == spare.subject && !found.deleted);
@@ -295,9 +290,8 @@ impl<'a> Rules<'a> {
     }
 
     fn unrestored(&self, conflicts: &[Conflict]) -> Vec<Arc<Archived>> {
-        // Apicurio keeps content without a version, but does not serve it to Confluent's clients.
         let is_hidden = |version: &Archived| {
-            self.target.product == Implementation::Apicurio
+            self.target.dialect.listing.id_without_version == IdWithoutVersion::Orphaned
                 && self.target.unlisted.iter().any(|content| content.id == version.id)
         };
         let is_unrestored = |Conflict { wanted, kind, .. }: &&Conflict| match kind {
@@ -317,11 +311,14 @@ impl<'a> Rules<'a> {
     fn unsafe_import(&self, version: &Arc<Archived>) -> Option<Obstacle> {
         let alias = self.target.scopes.get(&version.subject).and_then(|settings| settings.config.get("alias"));
         let has_deleted_twin = self.deleted_ids.contains(&(version.subject.as_str(), version.id));
-        let kind = match self.target.product {
-            _ if alias.is_some_and(|alias| alias != "") => ConflictKind::Alias,
-            Implementation::Confluent if has_deleted_twin => ConflictKind::PurgesDeleted,
-            Implementation::Apicurio if self.stored.with_id_of(version).is_some() => ConflictKind::ContentExists,
-            _ => return None,
+        let kind = if alias.is_some_and(|alias| alias != "") {
+            ConflictKind::Alias
+        } else if self.target.dialect.import.purges_deleted_twins && has_deleted_twin {
+            ConflictKind::PurgesDeleted
+        } else if self.target.dialect.has_native_api() && self.stored.with_id_of(version).is_some() {
+            ConflictKind::ContentExists
+        } else {
+            return None;
         };
         Some(Obstacle::Conflict(Conflict { wanted: version.clone(), found: None, kind }))
     }
@@ -339,7 +336,7 @@ impl<'a> Rules<'a> {
         let (target, source) = (self.target, &self.wanted.summary.product);
         let metadata = target.storable_metadata(version);
         let rule_set = target.storable_rules(version);
-        let is_other_product = !source.is_empty() && *source != target.product.to_string();
+        let is_other_product = !source.is_empty() && *source != target.dialect.name;
         // The backup's text may be older than the setting.
         let mut configs = target.lineage(&version.subject).into_iter().filter_map(|scope| target.scopes.get(scope));
         let nearest = configs.find(|settings| !settings.config.is_empty());
@@ -350,10 +347,10 @@ impl<'a> Rules<'a> {
         let losses = [
             (metadata != version.metadata, Loss::Metadata),
             (version.rule_set.is_some() && !target.is_known_to_store_rules, Loss::Rules),
-            (version.guid.is_some() && target.product != Implementation::Confluent, Loss::Guid),
+            (version.guid.is_some() && !target.dialect.listing.has_guids, Loss::Guid),
             (version.global_id.is_some() && target.method != Method::Native, Loss::GlobalId),
             (
-                (is_other_product && target.product != Implementation::Apicurio) || (normalizes && !source.is_empty()),
+                (is_other_product && !target.dialect.import.keeps_texts) || (normalizes && !source.is_empty()),
                 Loss::Text,
             ),
             (version.deleted != is_deleted, Loss::Deletion),

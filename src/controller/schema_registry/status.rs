@@ -8,7 +8,7 @@ use crate::api::{
     ImplementationStatus, Management, Reason, Role, SchemaRegistry, SchemaRegistryStatus, condition, find_condition,
 };
 use crate::reconcile::{Progress, RegistryFailure, Truth, Verdict, conditions, frozen, one_line};
-use crate::registry::{ServerInfo, profile};
+use crate::registry::ServerInfo;
 
 /// The CRD's limit. A longer release from the registry would make the status invalid.
 const MAX_VERSION: usize = 128;
@@ -44,9 +44,7 @@ pub fn status(
         Observed::Connected { server, identity, .. } => SchemaRegistryStatus {
             observed_generation: Some(generation),
             implementation: Some(ImplementationStatus {
-                profile: Some(
-                    profile::choose(server.implementation, server.version.as_deref()).profile.name.to_owned(),
-                ),
+                profile: Some(server.dialect().profile.profile.name.to_owned()),
                 name: server.implementation.to_string(),
                 version: server.version.as_deref().map(|version| one_line(version, MAX_VERSION)),
             }),

@@ -2,7 +2,6 @@
 
 use std::sync::Arc;
 
-use super::declared_implementation;
 use crate::api::{Reason, SchemaRegistry, VerdictChoice};
 use crate::reconcile::{Env, RegistryFailure, Result, key_of, registry_name};
 use crate::registry::{Implementation, ServerInfo};
@@ -18,7 +17,7 @@ pub fn terms(
         let Ok(shared) = &shared.0 else { continue };
         verdict = stricter(verdict, shared.spec.verdict);
         let Some((product, release)) = product(env, shared) else { continue };
-        if declared_implementation(registry.spec.implementation).is_some_and(|own| own != product) {
+        if Implementation::declared(registry.spec.implementation).is_some_and(|own| own != product) {
             let message = format!(
                 "this registry is {product} according to {}; remove spec.implementation from {}",
                 registry_name(&key_of(shared)),

@@ -38,6 +38,7 @@ use super::{ObjectKey, RegistryFailure, Result, Timings, key_of, registry_name};
 use crate::api::{ImplementationChoice, Management, Reason, Role, SchemaRegistry};
 use crate::registry::auth::Credentials;
 use crate::registry::network::reject_link_local;
+use crate::registry::products::Dialect;
 use crate::registry::{
     BaseUrl, Breaker, Client, ClientConfig, ClientOptions, DEFAULT_MAX_REPLY_BYTES, Detection, GlobalSettings,
     Implementation, Permits, RegistryError, ServerInfo,
@@ -384,21 +385,21 @@ impl Connection {
 
     async fn detect(&self, detection: Detection) -> Result<ServerInfo, RegistryError> {
         let mut server = self.client.probe_with(detection).await?;
-        let product = declared_implementation(self.implementation).unwrap_or(server.implementation);
+        let product = Implementation::declared(self.implementation).unwrap_or(server.implementation);
         // A probe that finds no product keeps the known one, and so its features.
         let features = match product {
             Implementation::Unknown => self.client.features(),
-            product => self.client.detect_features(product, detection).await?,
+            product => self.client.detect_features(Dialect::of(product, server.version.as_deref()), detection).await?,
         };
         server.global = self.of_context(server.global, features.contexts).await?;
-        let ignores_group = self.client.ignores_group(server.implementation).await?;
+        let ignores_group = self.client.ignores_group(server.dialect()).await?;
         self.client.learn_features(features);
         self.state().ignores_group = ignores_group;
         Ok(server)
     }
 
     fn store_server(&self, mut server: ServerInfo) -> Arc<ServerInfo> {
-        if let Some(set) = declared_implementation(self.implementation) {
+        if let Some(set) = Implementation::declared(self.implementation) {
             server = server.overridden(set, None);
         }
         let mut state = self.state();
@@ -464,25 +465,13 @@ impl Connection {
     /// The facts that identify the registry, once it has been probed.
     pub fn reported(&self) -> Option<Reported> {
         let state = self.state();
-        let ServerInfo { cluster_id, implementation, version, .. } = &**state.server.as_ref()?;
-        // Confluent Cloud hides its release.
-        let may_be_cloud =
-            version.is_none() && matches!(implementation, Implementation::Confluent | Implementation::Unknown);
-        Some(Reported { cluster_id: cluster_id.clone(), ignores_group: state.ignores_group, may_be_cloud })
+        let server = state.server.as_ref()?;
+        let may_be_cloud = server.dialect().quirks.may_be_cloud;
+        Some(Reported { cluster_id: server.cluster_id.clone(), ignores_group: state.ignores_group, may_be_cloud })
     }
 
     fn state(&self) -> std::sync::MutexGuard<'_, State> {
         lock(&self.state)
-    }
-}
-
-pub fn declared_implementation(choice: ImplementationChoice) -> Option<Implementation> {
-    match choice {
-        ImplementationChoice::Auto => None,
-        ImplementationChoice::Confluent => Some(Implementation::Confluent),
-        ImplementationChoice::Karapace => Some(Implementation::Karapace),
-        ImplementationChoice::Redpanda => Some(Implementation::Redpanda),
-        ImplementationChoice::Apicurio => Some(Implementation::Apicurio),
     }
 }
 

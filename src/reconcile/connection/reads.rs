@@ -108,7 +108,7 @@ impl Connection {
         Ok(self.track(self.reader().version(subject, number).await)?.and_then(Archived::into_stored))
     }
 
-    /// The schema that has the id of `like`. HTTP 403 counts as not found, because Redpanda with ACLs returns it for an
+    /// The schema that has the id of `like`. HTTP 403 counts as not found, because a registry with ACLs may return it for an
     /// unknown id.
     pub async fn schema_by_id(&self, like: &Archived) -> Result<Option<Archived>> {
         Ok(self.permitted(self.reader().by_id(like).await)?.flatten())

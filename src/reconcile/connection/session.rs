@@ -14,7 +14,8 @@ use crate::reconcile::common::messages::without_values;
 use crate::reconcile::{
     Claim, Connection, Env, Managed, ObjectState, RegistryFailure, Result, RunMode, Writer, key_of,
 };
-use crate::registry::profile::{Chosen, choose};
+use crate::registry::products::Quirks;
+use crate::registry::profile::Chosen;
 use crate::registry::{Permit, Priority, ServerInfo};
 use crate::schema::Subject;
 
@@ -44,7 +45,11 @@ impl Session {
     }
 
     pub fn profile(&self) -> Chosen {
-        choose(self.server.implementation, self.server.version.as_deref())
+        self.server.dialect().profile
+    }
+
+    pub(crate) fn quirks(&self) -> Quirks {
+        self.server.dialect().quirks
     }
 
     pub async fn lock(&self, subject: &Subject) -> SubjectGuard {

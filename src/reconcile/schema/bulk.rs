@@ -13,7 +13,7 @@ use crate::ids::known::Annotations;
 use crate::reconcile::connection::Listing;
 use crate::reconcile::subject_config::readiness;
 use crate::reconcile::{Claim, Env, key_of, subject_of};
-use crate::registry::{Implementation, RegistryError, Stored};
+use crate::registry::{RegistryError, Stored};
 use crate::schema::{CanonicalForm, Fingerprint, Subject};
 
 /// Below this number of Schemas, a full reconcile of each takes only seconds, so no bulk read is made.
@@ -30,7 +30,7 @@ pub async fn verify(schema: &Schema, env: &Env) -> Option<()> {
     // Only a full reconcile moves a status into the current epoch.
     Annotations::of(registry.0.as_ref().ok()?).counts(status).then_some(())?;
     let connection = env.connect(registry.0.as_ref().ok()?).ok().filter(|it| !it.is_swept.load(Ordering::Relaxed))?;
-    let server = connection.server().await.ok().filter(|it| it.implementation == Implementation::Confluent)?;
+    let server = connection.server().await.ok().filter(|it| it.dialect().listing.lists_latest_versions)?;
     let read = || async {
         let count = env.index().schemas.of_registry(&connection.registry).count();
         let listing = list(count, |offset, limit| connection.latest_page(offset, limit)).await;

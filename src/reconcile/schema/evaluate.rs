@@ -14,7 +14,7 @@ use crate::compat::model::profile::{CONFLUENT_7_9, CONFLUENT_8_3, Profile};
 use crate::reconcile::Result;
 use crate::reconcile::history::History;
 use crate::reconcile::history::references::{Named, borrowed};
-use crate::registry::{Implementation, Stored};
+use crate::registry::Stored;
 use crate::schema::json::recursion::is_recursive_in_newer_draft;
 use crate::schema::{Reading, Version, is_plainly_another_type, json};
 
@@ -84,8 +84,7 @@ async fn compare(demand: Demand, observed: &Observed, target: &Target, history: 
     let changed = history.changed_references(&references);
     let has_same_text = observed.latest().is_some_and(|latest| latest.has_same_text);
     let bump = advice::reference_bump(&changed).filter(|_| has_same_text && reading == Reading::New);
-    // Apicurio accepts any change inside a referenced schema, so its verdict cannot be relied on for one.
-    let is_unchecked = !changed.is_empty() && target.session.server.implementation == Implementation::Apicurio;
+    let is_unchecked = !changed.is_empty() && target.session.quirks().ignores_referenced_changes;
     let work = Work {
         references,
         schema_type: target.candidate.schema_type,
@@ -152,7 +151,7 @@ pub async fn undefined(target: &Target, refers: bool) -> Result<Option<String>> 
     let (schema_type, text) = (target.candidate.schema_type, target.candidate.text.clone());
     let profile = profile_or_confluent(target);
     let Ok(references) = target.referenced().await? else { return Ok(None) };
-    let counts_urls = refers || target.session.server.implementation == Implementation::Apicurio;
+    let counts_urls = refers || target.session.quirks().rejects_dangling_urls;
     let read = move || {
         if schema_type == SchemaType::Json {
             let mut dangling = json::dangling(&text).into_iter().filter(|one| !one.may_be_in(&borrowed(&references)));

@@ -343,7 +343,7 @@ fn read_only(observed: &Observed, _: Change) -> Option<Plan> {
     (!mode.takes_writes()).then(|| Plan::Blocked(Blocked::ReadOnly(format!("the mode is {mode}"))))
 }
 
-/// Even under NONE, Redpanda rejects another format, and Apicurio stores it but serves it as the first format.
+/// Even under NONE, some registries reject another format, or serve it as the first format.
 fn type_is_fixed(observed: &Observed, _: Change) -> Option<Plan> {
     let (reading, latest) = (observed.reading()?, observed.latest()?);
     let (from, to) = (latest.schema_type, observed.spec.schema_type);

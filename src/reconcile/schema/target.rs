@@ -13,7 +13,7 @@ use crate::reconcile::history::{self, History, Selection, Texts};
 use crate::reconcile::{Result, Session};
 use crate::registry::contract::Contract;
 use crate::registry::settings::{Settings, next_property};
-use crate::registry::{Candidate, Implementation, Lookup, RegistryError, Stored, StoredReference, Submission};
+use crate::registry::{Candidate, Lookup, RegistryError, Stored, StoredReference, Submission};
 use crate::schema::{CanonicalForm, Subject, Version};
 
 /// The metadata property that lists the field names which `validateFields` forbids.
@@ -123,10 +123,10 @@ impl Target {
         Ok(None)
     }
 
-    /// Apicurio stores a JSON Schema of draft 2019-09 or later, but fails when it compares one.
+    /// Whether the spec is a JSON Schema of a draft that the registry cannot compare.
     pub fn has_unsupported_draft(&self) -> bool {
         let uses = |draft| self.candidate.text.contains(&format!("json-schema.org/draft/{draft}/schema"));
-        self.session.server.implementation == Implementation::Apicurio
+        self.session.quirks().fails_on_newer_drafts
             && self.candidate.schema_type == SchemaType::Json
             && (uses("2019-09") || uses("2020-12"))
     }

@@ -7,7 +7,8 @@ use tokio::time::Instant;
 
 use super::{Blocked, Observed, Plan, SchemaState};
 use crate::api::SchemaType;
-use crate::registry::{Cause, Implementation, RegistryError};
+use crate::registry::products::Quirks;
+use crate::registry::{Cause, RegistryError};
 
 /// One timeout may be an outage. Each request follows successful reads, so two timeouts point to the schema.
 const MAX_TIMEOUTS: u32 = 2;
@@ -31,10 +32,10 @@ impl TimedOut {
 }
 
 /// Decides whether the spec may be sent. An edit of it or of its registry resource, or a user's request, always permits it.
-pub fn observe(observed: &Observed, product: Implementation, state: &SchemaState) -> (bool, Option<Duration>) {
+pub fn observe(observed: &Observed, quirks: Quirks, state: &SchemaState) -> (bool, Option<Duration>) {
     let key = (state.text_digest, observed.generation);
     let since_last = state.timeouts.elapsed(&key, MAX_TIMEOUTS, Instant::now());
-    let may_freeze = product == Implementation::Karapace && observed.spec.schema_type == SchemaType::Protobuf;
+    let may_freeze = quirks.may_freeze_on_protobuf && observed.spec.schema_type == SchemaType::Protobuf;
     pause(since_last, may_freeze)
 }
 

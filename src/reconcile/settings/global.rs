@@ -5,17 +5,15 @@ use std::sync::Arc;
 use super::{Goal, Task, Tracker, declared};
 use crate::api::{Management, Reason, SchemaRegistry, SchemaRegistrySpec};
 use crate::reconcile::{Connection, Env, RegistryFailure, Result, Session, context_of, key_of, registry_name};
+use crate::registry::Priority;
 use crate::registry::admin::Scope;
-use crate::registry::{Implementation, Priority};
 
 /// The task that applies a registry resource's `spec.global`.
 pub fn task<'a>(session: &'a Session, spec: &'a SchemaRegistrySpec) -> Result<Task<'a>> {
     if spec.context.is_some() && !session.connection.has_contexts() {
-        let message = match session.server.implementation {
-            Implementation::Redpanda => "this Redpanda has no contexts, or the account may not read its global level; \
-                remove spec.global, or enable schema_registry_enable_qualified_subjects (26.1 or later)"
-                .to_owned(),
-            product => format!("{product} has no settings per context; remove spec.global"),
+        let message = match session.quirks().advice_without_contexts {
+            Some(advice) => advice.to_owned(),
+            None => format!("{} has no settings per context; remove spec.global", session.server.implementation),
         };
         return Err(RegistryFailure::permanent(Reason::NotHeld, message));
     }

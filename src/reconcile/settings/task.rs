@@ -7,9 +7,9 @@ use super::{Decision, Found, Goal, Step, Tracker, found};
 use crate::api::{Management, Mode, Reason};
 use crate::reconcile::connection::writer::Guard;
 use crate::reconcile::{FAILURE_TRIES, Failed, RegistryFailure, Result, Session, Writer, context_of, one_line};
+use crate::registry::LevelInForce;
 use crate::registry::admin::{LEVEL, Scope, Section, Written, level_of};
 use crate::registry::settings::Settings;
-use crate::registry::{Implementation, LevelInForce};
 use crate::schema::Subject;
 
 /// The maximum number of writes in one reconcile: one for the mode, and two to remove a config on Apicurio.
@@ -156,11 +156,10 @@ impl<'a> Task<'a> {
                 Reason::NotHeld,
                 false,
                 match found.level().filter(|_| names.iter().any(|name| name == LEVEL)) {
-                    Some(LevelInForce { own: None, .. })
-                        if self.session.server.implementation == Implementation::Redpanda =>
-                    {
+                    Some(LevelInForce { own: None, .. }) if self.session.quirks().hides_level_of_deleted_subject => {
+                        let product = self.session.server.implementation;
                         format!(
-                            "registry {registry:?} accepted the level for {scope} but does not return it; Redpanda hides the level of a soft-deleted subject until it has a new version"
+                            "registry {registry:?} accepted the level for {scope} but does not return it; {product} hides the level of a soft-deleted subject until it has a new version"
                         )
                     }
                     Some(LevelInForce { level, .. }) => format!(

@@ -12,8 +12,8 @@ use crate::registry::base_url::segment;
 use crate::registry::calls::Endpoint;
 use crate::registry::client::Client;
 use crate::registry::error::RegistryError;
+use crate::registry::products::Dialect;
 use crate::registry::reply::Reply;
-use crate::registry::server_info::{Implementation, KARAPACE_WITH_MODES};
 use crate::registry::subjects::{another, successful};
 use crate::registry::transport::versions_path;
 use crate::schema::Subject;
@@ -57,21 +57,12 @@ impl Client {
 }
 
 impl Reader {
-    pub fn product(&self) -> Implementation {
-        self.0.implementation()
+    pub fn dialect(&self) -> Dialect {
+        self.0.dialect()
     }
 
     pub fn has_contexts(&self) -> bool {
         !self.0.lacks_contexts()
-    }
-
-    /// Whether the registry may have IMPORT mode. Karapace has it since 6.2.4. Redpanda reports no release.
-    pub fn may_have_import_mode(&self) -> bool {
-        match self.product() {
-            Implementation::Confluent | Implementation::Redpanda => true,
-            Implementation::Karapace => self.0.release() >= Some(KARAPACE_WITH_MODES),
-            Implementation::Apicurio | Implementation::Unknown => false,
-        }
     }
 
     pub async fn is_loading(&self) -> Result<bool, RegistryError> {
@@ -160,8 +151,8 @@ impl Reader {
         }
         let path = format!("/schemas/ids/{id}");
         let reply = self.0.request(Endpoint("GET", "/schemas/ids/{id}"), &path, &query, None).await?;
-        // With ACLs, Redpanda answers 403 for an unknown id.
-        let is_unknown = reply.is_not_found() || (reply.status == 403 && self.product() == Implementation::Redpanda);
+        let is_unknown =
+            reply.is_not_found() || (reply.status == 403 && self.dialect().listing.unknown_id_may_be_forbidden);
         Ok((!is_unknown).then_some(reply))
     }
 
@@ -180,11 +171,10 @@ impl Reader {
             Ok(if again == own { Default::default() } else { again })
         };
         let config = own(Section::Config).await?;
-        let has_modes = self.may_have_import_mode() || self.product() == Implementation::Unknown;
-        let mode = if has_modes { own(Section::Mode).await?.remove(MODE) } else { None };
+        let listing = self.dialect().listing;
+        let mode = if listing.has_modes { own(Section::Mode).await?.remove(MODE) } else { None };
         let mode = mode.as_ref().and_then(Value::as_str).map(str::to_owned);
-        // Karapace reports the global mode for a subject that has none.
-        if self.product() == Implementation::Karapace && is_subject(name) && mode.is_some() {
+        if listing.subjects_report_global_mode && is_subject(name) && mode.is_some() {
             let global = self.0.read_settings(Section::Mode, Scope::Global, false).await?;
             let is_global = global.get(MODE).and_then(Value::as_str) == mode.as_deref();
             return Ok(OwnSettings { config, mode: mode.filter(|_| !is_global) });

@@ -5,10 +5,11 @@ use std::time::Duration;
 
 use futures::{StreamExt, TryStreamExt, stream};
 
+use crate::registry::RegistryError;
 use crate::registry::archive::apicurio::{ArtifactVersion, DEFAULT_GROUP};
 use crate::registry::archive::model::{Archived, VersionKey, digest, id_space, matches_any};
 use crate::registry::archive::reader::{Listed, MAX_VERSIONS, PAGE, Reader};
-use crate::registry::{Implementation, RegistryError};
+use crate::registry::products::ListMethod;
 use crate::schema::{CanonicalForm, Subject};
 
 /// The limit for the names and texts of all versions.
@@ -76,7 +77,7 @@ pub struct Inventory {
     pub dangling: BTreeMap<VersionKey, Referrer>,
     /// A group of Apicurio that has schemas, but was not read.
     pub other_group: Option<String>,
-    /// The versions of each id, with the digests of their contents. Only for Karapace, where they can differ.
+    /// The versions of each id, with the digests of their contents. Empty unless they can differ.
     pub holders: BTreeMap<i64, BTreeMap<VersionKey, u128>>,
     bytes: usize,
 }
@@ -121,17 +122,17 @@ impl<S: Extend<Archived>> Pass<'_, S> {
     async fn read(&mut self) -> Result<(), ReadError> {
         let reader = self.scan.reader;
         self.expect_ready().await?;
-        if reader.product() == Implementation::Apicurio {
+        if reader.dialect().has_native_api() {
             return self.read_apicurio().await;
         }
         // Read before the versions, so that a subject that is created meanwhile does not look like a cut list.
         let mut subjects = reader.subjects().await?;
         subjects.retain(|subject| self.is_selected(subject));
-        let is_listed = match reader.product() {
+        let is_listed = match reader.dialect().listing.method {
             _ if self.scan.only.is_some() => false,
-            Implementation::Redpanda => false,
-            Implementation::Karapace => self.read_karapace_list().await?,
-            _ => self.read_pages().await?,
+            ListMethod::BySubject | ListMethod::Native => false,
+            ListMethod::Whole => self.read_whole_list().await?,
+            ListMethod::Pages => self.read_pages().await?,
         };
         if is_listed {
             self.expect_complete(subjects).await?;
@@ -170,7 +171,7 @@ impl<S: Extend<Archived>> Pass<'_, S> {
         let context = id_space(&version.subject, self.scan.reader.has_contexts());
         let highest = inventory.highest_ids.entry(context.to_owned()).or_default();
         *highest = version.id.max(*highest);
-        if self.scan.reader.product() == Implementation::Karapace {
+        if self.scan.reader.dialect().listing.ids_may_be_ambiguous {
             inventory.holders.entry(version.id).or_default().insert(key.clone(), version.content_digest());
         }
         inventory.has_guids |= version.guid.is_some();
@@ -209,8 +210,8 @@ impl<S: Extend<Archived>> Pass<'_, S> {
         if expected.is_empty() { Ok(true) } else { Err(ReadError::Unstable) }
     }
 
-    /// Karapace lists everything at once. Before 6.2.4 it inverts `deleted`, so both values are tried.
-    async fn read_karapace_list(&mut self) -> Result<bool, ReadError> {
+    /// Some releases invert `deleted`, so both values are tried.
+    async fn read_whole_list(&mut self) -> Result<bool, ReadError> {
         let mut all = Vec::new();
         for deleted in [true, false] {
             match self.scan.reader.page(0, PAGE, deleted).await {

@@ -1,6 +1,7 @@
 //! Parses Apicurio's rejections: `reason at /path, reason at /path]`. Reasons and paths may contain commas.
 
-use super::{MAX_VIOLATIONS, Violation, avro};
+use super::avro;
+use super::violation::{MAX_VIOLATIONS, Violation};
 use crate::registry::text::one_line;
 
 /// The violations of a list of differences.

@@ -1,6 +1,6 @@
 //! Parses the Avro library's messages. Apicurio and Karapace omit the rule name, so it is inferred from six patterns.
 
-use super::Violation;
+use super::violation::Violation;
 use crate::registry::text::one_line;
 
 /// A violation from a message of the Avro library, or from any other text, which is kept as it is.

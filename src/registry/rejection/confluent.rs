@@ -1,6 +1,7 @@
 //! Parses Confluent's and Redpanda's rejections: a list of items in braces, with inconsistent quotes.
 
-use super::{MAX_VIOLATIONS, Violation, avro, karapace};
+use super::violation::{MAX_VIOLATIONS, Violation};
+use super::{avro, karapace};
 use crate::registry::text::one_line;
 use crate::schema::Version;
 

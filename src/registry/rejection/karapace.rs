@@ -1,6 +1,7 @@
 //! Parses Karapace's rejections: Avro library messages, or sentences with its own rule names.
 
-use super::{Violation, avro};
+use super::avro;
+use super::violation::Violation;
 
 /// A violation from one message of a check.
 pub(crate) fn violation(message: &str) -> Violation {

@@ -5,12 +5,12 @@ mod apicurio;
 mod avro;
 mod confluent;
 mod karapace;
+mod violation;
+
+pub use violation::Violation;
 
 use super::text::{one_line, without_class_name};
-use crate::schema::Version;
 
-/// The limit on violations parsed from one rejection.
-const MAX_VIOLATIONS: usize = 100;
 /// The limit on text parsed from one rejection. Confluent includes up to 10 KiB of the old schema.
 const MAX_BYTES: usize = 256 << 10;
 
@@ -21,19 +21,6 @@ pub struct Rejection {
     pub message: String,
     /// The individual reasons, if they could be parsed.
     pub violations: Vec<Violation>,
-}
-
-/// One reason for a rejection.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Violation {
-    /// The name of the rule, in the registry's or the Avro library's spelling: `READER_FIELD_MISSING_DEFAULT_VALUE`.
-    pub rule: Option<String>,
-    /// The location in the schema, such as `/fields/2` or `#/properties/a`.
-    pub path: Option<String>,
-    /// The version that the candidate was compared with.
-    pub version: Option<Version>,
-    /// The registry's sentence: one line, at most 300 characters.
-    pub message: String,
 }
 
 impl Rejection {
@@ -71,7 +58,9 @@ fn bounded(text: &str) -> &str {
 
 #[cfg(test)]
 mod tests {
+    use super::violation::MAX_VIOLATIONS;
     use super::*;
+    use crate::schema::Version;
     use rstest::rstest;
 
     fn violation(rule: Option<&str>, path: Option<&str>, version: Option<i64>, message: &str) -> Violation {

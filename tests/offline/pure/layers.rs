@@ -76,16 +76,6 @@ const ACCEPTED_CYCLES: &[Cycle] = &[
         reason: "`spec.global` is applied by a task, which checks its owner",
     },
     Cycle {
-        folder: "registry",
-        members: "client config features probe server_info settings subjects transport wire",
-        reason: "the methods of one `Client` are split by topic, and it holds their types",
-    },
-    Cycle {
-        folder: "registry::rejection",
-        members: "mod apicurio avro confluent karapace",
-        reason: "the root dispatches by registry, and each parser returns its `Violation`",
-    },
-    Cycle {
         folder: "schema::avro",
         members: "copies defaults parse types",
         reason: "the passes of one `Parser` share its state",
@@ -329,4 +319,34 @@ fn only_apply_steps_write_and_only_one_function_changes_the_observation() {
     ];
     assert_eq!(files_with(&["writer.register(", "writer.settings(", "writer.delete("]), steps);
     assert_eq!(files_with(&["&mut Observed"]), [""; 0]);
+}
+
+#[test]
+fn only_the_descriptions_and_the_probe_tell_products_apart() {
+    let names_a_product = |path: &String| path.contains("Implementation::") && is_known_product(path);
+    let naming = modules().iter().filter(|(_, module)| module.paths.iter().any(names_a_product));
+    assert_eq!(naming.map(|(name, _)| name.as_str()).collect::<Vec<_>>(), ["registry::probe", "registry::products"]);
+}
+
+/// Whether a path ends in a variant other than `Unknown`, or imports all variants.
+fn is_known_product(path: &str) -> bool {
+    let last = path.rsplit("::").next().unwrap_or_default();
+    last != "Unknown" && !last.starts_with(char::is_lowercase)
+}
+
+/// The architecture page says which files a further product needs, with Redpanda as its example.
+#[test]
+fn the_architecture_page_lists_the_files_whose_code_names_redpanda() {
+    let root = Path::new(env!("CARGO_MANIFEST_DIR"));
+    let names_it = |module: &&Module| {
+        let text = std::fs::read_to_string(&module.file).expect("a source file");
+        let code = text.split("#[cfg(test)]\nmod tests {").next().unwrap_or_default();
+        code.lines().any(|line| !line.trim_start().starts_with("//") && line.to_lowercase().contains("redpanda"))
+    };
+    let files = modules().values().filter(names_it).filter_map(|module| module.file.strip_prefix(root).ok()?.to_str());
+
+    let page = std::fs::read_to_string(root.join("docs/architecture.md")).expect("the architecture page");
+    let section = page.split_once("### A registry").expect("the section").1;
+    let listed = section.split('`').filter(|text| text.starts_with("src/") && text.ends_with(".rs"));
+    assert_eq!(files.collect::<BTreeSet<_>>(), listed.collect());
 }

@@ -18,10 +18,9 @@ use crate::cli::connect::RegistryFlags;
 use crate::cli::error::CliError;
 use crate::cli::output;
 use crate::reconcile::Connection;
-use crate::registry::Implementation;
 use crate::registry::archive::model::matches_any;
-use crate::registry::archive::reader::Reader;
 use crate::registry::archive::versions::Scan;
+use crate::registry::products::{Dialect, ImportMethod};
 
 const EXIT_DONE: u8 = 0;
 const EXIT_BLOCKED: u8 = 1;
@@ -96,7 +95,7 @@ pub async fn run(arguments: &RestoreArguments) -> Result<u8, CliError> {
     let management = if arguments.apply { Management::Full } else { Management::Observe };
     let (remote, writer) = arguments.registry.connect_as(management).await?;
     let (connection, reader) = (&remote.session.connection, remote.session.connection.reader());
-    let method = choose_method(&reader, arguments.output)?;
+    let method = choose_method(reader.dialect(), arguments.output)?;
     let (recorded, undecided) = match backup {
         Some(Loaded { contents, location, undecided, .. }) => {
             let recorded = RecordedVersions { contents, origin: location, skipped: Vec::new() };
@@ -200,20 +199,15 @@ pub async fn run(arguments: &RestoreArguments) -> Result<u8, CliError> {
 }
 
 /// Refuses a registry that would store the schemas under other ids.
-fn choose_method(reader: &Reader, format: RestoreFormat) -> Result<Method, CliError> {
-    let why = match (reader.product(), format == RestoreFormat::Topic) {
-        (Implementation::Karapace, true) => return Ok(Method::Topic),
-        (_, true) => "-o topic prints records for Karapace only; remove it",
-        (Implementation::Apicurio, _) => return Ok(Method::Native),
-        _ if reader.may_have_import_mode() => return Ok(Method::ImportMode),
-        (Implementation::Karapace, _) => {
-            "this Karapace would ignore the ids; upgrade it to 6.2.4, or add -o topic and produce the records to its topic"
-        }
-        _ => {
-            "this registry's product is unknown, so it might ignore the ids; use a URL without a gateway that hides it"
-        }
+fn choose_method(dialect: Dialect, format: RestoreFormat) -> Result<Method, CliError> {
+    let method = match (format, dialect.import.method) {
+        (RestoreFormat::Topic, _) if dialect.import.accepts_topic_records => Ok(Method::Topic),
+        (RestoreFormat::Topic, _) => Err("-o topic prints records for Karapace only; remove it"),
+        (_, Ok(ImportMethod::ImportMode)) => Ok(Method::ImportMode),
+        (_, Ok(ImportMethod::Native)) => Ok(Method::Native),
+        (_, Err(why)) => Err(why),
     };
-    Err(CliError::Usage(why.to_owned()))
+    method.map_err(|why| CliError::Usage(why.to_owned()))
 }
 
 /// The part that `--id` and `--subject` name.

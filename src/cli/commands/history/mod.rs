@@ -97,8 +97,7 @@ async fn from_registry(arguments: &HistoryArguments) -> Result<SubjectHistory, C
         &mut Default::default(),
     )
     .await?;
-    let detected =
-        crate::registry::profile::choose(session.server.implementation, session.server.version.as_deref()).profile;
+    let detected = session.profile().profile;
     Ok(SubjectHistory { history, descriptions: Vec::new(), total: all.len(), detected })
 }
 

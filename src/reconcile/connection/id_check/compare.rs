@@ -17,8 +17,8 @@ use crate::ids::snapshot::{Snapshot, SnapshotBuilder};
 use crate::reconcile::connection::findings::{self, Findings};
 use crate::reconcile::connection::suspension::{IdComparison, Suspension};
 use crate::reconcile::{Connection, Env, RegistryFailure, Result};
-use crate::registry::Implementation;
 use crate::registry::archive::versions::{self, ReadError, Scan};
+use crate::registry::products::IdWithoutVersion;
 
 /// Up to this number of ids, reading each is cheaper than listing a registry that may mostly have other subjects.
 const MAX_SINGLE_READS: usize = 200;
@@ -141,7 +141,7 @@ fn retry(connection: &Connection, problem: &str) -> RegistryFailure {
 }
 
 fn is_worth_listing(connection: &Connection, records: &[IdToCheck<'_>]) -> bool {
-    let lists_in_bulk = matches!(connection.reader().product(), Implementation::Confluent | Implementation::Karapace);
+    let lists_in_bulk = connection.reader().dialect().listing.is_cheap;
     records.iter().any(|record| record.known.is_from_backup()) || (lists_in_bulk && records.len() > MAX_SINGLE_READS)
 }
 
@@ -173,11 +173,11 @@ async fn observe<'a>(
     listing: Option<&Snapshot>,
 ) -> Result<Vec<Observation<'a>>> {
     records.sort_by_key(|record| Reverse(record.known.id.number));
-    let without_version = match connection.reader().product() {
-        // It forgets an id with its last version, so the listing has hidden one.
-        Implementation::Confluent => Served::Same,
-        Implementation::Apicurio => Served::Orphaned,
-        _ => Served::SameWithoutVersion,
+    let without_version = match connection.reader().dialect().listing.id_without_version {
+        // So the id has a version that the listing has hidden.
+        IdWithoutVersion::Forgotten => Served::Same,
+        IdWithoutVersion::Orphaned => Served::Orphaned,
+        IdWithoutVersion::Served => Served::SameWithoutVersion,
     };
     let mut observations = Vec::with_capacity(records.len());
     let mut failed_peers = Vec::new();

@@ -7,8 +7,8 @@ use crate::ids::known::{Known, Recorded};
 use crate::ids::meaning::Expected;
 use crate::ids::set::Id;
 use crate::reconcile::{Connection, Result};
+use crate::registry::Stored;
 use crate::registry::archive::model::{Archived, ArchivedReference};
-use crate::registry::{Implementation, Stored};
 use crate::schema::{Subject, Version};
 
 /// An error that concerns only the id's subject is the answer [`Served::Unreadable`].
@@ -52,9 +52,9 @@ async fn is_met(expected: &Arc<Expected>, found: &Archived) -> bool {
 
 /// Reads the id as a backup does.
 async fn by_id(connection: &Connection, like: Archived) -> Result<Option<Archived>> {
-    match connection.reader().product() {
-        Implementation::Apicurio => connection.content_by_id(like).await,
-        _ => connection.schema_by_id(&like).await,
+    match connection.reader().dialect().has_native_api() {
+        true => connection.content_by_id(like).await,
+        false => connection.schema_by_id(&like).await,
     }
 }
 
@@ -67,7 +67,7 @@ async fn as_a_schema_sees_it(connection: &Connection, like: Archived) -> Result<
         Err(failure) => return Err(failure),
     };
     let mut found = connection.schema_by_id(&like).await?;
-    if found.is_none() && connection.reader().product() == Implementation::Apicurio {
+    if found.is_none() && connection.reader().dialect().has_native_api() {
         // Only the native API serves the schema of a deleted version, and a gateway may hide that API.
         found = connection
             .content_by_id(like)
@@ -109,7 +109,6 @@ pub async fn highest_issued(connection: &Connection, witness: Id<'_>) -> Result<
     }
     let like = Archived { subject: witness.context.to_owned(), id: witness.number, ..Archived::default() };
     let exists = connection.schema_by_id(&like).await?.is_some()
-        || (connection.reader().product() == Implementation::Apicurio
-            && connection.content_by_id(like).await?.is_some());
+        || (connection.reader().dialect().has_native_api() && connection.content_by_id(like).await?.is_some());
     Ok(exists.then_some(witness.number))
 }

@@ -9,7 +9,7 @@ use crate::reconcile::schema::target::RESERVED;
 use crate::reconcile::schema::{Answer, Change, EngineAnswer, Observed, Target, Update, evaluate};
 use crate::reconcile::{Result, one_line};
 use crate::registry::contract::Contract;
-use crate::registry::{Candidate, Check, Comparison, Implementation, Rejection, Submission};
+use crate::registry::{Candidate, Check, Comparison, Rejection, Submission};
 use crate::schema::Version;
 
 impl Application<'_> {
@@ -78,8 +78,9 @@ impl Application<'_> {
 pub async fn invalid(message: String, target: &Target) -> Answer {
     let message = match evaluate::why_invalid(target).await {
         None if is_unfollowed_reference(&message, target) => {
+            let product = target.session.server.implementation;
             let message = format!(
-                "Redpanda cannot compare JSON Schemas if either has a $ref to another subject ({message}); check the \
+                "{product} cannot compare JSON Schemas if either has a $ref to another subject ({message}); check the \
                  change with schema-registrar compare, inline the referenced schemas, register it under the level NONE, \
                  and then restore the level"
             );
@@ -102,15 +103,15 @@ pub fn failure(message: String, target: &Target) -> String {
     }
 }
 
-/// Whether Redpanda's checker failed on a `$ref`. It resolves only those within one document.
+/// Whether the registry's checker failed on a `$ref` to another subject.
 fn is_unfollowed_reference(message: &str, target: &Target) -> bool {
-    target.session.server.implementation == Implementation::Redpanda && message.contains("schema pointer not found")
+    target.session.quirks().unfollowed_reference_error.is_some_and(|error| message.contains(error))
 }
 
-/// Whether the registry fails to detect the format. Apicurio detects the format itself and ignores `schemaType`.
+/// Whether the registry fails to detect the format.
 fn is_unrecognised(target: &Target) -> bool {
     let Candidate { schema_type, text, .. } = &target.candidate;
-    let finds_out = target.session.server.implementation == Implementation::Apicurio;
+    let finds_out = target.session.quirks().guesses_schema_type;
     finds_out && *schema_type == SchemaType::Json && !text.contains("\"$schema\"")
 }
 

@@ -5,7 +5,7 @@ use crate::reconcile::history::references::Named;
 use crate::reconcile::one_line;
 use crate::reconcile::schema::report::advice::{NOT_FINDABLE, plain};
 use crate::reconcile::schema::{Observed, Target, references_of};
-use crate::registry::{Candidate, Implementation, Lookup, Submission};
+use crate::registry::{Candidate, Lookup, Submission};
 use crate::schema::{Subject, Version, needs_normalize};
 
 /// A request failed, so nothing is known.
@@ -43,12 +43,12 @@ struct Obstacle {
 const NORMALIZE: &str = "set spec.normalize: true and normalize.schemas=true in producers, or ";
 
 async fn obstacle(target: &Target, may_be_respelled: bool) -> Result<Option<Obstacle>, Unanswered> {
-    let is_confluent = target.session.server.implementation == Implementation::Confluent;
+    let normalizes = target.session.quirks().normalizes_like_confluent;
     let remedy = match target.candidate.schema_type {
         // In these two cases, `normalize` has looked up the text itself.
-        SchemaType::Protobuf if is_confluent => return unnormalized_part(target).await,
-        SchemaType::Json if is_confluent && target.candidate.normalize == Some(true) => return Ok(None),
-        SchemaType::Json if is_confluent => NORMALIZE,
+        SchemaType::Protobuf if normalizes => return unnormalized_part(target).await,
+        SchemaType::Json if normalizes && target.candidate.normalize == Some(true) => return Ok(None),
+        SchemaType::Json if normalizes => NORMALIZE,
         _ => "",
     };
     let is_hidden = may_be_respelled && is_absent(target, false).await? && is_absent(target, true).await?;

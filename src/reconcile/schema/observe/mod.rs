@@ -57,7 +57,7 @@ pub async fn observe(
     state.timeouts.begin(&session.connection, is_requested);
     state.rejection.take_if(|_| is_requested);
     state.override_pause.take_if(|pause| is_requested || pause.is_over(observed.generation));
-    let timeouts = timeouts::observe(&observed, session.server.implementation, state);
+    let timeouts = timeouts::observe(&observed, session.quirks(), state);
     let is_key = names_a_key(subject.as_str())
         || schema.spec.subject_naming.as_ref().is_some_and(|it| it.role == RecordRole::Key);
     let mut target = Target {

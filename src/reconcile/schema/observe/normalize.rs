@@ -4,15 +4,14 @@ use crate::api::SchemaType;
 use crate::reconcile::Result;
 use crate::reconcile::schema::report::advice::{NORMALIZE_IGNORED, NOT_NORMALIZED, plain};
 use crate::reconcile::schema::{Observed, Target, Update};
-use crate::registry::{Candidate, Implementation, Lookup};
+use crate::registry::{Candidate, Lookup};
 use crate::schema::needs_normalize;
 
 /// Derives advice, and requests a normalized version if the spec `was_edited`. Adoption and upgrades register nothing.
 pub async fn observe(observed: &Observed, target: &Target, was_edited: bool) -> Result<Update> {
     let (latest, mut advice) =
         (observed.latest().filter(|it| it.is_spec() && !observed.settings.is_replica), Vec::new());
-    let (Some(latest), Implementation::Confluent) = (latest.map(|it| it.version), target.session.server.implementation)
-    else {
+    let Some(latest) = latest.map(|it| it.version).filter(|_| target.session.quirks().normalizes_like_confluent) else {
         return Ok(Update::Normalization(advice, false));
     };
     let (connection, Candidate { schema_type, text, normalize }) =

@@ -7,13 +7,12 @@ use crate::api::SchemaType;
 use crate::reconcile::Result;
 use crate::reconcile::schema::contract::{Entry, accepted, completed};
 use crate::reconcile::schema::{Target, form_in};
-use crate::registry::{Implementation, Stored};
+use crate::registry::Stored;
 use crate::schema::Version;
 
 /// Whether the registry takes a text for another one only if the two differ in nothing but spelling.
 pub fn is_exact(target: &Target) -> bool {
-    target.session.server.implementation == Implementation::Confluent
-        && target.candidate.schema_type == SchemaType::Protobuf
+    target.session.quirks().normalizes_like_confluent && target.candidate.schema_type == SchemaType::Protobuf
 }
 
 /// Sets `Target::spelling`, if some version has the spec's schema. `looked_up` is the result of a lookup without a

@@ -14,7 +14,7 @@ use crate::reconcile::schema::{
     Applied, Observed, SchemaState, Target, Update, evaluate, form_in, references_of, with_references,
 };
 use crate::reconcile::{Result, RunMode};
-use crate::registry::{Implementation, LevelInForce, LevelSource, Placement, Stored};
+use crate::registry::{LevelInForce, LevelSource, Placement, Stored};
 use crate::schema::spelling::is_spelled_alike;
 use crate::schema::{CanonicalForm, Fingerprint, Version};
 
@@ -69,9 +69,8 @@ pub async fn read(
     if !is_spec {
         guard::expect_ready(connection).await?;
     }
-    // Confluent rejects a first version with a clear error in a read-only mode, so skip reading the mode unless it is
-    // likely to be read-only.
-    let is_writable = server.implementation == Implementation::Confluent && server.global.mode.takes_writes();
+    // If the write itself would report a read-only mode, skip reading the mode unless it is likely to be read-only.
+    let is_writable = target.session.quirks().reports_read_only_mode && server.global.mode.takes_writes();
     let is_direct = latest.is_none() && is_writable && connection.management == Management::Full;
     let needs_mode = was_read_only || !(is_spec || is_direct);
     let (level, mode) = match observed.reading() {
@@ -95,7 +94,7 @@ pub async fn read(
         applied_is_there,
         level: level.unwrap_or(UNKNOWN_LEVEL),
         level_is_known: level.is_some(),
-        can_check: !(has_references && server.implementation == Implementation::Apicurio
+        can_check: !(has_references && target.session.quirks().check_fails_on_references
             || target.has_planned_reference()),
         mode,
         can_make_latest: connection.capabilities().make_latest,

@@ -7,14 +7,14 @@ use serde_json::Value;
 
 use crate::api::SchemaType;
 use crate::reconcile::schema::Target;
-use crate::registry::{Implementation, Stored};
+use crate::registry::Stored;
 
 /// The type names that are valid in both Avro and JSON Schema.
 const SHARED_TYPES: [&str; 4] = ["array", "boolean", "null", "string"];
 
 /// The other format, if the subject's latest version or any listed version has the spec's text in it.
 pub async fn find(target: &Target, latest: Option<&Stored>) -> Option<SchemaType> {
-    if target.session.server.implementation != Implementation::Karapace {
+    if !target.session.quirks().one_type_a_text {
         return None;
     }
     let is_shared = |ours: &Value| ours["type"].as_str().is_some_and(|name| SHARED_TYPES.contains(&name));

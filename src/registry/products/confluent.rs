@@ -1,0 +1,63 @@
+//! Confluent Schema Registry: Platform, and Cloud, which hides its release and is current.
+
+use super::dialect::{Capabilities, Dialect, IdWithoutVersion, Import, ImportMethod, Listing, Quirks};
+use crate::compat::model::profile::{CONFLUENT_7_9, CONFLUENT_8_3, CONFLUENT_NEXT};
+use crate::registry::features::{Contexts, Contracts, Features};
+use crate::registry::profile::Chosen;
+use crate::registry::release::Release;
+
+pub(super) fn dialect(release: Option<Release>) -> Dialect {
+    let assumed = Dialect::assumed("Confluent");
+    Dialect {
+        profile: profile(release),
+        capabilities: Capabilities { make_latest: release.is_none_or(can_make_latest), ..assumed.capabilities },
+        features: Features { contexts: Contexts::Present, contracts: Contracts::All },
+        quirks: Quirks {
+            may_be_cloud: release.is_none(),
+            has_settings: true,
+            reports_read_only_mode: true,
+            normalizes_like_confluent: true,
+            resolves_references_in_context: true,
+            // No route tells the community edition, which drops rules, from the other editions of Platform.
+            stores_rules: release.is_none(),
+            ..assumed.quirks
+        },
+        listing: Listing {
+            is_cheap: true,
+            lists_latest_versions: true,
+            id_without_version: IdWithoutVersion::Forgotten,
+            has_guids: true,
+            has_modes: true,
+            ..assumed.listing
+        },
+        import: Import {
+            method: Ok(ImportMethod::ImportMode),
+            keeps_settings: true,
+            allows_deleted_references: true,
+            purges_deleted_twins: true,
+            ..assumed.import
+        },
+        ..assumed
+    }
+}
+
+/// Each range starts at the first final release with a changed verdict.
+fn profile(release: Option<Release>) -> Chosen {
+    let (profile, is_known) = match release.map(|Release(major, minor, patch)| (major, minor, patch)) {
+        Some((7, 6, 0)) => (&CONFLUENT_7_9, false),
+        Some((7, 6..=9, patch)) => (&CONFLUENT_7_9, patch < 10),
+        Some((0..=7, ..)) => (&CONFLUENT_7_9, false),
+        Some((8, 0, 6 | 7) | (8, 1, 4 | 5) | (8, 2, 2 | 3) | (8, 3, 0 | 1)) => (&CONFLUENT_8_3, true),
+        Some((8, 0..=2, _)) => (&CONFLUENT_8_3, false),
+        Some((8, 3..=5, _)) => (&CONFLUENT_NEXT, true),
+        Some(_) => (&CONFLUENT_NEXT, false),
+        None => (&CONFLUENT_8_3, false),
+    };
+    Chosen { profile, is_known }
+}
+
+/// Whether a release has the fix of `version: -1`. Without it, producers cannot look the schema up afterwards.
+/// The first two releases of 7.7 and of 7.8 do not have the fix, although 7.6.4 does.
+fn can_make_latest(release: Release) -> bool {
+    release >= Release(7, 6, 4) && !matches!(release, Release(7, 7 | 8, 0 | 1))
+}

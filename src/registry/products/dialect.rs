@@ -1,0 +1,248 @@
+//! Everything in which a release of a product differs from others. Plain data.
+
+use crate::api::Level;
+use crate::compat::model::profile::CONFLUENT_8_3;
+use crate::registry::features::{Contexts, Contracts, Features};
+use crate::registry::profile::Chosen;
+
+/// The description of one release of a product.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Dialect {
+    /// The product's name in status, in messages and in backups.
+    pub name: &'static str,
+    pub profile: Chosen,
+    pub capabilities: Capabilities,
+    pub features: Features,
+    pub quirks: Quirks,
+    pub listing: Listing,
+    pub import: Import,
+}
+
+impl Dialect {
+    /// What is assumed unless a product's file says otherwise.
+    pub(super) fn assumed(name: &'static str) -> Dialect {
+        Dialect {
+            name,
+            profile: Chosen { profile: &CONFLUENT_8_3, is_known: false },
+            capabilities: Capabilities {
+                check_all_versions: true,
+                check_gives_reasons: true,
+                make_latest: false,
+                enforces_mode: true,
+                unset_level_reads_none: false,
+                unknown_level_is_500: false,
+                invalid_schema_is_500: false,
+                one_type_a_subject: false,
+                knows_types: true,
+                not_found_may_be_forbidden: false,
+            },
+            features: Features { contexts: Contexts::Absent, contracts: Contracts::None },
+            quirks: Quirks::default(),
+            listing: Listing::default(),
+            import: Import::default(),
+        }
+    }
+
+    /// Whether Apicurio's native API is beside the Confluent API.
+    pub fn has_native_api(&self) -> bool {
+        self.listing.method == ListMethod::Native
+    }
+}
+
+/// The features and quirks of a registry.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Capabilities {
+    /// Whether `POST /compatibility/…/versions` exists, which checks against all versions that the level requires.
+    pub check_all_versions: bool,
+    /// The compatibility endpoint returns reasons. Apicurio's does not.
+    pub check_gives_reasons: bool,
+    /// Registering with `version: -1` makes an older schema the latest.
+    pub make_latest: bool,
+    /// A mode other than READWRITE is enforced.
+    pub enforces_mode: bool,
+    /// `GET /config/{subject}` answers NONE for a subject without a level of its own.
+    pub unset_level_reads_none: bool,
+    /// Whether an unknown level gets a plain HTTP 500.
+    pub unknown_level_is_500: bool,
+    /// Whether a lookup or register request with an unparsable schema gets a plain HTTP 500.
+    pub invalid_schema_is_500: bool,
+    /// A subject keeps the format of its first version at every level. Another format is rejected, or is served as
+    /// the first.
+    pub one_type_a_subject: bool,
+    /// It accepts `schemaType`. Confluent before 5.5 does not.
+    pub knows_types: bool,
+    /// It returns "subject not found" for a missing permission.
+    pub not_found_may_be_forbidden: bool,
+}
+
+/// How a registry checks, stores and deletes schemas, beyond the public [`Capabilities`], which cannot gain fields.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Quirks {
+    /// Its features depend on a release or a setting that it does not report, so two reads find them.
+    pub features_vary: bool,
+    /// What to say if `spec.global` needs contexts, and a setting of the server would enable them.
+    pub advice_without_contexts: Option<&'static str>,
+    /// It may be Confluent Cloud, which hides its release.
+    pub may_be_cloud: bool,
+    /// It answers while it replays its storage, and reports that only on its health route.
+    pub serves_while_loading: bool,
+
+    /// A config holds more than a level.
+    pub has_settings: bool,
+    /// `GET /config/{subject}` ignores `defaultToGlobal`, and NONE cannot override the global level.
+    pub ignores_default_to_global: bool,
+    /// It returns no level for a soft-deleted subject, although it accepts one.
+    pub hides_level_of_deleted_subject: bool,
+    /// It rejects a first version in a read-only mode with a clear error, so the mode need not be read before.
+    pub reports_read_only_mode: bool,
+
+    /// Its route for all versions checks all of them, whatever the level.
+    pub check_of_all_ignores_level: bool,
+    /// At a transitive level it checks all versions, whichever one the request names.
+    pub check_of_one_follows_level: bool,
+    /// Its parse errors have no fixed wording. They are one message, while violations are followed by the level.
+    pub single_message_is_parse_error: bool,
+    /// Its compatibility endpoint fails on a schema with references.
+    pub check_fails_on_references: bool,
+    /// It accepts any change inside a referenced schema.
+    pub ignores_referenced_changes: bool,
+    /// A part of the error with which it fails to compare JSON Schemas that have a `$ref` to another subject.
+    pub unfollowed_reference_error: Option<&'static str>,
+    /// A `$ref` to a URL needs a reference like any other.
+    pub rejects_dangling_urls: bool,
+    /// It stores a JSON Schema of draft 2019-09 or later, but fails when it compares one.
+    pub fails_on_newer_drafts: bool,
+    /// It detects a schema's format itself, and ignores `schemaType`.
+    pub guesses_schema_type: bool,
+    /// It keeps one format for each text, in all subjects.
+    pub one_type_a_text: bool,
+    /// Some Protobuf texts block the whole server.
+    pub may_freeze_on_protobuf: bool,
+    /// It normalizes and looks up schemas exactly as Confluent's serializers expect.
+    pub normalizes_like_confluent: bool,
+    /// It resolves the unqualified name of a referenced subject in the referrer's context.
+    pub resolves_references_in_context: bool,
+    /// It is known to store rule sets.
+    pub stores_rules: bool,
+
+    /// It deletes a subject that a live version references.
+    pub deletes_referenced_subjects: bool,
+    /// A soft-deleted referrer prevents deleting a subject, but not its versions.
+    pub deleted_referrer_blocks_subject: bool,
+    /// `referencedby` still lists the id of a permanently deleted referrer.
+    pub lists_purged_referrers: bool,
+}
+
+/// How all versions and settings of a registry are read.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Listing {
+    pub method: ListMethod,
+    /// A listing is known to be cheaper than reading many ids one by one.
+    pub is_cheap: bool,
+    /// `GET /schemas` can list only the latest versions.
+    pub lists_latest_versions: bool,
+    /// `GET /schemas` takes `deleted=true` for false.
+    pub inverts_deleted: bool,
+    /// `GET /subjects` also has the subjects that have settings and no version.
+    pub lists_subjects_without_versions: bool,
+    /// The version of its native API, if it has one.
+    pub native_api: &'static str,
+    pub id_without_version: IdWithoutVersion,
+    /// One id can have several schemas.
+    pub ids_may_be_ambiguous: bool,
+    /// With ACLs, it answers HTTP 403 for an unknown id.
+    pub unknown_id_may_be_forbidden: bool,
+    pub has_guids: bool,
+    /// `GET /mode` may report a mode that is enforced.
+    pub has_modes: bool,
+    /// It reports the global mode for a subject that has none.
+    pub subjects_report_global_mode: bool,
+    /// What no backup of it holds.
+    pub never_listed: &'static [&'static str],
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum ListMethod {
+    /// `GET /schemas`, page by page.
+    #[default]
+    Pages,
+    /// `GET /schemas`, which returns everything at once.
+    Whole,
+    /// One request for each version.
+    BySubject,
+    /// Apicurio's native API.
+    Native,
+}
+
+/// What becomes of an id once its last version is deleted permanently.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum IdWithoutVersion {
+    Forgotten,
+    #[default]
+    Served,
+    /// Only the native API serves it, and an import cannot give it a version again.
+    Orphaned,
+}
+
+/// How versions get into a registry with their ids, and what it cannot hold.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Import {
+    /// The error says why it cannot keep ids, and what to do.
+    pub method: Result<ImportMethod, &'static str>,
+    /// Its storage is a Kafka topic with Karapace's records.
+    pub accepts_topic_records: bool,
+    /// The modes that a restore can give a scope. None if it has all.
+    pub modes: Option<&'static [&'static str]>,
+    /// A config holds more than a level.
+    pub keeps_settings: bool,
+    /// The global level of a new registry.
+    pub default_level: Level,
+    /// A subject without a live version cannot have a level.
+    pub level_needs_live_version: bool,
+    /// It stores a text as it was sent.
+    pub keeps_texts: bool,
+    pub has_json_references: bool,
+    pub blocking_referrers: BlockingReferrers,
+    /// A version can reference a soft-deleted one.
+    pub allows_deleted_references: bool,
+    /// An import permanently deletes the soft-deleted versions of its subject that have the same id.
+    pub purges_deleted_twins: bool,
+    /// After it reads a soft-deleted version, it forgets that the subject has that schema in a live one.
+    pub forgets_live_twins: bool,
+}
+
+impl Default for Import {
+    fn default() -> Import {
+        Import {
+            method: Err(
+                "this registry's product is unknown, so it might ignore the ids; use a URL without a gateway that hides it",
+            ),
+            accepts_topic_records: false,
+            modes: None,
+            keeps_settings: false,
+            default_level: Level::Backward,
+            level_needs_live_version: false,
+            keeps_texts: false,
+            has_json_references: true,
+            blocking_referrers: BlockingReferrers::Live,
+            allows_deleted_references: false,
+            purges_deleted_twins: false,
+            forgets_live_twins: false,
+        }
+    }
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum ImportMethod {
+    ImportMode,
+    /// Apicurio's native import.
+    Native,
+}
+
+/// The referrers that prevent the soft delete of a version.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum BlockingReferrers {
+    None,
+    Live,
+    All,
+}

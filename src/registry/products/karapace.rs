@@ -1,0 +1,58 @@
+//! Karapace, which Aiven also runs.
+
+use super::dialect::{BlockingReferrers, Capabilities, Dialect, Import, ImportMethod, ListMethod, Listing, Quirks};
+use crate::compat::model::profile::KARAPACE_6;
+use crate::registry::profile::Chosen;
+use crate::registry::release::Release;
+
+/// The first release with IMPORT mode. It also stopped inverting `deleted` in `GET /schemas`.
+const WITH_MODES: Release = Release(6, 2, 4);
+
+const IGNORES_IDS: &str =
+    "this Karapace would ignore the ids; upgrade it to 6.2.4, or add -o topic and produce the records to its topic";
+
+pub(super) fn dialect(release: Option<Release>) -> Dialect {
+    let assumed = Dialect::assumed("Karapace");
+    let has_modes = release >= Some(WITH_MODES);
+    Dialect {
+        // Measured on 6.2.0.
+        profile: Chosen { profile: &KARAPACE_6, is_known: matches!(release, Some(Release(6, ..))) },
+        capabilities: Capabilities {
+            check_all_versions: false,
+            enforces_mode: has_modes,
+            // Since 6.2.0. Earlier releases return 403.
+            not_found_may_be_forbidden: true,
+            ..assumed.capabilities
+        },
+        quirks: Quirks {
+            serves_while_loading: true,
+            one_type_a_text: true,
+            may_freeze_on_protobuf: true,
+            deletes_referenced_subjects: true,
+            ..assumed.quirks
+        },
+        listing: Listing {
+            method: ListMethod::Whole,
+            is_cheap: true,
+            inverts_deleted: !has_modes,
+            lists_subjects_without_versions: true,
+            ids_may_be_ambiguous: true,
+            has_modes,
+            subjects_report_global_mode: true,
+            never_listed: &["subjects that ACLs hide from this account"],
+            ..assumed.listing
+        },
+        import: Import {
+            method: if has_modes { Ok(ImportMethod::ImportMode) } else { Err(IGNORES_IDS) },
+            accepts_topic_records: true,
+            // It does not show whether READWRITE is a subject's own mode.
+            modes: Some(&["IMPORT"]),
+            has_json_references: false,
+            // When it reads its compacted topic, it drops even a soft-deleted referrer of a soft-deleted version.
+            blocking_referrers: BlockingReferrers::All,
+            forgets_live_twins: true,
+            ..assumed.import
+        },
+        ..assumed
+    }
+}

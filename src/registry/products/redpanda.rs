@@ -1,0 +1,48 @@
+//! The registry inside Redpanda. It reports no release.
+
+use super::dialect::{Capabilities, Dialect, Import, ImportMethod, ListMethod, Listing, Quirks};
+use crate::compat::model::profile::REDPANDA_25;
+use crate::registry::features::{Contexts, Contracts, Features};
+use crate::registry::profile::Chosen;
+
+const WITHOUT_CONTEXTS: &str = "this Redpanda has no contexts, or the account may not read its global level; \
+    remove spec.global, or enable schema_registry_enable_qualified_subjects (26.1 or later)";
+
+pub(super) fn dialect() -> Dialect {
+    let assumed = Dialect::assumed("Redpanda");
+    Dialect {
+        profile: Chosen { profile: &REDPANDA_25, is_known: true },
+        capabilities: Capabilities {
+            check_all_versions: false,
+            invalid_schema_is_500: true,
+            one_type_a_subject: true,
+            ..assumed.capabilities
+        },
+        features: Features { contexts: Contexts::Unknown, contracts: Contracts::None },
+        quirks: Quirks {
+            // Metadata and contexts came with 26.1, and a cluster property enables the latter.
+            features_vary: true,
+            advice_without_contexts: Some(WITHOUT_CONTEXTS),
+            hides_level_of_deleted_subject: true,
+            check_of_one_follows_level: true,
+            single_message_is_parse_error: true,
+            unfollowed_reference_error: Some("schema pointer not found"),
+            ..assumed.quirks
+        },
+        listing: Listing {
+            method: ListMethod::BySubject,
+            unknown_id_may_be_forbidden: true,
+            has_modes: true,
+            ..assumed.listing
+        },
+        import: Import {
+            // Since 25.3. An older release refuses the mode, which is the first write.
+            method: Ok(ImportMethod::ImportMode),
+            modes: Some(&["READWRITE", "READONLY", "IMPORT"]),
+            // A soft delete also removes the subject's level.
+            level_needs_live_version: true,
+            ..assumed.import
+        },
+        ..assumed
+    }
+}

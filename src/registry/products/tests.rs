@@ -1,0 +1,76 @@
+//! What depends on a product's release.
+
+use rstest::rstest;
+
+use super::{Capabilities, Dialect, Implementation};
+use crate::api::VerdictChoice;
+use crate::compat::model::profile::{CONFLUENT_7_9, CONFLUENT_8_3, CONFLUENT_NEXT, Profile};
+use crate::registry::profile::Chosen;
+
+fn choose(implementation: Implementation, version: Option<&str>) -> Chosen {
+    Dialect::of(implementation, version).profile
+}
+
+#[rstest]
+#[case::released(Some("8.3.1"), &CONFLUENT_8_3, true)]
+#[case::with_a_suffix(Some("8.3.1-ccs"), &CONFLUENT_8_3, true)]
+#[case::long_term(Some("7.9.2"), &CONFLUENT_7_9, true)]
+#[case::older(Some("7.4.0"), &CONFLUENT_7_9, false)]
+#[case::upcoming(Some("8.5.0-0"), &CONFLUENT_NEXT, true)]
+#[case::before_the_package_rule(Some("7.6.0"), &CONFLUENT_7_9, false)]
+#[case::future(Some("9.0.0"), &CONFLUENT_NEXT, false)]
+#[case::between(Some("8.2.0"), &CONFLUENT_8_3, false)]
+#[case::hidden(None, &CONFLUENT_8_3, false)]
+fn confluent_profile_is_chosen_by_release(
+    #[case] version: Option<&str>,
+    #[case] profile: &'static Profile,
+    #[case] is_known: bool,
+) {
+    assert_eq!(choose(Implementation::Confluent, version), Chosen { profile, is_known });
+}
+
+#[rstest]
+#[case::karapace(Implementation::Karapace, Some("6.2.0"), true)]
+#[case::older_karapace(Implementation::Karapace, Some("5.0.3"), false)]
+#[case::apicurio(Implementation::Apicurio, Some("3.3.3"), true)]
+#[case::older_apicurio(Implementation::Apicurio, Some("2.6.5.Final"), false)]
+#[case::hidden(Implementation::Apicurio, None, false)]
+fn other_profiles_are_trusted_only_for_measured_releases(
+    #[case] of: Implementation,
+    #[case] version: Option<&str>,
+    #[case] is_known: bool,
+) {
+    assert_eq!(choose(of, version).is_known, is_known);
+}
+
+#[test]
+fn engine_does_not_reject_for_an_unknown_registry_by_default() {
+    let chosen = choose(Implementation::Unknown, None);
+    assert!(!chosen.binds(VerdictChoice::Auto));
+    assert!(chosen.binds(VerdictChoice::Both));
+    assert!(!choose(Implementation::Confluent, Some("8.3.1")).binds(VerdictChoice::Registry));
+}
+
+#[rstest]
+#[case::confluent(Implementation::Confluent, Some("8.3.1"), true)]
+#[case::confluent_first_with_it(Implementation::Confluent, Some("7.6.4"), true)]
+#[case::confluent_before(Implementation::Confluent, Some("7.6.3"), false)]
+#[case::confluent_7_7_0(Implementation::Confluent, Some("7.7.0"), false)]
+#[case::confluent_7_7_1(Implementation::Confluent, Some("7.7.1-ccs"), false)]
+#[case::confluent_7_7_2(Implementation::Confluent, Some("7.7.2"), true)]
+#[case::confluent_7_8_0(Implementation::Confluent, Some("7.8.0"), false)]
+#[case::confluent_7_8_1(Implementation::Confluent, Some("7.8.1"), false)]
+#[case::confluent_7_8_2(Implementation::Confluent, Some("7.8.2"), true)]
+#[case::confluent_7_9_0(Implementation::Confluent, Some("7.9.0"), true)]
+#[case::redpanda(Implementation::Redpanda, None, false)]
+#[case::confluent_cloud_hides_its_release(Implementation::Confluent, None, true)]
+#[case::karapace(Implementation::Karapace, Some("6.2.0"), false)]
+#[case::apicurio(Implementation::Apicurio, Some("3.3.3"), false)]
+#[case::unknown_might_append_a_version_instead(Implementation::Unknown, None, false)]
+fn make_latest_is_enabled_only_for_releases_that_support_it(
+    #[case] implementation: Implementation,
+    #[case] version: Option<&str>,
+    #[case] make_latest: bool,
+) {
+    assert_eq!(Capabilities::of(implementation, version).make_latest, make_latest);
+}

@@ -1,0 +1,34 @@
+//! The release number of a registry.
+
+/// `major.minor.patch`, ignoring suffixes such as `-ccs` or `.Final`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Release(pub u32, pub u32, pub u32);
+
+impl Release {
+    pub fn parse(text: &str) -> Option<Release> {
+        let mut numbers = text.trim_start_matches('v').splitn(3, '.').map(|part| {
+            let digits = part.split(|character: char| !character.is_ascii_digit()).next().unwrap_or_default();
+            digits.parse::<u32>().ok()
+        });
+        Some(Release(numbers.next()??, numbers.next().flatten().unwrap_or(0), numbers.next().flatten().unwrap_or(0)))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use rstest::rstest;
+
+    #[rstest]
+    #[case::plain("8.3.1", Some(Release(8, 3, 1)))]
+    #[case::suffix("7.9.0-ccs", Some(Release(7, 9, 0)))]
+    #[case::final_release("3.0.9.Final", Some(Release(3, 0, 9)))]
+    #[case::snapshot("8.5.0-0", Some(Release(8, 5, 0)))]
+    #[case::short("v7.6", Some(Release(7, 6, 0)))]
+    #[case::no_number("head", None)]
+    #[case::empty("", None)]
+    #[case::too_large("99999999999.1.1", None)]
+    fn release_numbers_are_parsed_leniently(#[case] text: &str, #[case] release: Option<Release>) {
+        assert_eq!(Release::parse(text), release);
+    }
+}
