@@ -5,6 +5,7 @@ use std::fmt;
 use std::sync::Arc;
 
 use super::contents::Contents;
+use super::placeholder::is_placeholder;
 use crate::registry::archive::model::{Archived, ArchivedReference, GLOBAL, VersionKey, id_space};
 use crate::schema::{CanonicalForm, Reference};
 
@@ -212,7 +213,7 @@ impl Index {
         if wanted.schema_type != found.schema_type {
             return false;
         }
-        if wanted.schema == found.schema {
+        if wanted.schema == found.schema || (is_placeholder(wanted) && is_placeholder(found)) {
             return true;
         }
         let form = |version: &Archived| CanonicalForm::read(version.schema_type, &version.schema).ok();

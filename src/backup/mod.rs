@@ -5,5 +5,6 @@ pub mod capture;
 pub mod compare;
 pub mod contents;
 pub mod file;
+mod placeholder;
 pub mod restore;
 pub mod store;

@@ -7,6 +7,7 @@ use std::sync::Arc;
 use super::target::{Method, Target};
 use crate::backup::compare::State;
 use crate::backup::contents::Contents;
+use crate::backup::placeholder::is_placeholder;
 use crate::registry::archive::model::{Archived, VersionKey, describe_scope};
 
 #[derive(Clone, Debug, PartialEq)]
@@ -97,5 +98,5 @@ pub fn changed_guids(wanted: &Contents, target: &Target) -> Vec<ChangedGuid> {
         let after = found.guid.clone().filter(|after| *after != before)?;
         Some(ChangedGuid { version: version.key(), id: version.id, before, after })
     };
-    wanted.versions.iter().filter_map(changed).collect()
+    wanted.versions.iter().filter(|version| !is_placeholder(version)).filter_map(changed).collect()
 }

@@ -26,6 +26,7 @@ fn version(word: &str) -> Arc<Archived> {
     let parts: Vec<_> = rest.trim_end_matches('!').split(['=', ':']).collect();
     let reference = |to: &str| ArchivedReference { name: to.into(), subject: to.into(), version: 1, id: None };
     let (subject, schema) = match subject {
+        // The text of release 0.3.0.
         "reserved" => (
             RESERVED,
             format!(

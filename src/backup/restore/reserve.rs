@@ -4,10 +4,9 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use serde_json::json;
-
 use super::target::{Method, Target};
 use crate::backup::contents::Contents;
+use crate::backup::placeholder::{is_placeholder, text};
 use crate::registry::archive::model::{Archived, GLOBAL, RESERVED_IDS};
 
 /// The subject of a context's placeholders.
@@ -58,9 +57,14 @@ fn highest_ids<'a>(wanted: &'a Contents, target: &Target) -> BTreeMap<&'a str, i
     all
 }
 
-/// No data is valid for an empty union, so a message with this id fails to decode instead of being misread.
 fn placeholder(context: &str, id: i64) -> Archived {
-    let fields = json!([{"name": "reserved", "type": []}]);
-    let schema = format!(r#"{{"type":"record","name":"ReservedId{id}","fields":{fields}}}"#);
-    Archived { subject: subject_in(context), version: id, id, schema, deleted: true, ..Archived::default() }
+    Archived { subject: subject_in(context), version: id, id, schema: text(id), deleted: true, ..Archived::default() }
+}
+
+/// A backup's version as it is imported. The placeholder of an earlier restore gets the text that all registries accept.
+pub fn with_current_text(version: &Arc<Archived>) -> Arc<Archived> {
+    match is_placeholder(version) {
+        true => Arc::new(Archived { schema: text(version.id), guid: None, ..Archived::clone(version) }),
+        false => version.clone(),
+    }
 }

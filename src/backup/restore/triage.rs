@@ -6,6 +6,7 @@ use std::sync::Arc;
 use serde_json::Value;
 
 use super::loss::{Loss, Losses};
+use super::reserve::with_current_text;
 use super::spares::{Spare, SpareNumbers};
 use super::target::{Method, Target};
 use crate::api::SchemaType;
@@ -70,7 +71,7 @@ enum Obstacle {
 pub fn triage(wanted: &Contents, placeholders: &[Arc<Archived>], target: &Target) -> Triage {
     let mut rules = Rules::new(wanted, target);
     let mut triage = Triage::default();
-    let mut versions = wanted.versions.clone();
+    let mut versions: Vec<_> = wanted.versions.iter().map(with_current_text).collect();
     versions
         .extend(wanted.summary.served_without_version().filter(|served| !rules.has_shadowed_version_at(&served.key())));
     let groups = std::iter::once(placeholders.to_vec()).chain(in_dependency_order(&versions, &rules.source));

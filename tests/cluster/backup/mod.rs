@@ -11,6 +11,7 @@ mod guided;
 mod lost_settings;
 mod notices;
 mod operator;
+mod placeholders;
 mod products;
 mod protection;
 mod random_losses;

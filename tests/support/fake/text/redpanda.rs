@@ -25,6 +25,9 @@ pub fn canonical(
     let text = match schema_type {
         "AVRO" => {
             let json = Json::parse(text).ok_or(Defect::Syntax("Invalid schema: Invalid value. at offset 0".into()))?;
+            if has_empty_union(&json) {
+                return Err(Defect::Avro("Invalid schema Schema is invalid, due to bad node of type union".into()));
+            }
             let identity = avro::canonical(&json, avro::Form::Meaning, references);
             let identity = identity.map_err(|why| Defect::Avro(format!("Invalid schema {why}")))?.to_string();
             return Ok(Canonical { text: rewritten_avro(json, "", false).to_string(), identity });
@@ -37,6 +40,15 @@ pub fn canonical(
         _ => printed_protobuf(text, normalize, references).map_err(Defect::Protobuf)?,
     };
     Ok(Canonical { identity: text.clone(), text })
+}
+
+/// Redpanda compiles Avro with the C++ library, which needs a branch in each union.
+fn has_empty_union(schema: &Json) -> bool {
+    match (schema, schema.get("fields")) {
+        (Json::List(branches), _) => branches.is_empty() || branches.iter().any(has_empty_union),
+        (_, Some(Json::List(fields))) => fields.iter().any(has_empty_union),
+        _ => ["type", "items", "values"].iter().filter_map(|key| schema.get(key)).any(has_empty_union),
+    }
 }
 
 /// Orders the keys, splits full names, and drops a namespace that equals the enclosing one.
