@@ -10,7 +10,9 @@ pub mod plan;
 #[cfg(test)]
 mod plan_tests;
 pub mod protect;
+pub mod read;
 mod reserve;
+pub mod send;
 mod settings;
 pub mod spares;
 pub mod target;

@@ -3,8 +3,9 @@
 
 use std::collections::BTreeSet;
 
-use super::apply::{RestoreError, read_unlisted, send};
 use super::plan::{Batch, Options, early_scopes_of, notes_of, plan, scopes_of};
+use super::read::read_unlisted;
+use super::send::{RestoreError, send};
 use super::target::{Method, Target};
 use crate::backup::capture::read_scopes;
 use crate::backup::contents::Contents;
