@@ -7,6 +7,7 @@ use super::plan::{Batch, Options, Plan, plan};
 use super::read::read_versions;
 use super::send::{RestoreError, send};
 use super::target::Target;
+use super::unlock::{reversal, unlock, unlock_after};
 use crate::backup::capture::read_scopes;
 use crate::backup::contents::Contents;
 use crate::reconcile::Writer;
@@ -19,13 +20,40 @@ const PAUSE: Duration = Duration::from_secs(1);
 /// Ends a restore whose stages another client keeps undoing.
 const MAX_STAGES: usize = 15;
 
-/// Returns the last plan. It has no writes left, unless it is blocked by a conflict that arose meanwhile.
+pub enum Outcome {
+    /// The last plan. It has no writes left, unless it is blocked by a conflict that arose meanwhile.
+    Applied(Plan),
+    /// The plan that was blocked before the first import. The modes were put back.
+    Undone(Plan),
+}
+
 pub async fn apply(
     writer: &Writer,
     scan: Scan<'_>,
     wanted: &Contents,
     target: &mut Target,
     options: Options,
+) -> Result<Outcome, RestoreError> {
+    let (found, mut lock) = (target.scopes.clone(), Some(Vec::new()));
+    let result = send_stages(writer, scan, wanted, target, options, &mut lock).await;
+    match (result, lock.map(|lock| reversal(&lock, &[], &found))) {
+        (Ok(plan), Some(reversal)) if plan.is_blocked(options) => {
+            unlock(writer, scan, reversal, target).await?;
+            Ok(Outcome::Undone(plan))
+        }
+        (Err(error), Some(reversal)) => Err(unlock_after(error, writer, scan, reversal, target).await),
+        (result, _) => result.map(Outcome::Applied),
+    }
+}
+
+/// `lock` collects the writes of the protection. It becomes None with the next stage, from which there is no way back.
+async fn send_stages(
+    writer: &Writer,
+    scan: Scan<'_>,
+    wanted: &Contents,
+    target: &mut Target,
+    options: Options,
+    lock: &mut Option<Vec<Batch>>,
 ) -> Result<Plan, RestoreError> {
     let (mut previous, mut attempts) = (Vec::new(), 0);
     for _ in 0..MAX_STAGES {
@@ -36,6 +64,8 @@ pub async fn apply(
         if attempts > ATTEMPTS {
             break;
         }
+        lock.take_if(|_| plan.protect.is_empty());
+        lock.iter_mut().for_each(|lock| lock.extend_from_slice(stage));
         // One rejected version or config does not stop the others. Without its protection, no restore is safe.
         let tolerates_rejections = plan.protect.is_empty() && !plan.fill.is_empty();
         let sent = std::mem::take(&mut target.sent_early);

@@ -18,3 +18,4 @@ pub mod spares;
 pub mod target;
 pub mod topic;
 mod triage;
+mod unlock;

@@ -89,7 +89,9 @@ pub fn plan(wanted: &Contents, target: &Target, options: Options) -> Plan {
     let mut deletes = Vec::new();
     // Referrers are deleted first.
     for Undeleted { key, is_imported } in undeleted.into_iter().rev() {
-        let is_ours = is_imported || (has_modes && modes.awaits_deletion(&key));
+        // A run that was undone leaves its placeholder live.
+        let is_placeholder = key.subject == reserve::subject_in(context_scope(&key.subject));
+        let is_ours = is_imported || (has_modes && (is_placeholder || modes.awaits_deletion(&key)));
         if !is_ours {
             kept.push(format!("{key} was soft-deleted, and stays live in the registry"));
             modes.keep_live(key);

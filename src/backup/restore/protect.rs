@@ -3,15 +3,15 @@
 
 use std::collections::BTreeSet;
 
-use super::plan::{Batch, Options, early_scopes_of, notes_of, plan, scopes_of};
+use super::plan::{Options, early_scopes_of, notes_of, plan, scopes_of};
 use super::read::read_unlisted;
 use super::send::{RestoreError, send};
 use super::target::{Method, Target};
+use super::unlock::{reversal, unlock, unlock_after};
 use crate::backup::capture::read_scopes;
 use crate::backup::contents::Contents;
 use crate::reconcile::Writer;
 use crate::registry::archive::versions::{ReadError, Scan};
-use crate::registry::import::write::Write;
 
 /// Completes a target of which only the versions were read, and protects it as early as possible.
 ///
@@ -35,11 +35,7 @@ pub async fn protect_and_read(
     let early = plan(wanted, target, options);
     let lock = if early.is_blocked(options) { Vec::new() } else { early.lock };
     if let Err(error) = send(writer, scan, &lock, false, target).await {
-        // After any other error the write may still land, and the next run then needs the notes.
-        if matches!(error, RestoreError::Refused { .. }) {
-            send(writer, scan, &reversal(&lock, &[], target), true, target).await?;
-        }
-        return Err(error);
+        return Err(unlock_after(error, writer, scan, reversal(&lock, &[], &target.scopes), target).await);
     }
 
     let read = async {
@@ -52,11 +48,10 @@ pub async fn protect_and_read(
     let read = read.await;
     let whole = plan(wanted, target, options);
     let needed = if read.is_err() || whole.is_blocked(options) { Vec::new() } else { whole.protect };
-    let unlock = reversal(&lock, &needed, target);
-    send(writer, scan, &unlock, false, target).await?;
+    unlock(writer, scan, reversal(&lock, &needed, &target.scopes), target).await?;
     read?;
     target.sent_early = lock.concat();
-    expect_modes(scan, &unlock).await
+    Ok(())
 }
 
 /// Reads those of the scopes that are not `known` yet.
@@ -68,28 +63,5 @@ async fn read_more(
 ) -> Result<(), ReadError> {
     scopes.retain(|scope| known.insert(scope.clone()));
     target.scopes.extend(read_scopes(scan, scopes).await?);
-    Ok(())
-}
-
-/// The writes that put back the modes which `lock` changed and `kept` does not set.
-fn reversal(lock: &[Batch], kept: &[Batch], found: &Target) -> Vec<Batch> {
-    let reverse = |write: &Write| match write {
-        Write::Mode { scope, .. } if !kept.iter().flatten().any(|other| other == write) => {
-            let mode = found.scopes.get(scope).and_then(|settings| settings.mode.clone());
-            Some(Write::Mode { scope: scope.clone(), mode })
-        }
-        _ => None,
-    };
-    lock.iter().rev().map(|batch| batch.iter().filter_map(reverse).collect()).collect()
-}
-
-async fn expect_modes(scan: Scan<'_>, writes: &[Batch]) -> Result<(), RestoreError> {
-    for write in writes.iter().flatten() {
-        if let Write::Mode { scope, mode } = write
-            && scan.reader.settings(scope).await?.mode != *mode
-        {
-            return Err(RestoreError::NotHeld(write.to_string()));
-        }
-    }
     Ok(())
 }

@@ -1,5 +1,8 @@
 //! Sends the writes of one stage.
 
+use std::cell::OnceCell;
+use std::future::ready;
+
 use futures::{StreamExt, stream};
 
 use super::plan::Batch;
@@ -21,11 +24,21 @@ pub enum RestoreError {
     OtherId { write: String, id: i64 },
     #[error("the registry accepted the request to {0}, but does not show the result")]
     NotHeld(String),
+    /// A refusal before the first import, after which the modes were put back.
+    #[error(transparent)]
+    Undone(Box<RestoreError>),
 }
 
 impl From<RegistryError> for RestoreError {
     fn from(error: RegistryError) -> Self {
         RestoreError::Read(error.into())
+    }
+}
+
+impl RestoreError {
+    /// Whether the registry has decided against a write. After any other error, the write may still land.
+    pub(super) fn is_refusal(&self) -> bool {
+        matches!(self, RestoreError::Refused { .. } | RestoreError::OtherId { .. } | RestoreError::NotHeld(_))
     }
 }
 
@@ -41,23 +54,48 @@ pub(super) async fn send(
         // The first write goes alone: if the registry ignores its id, no other schema has been written.
         let (first, rest) = batch.split_at(batch.len().min(1));
         for writes in [first, rest] {
-            let sent = stream::iter(writes).map(async |write| (write, writer.restore(write).await));
+            // The writes in flight are awaited after a refusal, so that none lands after the undo.
+            let refusal = OnceCell::new();
+            let unsent = stream::iter(writes).take_while(|_| ready(refusal.get().is_none()));
+            let sent = unsent.map(async |write| (write, writer.restore(write).await));
             let mut answers = sent.buffer_unordered(scan.lanes);
             while let Some((write, answer)) = answers.next().await {
-                // A plan cannot leave out a bundle, so it would only be sent again.
-                let is_optional = tolerates_rejections && !matches!(write, Write::Bundle(_));
-                let write = write.to_string();
-                match answer {
-                    Ok(Answer::Accepted) => {}
-                    Ok(Answer::Rejected(why)) if is_optional => _ = target.rejections.insert(write, why),
-                    Ok(Answer::Rejected(why)) => return Err(RestoreError::Refused { write, why }),
-                    Ok(Answer::OtherId(id)) => return Err(RestoreError::OtherId { write, id }),
-                    Err(failure) => return Err(RestoreError::Failed { write, failure }),
+                match record(write, answer, tolerates_rejections, target) {
+                    Err(error) if error.is_refusal() => _ = refusal.set(error),
+                    result => result?,
                 }
                 done += 1;
                 (scan.progress)(done, total);
             }
+            drop(answers);
+            refusal.into_inner().map_or(Ok(()), Err)?;
         }
     }
     Ok(())
+}
+
+fn record(
+    write: &Write,
+    answer: Result<Answer, RegistryFailure>,
+    tolerates_rejections: bool,
+    target: &mut Target,
+) -> Result<(), RestoreError> {
+    // A plan cannot leave out a bundle, so it would only be sent again.
+    let is_optional = tolerates_rejections && !matches!(write, Write::Bundle(_));
+    let advice = target.dialect.import.advice_if_mode_is_refused.filter(|_| matches!(write, Write::Mode { .. }));
+    let write = write.to_string();
+    match answer {
+        Ok(Answer::Accepted) => Ok(()),
+        Ok(Answer::Rejected(why) | Answer::Forbidden(why)) if is_optional => {
+            target.rejections.insert(write, why);
+            Ok(())
+        }
+        Ok(Answer::Rejected(why)) => {
+            let why = advice.map(|advice| format!("{why}; {advice}")).unwrap_or(why);
+            Err(RestoreError::Refused { write, why })
+        }
+        Ok(Answer::Forbidden(why)) => Err(RestoreError::Refused { write, why }),
+        Ok(Answer::OtherId(id)) => Err(RestoreError::OtherId { write, id }),
+        Err(failure) => Err(RestoreError::Failed { write, failure }),
+    }
 }

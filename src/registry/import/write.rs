@@ -42,6 +42,8 @@ pub enum Write {
 pub enum Answer {
     Accepted,
     Rejected(String),
+    /// The account may not make this write.
+    Forbidden(String),
     /// The registry ignored the id, and stored the version under this one.
     OtherId(i64),
 }
@@ -66,6 +68,16 @@ impl fmt::Display for Write {
 
 impl Client {
     pub(crate) async fn send_write(&self, write: &Write) -> Result<Answer, RegistryError> {
+        match self.answer_to(write).await {
+            Err(RegistryError::Forbidden { status, message, .. }) => {
+                let reason = format!("access is denied ({status}) {message}");
+                Ok(Answer::Forbidden(format!("{}; give this account that right", reason.trim_end_matches([' ', '.']))))
+            }
+            answer => answer,
+        }
+    }
+
+    async fn answer_to(&self, write: &Write) -> Result<Answer, RegistryError> {
         let unaddressable = || Ok(Answer::Rejected("its subject name cannot be put in a URL".to_owned()));
         let written = match write {
             Write::Mode { scope, mode } => {

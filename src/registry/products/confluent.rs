@@ -32,6 +32,7 @@ pub(super) fn dialect(release: Option<Release>) -> Dialect {
         },
         import: Import {
             method: Ok(ImportMethod::ImportMode),
+            advice_if_mode_is_refused: Some("Confluent Platform needs mode.mutability=true"),
             keeps_settings: true,
             allows_deleted_references: true,
             purges_deleted_twins: true,

@@ -189,6 +189,7 @@ pub(crate) enum IdWithoutVersion {
 pub(crate) struct Import {
     /// The error says why it cannot keep ids, and what to do.
     pub method: Result<ImportMethod, &'static str>,
+    pub advice_if_mode_is_refused: Option<&'static str>,
     /// Its storage is a Kafka topic with Karapace's records.
     pub accepts_topic_records: bool,
     /// The modes that a restore can give a scope. None if it has all.
@@ -217,6 +218,7 @@ impl Default for Import {
             method: Err(
                 "this registry's product is unknown, so it might ignore the ids; use a URL without a gateway that hides it",
             ),
+            advice_if_mode_is_refused: None,
             accepts_topic_records: false,
             modes: None,
             keeps_settings: false,

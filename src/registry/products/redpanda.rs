@@ -36,8 +36,8 @@ pub(super) fn dialect() -> Dialect {
             ..assumed.listing
         },
         import: Import {
-            // Since 25.3. An older release refuses the mode, which is the first write.
             method: Ok(ImportMethod::ImportMode),
+            advice_if_mode_is_refused: Some("Redpanda has IMPORT mode since 25.3"),
             modes: Some(&["READWRITE", "READONLY", "IMPORT"]),
             // A soft delete also removes the subject's level.
             level_needs_live_version: true,

@@ -60,3 +60,74 @@ async fn forbidden_read_after_the_lock_leaves_the_target_as_it_was() {
 
     assert_eq!((target.get("/mode").await["mode"].as_str(), fake.backup().subjects.len()), (Some("READWRITE"), 0));
 }
+
+fn denied() -> Fault {
+    Fault::Reply(Answer::error(403, 40301, "User is denied operation"))
+}
+
+/// The modes that are in force. The global scope reads the same with READWRITE as with none.
+fn modes(fake: &Fake) -> Vec<(String, String)> {
+    fake.backup().modes.into_iter().filter(|(scope, mode)| !scope.is_empty() || mode != "READWRITE").collect()
+}
+
+#[rstest::rstest]
+#[case::placeholder_is_invalid("POST /subjects/{}/versions", Fault::Reply(Answer::error(422, 42201, "Invalid schema")))]
+#[case::quota_is_used_up("POST /subjects/{}/versions", Fault::Reply(Answer::error(422, 403, "Schema limit reached")))]
+#[case::account_may_not_register("POST /subjects/{}/versions", denied())]
+#[case::id_is_ignored("POST /subjects/{}/versions", Fault::Reply(Answer::ok(json!({"id": 1}))))]
+#[case::placeholder_is_dropped("POST /subjects/{}/versions", Fault::Reply(Answer::ok(json!({"id": 1020}))))]
+#[case::account_may_not_set_the_mode("PUT /mode", denied())]
+#[tokio::test]
+async fn refused_protection_leaves_the_modes_as_they_were(
+    #[case] route: &str,
+    #[case] fault: Fault,
+    #[values("READWRITE", "READONLY")] mode: &str,
+) {
+    let (workspace, fake, target) = wiped().await;
+    target.set_mode("topic-7", "READONLY").await;
+    target.put("/mode", json!({"mode": mode})).await;
+    let before = modes(&fake);
+    fake.fail(route, usize::MAX, fault);
+
+    workspace.expect(&restore(target.url(), "--apply"), 2, "the registry's modes are as they were").await;
+
+    assert_eq!(modes(&fake), before);
+    fake.heal();
+    workspace.expect(&restore(target.url(), "--apply"), 0, "Restored 20 versions").await;
+    assert_eq!(modes(&fake), before);
+}
+
+#[rstest::rstest]
+#[case::import("POST /subjects/{}/versions", 1)]
+#[case::soft_delete("DELETE /subjects/{}/versions/{}", 0)]
+#[tokio::test]
+async fn forbidden_write_is_listed_and_the_registry_is_unlocked(#[case] route: &str, #[case] allowed: usize) {
+    let (workspace, fake, target) = wiped().await;
+    fake.fail(route, allowed, Fault::Delay(Default::default()));
+    fake.fail(route, usize::MAX, denied());
+
+    workspace.expect(&restore(target.url(), "--apply"), 1, "access is denied (403) User is denied operation").await;
+
+    assert_eq!(modes(&fake), []);
+    fake.heal();
+    assert_eq!(add(&target, "new", "New", "id:int").await, 1021, "the old ids stay reserved");
+    workspace.expect(&restore(target.url(), "--apply"), 0, "read everything back").await;
+    workspace.expect(&verify(target.url()), 0, "Every id").await;
+    assert_eq!(target.versions(RESERVED).await, [0; 0]);
+}
+
+#[tokio::test]
+async fn conflict_that_arises_before_the_lock_leaves_the_modes_as_they_were() {
+    let (workspace, fake, target) = wiped().await;
+    fake.fail("PUT /mode", 1, Fault::Hold);
+    let register = async {
+        fake.until_count("PUT /mode", 1).await;
+        add(&target, "late", "Late", "id:int").await;
+        fake.release();
+    };
+    let line = restore(target.url(), "--apply");
+
+    tokio::join!(workspace.expect(&line, 1, "the registry's modes are as they were"), register);
+
+    assert_eq!(modes(&fake), []);
+}

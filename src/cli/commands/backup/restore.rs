@@ -8,7 +8,7 @@ use super::missing::{Decision, Selection, Undecided};
 use super::report;
 use super::shared::{CONCURRENT_REQUESTS, Format, ProgressCounter, TextReport, count_with_noun, print, read_error};
 use crate::api::Management;
-use crate::backup::restore::apply::apply;
+use crate::backup::restore::apply::{Outcome, apply};
 use crate::backup::restore::notices::changed_guids;
 use crate::backup::restore::plan::{Options, Plan, plan};
 use crate::backup::restore::protect::protect_and_read;
@@ -27,6 +27,8 @@ use crate::registry::products::{Dialect, ImportMethod};
 const EXIT_DONE: u8 = 0;
 const EXIT_BLOCKED: u8 = 1;
 const EXIT_WORK_TO_DO: u8 = 3;
+
+const UNDONE: &str = "No version of the backup was imported, and the registry's modes are as they were.";
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, clap::ValueEnum)]
 enum RestoreFormat {
@@ -165,11 +167,12 @@ pub async fn run(arguments: &RestoreArguments) -> Result<u8, CliError> {
         EXIT_WORK_TO_DO
     } else {
         counter.begin("Restoring");
-        let last = apply(&writer, scan, &wanted, &mut target, options).await;
-        let last = last.map_err(|error| interruption_error(connection, error, method))?;
+        let outcome = apply(&writer, scan, &wanted, &mut target, options).await;
+        let outcome = outcome.map_err(|error| interruption_error(connection, error, method))?;
+        let (Outcome::Applied(last) | Outcome::Undone(last)) = &outcome;
         json["applied"] = json!(true);
         json["rejections"] = json!(target.rejections);
-        json["remaining"] = report::plan_json(&last);
+        json["remaining"] = report::plan_json(last);
         let changed_guids = changed_guids(&wanted, &target);
         text.add_items(
             "Changed GUIDs; messages that carry the old one instead of an id cannot be read",
@@ -177,7 +180,7 @@ pub async fn run(arguments: &RestoreArguments) -> Result<u8, CliError> {
         );
         json["changedGuids"] = changed_guids.iter().map(report::changed_guid_json).collect();
         unrestored_ids.clone_from(&last.unrestored);
-        report_outcome(&mut text, (&first, &last), &target, options)
+        report_outcome(&mut text, &first, &outcome, &target, options)
     };
     counter.clear();
     let unrestored = first.skipped.len() + first.conflicts.len();
@@ -239,7 +242,11 @@ fn select_versions(
 }
 
 /// Adds the result of an applied restore, and returns the exit code.
-fn report_outcome(text: &mut TextReport, (first, last): (&Plan, &Plan), target: &Target, options: Options) -> u8 {
+fn report_outcome(text: &mut TextReport, first: &Plan, outcome: &Outcome, target: &Target, options: Options) -> u8 {
+    let (last, advice_if_stopped) = match outcome {
+        Outcome::Applied(last) => (last, advice_after_interruption(target.method)),
+        Outcome::Undone(last) => (last, UNDONE),
+    };
     let rejections: Vec<_> = target.rejections.iter().map(|(write, why)| format!("{write}: {why}")).collect();
     text.add_items("The registry rejected these writes", &rejections);
     let is_new = |conflict: &&_| !first.conflicts.contains(conflict);
@@ -247,8 +254,7 @@ fn report_outcome(text: &mut TextReport, (first, last): (&Plan, &Plan), target: 
     report::list_conflicts(text, &new_conflicts);
     if last.is_blocked(options) {
         text.add_line(format_args!(
-            "The restore stopped, because the registry no longer matches the plan. {}",
-            advice_after_interruption(target.method)
+            "The restore stopped, because the registry no longer matches the plan. {advice_if_stopped}"
         ));
         report::advise_on_blocked_plan(text, last, options);
         return EXIT_BLOCKED;
@@ -266,12 +272,10 @@ fn advice_after_interruption(method: Method) -> &'static str {
 }
 
 fn interruption_error(connection: &Connection, error: RestoreError, method: Method) -> CliError {
+    let advice = if matches!(error, RestoreError::Undone(_)) { UNDONE } else { advice_after_interruption(method) };
     let cause = match error {
         RestoreError::Read(error) => read_error(connection, error),
         error => CliError::Usage(error.to_string()),
     };
-    CliError::Several(vec![
-        cause,
-        CliError::Usage(format!("the restore is not finished. {}", advice_after_interruption(method))),
-    ])
+    CliError::Several(vec![cause, CliError::Usage(format!("the restore is not finished. {advice}"))])
 }
