@@ -9,15 +9,17 @@ use k8s_openapi::jiff::Timestamp;
 use super::ambiguous;
 use super::contents::{Scopes, Summary};
 use super::file::Encoder;
+use super::gaps;
 use crate::ids::meaning::DigestCache;
 use crate::ids::snapshot::{Snapshot, SnapshotBuilder};
 use crate::ids::timeline::Declarations;
 use crate::registry::RegistryError;
 use crate::registry::admin::LEVEL;
-use crate::registry::archive::model::{ALL_CONTEXTS, Archived, GLOBAL, OwnSettings, READWRITE, digest, is_subject};
+use crate::registry::archive::model::{
+    ALL_CONTEXTS, Archived, GLOBAL, OwnSettings, READONLY_OVERRIDE, READWRITE, digest, is_subject,
+};
 use crate::registry::archive::reader::Reader;
 use crate::registry::archive::versions::{self, Inventory, ReadError, Scan};
-use crate::registry::products::Dialect;
 
 pub struct Backup {
     /// The file.
@@ -51,19 +53,23 @@ impl Captured {
 struct Sink<'a> {
     encoder: Encoder,
     ids: SnapshotBuilder<'a>,
+    has_encryption: bool,
 }
 
 impl Extend<Archived> for Sink<'_> {
     fn extend<I: IntoIterator<Item = Archived>>(&mut self, versions: I) {
-        self.encoder.extend(versions.into_iter().inspect(|version| self.ids.add(version)));
+        self.encoder.extend(versions.into_iter().inspect(|version| {
+            self.ids.add(version);
+            self.has_encryption |= version.rule_set.as_ref().is_some_and(gaps::encrypts);
+        }));
     }
 }
 
 /// `release` is that of the registry.
 pub async fn capture(scan: Scan<'_>, release: Option<String>, digests: &DigestCache) -> Result<Captured, ReadError> {
     let (reader, taken_at) = (scan.reader, Timestamp::now());
-    let sink = || Sink { encoder: Encoder::default(), ids: SnapshotBuilder::new(digests) };
-    let (Sink { encoder, ids }, mut inventory) = versions::read_into(scan, sink).await?;
+    let sink = || Sink { encoder: Encoder::default(), ids: SnapshotBuilder::new(digests), has_encryption: false };
+    let (Sink { encoder, ids, has_encryption }, mut inventory) = versions::read_into(scan, sink).await?;
     let snapshot = ids.finish(reader.has_contexts());
     if let Some(group) = inventory.other_group.take().filter(|_| scan.only.is_none()) {
         return Err(ReadError::OtherGroup(group));
@@ -85,7 +91,14 @@ pub async fn capture(scan: Scan<'_>, release: Option<String>, digests: &DigestCa
             names.extend(reader.subjects().await?);
         }
     }
-    let scopes = read_scopes(scan, names).await?;
+    let mut scopes = read_scopes(scan, names).await?;
+    let findings = gaps::Findings {
+        knows_highest_ids,
+        has_encryption,
+        are_modes_hidden: drop_hidden_modes(reader, &mut scopes).await?,
+        has_versions_without_guids: inventory.count > 0 && !inventory.has_guids,
+        has_dangling_references: !inventory.dangling.is_empty(),
+    };
 
     let summary = Summary {
         created_at: format!("{taken_at:.0}"),
@@ -95,7 +108,7 @@ pub async fn capture(scan: Scan<'_>, release: Option<String>, digests: &DigestCa
         only: scan.only.map(<[String]>::to_vec),
         subjects: inventory.subjects.len(),
         versions: inventory.count,
-        unknown: unknown(reader.dialect(), &inventory, knows_highest_ids),
+        unknown: gaps::of(&reader.dialect(), &findings),
         highest_ids: inventory.highest_ids,
         ambiguous_ids,
         ledger: None,
@@ -105,6 +118,18 @@ pub async fn capture(scan: Scan<'_>, release: Option<String>, digests: &DigestCa
     let digest =
         if summary.ambiguous_ids.is_empty() { digest(&content) } else { digest(&(content, &summary.ambiguous_ids)) };
     Ok(Captured { snapshot, summary, taken_at, encoder, scopes, digest })
+}
+
+/// Removes the modes that only repeat a global READONLY_OVERRIDE. Returns whether the registry reported such modes.
+async fn drop_hidden_modes(reader: &Reader, scopes: &mut Scopes) -> Result<bool, RegistryError> {
+    let mut narrower: Vec<_> = scopes.iter_mut().filter(|(name, _)| *name != GLOBAL).map(|(_, own)| own).collect();
+    let has_override = narrower.iter().any(|own| own.mode.as_deref() == Some(READONLY_OVERRIDE));
+    if !has_override || !reader.hides_modes().await? {
+        return Ok(false);
+    }
+    narrower.iter_mut().for_each(|own| own.mode = None);
+    scopes.retain(|_, own| *own != OwnSettings::default());
+    Ok(true)
 }
 
 /// Adds the ids that were permanently deleted. Returns whether the registry reports them.
@@ -146,19 +171,4 @@ async fn read_scope(reader: &Reader, name: String) -> Result<(String, OwnSetting
         }
     }
     Ok((name, settings))
-}
-
-fn unknown(dialect: Dialect, inventory: &Inventory, knows_highest_ids: bool) -> Vec<String> {
-    let listing = dialect.listing;
-    let lacks_guids = listing.has_guids && inventory.count > 0 && !inventory.has_guids;
-    let mut gaps = vec![
-        (!knows_highest_ids, "ids above the highest one in this backup that were permanently deleted"),
-        (!listing.lists_subjects_without_versions, "settings and modes of subjects without versions, such as aliases"),
-    ];
-    gaps.extend(listing.never_listed.iter().map(|gap| (true, *gap)));
-    gaps.extend([
-        (lacks_guids, "GUIDs"),
-        (!inventory.dangling.is_empty(), "permanently deleted versions that soft-deleted ones reference"),
-    ]);
-    gaps.into_iter().filter(|(applies, _)| *applies).map(|(_, gap)| gap.to_owned()).collect()
 }

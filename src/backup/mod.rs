@@ -5,6 +5,7 @@ pub mod capture;
 pub mod compare;
 pub mod contents;
 pub mod file;
+mod gaps;
 mod placeholder;
 pub mod restore;
 pub mod store;

@@ -27,6 +27,9 @@ const JSON: &str = "application/vnd.schemaregistry.v1+json";
 /// Apicurio 1.x returns 406 unless its own type is listed.
 const ACCEPTED: &str = "application/vnd.schemaregistry.v1+json, application/vnd.schemaregistry+json, application/json";
 
+/// Without this header, Confluent Cloud leaves `guid`, `deleted` and `schemaType` out of its responses.
+const ACCEPT_UNKNOWN_PROPERTIES: HeaderName = HeaderName::from_static("confluent-accept-unknown-properties");
+
 /// The seconds until the rate limit resets.
 const RATE_LIMIT_RESET: HeaderName = HeaderName::from_static("x-ratelimit-reset");
 
@@ -295,8 +298,12 @@ impl Client {
             "PUT" => Method::PUT,
             _ => Method::GET,
         };
-        let mut request =
-            channel.http.request(method, url.clone()).header(ACCEPT, ACCEPTED).headers(channel.headers.clone());
+        let mut request = channel
+            .http
+            .request(method, url.clone())
+            .header(ACCEPT, ACCEPTED)
+            .header(ACCEPT_UNKNOWN_PROPERTIES, "true")
+            .headers(channel.headers.clone());
         if let Some(token) = token {
             request = request.bearer_auth(token);
         }

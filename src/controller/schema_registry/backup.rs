@@ -30,7 +30,9 @@ pub fn add(
                 true => "; another registry resource writes to this prefix too, so give each one its own",
                 false => "",
             };
-            ("True", Reason::BackedUp, format!("the newest backup is {}{unpruned}{shared}", stored.object))
+            let gaps: String = report.gaps.iter().map(|gap| format!(" [{gap}]")).collect();
+            let message = format!("the newest backup is {}{unpruned}{shared}; not in it:{gaps}", stored.object);
+            ("True", Reason::BackedUp, message)
         }
         (None, None) => ("Unknown", Reason::Progressing, "the first backup has not finished yet".to_owned()),
     };

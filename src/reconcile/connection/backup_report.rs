@@ -8,6 +8,8 @@ use crate::api::BackupStatus;
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct BackupReport {
     pub stored: Option<BackupStatus>,
+    /// What the stored backup does not hold.
+    pub gaps: Vec<String>,
     /// When the registry was last found to equal the stored backup.
     pub confirmed_at: Option<Timestamp>,
     /// Why the last attempt failed.

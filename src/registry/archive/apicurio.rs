@@ -62,10 +62,11 @@ impl Reader {
         self.0.group()
     }
 
-    /// One page of the versions of all groups, oldest first.
-    pub async fn artifact_versions(&self, offset: usize) -> Result<ArtifactVersions, RegistryError> {
+    /// One page of the versions of all groups, oldest first. None if the route does not exist.
+    pub async fn artifact_versions(&self, offset: usize) -> Result<Option<ArtifactVersions>, RegistryError> {
         let query = format!("orderby=globalId&order=asc&offset={offset}&limit={PAGE}");
-        successful(&self.native("/search/versions", "/search/versions", &query).await?)
+        let reply = self.native("/search/versions", "/search/versions", &query).await?;
+        if reply.status == 404 { Ok(None) } else { successful(&reply).map(Some) }
     }
 
     /// `like` with the text and references that its id has. The content of a permanently deleted version may remain.

@@ -23,6 +23,7 @@ pub const ALL_CONTEXTS: &str = ":.__GLOBAL:";
 pub const RESERVED_IDS: &str = "schema-registrar.reserved-ids";
 
 pub const IMPORT: &str = "IMPORT";
+pub const READONLY_OVERRIDE: &str = "READONLY_OVERRIDE";
 pub const READWRITE: &str = "READWRITE";
 
 /// A version with everything that is needed to import it.

@@ -5,7 +5,9 @@ use std::collections::BTreeSet;
 use serde::Deserialize;
 use serde_json::Value;
 
-use super::model::{Addressed, Archived, ArchivedReference, GLOBAL, OwnSettings, context_scope, is_subject};
+use super::model::{
+    Addressed, Archived, ArchivedReference, GLOBAL, OwnSettings, READONLY_OVERRIDE, context_scope, is_subject,
+};
 use crate::api::SchemaType;
 use crate::registry::admin::{MODE, Scope, Section};
 use crate::registry::base_url::segment;
@@ -22,6 +24,9 @@ use crate::schema::Subject;
 pub const PAGE: usize = 1000;
 /// Stops paging against a registry that never ends a list.
 pub const MAX_VERSIONS: usize = 500_000;
+
+/// A subject that has no mode of its own.
+const UNUSED_SUBJECT: &str = "schema-registrar.unused";
 
 /// A client that can only read. Its errors do not open the circuit breaker, so a backup cannot suspend reconciles.
 #[derive(Clone)]
@@ -173,13 +178,19 @@ impl Reader {
         let config = own(Section::Config).await?;
         let listing = self.dialect().listing;
         let mode = if listing.has_modes { own(Section::Mode).await?.remove(MODE) } else { None };
-        let mode = mode.as_ref().and_then(Value::as_str).map(str::to_owned);
+        // Google's registry reports NONE for a scope without a mode.
+        let mode = mode.as_ref().and_then(Value::as_str).filter(|mode| *mode != "NONE").map(str::to_owned);
         if listing.subjects_report_global_mode && is_subject(name) && mode.is_some() {
             let global = self.0.read_settings(Section::Mode, Scope::Global, false).await?;
             let is_global = global.get(MODE).and_then(Value::as_str) == mode.as_deref();
             return Ok(OwnSettings { config, mode: mode.filter(|_| !is_global) });
         }
         Ok(OwnSettings { config, mode })
+    }
+
+    /// Whether it reports a global READONLY_OVERRIDE as each scope's own mode, as Confluent did until 8.0.3 and 8.1.1.
+    pub async fn hides_modes(&self) -> Result<bool, RegistryError> {
+        Ok(self.settings(UNUSED_SUBJECT).await?.mode.as_deref() == Some(READONLY_OVERRIDE))
     }
 
     fn archived(&self, body: Body) -> Option<Archived> {

@@ -45,6 +45,10 @@ pub enum ReadError {
     #[error("Apicurio's legacy id mode is not supported; use Apicurio's own export and import")]
     LegacyIds,
     #[error(
+        "Apicurio's native API /apis/registry/v3 was not found; backups and restores need Apicurio 3, and a URL that also reaches that path"
+    )]
+    NoNativeApi,
+    #[error(
         "Apicurio also has schemas in the group {0:?}; select one group with the header X-Registry-GroupId, such as default"
     )]
     OtherGroup(String),
@@ -391,7 +395,7 @@ async fn list_artifact_versions(reader: &Reader) -> Result<Vec<ArtifactVersion>,
     let mut all: Vec<ArtifactVersion> = Vec::new();
     loop {
         let last = all.pop();
-        let page = reader.artifact_versions(all.len()).await?;
+        let page = reader.artifact_versions(all.len()).await?.ok_or(ReadError::NoNativeApi)?;
         if last.as_ref().is_some_and(|last| page.versions.first().map(|first| first.global_id) != Some(last.global_id))
         {
             return Err(ReadError::Unstable);

@@ -38,7 +38,7 @@ pub(super) fn dialect(release: Option<Release>) -> Dialect {
             method: ListMethod::Native,
             native_api: if is_before(Release(3, 0, 0)) { "v2" } else { "v3" },
             id_without_version: IdWithoutVersion::Orphaned,
-            never_listed: &["Apicurio's labels, and its rules other than the compatibility level"],
+            never_listed: Some("Apicurio's labels, and its rules other than the compatibility level"),
             ..assumed.listing
         },
         import: Import {

@@ -6,6 +6,9 @@ use crate::registry::features::{Contexts, Contracts, Features};
 use crate::registry::profile::Chosen;
 use crate::registry::release::Release;
 
+const BEYOND_PLATFORM: &str = "exporters and topic associations";
+const BEYOND_CLOUD: &str = "exporters, topic associations, business metadata and tag definitions; on Confluent Cloud, create the tags before a restore";
+
 pub(super) fn dialect(release: Option<Release>) -> Dialect {
     let assumed = Dialect::assumed("Confluent");
     Dialect {
@@ -28,6 +31,9 @@ pub(super) fn dialect(release: Option<Release>) -> Dialect {
             id_without_version: IdWithoutVersion::Forgotten,
             has_guids: true,
             has_modes: true,
+            // Its access control is closed source, so nothing shows that its lists are whole.
+            may_be_filtered: true,
+            never_listed: Some(if release.is_some() { BEYOND_PLATFORM } else { BEYOND_CLOUD }),
             ..assumed.listing
         },
         import: Import {

@@ -157,8 +157,10 @@ pub(crate) struct Listing {
     pub has_modes: bool,
     /// It reports the global mode for a subject that has none.
     pub subjects_report_global_mode: bool,
-    /// What no backup of it holds.
-    pub never_listed: &'static [&'static str],
+    /// Its lists leave out what the account may not read, without an error.
+    pub may_be_filtered: bool,
+    /// What else no backup of it holds.
+    pub never_listed: Option<&'static str>,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

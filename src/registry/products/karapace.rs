@@ -39,7 +39,7 @@ pub(super) fn dialect(release: Option<Release>) -> Dialect {
             ids_may_be_ambiguous: true,
             has_modes,
             subjects_report_global_mode: true,
-            never_listed: &["subjects that ACLs hide from this account"],
+            may_be_filtered: true,
             ..assumed.listing
         },
         import: Import {

@@ -33,6 +33,7 @@ pub(super) fn dialect() -> Dialect {
             method: ListMethod::BySubject,
             unknown_id_may_be_forbidden: true,
             has_modes: true,
+            may_be_filtered: true,
             ..assumed.listing
         },
         import: Import {

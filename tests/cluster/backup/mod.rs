@@ -7,6 +7,7 @@ mod compaction;
 mod conflicts;
 mod evidence;
 mod files;
+mod gaps;
 mod guided;
 mod lost_settings;
 mod notices;

@@ -206,7 +206,7 @@ impl Fake {
         self.inner().replaying = partial.map(|store| Store { is_loading: true, ..store });
     }
 
-    /// Emulates a Karapace account that may not read these subjects. They still count as referrers.
+    /// Emulates a Karapace or Redpanda account that may not read these subjects. They still count as referrers.
     pub fn hide(&self, subjects: &[&str]) {
         self.inner().store.hidden = subjects.iter().map(|subject| (*subject).to_owned()).collect();
     }

@@ -1,4 +1,4 @@
-//! Emulates the schema registry of Redpanda 26.2, without ACLs.
+//! Emulates the schema registry of Redpanda 26.2. Of its ACLs, only the filtered list of subjects is emulated.
 //!
 //! It follows Redpanda's source and documentation. No recording of a real server verifies it.
 
@@ -60,7 +60,8 @@ fn route(store: &mut Store, judge: &Judge, request: &Request) -> Answered {
         ("GET", ["subjects"]) => {
             // The list is neither paged nor sorted.
             let prefix = request.param("subjectPrefix").unwrap_or_default();
-            Ok(Answer::ok(store.names(prefix, |name| deleted || store.is_live(name)).into_iter().rev().collect()))
+            let is_listed = |name: &str| (deleted || store.is_live(name)) && !store.hidden.contains(name);
+            Ok(Answer::ok(store.names(prefix, is_listed).into_iter().rev().collect()))
         }
         ("POST", ["subjects", subject]) => lookup(store, request, subject),
         ("DELETE", ["subjects", subject]) => delete_subject(store, request, subject),

@@ -7,7 +7,7 @@ use super::location::{Loaded, StoreFlags};
 use super::missing::{Decision, Selection, Undecided};
 use super::report;
 use super::shared::{CONCURRENT_REQUESTS, Format, ProgressCounter, TextReport, count_with_noun, print, read_error};
-use crate::api::Management;
+use crate::api::{Management, Mode};
 use crate::backup::restore::apply::{Outcome, apply};
 use crate::backup::restore::notices::changed_guids;
 use crate::backup::restore::plan::{Options, Plan, plan};
@@ -100,6 +100,9 @@ pub async fn run(arguments: &RestoreArguments) -> Result<u8, CliError> {
     let (remote, writer) = arguments.registry.connect_as(management).await?;
     let (connection, reader) = (&remote.session.connection, remote.session.connection.reader());
     let method = choose_method(reader.dialect(), arguments.output)?;
+    if arguments.apply && remote.session.server.global.mode == Mode::ReadonlyOverride {
+        expect_visible_modes(connection).await?;
+    }
     let (recorded, undecided) = match backup {
         Some(Loaded { contents, location, undecided, .. }) => {
             let recorded = RecordedVersions { contents, origin: location, skipped: Vec::new() };
@@ -143,7 +146,7 @@ pub async fn run(arguments: &RestoreArguments) -> Result<u8, CliError> {
     first.skipped.extend(skipped.into_iter().map(|skipped| skipped.message));
 
     let mut text = TextReport::default();
-    report::describe_backup(&mut text, &location, &wanted.summary);
+    report::describe_backup(&mut text, &location, &wanted);
     report::describe_plan(&mut text, &first);
     let mut json = json!({"location": location, "backup": wanted.summary, "applied": false, "undecided": undecided});
     if arguments.output == RestoreFormat::Json {
@@ -213,6 +216,16 @@ fn choose_method(dialect: Dialect, format: RestoreFormat) -> Result<Method, CliE
         (_, Err(why)) => Err(why),
     };
     method.map_err(|why| CliError::Usage(why.to_owned()))
+}
+
+/// A restore could neither read back nor put back a mode that the registry hides.
+async fn expect_visible_modes(connection: &Connection) -> Result<(), CliError> {
+    match connection.reader().hides_modes().await.map_err(|error| connection.describe(&error))? {
+        true => Err(CliError::Usage(
+            "this registry hides the modes of its subjects while its global mode is READONLY_OVERRIDE; set that to READONLY, and run this again".into(),
+        )),
+        false => Ok(()),
+    }
 }
 
 /// The part that `--id` and `--subject` name.

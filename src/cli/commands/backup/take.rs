@@ -3,6 +3,7 @@
 use serde_json::json;
 
 use super::location::StoreFlags;
+use super::report::NOT_IN_BACKUP;
 use super::shared::{
     CONCURRENT_REQUESTS, Format, ProgressCounter, TextReport, count_versions_and_subjects, print, read_error,
 };
@@ -77,7 +78,7 @@ pub async fn run(arguments: &BackupArguments) -> Result<u8, CliError> {
         )),
     }
     text.add_line(format_args!("The highest id is {}.", summary.highest_id()));
-    text.add_items("Not in the backup", &summary.unknown);
+    text.add_items(NOT_IN_BACKUP, &summary.unknown);
     let mut warnings = summary.warnings();
     warnings.extend(warning(&findings));
     warnings.extend(

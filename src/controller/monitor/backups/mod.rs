@@ -88,8 +88,9 @@ fn record(result: Result<Stored, BackupError>, connection: &Connection, context:
     let mut report = lock(&connection.backup);
     let before = report.clone();
     match result {
-        Ok(Stored { status, unpruned, is_prefix_shared }) => {
+        Ok(Stored { status, gaps, unpruned, is_prefix_shared }) => {
             report.stored = Some(status);
+            report.gaps = gaps;
             report.is_prefix_shared = is_prefix_shared;
             report.confirmed_at = Some(Timestamp::now());
             report.failure = None;

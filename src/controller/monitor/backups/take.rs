@@ -29,6 +29,7 @@ const MAX_HIGHEST_IDS: usize = 4096;
 /// The result of a backup.
 pub struct Stored {
     pub status: BackupStatus,
+    pub gaps: Vec<String>,
     pub unpruned: Option<StoreError>,
     pub is_prefix_shared: bool,
 }
@@ -81,6 +82,7 @@ pub async fn back_up(
         highest_id: backup.summary.highest_id(),
         highest_ids: Some(highest_ids(&backup.summary).to_string()).filter(|list| list.len() <= MAX_HIGHEST_IDS),
     };
+    let gaps = backup.summary.unknown.clone();
     drop(backup);
     if is_new {
         let registry = &connection.registry;
@@ -91,7 +93,7 @@ pub async fn back_up(
     }
     connection.ledger.state().purged_subjects.retain(|_, purged_at| *purged_at >= started);
     let unpruned = series.prune(&writer(connection), spec.keep.unsigned_abs() as usize, &followed.digests).await.err();
-    Ok(Stored { status, unpruned, is_prefix_shared: followed.timeline.is_shared() })
+    Ok(Stored { status, gaps, unpruned, is_prefix_shared: followed.timeline.is_shared() })
 }
 
 fn highest_ids(summary: &Summary) -> IdSet {

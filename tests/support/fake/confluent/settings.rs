@@ -108,7 +108,11 @@ pub fn mode_of(store: &Store, subject: &str) -> String {
 }
 
 pub fn mode(store: &mut Store, request: &Request, subject: &str) -> Answered {
+    let is_frozen = store.modes.get(GLOBAL).is_some_and(|mode| mode == "READONLY_OVERRIDE");
     match request.method.as_str() {
+        "GET" if is_frozen && store.deployment.is_before([8, 0, 4]) => {
+            Ok(Answer::ok(json!({"mode": "READONLY_OVERRIDE"})))
+        }
         "GET" if request.flag("defaultToGlobal") || store.modes.contains_key(subject) => {
             Ok(Answer::ok(json!({"mode": mode_of(store, subject)})))
         }
