@@ -9,13 +9,13 @@ use serde_json::json;
 
 use super::error::CliError;
 use super::repository::formats::source::read_text;
-use crate::api::{DataKind, Management, Reason, SchemaRegistry, SchemaRegistrySpec};
+use crate::api::{DataKind, ImplementationChoice, Management, Reason, SchemaRegistry, SchemaRegistrySpec};
 use crate::reconcile::Writer;
 use crate::reconcile::connection::session::Session;
 use crate::reconcile::dry_run::manifests::{MemoryStore, store};
 use crate::reconcile::dry_run::one_shot;
-use crate::registry::Priority;
 use crate::registry::credentials::{Object, Objects};
+use crate::registry::{Implementation, Priority};
 
 #[derive(Args, Debug)]
 #[command(next_help_heading = "Registry")]
@@ -23,6 +23,9 @@ pub struct RegistryFlags {
     /// The base URL of the registry. Only restore --apply writes to it.
     #[arg(long, value_name = "URL", env = "SCHEMA_REGISTRAR_REGISTRY", hide_env_values = true)]
     pub registry: Option<String>,
+    /// The registry's product, if a gateway hides it. Default: it is detected.
+    #[arg(long, value_name = "PRODUCT", env = "SCHEMA_REGISTRAR_IMPLEMENTATION", value_parser = parse_implementation)]
+    implementation: Option<ImplementationChoice>,
     /// The user name, API key or OAuth2 client id.
     #[arg(long, env = "SCHEMA_REGISTRAR_USERNAME", hide_env_values = true)]
     username: Option<String>,
@@ -94,7 +97,7 @@ impl RegistryFlags {
     /// The writer refuses every write, except those of a restore under `Management::Full`.
     pub async fn connect_as(&self, management: Management) -> Result<(RegistryConnection, Writer), CliError> {
         let (spec, secrets) = self.registry_spec_and_secrets()?;
-        let spec = SchemaRegistrySpec { management, ..spec };
+        let spec = SchemaRegistrySpec { management, implementation: self.implementation.unwrap_or_default(), ..spec };
         let mut resource = SchemaRegistry::new("--registry", spec);
         resource.metadata.namespace = Some("default".into());
         let objects = Arc::new(MemoryStore::default());
@@ -179,4 +182,14 @@ impl RegistryFlags {
 fn split_name_value_pairs<'a>(flag: &str, values: &'a [String]) -> Result<Vec<(&'a str, &'a str)>, CliError> {
     let all: Option<_> = values.iter().map(|value| value.split_once('=')).collect();
     all.ok_or_else(|| CliError::Usage(format!("write {flag} as NAME=VALUE")))
+}
+
+/// Accepts the values of `spec.implementation` in any case. CI services turn a variable that is not set into an empty one.
+fn parse_implementation(word: &str) -> Result<ImplementationChoice, String> {
+    let names = Implementation::KNOWN.map(|product| product.to_string());
+    match names.iter().find(|name| name.eq_ignore_ascii_case(word)) {
+        Some(name) => serde_json::from_value(json!(name)).map_err(|error| error.to_string()),
+        None if word.is_empty() || word.eq_ignore_ascii_case("Auto") => Ok(ImplementationChoice::Auto),
+        None => Err(format!("use one of {}", names.join(", "))),
+    }
 }

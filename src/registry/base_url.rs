@@ -38,6 +38,10 @@ pub enum BaseUrlError {
 }
 
 impl BaseUrl {
+    pub(crate) fn is_confluent_cloud(&self) -> bool {
+        self.0.host_str().is_some_and(super::products::is_cloud)
+    }
+
     /// Parses a URL. Keeps a path prefix such as `/apis/ccompat/v7`, and drops trailing slashes.
     pub fn parse(text: &str) -> Result<BaseUrl, BaseUrlError> {
         let mut url = Url::parse(text.trim()).map_err(|_| BaseUrlError::NotAUrl)?;

@@ -8,7 +8,7 @@ use super::calls::{Endpoint, Route};
 use super::client::Client;
 use super::error::RegistryError;
 use super::features::{Contexts, Contracts, Features};
-use super::products::{Capabilities, Dialect, Implementation};
+use super::products::{Capabilities, Dialect, FeatureProbe, Implementation};
 use super::reply::Reply;
 use super::server_info::ServerInfo;
 use super::settings::GROUP_HEADER;
@@ -122,19 +122,20 @@ impl Client {
         dialect: Dialect,
         detection: Detection,
     ) -> Result<Features, RegistryError> {
-        if !dialect.quirks.features_vary {
-            return Ok(dialect.features);
-        }
-        // This route and metadata came with the same release. The route exists even while contexts are disabled.
+        let Some(probe) = dialect.quirks.feature_probe else { return Ok(dialect.features) };
         let listing = answered(self.request(Endpoint("GET", "/contexts"), "/contexts", "", None).await, detection)?;
-        let has_metadata = listing.is_some_and(|reply| reply.status == 200);
+        let has_route = listing.is_some_and(|reply| reply.status == 200);
+        if probe == FeatureProbe::ContextsRoute {
+            let contexts = if has_route { Contexts::Present } else { Contexts::Absent };
+            return Ok(Features { contexts, ..dialect.features });
+        }
         let path = format!("/config/{}", segment(GLOBAL_CONTEXT));
         let contexts = match answered(self.get(Route::GetLevel, &path, "").await, detection)? {
             Some(reply) if reply.status == 200 => Contexts::Present,
             Some(reply) if reply.is_not_found() => Contexts::Absent,
             _ => Contexts::Unknown,
         };
-        Ok(Features { contexts, contracts: if has_metadata { Contracts::Properties } else { Contracts::None } })
+        Ok(Features { contexts, contracts: if has_route { Contracts::Properties } else { Contracts::None } })
     }
 
     async fn identify(&self, detection: Detection) -> Result<Identity, RegistryError> {
@@ -187,7 +188,7 @@ impl Client {
     async fn confluent(&self, detection: Detection) -> Result<Option<Identity>, RegistryError> {
         let version: Option<VersionBody> = hint(self.get_detection(Route::MetadataVersion).await, detection)?;
         let id: Option<IdBody> = hint(self.get_detection(Route::MetadataId).await, detection)?;
-        if version.is_none() && id.is_none() {
+        if version.is_none() && id.is_none() && !self.base().is_confluent_cloud() {
             return Ok(None);
         }
         let version = version.and_then(|body| body.version).map(|version| one_line(&version));

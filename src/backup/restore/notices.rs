@@ -16,6 +16,8 @@ pub enum Notice {
     StaysInImportMode(String),
     /// The number of imports that have a GUID. Only Confluent knows which texts it will respell.
     GuidsMayChange(usize),
+    /// The registry judges imports by its level.
+    ImportsAreChecked,
     /// A GUID covers the numbers of the referenced versions.
     GuidChanges(VersionKey),
     /// An import has a higher number than a version that was registered after the loss.
@@ -34,6 +36,9 @@ impl fmt::Display for Notice {
                 f,
                 "GUIDs may change (at most {count}), because Confluent respells texts that an older release stored; --apply lists those that did"
             ),
+            Notice::ImportsAreChecked => f.write_str(
+                "this release rejects an import that violates its compatibility level; if it does, upgrade it to 7.3 or newer, and run this again"
+            ),
             Notice::GuidChanges(key) => write!(
                 f,
                 "{key} gets another GUID, because a version that it references has another number; messages that carry the old GUID instead of an id cannot be read"
@@ -50,6 +55,7 @@ impl fmt::Display for Notice {
 pub fn about_imports(wanted: &Contents, target: &Target, imports: &[Arc<Archived>]) -> Vec<Notice> {
     let source = wanted.index();
     let mut notices = Vec::new();
+    notices.extend((target.dialect.import.checks_imports && !imports.is_empty()).then_some(Notice::ImportsAreChecked));
     // Elsewhere, losing the GUIDs needs consent.
     let with_guid = imports.iter().filter(|version| version.guid.is_some() && target.dialect.listing.has_guids);
     let (repointed, others): (Vec<_>, Vec<_>) = with_guid.partition(|version| {

@@ -5,6 +5,7 @@ use crate::api::{ACCEPT_IDENTITY_ANNOTATION, DELETED_IDS_ANNOTATION, SchemaRegis
 use crate::ids::known::Annotations;
 use crate::ids::set::IdSet;
 use crate::reconcile::key_of;
+use crate::registry::Implementation;
 
 /// The number of Schemas that a message names.
 const NAMED_SCHEMAS: usize = 3;
@@ -184,9 +185,12 @@ fn restore_from_statuses(resource: &SchemaRegistry) -> String {
 }
 
 fn restore_command(resource: &SchemaRegistry, source: &[&str]) -> String {
+    let declared = Implementation::declared(resource.spec.implementation).map(|product| product.to_string());
     let target = resource.spec.urls.first().into_iter().flat_map(|url| ["--registry", url]);
-    let words = ["schema-registrar", "restore"].into_iter().chain(source.iter().copied()).chain(target);
-    words.map(shell_word).collect::<Vec<_>>().join(" ")
+    let product = declared.iter().flat_map(|product| ["--implementation", product]);
+    let words = ["schema-registrar", "restore"].into_iter().chain(source.iter().copied()).chain(target).chain(product);
+    let words: Vec<_> = words.map(shell_word).collect();
+    words.join(" ")
 }
 
 fn shell_word(word: &str) -> String {

@@ -338,6 +338,11 @@ impl Connection {
         self.probed.send_replace(true);
     }
 
+    /// Whether the user has declared the product, or its host shows it.
+    pub(crate) fn is_product_certain(&self) -> bool {
+        self.implementation != ImplementationChoice::Auto || self.client.base().is_confluent_cloud()
+    }
+
     /// Detects the product and its capabilities.
     pub async fn probe(&self) -> Result<Arc<ServerInfo>> {
         let keeps_failing = self.state().failed_probes >= DETECTION_TRIES;

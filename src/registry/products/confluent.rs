@@ -9,12 +9,20 @@ use crate::registry::release::Release;
 const BEYOND_PLATFORM: &str = "exporters and topic associations";
 const BEYOND_CLOUD: &str = "exporters, topic associations, business metadata and tag definitions; on Confluent Cloud, create the tags before a restore";
 
+const MAY_BE_OLD: &str = "this Confluent reports no release, and one before 7.0 erases soft-deleted versions in a restore; \
+    if it is Confluent Cloud, or 7.0 or newer, add --implementation Confluent";
+
 pub(super) fn dialect(release: Option<Release>) -> Dialect {
     let assumed = Dialect::assumed("Confluent");
+    let is_at_least = |first| release.is_none_or(|release| release >= first);
+    let has_contracts = is_at_least(Release(7, 4, 0));
     Dialect {
         profile: profile(release),
         capabilities: Capabilities { make_latest: release.is_none_or(can_make_latest), ..assumed.capabilities },
-        features: Features { contexts: Contexts::Present, contracts: Contracts::All },
+        features: Features {
+            contexts: Contexts::Present,
+            contracts: if has_contracts { Contracts::All } else { Contracts::None },
+        },
         quirks: Quirks {
             may_be_cloud: release.is_none(),
             has_settings: true,
@@ -29,7 +37,7 @@ pub(super) fn dialect(release: Option<Release>) -> Dialect {
             is_cheap: true,
             lists_latest_versions: true,
             id_without_version: IdWithoutVersion::Forgotten,
-            has_guids: true,
+            has_guids: is_at_least(Release(8, 0, 0)),
             has_modes: true,
             // Its access control is closed source, so nothing shows that its lists are whole.
             may_be_filtered: true,
@@ -38,8 +46,10 @@ pub(super) fn dialect(release: Option<Release>) -> Dialect {
         },
         import: Import {
             method: Ok(ImportMethod::ImportMode),
+            doubt: release.is_none().then_some(MAY_BE_OLD),
+            checks_imports: release.is_some_and(checks_imports),
             advice_if_mode_is_refused: Some("Confluent Platform needs mode.mutability=true"),
-            keeps_settings: true,
+            keeps_settings: has_contracts,
             allows_deleted_references: true,
             purges_deleted_twins: true,
             ..assumed.import
@@ -67,4 +77,13 @@ fn profile(release: Option<Release>) -> Chosen {
 /// The first two releases of 7.7 and of 7.8 do not have the fix, although 7.6.4 does.
 fn can_make_latest(release: Release) -> bool {
     release >= Release(7, 6, 4) && !matches!(release, Release(7, 7 | 8, 0 | 1))
+}
+
+fn checks_imports(release: Release) -> bool {
+    matches!(release, Release(7, 0, ..7) | Release(7, 1, ..5) | Release(7, 2, ..3))
+}
+
+/// Whether a host is one of Confluent Cloud, which may not answer the routes that identify Confluent.
+pub(in crate::registry) fn is_cloud(host: &str) -> bool {
+    host.trim_end_matches('.').ends_with(".confluent.cloud")
 }

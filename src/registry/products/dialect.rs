@@ -78,8 +78,8 @@ pub struct Capabilities {
 /// How a registry checks, stores and deletes schemas, beyond the public [`Capabilities`], which cannot gain fields.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Quirks {
-    /// Its features depend on a release or a setting that it does not report, so two reads find them.
-    pub features_vary: bool,
+    /// How its features are found, if the release does not settle them.
+    pub feature_probe: Option<FeatureProbe>,
     /// What to say if `spec.global` needs contexts, and a setting of the server would enable them.
     pub advice_without_contexts: Option<&'static str>,
     /// It may be Confluent Cloud, which hides its release.
@@ -131,6 +131,14 @@ pub(crate) struct Quirks {
     pub deleted_referrer_blocks_subject: bool,
     /// `referencedby` still lists the id of a permanently deleted referrer.
     pub lists_purged_referrers: bool,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum FeatureProbe {
+    /// It has contexts if it lists them.
+    ContextsRoute,
+    /// It has metadata if it lists contexts, and has contexts if the scope above them exists.
+    MetadataAndContexts,
 }
 
 /// How all versions and settings of a registry are read.
@@ -191,7 +199,11 @@ pub(crate) enum IdWithoutVersion {
 pub(crate) struct Import {
     /// The error says why it cannot keep ids, and what to do.
     pub method: Result<ImportMethod, &'static str>,
+    /// Why it may be a release that an import would harm, unless the user has declared the product.
+    pub doubt: Option<&'static str>,
     pub advice_if_mode_is_refused: Option<&'static str>,
+    /// It checks the compatibility of imports too.
+    pub checks_imports: bool,
     /// Its storage is a Kafka topic with Karapace's records.
     pub accepts_topic_records: bool,
     /// The modes that a restore can give a scope. None if it has all.
@@ -218,9 +230,11 @@ impl Default for Import {
     fn default() -> Import {
         Import {
             method: Err(
-                "this registry's product is unknown, so it might ignore the ids; use a URL without a gateway that hides it",
+                "this registry's product is unknown, so it might ignore the ids; if a gateway hides the product, name it with --implementation",
             ),
+            doubt: None,
             advice_if_mode_is_refused: None,
+            checks_imports: false,
             accepts_topic_records: false,
             modes: None,
             keeps_settings: false,

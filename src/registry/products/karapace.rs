@@ -1,6 +1,8 @@
 //! Karapace, which Aiven also runs.
 
-use super::dialect::{BlockingReferrers, Capabilities, Dialect, Import, ImportMethod, ListMethod, Listing, Quirks};
+use super::dialect::{
+    BlockingReferrers, Capabilities, Dialect, FeatureProbe, Import, ImportMethod, ListMethod, Listing, Quirks,
+};
 use crate::compat::model::profile::KARAPACE_6;
 use crate::registry::profile::Chosen;
 use crate::registry::release::Release;
@@ -14,6 +16,8 @@ const IGNORES_IDS: &str =
 pub(super) fn dialect(release: Option<Release>) -> Dialect {
     let assumed = Dialect::assumed("Karapace");
     let has_modes = release >= Some(WITH_MODES);
+    // If a gateway hides the release, a restore tries. The mode is its first write, and an older release refuses it.
+    let may_have_modes = has_modes || release.is_none();
     Dialect {
         // Measured on 6.2.0.
         profile: Chosen { profile: &KARAPACE_6, is_known: matches!(release, Some(Release(6, ..))) },
@@ -25,6 +29,8 @@ pub(super) fn dialect(release: Option<Release>) -> Dialect {
             ..assumed.capabilities
         },
         quirks: Quirks {
+            // A newer release may have contexts, each with its own ids.
+            feature_probe: (release > Some(WITH_MODES)).then_some(FeatureProbe::ContextsRoute),
             serves_while_loading: true,
             one_type_a_text: true,
             may_freeze_on_protobuf: true,
@@ -37,13 +43,16 @@ pub(super) fn dialect(release: Option<Release>) -> Dialect {
             inverts_deleted: !has_modes,
             lists_subjects_without_versions: true,
             ids_may_be_ambiguous: true,
-            has_modes,
+            has_modes: may_have_modes,
             subjects_report_global_mode: true,
             may_be_filtered: true,
             ..assumed.listing
         },
         import: Import {
-            method: if has_modes { Ok(ImportMethod::ImportMode) } else { Err(IGNORES_IDS) },
+            method: if may_have_modes { Ok(ImportMethod::ImportMode) } else { Err(IGNORES_IDS) },
+            advice_if_mode_is_refused: Some(
+                "a Karapace before 6.2.4 has no IMPORT mode, and needs -o topic instead of --apply",
+            ),
             accepts_topic_records: true,
             // It does not show whether READWRITE is a subject's own mode.
             modes: Some(&["IMPORT"]),

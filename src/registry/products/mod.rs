@@ -12,8 +12,11 @@ mod unknown;
 use std::fmt;
 use std::str::FromStr;
 
+pub(super) use confluent::is_cloud;
 pub use dialect::Capabilities;
-pub(crate) use dialect::{BlockingReferrers, Dialect, IdWithoutVersion, ImportMethod, ListMethod, Quirks};
+pub(crate) use dialect::{
+    BlockingReferrers, Dialect, FeatureProbe, IdWithoutVersion, ImportMethod, ListMethod, Quirks,
+};
 
 use super::release::Release;
 use crate::api::{ImplementationChoice, UnknownWord};
@@ -35,7 +38,7 @@ pub enum Implementation {
 }
 
 impl Implementation {
-    const KNOWN: [Implementation; 4] =
+    pub(crate) const KNOWN: [Implementation; 4] =
         [Implementation::Confluent, Implementation::Karapace, Implementation::Redpanda, Implementation::Apicurio];
 
     /// The product that a registry resource declares, if any.

@@ -1,6 +1,6 @@
 //! The registry inside Redpanda. It reports no release.
 
-use super::dialect::{Capabilities, Dialect, Import, ImportMethod, ListMethod, Listing, Quirks};
+use super::dialect::{Capabilities, Dialect, FeatureProbe, Import, ImportMethod, ListMethod, Listing, Quirks};
 use crate::compat::model::profile::REDPANDA_25;
 use crate::registry::features::{Contexts, Contracts, Features};
 use crate::registry::profile::Chosen;
@@ -21,7 +21,7 @@ pub(super) fn dialect() -> Dialect {
         features: Features { contexts: Contexts::Unknown, contracts: Contracts::None },
         quirks: Quirks {
             // Metadata and contexts came with 26.1, and a cluster property enables the latter.
-            features_vary: true,
+            feature_probe: Some(FeatureProbe::MetadataAndContexts),
             advice_without_contexts: Some(WITHOUT_CONTEXTS),
             hides_level_of_deleted_subject: true,
             check_of_one_follows_level: true,

@@ -74,3 +74,12 @@ fn make_latest_is_enabled_only_for_releases_that_support_it(
 ) {
     assert_eq!(Capabilities::of(implementation, version).make_latest, make_latest);
 }
+
+#[rstest]
+#[case::public("psrc-ab12c.eu-west-1.aws.confluent.cloud", true)]
+#[case::private_link("lsrc-ab12c.eu-west-1.aws.private.confluent.cloud.", true)]
+#[case::similar_name("notconfluent.cloud", false)]
+#[case::in_another_domain("a.confluent.cloud.example.com", false)]
+fn confluent_cloud_is_recognised_by_its_host(#[case] host: &str, #[case] expected: bool) {
+    assert_eq!(super::is_cloud(host), expected);
+}

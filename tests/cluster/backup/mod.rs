@@ -19,6 +19,7 @@ mod random_losses;
 mod reading;
 mod recorded_loss;
 mod recovery;
+mod releases;
 mod series;
 pub mod spares;
 mod stores;

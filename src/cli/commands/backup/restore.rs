@@ -100,6 +100,9 @@ pub async fn run(arguments: &RestoreArguments) -> Result<u8, CliError> {
     let (remote, writer) = arguments.registry.connect_as(management).await?;
     let (connection, reader) = (&remote.session.connection, remote.session.connection.reader());
     let method = choose_method(reader.dialect(), arguments.output)?;
+    if let Some(doubt) = reader.dialect().import.doubt.filter(|_| arguments.apply && !connection.is_product_certain()) {
+        return Err(CliError::Usage(doubt.to_owned()));
+    }
     if arguments.apply && remote.session.server.global.mode == Mode::ReadonlyOverride {
         expect_visible_modes(connection).await?;
     }

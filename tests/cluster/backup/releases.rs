@@ -1,0 +1,103 @@
+//! A restore takes the target's release into account, and needs the user's word where that is hidden.
+
+use serde_json::json;
+use test_support::fake::{Answer, Deployment, Fake, Fault, Flavour};
+use test_support::harness::workspace::Workspace;
+
+use super::support::*;
+
+const DETECTION: [&str; 4] = ["/v1/metadata/version", "/v1/metadata/id", "/_health", "/status/ready"];
+
+async fn backup_of_one_version() -> Workspace {
+    let (_fake, source) = started(Flavour::Confluent).await;
+    add(&source, "users", "User", "mail:string").await;
+    back_up(source.url()).await
+}
+
+fn hide(fake: &Fake, paths: &[&str]) {
+    for path in paths {
+        fake.fail(
+            &format!("GET {path}"),
+            usize::MAX,
+            Fault::Reply(Answer::text(404, "text/html", "<html>Not Found</html>")),
+        );
+    }
+}
+
+#[rstest::rstest]
+#[case::confluent(Flavour::Confluent, [8, 3, 1], &DETECTION, "confluent")]
+#[case::confluent_without_a_release(Flavour::Confluent, [7, 1, 1], &DETECTION[..1], "Confluent")]
+#[case::karapace(Flavour::Karapace, [6, 2, 4], &DETECTION, "Karapace")]
+#[case::redpanda(Flavour::Redpanda, [26, 2, 0], &DETECTION, "REDPANDA")]
+#[tokio::test]
+async fn hidden_product_is_restored_into_once_it_is_named(
+    #[case] flavour: Flavour,
+    #[case] release: [u32; 3],
+    #[case] hidden: &[&str],
+    #[case] name: &str,
+) {
+    let (workspace, (fake, target)) = (backup_of_one_version().await, started(flavour).await);
+    fake.deploy(Deployment::of_release(release));
+    hide(&fake, hidden);
+    let line = restore(target.url(), "--apply --accept-loss");
+
+    workspace.expect(&line, 2, "--implementation").await;
+    assert_eq!(writes(&fake), 0);
+
+    workspace.expect(&format!("{line} --implementation {name}"), 0, "Restored 1 version").await;
+    assert_eq!(add(&target, "new", "New", "id:int").await, 1002);
+}
+
+#[tokio::test]
+async fn older_karapace_that_is_taken_for_a_newer_one_gets_no_schema() {
+    let (workspace, (fake, target)) = (backup_of_one_version().await, started(Flavour::Karapace).await);
+    hide(&fake, &DETECTION);
+    let line = restore(target.url(), "--apply --accept-loss --implementation Karapace");
+
+    workspace.expect(&line, 2, "needs -o topic instead of --apply").await;
+
+    assert_eq!(fake.count("POST /subjects/{}/versions"), 0);
+}
+
+#[tokio::test]
+async fn misspelt_product_is_an_error() {
+    Workspace::new().expect("verify file --implementation confluence", 2, "use one of Confluent, Karapace").await;
+}
+
+#[rstest::rstest]
+#[case([8, 0, 0], "", false)]
+#[case([7, 9, 0], "Guid", false)]
+#[case([7, 3, 0], "Metadata Guid Settings", false)]
+#[case([7, 2, 2], "Metadata Guid Settings", true)]
+#[tokio::test]
+async fn plan_lists_what_an_older_confluent_cannot_hold(
+    #[case] release: [u32; 3],
+    #[case] losses: &str,
+    #[case] checks_imports: bool,
+) {
+    let ((_fake, source), (fake, target)) = (started(Flavour::Confluent).await, started(Flavour::Confluent).await);
+    fake.deploy(Deployment::of_release(release));
+    fill_confluent(&source).await;
+
+    let plan = back_up(source.url()).await.report(&restore(target.url(), "")).await["plan"].take();
+
+    let codes: Vec<_> = plan["losses"].as_array().unwrap().iter().flat_map(|loss| loss["code"].as_str()).collect();
+    assert_eq!(
+        (codes.join(" ").as_str(), plan["notices"].to_string().contains("upgrade it to 7.3")),
+        (losses, checks_imports)
+    );
+}
+
+#[rstest::rstest]
+#[tokio::test]
+async fn newer_karapace_has_contexts_if_it_lists_them(#[values(false, true)] lists_contexts: bool) {
+    let fake = Fake::start(Flavour::Karapace).await;
+    fake.deploy(Deployment::of_release([6, 2, 4]));
+    let health = json!({"karapace_version": "7.0.0", "status": {"schema_registry_ready": true}});
+    fake.fail("GET /_health", usize::MAX, Fault::Reply(Answer::ok(health)));
+    fake.fail("GET /contexts", if lists_contexts { usize::MAX } else { 0 }, Fault::Reply(Answer::ok(json!(["."]))));
+
+    let report = Workspace::new().report(&format!("backup --to {FILE} {}", flags(&fake.url()))).await;
+
+    assert_eq!(report["backup"]["hasContexts"], lists_contexts);
+}
