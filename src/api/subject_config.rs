@@ -75,9 +75,10 @@ pub struct SubjectConfigSpec {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 256))]
     pub compatibility_group: Option<String>,
-    /// STRICT, or LENIENT to accept new optional properties in an open JSON Schema.
+    /// STRICT, LENIENT to accept new optional properties in an open JSON Schema, or LOGICAL to add the registry's checks
+    /// for Flink and Iceberg.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schemars(extend("enum" = ["STRICT", "LENIENT"]))]
+    #[schemars(extend("enum" = ["STRICT", "LENIENT", "LOGICAL"]))]
     pub compatibility_policy: Option<String>,
     /// Whether the registry rejects the use of reserved fields.
     #[serde(default, skip_serializing_if = "Option::is_none")]

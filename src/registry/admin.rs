@@ -19,6 +19,9 @@ pub const LEVEL: &str = "compatibility";
 /// The key of the mode in [`Settings`].
 pub const MODE: &str = "mode";
 
+const ASSOCIATED: &str = "the subject is associated with a topic, which GET /associations/subjects/SUBJECT names; \
+    delete that association once the topic is no longer used";
+
 /// The owner of a group of settings.
 #[derive(Clone, Copy, Debug)]
 pub enum Scope<'a> {
@@ -186,6 +189,7 @@ pub(super) fn written(reply: &Reply) -> Result<Written, RegistryError> {
         (200..300, _) => Ok(Written::Done),
         (_, Some(40401 | 40404 | 40408 | 40409)) => Ok(Written::Absent),
         (_, Some(42206)) => Ok(Written::Referenced),
+        (_, Some(40904 | 40905 | 40908)) => Ok(Written::Rejected(ASSOCIATED.to_owned())),
         (_, Some(42205)) if reply.message().contains("read-only") => Ok(Written::ReadOnly(reply.short_message())),
         (400 | 404 | 405 | 409 | 422, _) => Ok(Written::Rejected(reply.summary())),
         _ if reply.is_candidate_failure() => Ok(Written::Failed(reply.summary())),

@@ -6,7 +6,7 @@ use crate::registry::text::one_line;
 use crate::schema::Version;
 
 /// The prefixes of list items.
-const ITEMS: [&str; 2] = ["{errorType:", "{oldSchemaVersion:"];
+const ITEMS: [&str; 4] = ["{errorType:", "{oldSchemaVersion:", "Logical validity (", "Logical compatibility ("];
 /// The prefixes of the items that end the list and describe no violation. The last is Redpanda's.
 const TRAILERS: [&str; 3] = ["{oldSchema:", "{validateFields:", "{compatibility:"];
 
@@ -19,8 +19,8 @@ pub(crate) fn items(details: &str) -> Vec<&str> {
     };
     let mut items = Vec::new();
     let mut start = 0;
-    for (at, separator) in details.match_indices(", {") {
-        let next = at + separator.len() - 1;
+    for (at, separator) in details.match_indices(", ") {
+        let next = at + separator.len();
         if ITEMS.iter().chain(&TRAILERS).any(|item| details[next..].starts_with(item)) {
             items.push(&details[start..at]);
             start = next;

@@ -189,6 +189,14 @@ mod tests {
     }
 
     #[test]
+    fn each_reason_of_the_logical_policy_is_a_violation() {
+        let reasons = ["Logical validity (FLINK): a, b", "Logical compatibility (ICEBERG_V2, backward): c"];
+        let trailer = "{validateFields: 'false', compatibility: 'BACKWARD'}";
+        let rejection = Rejection::of_register(&format!("Incompatible, details: [{}, {trailer}]", reasons.join(", ")));
+        assert_eq!(rejection.violations, reasons.map(|reason| violation(None, None, None, reason)));
+    }
+
+    #[test]
     fn old_schema_and_settings_items_are_not_parsed_as_violations() {
         let messages = [
             "{errorType:\"A\", description:\"a'}",

@@ -56,3 +56,21 @@ async fn failed_delete_is_not_reported_or_logged_as_a_config_write() {
     assert_eq!(own.into_iter().find(|line| line.contains("PUT /config")), None);
     stage.end_without_vetting().await;
 }
+
+#[tokio::test]
+async fn association_with_a_topic_is_named_and_the_subject_is_deleted_after_it() {
+    let (stage, fake) = Stage::with_fake("associated", Flavour::Confluent).await;
+    stage.apply_schema("orders", V1, json!({"deletionPolicy": "SoftDelete"})).await;
+    stage.until_version("orders", 1).await;
+    // The answer of a real 8.3.1.
+    let associated = Answer::error(409, 40904, "An association already exists for subject 'orders'");
+    fake.fail(DELETE, usize::MAX, Fault::Reply(associated));
+
+    let blocked = stage.try_delete("Schema", "orders").await.expect("the association prevents the deletion");
+
+    assert!(blocked.message().contains("delete that association once the topic is no longer used"), "{blocked}");
+    fake.heal();
+    stage.until_gone("Schema", "orders").await;
+    assert_eq!(stage.registry.versions(&stage.subject("orders")).await, [0; 0]);
+    stage.end_without_vetting().await;
+}
