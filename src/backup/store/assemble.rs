@@ -2,8 +2,9 @@
 
 use std::collections::BTreeMap;
 
+use super::error::StoreError;
 use super::followed::Followed;
-use super::series::{Series, StoreError};
+use super::series::{Name, Series};
 use crate::backup::contents::Contents;
 use crate::backup::file::FileError;
 use crate::ids::set::{Id, IdSet};
@@ -28,7 +29,11 @@ pub async fn assemble(
     let location = |position: usize| series.location(&followed.names[position]);
     let is_damaged =
         |error: &StoreError| matches!(error, StoreError::File { source, .. } if !matches!(source, FileError::Newer(_)));
-    if let Some((_, error)) = followed.passed_over.iter().find(|(_, error)| !is_damaged(error)) {
+    // A lifecycle rule archives the oldest backups. That must not stop a restore of the newer ones.
+    let is_superseded = |name: &Name| timeline.base().is_some_and(|base| *name < followed.names[base]);
+    let may_pass_over =
+        |(name, error): &&(Name, StoreError)| is_damaged(error) || (error.is_archived() && is_superseded(name));
+    if let Some((_, error)) = followed.passed_over.iter().find(|passed| !may_pass_over(passed)) {
         return Err(StoreError::Incomplete(error.to_string()));
     }
     let base = timeline.base().ok_or_else(|| StoreError::NoBackup(series.prefix()))?;

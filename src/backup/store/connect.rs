@@ -1,22 +1,20 @@
 //! Opens the object store that a URL names. Makes no request.
 
-use std::collections::BTreeMap;
+use std::str::FromStr;
 use std::sync::Arc;
 use std::time::Duration;
 
-use object_store::aws::AmazonS3Builder;
-use object_store::azure::MicrosoftAzureBuilder;
+use object_store::aws::{AmazonS3Builder, AmazonS3ConfigKey, Checksum};
+use object_store::azure::{AzureConfigKey, MicrosoftAzureBuilder};
 use object_store::gcp::GoogleCloudStorageBuilder;
 use object_store::path::Path;
 use object_store::{ObjectStore, RetryConfig};
 use url::Url;
 
 use super::http::Guarded;
+use super::keys::{self, Identity, KeyError};
 use crate::registry::network::{LinkLocalError, reject_link_local};
-use crate::registry::tls::{self, PemError, TlsSettings};
-
-/// The key of a Secret that holds further certificates to trust.
-const CA_KEY: &str = "ca.crt";
+use crate::registry::tls::TlsSettings;
 
 #[derive(Debug, thiserror::Error)]
 pub enum ConnectError {
@@ -28,21 +26,13 @@ pub enum ConnectError {
     Region,
     #[error(transparent)]
     LinkLocal(#[from] LinkLocalError),
-    #[error("the Secret lacks the key {0}, or it is empty; add it")]
-    MissingKey(&'static str),
-    #[error("the key {CA_KEY} of the Secret {0}")]
-    Ca(#[from] PemError),
+    #[error(transparent)]
+    Key(#[from] KeyError),
+    #[error("set the variable AZURE_STORAGE_ACCOUNT_NAME to the name of the container's storage account")]
+    AzureAccount,
     /// The library's message may quote a key, so it is left out for a Secret.
     #[error("the store's credentials or settings are not valid{}", .0.as_ref().map(|why| format!(": {why}")).unwrap_or_default())]
     Settings(Option<String>),
-}
-
-/// Whose credentials are used. Not `Debug`: it holds secrets.
-pub enum Identity {
-    /// Only the keys of a Secret, named like the usual environment variables.
-    Keys(BTreeMap<String, String>),
-    /// The environment of this process, and then the cloud's metadata service.
-    Own,
 }
 
 pub struct Address<'a> {
@@ -56,6 +46,16 @@ pub struct Opened {
     /// The URL of the bucket, without a slash at the end.
     pub root: String,
     pub path: Path,
+    /// The same store, with a checksum on each upload. Object Lock demands one, and some other stores reject it.
+    pub with_checksums: Option<Arc<dyn ObjectStore>>,
+    /// What to do about a failed request, if no keys are set.
+    pub advice: Option<&'static str>,
+}
+
+impl Opened {
+    pub fn new(store: Arc<dyn ObjectStore>, root: String, path: Path) -> Opened {
+        Opened { store, root, path, with_checksums: None, advice: None }
+    }
 }
 
 pub fn connect(address: &Address<'_>, identity: &Identity, allows_link_local: bool) -> Result<Opened, ConnectError> {
@@ -66,65 +66,99 @@ pub fn connect(address: &Address<'_>, identity: &Identity, allows_link_local: bo
     if !address.region.is_none_or(is_name) {
         return Err(ConnectError::Region);
     }
-    let keys = match identity {
-        Identity::Keys(keys) => Some(keys),
-        Identity::Own => None,
-    };
-    let optional = |name: &str| keys?.get(name).map(|value| value.trim()).filter(|value| !value.is_empty());
-    let required = |name| optional(name).ok_or(ConnectError::MissingKey(name));
-    let invalid = |why: String| ConnectError::Settings(keys.is_none().then_some(why));
-    let ca = optional(CA_KEY).map(tls::certificates).transpose()?.unwrap_or_default();
-    // The metadata service of a cloud is at a link-local address.
-    let http = Guarded::new(&TlsSettings { ca, ..TlsSettings::default() }, allows_link_local || keys.is_none());
-    let http = http.map_err(|error| invalid(error.to_string()))?;
-    let retry = RetryConfig { max_retries: 2, retry_timeout: Duration::from_secs(30), ..RetryConfig::default() };
-    // A key becomes part of a header or a host name.
-    let token = |name| {
-        required(name).and_then(|value| match value.bytes().all(|byte| byte.is_ascii_graphic()) {
-            true => Ok(value),
-            false => Err(ConnectError::Settings(Some(format!("{name} contains a space or another invalid character")))),
-        })
-    };
-
-    let store: object_store::Result<Arc<dyn ObjectStore>> = match url.scheme() {
-        "s3" => {
-            let mut builder = match keys {
-                None => AmazonS3Builder::from_env(),
-                Some(_) => AmazonS3Builder::new()
-                    .with_access_key_id(token("AWS_ACCESS_KEY_ID")?)
-                    .with_secret_access_key(required("AWS_SECRET_ACCESS_KEY")?),
-            };
-            if optional("AWS_SESSION_TOKEN").is_some() {
-                builder = builder.with_token(token("AWS_SESSION_TOKEN")?);
-            }
-            builder = endpoint.into_iter().fold(builder, AmazonS3Builder::with_endpoint);
-            builder = address.region.into_iter().fold(builder, AmazonS3Builder::with_region);
-            builder.with_bucket_name(bucket).with_retry(retry).with_http_connector(http).build().map(shared)
-        }
-        "gs" => {
-            let mut builder = match keys {
-                None => GoogleCloudStorageBuilder::from_env(),
-                Some(_) => {
-                    GoogleCloudStorageBuilder::new().with_service_account_key(required("GOOGLE_SERVICE_ACCOUNT_KEY")?)
-                }
-            };
-            builder = endpoint.as_deref().into_iter().fold(builder, GoogleCloudStorageBuilder::with_base_url);
-            builder.with_bucket_name(bucket).with_retry(retry).with_http_connector(http).build().map(shared)
-        }
-        "az" => {
-            let mut builder = match keys {
-                None => MicrosoftAzureBuilder::from_env(),
-                Some(_) => MicrosoftAzureBuilder::new()
-                    .with_account(token("AZURE_STORAGE_ACCOUNT_NAME")?)
-                    .with_access_key(required("AZURE_STORAGE_ACCOUNT_KEY")?),
-            };
-            builder = endpoint.into_iter().fold(builder, MicrosoftAzureBuilder::with_endpoint);
-            builder.with_container_name(bucket).with_retry(retry).with_http_connector(http).build().map(shared)
-        }
+    let names = match url.scheme() {
+        "s3" => keys::S3,
+        "gs" => keys::GOOGLE,
+        "az" => keys::AZURE,
         _ => return Err(ConnectError::Url),
     };
+    let invalid = |why: String| ConnectError::Settings(identity.is_own().then_some(why));
+    let tls = TlsSettings { ca: identity.certificates(url.scheme())?, ..TlsSettings::default() };
+    // The metadata service of a cloud is at a link-local address.
+    let http =
+        Guarded::new(&tls, allows_link_local || identity.is_own()).map_err(|error| invalid(error.to_string()))?;
+    let retry = RetryConfig { max_retries: 2, retry_timeout: Duration::from_secs(30), ..RetryConfig::default() };
+    let bucket = Bucket {
+        name: bucket,
+        endpoint,
+        options: identity.options(&names)?,
+        reads_environment: identity.is_own(),
+        http,
+        retry,
+    };
+
+    let (store, with_checksums) = match url.scheme() {
+        "s3" => {
+            let builder = bucket.s3(address.region);
+            (
+                builder.clone().build().map(shared),
+                builder.with_checksum_algorithm(Checksum::SHA256).build().map(shared).ok(),
+            )
+        }
+        "gs" => (bucket.google().build().map(shared), None),
+        _ => (bucket.azure()?.build().map(shared), None),
+    };
     let store = store.map_err(|error| invalid(error.to_string()))?;
-    Ok(Opened { store, root: format!("{}://{bucket}", url.scheme()), path })
+    let root = format!("{}://{}", url.scheme(), bucket.name);
+    Ok(Opened { store, root, path, with_checksums, advice: identity.advice(&names) })
+}
+
+/// What the builder of each kind of store needs.
+struct Bucket<'a> {
+    name: &'a str,
+    endpoint: Option<String>,
+    options: Vec<(String, String)>,
+    reads_environment: bool,
+    http: Guarded,
+    retry: RetryConfig,
+}
+
+impl Bucket<'_> {
+    fn configure<Builder, Key: FromStr>(
+        &self,
+        builder: Builder,
+        set: impl Fn(Builder, Key, String) -> Builder,
+    ) -> Builder {
+        let options = self.options.iter().filter_map(|(name, value)| Some((name.parse().ok()?, value.clone())));
+        options.fold(builder, |builder, (key, value)| set(builder, key, value))
+    }
+
+    fn s3(&self, region: Option<&str>) -> AmazonS3Builder {
+        let builder = if self.reads_environment { AmazonS3Builder::from_env() } else { AmazonS3Builder::new() };
+        let mut builder = self.configure(builder, AmazonS3Builder::with_config);
+        if let Some(endpoint) = &self.endpoint {
+            // This key outranks both variables that name an endpoint.
+            builder = builder.with_config(AmazonS3ConfigKey::S3Endpoint, endpoint);
+        }
+        builder = region.into_iter().fold(builder, AmazonS3Builder::with_region);
+        // Not every store has the request that deletes several objects.
+        builder = builder.with_disable_bulk_delete(true);
+        builder.with_bucket_name(self.name).with_retry(self.retry.clone()).with_http_connector(self.http.clone())
+    }
+
+    fn google(&self) -> GoogleCloudStorageBuilder {
+        let builder = if self.reads_environment {
+            GoogleCloudStorageBuilder::from_env()
+        } else {
+            GoogleCloudStorageBuilder::new()
+        };
+        let builder = self.configure(builder, GoogleCloudStorageBuilder::with_config);
+        let builder = self.endpoint.as_deref().into_iter().fold(builder, GoogleCloudStorageBuilder::with_base_url);
+        builder.with_bucket_name(self.name).with_retry(self.retry.clone()).with_http_connector(self.http.clone())
+    }
+
+    fn azure(&self) -> Result<MicrosoftAzureBuilder, ConnectError> {
+        let builder =
+            if self.reads_environment { MicrosoftAzureBuilder::from_env() } else { MicrosoftAzureBuilder::new() };
+        let builder = self.configure(builder, MicrosoftAzureBuilder::with_config);
+        let uses_emulator =
+            builder.get_config_value(&AzureConfigKey::UseEmulator).is_some_and(|value| value != "false");
+        if builder.get_config_value(&AzureConfigKey::AccountName).is_none() && !uses_emulator {
+            return Err(ConnectError::AzureAccount);
+        }
+        let builder = self.endpoint.clone().into_iter().fold(builder, MicrosoftAzureBuilder::with_endpoint);
+        Ok(builder.with_container_name(self.name).with_retry(self.retry.clone()).with_http_connector(self.http.clone()))
+    }
 }
 
 fn shared(store: impl ObjectStore) -> Arc<dyn ObjectStore> {
@@ -156,6 +190,16 @@ mod tests {
     use super::*;
 
     const S3_KEYS: &[&str] = &["AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY"];
+
+    /// The library would otherwise ask the metadata service, although the Secret has keys.
+    #[test]
+    fn the_library_knows_every_key() {
+        fn knows<Key: FromStr>(names: keys::Names) -> bool {
+            names.required.iter().chain(names.optional).all(|name| name.to_ascii_lowercase().parse::<Key>().is_ok())
+        }
+        assert!(knows::<AmazonS3ConfigKey>(keys::S3) && knows::<AzureConfigKey>(keys::AZURE));
+        assert!(knows::<object_store::gcp::GoogleConfigKey>(keys::GOOGLE));
+    }
 
     /// No case sends a request.
     #[rstest::rstest]

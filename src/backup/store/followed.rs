@@ -3,7 +3,8 @@
 use std::collections::HashSet;
 use std::sync::Arc;
 
-use super::series::{Name, Series, StoreError};
+use super::error::StoreError;
+use super::series::{Name, Series};
 use crate::backup::contents::{Scopes, Summary};
 use crate::ids::account::Issued;
 use crate::ids::meaning::DigestCache;
@@ -130,7 +131,7 @@ mod tests {
         let store = Arc::new(ThrottledStore::new(InMemory::new(), slow_reads));
         let bytes = Encoder::default().finish(&Scopes::new(), &Summary::default()).unwrap();
         store.put(&OLDER.into(), bytes.clone().into()).await.unwrap();
-        let series = Series(Opened { store: store.clone(), root: String::new(), path: Default::default() });
+        let series = Series(Opened::new(store.clone(), String::new(), Default::default()));
         let prune = async {
             tokio::time::sleep(Duration::from_secs(1)).await;
             store.put(&NEWER.into(), bytes.into()).await.unwrap();

@@ -11,8 +11,11 @@ use object_store::client::{
 use crate::backup::file::MAX_FILE_BYTES;
 use crate::registry::network::{http_client, reject_link_local};
 use crate::registry::tls::TlsSettings;
+use crate::schema::sanitize::{Limit, one_line};
 
 const TIMEOUT: Duration = Duration::from_secs(120);
+/// How much of a store's message an error quotes.
+const MAX_REASON: Limit = Limit::Characters(300);
 
 #[derive(Clone, Debug)]
 pub struct Guarded {
@@ -54,7 +57,7 @@ impl HttpService for Guarded {
             body.extend_from_slice(&chunk);
         }
         if !response.status().is_success() {
-            body = error_code(&body).into();
+            body = reason(&body).into();
         }
         let mut answer = HttpResponse::new(body.into());
         *answer.status_mut() = response.status();
@@ -73,22 +76,50 @@ fn failed(error: reqwest::Error) -> HttpError {
     HttpError::new(kind, error.without_url())
 }
 
-/// Only the code of an error body, such as `NoSuchBucket`. The rest could be any service's page, or repeat a key.
-fn error_code(body: &[u8]) -> String {
+/// The code and the message of a store's error, such as `NoSuchBucket: The bucket does not exist`. Other parts of the body
+/// can repeat a key, and a body without a code could be any service's page.
+fn reason(body: &[u8]) -> String {
     let text = String::from_utf8_lossy(body);
-    let code = text.split_once("<Code>").and_then(|(_, rest)| rest.split_once("</Code>")).map(|(code, _)| code);
-    code.filter(|code| code.len() <= 64 && code.bytes().all(|byte| byte.is_ascii_alphabetic()))
-        .unwrap_or_default()
-        .to_owned()
+    let element = |name: &str| Some(text.split_once(&format!("<{name}>"))?.1.split_once(&format!("</{name}>"))?.0);
+    let is_code =
+        |code: &&str| code.len() <= 64 && code.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'.');
+    let Some(code) = element("Code").filter(is_code) else { return String::new() };
+    // Azure adds a request id and the time on further lines.
+    match element("Message").and_then(|message| message.trim().lines().next()) {
+        Some(message) => format!("{code}: {}", one_line(&unescape(message), MAX_REASON).trim_end_matches('.')),
+        None => code.to_owned(),
+    }
+}
+
+fn unescape(xml: &str) -> String {
+    let entities = [
+        ("&quot;", "\""),
+        ("&#34;", "\""),
+        ("&apos;", "'"),
+        ("&#39;", "'"),
+        ("&lt;", "<"),
+        ("&gt;", ">"),
+        ("&amp;", "&"),
+    ];
+    entities.iter().fold(xml.to_owned(), |text, (entity, character)| text.replace(entity, character))
 }
 
 #[cfg(test)]
 mod tests {
     #[rstest::rstest]
-    #[case::s3("<Error><Code>NoSuchBucket</Code><Key>canary</Key></Error>", "NoSuchBucket")]
+    #[case::code("<Error><Code>NoSuchBucket</Code><Key>canary</Key></Error>", "NoSuchBucket")]
+    #[case::s3(
+        "<Error><Code>AccessDenied</Code><Message>No &quot;a&quot;.</Message><Token-0>canary</Token-0></Error>",
+        r#"AccessDenied: No "a""#
+    )]
+    #[case::kms("<Error><Code>KMS.NotFoundException</Code></Error>", "KMS.NotFoundException")]
+    #[case::azure(
+        "<Error><Code>BlobArchived</Code><Message>It is archived.\nRequestId:1</Message></Error>",
+        "BlobArchived: It is archived"
+    )]
     #[case::another_service("{\"token\": \"canary\"}", "")]
-    #[case::not_a_code("<Code>canary 123</Code>", "")]
-    fn an_error_body_is_reduced_to_its_code(#[case] body: &str, #[case] expected: &str) {
-        assert_eq!(super::error_code(body.as_bytes()), expected);
+    #[case::not_a_code("<Code>canary 123</Code><Message>canary</Message>", "")]
+    fn an_error_body_is_reduced_to_its_code_and_message(#[case] body: &str, #[case] expected: &str) {
+        assert_eq!(super::reason(body.as_bytes()), expected);
     }
 }

@@ -2,6 +2,8 @@
 
 pub mod assemble;
 pub mod connect;
+pub mod error;
 pub mod followed;
 mod http;
+pub mod keys;
 pub mod series;

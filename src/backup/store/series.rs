@@ -6,10 +6,11 @@ use futures::TryStreamExt;
 use k8s_openapi::jiff::civil::DateTime;
 use k8s_openapi::jiff::tz::TimeZone;
 use k8s_openapi::jiff::{SignedDuration, Timestamp};
-use object_store::ObjectStoreExt;
 use object_store::path::Path;
+use object_store::{ObjectStoreExt, PutResult};
 
 use super::connect::Opened;
+use super::error::{MAX_OBJECTS, StoreError, is_bad_request};
 use crate::backup::capture::Backup;
 use crate::backup::contents::Contents;
 use crate::backup::file::{self, FileError, MAX_FILE_BYTES, Outline};
@@ -22,54 +23,6 @@ pub const MANUAL_WRITER: &str = "manual";
 const TIME_FORMAT: &str = "%Y%m%dT%H%M%S%.3fZ";
 /// How far the clocks of two writers may differ.
 const MAX_SKEW: SignedDuration = SignedDuration::from_mins(10);
-/// Stops listing a prefix that holds something else, or a store that never ends the list.
-const MAX_OBJECTS: usize = 100_000;
-
-#[derive(Debug, thiserror::Error)]
-pub enum StoreError {
-    #[error("cannot {action} {location}: {}", cause(.source))]
-    Request { action: &'static str, location: String, source: object_store::Error },
-    #[error("{location} {source}")]
-    File { location: String, source: FileError },
-    #[error("{0} does not have the bytes that were written; check the store")]
-    NotHeld(String),
-    #[error("{0} has more than {MAX_OBJECTS} objects; use a prefix that only has backups")]
-    Crowded(String),
-    #[error(
-        "{one} and {other} contradict each other, because the registry was used on after a loss, or two registries \
-         write to this prefix; name the backup that your messages need"
-    )]
-    Ambiguous { one: String, other: String },
-    #[error("{0}; it may hold ids that no other backup has, so make it readable, or name one file")]
-    Incomplete(String),
-    #[error("{0} has no readable backup; check the prefix, or name one file")]
-    NoBackup(String),
-}
-
-impl StoreError {
-    pub fn is_not_found(&self) -> bool {
-        matches!(self, StoreError::Request { source: object_store::Error::NotFound { .. }, .. })
-    }
-
-    /// Whether a read failed for a reason that concerns this object, and that a retry would not change.
-    pub fn is_of_one_object(&self) -> bool {
-        use object_store::Error::{AlreadyExists, NotFound, PermissionDenied};
-        // An archived object is HTTP 403 on S3, and 409 on Azure.
-        matches!(
-            self,
-            StoreError::File { .. }
-                | StoreError::Request { source: NotFound { .. } | PermissionDenied { .. } | AlreadyExists { .. }, .. }
-        )
-    }
-}
-
-/// The innermost error. The outer ones repeat the request, and count retries and milliseconds.
-fn cause(error: &object_store::Error) -> String {
-    let innermost = std::iter::successors(Some(error as &dyn std::error::Error), |error| error.source()).last();
-    let text = innermost.map(ToString::to_string).unwrap_or_default();
-    text.trim_start_matches("Server returned non-2xx status code: ").trim_end_matches([':', ' ']).to_owned()
-}
-
 /// The name of a backup in a series: its time, its content's digest and its writer.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Name {
@@ -121,8 +74,9 @@ impl Series {
     }
 
     fn failed(&self, action: &'static str, path: &Path) -> impl FnOnce(object_store::Error) -> StoreError + use<> {
-        let location = self.location_of(path);
-        move |source| StoreError::Request { action, location, source }
+        // The first request is for the URL's own path. Once that has succeeded, the credentials are not missing.
+        let (location, advice) = (self.location_of(path), self.0.advice.filter(|_| *path == self.0.path));
+        move |source| StoreError::Request { action, location, source: Box::new(source), advice }
     }
 
     /// The backups directly under the prefix, oldest first.
@@ -203,11 +157,26 @@ impl Series {
             name.taken_at = name.taken_at.max(next.unwrap_or(name.taken_at));
         }
         let path = self.path(&name);
-        self.0.store.put(&path, backup.bytes.clone().into()).await.map_err(self.failed("write", &path))?;
+        self.upload(&path, backup).await.map_err(self.failed("write", &path))?;
         if !self.has_bytes(&path, &backup.bytes).await? {
             return Err(StoreError::NotHeld(self.location(&name)));
         }
         Ok((name, true))
+    }
+
+    async fn upload(&self, path: &Path, backup: &Backup) -> object_store::Result<PutResult> {
+        match (self.0.store.put(path, backup.bytes.clone().into()).await, &self.0.with_checksums) {
+            (Err(error), Some(store)) if is_bad_request(&error) => store.put(path, backup.bytes.clone().into()).await,
+            (result, _) => result,
+        }
+    }
+
+    /// The ids of a backup. None if it is damaged, of a newer format or archived.
+    async fn ids(&self, name: &Name, digests: &Arc<DigestCache>) -> Result<Option<Snapshot>, StoreError> {
+        match self.outline(name, digests).await {
+            Err(error) if error.is_archived() => Ok(None),
+            outline => Ok(outline?.ok().map(|outline| outline.snapshot)),
+        }
     }
 
     /// Deletes this writer's backups beyond the newest `keep`, except each that is the newest to hold some id.
@@ -219,12 +188,11 @@ impl Series {
         let mut unread = kept.to_vec();
         let mut newer = Snapshot::default();
         for name in old.iter().rev() {
-            // A file that cannot be read may be of a newer format.
-            let Ok(Outline { snapshot: candidate, .. }) = self.outline(name, digests).await? else { continue };
+            let Some(candidate) = self.ids(name, digests).await? else { continue };
             while newer.lacks_of(&candidate).next().is_some()
                 && let Some(next) = unread.pop()
             {
-                newer.merge(self.outline(&next, digests).await?.map(|outline| outline.snapshot).unwrap_or_default());
+                newer.merge(self.ids(&next, digests).await?.unwrap_or_default());
             }
             if newer.lacks_of(&candidate).next().is_some() {
                 newer.merge(candidate);

@@ -22,5 +22,7 @@ mod recovery;
 mod releases;
 mod series;
 pub mod spares;
+mod store_options;
 mod stores;
+mod strict_store;
 pub mod support;

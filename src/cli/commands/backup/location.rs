@@ -12,9 +12,11 @@ use crate::backup::capture::Backup;
 use crate::backup::contents::Contents;
 use crate::backup::file::{self, MAX_FILE_BYTES};
 use crate::backup::store::assemble::assemble;
-use crate::backup::store::connect::{Address, Identity, Opened, connect};
+use crate::backup::store::connect::{Address, Opened, connect};
+use crate::backup::store::error::StoreError;
 use crate::backup::store::followed::Followed;
-use crate::backup::store::series::{MANUAL_WRITER, SUFFIX, Series, StoreError};
+use crate::backup::store::keys::Identity;
+use crate::backup::store::series::{MANUAL_WRITER, SUFFIX, Series};
 use crate::cli::error::CliError;
 use crate::cli::output::message_line;
 use crate::ids::set::IdSet;
@@ -23,7 +25,8 @@ use crate::ids::timeline::Record;
 #[derive(clap::Args, Debug)]
 #[command(next_help_heading = "Object store")]
 pub struct StoreFlags {
-    /// The URL of an S3-compatible server. Keys come from the usual variables, such as $AWS_ACCESS_KEY_ID.
+    /// The URL of an S3-compatible server. Keys come from the usual variables, such as $AWS_ACCESS_KEY_ID, and a
+    /// private CA from the file that $AWS_CA_BUNDLE names.
     #[arg(long, value_name = "URL")]
     endpoint: Option<String>,
     /// The bucket's region. Default: $AWS_REGION, or us-east-1.
@@ -61,7 +64,7 @@ impl StoreFlags {
         }
         let store = LocalFileSystem::new_with_prefix(name).map_err(|error| CliError::for_file(name, error))?;
         let root = name.trim_end_matches('/').to_owned();
-        Ok(Location::Prefix(Series(Opened { store: Arc::new(store.with_fsync(true)), root, path: Default::default() })))
+        Ok(Location::Prefix(Series(Opened::new(Arc::new(store.with_fsync(true)), root, Default::default()))))
     }
 }
 

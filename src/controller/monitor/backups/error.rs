@@ -1,7 +1,7 @@
 //! Why a backup was not taken. The messages appear in the condition BackedUp.
 
 use crate::backup::store::connect::ConnectError;
-use crate::backup::store::series::StoreError;
+use crate::backup::store::error::StoreError;
 use crate::controller::cache::api_reads::ReadError as ApiError;
 use crate::reconcile::RegistryFailure;
 use crate::registry::archive::versions::ReadError;

@@ -2,9 +2,11 @@
 
 use super::error::BackupError;
 use crate::api::{BackupSpec, DataKind};
-use crate::backup::store::connect::{Address, Identity, connect};
+use crate::backup::store::connect::{Address, connect};
+use crate::backup::store::error::StoreError;
 use crate::backup::store::followed::Followed;
-use crate::backup::store::series::{Name, Series, StoreError};
+use crate::backup::store::keys::Identity;
+use crate::backup::store::series::{Name, Series};
 use crate::controller::context::Context;
 use crate::controller::monitor::secrets;
 use crate::reconcile::Connection;
@@ -77,8 +79,9 @@ async fn open(spec: &BackupSpec, connection: &Connection, context: &Context) -> 
             let found = secrets::read(&context.cluster, &connection.registry, DataKind::Secret, &secret.name).await?;
             let missing = || BackupError::Secret(CredentialsError::SecretNotFound(secret.name.clone()));
             let data = found.filter(|object| object.is_labelled).ok_or_else(missing)?.data;
-            let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).trim_start_matches('\u{feff}').to_owned();
-            Identity::Keys(data.into_iter().map(|(key, bytes)| (key, text(&bytes))).collect())
+            Identity::Keys(
+                data.into_iter().map(|(key, bytes)| (key, String::from_utf8_lossy(&bytes).into_owned())).collect(),
+            )
         }
         None if is_shared && spec.workload_identity == Some(true) => Identity::Own,
         None => return Err(BackupError::OwnIdentity),
