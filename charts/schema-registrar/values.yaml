@@ -54,6 +54,8 @@ webhook:
   denyIncompatible: false
   # Ignore or Fail, while no replica responds.
   failurePolicy: Ignore
+  # The pods' port. A private GKE cluster lets its API server reach only 443 and 10250.
+  port: 9443
   # A TLS Secret for SERVICE.NAMESPACE.svc, and its CA as PEM. Empty: cert-manager issues one.
   secretName: ""
   caBundle: ""
@@ -101,8 +103,14 @@ resources:
   limits:
     memory: 512Mi
 
-# User and group of the process. null: the image's own, or one that the platform assigns (OpenShift).
-runAsUser: 65532
+# User and group of the process. null: the image's own (65532), or one that the platform assigns (OpenShift).
+runAsUser: null
+
+# For a webhook that the API server can only reach on a node's address. The pods then need metricsPort and webhook.port on
+# their nodes, and do not meet the Pod Security levels baseline and restricted.
+hostNetwork: false
+# The pods' port for metrics and probes.
+metricsPort: 8080
 
 podAnnotations: {}
 podLabels: {}

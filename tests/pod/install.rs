@@ -3,12 +3,19 @@
 use std::process::Command;
 
 use serde_json::{Value, json};
-use test_support::harness::{TIMEOUT, chart, programs, tools, until};
+use test_support::harness::{Output, Pki, TIMEOUT, chart, programs, tools, until};
 
 use crate::cluster::Cluster;
 
 fn has_message(part: &str) -> impl Fn(&Value) -> bool {
     move |condition| condition["message"].as_str().is_some_and(|message| message.contains(part))
+}
+
+async fn run_script(cluster: &Cluster, commands: &str) -> Output {
+    let mut shell = Command::new("sh");
+    let script = format!("PATH=${{0%/*}}:$PATH\n{commands}");
+    shell.args(["-ec", &script]).arg(programs::kubernetes().kubectl).env("KUBECONFIG", &cluster.kubeconfig);
+    tools::run("sh", shell, "").await
 }
 
 #[tokio::test]
@@ -20,10 +27,7 @@ async fn commands_that_helm_prints_work_as_printed_under_restricted() {
     let commands: Vec<&str> = notes.split("\n\n").filter(is_command).collect();
     assert_eq!(commands.len(), 3, "{notes}");
 
-    let mut shell = Command::new("sh");
-    let script = format!("PATH=${{0%/*}}:$PATH\n{}", commands.join("\n"));
-    shell.args(["-ec", &script]).arg(programs::kubernetes().kubectl).env("KUBECONFIG", &cluster.kubeconfig);
-    tools::run("sh", shell, "").await.ok();
+    run_script(&cluster, &commands.join("\n")).await.ok();
 
     cluster.namespace("default").until_ready("rregistry/default").await;
 }
@@ -66,4 +70,36 @@ async fn uninstall_keeps_the_schemas_and_leaves_no_lease() {
     assert_eq!(team.get("rschema/uninstall", ".status.latestVersion").await, "1");
     cluster.install(&[]).await;
     assert_eq!(team.register("id:int note:int=0").await["latestVersion"], 2);
+}
+
+/// OpenShift assigns a user that the image does not know.
+#[tokio::test]
+async fn operator_works_as_an_arbitrary_user() {
+    let cluster = Cluster::get().await;
+    cluster.install(&["--set=runAsUser=1000680000"]).await;
+
+    let team = cluster.team("any-user").await;
+    team.register("id:int").await;
+
+    let users = cluster.namespace(chart::NAME).get("pods", ".items[*].spec.securityContext.runAsUser").await;
+    assert_eq!(users, "1000680000 1000680000");
+}
+
+#[tokio::test]
+async fn check_in_the_notes_shows_whether_the_webhook_is_reached() {
+    let cluster = Cluster::get().await;
+    let webhook = "--set=webhook.enabled=true,webhook.secretName=webhook,webhook.port=10250";
+    let other_ca = Pki::new();
+    for (ca, answer) in
+        [(other_ca.ca(), "certificate signed by unknown authority"), (cluster.pki.ca(), "spec.schema is invalid")]
+    {
+        let printed = cluster.install(&[webhook, &format!("--set-literal=webhook.caBundle={ca}")]).await;
+        let check = printed.split("\n\n").find(|paragraph| paragraph.contains("--dry-run=server")).expect("the check");
+
+        until(answer, TIMEOUT, async || {
+            let stderr = run_script(&cluster, check).await.stderr;
+            stderr.contains(answer).then_some(()).ok_or(stderr)
+        })
+        .await;
+    }
 }

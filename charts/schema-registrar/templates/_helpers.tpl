@@ -96,3 +96,25 @@ Argo CD cannot look up objects, but passes the cluster's kinds: the release with
 {{- if not ($kinds.Has "schemaregistrar.dev/v1alpha1/ClusterSchemaRegistry") }}true{{ end -}}
 {{- end -}}
 {{- end -}}
+
+{{/* How the API server calls the webhook, and for which resources. */}}
+{{- define "schema-registrar.webhook" -}}
+admissionReviewVersions: [v1]
+sideEffects: None
+timeoutSeconds: 5
+clientConfig:
+  service: {name: {{ include "schema-registrar.fullname" . | quote }}, namespace: {{ .Release.Namespace | quote }}, path: /validate, port: 443}
+  {{- if .Values.webhook.secretName }}
+  caBundle: {{ required "webhook.secretName needs webhook.caBundle" .Values.webhook.caBundle | b64enc }}
+  {{- end }}
+rules:
+- apiGroups: [schemaregistrar.dev]
+  apiVersions: [v1alpha1]
+  resources: [schemaconsumers, schemas, subjectconfigs]
+  operations: [CREATE, UPDATE]
+{{- with include "schema-registrar.namespaces" . }}
+namespaceSelector:
+  matchExpressions:
+  - {key: kubernetes.io/metadata.name, operator: In, values: {{ splitList "," . | toJson }}}
+{{- end }}
+{{- end -}}

@@ -1,3 +1,8 @@
+{{- $metricsPort := .Values.metricsPort | default 8080 | int }}
+{{- $webhookPort := (.Values.webhook).port | default 9443 | int }}
+{{- if and (.Values.webhook).enabled (eq $metricsPort $webhookPort) }}
+{{- fail "webhook.port and metricsPort are the same; change one of them" }}
+{{- end -}}
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -10,8 +15,13 @@ spec:
   strategy:
     {{- if eq (include "schema-registrar.strategy" .) "RollingUpdate" }}
     type: RollingUpdate
+    {{- if .Values.hostNetwork }}
+    # A further pod would need a further node for its ports.
+    rollingUpdate: {maxSurge: 0, maxUnavailable: 1}
+    {{- else }}
     # The defaults. Server-side apply removes them on a change to Recreate only if they are declared.
     rollingUpdate: {maxSurge: 25%, maxUnavailable: 25%}
+    {{- end }}
     {{- else }}
     type: Recreate
     {{- end }}
@@ -33,6 +43,10 @@ spec:
       serviceAccountName: {{ include "schema-registrar.fullname" . | quote }}
       automountServiceAccountToken: true
       terminationGracePeriodSeconds: 30
+      {{- if .Values.hostNetwork }}
+      hostNetwork: true
+      dnsPolicy: ClusterFirstWithHostNet
+      {{- end }}
       {{- with .Values.imagePullSecrets }}
       imagePullSecrets:
         {{- toYaml . | nindent 8 }}
@@ -40,8 +54,8 @@ spec:
       securityContext:
         runAsNonRoot: true
         {{- with .Values.runAsUser }}
-        runAsUser: {{ . }}
-        runAsGroup: {{ . }}
+        runAsUser: {{ int64 . }}
+        runAsGroup: {{ int64 . }}
         {{- end }}
         seccompProfile:
           type: RuntimeDefault
@@ -51,7 +65,7 @@ spec:
         imagePullPolicy: {{ .Values.image.pullPolicy }}
         args:
         - run
-        - "--listen=[::]:8080"
+        - "--listen=[::]:{{ $metricsPort }}"
         - {{ printf "--log-format=%s" .Values.log.format | quote }}
         - {{ printf "--log=%s" .Values.log.filter | quote }}
         {{- if .Values.allowLinkLocal }}
@@ -73,6 +87,9 @@ spec:
         {{- end }}
         {{- if (.Values.webhook).enabled }}
         - --webhook-cert-dir=/webhook
+        {{- if ne $webhookPort 9443 }}
+        - "--webhook-listen=[::]:{{ $webhookPort }}"
+        {{- end }}
         {{- if .Values.webhook.denyIncompatible }}
         - --webhook-deny-incompatible
         {{- end }}
@@ -95,12 +112,12 @@ spec:
         {{- end }}
         ports:
         - name: metrics
-          containerPort: 8080
+          containerPort: {{ $metricsPort }}
         {{- $mounts := .Values.extraVolumeMounts | default list }}
         {{- $volumes := .Values.extraVolumes | default list }}
         {{- if (.Values.webhook).enabled }}
         - name: webhook
-          containerPort: 9443
+          containerPort: {{ $webhookPort }}
         {{- $secret := .Values.webhook.secretName | default (printf "%s-webhook" (include "schema-registrar.fullname" .)) }}
         {{- $mounts = append $mounts (dict "name" "webhook" "mountPath" "/webhook" "readOnly" true) }}
         {{- $volumes = append $volumes (dict "name" "webhook" "secret" (dict "secretName" $secret)) }}

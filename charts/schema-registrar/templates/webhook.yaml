@@ -6,35 +6,26 @@ metadata:
   name: {{ include "schema-registrar.clustername" . | quote }}
   labels:
     {{- include "schema-registrar.labels" . | nindent 4 }}
-  {{- if not .Values.webhook.secretName }}
   annotations:
+    # AKS would rewrite namespaceSelector, which then conflicts with server-side apply.
+    admissions.enforcer/disabled: "true"
+    {{- if not .Values.webhook.secretName }}
     cert-manager.io/inject-ca-from: {{ printf "%s/%s" .Release.Namespace $name | quote }}
-  {{- end }}
+    {{- end }}
 webhooks:
 - name: validate.schemaregistrar.dev
-  admissionReviewVersions: [v1]
-  sideEffects: None
-  timeoutSeconds: 5
   failurePolicy: {{ .Values.webhook.failurePolicy | default "Ignore" }}
-  clientConfig:
-    service: {name: {{ $name | quote }}, namespace: {{ .Release.Namespace | quote }}, path: /validate, port: 443}
-    {{- if .Values.webhook.secretName }}
-    caBundle: {{ required "webhook.secretName needs webhook.caBundle" .Values.webhook.caBundle | b64enc }}
-    {{- end }}
-  rules:
-  - apiGroups: [schemaregistrar.dev]
-    apiVersions: [v1alpha1]
-    resources: [schemaconsumers, schemas, subjectconfigs]
-    operations: [CREATE, UPDATE]
   # Finalizers and labels can be changed even while the webhook is down.
   matchConditions:
   - name: spec-changed
     expression: oldObject == null || object.spec != oldObject.spec
-  {{- with include "schema-registrar.namespaces" . }}
-  namespaceSelector:
-    matchExpressions:
-    - {key: kubernetes.io/metadata.name, operator: In, values: {{ splitList "," . | toJson }}}
-  {{- end }}
+  {{- include "schema-registrar.webhook" . | nindent 2 }}
+# For the check in the release's notes: with Fail, the API server says why it cannot reach the webhook.
+- name: test.schemaregistrar.dev
+  failurePolicy: Fail
+  objectSelector:
+    matchExpressions: [{key: schemaregistrar.dev/webhook-test, operator: Exists}]
+  {{- include "schema-registrar.webhook" . | nindent 2 }}
 {{- if not .Values.webhook.secretName }}
 ---
 apiVersion: cert-manager.io/v1
