@@ -9,7 +9,7 @@ TARGET := $(or $(CARGO_TARGET_DIR),target)
 
 .PHONY: demo sandbox test servers check lint fmt clippy deny unit image dist release-binary bench bench-scale fuzz
 .PHONY: test-extra extra-binary test-stress test-fakes test-harness test-operations test-oauth test-release test-pod
-.PHONY: test-registry test-long test-soak test-random
+.PHONY: test-registry test-restore test-long test-soak test-random
 
 ## demo: a guided run of the operator on real servers; `make demo KEEP=1` leaves them running
 demo:
@@ -30,6 +30,11 @@ test:
 test-registry:
 	@test -n "$$REGISTRY_URL" || { echo "usage: make test-registry REGISTRY_URL=http://localhost:8081" >&2; exit 2; }
 	cargo test --locked --test cluster -- --ignored --exact --quiet qualify::any_registry
+
+## test-restore: restores a backup into the empty registry at REGISTRY_URL, and verifies it; the schemas stay there
+test-restore:
+	@test -n "$$REGISTRY_URL" || { echo "usage: make test-restore REGISTRY_URL=http://localhost:8081" >&2; exit 2; }
+	cargo test --locked --test cluster -- --ignored --exact --quiet qualify::restore::any_registry
 
 ## test-extra: the further suites that CI runs. The fakes leave a core free for the optimised build
 test-extra:

@@ -79,15 +79,17 @@ jobs:
             --env KARAPACE_BOOTSTRAP_URI=localhost:9092 \
             --env KARAPACE_HOST=127.0.0.1 \
             --env KARAPACE_PORT=8081 \
-            ghcr.io/aiven-open/karapace:6.2.0 -m karapace
+            ghcr.io/aiven-open/karapace:6.2.4 -m karapace
       - name: Start Redpanda
         if: matrix.registry == 'redpanda'
         run: |
-          docker run --detach --name registry --network host redpandadata/redpanda:v25.2.1 \
+          docker run --detach --name registry --network host redpandadata/redpanda:v26.2.1 \
             redpanda start --mode dev-container --smp 1 --schema-registry-addr 127.0.0.1:8081
       # The build gives the registry time to elect its leader.
       - run: cargo test --locked --test cluster --no-run
       - run: curl --fail --retry 60 --retry-delay 2 --retry-all-errors "$REGISTRY_URL/subjects"
       - run: make test-registry
+      - name: Restore a backup of Confluent
+        run: make test-restore
       - if: failure()
         run: docker logs registry

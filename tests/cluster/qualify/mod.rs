@@ -4,6 +4,7 @@
 
 mod cleanup;
 pub mod proxy;
+mod restore;
 mod runner;
 
 use std::io::Write;
