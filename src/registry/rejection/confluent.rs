@@ -5,8 +5,9 @@ use super::{avro, karapace};
 use crate::registry::text::one_line;
 use crate::schema::Version;
 
+pub(super) const LOGICAL_VALIDITY: &str = "Logical validity (";
 /// The prefixes of list items.
-const ITEMS: [&str; 4] = ["{errorType:", "{oldSchemaVersion:", "Logical validity (", "Logical compatibility ("];
+const ITEMS: [&str; 4] = ["{errorType:", "{oldSchemaVersion:", LOGICAL_VALIDITY, "Logical compatibility ("];
 /// The prefixes of the items that end the list and describe no violation. The last is Redpanda's.
 const TRAILERS: [&str; 3] = ["{oldSchema:", "{validateFields:", "{compatibility:"];
 

@@ -24,6 +24,12 @@ pub struct Rejection {
 }
 
 impl Rejection {
+    /// Why the schema itself is not valid under Confluent's policy LOGICAL, whatever the level.
+    pub(crate) fn logical_invalidity(&self) -> Option<&str> {
+        let mut messages = self.violations.iter().map(|violation| violation.message.as_str());
+        messages.find(|message| message.starts_with(confluent::LOGICAL_VALIDITY))
+    }
+
     /// Parses the error of a register call.
     pub(super) fn of_register(message: &str) -> Rejection {
         let message = bounded(message);

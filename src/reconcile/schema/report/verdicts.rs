@@ -9,6 +9,8 @@ use crate::reconcile::schema::{Blocked, EngineAnswer, Explained, InSync, Observe
 use crate::registry::{Rejection, Violation};
 use crate::schema::Version;
 
+const LOGICALLY_INVALID: &str = "not valid under compatibilityPolicy: LOGICAL";
+
 /// The message of Compatible: only the verdict, because Ready has the details.
 pub fn compatible(observed: &Observed, plan: &Plan) -> String {
     let (Names { level, judged, .. }, offer) = (Names::of(observed), how_to_override(observed));
@@ -26,6 +28,9 @@ pub fn compatible(observed: &Observed, plan: &Plan) -> String {
         Plan::Refused(Refused::Incompatible { refusal, .. }) if is_about_reserved_fields(refusal) => {
             "rejected by validateFields, which applies at every level; rename the field, or keep its name reserved"
                 .to_owned()
+        }
+        Plan::Refused(Refused::Incompatible { refusal, .. }) if refusal.logical_invalidity().is_some() => {
+            format!("{LOGICALLY_INVALID}, which applies at every level; change the schema, or that setting")
         }
         Plan::Refused(Refused::Incompatible { compared, .. }) => {
             format!("not {level} compatible{}{also}{offer}", against(compared))
@@ -79,6 +84,9 @@ pub fn how_to_override(observed: &Observed) -> String {
 
 /// The verdict in one line: the level, the versions, and the first violation with its hint.
 pub fn incompatible(observed: &Observed, rejection: &Rejection, compared: &[Version]) -> String {
+    if let Some(reason) = rejection.logical_invalidity() {
+        return format!("{LOGICALLY_INVALID}: {reason}");
+    }
     let (level, against, all) = (Names::of(observed).level, against(compared), explained(observed, rejection));
     let line = match all.as_slice() {
         [theirs, ours, ..] if has_estimate(observed) => {
