@@ -81,10 +81,13 @@ spec:
                 maxLength: 256
                 type: string
               compatibilityPolicy:
-                description: STRICT, or LENIENT to accept new optional properties in an open JSON Schema.
+                description: >-
+                  STRICT, LENIENT to accept new optional properties in an open JSON Schema, or
+                  LOGICAL to add the registry's checks for Flink and Iceberg.
                 enum:
                 - STRICT
                 - LENIENT
+                - LOGICAL
                 type: string
               defaultMetadata:
                 description: Metadata that a new version gets unless it sets its own.
