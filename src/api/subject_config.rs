@@ -75,8 +75,8 @@ pub struct SubjectConfigSpec {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 256))]
     pub compatibility_group: Option<String>,
-    /// STRICT, LENIENT to accept new optional properties in an open JSON Schema, or LOGICAL to add the registry's checks
-    /// for Flink and Iceberg.
+    /// STRICT, LENIENT or LOGICAL. LENIENT accepts new optional properties in an open JSON Schema. LOGICAL adds the
+    /// registry's checks for Flink and Iceberg.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(extend("enum" = ["STRICT", "LENIENT", "LOGICAL"]))]
     pub compatibility_policy: Option<String>,

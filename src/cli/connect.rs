@@ -186,7 +186,7 @@ fn split_name_value_pairs<'a>(flag: &str, values: &'a [String]) -> Result<Vec<(&
 
 /// Accepts the values of `spec.implementation` in any case. CI services turn a variable that is not set into an empty one.
 fn parse_implementation(word: &str) -> Result<ImplementationChoice, String> {
-    let names = Implementation::KNOWN.map(|product| product.to_string());
+    let names = Implementation::names();
     match names.iter().find(|name| name.eq_ignore_ascii_case(word)) {
         Some(name) => serde_json::from_value(json!(name)).map_err(|error| error.to_string()),
         None if word.is_empty() || word.eq_ignore_ascii_case("Auto") => Ok(ImplementationChoice::Auto),

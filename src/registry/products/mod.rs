@@ -38,8 +38,13 @@ pub enum Implementation {
 }
 
 impl Implementation {
-    pub(crate) const KNOWN: [Implementation; 4] =
+    const KNOWN: [Implementation; 4] =
         [Implementation::Confluent, Implementation::Karapace, Implementation::Redpanda, Implementation::Apicurio];
+
+    /// The names of the products that a user can declare.
+    pub(crate) fn names() -> [String; 4] {
+        Implementation::KNOWN.map(|product| product.to_string())
+    }
 
     /// The product that a registry resource declares, if any.
     pub(crate) fn declared(choice: ImplementationChoice) -> Option<Implementation> {
