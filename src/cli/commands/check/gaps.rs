@@ -15,7 +15,7 @@ use crate::cli::repository::coverage::judged::JudgedTexts;
 use crate::cli::repository::coverage::levels::{UnreadLevel, unread_levels};
 use crate::cli::repository::coverage::revisions::changed_revisions;
 use crate::cli::repository::coverage::texts::{
-    declared_kinds, declares_our_kinds, has_lost_a_text, may_be_deployed, unjudged_texts,
+    Unjudged, declared_kinds, declares_our_kinds, has_lost_a_text, may_be_deployed, unjudged_texts,
 };
 use crate::cli::repository::environments::relevance::Change;
 use crate::cli::repository::formats::file_names::{is_candidate, is_schema_name};
@@ -153,7 +153,14 @@ impl CoveragePass<'_> {
 
     fn add_unjudged_texts(&self, changed: &[&PathBuf], judged: &JudgedTexts, gaps: &mut Gaps) {
         let others: Vec<_> = changed.iter().copied().filter(|file| !self.is_plain(file)).collect();
-        let texts = unjudged_texts(&others, self.change, judged);
+        let Unjudged { texts, unsearched } = unjudged_texts(&others, self.change, judged);
+        gaps.findings.extend(unsearched.into_iter().map(|(file, why)| {
+            let advice = "correct that, or exclude the file in registrar.yaml if it has none";
+            file_skipped(
+                &file,
+                format!("this file changed, but was not searched for schema texts, because {why}; {advice}"),
+            )
+        }));
         for text in &texts {
             let project = self.files.projects.nearest_project(&text.file);
             let advice = match self.files.state_of_file(&text.file) {

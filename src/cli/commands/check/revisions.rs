@@ -50,10 +50,10 @@ pub fn open_revisions(
         origin.as_ref().and_then(|origin| origin.files_before().zip(origin.tree_and_root()))
     {
         let found = match changed_paths.transpose()? {
-            Some(paths) => Changes::of_paths(paths, [disk, before]),
+            Some(paths) => Changes::of_paths(paths, [disk, before])?,
             None => Changes::by_content(root, [disk, before], &mut |path, [own, old]| {
                 classifier.compare_resources(path, own, (before, old))
-            }),
+            })?,
         };
         classifier.reuse_unchanged(before, &found);
         changes = Some(found);

@@ -137,7 +137,13 @@ pub fn missing_directory(former: &Environment, change: &Change<'_>) -> Option<Di
 
 /// The parts of deployers that could not be applied.
 pub fn deployer_doubts(found: &Found, files: &CachedTree<'_>) -> Vec<Doubt> {
-    let mut doubts = Vec::new();
+    let unfollowed = found.deployed.unfollowed.iter().map(|(file, why)| {
+        let message = format!(
+            "what this deployer applies is not checked, because {why}; list that environment in registrar.yaml"
+        );
+        Doubt { finding: file_skipped(file, message), concern: Concern::Any }
+    });
+    let mut doubts: Vec<_> = unfollowed.collect();
     for (environment, deployer) in found.selected.iter().filter_map(|one| Some((one, one.deployer.as_ref()?))) {
         let name = &environment.name;
         let mut add = |file: &Path, message| {

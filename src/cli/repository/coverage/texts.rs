@@ -7,10 +7,11 @@ use std::path::{Path, PathBuf};
 use super::judged::{JudgedTexts, comparable_form};
 use crate::cli::repository::environments::relevance::Change;
 use crate::cli::repository::formats::document::API_VERSION_PREFIX;
-use crate::cli::repository::formats::embedded::{EmbeddedText, find_texts};
+use crate::cli::repository::formats::embedded::{EmbeddedText, MAX_JSON_FINDS, find_texts, search};
 use crate::cli::repository::formats::file_names::is_schema_name;
-use crate::cli::repository::formats::source::{self, extension};
+use crate::cli::repository::formats::source::{self, InputError, extension};
 use crate::cli::repository::paths;
+use crate::cli::repository::tree::Tree;
 
 /// Prose and program code, whose examples and test data are not deployed.
 const UNDEPLOYED_EXTENSIONS: &str = "md mdx rst adoc html svg ipynb avpr lock log snap java kt scala groovy go py rb rs js mjs jsx ts \
@@ -21,6 +22,13 @@ pub struct UnjudgedText {
     pub current: EmbeddedText,
     /// The text at the same place before the change.
     pub earlier: Option<EmbeddedText>,
+}
+
+#[derive(Default)]
+pub struct Unjudged {
+    pub texts: Vec<UnjudgedText>,
+    /// The files that may have further texts, each with the reason why it was not searched to its end.
+    pub unsearched: Vec<(PathBuf, String)>,
 }
 
 /// Whether a file may be an input of some deployment tool.
@@ -35,21 +43,30 @@ pub fn may_be_deployed(file: &Path) -> bool {
 }
 
 /// `files` are the changed files to look at.
-pub fn unjudged_texts(files: &[&PathBuf], change: &Change<'_>, judged: &JudgedTexts) -> Vec<UnjudgedText> {
+pub fn unjudged_texts(files: &[&PathBuf], change: &Change<'_>, judged: &JudgedTexts) -> Unjudged {
     let earlier_texts = |file: &Path| find_texts(file, &change.before.text(file));
     let of_deleted_files = LazyCell::new(|| {
         let deleted = change.changes.files().filter(|file| may_be_deployed(file) && !change.head.has_file(file));
         deleted.flat_map(|file| earlier_texts(file)).map(|old| comparable_form(&old.text)).collect::<HashSet<_>>()
     });
-    let mut unjudged = Vec::new();
+    let mut unjudged = Unjudged::default();
     for file in files.iter().filter(|file| may_be_deployed(file)) {
         let text = change.head.text(file);
         let has_only_judged_resources =
             !text.contains("{{") && (1..=judged.resources_from(file)).contains(&text.matches("apiVersion").count());
-        if has_only_judged_resources || text.len() as u64 > source::MAX_MIB << 20 {
+        if has_only_judged_resources {
             continue;
         }
-        let current = find_texts(file, &text);
+        if text.is_empty() || text.len() as u64 > source::MAX_MIB << 20 {
+            unjudged.unsearched.extend(why_unreadable(file, change.head.tree).map(|why| ((*file).clone(), why)));
+            continue;
+        }
+        let found = search(file, &text);
+        if !found.is_complete {
+            let why = format!("it has more than {MAX_JSON_FINDS} schemas or invalid JSON objects");
+            unjudged.unsearched.push(((*file).clone(), why));
+        }
+        let current = found.texts;
         let mut earlier = if current.is_empty() { Vec::new() } else { earlier_texts(file) };
         let earlier_forms: Vec<_> = earlier.iter().map(|old| comparable_form(&old.text)).collect();
         let is_moved = |form: &String| match change.before.has_file(file) {
@@ -67,11 +84,23 @@ pub fn unjudged_texts(files: &[&PathBuf], change: &Change<'_>, judged: &JudgedTe
             let copies = changed_forms.iter().filter(|known| **known == form).count();
             changed_forms.push(form);
             if judged.count(file, &current.text) <= copies {
-                unjudged.push(UnjudgedText { file: (*file).clone(), current, earlier });
+                unjudged.texts.push(UnjudgedText { file: (*file).clone(), current, earlier });
             }
         }
     }
     unjudged
+}
+
+/// None for a file that is readable, deleted, or binary by git's rule.
+fn why_unreadable(file: &Path, tree: &dyn Tree) -> Option<String> {
+    const SNIFFED_BYTES: u64 = 8000;
+    let is_binary =
+        || tree.file(file).is_some_and(|entry| tree.read(&entry, SNIFFED_BYTES).is_ok_and(|start| start.contains(&0)));
+    match tree.text(file, source::MAX_MIB)?.err().filter(|_| !is_binary())? {
+        InputError::TooLarge { mib, .. } => Some(format!("it is larger than {mib} MiB")),
+        InputError::NotUtf8 { line, .. } => Some(format!("line {line} is not UTF-8")),
+        other => Some(other.to_string()),
+    }
 }
 
 /// Whether a file that still exists has fewer schema texts. What was deployed with one now gets another, or none.

@@ -7,9 +7,10 @@ use std::rc::Rc;
 use super::holder::{Holder, HolderReader};
 use crate::cli::repository::deployers::object::may_have_deployer;
 use crate::cli::repository::deployers::surroundings::{Applied, Repository};
-use crate::cli::repository::formats::document::Document;
+use crate::cli::repository::formats::document::{self, Document};
 use crate::cli::repository::paths;
 use crate::cli::repository::renderers::cached_tree::CachedTree;
+use crate::cli::repository::renderers::chart;
 use crate::cli::repository::renderers::definition::{Deployer, Environment, FileSelection, Settings};
 use crate::cli::repository::renderers::inputs::Inputs;
 use crate::cli::repository::renderers::outputs::Outputs;
@@ -26,6 +27,8 @@ pub struct Deployed {
     /// The environments that have deployers.
     pub holders: Vec<Environment>,
     pub failures: Vec<HolderFailure>,
+    /// The files with deployers that were not followed, each with the reason.
+    pub unfollowed: Vec<(PathBuf, String)>,
     /// The names of the deployers that apply files of this repository.
     pub resolved_names: HashSet<String>,
 }
@@ -110,11 +113,25 @@ impl DeployerSearch<'_> {
                 }
             }
         }
+        let too_deep = pending.iter().filter_map(|pending| pending.environment.deployer.as_ref());
+        let why = format!("deployers apply each other more than {MAX_DEPTH} levels deep");
+        deployed.unfollowed.extend(too_deep.map(|deployer| (deployer.file.clone(), why.clone())));
+        deployed.unfollowed.extend(deployer_files.into_iter().filter_map(|file| self.invalid_deployer(file)));
         for node in without_repeated_branches(nodes) {
             deployed.holders.extend(node.is_holder.then(|| node.environment.clone()));
             deployed.environments.extend(node.inputs.has_our_resources().then_some(node.environment));
         }
         deployed
+    }
+
+    /// A deployer that may patch our resources, and is not YAML. Helm checks the templates of a chart itself.
+    fn invalid_deployer(&self, file: &Path) -> Option<(PathBuf, String)> {
+        let text = self.files.text(file);
+        let may_patch_ours = |part: &&str| part.contains("Schema") || part.contains("SubjectConfig");
+        let mut parts = document::split_documents(&text).filter(may_patch_ours).filter(|part| may_have_deployer(part));
+        let is_invalid = parts.any(|part| document::parse_values_leniently(part).is_err());
+        let is_template = || chart::chart_of_template(self.files.tree, file).is_some();
+        (is_invalid && !is_template()).then(|| (file.to_owned(), "it is not valid YAML".to_owned()))
     }
 
     /// The known environments that have deployers, and an environment for each other file with one.

@@ -15,8 +15,8 @@ use crate::schema::json_text::Json;
 /// The limit on YAML in a string of YAML, such as a patch in a deployer in a values file.
 const MAX_NESTING: usize = 3;
 
-/// The limit on the places in one file where a JSON object is tried, because each try may read the rest of the file.
-const MAX_JSON_ATTEMPTS: usize = 200;
+/// The limit on the schemas and on the invalid JSON objects in a text that is not YAML. Each may cost a read of the whole text.
+pub const MAX_JSON_FINDS: usize = 200;
 
 pub struct EmbeddedText {
     /// Identifies it in another revision of the file.
@@ -36,16 +36,26 @@ pub enum Owner {
     TemplatedSchema(Option<Level>),
 }
 
+pub struct Search {
+    pub texts: Vec<EmbeddedText>,
+    /// False if [`MAX_JSON_FINDS`] ended it early.
+    pub is_complete: bool,
+}
+
 /// The schemas in a file's strings and literal blocks. A YAML or JSON file that is itself a schema has none.
 pub fn find_texts(path: &Path, text: &str) -> Vec<EmbeddedText> {
-    let mut found = Vec::new();
+    search(path, text).texts
+}
+
+pub fn search(path: &Path, text: &str) -> Search {
+    let (mut found, mut is_complete) = (Vec::new(), true);
     let is_data = matches!(&*extension(path), "yaml" | "yml" | "json");
     for (number, part) in document::split_documents(text).enumerate() {
         // A template may happen to be valid YAML, but its conditions then hide some of its blocks.
         let is_template = part.lines().any(|line| line.trim_start().starts_with("{{"));
         match document::parse_values_leniently(part).ok().filter(|_| is_data && !is_template) {
             Some(values) => values.iter().for_each(|value| visit_document(value, number, &mut found)),
-            None => scan_text(part, text, &mut found),
+            None => is_complete &= scan_text(part, text, &mut found),
         }
     }
     // Their order distinguishes blocks with the same name and key.
@@ -55,7 +65,7 @@ pub fn find_texts(path: &Path, text: &str) -> Vec<EmbeddedText> {
         *count += 1;
         embedded.place += &format!(" {count}");
     }
-    found
+    Search { texts: found, is_complete }
 }
 
 fn visit_document(value: &Value, number: usize, found: &mut Vec<EmbeddedText>) {
@@ -170,8 +180,9 @@ fn type_of_text(text: &str, key: &str) -> Option<SchemaType> {
     }
 }
 
-/// Finds the literal blocks of a text that is not YAML, and the JSON objects outside them.
-fn scan_text(part: &str, file: &str, found: &mut Vec<EmbeddedText>) {
+/// Finds the literal blocks of a text that is not YAML, and the JSON objects outside them. Returns whether it has
+/// reached the end.
+fn scan_text(part: &str, file: &str, found: &mut Vec<EmbeddedText>) -> bool {
     let indentation = |line: &str| line.len() - line.trim_start_matches([' ', '-']).len();
     let (mut lines, mut name, mut rest) = (part.lines().peekable(), "", String::new());
     while let Some(line) = lines.next() {
@@ -194,24 +205,26 @@ fn scan_text(part: &str, file: &str, found: &mut Vec<EmbeddedText>) {
             None => rest += &block,
         }
     }
-    scan_json(&rest, name, found);
-    scan_json(&rest.replace("\\\"", "\"").replace("\\n", " "), name, found);
+    let unescaped = rest.replace("\\\"", "\"").replace("\\n", " ");
+    scan_json(&rest, name, found) & scan_json(&unescaped, name, found)
 }
 
-fn scan_json(text: &str, name: &str, found: &mut Vec<EmbeddedText>) {
+fn scan_json(text: &str, name: &str, found: &mut Vec<EmbeddedText>) -> bool {
     static START: LazyLock<Option<Regex>> = LazyLock::new(|| {
         Regex::new(r#"\{\s*"(type|name|namespace|doc|\$schema|\$id|title|properties|fields)"\s*:"#).ok()
     });
-    let mut from = 0;
-    for _ in 0..MAX_JSON_ATTEMPTS {
+    let (mut from, mut finds) = (0, 0);
+    while finds <= MAX_JSON_FINDS {
         let Some(start) = START.as_ref().and_then(|pattern| pattern.find_at(text, from)).map(|found| found.start())
         else {
-            return;
+            return true;
         };
         let mut values = serde_json::Deserializer::from_str(&text[start..]).into_iter::<Value>();
         let length = values.next().and_then(Result::ok).map_or(1, |_| values.byte_offset());
         let object = &text[start..start + length];
-        let schema_type = type_of_text(object, "").filter(|_| found.iter().all(|known| known.text != object));
+        let schema_type = type_of_text(object, "");
+        finds += usize::from(length == 1 || schema_type.is_some());
+        let schema_type = schema_type.filter(|_| found.iter().all(|known| known.text != object));
         let place = format!("{name}/object");
         found.extend(schema_type.map(|schema_type| EmbeddedText {
             place,
@@ -221,6 +234,7 @@ fn scan_json(text: &str, name: &str, found: &mut Vec<EmbeddedText>) {
         }));
         from = start + length;
     }
+    false
 }
 
 fn owner_of_template(part: &str, file: &str) -> Owner {

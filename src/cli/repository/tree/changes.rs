@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use super::{Entry, MAX_MIB, Tree};
+use crate::cli::repository::formats::source::InputError;
 
 /// Says whether a file's two entries differ, if it can tell without reading them again.
 pub type Shortcut<'a> = dyn FnMut(&Path, [&Entry; 2]) -> Option<bool> + 'a;
@@ -15,15 +16,20 @@ pub struct Changes {
 
 impl Changes {
     /// Takes what git reports. A directory among the paths is a submodule or a link.
-    pub fn of_paths(changed: Vec<PathBuf>, trees: [&dyn Tree; 2]) -> Changes {
-        let files = changed
-            .into_iter()
-            .flat_map(|path| if path.is_dir() { differing_files(&path, trees, &mut |_, _| None) } else { vec![path] });
-        Changes { files: files.collect() }
+    pub fn of_paths(changed: Vec<PathBuf>, trees: [&dyn Tree; 2]) -> Result<Changes, InputError> {
+        let mut files = BTreeSet::new();
+        for path in changed {
+            files.extend(if path.is_dir() { differing_files(&path, trees, &mut |_, _| None)? } else { vec![path] });
+        }
+        Ok(Changes { files })
     }
 
-    pub fn by_content(directory: &Path, trees: [&dyn Tree; 2], shortcut: &mut Shortcut<'_>) -> Changes {
-        Changes { files: differing_files(directory, trees, shortcut).into_iter().collect() }
+    pub fn by_content(
+        directory: &Path,
+        trees: [&dyn Tree; 2],
+        shortcut: &mut Shortcut<'_>,
+    ) -> Result<Changes, InputError> {
+        Ok(Changes { files: differing_files(directory, trees, shortcut)?.into_iter().collect() })
     }
 
     pub fn files(&self) -> impl Iterator<Item = &PathBuf> {
@@ -50,9 +56,13 @@ impl Changes {
     }
 }
 
-/// Line endings do not count.
-fn differing_files(directory: &Path, trees: [&dyn Tree; 2], shortcut: &mut Shortcut<'_>) -> Vec<PathBuf> {
-    let [current, mut earlier] = trees.map(|tree| tree.list(directory).unwrap_or_default());
+/// Line endings do not count. A file that cannot be read may differ.
+fn differing_files(
+    directory: &Path,
+    trees: [&dyn Tree; 2],
+    shortcut: &mut Shortcut<'_>,
+) -> Result<Vec<PathBuf>, InputError> {
+    let (current, mut earlier) = (trees[0].list(directory)?, trees[1].list(directory)?);
     let content = |side: usize, entry: &Entry| {
         let bytes = trees[side].read(entry, MAX_MIB << 20).ok()?;
         Some(bytes.into_iter().filter(|byte| *byte != b'\r').collect::<Vec<_>>())
@@ -60,11 +70,13 @@ fn differing_files(directory: &Path, trees: [&dyn Tree; 2], shortcut: &mut Short
     earlier.retain(|_, entry| entry.omission.is_none());
     let mut differing = Vec::new();
     for (path, entry) in current.into_iter().filter(|(_, entry)| entry.omission.is_none()) {
-        let differs =
-            |old: Entry| shortcut(&path, [&entry, &old]).unwrap_or_else(|| content(0, &entry) != content(1, &old));
+        let differs = |old: Entry| {
+            shortcut(&path, [&entry, &old])
+                .unwrap_or_else(|| content(0, &entry).is_none_or(|own| Some(own) != content(1, &old)))
+        };
         if earlier.remove(&path).is_none_or(differs) {
             differing.push(path);
         }
     }
-    differing.into_iter().chain(earlier.into_keys()).collect()
+    Ok(differing.into_iter().chain(earlier.into_keys()).collect())
 }

@@ -1,0 +1,1 @@
+schema = {"type": "record", "name": "Parcel", "fields": [{"name": "id", "type": "int"}, {"name": "note", "type": "string"}]}
