@@ -19,6 +19,9 @@ pub const LEVEL: &str = "compatibility";
 /// The key of the mode in [`Settings`].
 pub const MODE: &str = "mode";
 
+/// The settings that an empty text removes.
+const TEXT_SETTINGS: [&str; 2] = ["alias", "compatibilityGroup"];
+
 const ASSOCIATED: &str = "the subject is associated with a topic, which GET /associations/subjects/SUBJECT names; \
     delete that association once the topic is no longer used";
 
@@ -126,6 +129,7 @@ impl Client {
         scope: Scope<'_>,
         settings: &Settings,
     ) -> Result<Written, RegistryError> {
+        let settings = &self.with_effective_removals(settings.clone());
         if let (Scope::Subject(subject), Some(level)) = (scope, level_of(settings)) {
             let others = settings.clone().into_iter().filter(|(name, _)| name != LEVEL).collect();
             return Ok(match self.set_config(subject, level, &others).await? {
@@ -138,6 +142,14 @@ impl Client {
         // Without force, IMPORT permanently deletes the scope's soft-deleted versions.
         let query = if settings.get(MODE).is_some_and(|mode| mode == "IMPORT") { "force=true" } else { "" };
         written(&self.settings_request("PUT", section, scope, query, Some(json!(settings))).await?)
+    }
+
+    fn with_effective_removals(&self, mut settings: Settings) -> Settings {
+        if self.dialect().quirks.ignores_null_settings {
+            let texts = settings.iter_mut().filter(|(name, _)| TEXT_SETTINGS.contains(&name.as_str()));
+            texts.filter(|(_, value)| value.is_null()).for_each(|(_, value)| *value = json!(""));
+        }
+        settings
     }
 
     pub(crate) async fn delete_settings(&self, section: Section, scope: Scope<'_>) -> Result<Written, RegistryError> {

@@ -177,6 +177,7 @@ impl Client {
             .send_candidate(Route::Lookup, subject, &path, query, submission, Placement::Append)
             .await?
             .about(subject)?;
+        let may_be_a_miss = self.dialect().quirks.lookup_miss_may_be_invalid && !submission.references.is_empty();
         match (reply.status, reply.code()) {
             (200, _) => {
                 let body = self.stored_body(&reply, subject)?;
@@ -187,6 +188,7 @@ impl Client {
                 }
             }
             (404, _) if reply.is_not_found() => Ok(Lookup::Absent),
+            (422, Some(42201)) if may_be_a_miss => Ok(Lookup::Absent),
             // 44302: Karapace does not support references in JSON Schema.
             (422, Some(42201 | 44302 | 422)) => Ok(Lookup::Invalid(reply.about_schema())),
             (500, _) if reply.is_candidate_failure() && self.capabilities().invalid_schema_is_500 => {

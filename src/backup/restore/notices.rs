@@ -4,11 +4,12 @@ use std::collections::{BTreeMap, HashMap};
 use std::fmt;
 use std::sync::Arc;
 
+use super::spares::Spare;
 use super::target::{Method, Target};
 use crate::backup::compare::State;
 use crate::backup::contents::Contents;
 use crate::backup::placeholder::is_placeholder;
-use crate::registry::archive::model::{Archived, VersionKey, describe_scope};
+use crate::registry::archive::model::{Archived, VersionKey, describe_scope, digest};
 
 #[derive(Clone, Debug, PartialEq)]
 pub enum Notice {
@@ -18,6 +19,8 @@ pub enum Notice {
     GuidsMayChange(usize),
     /// The registry judges imports by its level.
     ImportsAreChecked,
+    /// An import has the schema of a live version with another id, and lookups will find only one of them.
+    LookupMayFail { imported: VersionKey, live: VersionKey },
     /// A GUID covers the numbers of the referenced versions.
     GuidChanges(VersionKey),
     /// An import has a higher number than a version that was registered after the loss.
@@ -39,6 +42,10 @@ impl fmt::Display for Notice {
             Notice::ImportsAreChecked => f.write_str(
                 "this release rejects an import that violates its compatibility level; if it does, upgrade it to 7.3 or newer, and run this again"
             ),
+            Notice::LookupMayFail { imported, live } => write!(
+                f,
+                "{imported} has the same schema as {live} under another id, and this release then finds only one of them; producers with auto.register.schemas=false may fail until you upgrade it to 7.9"
+            ),
             Notice::GuidChanges(key) => write!(
                 f,
                 "{key} gets another GUID, because a version that it references has another number; messages that carry the old GUID instead of an id cannot be read"
@@ -52,7 +59,7 @@ impl fmt::Display for Notice {
     }
 }
 
-pub fn about_imports(wanted: &Contents, target: &Target, imports: &[Arc<Archived>]) -> Vec<Notice> {
+pub fn about_imports(wanted: &Contents, target: &Target, imports: &[Arc<Archived>], spares: &[Spare]) -> Vec<Notice> {
     let source = wanted.index();
     let mut notices = Vec::new();
     notices.extend((target.dialect.import.checks_imports && !imports.is_empty()).then_some(Notice::ImportsAreChecked));
@@ -63,6 +70,9 @@ pub fn about_imports(wanted: &Contents, target: &Target, imports: &[Arc<Archived
     });
     notices.extend(repointed.iter().map(|version| Notice::GuidChanges(version.key())));
     notices.extend((!others.is_empty()).then_some(Notice::GuidsMayChange(others.len())));
+    if target.dialect.import.finds_one_id_a_schema {
+        notices.extend(hidden_from_lookups(target, imports, spares));
+    }
     // Apicurio keeps the latest version of an existing subject.
     if target.method != Method::Native {
         let stored: HashMap<_, _> = latest_versions(&target.versions).collect();
@@ -73,6 +83,24 @@ pub fn about_imports(wanted: &Contents, target: &Target, imports: &[Arc<Archived
         }
     }
     notices
+}
+
+fn hidden_from_lookups(target: &Target, imports: &[Arc<Archived>], spares: &[Spare]) -> Vec<Notice> {
+    let content = |version: &Archived| {
+        digest(&(target.context_of(&version.subject), version.content_digest(), &version.metadata))
+    };
+    let mut live = HashMap::<_, Vec<_>>::new();
+    for version in target.versions.iter().chain(imports).filter(|version| !version.deleted) {
+        live.entry(content(version)).or_default().push(version);
+    }
+    // The twins of a spare are written again, so they are found.
+    let has_twins =
+        |import: &&Arc<Archived>| spares.iter().any(|spare| spare.placed == **import && !spare.twins.is_empty());
+    let notice = |import: &Arc<Archived>| {
+        let other = live.get(&content(import))?.iter().find(|other| other.id != import.id)?;
+        Some(Notice::LookupMayFail { imported: import.key(), live: other.key() })
+    };
+    imports.iter().filter(|import| !has_twins(import)).filter_map(notice).collect()
 }
 
 fn latest_versions(versions: &[Arc<Archived>]) -> impl Iterator<Item = (&str, &Arc<Archived>)> {

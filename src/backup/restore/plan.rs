@@ -110,7 +110,7 @@ pub fn plan(wanted: &Contents, target: &Target, options: Options) -> Plan {
     let modes = if has_modes { modes.writes(&scopes_of(wanted, target)) } else { ModeWrites::default() };
     kept.extend(modes.kept);
     let mut notices: Vec<_> = modes.left_in_import.into_iter().map(Notice::StaysInImportMode).collect();
-    notices.extend(notices::about_imports(wanted, target, &all_imports));
+    notices.extend(notices::about_imports(wanted, target, &all_imports, &spares));
     let is_notable = |write: &&Write| matches!(write, Write::Mode { mode: Some(mode), .. } if mode != READWRITE);
     let final_modes = modes.finish_subjects.iter().chain(&modes.finish_contexts).filter(is_notable).cloned().collect();
 

@@ -6,7 +6,9 @@ use super::loss::{Loss, Losses};
 use super::target::{Method, Target};
 use crate::backup::contents::{Contents, Scopes};
 use crate::registry::admin::LEVEL;
-use crate::registry::archive::model::{GLOBAL, OwnSettings, READWRITE, context_scope, describe_scope, is_subject};
+use crate::registry::archive::model::{
+    ALL_CONTEXTS, GLOBAL, OwnSettings, READWRITE, context_scope, describe_scope, is_subject,
+};
 use crate::registry::import::write::Write;
 use crate::registry::settings::Settings;
 
@@ -17,6 +19,10 @@ pub fn fit(wanted: &Contents, target: &Target, losses: &mut Losses) -> Scopes {
         let mut lose = |loss| losses.entry(loss).or_default().push(describe_scope(scope));
         if wanted.summary.has_contexts && !target.has_contexts && context_scope(scope) != GLOBAL {
             lose(Loss::Context);
+            continue;
+        }
+        if scope == ALL_CONTEXTS && !target.dialect.import.has_scope_above_contexts {
+            lose(Loss::Settings);
             continue;
         }
         let OwnSettings { mut config, mut mode } = settings.clone();

@@ -16,6 +16,7 @@ pub(super) fn dialect(release: Option<Release>) -> Dialect {
     let assumed = Dialect::assumed("Confluent");
     let is_at_least = |first| release.is_none_or(|release| release >= first);
     let has_contracts = is_at_least(Release(7, 4, 0));
+    let has_older_lookup = release.is_some_and(has_older_lookup);
     Dialect {
         profile: profile(release),
         capabilities: Capabilities { make_latest: release.is_none_or(can_make_latest), ..assumed.capabilities },
@@ -26,7 +27,9 @@ pub(super) fn dialect(release: Option<Release>) -> Dialect {
         quirks: Quirks {
             may_be_cloud: release.is_none(),
             has_settings: true,
+            ignores_null_settings: release.is_some_and(ignores_null_settings),
             reports_read_only_mode: true,
+            lookup_miss_may_be_invalid: has_older_lookup,
             normalizes_like_confluent: true,
             resolves_references_in_context: true,
             // No route tells the community edition, which drops rules, from the other editions of Platform.
@@ -50,8 +53,11 @@ pub(super) fn dialect(release: Option<Release>) -> Dialect {
             checks_imports: release.is_some_and(checks_imports),
             advice_if_mode_is_refused: Some("Confluent Platform needs mode.mutability=true"),
             keeps_settings: has_contracts,
+            has_scope_above_contexts: release.is_none_or(has_scope_above_contexts),
             allows_deleted_references: true,
             purges_deleted_twins: true,
+            forgets_live_twins: has_older_lookup,
+            finds_one_id_a_schema: has_older_lookup,
             ..assumed.import
         },
         ..assumed
@@ -77,6 +83,19 @@ fn profile(release: Option<Release>) -> Chosen {
 /// The first two releases of 7.7 and of 7.8 do not have the fix, although 7.6.4 does.
 fn can_make_latest(release: Release) -> bool {
     release >= Release(7, 6, 4) && !matches!(release, Release(7, 7 | 8, 0 | 1))
+}
+
+/// Whether a lookup uses only the index of contents, and does not compare the subject's versions.
+fn has_older_lookup(release: Release) -> bool {
+    release < Release(7, 6, 5) || matches!(release, Release(7, 7, ..3) | Release(7, 8, ..2))
+}
+
+fn ignores_null_settings(release: Release) -> bool {
+    release < Release(7, 7, 4) || matches!(release, Release(7, 8, ..3) | Release(7, 9, ..2))
+}
+
+fn has_scope_above_contexts(release: Release) -> bool {
+    release >= Release(7, 9, 5) && !matches!(release, Release(8, 0, ..3) | Release(8, 1, 0))
 }
 
 fn checks_imports(release: Release) -> bool {

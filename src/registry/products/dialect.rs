@@ -89,6 +89,8 @@ pub(crate) struct Quirks {
 
     /// A config holds more than a level.
     pub has_settings: bool,
+    /// It ignores null in a config. Only a setting that is text can be removed, with an empty text.
+    pub ignores_null_settings: bool,
     /// `GET /config/{subject}` ignores `defaultToGlobal`, and NONE cannot override the global level.
     pub ignores_default_to_global: bool,
     /// It returns no level for a soft-deleted subject, although it accepts one.
@@ -122,6 +124,8 @@ pub(crate) struct Quirks {
     pub normalizes_like_confluent: bool,
     /// It resolves the unqualified name of a referenced subject in the referrer's context.
     pub resolves_references_in_context: bool,
+    /// It also looks a schema up in other contexts, and calls it invalid if its references are not there.
+    pub lookup_miss_may_be_invalid: bool,
     /// It is known to store rule sets.
     pub stores_rules: bool,
 
@@ -210,6 +214,8 @@ pub(crate) struct Import {
     pub modes: Option<&'static [&'static str]>,
     /// A config holds more than a level.
     pub keeps_settings: bool,
+    /// It has the scope above all contexts, and the global scope can give up its mode to inherit from there.
+    pub has_scope_above_contexts: bool,
     /// The global level of a new registry.
     pub default_level: Level,
     /// A subject without a live version cannot have a level.
@@ -222,8 +228,10 @@ pub(crate) struct Import {
     pub allows_deleted_references: bool,
     /// An import permanently deletes the soft-deleted versions of its subject that have the same id.
     pub purges_deleted_twins: bool,
-    /// After it reads a soft-deleted version, it forgets that the subject has that schema in a live one.
+    /// After a spare is written, a lookup no longer finds the subject's live version with the same schema.
     pub forgets_live_twins: bool,
+    /// Of several ids with one schema, a lookup finds only the versions of the one that was written last.
+    pub finds_one_id_a_schema: bool,
 }
 
 impl Default for Import {
@@ -238,6 +246,7 @@ impl Default for Import {
             accepts_topic_records: false,
             modes: None,
             keeps_settings: false,
+            has_scope_above_contexts: true,
             default_level: Level::Backward,
             level_needs_live_version: false,
             keeps_texts: false,
@@ -246,6 +255,7 @@ impl Default for Import {
             allows_deleted_references: false,
             purges_deleted_twins: false,
             forgets_live_twins: false,
+            finds_one_id_a_schema: false,
         }
     }
 }

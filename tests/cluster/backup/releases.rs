@@ -101,3 +101,50 @@ async fn newer_karapace_has_contexts_if_it_lists_them(#[values(false, true)] lis
 
     assert_eq!(report["backup"]["hasContexts"], lists_contexts);
 }
+
+#[tokio::test]
+async fn settings_above_all_contexts_are_a_loss_on_confluent_7() {
+    let ((_fake, source), (fake, target)) = (started(Flavour::Confluent).await, started(Flavour::Confluent).await);
+    fake.deploy(Deployment::of_release([7, 6, 1]));
+    add(&source, "users", "User", "mail:string").await;
+    source.set_level(":.__GLOBAL:", "FULL_TRANSITIVE").await;
+    source.set_mode(":.__GLOBAL:", "READONLY").await;
+
+    let output =
+        back_up(source.url()).await.expect(&restore(target.url(), "--apply --accept-loss"), 0, "Restored 1").await;
+
+    assert!(output.contains("are dropped (1):\n  context \":.__GLOBAL:\""), "{output}");
+    assert_eq!(target.get("/mode").await["mode"], "READWRITE");
+}
+
+#[tokio::test]
+async fn setting_that_the_registry_drops_is_listed() {
+    let ((source_fake, source), (fake, target)) =
+        (started(Flavour::Confluent).await, started(Flavour::Confluent).await);
+    fake.deploy(Deployment::of_release([8, 0, 0]));
+    add(&source, "users", "User", "mail:string").await;
+    source_fake.behind("PUT", "/config/users", json!({"compatibility": "FULL", "compatibilityPolicy": "LENIENT"}));
+
+    let output = back_up(source.url()).await.expect(&restore(target.url(), "--apply"), 1, "Not as in the backup").await;
+
+    assert!(output.contains("LENIENT"), "{output}");
+}
+
+#[rstest::rstest]
+#[case([7, 6, 1], true)]
+#[case([7, 9, 0], false)]
+#[tokio::test]
+async fn plan_says_when_a_second_id_of_a_schema_hides_the_first(#[case] release: [u32; 3], #[case] expected: bool) {
+    let (workspace, (fake, target)) = (backup_of_one_version().await, started(Flavour::Confluent).await);
+    fake.deploy(Deployment::of_release(release));
+    fake.ids_from(50);
+    add(&target, "customers", "User", "mail:string").await;
+
+    let output = workspace.expect(&restore(target.url(), "--accept-loss"), 3, "To import (1)").await;
+
+    assert_eq!(
+        output.contains(r#""users" version 1 has the same schema as "customers" version 1"#),
+        expected,
+        "{output}"
+    );
+}

@@ -45,3 +45,16 @@ async fn a_reset_that_is_partly_ignored_is_reported_and_releases_the_resource() 
     assert_eq!(stage.registry.effective_config(&subject).await, left);
     stage.end_without_vetting().await;
 }
+
+#[tokio::test]
+async fn alias_and_group_are_removed_although_null_is_ignored() {
+    let (stage, _fake) = connected("ignored-null", [7, 6, 1]).await;
+    for (alias, group) in [("elsewhere", "major"), ("", "")] {
+        stage.apply_config("orders", json!({"alias": alias, "compatibilityGroup": group})).await;
+        assert_eq!(stage.until_decided("SubjectConfig", "orders").await.reason(), "InSync");
+    }
+
+    let config = stage.registry.effective_config(&stage.subject("orders")).await;
+    assert_eq!(config, json!({"compatibilityLevel": "BACKWARD"}));
+    stage.end().await;
+}

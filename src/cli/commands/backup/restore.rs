@@ -275,9 +275,13 @@ fn report_outcome(text: &mut TextReport, first: &Plan, outcome: &Outcome, target
         report::advise_on_blocked_plan(text, last, options);
         return EXIT_BLOCKED;
     }
+    // Only the read-back shows which settings a release does not know.
+    let dropped: Vec<_> = last.kept.iter().filter(|difference| !first.kept.contains(difference)).collect();
+    text.add_items("Not as in the backup after the restore", &dropped);
     let restored = last.present.saturating_sub(first.present);
     text.add_line(format_args!("Restored {}, and read everything back.", count_with_noun(restored, "version")));
-    if rejections.is_empty() && new_conflicts.is_empty() { EXIT_DONE } else { EXIT_BLOCKED }
+    let has_unaccepted_loss = !dropped.is_empty() && !options.accepts_loss;
+    if rejections.is_empty() && new_conflicts.is_empty() && !has_unaccepted_loss { EXIT_DONE } else { EXIT_BLOCKED }
 }
 
 fn advice_after_interruption(method: Method) -> &'static str {
