@@ -112,6 +112,7 @@ pub async fn capture(scan: Scan<'_>, release: Option<String>, digests: &DigestCa
         highest_ids: inventory.highest_ids,
         ambiguous_ids,
         ledger: None,
+        accounts_for_earlier: false,
     };
     let content = (&inventory.subjects, &scopes, &summary.highest_ids);
     // The names of stored backups contain this digest, so it must not change for other registries.

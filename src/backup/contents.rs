@@ -41,6 +41,9 @@ pub struct Summary {
     /// None in a backup of release 0.3.0.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ledger: Option<Declarations>,
+    /// Whether its writer found that it holds, or declares as deleted, every id of the earlier backups of its prefix.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub accounts_for_earlier: bool,
 }
 
 /// An id whose versions have different schemas.

@@ -46,12 +46,13 @@ pub fn encrypts(rule_set: &Value) -> bool {
 }
 
 impl Contents {
-    /// What the backup does not hold. Release 0.3.0 did not record the keys of encrypted fields as missing.
-    pub fn gaps(&self) -> Vec<&str> {
-        let recorded = self.summary.unknown.iter().map(String::as_str);
+    /// Release 0.3.0 did not record the keys of encrypted fields as missing.
+    pub fn with_unrecorded_gaps(mut self) -> Contents {
         let has_encryption = self.versions.iter().filter_map(|version| version.rule_set.as_ref()).any(encrypts);
-        let keys = has_encryption.then_some(ENCRYPTION_KEYS);
-        keys.into_iter().chain(recorded.filter(|gap| Some(*gap) != keys)).collect()
+        if has_encryption && !self.summary.unknown.iter().any(|gap| gap == ENCRYPTION_KEYS) {
+            self.summary.unknown.insert(0, ENCRYPTION_KEYS.to_owned());
+        }
+        self
     }
 }
 
@@ -60,6 +61,14 @@ mod tests {
     use serde_json::json;
 
     use super::*;
+    use crate::registry::archive::model::Archived;
+
+    #[test]
+    fn older_backup_with_encrypted_fields_gets_the_gap_once() {
+        let version = Archived { rule_set: Some(json!({"domainRules": [{"type": "ENCRYPT"}]})), ..Archived::default() };
+        let contents = Contents { versions: vec![version.into()], ..Contents::default() };
+        assert_eq!(contents.with_unrecorded_gaps().with_unrecorded_gaps().summary.unknown, [ENCRYPTION_KEYS]);
+    }
 
     #[rstest::rstest]
     #[case::field(json!({"domainRules": [{"type": "CEL"}, {"type": "ENCRYPT"}]}), true)]

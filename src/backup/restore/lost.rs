@@ -1,6 +1,7 @@
 //! Finds the rules, metadata and configs of a backup that a registry could hold, and lacks. Pure.
 
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 use serde_json::{Value, json};
 
@@ -9,7 +10,7 @@ use super::settings;
 use super::target::Target;
 use crate::backup::compare::State;
 use crate::backup::contents::Contents;
-use crate::registry::archive::model::describe_scope;
+use crate::registry::archive::model::{Archived, describe_scope};
 
 /// The scopes whose settings [`lost_settings`] needs.
 pub fn configured_scopes(wanted: &Contents, target: &Target) -> BTreeSet<String> {
@@ -30,6 +31,22 @@ pub fn lost_settings(wanted: &Contents, target: &Target) -> Vec<String> {
         }
     }
     lost
+}
+
+/// What the imports of a plan should have kept, and did not. A registry that hides its release may be older than assumed.
+pub fn dropped_from(imports: &[Arc<Archived>], target: &Target) -> Vec<String> {
+    let stored = target.index();
+    let mut dropped = Vec::new();
+    for import in imports {
+        let Some(found) = stored.get(&import.key()).filter(|found| found.id == import.id) else { continue };
+        if import.metadata.as_ref().is_some_and(|had| !contains(found.metadata.as_ref(), had)) {
+            dropped.push(format!("{} lacks metadata that it had", import.key()));
+        }
+        if target.dialect.listing.has_guids && import.guid.is_some() && found.guid.is_none() {
+            dropped.push(format!("{} has no GUID, so messages that carry it cannot be read", import.key()));
+        }
+    }
+    dropped
 }
 
 fn lost_contracts(wanted: &Contents, target: &Target) -> Vec<String> {

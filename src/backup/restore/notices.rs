@@ -1,6 +1,6 @@
 //! The effects of a restore that need no consent, but may surprise. Pure.
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::fmt;
 use std::sync::Arc;
 
@@ -21,6 +21,10 @@ pub enum Notice {
     ImportsAreChecked,
     /// An import has the schema of a live version with another id, and lookups will find only one of them.
     LookupMayFail { imported: VersionKey, live: VersionKey },
+    /// The subject has metadata or `normalize`, and comes from a release with more lenient lookups.
+    LookupIsStricter(String),
+    /// It references a spare, so its references are no longer those that its producers send.
+    ReferenceMoves(VersionKey),
     /// A GUID covers the numbers of the referenced versions.
     GuidChanges(VersionKey),
     /// An import has a higher number than a version that was registered after the loss.
@@ -46,6 +50,14 @@ impl fmt::Display for Notice {
                 f,
                 "{imported} has the same schema as {live} under another id, and this release then finds only one of them; producers with auto.register.schemas=false may fail until you upgrade it to 7.9"
             ),
+            Notice::LookupIsStricter(subject) => write!(
+                f,
+                "{subject:?} has metadata or normalize, and this release may not find its versions for producers with auto.register.schemas=false; try them before you switch"
+            ),
+            Notice::ReferenceMoves(key) => write!(
+                f,
+                "{key} will reference a spare, so consumers get it, but its producers no longer find it; register their schema again, or restore into an empty registry"
+            ),
             Notice::GuidChanges(key) => write!(
                 f,
                 "{key} gets another GUID, because a version that it references has another number; messages that carry the old GUID instead of an id cannot be read"
@@ -63,15 +75,21 @@ pub fn about_imports(wanted: &Contents, target: &Target, imports: &[Arc<Archived
     let source = wanted.index();
     let mut notices = Vec::new();
     notices.extend((target.dialect.import.checks_imports && !imports.is_empty()).then_some(Notice::ImportsAreChecked));
+    let is_repointed = |version: &&Arc<Archived>| {
+        source.with_id_of(version).is_some_and(|original| original.references != version.references)
+    };
+    let moved = imports.iter().filter(is_repointed).filter(|version| !version.deleted);
+    notices.extend(moved.map(|version| Notice::ReferenceMoves(version.key())));
     // Elsewhere, losing the GUIDs needs consent.
     let with_guid = imports.iter().filter(|version| version.guid.is_some() && target.dialect.listing.has_guids);
-    let (repointed, others): (Vec<_>, Vec<_>) = with_guid.partition(|version| {
-        source.with_id_of(version).is_some_and(|original| original.references != version.references)
-    });
+    let (repointed, others): (Vec<_>, Vec<_>) = with_guid.partition(is_repointed);
     notices.extend(repointed.iter().map(|version| Notice::GuidChanges(version.key())));
     notices.extend((!others.is_empty()).then_some(Notice::GuidsMayChange(others.len())));
     if target.dialect.import.finds_one_id_a_schema {
         notices.extend(hidden_from_lookups(target, imports, spares));
+    }
+    if target.dialect.import.has_stricter_lookups {
+        notices.extend(with_lenient_lookups(wanted, target, imports).into_iter().map(Notice::LookupIsStricter));
     }
     // Apicurio keeps the latest version of an existing subject.
     if target.method != Method::Native {
@@ -83,6 +101,18 @@ pub fn about_imports(wanted: &Contents, target: &Target, imports: &[Arc<Archived
         }
     }
     notices
+}
+
+/// The subjects whose producers may rely on the lookups of a newer release. Only such a release has GUIDs.
+fn with_lenient_lookups(wanted: &Contents, target: &Target, imports: &[Arc<Archived>]) -> BTreeSet<String> {
+    let normalizes = |subject: &str| {
+        let mut configs = target.lineage(subject).into_iter().filter_map(|scope| wanted.scopes.get(scope));
+        configs.any(|settings| settings.config.get("normalize").is_some_and(|normalize| normalize == true))
+    };
+    let live = imports.iter().filter(|version| version.guid.is_some() && !version.deleted);
+    live.filter(|version| version.metadata.is_some() || normalizes(&version.subject))
+        .map(|version| version.subject.clone())
+        .collect()
 }
 
 fn hidden_from_lookups(target: &Target, imports: &[Arc<Archived>], spares: &[Spare]) -> Vec<Notice> {

@@ -86,12 +86,15 @@ pub fn plan(wanted: &Contents, target: &Target, options: Options) -> Plan {
 
     let has_modes = target.method == Method::ImportMode;
     let mut modes = Modes::new(&scopes, target, wanted.summary.only.is_none());
-    let mut deletes = Vec::new();
+    let (mut deletes, mut placeholder_deletes) = (Vec::new(), Vec::new());
     // Referrers are deleted first.
     for Undeleted { key, is_imported } in undeleted.into_iter().rev() {
-        // A run that was undone leaves its placeholder live.
-        let is_placeholder = key.subject == reserve::subject_in(context_scope(&key.subject));
-        let is_ours = is_imported || (has_modes && (is_placeholder || modes.awaits_deletion(&key)));
+        // This delete comes before any import, and so shows whether the account may make the others.
+        if has_modes && placeholders.iter().any(|placeholder| placeholder.key() == key) {
+            placeholder_deletes.push(vec![Write::SoftDelete(key)]);
+            continue;
+        }
+        let is_ours = is_imported || (has_modes && modes.awaits_deletion(&key));
         if !is_ours {
             kept.push(format!("{key} was soft-deleted, and stays live in the registry"));
             modes.keep_live(key);
@@ -125,7 +128,7 @@ pub fn plan(wanted: &Contents, target: &Target, options: Options) -> Plan {
     };
     Plan {
         lock,
-        protect: stage(vec![vec![modes.add_notes, modes.enter_import], reserve_ids]),
+        protect: stage(vec![vec![modes.add_notes, modes.enter_import], reserve_ids, placeholder_deletes]),
         fill: stage(vec![spare_deletes, import_batches(&imports, target), deletes, vec![configs]]),
         finish: stage(vec![vec![modes.finish_subjects, modes.finish_contexts, modes.remove_notes]]),
         present,

@@ -120,7 +120,7 @@ fn written(plan: &Plan) -> String {
 
 #[rstest]
 #[case::nothing_is_missing("a/1=1:A", "a/1=1:A b/1=2:B", "")]
-#[case::ids_are_reserved_first("a/1=1:A", "", "*=IMPORT +reserved/101 +a/1 -reserved/101 *=READWRITE")]
+#[case::ids_are_reserved_first("a/1=1:A", "", "*=IMPORT +reserved/101 -reserved/101 +a/1 *=READWRITE")]
 #[case::counter_is_high_enough("a/1=1:A", "z/1=500:Z", "*=IMPORT +a/1 *=READWRITE")]
 #[case::references_first("a/1=1:A>b b/1=2:B", "z/1=500:Z", "*=IMPORT +b/1 +a/1 *=READWRITE")]
 #[case::referrers_are_deleted_first("a/1=1:A! b/1=2:B!>a", "z/1=500:Z", "*=IMPORT +a/1 +b/1 -b/1 -a/1 *=READWRITE")]
@@ -145,7 +145,7 @@ fn written(plan: &Plan) -> String {
     "z/1=500:Z a=READONLY",
     "mode-note=READONLY *=IMPORT a=IMPORT +a/1 a=READONLY *=READWRITE mode-note="
 )]
-#[case::resumed_before_the_deletes("a/1=1:A!", "a/1=1:A reserved/101=101 *=IMPORT", "-a/1 -reserved/101 *=READWRITE")]
+#[case::resumed_before_the_deletes("a/1=1:A!", "a/1=1:A reserved/101=101 *=IMPORT", "-reserved/101 -a/1 *=READWRITE")]
 #[case::resumed_with_a_live_note("a/1=1:A!", "a/1=1:A *=IMPORT live-note=READWRITE", "*=READWRITE live-note=")]
 #[case::resumed_with_a_mode_note("a/1=1:A", "a/1=1:A a=IMPORT mode-note=READONLY", "a=READONLY mode-note=")]
 #[case::only_a_note_is_left("a/1=1:A", "a/1=1:A a=READONLY mode-note=READONLY", "mode-note=")]

@@ -9,6 +9,7 @@ use super::plan::Batch;
 use super::target::Target;
 use crate::reconcile::{RegistryFailure, Writer};
 use crate::registry::RegistryError;
+use crate::registry::archive::model::IMPORT;
 use crate::registry::archive::versions::{ReadError, Scan};
 use crate::registry::import::write::{Answer, Write};
 
@@ -82,11 +83,14 @@ fn record(
 ) -> Result<(), RestoreError> {
     // A plan cannot leave out a bundle, so it would only be sent again.
     let is_optional = tolerates_rejections && !matches!(write, Write::Bundle(_));
-    let advice = target.dialect.import.advice_if_mode_is_refused.filter(|_| matches!(write, Write::Mode { .. }));
+    // Only IMPORT mode tells the next run that a version still has to be soft-deleted. Until then it may be the latest.
+    let needs_lock = matches!((write, &answer), (Write::SoftDelete(_), Ok(Answer::Forbidden(_))));
+    let enters_import = matches!(write, Write::Mode { mode: Some(mode), .. } if mode == IMPORT);
+    let advice = target.dialect.import.advice_if_mode_is_refused.filter(|_| enters_import);
     let write = write.to_string();
     match answer {
         Ok(Answer::Accepted) => Ok(()),
-        Ok(Answer::Rejected(why) | Answer::Forbidden(why)) if is_optional => {
+        Ok(Answer::Rejected(why) | Answer::Forbidden(why)) if is_optional && !needs_lock => {
             target.rejections.insert(write, why);
             Ok(())
         }

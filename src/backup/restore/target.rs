@@ -7,6 +7,7 @@ use serde_json::{Value, json};
 
 use crate::backup::compare::Index;
 use crate::backup::contents::Scopes;
+use crate::backup::placeholder::is_placeholder;
 use crate::registry::archive::model::{ALL_CONTEXTS, Archived, GLOBAL, id_space};
 use crate::registry::features::Contracts;
 use crate::registry::import::write::Write;
@@ -70,6 +71,11 @@ impl Target {
     /// A version's rules, if some edition of the product can hold them.
     pub fn storable_rules(&self, version: &Archived) -> Option<Value> {
         version.rule_set.clone().filter(|_| self.contracts == Contracts::All)
+    }
+
+    /// Whether it has soft-deleted versions other than placeholders.
+    pub fn has_deleted_versions(&self) -> bool {
+        self.versions.iter().any(|version| version.deleted && !is_placeholder(version))
     }
 
     pub fn has_rejected(&self, write: &Write) -> bool {

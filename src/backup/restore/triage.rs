@@ -266,16 +266,16 @@ impl<'a> Rules<'a> {
             let skipped = Obstacle::Skipped(format!("references {key}, which cannot be restored"));
             return Err(if at_number.is_some() { conflict(ConflictKind::Reference(key)) } else { skipped });
         };
-        if found.version == reference.version || !found.deleted || self.target.dialect.import.allows_deleted_references
-        {
-            return Ok(ArchivedReference { version: found.version, ..reference.clone() });
-        }
+        // A live version with the same schema is better than a spare: producers and the GUID refer to its number.
         let is_substitute =
-            |holder: &&Arc<Archived>| !holder.deleted && self.planned.is_same_schema(found, &self.planned, holder);
-        at_number
-            .filter(is_substitute)
-            .map(|_| reference.clone())
-            .ok_or_else(|| conflict(ConflictKind::SpareReference(key)))
+            |holder: &Arc<Archived>| !holder.deleted && self.planned.is_same_schema(found, &self.planned, holder);
+        if found.version == reference.version || (found.deleted && at_number.is_some_and(is_substitute)) {
+            return Ok(reference.clone());
+        }
+        match !found.deleted || self.target.dialect.import.allows_deleted_references {
+            true => Ok(ArchivedReference { version: found.version, ..reference.clone() }),
+            false => Err(conflict(ConflictKind::SpareReference(key))),
+        }
     }
 
     /// The live versions with a spare's schema, if the registry would forget them. Their producers would then register

@@ -5,6 +5,7 @@ use super::send::{RestoreError, send};
 use super::target::Target;
 use crate::backup::contents::Scopes;
 use crate::reconcile::Writer;
+use crate::registry::archive::model::{IMPORT, READWRITE};
 use crate::registry::archive::versions::Scan;
 use crate::registry::import::write::Write;
 
@@ -31,14 +32,34 @@ pub(super) async fn unlock(
         // A scope that refused the lock refuses its reversal too, and still has its mode.
         send(writer, scan, batch, true, target).await?;
         for write in batch.iter().flatten() {
-            if let Write::Mode { scope, mode } = write
-                && scan.reader.settings(scope).await?.mode != *mode
-            {
+            let Write::Mode { scope, mode } = write else { continue };
+            let found = scan.reader.settings(scope).await?.mode;
+            if found.as_deref() == Some(IMPORT) && mode.is_none() {
+                set_inherited_mode(writer, scan, scope, target).await?;
+            } else if found != *mode {
                 return Err(RestoreError::NotHeld(write.to_string()));
             }
         }
     }
     Ok(())
+}
+
+/// For an account that may set a mode, but not remove one.
+async fn set_inherited_mode(
+    writer: &Writer,
+    scan: Scan<'_>,
+    scope: &str,
+    target: &mut Target,
+) -> Result<(), RestoreError> {
+    let mut mode = None;
+    for parent in target.lineage(scope).into_iter().filter(|parent| *parent != scope) {
+        // A parent that is still locked has no mode to return to either.
+        mode = mode.or(scan.reader.settings(parent).await?.mode.filter(|mode| mode != IMPORT));
+    }
+    let mode = mode.or_else(|| Some(READWRITE.to_owned()));
+    let write = Write::Mode { scope: scope.to_owned(), mode: mode.clone() };
+    send(writer, scan, &[vec![write.clone()]], false, target).await?;
+    if scan.reader.settings(scope).await?.mode == mode { Ok(()) } else { Err(RestoreError::NotHeld(write.to_string())) }
 }
 
 /// Undoes a lock after a refusal. After any other error a write may still land, and the next run then needs the notes.

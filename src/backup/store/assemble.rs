@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use super::error::StoreError;
 use super::followed::Followed;
-use super::series::{Name, Series};
+use super::series::Series;
 use crate::backup::contents::Contents;
 use crate::backup::file::FileError;
 use crate::ids::set::{Id, IdSet};
@@ -19,22 +19,26 @@ pub struct Assembled {
     pub notes: Vec<String>,
 }
 
-/// `is_asked_for` selects among the ids that are gone without an evident loss.
+/// `is_asked_for` selects among the ids that are gone without an evident loss. `skips_unknown_ids` gives up those that
+/// only an older, archived backup may hold.
 pub async fn assemble(
     series: &Series,
     followed: &Followed,
     is_asked_for: impl Fn(&Record) -> bool,
+    skips_unknown_ids: bool,
 ) -> Result<Assembled, StoreError> {
     let timeline = &followed.timeline;
     let location = |position: usize| series.location(&followed.names[position]);
     let is_damaged =
         |error: &StoreError| matches!(error, StoreError::File { source, .. } if !matches!(source, FileError::Newer(_)));
-    // A lifecycle rule archives the oldest backups. That must not stop a restore of the newer ones.
-    let is_superseded = |name: &Name| timeline.base().is_some_and(|base| *name < followed.names[base]);
-    let may_pass_over =
-        |(name, error): &&(Name, StoreError)| is_damaged(error) || (error.is_archived() && is_superseded(name));
-    if let Some((_, error)) = followed.passed_over.iter().find(|passed| !may_pass_over(passed)) {
-        return Err(StoreError::Incomplete(error.to_string()));
+    for (name, error) in followed.passed_over.iter().filter(|(_, error)| !is_damaged(error)) {
+        let is_older = timeline.base().is_some_and(|base| *name < followed.names[base]);
+        if !(error.is_archived() && is_older) {
+            return Err(StoreError::Incomplete(error.to_string()));
+        }
+        if !(followed.is_superseded(name) || skips_unknown_ids) {
+            return Err(StoreError::Archived(error.to_string()));
+        }
     }
     let base = timeline.base().ok_or_else(|| StoreError::NoBackup(series.prefix()))?;
     if let Some(rival) = timeline.contested_by() {
@@ -78,7 +82,10 @@ fn notes(series: &Series, followed: &Followed, base: usize) -> Vec<String> {
     let mut notes: Vec<_> = followed
         .passed_over
         .iter()
-        .map(|(_, error)| format!("passed over, with any ids that only it has: {error}"))
+        .map(|(name, error)| match followed.is_superseded(name) {
+            true => format!("passed over, because a newer backup accounts for its ids: {error}"),
+            false => format!("passed over, with any ids that only it has: {error}"),
+        })
         .collect();
     let newer = &followed.names[base + 1..];
     if let Some(newest) = newer.last() {

@@ -22,6 +22,11 @@ pub enum StoreError {
     Ambiguous { one: String, other: String },
     #[error("{0}; it may hold ids that no other backup has, so make it readable, or name one file")]
     Incomplete(String),
+    #[error(
+        "{0}; it may hold ids that no newer backup has, so retrieve it from the archive, or add --missing skip if the \
+         registry has lost nothing between it and the newest backup"
+    )]
+    Archived(String),
     #[error("{0} has no readable backup; check the prefix, or name one file")]
     NoBackup(String),
 }
@@ -56,6 +61,11 @@ impl StoreError {
 /// Whether the store answered with HTTP 400. The library has no type for that.
 pub(super) fn is_bad_request(error: &object_store::Error) -> bool {
     cause(error).starts_with("400 ")
+}
+
+pub(super) fn is_about_checksums(error: &object_store::Error) -> bool {
+    let cause = cause(error).to_lowercase();
+    cause.contains("checksum") || cause.contains("md5")
 }
 
 fn with_advice(error: &object_store::Error, advice_about_keys: Option<&str>) -> String {

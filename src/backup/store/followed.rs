@@ -23,13 +23,22 @@ pub struct Followed {
     pub names: Vec<Name>,
     /// The backups that are damaged, or that the store does not give out, as after they were archived.
     pub passed_over: Vec<(Name, StoreError)>,
+    /// The newest backup that accounts for the ids of all earlier ones.
+    accounted_until: Option<Name>,
     pub digests: Arc<DigestCache>,
 }
 
 impl Followed {
     pub fn new(owner: Option<Owner>, digests: Arc<DigestCache>) -> Followed {
         let timeline = owner.clone().map_or_else(Timeline::default, Timeline::for_operator);
-        Followed { owner, timeline: Arc::new(timeline), names: Vec::new(), passed_over: Vec::new(), digests }
+        Followed {
+            owner,
+            timeline: Arc::new(timeline),
+            names: Vec::new(),
+            passed_over: Vec::new(),
+            accounted_until: None,
+            digests,
+        }
     }
 
     /// Reads the whole series for a command.
@@ -71,6 +80,9 @@ impl Followed {
             match series.outline(name, &self.digests).await.and_then(|outline| outline.map_err(damaged)) {
                 Ok(_) if Some(name) < self.names.last() => return Ok(false),
                 Ok(outline) => {
+                    if outline.summary.accounts_for_earlier {
+                        self.accounted_until = Some(name.clone());
+                    }
                     let facts = facts(name, outline.summary, &outline.scopes);
                     Arc::make_mut(&mut self.timeline).push(facts, outline.snapshot);
                     self.names.push(name.clone());
@@ -80,6 +92,16 @@ impl Followed {
             }
         }
         Ok(true)
+    }
+
+    /// Whether a newer, readable backup is known to account for every id of this one.
+    pub fn is_superseded(&self, name: &Name) -> bool {
+        self.accounted_until.as_ref().is_some_and(|newer| name < newer)
+    }
+
+    /// Whether the timeline has the ids of all backups, also of those that were passed over.
+    pub fn knows_every_id(&self) -> bool {
+        self.passed_over.iter().all(|(name, _)| self.is_superseded(name))
     }
 
     /// Why the newest backup was passed over, if it was. It may hold ids that no other one has.

@@ -10,7 +10,7 @@ use object_store::path::Path;
 use object_store::{ObjectStoreExt, PutResult};
 
 use super::connect::Opened;
-use super::error::{MAX_OBJECTS, StoreError, is_bad_request};
+use super::error::{MAX_OBJECTS, StoreError, is_about_checksums, is_bad_request};
 use crate::backup::capture::Backup;
 use crate::backup::contents::Contents;
 use crate::backup::file::{self, FileError, MAX_FILE_BYTES, Outline};
@@ -165,10 +165,14 @@ impl Series {
     }
 
     async fn upload(&self, path: &Path, backup: &Backup) -> object_store::Result<PutResult> {
-        match (self.0.store.put(path, backup.bytes.clone().into()).await, &self.0.with_checksums) {
-            (Err(error), Some(store)) if is_bad_request(&error) => store.put(path, backup.bytes.clone().into()).await,
-            (result, _) => result,
-        }
+        let first = match self.0.store.put(path, backup.bytes.clone().into()).await {
+            Err(error) if is_bad_request(&error) => error,
+            result => return result,
+        };
+        let Some(store) = &self.0.with_checksums else { return Err(first) };
+        // Stores word their demand for a checksum differently, so every bad request is tried again.
+        let second = store.put(path, backup.bytes.clone().into()).await;
+        second.map_err(|second| if is_about_checksums(&first) { second } else { first })
     }
 
     /// The ids of a backup. None if it is damaged, of a newer format or archived.

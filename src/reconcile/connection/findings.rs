@@ -66,6 +66,11 @@ impl Findings {
         }
     }
 
+    /// Whether every id of the backups is present, or gone on purpose.
+    pub fn accounts_for_backups(&self) -> bool {
+        self.in_backups.is_empty() && self.unreadable.is_empty()
+    }
+
     /// The ids that this connection reports as gone. Another connection reports those of its own Schemas.
     pub fn gone(&self) -> IdSet {
         self.in_backups.union(&self.in_statuses).union(&self.blocking)

@@ -73,6 +73,9 @@ impl Client {
                 let reason = format!("access is denied ({status}) {message}");
                 Ok(Answer::Forbidden(format!("{}; give this account that right", reason.trim_end_matches([' ', '.']))))
             }
+            Err(RegistryError::SubjectRefused { why, .. }) => {
+                Ok(Answer::Rejected(format!("its name is refused: {why}")))
+            }
             answer => answer,
         }
     }

@@ -56,6 +56,7 @@ pub(super) fn dialect(release: Option<Release>) -> Dialect {
             has_scope_above_contexts: release.is_none_or(has_scope_above_contexts),
             allows_deleted_references: true,
             purges_deleted_twins: true,
+            has_stricter_lookups: !is_at_least(Release(8, 0, 0)),
             forgets_live_twins: has_older_lookup,
             finds_one_id_a_schema: has_older_lookup,
             ..assumed.import

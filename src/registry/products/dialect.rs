@@ -232,6 +232,8 @@ pub(crate) struct Import {
     pub forgets_live_twins: bool,
     /// Of several ids with one schema, a lookup finds only the versions of the one that was written last.
     pub finds_one_id_a_schema: bool,
+    /// Unlike a newer release, a lookup may need a version's metadata, and may miss a text that is not normalized.
+    pub has_stricter_lookups: bool,
 }
 
 impl Default for Import {
@@ -256,6 +258,7 @@ impl Default for Import {
             purges_deleted_twins: false,
             forgets_live_twins: false,
             finds_one_id_a_schema: false,
+            has_stricter_lookups: false,
         }
     }
 }

@@ -11,7 +11,15 @@ pub(super) fn dialect(release: Option<Release>) -> Dialect {
         features: Features { contexts: Contexts::Present, contracts: Contracts::All },
         quirks: Quirks { may_be_cloud: release.is_none(), has_settings: true, ..assumed.quirks },
         // It may be an Apicurio whose URL does not show that.
-        listing: Listing { has_modes: true, may_be_filtered: true, native_api: "v3", ..assumed.listing },
+        listing: Listing {
+            has_modes: true,
+            may_be_filtered: true,
+            native_api: "v3",
+            never_listed: Some(
+                "whatever only its product stores; name that with spec.implementation or --implementation",
+            ),
+            ..assumed.listing
+        },
         ..assumed
     }
 }

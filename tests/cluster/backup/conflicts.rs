@@ -86,7 +86,7 @@ async fn version_that_a_producer_registers_before_the_lock_is_not_overwritten() 
     tokio::join!(workspace.expect(&line, 1, "The restore stopped"), produce);
 
     assert!(target.texts("users").await.concat().contains("nickname"));
-    assert_eq!(target.get("/subjects").await, json!([RESERVED, "users"]));
+    assert_eq!(target.get("/subjects?deleted=true").await, json!([RESERVED, "users"]));
     workspace.expect(&restore(target.url(), "--apply --skip-conflicts"), 1, "Restored").await;
     assert_eq!(target.get("/mode").await["mode"], "READWRITE");
 }

@@ -76,6 +76,7 @@ fn modes(fake: &Fake) -> Vec<(String, String)> {
 #[case::account_may_not_register("POST /subjects/{}/versions", denied())]
 #[case::id_is_ignored("POST /subjects/{}/versions", Fault::Reply(Answer::ok(json!({"id": 1}))))]
 #[case::placeholder_is_dropped("POST /subjects/{}/versions", Fault::Reply(Answer::ok(json!({"id": 1020}))))]
+#[case::account_may_not_delete("DELETE /subjects/{}/versions/{}", denied())]
 #[case::account_may_not_set_the_mode("PUT /mode", denied())]
 #[tokio::test]
 async fn refused_protection_leaves_the_modes_as_they_were(
@@ -94,17 +95,15 @@ async fn refused_protection_leaves_the_modes_as_they_were(
     assert_eq!(modes(&fake), before);
     fake.heal();
     workspace.expect(&restore(target.url(), "--apply"), 0, "Restored 20 versions").await;
-    assert_eq!(modes(&fake), before);
+    assert_eq!((modes(&fake), target.versions(RESERVED).await), (before, vec![]));
 }
 
-#[rstest::rstest]
-#[case::import("POST /subjects/{}/versions", 1)]
-#[case::soft_delete("DELETE /subjects/{}/versions/{}", 0)]
 #[tokio::test]
-async fn forbidden_write_is_listed_and_the_registry_is_unlocked(#[case] route: &str, #[case] allowed: usize) {
+async fn forbidden_import_is_listed_and_the_registry_is_unlocked() {
     let (workspace, fake, target) = wiped().await;
-    fake.fail(route, allowed, Fault::Delay(Default::default()));
-    fake.fail(route, usize::MAX, denied());
+    // The first is the placeholder.
+    fake.fail("POST /subjects/{}/versions", 1, Fault::Delay(Default::default()));
+    fake.fail("POST /subjects/{}/versions", usize::MAX, denied());
 
     workspace.expect(&restore(target.url(), "--apply"), 1, "access is denied (403) User is denied operation").await;
 
@@ -130,4 +129,50 @@ async fn conflict_that_arises_before_the_lock_leaves_the_modes_as_they_were() {
     tokio::join!(workspace.expect(&line, 1, "the registry's modes are as they were"), register);
 
     assert_eq!(modes(&fake), []);
+}
+
+#[tokio::test]
+async fn version_that_may_not_be_soft_deleted_keeps_the_lock_until_it_is() {
+    let ((_fake, source), (fake, target)) = (started(Flavour::Confluent).await, started(Flavour::Confluent).await);
+    add(&source, "users", "User", "mail:string").await;
+    add(&source, "users", "User", "mail:string age:int=0").await;
+    soft_delete(&source, "users", 2).await;
+    let (workspace, line) = (back_up(source.url()).await, restore(target.url(), "--apply"));
+    fake.fail("DELETE /subjects/{}/versions/{}", 1, Fault::Delay(Default::default()));
+    fake.fail("DELETE /subjects/{}/versions/{}", usize::MAX, denied());
+
+    workspace.expect(&line, 2, "may stay in IMPORT mode").await;
+
+    fake.heal();
+    workspace.expect(&line, 0, "read everything back").await;
+    assert_eq!((target.versions("users").await, modes(&fake)), (vec![1], vec![]));
+}
+
+#[tokio::test]
+async fn context_is_unlocked_by_an_account_that_may_not_delete() {
+    let ((_fake, source), (fake, target)) = (started(Flavour::Confluent).await, started(Flavour::Confluent).await);
+    add(&source, ":.eu:users", "User", "mail:string").await;
+    for route in ["DELETE /subjects/{}/versions/{}", "DELETE /mode/{}"] {
+        fake.fail(route, usize::MAX, denied());
+    }
+
+    back_up(source.url()).await.expect(&restore(target.url(), "--apply"), 2, "modes are as they were").await;
+
+    add(&target, ":.eu:new", "New", "id:int").await;
+}
+
+#[rstest::rstest]
+#[case::expired_token("POST /subjects/{}/versions", Answer::empty(401), "check --username")]
+#[case::gateway_rejects_the_path("GET /config/{}", Answer::empty(400), "use a URL without a gateway")]
+#[tokio::test]
+async fn advice_is_for_the_command_line(#[case] route: &str, #[case] answer: Answer, #[case] advice: &str) {
+    let (workspace, fake, target) = wiped().await;
+    // The scope above all contexts is read first.
+    fake.fail("GET /config/{}", 1, Fault::Delay(Default::default()));
+    fake.fail(route, usize::MAX, Fault::Reply(answer));
+
+    let output = workspace.pipe(&restore(target.url(), "--apply --subject topic-1"), "").await.stderr;
+
+    assert!(!output.contains("spec.") && !output.contains("deletionPolicy"), "{output}");
+    assert!(output.contains(advice), "{output}");
 }

@@ -26,7 +26,6 @@ fn hide(fake: &Fake, paths: &[&str]) {
 
 #[rstest::rstest]
 #[case::confluent(Flavour::Confluent, [8, 3, 1], &DETECTION, "confluent")]
-#[case::confluent_without_a_release(Flavour::Confluent, [7, 1, 1], &DETECTION[..1], "Confluent")]
 #[case::karapace(Flavour::Karapace, [6, 2, 4], &DETECTION, "Karapace")]
 #[case::redpanda(Flavour::Redpanda, [26, 2, 0], &DETECTION, "REDPANDA")]
 #[tokio::test]
@@ -147,4 +146,34 @@ async fn plan_says_when_a_second_id_of_a_schema_hides_the_first(#[case] release:
         expected,
         "{output}"
     );
+}
+
+#[tokio::test]
+async fn confluent_without_a_release_must_be_named_only_if_it_has_something_to_erase() {
+    let (workspace, (fake, target)) = (backup_of_one_version().await, started(Flavour::Confluent).await);
+    hide(&fake, &DETECTION[..1]);
+    let (empty, line) = (fake.backup(), restore(target.url(), "--apply"));
+    workspace.expect(&line, 0, "Restored 1 version").await;
+    fake.restore(empty);
+    fake.ids_from(50);
+    add(&target, "retired", "Retired", "id:int").await;
+    target.delete("retired").await;
+    fake.clear_log();
+
+    workspace.expect(&restore(target.url(), ""), 3, "add --implementation Confluent").await;
+    workspace.expect(&line, 2, "add --implementation Confluent").await;
+
+    assert_eq!(writes(&fake), 0);
+    workspace.expect(&format!("{line} --implementation Confluent"), 0, "Restored 1 version").await;
+}
+
+#[tokio::test]
+async fn guids_that_a_hidden_release_drops_are_listed() {
+    let (workspace, (fake, target)) = (backup_of_one_version().await, started(Flavour::Confluent).await);
+    fake.deploy(Deployment::of_release([7, 6, 1]));
+    hide(&fake, &DETECTION);
+
+    let line = restore(target.url(), "--apply --implementation Confluent");
+
+    workspace.expect(&line, 1, r#""users" version 1 has no GUID"#).await;
 }

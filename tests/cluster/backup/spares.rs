@@ -30,8 +30,9 @@ pub async fn lost_ids_come_back_as_spares(target: &Plain, options: &str) {
     let (coin_id, buyer_id) = take_the_numbers(target).await;
     let planned = r#"id 7001: "coins" version 1 becomes the soft-deleted version 2"#;
 
-    workspace.expect(&restore(target.url(), options), 0, planned).await;
+    let output = workspace.expect(&restore(target.url(), options), 0, planned).await;
 
+    assert!(output.contains(r#""purses" version 1 will reference a spare"#), "{output}");
     for (id, subject, part) in [(7001, "coins", "cents"), (7002, "purses", "WithCoin"), (7003, "buyers", "mail")] {
         let served = target.get(&format!("/schemas/ids/{id}?subject={subject}")).await;
         assert!(served["schema"].to_string().contains(part), "{served}");
@@ -98,4 +99,17 @@ async fn spare_that_a_killed_restore_left_live_is_soft_deleted() {
 
     assert_eq!((target.versions("coins").await, target.versions("purses").await), (vec![1], vec![1]));
     assert!(fake.backup().modes.is_empty());
+}
+
+#[tokio::test]
+async fn referrer_keeps_its_reference_if_the_same_schema_has_taken_that_number() {
+    let (_fake, target) = started(Flavour::Confluent).await;
+    let workspace = backup_of_lost_ids().await;
+    add(&target, "coins", "Coin", "cents:long").await;
+
+    workspace.expect(&restore(target.url(), "--apply"), 0, "Restored 3 versions").await;
+
+    let references = json!([{"name": "Coin", "subject": "coins", "version": 1}]);
+    assert_eq!(target.lookup("purses", "AVRO", &record("WithCoin", "part:Coin"), &references).await, Some(1));
+    workspace.expect(&verify(target.url()), 0, "Every id").await;
 }

@@ -98,10 +98,29 @@ async fn archived_backup_stops_a_restore_only_if_no_newer_one_replaces_it() {
 
     strict.rules().archived = [older.clone()].into();
     let output = workspace.expect(&line, 0, "Restored 2 versions").await;
-    assert!(
-        output.contains(&format!("with any ids that only it has: cannot read s3://backups/prod/{older}")),
-        "{output}"
-    );
+    assert!(output.contains(&format!("accounts for its ids: cannot read s3://backups/prod/{older}")), "{output}");
+}
+
+#[tokio::test]
+async fn backup_of_a_wiped_registry_does_not_replace_an_archived_one() {
+    let Some(store) = S3::start("s3-tier-wiped").await else { return };
+    let (strict, workspace) = (StrictStore::start(&store, Rules::default()), Workspace::new());
+    let (fake, registry) = started(Flavour::Confluent).await;
+    let (empty, prefix) = (fake.backup(), format!("s3://backups/prod --endpoint {}", strict.endpoint));
+    let backup = format!("backup --to {prefix} {}", flags(registry.url()));
+    add(&registry, "users", "User", "mail:string").await;
+    workspace.expect(&backup, 0, "Backed up").await;
+    fake.restore(empty);
+    workspace.expect(&backup, 0, "Backed up 0").await;
+    strict.rules().archived.insert(store.objects("prod").remove(0));
+    // This writer cannot read the archived backup, so it has no proof either.
+    add(&registry, "late", "Late", "id:int").await;
+    workspace.expect(&backup, 0, "Backed up 1").await;
+
+    let line = format!("verify {prefix} {}", flags(registry.url()));
+    workspace.expect(&line, 2, "retrieve it from the archive, or add --missing skip").await;
+
+    workspace.expect(&format!("{line} --missing skip"), 0, "with any ids that only it has").await;
 }
 
 #[tokio::test]

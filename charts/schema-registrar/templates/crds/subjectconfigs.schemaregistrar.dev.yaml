@@ -84,8 +84,8 @@ spec:
                 type: string
               compatibilityPolicy:
                 description: >-
-                  STRICT, LENIENT to accept new optional properties in an open JSON Schema, or
-                  LOGICAL to add the registry's checks for Flink and Iceberg.
+                  STRICT, LENIENT or LOGICAL. LENIENT accepts new optional properties in an open
+                  JSON Schema. LOGICAL adds the registry's checks for Flink and Iceberg.
                 enum:
                 - STRICT
                 - LENIENT

@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use object_store::local::LocalFileSystem;
 
-use super::missing::{Selection, Undecided};
+use super::missing::{Decision, Selection, Undecided};
 use crate::backup::capture::Backup;
 use crate::backup::contents::Contents;
 use crate::backup::file::{self, MAX_FILE_BYTES};
@@ -91,11 +91,12 @@ impl Location {
             Location::Object(series) => (series.read(&series.0.path).await?, series.prefix()),
             Location::Prefix(series) => {
                 let followed = Followed::read(series).await?;
-                let assembled = assemble(series, &followed, |record| selection.includes(record)).await?;
+                let skips = selection.decision == Some(Decision::Skip);
+                let assembled = assemble(series, &followed, |record| selection.includes(record), skips).await?;
                 assembled.notes.iter().for_each(|note| eprintln!("schema-registrar: {}", message_line(note)));
                 let undecided = Undecided::of(series, &followed, selection);
                 return Ok(Loaded {
-                    contents: assembled.contents,
+                    contents: assembled.contents.with_unrecorded_gaps(),
                     location: assembled.location,
                     undecided,
                     is_newest_damaged: followed.newest_error().is_some(),
@@ -105,7 +106,7 @@ impl Location {
         };
         let contents = file::decode(&bytes).map_err(|error| CliError::Usage(format!("{location} {error}")))?;
         Ok(Loaded {
-            contents,
+            contents: contents.with_unrecorded_gaps(),
             location,
             undecided: Undecided::default(),
             is_newest_damaged: false,

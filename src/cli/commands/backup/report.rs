@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 
 use super::shared::{TextReport, count_versions_and_subjects, count_with_noun};
 use crate::backup::compare::{Conflict, ConflictKind};
-use crate::backup::contents::Contents;
+use crate::backup::contents::Summary;
 use crate::backup::restore::notices::{ChangedGuid, Notice};
 use crate::backup::restore::plan::{Options, Plan};
 use crate::backup::restore::spares::Spare;
@@ -20,8 +20,7 @@ const MAX_SCHEMA: usize = 400;
 /// The ids that fit into a sentence.
 const MAX_NAMED_IDS: usize = 10;
 
-pub fn describe_backup(text: &mut TextReport, location: &str, contents: &Contents) {
-    let summary = &contents.summary;
+pub fn describe_backup(text: &mut TextReport, location: &str, summary: &Summary) {
     let product =
         [Some(summary.product.as_str()), summary.release.as_deref()].into_iter().flatten().collect::<Vec<_>>();
     match summary.product.is_empty() {
@@ -33,7 +32,7 @@ pub fn describe_backup(text: &mut TextReport, location: &str, contents: &Content
             summary.created_at
         )),
     }
-    text.add_items(NOT_IN_BACKUP, &contents.gaps());
+    text.add_items(NOT_IN_BACKUP, &summary.unknown);
 }
 
 pub fn list_versions(text: &mut TextReport, heading: &str, versions: &[Arc<Archived>]) {

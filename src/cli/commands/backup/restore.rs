@@ -7,8 +7,9 @@ use super::location::{Loaded, StoreFlags};
 use super::missing::{Decision, Selection, Undecided};
 use super::report;
 use super::shared::{CONCURRENT_REQUESTS, Format, ProgressCounter, TextReport, count_with_noun, print, read_error};
-use crate::api::{Management, Mode};
+use crate::api::{Management, Mode, Reason};
 use crate::backup::restore::apply::{Outcome, apply};
+use crate::backup::restore::lost::dropped_from;
 use crate::backup::restore::notices::changed_guids;
 use crate::backup::restore::plan::{Options, Plan, plan};
 use crate::backup::restore::protect::protect_and_read;
@@ -28,7 +29,8 @@ const EXIT_DONE: u8 = 0;
 const EXIT_BLOCKED: u8 = 1;
 const EXIT_WORK_TO_DO: u8 = 3;
 
-const UNDONE: &str = "No version of the backup was imported, and the registry's modes are as they were.";
+const UNDONE: &str = "No version of the backup was imported, and the registry's modes are as they were. \
+    Keep the producers stopped until a restore has succeeded.";
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, clap::ValueEnum)]
 enum RestoreFormat {
@@ -100,9 +102,6 @@ pub async fn run(arguments: &RestoreArguments) -> Result<u8, CliError> {
     let (remote, writer) = arguments.registry.connect_as(management).await?;
     let (connection, reader) = (&remote.session.connection, remote.session.connection.reader());
     let method = choose_method(reader.dialect(), arguments.output)?;
-    if let Some(doubt) = reader.dialect().import.doubt.filter(|_| arguments.apply && !connection.is_product_certain()) {
-        return Err(CliError::Usage(doubt.to_owned()));
-    }
     if arguments.apply && remote.session.server.global.mode == Mode::ReadonlyOverride {
         expect_visible_modes(connection).await?;
     }
@@ -136,6 +135,11 @@ pub async fn run(arguments: &RestoreArguments) -> Result<u8, CliError> {
     };
     let unreadable = |error| read_error(connection, error);
     let mut target = read_listed(connection, scan, method).await.map_err(unreadable)?;
+    let doubt =
+        target.dialect.import.doubt.filter(|_| !connection.is_product_certain() && target.has_deleted_versions());
+    if let Some(doubt) = doubt.filter(|_| arguments.apply) {
+        return Err(CliError::Usage(doubt.to_owned()));
+    }
     if arguments.apply && undecided.is_empty() {
         protect_and_read(&writer, scan, &wanted, &mut target, options).await.map_err(|error| match error {
             RestoreError::Read(error) => unreadable(error),
@@ -149,7 +153,7 @@ pub async fn run(arguments: &RestoreArguments) -> Result<u8, CliError> {
     first.skipped.extend(skipped.into_iter().map(|skipped| skipped.message));
 
     let mut text = TextReport::default();
-    report::describe_backup(&mut text, &location, &wanted);
+    report::describe_backup(&mut text, &location, &wanted.summary);
     report::describe_plan(&mut text, &first);
     let mut json = json!({"location": location, "backup": wanted.summary, "applied": false, "undecided": undecided});
     if arguments.output == RestoreFormat::Json {
@@ -169,6 +173,7 @@ pub async fn run(arguments: &RestoreArguments) -> Result<u8, CliError> {
         text.add_line("Nothing was written. Produce these records to Karapace's topic while no client registers, then run verify.");
         EXIT_DONE
     } else if !arguments.apply {
+        doubt.into_iter().for_each(|doubt| text.add_line(format_args!("Warning: {doubt}.")));
         text.add_line("Nothing was written. Add --apply to carry this out.");
         EXIT_WORK_TO_DO
     } else {
@@ -275,11 +280,15 @@ fn report_outcome(text: &mut TextReport, first: &Plan, outcome: &Outcome, target
         report::advise_on_blocked_plan(text, last, options);
         return EXIT_BLOCKED;
     }
-    // Only the read-back shows which settings a release does not know.
-    let dropped: Vec<_> = last.kept.iter().filter(|difference| !first.kept.contains(difference)).collect();
+    // Only the read-back shows what an older release drops.
+    let mut dropped: Vec<_> = last.kept.iter().filter(|difference| !first.kept.contains(difference)).cloned().collect();
+    dropped.extend(dropped_from(&first.imports, target));
     text.add_items("Not as in the backup after the restore", &dropped);
     let restored = last.present.saturating_sub(first.present);
     text.add_line(format_args!("Restored {}, and read everything back.", count_with_noun(restored, "version")));
+    if !rejections.is_empty() {
+        text.add_line("The restore is incomplete. Keep the producers stopped, correct the cause, and run this again.");
+    }
     let has_unaccepted_loss = !dropped.is_empty() && !options.accepts_loss;
     if rejections.is_empty() && new_conflicts.is_empty() && !has_unaccepted_loss { EXIT_DONE } else { EXIT_BLOCKED }
 }
@@ -295,6 +304,7 @@ fn interruption_error(connection: &Connection, error: RestoreError, method: Meth
     let advice = if matches!(error, RestoreError::Undone(_)) { UNDONE } else { advice_after_interruption(method) };
     let cause = match error {
         RestoreError::Read(error) => read_error(connection, error),
+        RestoreError::Failed { failure, .. } if failure.reason == Reason::RegistryUnauthorized => failure.into(),
         error => CliError::Usage(error.to_string()),
     };
     CliError::Several(vec![cause, CliError::Usage(format!("the restore is not finished. {advice}"))])

@@ -9,6 +9,7 @@ use crate::backup::contents::Summary;
 use crate::cli::error::CliError;
 use crate::cli::output::{self, escape_controls_in_json, message_line};
 use crate::reconcile::Connection;
+use crate::registry::RegistryError;
 use crate::registry::archive::versions::ReadError;
 
 /// The number of concurrent requests.
@@ -103,6 +104,9 @@ impl ProgressCounter {
 
 pub fn read_error(connection: &Connection, error: ReadError) -> CliError {
     match error {
+        ReadError::Registry(RegistryError::SubjectRefused { host, subject, why }) => CliError::Usage(format!(
+            "{host} rejects the subject name {subject} ({why}); use a URL without a gateway that rejects such paths"
+        )),
         ReadError::Registry(error) => connection.describe(&error).into(),
         error => CliError::Usage(error.to_string()),
     }

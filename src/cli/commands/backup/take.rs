@@ -51,7 +51,7 @@ pub async fn run(arguments: &BackupArguments) -> Result<u8, CliError> {
         Scan { reader: &reader, only, lanes: CONCURRENT_REQUESTS, progress: &|done, total| counter.show(done, total) };
     let captured = capture(scan, session.server.version.clone(), &earlier.digests).await;
     counter.clear();
-    let captured = captured.map_err(|error| read_error(&session.connection, error))?;
+    let mut captured = captured.map_err(|error| read_error(&session.connection, error))?;
     if only.is_some() && captured.summary.versions == 0 {
         return Err(CliError::Usage("no subject of the registry matches --subject".into()));
     }
@@ -65,6 +65,8 @@ pub async fn run(arguments: &BackupArguments) -> Result<u8, CliError> {
         Some(_) => Declarations::default(),
         None => findings.declarations(&earlier.timeline, &given_up, &captured.snapshot),
     };
+    captured.summary.accounts_for_earlier =
+        only.is_none() && earlier.knows_every_id() && findings.accounts_for_backups();
     let backup = captured.into_backup(declarations).map_err(|error| read_error(&session.connection, error))?;
     let summary = &backup.summary;
     let (location, is_new) = destination.store_backup(&backup, &earlier).await?;

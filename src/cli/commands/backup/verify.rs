@@ -37,7 +37,7 @@ pub async fn run(arguments: &VerifyArguments) -> Result<u8, CliError> {
     let source = arguments.store.resolve_location(&arguments.backup)?;
     let Loaded { contents, location, undecided, is_newest_damaged, unlisted } = source.load(selection).await?;
     let (mut text, mut json) = (TextReport::default(), json!({"location": location, "backup": contents.summary}));
-    report::describe_backup(&mut text, &location, &contents);
+    report::describe_backup(&mut text, &location, &contents.summary);
     let warnings = contents.warnings();
     text.add_items("Warnings", &warnings);
     json["warnings"] = json!(warnings);

@@ -2,7 +2,7 @@
 
 use super::error::BackupError;
 use crate::api::{BackupSpec, DataKind};
-use crate::backup::store::connect::{Address, connect};
+use crate::backup::store::connect::{Address, Opened, connect};
 use crate::backup::store::error::StoreError;
 use crate::backup::store::followed::Followed;
 use crate::backup::store::keys::Identity;
@@ -87,5 +87,6 @@ async fn open(spec: &BackupSpec, connection: &Connection, context: &Context) -> 
         None => return Err(BackupError::OwnIdentity),
     };
     let address = Address { url: &spec.url, endpoint: spec.endpoint.as_deref(), region: spec.region.as_deref() };
-    Ok(Series(connect(&address, &identity, connection.allows_link_local)?))
+    // That advice is for a person at the command line.
+    Ok(Series(Opened { advice: None, ..connect(&address, &identity, connection.allows_link_local)? }))
 }

@@ -49,7 +49,7 @@ pub async fn back_up(
     // With one request at a time, a reconcile never waits for more than one of the rate limit's tokens.
     let scan = Scan { reader: &reader, only: None, lanes: 1, progress: &|_, _| {} };
     let recorded_before = Evidence::collect(connection, &context.env).ids_in_statuses();
-    let captured = capture(scan, server.version.clone(), &followed.digests).await?;
+    let mut captured = capture(scan, server.version.clone(), &followed.digests).await?;
 
     // An empty backup would pass for proof that the registry is new.
     if let Some(error) = followed.newest_error().filter(|_| captured.snapshot.held.is_empty()) {
@@ -72,6 +72,7 @@ pub async fn back_up(
         return Err(BackupError::UnreadNewest(message));
     }
     let declarations = declarations(&followed.timeline, &findings, annotations, &captured, connection);
+    captured.summary.accounts_for_earlier = followed.knows_every_id() && findings.accounts_for_backups();
     let backup = captured.into_backup(declarations)?;
     let (name, is_new) = series.add(&backup, &writer(connection), &followed.digests).await?;
     let status = BackupStatus {
