@@ -29,6 +29,14 @@ impl Server {
         (server, plain)
     }
 
+    async fn older_confluent(variable: &str) -> (Server, Plain) {
+        let (server, plain) = Server::start(variable, Flavour::Confluent).await;
+        if let Server::Fake(fake) = &server {
+            fake.deploy(Deployment::of_release([7, 6, 1]));
+        }
+        (server, plain)
+    }
+
     async fn save_recording(self, name: &str) {
         if let Server::Real(proxy) = self {
             let path = format!("{}/tests/support/fake/recordings/{name}.jsonl", env!("CARGO_MANIFEST_DIR"));
@@ -93,6 +101,36 @@ async fn imports_that_a_restore_avoids_succeed(target: &Plain) {
     soft_delete(target, "traps", 1).await;
     assert_eq!(import(5002, 2, "Second").await, 200);
     assert_eq!(target.get("/subjects/traps/versions?deleted=true").await, json!([2]), "version 1 is purged");
+}
+
+#[tokio::test]
+async fn confluent_7_to_8_and_back_keeps_everything_but_guids() {
+    let (source_server, source) = Server::older_confluent("BACKUP_SOURCE_CONFLUENT_7").await;
+    let (_server, current) = Server::start("BACKUP_BETWEEN_CONFLUENT", Flavour::Confluent).await;
+    let (target_server, target) = Server::older_confluent("BACKUP_TARGET_CONFLUENT_7").await;
+    let deleted_id = fill_confluent(&source).await;
+    let before = dump(&source).await;
+    source.put("/mode", json!({"mode": "READONLY_OVERRIDE"})).await;
+    back_up(source.url()).await.expect(&verify(source.url()), 0, "the modes of subjects and contexts").await;
+    source.put("/mode", json!({"mode": "READWRITE"})).await;
+    let original = back_up(source.url()).await;
+
+    original.expect(&restore(current.url(), "--apply"), 0, "Restored 17 versions").await;
+    original.expect(&verify(current.url()), 0, "Every id").await;
+
+    let upgraded = back_up(current.url()).await;
+    let plan = upgraded.expect(&restore(target.url(), "--apply"), 1, "GUIDs are lost").await;
+    for subject in ["contracts", "prices"] {
+        assert!(plan.contains(&format!("{subject:?} has metadata or normalize")), "{plan}");
+    }
+    upgraded.expect(&restore(target.url(), "--apply --accept-loss"), 0, "Restored 19 versions").await;
+    original.expect(&verify(target.url()), 0, "Every id").await;
+    assert_same(&dump(&target).await, &before, "restored");
+    assert_eq!(add(&target, "new", "New", "id:int").await, deleted_id + 2001);
+    one_lost_id_is_restored_into_a_live_registry(&original, &target).await;
+    super::spares::lost_ids_come_back_as_spares(&target, "--apply --accept-loss").await;
+    source_server.save_recording("backup-confluent-7.6.1").await;
+    target_server.save_recording("restore-confluent-7.6.1").await;
 }
 
 #[tokio::test]

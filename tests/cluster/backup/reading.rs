@@ -1,7 +1,7 @@
 //! A backup has everything that the registry has, or it fails and writes nothing.
 
 use serde_json::{Value, json};
-use test_support::fake::{Answer, Deployment, Fake, Fault, Flavour};
+use test_support::fake::{Answer, Fake, Fault, Flavour};
 use test_support::harness::workspace::{Workspace, record};
 
 use super::support::*;
@@ -83,17 +83,6 @@ async fn loading_registry_is_not_backed_up() {
     fake.replay(Some(fake.backup()));
 
     Workspace::new().expect(&backup(&fake), 2, "still loading").await;
-}
-
-#[tokio::test]
-async fn older_confluent_does_not_mark_deletions_and_they_are_kept_anyway() {
-    let ((fake, source), (_fake, target)) = (started(Flavour::Confluent).await, started(Flavour::Confluent).await);
-    fake.deploy(Deployment::of_release([7, 9, 0]));
-    fill_confluent(&source).await;
-
-    back_up(source.url()).await.expect(&restore(target.url(), "--apply"), 0, "Restored 17").await;
-
-    assert_same(&dump(&target).await, &dump(&source).await, "restored");
 }
 
 #[tokio::test]

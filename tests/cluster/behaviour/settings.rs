@@ -15,7 +15,7 @@ pub async fn configure(stage: &Stage<'_>, subject: &str, spec: Value) {
 
 #[tokio::test]
 async fn every_setting_is_written_restored_and_reset() {
-    let Some(stage) = Stage::with("config-all", Feature::Settings).await else { return };
+    let Some(stage) = Stage::with("config-all", Feature::CompatibilityPolicy).await else { return };
     stage.watch_for_drift().await;
     let get = async |route: &str| stage.registry.send(Method::GET, &format!("/{route}/config-all"), None).await;
     let settings = json!({

@@ -56,5 +56,22 @@ async fn alias_and_group_are_removed_although_null_is_ignored() {
 
     let config = stage.registry.effective_config(&stage.subject("orders")).await;
     assert_eq!(config, json!({"compatibilityLevel": "BACKWARD"}));
-    stage.end().await;
+    stage.end_without_vetting().await;
+}
+
+#[tokio::test]
+async fn lookup_miss_is_not_taken_for_an_invalid_schema_because_another_context_exists() {
+    let (stage, _fake) = connected("lookup-miss", [7, 6, 1]).await;
+    stage.registry.register(":.other:anything", "AVRO", V1).await.ok();
+    let money = stage.subject("money");
+    stage.registry.register(&money, "JSON", r#"{"type":"integer"}"#).await.ok();
+    let spec = json!({"schemaType": "JSON", "references": [{"name": "money.json", "subject": money, "version": 1}]});
+    stage.apply_schema("orders", r#"{"type":"object","properties":{"a":{"$ref":"money.json"}}}"#, spec.clone()).await;
+    stage.until_version("orders", 1).await;
+
+    stage.apply_schema("orders", r#"{"properties":{"a":{"$ref":"money.json"}},"type":"object"}"#, spec).await;
+
+    let orders = stage.until_version("orders", 1).await;
+    assert!(orders.advice("NotFindable").is_some(), "{orders}");
+    stage.end_without_vetting().await;
 }

@@ -2,32 +2,41 @@
 
 use serde_json::Value;
 use test_support::fake::session::{Exchange, essence};
-use test_support::fake::{Fake, Flavour};
+use test_support::fake::{Deployment, Fake, Flavour};
 
 use crate::fixture::judge::engine;
 
-const CONFLUENT: &str = include_str!("../../support/fake/recordings/suite-confluent-8.3.1.jsonl");
-const KARAPACE: &str = include_str!("../../support/fake/recordings/suite-karapace-6.2.0.jsonl");
+const OLDER: Option<[u32; 3]> = Some([7, 6, 1]);
 
 #[rstest::rstest]
-#[case::confluent(Flavour::Confluent, CONFLUENT)]
-#[case::karapace(Flavour::Karapace, KARAPACE)]
-#[case::confluent_backup(Flavour::Confluent, include_str!("../../support/fake/recordings/backup-confluent-8.3.1.jsonl"))]
-#[case::confluent_restore(Flavour::Confluent, include_str!("../../support/fake/recordings/restore-confluent-8.3.1.jsonl"))]
-#[case::karapace_backup(Flavour::Karapace, include_str!("../../support/fake/recordings/backup-karapace-6.2.0.jsonl"))]
+#[case::confluent(Flavour::Confluent, None, "suite-confluent-8.3.1")]
+#[case::older_confluent(Flavour::Confluent, OLDER, "suite-confluent-7.6.1")]
+#[case::karapace(Flavour::Karapace, None, "suite-karapace-6.2.0")]
+#[case::confluent_backup(Flavour::Confluent, None, "backup-confluent-8.3.1")]
+#[case::confluent_restore(Flavour::Confluent, None, "restore-confluent-8.3.1")]
+#[case::older_confluent_backup(Flavour::Confluent, OLDER, "backup-confluent-7.6.1")]
+#[case::older_confluent_restore(Flavour::Confluent, OLDER, "restore-confluent-7.6.1")]
+#[case::karapace_backup(Flavour::Karapace, None, "backup-karapace-6.2.0")]
 #[tokio::test]
-async fn the_fake_gives_every_recorded_response(#[case] flavour: Flavour, #[case] recording: &str) {
-    let wrong = differences(flavour, recording).await;
+async fn the_fake_gives_every_recorded_response(
+    #[case] flavour: Flavour,
+    #[case] release: Option<[u32; 3]>,
+    #[case] name: &str,
+) {
+    let wrong = differences(flavour, release, name).await;
     assert!(wrong.is_empty(), "{} responses differ:\n{}", wrong.len(), wrong[..wrong.len().min(40)].join("\n"));
 }
 
 #[tokio::test]
 async fn another_registrys_recording_does_not_match() {
-    assert!(differences(Flavour::Karapace, CONFLUENT).await.len() > 100);
+    assert!(differences(Flavour::Karapace, None, "suite-confluent-8.3.1").await.len() > 100);
 }
 
-async fn differences(flavour: Flavour, recording: &str) -> Vec<String> {
+async fn differences(flavour: Flavour, release: Option<[u32; 3]>, name: &str) -> Vec<String> {
+    let path = format!("{}/tests/support/fake/recordings/{name}.jsonl", env!("CARGO_MANIFEST_DIR"));
+    let recording = std::fs::read_to_string(&path).expect(&path);
     let fake = Fake::start(flavour).await;
+    fake.deploy(Deployment { release, ..Deployment::default() });
     fake.judge(engine(flavour));
     let mut wrong = Vec::new();
     for (line, text) in (1..).zip(recording.lines()) {

@@ -1,7 +1,8 @@
-//! Emulates Confluent Schema Registry 8.3.1, community edition, which drops rules.
+//! Emulates Confluent Schema Registry 8.3.1, community edition, which drops rules. It also plays 7.6.1.
 
 mod compatibility;
 mod delete;
+mod older;
 pub mod read;
 mod register;
 mod sent;
@@ -25,13 +26,17 @@ type Answered<T = Answer> = Result<T, Answer>;
 pub fn handle(store: &mut Store, judge: &Judge, request: &Request) -> Answer {
     let mut request = request.clone();
     resolve_context(&mut request);
+    if store.deployment.is_before(older::CURRENT) {
+        older::read_request(store, &mut request);
+    }
     // An alias replaces the path segment after `subjects`, so it does not apply to /config and /mode.
     if let Some(subject) = request.path.iter_mut().skip_while(|segment| *segment != "subjects").nth(1)
         && let Some(target) = store.setting(subject, "alias").as_str()
     {
         *subject = target.to_owned();
     }
-    route(store, judge, &request).unwrap_or_else(|rejection| rejection)
+    let answer = route(store, judge, &request).unwrap_or_else(|rejection| rejection);
+    if store.deployment.is_before(older::CURRENT) { older::answer(&request, answer) } else { answer }
 }
 
 /// Moves a path's `/contexts/.name` prefix into its subject, and removes the default context.

@@ -64,6 +64,8 @@ pub struct Store {
     pub modes: BTreeMap<String, String>,
     /// Deleted content, for registries that never release ids.
     pub kept: Vec<Entry>,
+    /// The contexts in which Confluent has ever stored a version.
+    pub contexts: BTreeSet<String>,
     pub next_id: i64,
     pub clock: i64,
     pub cluster_id: String,
@@ -84,6 +86,7 @@ impl Store {
             next_id: 1,
             cluster_id: "fake-kafka".to_owned(),
             is_loading: false,
+            contexts: BTreeSet::new(),
             hidden: BTreeSet::new(),
             deployment: Deployment::default(),
             clock: 1_764_500_000_000,

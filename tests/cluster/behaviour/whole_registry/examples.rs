@@ -76,7 +76,7 @@ async fn the_examples_become_ready(#[case] directory: &str) {
 
 #[tokio::test]
 async fn the_platform_examples_become_ready() {
-    let selected = Backend::select("examples-platform", Extent::WholeRegistry, &[Feature::Settings]).await;
+    let selected = Backend::select("examples-platform", Extent::WholeRegistry, &[Feature::CompatibilityPolicy]).await;
     let Some(backend) = selected else { return };
     // A ClusterSchemaRegistry would be seen by every test of the shared cluster.
     let world = World::lease("examples-platform").await;

@@ -45,7 +45,7 @@ async fn subject_config_without_a_level_keeps_the_declared_global_level() {
 
 #[tokio::test]
 async fn inherited_settings_are_copied_and_follow_their_source() {
-    let Some(stage) = Stage::alone("inherit", &[Feature::Settings]).await else { return };
+    let Some(stage) = Stage::alone("inherit", &[Feature::CompatibilityPolicy]).await else { return };
     stage.watch_for_drift().await;
     let config = async |name: &str| stage.registry.get(&format!("/config/inherit.{name}")).await;
     stage.registry.put("/config", json!({"normalize": true, "compatibilityPolicy": "LENIENT"})).await;

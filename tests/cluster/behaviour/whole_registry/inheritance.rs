@@ -14,7 +14,7 @@ const GLOBAL_CONTEXT: &str = ":.__GLOBAL:";
 
 /// A registry whose global scope has no config or mode that would hide those of [`GLOBAL_CONTEXT`].
 async fn without_global_settings(namespace: &str) -> Option<Stage<'static>> {
-    let stage = Stage::alone(namespace, &[Feature::Settings]).await?;
+    let stage = Stage::alone(namespace, &[Feature::GlobalContext]).await?;
     for path in ["/mode", "/config"] {
         stage.registry.send(Method::DELETE, path, None).await.ok();
     }

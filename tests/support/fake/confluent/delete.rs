@@ -3,7 +3,7 @@
 use serde_json::json;
 
 use super::read::parse_version;
-use super::{Answered, subject_not_found, version_not_found, writable};
+use super::{Answered, older, subject_not_found, version_not_found, writable};
 use crate::fake::http::{Answer, Request};
 use crate::fake::references::may_delete;
 use crate::fake::store::Store;
@@ -15,7 +15,12 @@ pub fn delete_subject(store: &mut Store, request: &Request, subject: &str) -> An
     writable(store, subject)?;
     let permanent = request.flag("permanent");
     if permanent || store.is_live(subject) {
-        may_delete(store, subject, &store.all(subject).map(|entry| entry.version).collect::<Vec<_>>(), permanent)?;
+        may_delete(
+            store,
+            subject,
+            &store.all(subject).map(|entry| entry.version).collect::<Vec<_>>(),
+            counts_deleted_referrers(store, permanent),
+        )?;
     }
     match (permanent, store.is_live(subject)) {
         (true, true) => {
@@ -29,6 +34,7 @@ pub fn delete_subject(store: &mut Store, request: &Request, subject: &str) -> An
         _ => {}
     }
     let numbers = if permanent { store.hard_delete(subject, None) } else { store.soft_delete(subject, None) };
+    forget_settings(store, subject);
     Ok(Answer::ok(json!(numbers)))
 }
 
@@ -44,7 +50,7 @@ pub fn delete_version(store: &mut Store, request: &Request, subject: &str, versi
     writable(store, subject)?;
     let permanent = request.flag("permanent");
     if permanent == entry.deleted {
-        may_delete(store, subject, &[version], permanent)?;
+        may_delete(store, subject, &[version], counts_deleted_referrers(store, permanent))?;
     }
     match (permanent, entry.deleted) {
         (true, false) => {
@@ -61,5 +67,18 @@ pub fn delete_version(store: &mut Store, request: &Request, subject: &str, versi
         (true, true) => drop(store.hard_delete(subject, Some(version))),
         (false, false) => drop(store.soft_delete(subject, Some(version))),
     }
+    forget_settings(store, subject);
     Ok(Answer::ok(json!(version)))
+}
+
+fn counts_deleted_referrers(store: &Store, is_permanent: bool) -> bool {
+    is_permanent && !store.deployment.is_before(older::CURRENT)
+}
+
+/// An older release removes the config and the mode of a subject with its last live version.
+fn forget_settings(store: &mut Store, subject: &str) {
+    if store.deployment.is_before(older::CURRENT) && !store.is_live(subject) {
+        store.configs.remove(subject);
+        store.modes.remove(subject);
+    }
 }

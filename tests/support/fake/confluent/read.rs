@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use super::sent::{sent, without_stamp};
+use super::sent::{Sent, sent, without_stamp};
 use super::{Answered, subject_not_found, unknown, version_not_found};
 use crate::fake::http::{Answer, Request};
 use crate::fake::store::{Entry, Store, context, guid, qualified};
@@ -148,6 +148,9 @@ pub fn lookup(store: &Store, request: &Request, subject: &str) -> Answered {
     if let Some(entry) = sent.by_content(store, subject, known()) {
         return Ok(Answer::ok(stored(subject, entry, false)));
     }
+    if store.deployment.is_before([7, 6, 5]) {
+        return older_lookup_miss(store, request, subject, &sent);
+    }
     if let Some(entry) = sent.by_meaning(known(), sent.metadata.as_ref()) {
         return Ok(Answer::ok(stored(subject, entry, true)));
     }
@@ -164,7 +167,23 @@ pub fn lookup(store: &Store, request: &Request, subject: &str) -> Answered {
     Err(Answer::error(404, 40403, "Schema not found"))
 }
 
-/// A page has at most 1,000 entries, whatever the limit. Before 8.0, an entry does not say whether it is soft-deleted.
+/// An older release compares only an inlined schema with the versions. It then tries each context, and fails in one that
+/// lacks the references.
+fn older_lookup_miss(store: &Store, request: &Request, subject: &str, sent: &Sent) -> Answered {
+    let inlined = store.live(subject).rev().filter(|entry| sent.references.is_empty() && !entry.references.is_empty());
+    if let Some(entry) = sent.by_meaning(inlined, sent.metadata.as_ref()) {
+        return Ok(Answer::ok(stored(subject, entry, true)));
+    }
+    try_other_contexts(store, request, subject)?;
+    Err(Answer::error(404, 40403, "Schema not found"))
+}
+
+fn try_other_contexts(store: &Store, request: &Request, subject: &str) -> Answered<()> {
+    let mut others = store.contexts.iter().filter(|other| !other.is_empty() && context(subject).is_empty());
+    others.try_for_each(|other| sent(store, request, &format!("{other}{subject}")).map(drop))
+}
+
+/// A page has at most 1,000 entries, whatever the limit.
 pub fn all_versions(store: &Store, request: &Request) -> Answer {
     let prefix = request.param("subjectPrefix").unwrap_or_default();
     let is_listed = |(name, entry): &(&String, &Entry)| {
@@ -172,7 +191,7 @@ pub fn all_versions(store: &Store, request: &Request) -> Answer {
         is_selected && (request.flag("deleted") || !entry.deleted)
     };
     let entries = page(request, store.everything().filter(is_listed)).into_iter().take(1000);
-    Answer::ok(entries.map(|(name, entry)| stored(name, entry, !store.deployment.is_before([8, 0, 0]))).collect())
+    Answer::ok(entries.map(|(name, entry)| stored(name, entry, true)).collect())
 }
 
 pub fn contexts(store: &Store) -> Answer {

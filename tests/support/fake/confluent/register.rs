@@ -158,6 +158,7 @@ fn add(store: &mut Store, subject: &str, sent: Sent, id: Option<i64>, version: i
         deleted: false,
         ts: 0,
     };
+    store.contexts.insert(context(subject).to_owned());
     store.add_in_context(subject, entry.clone());
     entry
 }

@@ -24,15 +24,15 @@ const SETTINGS: [&str; 9] = [
 ];
 
 /// Whether a scope without a value of its own reads as the server's default, even if it inherits another one.
-fn has_default(scope: &str) -> bool {
-    [GLOBAL, GLOBAL_CONTEXT].contains(&scope)
+fn has_default(store: &Store, scope: &str) -> bool {
+    scope == GLOBAL || (scope == GLOBAL_CONTEXT && !store.deployment.is_before([7, 9, 3]))
 }
 
 pub fn config(store: &mut Store, request: &Request, subject: &str) -> Answered {
     match request.method.as_str() {
         "GET" => {
             let own = store.configs.get(subject);
-            let inherit = request.flag("defaultToGlobal") || has_default(subject);
+            let inherit = request.flag("defaultToGlobal") || has_default(store, subject);
             match own.or_else(|| store.config(subject).filter(|_| request.flag("defaultToGlobal"))) {
                 Some(config) => Ok(Answer::ok(read_config(config))),
                 None if inherit => Ok(Answer::ok(read_config(&Map::new()))),
@@ -45,7 +45,7 @@ pub fn config(store: &mut Store, request: &Request, subject: &str) -> Answered {
         }
         "PUT" => put_config(store, request, subject),
         "DELETE" => {
-            if !has_default(subject) && !store.configs.contains_key(subject) {
+            if !has_default(store, subject) && !store.configs.contains_key(subject) {
                 return Err(subject_not_found(subject));
             }
             writable(store, subject)?;
@@ -73,6 +73,9 @@ fn put_config(store: &mut Store, request: &Request, subject: &str) -> Answered {
     writable(store, subject)?;
     if matches!(store.deployment.release, Some([..7, ..] | [7, ..7, _] | [7, 7, ..4] | [7, 8, ..3] | [7, 9, ..2])) {
         changes.retain(|_, value| !value.is_null());
+    }
+    if store.deployment.is_before([8, 0, 3]) {
+        changes.remove("compatibilityPolicy");
     }
     let config = store.configs.entry(subject.to_owned()).or_default();
     config.extend(changes);
@@ -116,13 +119,16 @@ pub fn mode(store: &mut Store, request: &Request, subject: &str) -> Answered {
         "GET" if request.flag("defaultToGlobal") || store.modes.contains_key(subject) => {
             Ok(Answer::ok(json!({"mode": mode_of(store, subject)})))
         }
-        "GET" if has_default(subject) => Ok(Answer::ok(json!({"mode": DEFAULT_MODE}))),
+        "GET" if has_default(store, subject) => Ok(Answer::ok(json!({"mode": DEFAULT_MODE}))),
         "GET" => {
             Err(Answer::error(404, 40409, format!("Subject '{subject}' does not have subject-level mode configured")))
         }
         "PUT" => put_mode(store, request, subject),
+        "DELETE" if subject == GLOBAL && store.deployment.is_before([7, 9, 5]) => {
+            Err(unknown(405, "HTTP 405 Method Not Allowed"))
+        }
         "DELETE" => {
-            if !has_default(subject) && !store.modes.contains_key(subject) {
+            if !has_default(store, subject) && !store.modes.contains_key(subject) {
                 return Err(subject_not_found(subject));
             }
             let mode = store.modes.remove(subject).unwrap_or_else(|| DEFAULT_MODE.to_owned());
