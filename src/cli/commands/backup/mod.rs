@@ -3,6 +3,7 @@
 mod cluster;
 mod location;
 mod missing;
+mod outcome;
 mod report;
 pub mod restore;
 mod shared;
