@@ -87,7 +87,11 @@ pub async fn of_candidate(
             Some(latest) => {
                 let mut found = predecessors(Some(latest.version), applied, target, &mut state.texts).await?;
                 if applied.is_none_or(|applied| applied > latest.version) {
-                    found.applied = highest_after(Some(latest.version), target).await?.flatten();
+                    match highest_after(Some(latest.version), target).await? {
+                        // The live versions alone do not show what producers write.
+                        Some(None) => found = Predecessors::default(),
+                        deleted => found.applied = deleted.flatten(),
+                    }
                 }
                 Some(found)
             }

@@ -204,6 +204,27 @@ async fn soft_deleted_latest_version_still_counts_as_what_producers_write(#[valu
 }
 
 #[tokio::test]
+async fn soft_deleted_latest_version_that_cannot_be_loaded_releases_nothing() {
+    let (stage, _fake) = stage("hold-deleted-reference").await;
+    let (orders, money) = (stage.subject("orders"), stage.subject("money"));
+    stage.registry.register(&money, "AVRO", &record("Money", "cents:long")).await.ok();
+    stage.registry.register(&orders, "AVRO", &order("id:string")).await.ok();
+    stage.registry.set_level(&orders, "NONE").await;
+    let references = json!([{"name": "Money", "subject": money, "version": 1}]);
+    let with_total = order(&format!("{READS_USER_ID} total:Money"));
+    stage.registry.register_referring(&orders, "AVRO", &with_total, references).await.ok();
+    stage.registry.send(Method::DELETE, &format!("/subjects/{orders}/versions/2"), None).await.ok();
+    stage.registry.delete(&money).await;
+    stage.apply(&reading(&stage, "invoicing", READS_USER_ID, "Block")).await;
+    stage.until_consumer_is("invoicing", "True", "Readable").await;
+
+    stage.apply_schema("orders", &order(r#"id:string userId:string="""#), json!({"adoption": "Update"})).await;
+
+    assert_eq!(stage.until_decided("Schema", "orders").await.reason(), "BreaksConsumers");
+    stage.end_without_vetting().await;
+}
+
+#[tokio::test]
 async fn holder_whose_alias_is_unresolved_for_lack_of_its_config_map_keeps_holding() {
     let (stage, _fake) = stage("hold-alias-unresolved").await;
     stage.watch_for_drift().await;
