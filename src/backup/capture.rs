@@ -14,7 +14,7 @@ use crate::ids::meaning::DigestCache;
 use crate::ids::snapshot::{Snapshot, SnapshotBuilder};
 use crate::ids::timeline::Declarations;
 use crate::registry::RegistryError;
-use crate::registry::admin::LEVEL;
+use crate::registry::admin::{LEVEL, Section};
 use crate::registry::archive::model::{
     ALL_CONTEXTS, Archived, GLOBAL, OwnSettings, READONLY_OVERRIDE, READWRITE, digest, is_subject,
 };
@@ -96,6 +96,8 @@ pub async fn capture(scan: Scan<'_>, release: Option<String>, digests: &DigestCa
         knows_highest_ids,
         has_encryption,
         are_modes_hidden: drop_hidden_modes(reader, &mut scopes).await?,
+        lacks_config_route: !reader.dialect().has_native_api() && reader.lacks_route(Section::Config).await?,
+        lacks_mode_route: reader.dialect().listing.has_modes && reader.lacks_route(Section::Mode).await?,
         has_versions_without_guids: inventory.count > 0 && !inventory.has_guids,
         has_dangling_references: !inventory.dangling.is_empty(),
     };

@@ -15,6 +15,8 @@ pub struct Findings {
     pub has_encryption: bool,
     /// A global mode hid those of the subjects and contexts.
     pub are_modes_hidden: bool,
+    pub lacks_config_route: bool,
+    pub lacks_mode_route: bool,
     pub has_versions_without_guids: bool,
     pub has_dangling_references: bool,
 }
@@ -24,6 +26,14 @@ pub fn of(dialect: &Dialect, found: &Findings) -> Vec<String> {
     let listing = dialect.listing;
     let gaps = [
         (found.has_encryption, ENCRYPTION_KEYS),
+        (
+            found.lacks_config_route,
+            "the levels and settings of subjects, because the route /config/SUBJECT is missing; check the gateway",
+        ),
+        (
+            found.lacks_mode_route,
+            "modes, because the route /mode/SUBJECT is missing; check the gateway, if the registry has modes",
+        ),
         (listing.may_be_filtered, HIDDEN_SUBJECTS),
         (
             found.are_modes_hidden,

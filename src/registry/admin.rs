@@ -122,6 +122,11 @@ impl Client {
         Ok(settings)
     }
 
+    /// Whether the route of these settings is missing, so that every scope reads as having none.
+    pub(crate) async fn lacks_route(&self, section: Section, scope: Scope<'_>) -> Result<bool, RegistryError> {
+        Ok(self.settings_request("GET", section, scope, "", None).await?.is_missing_route())
+    }
+
     /// Merges settings into a scope. Null removes one.
     pub(crate) async fn put_settings(
         &self,

@@ -13,6 +13,8 @@ use crate::registry::archive::model::{
 };
 use crate::registry::import::write::Write;
 
+const NOTE_PREFIX: &str = "schema-registrar.restore-note.";
+
 /// The note that holds the mode which a scope had before the restore.
 pub fn mode_note(scope: &str) -> String {
     note(&("mode", scope))
@@ -28,8 +30,12 @@ pub fn spare_note(version: &Archived) -> String {
     note(&("spare", &version.subject, version.id))
 }
 
+pub fn is_note(scope: &str) -> bool {
+    scope.starts_with(NOTE_PREFIX)
+}
+
 fn note(about: &impl serde::Serialize) -> String {
-    format!("schema-registrar.restore-note.{:016x}", digest(about) >> 64)
+    format!("{NOTE_PREFIX}{:016x}", digest(about) >> 64)
 }
 
 fn set(scope: &str, mode: Option<&str>) -> Write {
@@ -86,9 +92,9 @@ impl<'a> Modes<'a> {
         self.live.push(key);
     }
 
-    /// Whether a restore has imported this version as a spare, and has yet to soft-delete it.
+    /// Whether a restore has imported this version as a spare, and has not finished.
     pub fn is_unfinished_spare(&self, version: &Archived) -> bool {
-        !version.deleted && self.found(&spare_note(version)).is_some()
+        self.found(&spare_note(version)).is_some()
     }
 
     /// Has a spare's note in the registry until the restore finishes.
@@ -150,7 +156,13 @@ impl<'a> Modes<'a> {
                 writes.enter_import.push(set(scope, Some(IMPORT)));
             }
             if self.found(scope).is_some() {
-                notes.insert(mode_note(scope), last.filter(|_| is_locked && last != in_backup));
+                let needed = last.filter(|_| is_locked && last != in_backup);
+                // Under the lock, a note that an earlier run could not remove would count.
+                if is_locked && needed.is_none() && self.found(&mode_note(scope)).is_some() {
+                    writes.add_notes.push(set(&mode_note(scope), None));
+                } else {
+                    notes.insert(mode_note(scope), needed);
+                }
             }
             if let Some((had, keeps)) = in_backup.zip(last).filter(|(had, keeps)| had != keeps) {
                 writes.kept.push(format!("{} had the mode {had}, and keeps {keeps}", describe_scope(scope)));

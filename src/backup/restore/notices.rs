@@ -48,7 +48,7 @@ impl fmt::Display for Notice {
             ),
             Notice::LookupMayFail { imported, live } => write!(
                 f,
-                "{imported} has the same schema as {live} under another id, and this release then finds only one of them; producers with auto.register.schemas=false may fail until you upgrade it to 7.9"
+                "{imported} has the same schema as {live} under another id, and a Confluent before 7.6.5, 7.7.3 or 7.8.2 then finds only one of them; producers with auto.register.schemas=false may fail until you upgrade it"
             ),
             Notice::LookupIsStricter(subject) => write!(
                 f,

@@ -102,7 +102,7 @@ pub fn plan(wanted: &Contents, target: &Target, options: Options) -> Plan {
             deletes.push(vec![Write::SoftDelete(key)]);
         }
     }
-    let spare_deletes = finish_spares(&renumbered, target, &mut modes);
+    let spare_repairs = finish_spares(&renumbered, target, &mut modes);
     spares.iter().for_each(|spare| modes.note_spare(&spare.placed));
     reservations.iter().chain(&all_imports).for_each(|version| modes.lock_subject(&version.subject));
     for write in &configs {
@@ -129,7 +129,7 @@ pub fn plan(wanted: &Contents, target: &Target, options: Options) -> Plan {
     Plan {
         lock,
         protect: stage(vec![vec![modes.add_notes, modes.enter_import], reserve_ids, placeholder_deletes]),
-        fill: stage(vec![spare_deletes, import_batches(&imports, target), deletes, vec![configs]]),
+        fill: stage(vec![spare_repairs, import_batches(&imports, target), deletes, vec![configs]]),
         finish: stage(vec![vec![modes.finish_subjects, modes.finish_contexts, modes.remove_notes]]),
         present,
         imports: all_imports,
@@ -145,20 +145,25 @@ pub fn plan(wanted: &Contents, target: &Target, options: Options) -> Plan {
     }
 }
 
-/// The soft deletes of the spares that an interrupted run left live. A referrer would prevent them, so they come first.
-fn finish_spares(renumbered: &[Arc<Archived>], target: &Target, modes: &mut Modes<'_>) -> Vec<Batch> {
-    let mut deletes = Vec::new();
-    for version in renumbered {
-        let delete = vec![Write::SoftDelete(version.key())];
-        if !modes.is_unfinished_spare(version) {
-            modes.forget_spare(version);
-        } else if !target.has_rejected(&delete[0]) && !deletes.contains(&delete) {
-            modes.lock_subject(&version.subject);
-            modes.forget_spare(version);
-            deletes.push(delete);
+/// The soft deletes and twins of the spares that an interrupted run left. A referrer would prevent a delete, so they come
+/// first.
+fn finish_spares(renumbered: &[Spare], target: &Target, modes: &mut Modes<'_>) -> Vec<Batch> {
+    let mut batches = Vec::new();
+    for Spare { placed, twins, .. } in renumbered {
+        let delete = (!placed.deleted).then(|| Write::SoftDelete(placed.key()));
+        let unwritten = twins.iter().filter(|twin| !target.imported.contains(&twin.key()));
+        for write in delete.into_iter().chain(unwritten.cloned().map(Write::Import)) {
+            if modes.is_unfinished_spare(placed)
+                && !target.has_rejected(&write)
+                && !batches.contains(&vec![write.clone()])
+            {
+                modes.lock_subject(&placed.subject);
+                batches.push(vec![write]);
+            }
         }
+        modes.forget_spare(placed);
     }
-    deletes
+    batches
 }
 
 fn import_batches(groups: &[Imports], target: &Target) -> Vec<Batch> {

@@ -41,6 +41,7 @@ pub async fn read_listed(connection: &Connection, scan: Scan<'_>, method: Method
         highest_ids: BTreeMap::new(),
         scopes: BTreeMap::new(),
         sent_early: Vec::new(),
+        imported: Default::default(),
         rejections: BTreeMap::new(),
     };
     let inventory = read_versions(scan, &mut target).await?;

@@ -83,8 +83,10 @@ fn record(
 ) -> Result<(), RestoreError> {
     // A plan cannot leave out a bundle, so it would only be sent again.
     let is_optional = tolerates_rejections && !matches!(write, Write::Bundle(_));
-    // Only IMPORT mode tells the next run that a version still has to be soft-deleted. Until then it may be the latest.
-    let needs_lock = matches!((write, &answer), (Write::SoftDelete(_), Ok(Answer::Forbidden(_))));
+    let needs_lock = matches!(answer, Ok(Answer::Forbidden(_))) && corrects_an_import(write, target);
+    if let (Write::Import(version), Ok(Answer::Accepted)) = (write, &answer) {
+        target.imported.insert(version.key());
+    }
     let enters_import = matches!(write, Write::Mode { mode: Some(mode), .. } if mode == IMPORT);
     let advice = target.dialect.import.advice_if_mode_is_refused.filter(|_| enters_import);
     let write = write.to_string();
@@ -101,5 +103,14 @@ fn record(
         Ok(Answer::Forbidden(why)) => Err(RestoreError::Refused { write, why }),
         Ok(Answer::OtherId(id)) => Err(RestoreError::OtherId { write, id }),
         Err(failure) => Err(RestoreError::Failed { write, failure }),
+    }
+}
+
+/// Whether producers get a wrong answer until this write is made. Only the lock tells the next run that it is still due.
+fn corrects_an_import(write: &Write, target: &Target) -> bool {
+    match write {
+        Write::SoftDelete(_) => true,
+        Write::Import(twin) => target.versions.contains(twin),
+        _ => false,
     }
 }

@@ -26,7 +26,10 @@ pub fn fit(wanted: &Contents, target: &Target, losses: &mut Losses) -> Scopes {
             continue;
         }
         let OwnSettings { mut config, mut mode } = settings.clone();
-        config.retain(|key, _| key == LEVEL || target.dialect.import.keeps_settings);
+        let import = target.dialect.import;
+        config.retain(|key, _| {
+            key == LEVEL || (import.keeps_settings && !import.unknown_settings.contains(&key.as_str()))
+        });
         let is_live = || wanted.versions.iter().any(|version| version.subject == *scope && !version.deleted);
         if target.dialect.import.level_needs_live_version && is_subject(scope) && !config.is_empty() && !is_live() {
             config.clear();

@@ -1,6 +1,6 @@
 //! The registry that is restored into: what it can hold, and what it has. Plain data.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use serde_json::{Value, json};
@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use crate::backup::compare::Index;
 use crate::backup::contents::Scopes;
 use crate::backup::placeholder::is_placeholder;
-use crate::registry::archive::model::{ALL_CONTEXTS, Archived, GLOBAL, id_space};
+use crate::registry::archive::model::{ALL_CONTEXTS, Archived, GLOBAL, VersionKey, id_space};
 use crate::registry::features::Contracts;
 use crate::registry::import::write::Write;
 use crate::registry::products::Dialect;
@@ -39,6 +39,8 @@ pub struct Target {
     pub scopes: Scopes,
     /// The writes that protected it while it was read. `scopes` and `versions` do not show them yet.
     pub sent_early: Vec<Write>,
+    /// The versions whose import it has accepted in this run. No read shows that a twin was written again.
+    pub imported: BTreeSet<VersionKey>,
     /// The registry's reason for each write of this run that it rejected, by the write's description.
     pub rejections: BTreeMap<String, String>,
 }

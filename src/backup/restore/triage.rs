@@ -22,7 +22,7 @@ pub struct Triage {
     /// The versions to import, as the target can hold them. Each references only those of earlier groups.
     pub imports: Vec<Imports>,
     /// The target's versions that have a wanted id under another number. A live one may be an unfinished spare.
-    pub renumbered: Vec<Arc<Archived>>,
+    pub renumbered: Vec<Spare>,
     /// The versions that are to be soft-deleted and are live, or will be after their import. Referenced ones first.
     pub undeleted: Vec<Undeleted>,
     pub present: usize,
@@ -121,7 +121,9 @@ impl Triage {
     fn add_present(&mut self, rules: &Rules<'_>, version: &Archived, found: Arc<Archived>) {
         let key = version.key();
         if found.version != version.version {
-            self.renumbered.extend(rules.stored.get(&found.key()).cloned());
+            let spare =
+                |placed: &Arc<Archived>| Spare { original: key, placed: placed.clone(), twins: rules.twins(version) };
+            self.renumbered.extend(rules.stored.get(&found.key()).map(spare));
         } else if found.deleted && !version.deleted {
             self.kept.push(format!("{key} is soft-deleted in the registry, and is not revived"));
         } else if rules.ends_deleted(version) && !found.deleted {
@@ -284,7 +286,11 @@ impl<'a> Rules<'a> {
         if !self.target.dialect.import.forgets_live_twins {
             return Vec::new();
         }
-        let live = self.target.versions.iter().filter(|found| found.subject == spare.subject && !found.deleted);
+        let live = self
+            .target
+            .versions
+            .iter()
+            .filter(|found| found.subject == spare.subject && !found.deleted && found.id != spare.id);
         // Writing a version again would also make its schema the one of an id that has several.
         let served = live.filter(|found| self.stored.serves(found, &self.stored));
         served.filter(|found| self.planned.is_same_schema(spare, &self.source, found)).cloned().collect()

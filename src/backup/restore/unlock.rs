@@ -1,5 +1,6 @@
 //! Puts back the modes that a restore has changed, if it stops before its first import.
 
+use super::modes::is_note;
 use super::plan::Batch;
 use super::send::{RestoreError, send};
 use super::target::Target;
@@ -33,6 +34,10 @@ pub(super) async fn unlock(
         send(writer, scan, batch, true, target).await?;
         for write in batch.iter().flatten() {
             let Write::Mode { scope, mode } = write else { continue };
+            // A note that stays has no effect outside a lock.
+            if is_note(scope) {
+                continue;
+            }
             let found = scan.reader.settings(scope).await?.mode;
             if found.as_deref() == Some(IMPORT) && mode.is_none() {
                 set_inherited_mode(writer, scan, scope, target).await?;

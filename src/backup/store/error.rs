@@ -72,7 +72,7 @@ fn with_advice(error: &object_store::Error, advice_about_keys: Option<&str>) -> 
     let cause = cause(error);
     let advice = match error {
         _ if cause.contains("UnknownIssuer") => {
-            Some("add the store's CA to the Secret as ca.crt, or name its file in SSL_CERT_FILE")
+            Some("add the store's CA to the Secret as ca.crt, or name its file in AWS_CA_BUNDLE (S3) or SSL_CERT_FILE")
         }
         object_store::Error::NotFound { .. } => None,
         _ => advice_about_keys,

@@ -188,6 +188,12 @@ impl Reader {
         Ok(OwnSettings { config, mode })
     }
 
+    /// Whether the route for the settings of subjects is missing, as behind some gateways.
+    pub async fn lacks_route(&self, section: Section) -> Result<bool, RegistryError> {
+        let Some(unused) = Addressed::parse(UNUSED_SUBJECT) else { return Ok(true) };
+        self.0.lacks_route(section, unused.scope()).await
+    }
+
     /// Whether it reports a global READONLY_OVERRIDE as each scope's own mode, as Confluent did until 8.0.3 and 8.1.1.
     pub async fn hides_modes(&self) -> Result<bool, RegistryError> {
         Ok(self.settings(UNUSED_SUBJECT).await?.mode.as_deref() == Some(READONLY_OVERRIDE))

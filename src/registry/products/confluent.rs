@@ -16,7 +16,8 @@ pub(super) fn dialect(release: Option<Release>) -> Dialect {
     let assumed = Dialect::assumed("Confluent");
     let is_at_least = |first| release.is_none_or(|release| release >= first);
     let has_contracts = is_at_least(Release(7, 4, 0));
-    let has_older_lookup = release.is_some_and(has_older_lookup);
+    // A gateway may hide an older release, and writing a version again does no harm.
+    let may_have_older_lookup = release.is_none_or(has_older_lookup);
     Dialect {
         profile: profile(release),
         capabilities: Capabilities { make_latest: release.is_none_or(can_make_latest), ..assumed.capabilities },
@@ -29,7 +30,7 @@ pub(super) fn dialect(release: Option<Release>) -> Dialect {
             has_settings: true,
             ignores_null_settings: release.is_some_and(ignores_null_settings),
             reports_read_only_mode: true,
-            lookup_miss_may_be_invalid: has_older_lookup,
+            lookup_miss_may_be_invalid: release.is_some_and(has_older_lookup),
             normalizes_like_confluent: true,
             resolves_references_in_context: true,
             // No route tells the community edition, which drops rules, from the other editions of Platform.
@@ -51,14 +52,17 @@ pub(super) fn dialect(release: Option<Release>) -> Dialect {
             method: Ok(ImportMethod::ImportMode),
             doubt: release.is_none().then_some(MAY_BE_OLD),
             checks_imports: release.is_some_and(checks_imports),
-            advice_if_mode_is_refused: Some("Confluent Platform needs mode.mutability=true"),
+            advice_if_mode_is_refused: Some(
+                "Confluent Platform needs mode.mutability=true, and a gateway must pass /mode on",
+            ),
             keeps_settings: has_contracts,
+            unknown_settings: release.map_or(&[], unknown_settings),
             has_scope_above_contexts: release.is_none_or(has_scope_above_contexts),
             allows_deleted_references: true,
             purges_deleted_twins: true,
             has_stricter_lookups: !is_at_least(Release(8, 0, 0)),
-            forgets_live_twins: has_older_lookup,
-            finds_one_id_a_schema: has_older_lookup,
+            forgets_live_twins: may_have_older_lookup,
+            finds_one_id_a_schema: may_have_older_lookup,
             ..assumed.import
         },
         ..assumed
@@ -93,6 +97,15 @@ fn has_older_lookup(release: Release) -> bool {
 
 fn ignores_null_settings(release: Release) -> bool {
     release < Release(7, 7, 4) || matches!(release, Release(7, 8, ..3) | Release(7, 9, ..2))
+}
+
+fn unknown_settings(release: Release) -> &'static [&'static str] {
+    match release {
+        _ if release < Release(7, 5, 3) => &["validateFields", "validateRules", "compatibilityPolicy"],
+        Release(7, 5, 3) | Release(7, 6, 0) => &["validateRules", "compatibilityPolicy"],
+        Release(7, ..) | Release(8, 0, ..3) | Release(8, 1, 0) => &["compatibilityPolicy"],
+        _ => &[],
+    }
 }
 
 fn has_scope_above_contexts(release: Release) -> bool {

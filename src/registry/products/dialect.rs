@@ -214,6 +214,8 @@ pub(crate) struct Import {
     pub modes: Option<&'static [&'static str]>,
     /// A config holds more than a level.
     pub keeps_settings: bool,
+    /// The settings of newer releases.
+    pub unknown_settings: &'static [&'static str],
     /// It has the scope above all contexts, and the global scope can give up its mode to inherit from there.
     pub has_scope_above_contexts: bool,
     /// The global level of a new registry.
@@ -248,6 +250,7 @@ impl Default for Import {
             accepts_topic_records: false,
             modes: None,
             keeps_settings: false,
+            unknown_settings: &[],
             has_scope_above_contexts: true,
             default_level: Level::Backward,
             level_needs_live_version: false,

@@ -124,3 +124,16 @@ async fn apicurio_without_the_native_api_of_release_3_is_named_as_too_old() {
 
     Workspace::new().expect(&backup(&fake), 2, "backups and restores need Apicurio 3").await;
 }
+
+#[rstest::rstest]
+#[case("GET /config/{}", "the route /config/SUBJECT is missing")]
+#[case("GET /mode/{}", "the route /mode/SUBJECT is missing")]
+#[tokio::test]
+async fn settings_whose_route_a_gateway_hides_are_named_as_missing(#[case] route: &str, #[case] gap: &str) {
+    let ((fake, registry), workspace) = (started(Flavour::Confluent).await, Workspace::new());
+    add(&registry, "users", "User", "mail:string").await;
+    assert!(!workspace.expect(&backup(&fake), 0, "Backed up").await.contains(gap));
+    fake.fail(route, usize::MAX, Fault::Reply(Answer::text(404, "text/html", "<html>Not Found</html>")));
+
+    workspace.expect(&backup(&fake), 0, gap).await;
+}

@@ -176,3 +176,20 @@ async fn advice_is_for_the_command_line(#[case] route: &str, #[case] answer: Ans
     assert!(!output.contains("spec.") && !output.contains("deletionPolicy"), "{output}");
     assert!(output.contains(advice), "{output}");
 }
+
+#[tokio::test]
+async fn note_that_a_refused_restore_could_not_remove_changes_no_later_mode() {
+    let (workspace, fake, target) = wiped().await;
+    target.put("/mode", json!({"mode": "READONLY"})).await;
+    for route in ["DELETE /subjects/{}/versions/{}", "DELETE /mode/{}"] {
+        fake.fail(route, usize::MAX, denied());
+    }
+    let refused = workspace.expect(&restore(target.url(), "--apply"), 2, "").await;
+    fake.heal();
+    target.put("/mode", json!({"mode": "READWRITE"})).await;
+
+    workspace.expect(&restore(target.url(), "--apply"), 0, "Restored 20 versions").await;
+
+    assert_eq!(modes(&fake), []);
+    assert!(refused.contains("modes are as they were"), "{refused}");
+}

@@ -2,7 +2,7 @@
 
 use serde_json::json;
 use test_support::fake::{Answer, Deployment, Fake, Fault, Flavour};
-use test_support::harness::workspace::Workspace;
+use test_support::harness::workspace::{Workspace, record};
 
 use super::support::*;
 
@@ -116,17 +116,45 @@ async fn settings_above_all_contexts_are_a_loss_on_confluent_7() {
     assert_eq!(target.get("/mode").await["mode"], "READWRITE");
 }
 
+#[rstest::rstest]
+#[case::in_the_plan(&[], "settings that the registry does not have are dropped (1)")]
+#[case::afterwards_if_the_release_is_hidden(&DETECTION[..1], "Not as in the backup after the restore (1)")]
 #[tokio::test]
-async fn setting_that_the_registry_drops_is_listed() {
-    let ((source_fake, source), (fake, target)) =
-        (started(Flavour::Confluent).await, started(Flavour::Confluent).await);
+async fn setting_that_the_registry_drops_is_listed(#[case] hidden: &[&str], #[case] heading: &str) {
+    let ((_fake, source), (fake, target)) = (started(Flavour::Confluent).await, started(Flavour::Confluent).await);
     fake.deploy(Deployment::of_release([8, 0, 0]));
+    hide(&fake, hidden);
     add(&source, "users", "User", "mail:string").await;
-    source_fake.behind("PUT", "/config/users", json!({"compatibility": "FULL", "compatibilityPolicy": "LENIENT"}));
+    source.set_config("users", json!({"compatibility": "FULL", "compatibilityPolicy": "LENIENT"})).await;
 
-    let output = back_up(source.url()).await.expect(&restore(target.url(), "--apply"), 1, "Not as in the backup").await;
+    back_up(source.url()).await.expect(&restore(target.url(), "--apply"), 1, heading).await;
+}
 
-    assert!(output.contains("LENIENT"), "{output}");
+#[rstest::rstest]
+#[case::release_is_hidden(None)]
+#[case::write_fails(Some(Answer::empty(503)))]
+#[case::write_is_forbidden(Some(Answer::error(403, 40301, "Denied")))]
+#[tokio::test]
+async fn live_twin_of_a_spare_is_found_on_confluent_7(#[case] first_answer: Option<Answer>) {
+    let (workspace, (fake, target)) = (backup_of_one_version().await, started(Flavour::Confluent).await);
+    fake.deploy(Deployment::of_release([7, 6, 1]));
+    fake.ids_from(50);
+    add(&target, "users", "User", "mail:string").await;
+    let line = restore(target.url(), "--apply --accept-loss --subject users");
+    match first_answer {
+        None => hide(&fake, &DETECTION[..1]),
+        Some(answer) => {
+            // The first import is the spare.
+            fake.fail("POST /subjects/{}/versions", 1, Fault::Delay(Default::default()));
+            fake.fail("POST /subjects/{}/versions", 1, Fault::Reply(answer));
+            workspace.expect(&line, 2, "the restore is not finished").await;
+        }
+    }
+
+    workspace.expect(&line, 0, "read everything back").await;
+
+    assert_eq!(target.lookup("users", "AVRO", &record("User", "mail:string"), &json!([])).await, Some(1));
+    assert!(fake.backup().modes.is_empty());
 }
 
 #[rstest::rstest]

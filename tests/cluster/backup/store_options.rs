@@ -143,7 +143,7 @@ async fn secret_of_a_store_with_a_private_ca_also_serves_the_command_line() {
     until_backup_has(&stage, 0, 0).await;
     let (line, ca) = (format!("verify s3://backups/prod --endpoint {endpoint}"), path("ca.crt", pki.ca()));
 
-    assert!(run_with(&line, &[]).await.stderr.contains("name its file in SSL_CERT_FILE"));
+    assert!(run_with(&line, &[]).await.stderr.contains("name its file in AWS_CA_BUNDLE"));
 
     // The first is the environment of a Job with `envFrom`.
     for variables in [&secret[..], &[("AWS_CA_BUNDLE", &ca)], &[("SSL_CERT_FILE", &ca)]] {

@@ -107,6 +107,10 @@ pub fn read_error(connection: &Connection, error: ReadError) -> CliError {
         ReadError::Registry(RegistryError::SubjectRefused { host, subject, why }) => CliError::Usage(format!(
             "{host} rejects the subject name {subject} ({why}); use a URL without a gateway that rejects such paths"
         )),
+        ReadError::Registry(RegistryError::Forbidden { host, status, message }) => CliError::Usage(format!(
+            "{host} denied access ({status}) {message}; the account must be able to list subjects and contexts, and to read \
+             every version, config and mode"
+        )),
         ReadError::Registry(error) => connection.describe(&error).into(),
         error => CliError::Usage(error.to_string()),
     }
