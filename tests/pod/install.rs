@@ -27,7 +27,7 @@ async fn commands_that_helm_prints_work_as_printed_under_restricted() {
     let commands: Vec<&str> = notes.split("\n\n").filter(is_command).collect();
     assert_eq!(commands.len(), 3, "{notes}");
 
-    run_script(&cluster, &commands.join("\n")).await.ok();
+    run_script(cluster, &commands.join("\n")).await.ok();
 
     cluster.namespace("default").until_ready("rregistry/default").await;
 }
@@ -97,7 +97,7 @@ async fn check_in_the_notes_shows_whether_the_webhook_is_reached() {
         let check = printed.split("\n\n").find(|paragraph| paragraph.contains("--dry-run=server")).expect("the check");
 
         until(answer, TIMEOUT, async || {
-            let stderr = run_script(&cluster, check).await.stderr;
+            let stderr = run_script(cluster, check).await.stderr;
             stderr.contains(answer).then_some(()).ok_or(stderr)
         })
         .await;

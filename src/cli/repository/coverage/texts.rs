@@ -11,7 +11,7 @@ use crate::cli::repository::formats::embedded::{EmbeddedText, MAX_JSON_FINDS, fi
 use crate::cli::repository::formats::file_names::is_schema_name;
 use crate::cli::repository::formats::source::{self, InputError, extension};
 use crate::cli::repository::paths;
-use crate::cli::repository::tree::Tree;
+use crate::cli::repository::tree::{MAX_MIB, Tree};
 
 /// Prose and program code, whose examples and test data are not deployed.
 const UNDEPLOYED_EXTENSIONS: &str = "md mdx rst adoc html svg ipynb avpr lock log snap java kt scala groovy go py rb rs js mjs jsx ts \
@@ -91,16 +91,25 @@ pub fn unjudged_texts(files: &[&PathBuf], change: &Change<'_>, judged: &JudgedTe
     unjudged
 }
 
-/// None for a file that is readable, deleted, or binary by git's rule.
+/// None for a file that is readable or deleted, or that cannot have a schema.
 fn why_unreadable(file: &Path, tree: &dyn Tree) -> Option<String> {
-    const SNIFFED_BYTES: u64 = 8000;
-    let is_binary =
-        || tree.file(file).is_some_and(|entry| tree.read(&entry, SNIFFED_BYTES).is_ok_and(|start| start.contains(&0)));
-    match tree.text(file, source::MAX_MIB)?.err().filter(|_| !is_binary())? {
+    let error = tree.text(file, source::MAX_MIB)?.err()?;
+    if tree.read(&tree.file(file)?, MAX_MIB << 20).is_ok_and(|bytes| !may_have_schema(&bytes)) {
+        return None;
+    }
+    match error {
         InputError::TooLarge { mib, .. } => Some(format!("it is larger than {mib} MiB")),
         InputError::NotUtf8 { line, .. } => Some(format!("line {line} is not UTF-8")),
         other => Some(other.to_string()),
     }
+}
+
+/// `bytes` are a whole file, or its start if they reach the limit. A null byte near the start marks a binary file.
+fn may_have_schema(bytes: &[u8]) -> bool {
+    const WORDS: [&str; 6] = ["fields", "symbols", "properties", "schema", "Schema", "message "];
+    let is_binary = bytes.iter().take(8000).any(|byte| *byte == 0);
+    let text = String::from_utf8_lossy(bytes);
+    !is_binary && (bytes.len() as u64 >= MAX_MIB << 20 || WORDS.iter().any(|word| text.contains(word)))
 }
 
 /// Whether a file that still exists has fewer schema texts. What was deployed with one now gets another, or none.
