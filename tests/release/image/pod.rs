@@ -26,7 +26,9 @@ async fn the_image_registers_a_schema_read_only_as_a_non_root_user() {
     chart::install(&server).await;
     let deployment = Api::<Deployment>::namespaced(server.client().await, NAME).get(NAME).await.unwrap();
     let pod = deployment.spec.unwrap().template.spec.unwrap();
-    assert_eq!(pod.security_context.as_ref().unwrap().run_as_user.unwrap().to_string(), USER);
+    // The chart names no user, so the kubelet takes the image's. It must be numeric to pass runAsNonRoot.
+    let security = pod.security_context.as_ref().unwrap();
+    assert_eq!((security.run_as_user, security.run_as_non_root), (None, Some(true)));
     assert_eq!(image.config["User"], format!("{USER}:{USER}"));
 
     // The registry is trusted only through the image's CA bundle, which proves that the operator finds it.
