@@ -83,7 +83,7 @@ fn record(
 ) -> Result<(), RestoreError> {
     // A plan cannot leave out a bundle, so it would only be sent again.
     let is_optional = tolerates_rejections && !matches!(write, Write::Bundle(_));
-    let needs_lock = matches!(answer, Ok(Answer::Forbidden(_))) && corrects_an_import(write, target);
+    let needs_lock = corrects_an_import(write, target);
     if let (Write::Import(version), Ok(Answer::Accepted)) = (write, &answer) {
         target.imported.insert(version.key());
     }

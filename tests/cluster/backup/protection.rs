@@ -131,15 +131,19 @@ async fn conflict_that_arises_before_the_lock_leaves_the_modes_as_they_were() {
     assert_eq!(modes(&fake), []);
 }
 
+#[rstest::rstest]
+#[case::forbidden(denied())]
+#[case::gateway_blocks_the_method(Fault::Reply(Answer::empty(405)))]
+#[case::rejected(Fault::Reply(Answer::error(422, 42205, "Not permitted")))]
 #[tokio::test]
-async fn version_that_may_not_be_soft_deleted_keeps_the_lock_until_it_is() {
+async fn version_that_may_not_be_soft_deleted_keeps_the_lock_until_it_is(#[case] refusal: Fault) {
     let ((_fake, source), (fake, target)) = (started(Flavour::Confluent).await, started(Flavour::Confluent).await);
     add(&source, "users", "User", "mail:string").await;
     add(&source, "users", "User", "mail:string age:int=0").await;
     soft_delete(&source, "users", 2).await;
     let (workspace, line) = (back_up(source.url()).await, restore(target.url(), "--apply"));
     fake.fail("DELETE /subjects/{}/versions/{}", 1, Fault::Delay(Default::default()));
-    fake.fail("DELETE /subjects/{}/versions/{}", usize::MAX, denied());
+    fake.fail("DELETE /subjects/{}/versions/{}", usize::MAX, refusal);
 
     workspace.expect(&line, 2, "may stay in IMPORT mode").await;
 
