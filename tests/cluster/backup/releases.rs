@@ -130,6 +130,19 @@ async fn setting_that_the_registry_drops_is_listed(#[case] hidden: &[&str], #[ca
     back_up(source.url()).await.expect(&restore(target.url(), "--apply"), 1, heading).await;
 }
 
+#[tokio::test]
+async fn json_report_lists_what_the_registry_has_dropped() {
+    let ((_fake, source), (fake, target)) = (started(Flavour::Confluent).await, started(Flavour::Confluent).await);
+    fake.deploy(Deployment::of_release([8, 0, 0]));
+    hide(&fake, &DETECTION[..1]);
+    add(&source, "users", "User", "mail:string").await;
+    source.set_config("users", json!({"compatibility": "FULL", "compatibilityPolicy": "LENIENT"})).await;
+
+    let report = back_up(source.url()).await.report(&restore(target.url(), "--apply")).await;
+
+    assert!(report["dropped"][0].as_str().is_some_and(|line| line.contains("users")), "{report:#}");
+}
+
 #[rstest::rstest]
 #[case::release_is_hidden(None)]
 #[case::write_fails(Some(Answer::empty(503)))]

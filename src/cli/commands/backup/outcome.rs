@@ -36,9 +36,7 @@ pub fn report_outcome(text: &mut TextReport, first: &Plan, outcome: &Outcome, ta
         report::advise_on_blocked_plan(text, last, options);
         return EXIT_BLOCKED;
     }
-    // Only the read-back shows what an older release drops.
-    let mut dropped: Vec<_> = last.kept.iter().filter(|difference| !first.kept.contains(difference)).cloned().collect();
-    dropped.extend(dropped_from(&first.imports, target));
+    let dropped = dropped_by_registry(first, last, target);
     text.add_items("Not as in the backup after the restore", &dropped);
     let restored = last.present.saturating_sub(first.present);
     text.add_line(format_args!("Restored {}, and read everything back.", count_with_noun(restored, "version")));
@@ -47,6 +45,12 @@ pub fn report_outcome(text: &mut TextReport, first: &Plan, outcome: &Outcome, ta
     }
     let has_unaccepted_loss = !dropped.is_empty() && !options.accepts_loss;
     if rejections.is_empty() && new_conflicts.is_empty() && !has_unaccepted_loss { EXIT_DONE } else { EXIT_BLOCKED }
+}
+
+/// What the registry has accepted but not stored. Only the read-back shows that an older release drops something.
+pub fn dropped_by_registry(first: &Plan, last: &Plan, target: &Target) -> Vec<String> {
+    let settings = last.kept.iter().filter(|difference| !first.kept.contains(difference)).cloned();
+    settings.chain(dropped_from(&first.imports, target)).collect()
 }
 
 fn advice_after_interruption(method: Method) -> &'static str {

@@ -5,7 +5,9 @@ use serde_json::json;
 use super::cluster::{self, RecordedVersions};
 use super::location::{Loaded, StoreFlags};
 use super::missing::{Decision, Selection, Undecided};
-use super::outcome::{EXIT_BLOCKED, EXIT_DONE, EXIT_WORK_TO_DO, interruption_error, report_outcome};
+use super::outcome::{
+    EXIT_BLOCKED, EXIT_DONE, EXIT_WORK_TO_DO, dropped_by_registry, interruption_error, report_outcome,
+};
 use super::report;
 use super::shared::{CONCURRENT_REQUESTS, Format, ProgressCounter, TextReport, count_with_noun, print, read_error};
 use crate::api::{Management, Mode};
@@ -177,6 +179,7 @@ pub async fn run(arguments: &RestoreArguments) -> Result<u8, CliError> {
         json["applied"] = json!(true);
         json["rejections"] = json!(target.rejections);
         json["remaining"] = report::plan_json(last);
+        json["dropped"] = json!(dropped_by_registry(&first, last, &target));
         let changed_guids = changed_guids(&wanted, &target);
         text.add_items(
             "Changed GUIDs; messages that carry the old one instead of an id cannot be read",
