@@ -3,6 +3,7 @@
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 
+use super::archive::model::ALL_CONTEXTS;
 use super::base_url::segment;
 use super::calls::{Endpoint, Route};
 use super::client::Client;
@@ -16,9 +17,6 @@ use super::text::one_line;
 
 /// The prefix of Apicurio's Confluent-compatible API.
 const APICURIO_PREFIX: &str = "/apis/ccompat/";
-
-/// The scope above all contexts. It always has a level, unless it is just the name of an unknown subject.
-const GLOBAL_CONTEXT: &str = ":.__GLOBAL:";
 
 /// The response of `GET /v1/metadata/version` (Confluent since 7.1.2), and of Apicurio's system info endpoint.
 #[derive(Deserialize)]
@@ -124,12 +122,15 @@ impl Client {
     ) -> Result<Features, RegistryError> {
         let Some(probe) = dialect.quirks.feature_probe else { return Ok(dialect.features) };
         let listing = answered(self.request(Endpoint("GET", "/contexts"), "/contexts", "", None).await, detection)?;
-        let has_route = listing.is_some_and(|reply| reply.status == 200);
+        let has_route = listing.as_ref().is_some_and(|reply| reply.status == 200);
         if probe == FeatureProbe::ContextsRoute {
-            let contexts = if has_route { Contexts::Present } else { Contexts::Absent };
-            return Ok(Features { contexts, ..dialect.features });
+            return Ok(Features {
+                contexts: contexts_by_status(listing.map(|reply| reply.status)),
+                ..dialect.features
+            });
         }
-        let path = format!("/config/{}", segment(GLOBAL_CONTEXT));
+        // This scope always has a level, unless it is just the name of an unknown subject.
+        let path = format!("/config/{}", segment(ALL_CONTEXTS));
         let contexts = match answered(self.get(Route::GetLevel, &path, "").await, detection)? {
             Some(reply) if reply.status == 200 => Contexts::Present,
             Some(reply) if reply.is_not_found() => Contexts::Absent,
@@ -258,4 +259,30 @@ fn cluster_id(clusters: Clusters) -> Option<String> {
     let parts = [clusters.kafka, clusters.registry];
     let known: Vec<String> = parts.into_iter().flatten().map(|part| one_line(&part)).collect();
     (!known.is_empty()).then(|| known.join("/"))
+}
+
+/// What the answer to `GET /contexts` proves.
+fn contexts_by_status(status: Option<u16>) -> Contexts {
+    match status {
+        Some(200) => Contexts::Present,
+        Some(404 | 405 | 501) => Contexts::Absent,
+        _ => Contexts::Unknown,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use rstest::rstest;
+
+    use super::*;
+
+    #[rstest]
+    #[case::listed(Some(200), Contexts::Present)]
+    #[case::no_such_route(Some(404), Contexts::Absent)]
+    #[case::unauthorized(Some(401), Contexts::Unknown)]
+    #[case::forbidden(Some(403), Contexts::Unknown)]
+    #[case::unusable_answer(None, Contexts::Unknown)]
+    fn only_a_missing_route_proves_that_there_are_no_contexts(#[case] status: Option<u16>, #[case] expected: Contexts) {
+        assert_eq!(contexts_by_status(status), expected);
+    }
 }
