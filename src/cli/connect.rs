@@ -12,8 +12,8 @@ use super::repository::formats::source::read_text;
 use crate::api::{DataKind, ImplementationChoice, Management, Reason, SchemaRegistry, SchemaRegistrySpec};
 use crate::reconcile::Writer;
 use crate::reconcile::connection::session::Session;
+use crate::reconcile::dry_run::loaded;
 use crate::reconcile::dry_run::manifests::{MemoryStore, store};
-use crate::reconcile::dry_run::one_shot;
 use crate::registry::credentials::{Object, Objects};
 use crate::registry::{Implementation, Priority};
 
@@ -102,7 +102,7 @@ impl RegistryFlags {
         resource.metadata.namespace = Some("default".into());
         let objects = Arc::new(MemoryStore::default());
         store(&objects.registries, resource.clone());
-        let env = Arc::new(one_shot::environment(objects, secrets.clone()));
+        let env = Arc::new(loaded::environment(objects, secrets.clone()));
         let open = Session::open(&env, env.connect(&resource)?, Priority::Change);
         let opened = tokio::time::timeout(std::time::Duration::from_secs(self.timeout.into()), open).await;
         let uses_oauth2 = self.oauth2_token_url.is_some();

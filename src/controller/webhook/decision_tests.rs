@@ -7,8 +7,8 @@ use serde_json::json;
 
 use super::*;
 use crate::api::AdviceStatus;
+use crate::reconcile::dry_run::loaded::environment;
 use crate::reconcile::dry_run::manifests::{MemoryStore, store};
-use crate::reconcile::dry_run::one_shot::environment;
 use crate::reconcile::{RunMode, Truth, Verdict};
 
 const INT: &str = r#""int""#;

@@ -34,6 +34,18 @@ pub struct Manifests {
     pub(crate) unedited: std::collections::HashSet<ObjectKey>,
 }
 
+impl Manifests {
+    /// Puts the resources that name no namespace into `default`.
+    pub(super) fn default_namespaces(&mut self) {
+        let all = (self.registries.iter_mut().map(|registry| &mut registry.metadata))
+            .chain(self.configs.iter_mut().map(|config| &mut config.metadata))
+            .chain(self.schemas.iter_mut().map(|schema| &mut schema.metadata))
+            .chain(self.consumers.iter_mut().map(|consumer| &mut consumer.metadata))
+            .chain(self.config_maps.iter_mut().map(|config_map| &mut config_map.metadata));
+        all.for_each(|metadata| _ = metadata.namespace.get_or_insert_with(|| "default".to_owned()));
+    }
+}
+
 type Objects<K> = Mutex<HashMap<ObjectKey, Arc<Guarded<K>>>>;
 
 /// Stands in for the watch caches. Planned statuses are stored here, because other resources depend on them.

@@ -1,5 +1,6 @@
 //! Plans without writing: for the command line and the webhook.
 
+pub mod loaded;
 pub mod manifests;
 pub mod one_shot;
 pub mod prediction;

@@ -1,32 +1,26 @@
 //! Plans manifests against a registry once, without an API server and without writing.
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 
-use futures::future::BoxFuture;
 use futures::{StreamExt, stream};
 
+use super::loaded::{Loaded, load};
 use super::manifests::{MemoryStore, store};
 use super::prediction::Prediction;
-use crate::api::{
-    LastApplied, ManagedKind, Management, Reason, Schema, SchemaConsumer, SchemaConsumerStatus, SchemaRegistrySpec,
-    SchemaStatus, SubjectConfig, condition,
-};
-use crate::reconcile::connection::pool::Connections;
+use crate::api::{LastApplied, ManagedKind, Schema, SchemaConsumer, SubjectConfig, condition};
 use crate::reconcile::connection::version_cache::PLANNED_ID;
-use crate::reconcile::index::ownership::Claimant;
 use crate::reconcile::schema::drive::Outcome;
 use crate::reconcile::schema::{self, Plan, SchemaState};
-use crate::reconcile::{
-    Connection, Env, InputError, ObjectKey, ObjectState, RegistryFailure, RunMode, consumer, key_of, subject_config,
-};
-use crate::registry::credentials::{self, Objects};
+use crate::reconcile::{Env, InputError, ObjectKey, ObjectState, consumer, key_of, subject_config};
+use crate::registry::credentials::Objects;
 
+pub use super::loaded::Duplicate;
 pub use super::manifests::Manifests;
 
-type Predictions = HashMap<(ManagedKind, ObjectKey), Prediction>;
+pub(crate) type Predictions = HashMap<(ManagedKind, ObjectKey), Prediction>;
 
-const CONCURRENCY: usize = 16;
+pub(crate) const CONCURRENCY: usize = 16;
 
 /// The resources in their input order, each with the status that `management: Observe` would give it.
 #[non_exhaustive]
@@ -39,24 +33,9 @@ pub struct Planned {
     pub(crate) predictions: Predictions,
 }
 
-/// Two manifests claim one name or one subject. Without creation times, neither can be chosen as the owner.
-#[derive(Debug, thiserror::Error)]
-#[error("{kind:?}s \"{}/{}\" and \"{}/{}\" have the same name or subject; remove one of them", first.namespace, first.name, second.namespace, second.name)]
-pub struct Duplicate {
-    kind: ManagedKind,
-    first: ObjectKey,
-    second: ObjectKey,
-}
-
 /// Plans every resource. A Schema without `lastApplied` and conditions is assumed to have registered its subject's latest version.
 pub async fn plan(manifests: Manifests) -> Result<Planned, Duplicate> {
     plan_with(manifests, Objects::new(), true, &|| {}).await
-}
-
-/// The environment of a dry run, whose connections use `secrets`.
-pub(crate) fn environment(objects: Arc<MemoryStore>, secrets: Objects) -> Env {
-    let connections = Connections::new(false, move |connection, spec| probe(connection, &spec, &secrets));
-    Env::new(objects, connections, RunMode::OneShot)
 }
 
 /// [`plan`] with credentials. Calls `progress` after each resource.
@@ -66,57 +45,9 @@ pub(crate) async fn plan_with(
     assumes_ownership: bool,
     progress: &(dyn Fn() + Sync),
 ) -> Result<Planned, Duplicate> {
-    let Manifests { mut registries, mut configs, mut schemas, mut config_maps, mut consumers, unedited } = manifests;
-    let all = (registries.iter_mut().map(|it| &mut it.metadata))
-        .chain(configs.iter_mut().map(|it| &mut it.metadata))
-        .chain(schemas.iter_mut().map(|it| &mut it.metadata))
-        .chain(consumers.iter_mut().map(|it| &mut it.metadata))
-        .chain(config_maps.iter_mut().map(|it| &mut it.metadata));
-    all.for_each(|metadata| _ = metadata.namespace.get_or_insert_with(|| "default".to_owned()));
-    let config_maps = config_maps.into_iter().map(|it| (key_of(&it), it)).collect();
-    let objects = Arc::new(MemoryStore { config_maps, ..MemoryStore::default() });
-    let is_unknown = |schema: &&Schema| schema.status.as_ref().is_none_or(|it| it.conditions.is_empty());
-    let assumed = schemas.iter().filter(|it| assumes_ownership && is_unknown(it));
-    let unknown = configs.iter().filter(|it| it.status.is_none()).map(|it| (ManagedKind::SubjectConfig, key_of(it)));
-    let assumed_owners = assumed.map(|it| (ManagedKind::Schema, key_of(it))).chain(unknown).collect();
-    let env = Arc::new(Env { assumed_owners, trusts_enforcement: true, ..environment(objects.clone(), secrets) });
-    for mut registry in registries {
-        registry.spec.management = Management::Observe;
-        store(&objects.registries, registry.clone());
-        // Ownership depends on the probed identity. Errors are reported on the resources that use the registry.
-        if let Ok(connection) = env.connect(&registry) {
-            let _ = connection.server().await;
-        }
-    }
-    for config in &mut configs {
-        config.metadata.generation = Some(1);
-        config.status.iter_mut().for_each(|it| (it.observed_generation, it.conditions) = (None, Vec::new()));
-        let claimant = env.config_claimant(config);
-        claim(ManagedKind::SubjectConfig, claimant, &env)?;
-        store(&objects.configs, config.clone());
-    }
-    for schema in &mut schemas {
-        let SchemaStatus { last_applied, references, declared_entries, registry_epoch, .. } =
-            schema.status.take().unwrap_or_default();
-        let observed_generation = unedited.contains(&key_of(schema)).then_some(1);
-        let kept =
-            SchemaStatus { last_applied, references, declared_entries, registry_epoch, ..SchemaStatus::default() };
-        schema.status = Some(SchemaStatus { observed_generation, ..kept });
-        schema.metadata.generation = Some(1);
-        let cached = schema.clone().into();
-        claim(ManagedKind::Schema, env.schema_claimant(&cached), &env)?;
-        store(&objects.schemas, cached);
-    }
-    for consumer in &mut consumers {
-        let SchemaConsumerStatus { subject, alias_of, fingerprint, references, .. } =
-            consumer.status.take().unwrap_or_default();
-        let subject = subject.filter(|_| alias_of.is_some());
-        consumer.status =
-            Some(SchemaConsumerStatus { subject, alias_of, fingerprint, references, ..Default::default() });
-        let claimant = env.consumer_claimant(consumer);
-        env.index().consumers.set(consumer, claimant);
-        store(&objects.consumers, consumer.clone().into());
-    }
+    let adjust =
+        |env, manifests: &Manifests| Env { assumed_owners: assumed_owners(manifests, assumes_ownership), ..env };
+    let Loaded { env, objects, mut configs, mut schemas, mut consumers } = load(manifests, secrets, adjust).await?;
     // Levels first: a Schema is evaluated at the level that its SubjectConfig would set.
     let plan_config = |config| async {
         let config: &mut SubjectConfig = config;
@@ -140,6 +71,15 @@ pub(crate) async fn plan_with(
     let of_consumers = stream::iter(&mut consumers).map(plan_consumer).buffer_unordered(CONCURRENCY);
     predictions.extend(of_consumers.collect::<Vec<_>>().await);
     Ok(Planned { configs, schemas, consumers, predictions })
+}
+
+/// The resources without a status. Schemas count only if `includes_schemas`.
+fn assumed_owners(manifests: &Manifests, includes_schemas: bool) -> HashSet<(ManagedKind, ObjectKey)> {
+    let is_unknown = |schema: &&Schema| schema.status.as_ref().is_none_or(|status| status.conditions.is_empty());
+    let schemas = manifests.schemas.iter().filter(|schema| includes_schemas && is_unknown(schema));
+    let configs = manifests.configs.iter().filter(|config| config.status.is_none());
+    let configs = configs.map(|config| (ManagedKind::SubjectConfig, key_of(config)));
+    schemas.map(|schema| (ManagedKind::Schema, key_of(schema))).chain(configs).collect()
 }
 
 /// Plans the Schemas in passes, retrying those that wait for another Schema. Adopting a version and following a
@@ -194,28 +134,4 @@ fn as_applied(mut schema: Schema, outcome: &Outcome) -> Schema {
         }
     }
     schema
-}
-
-fn claim(kind: ManagedKind, claimant: Claimant, env: &Env) -> Result<(), Duplicate> {
-    let (own, claims) = (env.registry_id_at(&claimant.registry), &mut *env.index());
-    let is_same =
-        |it: &Claimant| env.registry_id_at(&it.registry).zip(own.as_ref()).is_some_and(|it| it.0.is_same(it.1));
-    let owner = claims.claims(kind).claims_on(&claimant.subject).into_iter().find(is_same);
-    if let Some(first) = owner.as_ref().or(claims.claims(kind).claimant(&claimant.object)) {
-        return Err(Duplicate { kind, first: first.object.clone(), second: claimant.object });
-    }
-    claims.claims(kind).set(claimant);
-    Ok(())
-}
-
-/// Probes a new connection once.
-fn probe(connection: Arc<Connection>, spec: &SchemaRegistrySpec, secrets: &Objects) -> BoxFuture<'static, ()> {
-    connection.set_credentials(credentials::build(spec, secrets).map_err(|error| {
-        RegistryFailure::of_registry(
-            Reason::InvalidCredentials,
-            format!("registry {:?}: {error}", connection.registry.name),
-            false,
-        )
-    }));
-    Box::pin(async move { drop(connection.probe_once().await) })
 }

@@ -1,0 +1,122 @@
+//! Loads manifests into an environment, as the watches would load them from an API server.
+
+use std::collections::HashSet;
+use std::sync::Arc;
+
+use futures::future::BoxFuture;
+
+use super::manifests::{Manifests, MemoryStore, store};
+use crate::api::{
+    ManagedKind, Management, Reason, Schema, SchemaConsumer, SchemaConsumerStatus, SchemaRegistrySpec, SchemaStatus,
+    SubjectConfig,
+};
+use crate::reconcile::connection::pool::Connections;
+use crate::reconcile::index::ownership::Claimant;
+use crate::reconcile::{Connection, Env, ObjectKey, RegistryFailure, RunMode, key_of};
+use crate::registry::credentials::{self, Objects};
+
+/// Two manifests claim one name or one subject. Without creation times, neither can be chosen as the owner.
+#[derive(Debug, thiserror::Error)]
+#[error("{kind:?}s \"{}/{}\" and \"{}/{}\" have the same name or subject; remove one of them", first.namespace, first.name, second.namespace, second.name)]
+pub struct Duplicate {
+    kind: ManagedKind,
+    first: ObjectKey,
+    second: ObjectKey,
+}
+
+/// The resources in their input order, and the environment that holds a copy of each.
+pub struct Loaded {
+    pub env: Arc<Env>,
+    pub objects: Arc<MemoryStore>,
+    pub configs: Vec<SubjectConfig>,
+    pub schemas: Vec<Schema>,
+    pub consumers: Vec<SchemaConsumer>,
+}
+
+/// The environment of a dry run, whose connections use `secrets`.
+pub fn environment(objects: Arc<MemoryStore>, secrets: Objects) -> Env {
+    let connections = Connections::new(false, move |connection, spec| probe(connection, &spec, &secrets));
+    Env::new(objects, connections, RunMode::OneShot)
+}
+
+/// Loads manifests, and probes their registries. `adjust` completes the environment before it is used.
+pub async fn load(
+    mut manifests: Manifests,
+    secrets: Objects,
+    adjust: impl FnOnce(Env, &Manifests) -> Env,
+) -> Result<Loaded, Duplicate> {
+    manifests.default_namespaces();
+    let config_maps = manifests.config_maps.drain(..).map(|config_map| (key_of(&config_map), config_map)).collect();
+    let objects = Arc::new(MemoryStore { config_maps, ..MemoryStore::default() });
+    let env = Env { trusts_enforcement: true, ..environment(objects.clone(), secrets) };
+    let env = Arc::new(adjust(env, &manifests));
+    let Manifests { registries, mut configs, mut schemas, mut consumers, unedited, .. } = manifests;
+    for mut registry in registries {
+        registry.spec.management = Management::Observe;
+        store(&objects.registries, registry.clone());
+        // Ownership depends on the probed identity. Errors are reported on the resources that use the registry.
+        if let Ok(connection) = env.connect(&registry) {
+            let _ = connection.server().await;
+        }
+    }
+    for config in &mut configs {
+        config.metadata.generation = Some(1);
+        config.status.iter_mut().for_each(|it| (it.observed_generation, it.conditions) = (None, Vec::new()));
+        claim(ManagedKind::SubjectConfig, env.config_claimant(config), &env)?;
+        store(&objects.configs, config.clone());
+    }
+    for schema in &mut schemas {
+        keep_applied_record(schema, &unedited);
+        let cached = schema.clone().into();
+        claim(ManagedKind::Schema, env.schema_claimant(&cached), &env)?;
+        store(&objects.schemas, cached);
+    }
+    for consumer in &mut consumers {
+        keep_referenced_versions(consumer);
+        let claimant = env.consumer_claimant(consumer);
+        env.index().consumers.set(consumer, claimant);
+        store(&objects.consumers, consumer.clone().into());
+    }
+    Ok(Loaded { env, objects, configs, schemas, consumers })
+}
+
+/// Reduces a status to what the Schema has last applied.
+fn keep_applied_record(schema: &mut Schema, unedited: &HashSet<ObjectKey>) {
+    let SchemaStatus { last_applied, references, declared_entries, registry_epoch, .. } =
+        schema.status.take().unwrap_or_default();
+    let observed_generation = unedited.contains(&key_of(schema)).then_some(1);
+    let kept = SchemaStatus { last_applied, references, declared_entries, registry_epoch, ..SchemaStatus::default() };
+    schema.status = Some(SchemaStatus { observed_generation, ..kept });
+    schema.metadata.generation = Some(1);
+}
+
+fn keep_referenced_versions(consumer: &mut SchemaConsumer) {
+    let SchemaConsumerStatus { subject, alias_of, fingerprint, references, .. } =
+        consumer.status.take().unwrap_or_default();
+    let subject = subject.filter(|_| alias_of.is_some());
+    consumer.status = Some(SchemaConsumerStatus { subject, alias_of, fingerprint, references, ..Default::default() });
+}
+
+fn claim(kind: ManagedKind, claimant: Claimant, env: &Env) -> Result<(), Duplicate> {
+    let (own, claims) = (env.registry_id_at(&claimant.registry), &mut *env.index());
+    let is_same =
+        |it: &Claimant| env.registry_id_at(&it.registry).zip(own.as_ref()).is_some_and(|it| it.0.is_same(it.1));
+    let owner = claims.claims(kind).claims_on(&claimant.subject).into_iter().find(is_same);
+    if let Some(first) = owner.as_ref().or(claims.claims(kind).claimant(&claimant.object)) {
+        return Err(Duplicate { kind, first: first.object.clone(), second: claimant.object });
+    }
+    claims.claims(kind).set(claimant);
+    Ok(())
+}
+
+/// Probes a new connection once.
+fn probe(connection: Arc<Connection>, spec: &SchemaRegistrySpec, secrets: &Objects) -> BoxFuture<'static, ()> {
+    connection.set_credentials(credentials::build(spec, secrets).map_err(|error| {
+        RegistryFailure::of_registry(
+            Reason::InvalidCredentials,
+            format!("registry {:?}: {error}", connection.registry.name),
+            false,
+        )
+    }));
+    Box::pin(async move { drop(connection.probe_once().await) })
+}
