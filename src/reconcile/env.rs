@@ -27,6 +27,15 @@ pub enum RunMode {
     Continuous,
     /// A dry run: every grace period counts as expired, and writes are rejected.
     OneShot,
+    /// The command `apply`: like a dry run it has all its resources from the start, but it writes.
+    Apply,
+}
+
+impl RunMode {
+    /// Whether no resource can arrive or change later, so that no grace period has a purpose.
+    pub fn has_fixed_input(self) -> bool {
+        self != RunMode::Continuous
+    }
 }
 
 /// Everything that a reconcile needs besides its own resource and state.
@@ -38,6 +47,10 @@ pub struct Env {
     pub assumed_owners: std::collections::HashSet<(ManagedKind, ObjectKey)>,
     /// Whether a dry run's caller has already applied the access rules to each consumer's `enforcement`.
     pub trusts_enforcement: bool,
+    /// Whether statuses end with this process. An override then has no record from which to restore a level.
+    pub has_volatile_statuses: bool,
+    /// In `apply`, the latest version that the plan saw for each Schema, or 0.
+    pub planned_on: std::collections::HashMap<ObjectKey, i64>,
     pub connections: Connections,
     pub(crate) index: Mutex<Index>,
     pub subject_locks: SubjectLocks,
@@ -57,6 +70,8 @@ impl Env {
             installation: Installation::default(),
             assumed_owners: Default::default(),
             trusts_enforcement: false,
+            has_volatile_statuses: false,
+            planned_on: Default::default(),
             index: Mutex::default(),
             subject_locks: SubjectLocks::default(),
             late_writes: LateWrites::default(),

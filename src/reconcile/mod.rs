@@ -2,6 +2,7 @@
 
 #![allow(missing_docs, reason = "only `one_shot` is public outside the hidden, released aliases")]
 
+pub mod apply;
 pub mod cached;
 pub mod common;
 pub mod connection;

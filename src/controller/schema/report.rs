@@ -96,9 +96,7 @@ async fn write(
     let is_written =
         outcome::write(&api, (&schema.metadata, status), importance, (&mut own.written, waits), context).await?;
     if is_written {
-        own.reverts.clear();
-        own.unreported
-            .take_if(|applied| reported.is_some_and(|it| (it.version, it.id) == (applied.version, applied.id)));
+        own.confirm_reported(reported.as_ref());
     }
     Ok(is_written)
 }

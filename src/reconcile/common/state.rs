@@ -97,7 +97,7 @@ impl<M> ObjectState<M> {
 
     /// For how long the registry resource has been missing. The first call starts the timer.
     pub fn missed_for(&mut self, now: Instant, mode: RunMode) -> Duration {
-        if mode == RunMode::OneShot {
+        if mode.has_fixed_input() {
             return Duration::MAX;
         }
         now.duration_since(*self.missed_since.get_or_insert(now))

@@ -366,6 +366,18 @@ impl Connection {
         self.take_probe(result, false)
     }
 
+    /// Like [`probe`](Self::probe), with the operator's retries after a server error made at once.
+    pub async fn probe_repeatedly(&self) -> Result<Arc<ServerInfo>> {
+        for _ in 0..DETECTION_TRIES {
+            let result = self.detect(Detection::Required).await;
+            if !is_server_error(&result) {
+                return self.take_probe(result, false);
+            }
+            self.state().failed_probes += 1;
+        }
+        self.probe().await
+    }
+
     /// Records the result of a probe. `is_hidden` is true if only the product detection endpoints fail.
     fn take_probe(&self, result: Result<ServerInfo, RegistryError>, is_hidden: bool) -> Result<Arc<ServerInfo>> {
         self.record(&result);

@@ -76,7 +76,7 @@ pub async fn drive(
     let since =
         state.own.fault.take().filter(|known| Some(known.0) == fault).map_or_else(Instant::now, |known| known.1);
     state.own.fault = fault.map(|reason| (reason, since));
-    let lasted = if env.mode == RunMode::OneShot { Duration::MAX } else { since.elapsed() };
+    let lasted = if env.mode.has_fixed_input() { Duration::MAX } else { since.elapsed() };
     let observed = Observed {
         generation,
         uid: meta.uid.clone(),

@@ -12,7 +12,7 @@ use super::reader::{self, IfPending, Reader, Resolver, Text};
 use super::rollout::Awaited;
 use super::source::Source;
 use crate::api::{Enforcement, Reason, SchemaConsumer, condition, find_condition};
-use crate::reconcile::{Result, RunMode, Session};
+use crate::reconcile::{Result, Session};
 use crate::registry::Stored;
 use crate::schema::{Subject, Version};
 
@@ -107,7 +107,7 @@ impl<'a> Loader<'a> {
         let session = self.resolver.session;
         // The consumer's own reconcile decides when something has been missing for too long.
         let status = resource.status.as_ref().filter(|own| own.observed_generation == resource.metadata.generation);
-        let timed_out = session.env.mode == RunMode::OneShot
+        let timed_out = session.env.mode.has_fixed_input()
             || status.is_some_and(|own| find_condition(&own.conditions, condition::STALLED).is_some());
         let registry = consumer.key.registry(&resource.spec.registry_ref);
         if let Some(reason) = session.env.registry_doubt(&registry, &session.registry_id()) {

@@ -11,7 +11,7 @@ use crate::reconcile::common::messages::versions;
 use crate::reconcile::index::consumers::Producer;
 use crate::reconcile::schema::report::consumers::is_held;
 use crate::reconcile::schema::report::status::is_converged;
-use crate::reconcile::{Env, ObjectKey, RunMode, has_reason, key_of};
+use crate::reconcile::{Env, ObjectKey, has_reason, key_of};
 use crate::schema::Version;
 
 /// The Schema that owns a consumer's subject.
@@ -65,7 +65,7 @@ pub fn find(consumer: &SchemaConsumer, status: &SchemaConsumerStatus, env: &Env)
         spec.management == Management::Observe || spec.role == Some(Role::Replica)
     };
     // A dry run observes every registry.
-    let is_written_here = env.mode == RunMode::OneShot || env.with_producer(&key, only_observes) != Some(true);
+    let is_written_here = env.mode.has_fixed_input() || env.with_producer(&key, only_observes) != Some(true);
     let enforcement = env
         .with_producer(&key, |producer| env.enforcement(consumer.spec.enforcement, &claim.object.namespace, producer));
     env.with_schema(&key, |schema| {

@@ -48,11 +48,15 @@ pub async fn load(
     manifests.default_namespaces();
     let config_maps = manifests.config_maps.drain(..).map(|config_map| (key_of(&config_map), config_map)).collect();
     let objects = Arc::new(MemoryStore { config_maps, ..MemoryStore::default() });
-    let env = Env { trusts_enforcement: true, ..environment(objects.clone(), secrets) };
+    let env = Env {
+        trusts_enforcement: true,
+        has_volatile_statuses: manifests.is_for_apply,
+        ..environment(objects.clone(), secrets)
+    };
     let env = Arc::new(adjust(env, &manifests));
     let Manifests { registries, mut configs, mut schemas, mut consumers, unedited, .. } = manifests;
     for mut registry in registries {
-        registry.spec.management = Management::Observe;
+        registry.spec.management = if env.mode == RunMode::Apply { Management::Full } else { Management::Observe };
         store(&objects.registries, registry.clone());
         // Ownership depends on the probed identity. Errors are reported on the resources that use the registry.
         if let Ok(connection) = env.connect(&registry) {
@@ -118,5 +122,11 @@ fn probe(connection: Arc<Connection>, spec: &SchemaRegistrySpec, secrets: &Objec
             false,
         )
     }));
-    Box::pin(async move { drop(connection.probe_once().await) })
+    Box::pin(async move {
+        match connection.management {
+            Management::Observe => drop(connection.probe_once().await),
+            // A write must not rest on a guess of the product.
+            Management::Full => drop(connection.probe_repeatedly().await),
+        }
+    })
 }

@@ -32,6 +32,8 @@ pub struct Manifests {
     pub(crate) consumers: Vec<SchemaConsumer>,
     /// The Schemas whose spec is known to be the one in the cluster.
     pub(crate) unedited: std::collections::HashSet<ObjectKey>,
+    /// Whether `apply` will write them, which keeps no status.
+    pub(crate) is_for_apply: bool,
 }
 
 impl Manifests {

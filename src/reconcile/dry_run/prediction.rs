@@ -7,7 +7,7 @@ use crate::reconcile::consumer::impact::Affected;
 use crate::reconcile::schema::evaluate::Work;
 use crate::reconcile::schema::report::advice::NOT_FINDABLE;
 use crate::reconcile::schema::report::{status, verdicts};
-use crate::reconcile::schema::{self, Plan};
+use crate::reconcile::schema::{self, Change, Plan, Step};
 use crate::reconcile::{Progress, Truth, Verdict, consumer, subject_config};
 
 /// What the operator would do with a resource.
@@ -40,6 +40,8 @@ pub struct Prediction {
     pub caveat: Option<&'static str>,
     /// Whether neither the registry nor the engine gave a verdict.
     pub is_unverified: bool,
+    /// Whether an older version would become the latest again.
+    pub is_rollback: bool,
     /// The inputs of the comparison.
     pub compared: Option<Arc<Work>>,
     /// The two fingerprints that an override would need, and the end of the Compatible message that offers them.
@@ -75,6 +77,7 @@ impl Prediction {
             lookup_advice: Vec::new(),
             caveat: None,
             is_unverified: false,
+            is_rollback: false,
             compared: None,
             offer: None,
             consumers: Vec::new(),
@@ -99,6 +102,7 @@ impl Prediction {
             lookup_advice: status.advice.iter().filter(is_of_lookup).cloned().collect(),
             caveat: observed.settings.caveat.filter(|_| is_planned),
             is_unverified: is_planned && observed.is_unverified(),
+            is_rollback: matches!(outcome.plan, Plan::Planned(Step::Register(Change::Rollback(_)))),
             compared: outcome.compared.clone(),
             consumers: observed
                 .consumers

@@ -10,7 +10,7 @@ use crate::api::{
     SubjectConfig,
 };
 use crate::reconcile::{
-    Connection, Env, ObjectKey, RegistryFailure, Result, RunMode, context_of, is_paused, key_of, registry_name,
+    Connection, Env, ObjectKey, RegistryFailure, Result, context_of, is_paused, key_of, registry_name,
 };
 use crate::schema::Subject;
 
@@ -91,7 +91,7 @@ pub fn denial(by: &ObjectKey, kind: ManagedKind, denied: Denied) -> String {
 impl Env {
     /// Whether a resource and its connection are unchanged since its reconcile began. If not, another one is queued.
     pub fn is_current<K: Managed>(&self, object: &K, connection: &Arc<Connection>) -> bool {
-        if self.mode == RunMode::OneShot {
+        if self.mode.has_fixed_input() {
             return true;
         }
         let (key, then) = (key_of(object), object.meta());
@@ -119,8 +119,8 @@ impl Env {
         namespace: &str,
         request: &Request,
     ) -> Result<(), (ObjectKey, Denied)> {
-        // The caller of a dry run checks access, if it knows the namespace.
-        if self.mode == RunMode::OneShot {
+        // The command line or the webhook checks access, if it knows the namespace.
+        if self.mode.has_fixed_input() {
             return Ok(());
         }
         let check = |registry: &SchemaRegistry| {

@@ -157,6 +157,10 @@ pub enum Blocked {
     OverwritesForeign {
         latest: Version,
     },
+    /// Another client has registered a version since `apply` made its plan.
+    ChangedSincePlan {
+        latest: Version,
+    },
     /// The registry does not enforce the declared level, and the engine cannot check the change.
     LevelNotHeld {
         demanded: Level,
@@ -223,7 +227,7 @@ impl Blocked {
             Blocked::RegistryTrouble(failure) => failure.reason,
             Blocked::Input(error) => error.reason(),
             Blocked::VersionMissing { .. } => Reason::VersionMissing,
-            Blocked::Drifted { .. } => Reason::Drifted,
+            Blocked::Drifted { .. } | Blocked::ChangedSincePlan { .. } => Reason::Drifted,
             Blocked::NotLatest { .. } => Reason::NotLatest,
             Blocked::NotAdopted { .. } => Reason::NotAdopted,
             Blocked::OverwritesForeign { .. } => Reason::OverwritesForeign,

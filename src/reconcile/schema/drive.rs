@@ -31,7 +31,7 @@ pub struct Outcome {
     pub plan: Plan,
     /// A write that has been read back.
     pub registered: Option<Change>,
-    /// The inputs of the comparison, in a dry run.
+    /// The inputs of the comparison, for the command line and the webhook.
     pub compared: Option<Arc<evaluate::Work>>,
     /// The data-loss check. Kept until the status is written, so that concurrent writes can share it until then.
     pub check: Option<Arc<SharedCheck>>,
@@ -91,7 +91,7 @@ pub async fn drive(schema: &Schema, env: &Arc<Env>, state: &mut ObjectState<Sche
         observed,
         plan,
         registered,
-        compared: target.compared.into_inner().filter(|_| env.mode == RunMode::OneShot),
+        compared: target.compared.into_inner().filter(|_| env.mode.has_fixed_input()),
         check: writer.into_check(),
     }
 }

@@ -130,6 +130,8 @@ pub struct Provenance {
     /// The candidate's fingerprint, if the stored status was written while a change was in progress.
     pub(crate) interrupted: Option<Fingerprint>,
     pub(crate) former: FormerFingerprints,
+    /// In `apply`, the latest version that the plan saw, or 0.
+    pub(crate) planned_on: Option<i64>,
 }
 
 /// What became of the ids in the stored status.

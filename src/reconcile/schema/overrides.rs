@@ -22,13 +22,22 @@ pub fn in_progress(status: &SchemaStatus) -> Option<&OverrideStatus> {
 pub const FOREIGN_LEVEL: &str =
     "spec.override cannot bypass a SubjectConfig in another namespace; ask its owner to change the level";
 
-/// Denies an override of a level that another namespace's SubjectConfig sets, unless a ClusterSchemaRegistry allows it.
+const UNDECLARED_LEVEL: &str = "an override lowers the level for one request, and after a crash only a declared level \
+    is put back; declare this subject's compatibility";
+
+/// Denies an override of a level that could not be restored. Also denies one of a level that another namespace's
+/// SubjectConfig sets, unless a ClusterSchemaRegistry allows it.
 pub fn denial(schema: &Schema, session: &Session) -> Option<RegistryFailure> {
-    let key = key_of(schema);
     schema.spec.breaking_change.as_ref()?;
-    let config = session.env.config_of(&key)?;
-    let is_allowed = may_bypass(&key, &config, &session.connection.registry, session.registry_id().is_governed());
-    (!is_allowed).then(|| RegistryFailure::permanent(Reason::AccessDenied, FOREIGN_LEVEL.to_owned()))
+    let (env, key) = (&session.env, key_of(schema));
+    let denied = |why: &str| RegistryFailure::permanent(Reason::AccessDenied, why.to_owned());
+    let config = env.config_of(&key);
+    let level_of_config = || env.with_config(config.as_ref()?, |config| config.spec.compatibility)?;
+    if env.has_volatile_statuses && schema.spec.compatibility.or_else(level_of_config).is_none() {
+        return Some(denied(UNDECLARED_LEVEL));
+    }
+    let is_allowed = may_bypass(&key, &config?, &session.connection.registry, session.registry_id().is_governed());
+    (!is_allowed).then(|| denied(FOREIGN_LEVEL))
 }
 
 /// Whether a Schema's override may bypass a SubjectConfig. Where a ClusterSchemaRegistry governs, its access rules decide.
@@ -96,9 +105,8 @@ fn not_restored(level: Level, why: &dyn std::fmt::Display) -> RegistryFailure {
 
 /// Restores a level that an earlier reconcile may have left at NONE, even if the resource is now paused, invalid or denied.
 pub async fn recover(schema: &Schema, status: &SchemaStatus, env: &Arc<Env>, state: &mut SchemaState) -> Result<()> {
-    let is_open = state.journal != Journal::Closed
-        && status.observed_uid == schema.metadata.uid
-        && env.mode == RunMode::Continuous;
+    let is_open =
+        state.journal != Journal::Closed && status.observed_uid == schema.metadata.uid && env.mode != RunMode::OneShot;
     let record = in_progress(status).filter(|_| is_open).and_then(|record| Some((record, record.restore_level?)));
     let (Some((record, level)), Some(Ok(subject))) = (record, status.subject.as_deref().map(Subject::parse)) else {
         return Ok(());

@@ -42,6 +42,7 @@ const RULES: &[Rule] = &[
     went_backwards,
     in_sync,
     replica,
+    changed_since_plan,
     version_missing,
     drifted,
     undefined,
@@ -228,6 +229,13 @@ fn in_sync(observed: &Observed) -> Option<Plan> {
         Sameness::SameToRegistry => Some(Plan::InSync(InSync::LatestToRegistry)),
         Sameness::Other => None,
     }
+}
+
+/// `apply` writes only on top of the version that its plan saw, because a later one may come from a newer commit.
+fn changed_since_plan(observed: &Observed) -> Option<Plan> {
+    let (planned_on, latest) = (observed.provenance.planned_on?, observed.latest()?.version);
+    let is_own = observed.last_applied.as_ref().is_some_and(|applied| applied.version == latest);
+    (latest.number() > planned_on && !is_own).then_some(Plan::Blocked(Blocked::ChangedSincePlan { latest }))
 }
 
 /// The last applied version was deleted; `driftPolicy: Revert` or a disposable registry registers it again. Waits

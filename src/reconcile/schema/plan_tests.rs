@@ -319,6 +319,10 @@ fn unread(seconds: u64) -> impl FnOnce(&mut Observed) {
     move |observed| observed.unread_write = Some(Unread { lasted: Duration::from_secs(seconds), said: None })
 }
 
+fn planned_on(version: i64) -> impl FnOnce(&mut Observed) {
+    move |observed| observed.provenance.planned_on = Some(version)
+}
+
 fn missing_for(seconds: u64) -> impl FnOnce(&mut Observed) {
     move |observed| observed.missing = Some(Duration::from_secs(seconds))
 }
@@ -561,6 +565,19 @@ const GRACE: Plan = Plan::Wait(Wait::Grace { left: Duration::from_secs(3) });
 )]
 #[case::drift_is_accepted(
     given().history([A, B]).applied(A, 1).drift(DriftPolicy::Ignore), Plan::InSync(InSync::Superseded)
+)]
+#[case::apply_writes_on_the_version_of_its_plan(
+    given().history([A]).spec(B).applied(A, 1).with(planned_on(1)), register(Change::Next)
+)]
+#[case::apply_writes_on_its_own_new_version(
+    given().history([A, B]).spec(C).applied(B, 2).with(planned_on(1)), register(Change::Next)
+)]
+#[case::apply_accepts_that_another_client_registered_its_spec(
+    given().history([A, B]).spec(B).applied(A, 1).with(planned_on(1)), Plan::InSync(InSync::Latest)
+)]
+#[case::apply_adopts_no_version_that_came_after_its_plan(
+    given().history([A]).spec(B).adoption(Adoption::Update).with(planned_on(0)),
+    blocked(Blocked::ChangedSincePlan { latest: v(1) })
 )]
 #[case::subject_gone(given().applied(A, 1), blocked(Blocked::VersionMissing { applied: v(1) }))]
 #[case::lagging_node_lacks_the_version(

@@ -140,12 +140,21 @@ impl SchemaState {
         self.rejected_under = rejected.or(self.rejected_under.take());
     }
 
+    /// Forgets the writes that a saved status now records. `reported` is its `lastApplied`.
+    pub(crate) fn confirm_reported(&mut self, reported: Option<&Applied>) {
+        self.reverts.clear();
+        let is_reported = |applied: &mut Applied| {
+            reported.is_some_and(|reported| (reported.version, reported.id) == (applied.version, applied.id))
+        };
+        self.unreported.take_if(is_reported);
+    }
+
     /// How long the same input error has been observed.
     pub(crate) fn input_error_age(&mut self, error: &InputError, mode: RunMode) -> Duration {
         let now = Instant::now();
         let since = self.input_error.take().filter(|(known, _)| known == error).map_or(now, |(_, since)| since);
         self.input_error = Some((error.clone(), since));
-        if mode == RunMode::OneShot { Duration::MAX } else { now.duration_since(since) }
+        if mode.has_fixed_input() { Duration::MAX } else { now.duration_since(since) }
     }
 
     /// The registry's last error for the current spec.

@@ -175,5 +175,6 @@ fn provenance(schema: &Schema, before: &SchemaStatus, env: &Env, state: &SchemaS
         interrupted: (before.candidate.as_deref().map(Fingerprint::from_status))
             .filter(|_| find_condition(&before.conditions, condition::RECONCILING).is_some()),
         former: Default::default(),
+        planned_on: env.planned_on.get(&key_of(schema)).copied(),
     }
 }

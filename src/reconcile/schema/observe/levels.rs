@@ -66,7 +66,8 @@ pub async fn observe(
         levels.required.extend(rivals.filter_map(|it| Some((env.with_config(&it, declared)??, Declarer::Config(it)))));
     }
     // Start the grace period when the level changes, because the same apply may also change the spec.
-    let age = level.and_then(|it| state.level_age(it.level, Instant::now())).filter(|_| env.mode != RunMode::OneShot);
+    let age =
+        level.and_then(|it| state.level_age(it.level, Instant::now())).filter(|_| env.mode == RunMode::Continuous);
     Ok(Update::Levels(Box::new(levels), view, level, age.and_then(|age| observed.timings.grace.checked_sub(age))))
 }
 

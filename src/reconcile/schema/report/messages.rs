@@ -213,6 +213,11 @@ fn blocked(observed: &Observed, names: &Names, blocked: &Blocked) -> String {
         Blocked::NotLatest { spec_at, can_make_latest, .. } => {
             external::not_latest(observed, names, *spec_at, *can_make_latest)
         }
+        Blocked::ChangedSincePlan { .. } => {
+            format!(
+                "another client registered version {latest} of subject {subject} after the plan was made; run this again"
+            )
+        }
         Blocked::NotAdopted { .. } => external::not_adopted(observed, names),
         Blocked::OverwritesForeign { .. } => external::overwritten(observed, names),
         Blocked::BreaksConsumers | Blocked::UnevaluatedConsumers => {

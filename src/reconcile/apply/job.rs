@@ -1,0 +1,136 @@
+//! One resource of an apply, and one reconcile of it.
+
+use std::sync::Arc;
+
+use super::{Applied, Ending};
+use crate::api::{Reason, Schema, SubjectConfig};
+use crate::reconcile::dry_run::manifests::{MemoryStore, store};
+use crate::reconcile::dry_run::prediction::Prediction;
+use crate::reconcile::schema::drive::Outcome;
+use crate::reconcile::schema::report::status::{applied_from, status};
+use crate::reconcile::schema::{self, SchemaState};
+use crate::reconcile::subject_config::state::ConfigState;
+use crate::reconcile::{
+    Env, Managed, ObjectState, Progress, RegistryFailure, Result, Truth, Verdict, key_of, subject_config,
+};
+use crate::schema::Version;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Stage {
+    New,
+    /// It was in sync, but a Schema has seen another level.
+    Woken,
+    /// It waits for another resource of this run.
+    Waiting,
+    /// It waits for the registry, or has a further step.
+    Retrying,
+    InSync,
+    Failed,
+}
+
+impl Stage {
+    fn of(verdict: &Verdict) -> Stage {
+        match (verdict.progress, verdict.reason) {
+            _ if verdict.ready == Truth::True => Stage::InSync,
+            (_, Reason::DependencyNotReady | Reason::WaitingForConfig | Reason::SubjectMissing) => Stage::Waiting,
+            (Progress::Reconciling, _) => Stage::Retrying,
+            _ => Stage::Failed,
+        }
+    }
+
+    /// After a failure, only the resources that may have begun to write go on.
+    pub fn is_due(self, has_failure: bool) -> bool {
+        match self {
+            Stage::Retrying => true,
+            Stage::New | Stage::Woken | Stage::Waiting => !has_failure,
+            Stage::InSync | Stage::Failed => false,
+        }
+    }
+}
+
+pub struct Job<K, S> {
+    pub object: K,
+    pub stage: Stage,
+    state: ObjectState<S>,
+    /// The result of the last reconcile, unless it is in sync.
+    problem: Option<Box<Prediction>>,
+}
+
+impl<K: Managed, S: Default> Job<K, S> {
+    pub fn new(object: K, stage: Stage) -> Self {
+        Job { object, stage, state: ObjectState::default(), problem: None }
+    }
+
+    pub fn reason(&self) -> Option<Reason> {
+        self.problem.as_ref().map(|problem| problem.verdict.reason)
+    }
+
+    pub fn into_applied(self, version_and_id: Option<(i64, i64)>) -> Applied {
+        let ending = match (self.stage, self.problem) {
+            (Stage::InSync, _) => Ending::InSync(version_and_id),
+            (Stage::Failed | Stage::Retrying, Some(problem)) => Ending::Failed(problem),
+            (_, problem) => Ending::Left(problem.map(|problem| problem.verdict.message)),
+        };
+        Applied { kind: K::KIND, key: key_of(&self.object), ending }
+    }
+
+    fn record(&mut self, result: Prediction) {
+        self.stage = Stage::of(&result.verdict);
+        self.problem = (self.stage != Stage::InSync).then(|| Box::new(result));
+    }
+}
+
+impl Job<SubjectConfig, ConfigState> {
+    pub async fn reconcile(&mut self, env: &Arc<Env>, objects: &MemoryStore) {
+        let outcome = subject_config::drive::drive(&self.object, env, &mut self.state).await;
+        let status = subject_config::status::status(&outcome);
+        self.record(Prediction::of_config(&outcome, status.as_ref()));
+        if status.is_some() {
+            self.object.status = status;
+            store(&objects.configs, self.object.clone());
+        }
+    }
+}
+
+impl Job<Schema, SchemaState> {
+    pub async fn reconcile(&mut self, env: &Arc<Env>, objects: &MemoryStore) {
+        // An interrupt may end this reconcile after its write.
+        self.stage = Stage::Retrying;
+        let outcome = schema::drive::drive(&self.object, env, &mut self.state).await;
+        let status = status(&outcome.observed, &outcome.plan, &outcome.before);
+        self.record(Prediction::of_schema(&outcome, status.as_ref()));
+        if let Some(status) = status {
+            self.state.own.confirm_reported(applied_from(&status).as_ref());
+            self.object.status = Some(status);
+            store(&objects.schemas, self.object.clone().into());
+        }
+        if let Err(failure) = expect_no_version_between(&self.object, &outcome, env).await {
+            self.record(Prediction::of(Verdict::of(&RegistryFailure { passes: false, ..failure }), None));
+        } else if self.stage == Stage::InSync && outcome.observed.inputs.is_following() {
+            self.stage = Stage::Waiting;
+        } else if self.stage == Stage::InSync {
+            self.state = ObjectState::default();
+        }
+    }
+}
+
+/// No registry can make a write depend on the latest version, so a write may land just after another client's.
+async fn expect_no_version_between(schema: &Schema, outcome: &Outcome, env: &Env) -> Result<()> {
+    let (observed, key) = (&outcome.observed, key_of(schema));
+    let own = observed.latest().filter(|latest| latest.is_spec() && outcome.registered.is_some());
+    let (Some(own), Ok(subject)) = (own, &observed.spec.subject) else { return Ok(()) };
+    let applied = outcome.before.last_applied.as_ref().map(|applied| applied.version);
+    let known = observed.provenance.planned_on.max(applied).unwrap_or(0);
+    let registry = env.with_registry(&key.registry(&schema.spec.registry_ref), |registry| env.connect(registry));
+    let Some(connection) = registry.filter(|_| own.version.number() > known + 1) else { return Ok(()) };
+    let is_between = |version: &Version| version.number() > known && *version < own.version;
+    let Some(other) = connection?.versions(subject).await?.into_iter().find(is_between) else { return Ok(()) };
+    let message = format!(
+        "registered version {} of subject {:?}, but another client registered version {other} in the same moment; if that \
+         came from a newer commit, soft-delete version {} or commit a further change, and let only one apply run at a time",
+        own.version,
+        subject.as_str(),
+        own.version
+    );
+    Err(RegistryFailure::permanent(Reason::Drifted, message))
+}

@@ -1,0 +1,189 @@
+//! Carries out a dry run's plan with the operator's loop, without an API server.
+//!
+//! This stands in for the controller: it keeps the statuses in memory, and reconciles each resource until it settles.
+
+mod job;
+
+use std::cell::Cell;
+use std::collections::HashSet;
+use std::sync::Arc;
+use std::time::Duration;
+
+use futures::{StreamExt, stream};
+use tokio::time::Instant;
+
+use self::job::{Job, Stage};
+use crate::api::{ManagedKind, Reason, Schema, SubjectConfig};
+use crate::reconcile::dry_run::loaded::{Duplicate, Loaded, load};
+use crate::reconcile::dry_run::manifests::{Manifests, MemoryStore, store};
+use crate::reconcile::dry_run::one_shot::{CONCURRENCY, Planned};
+use crate::reconcile::dry_run::prediction::{Expected, Prediction};
+use crate::reconcile::schema::SchemaState;
+use crate::reconcile::settings::{Tracker, global};
+use crate::reconcile::subject_config::state::ConfigState;
+use crate::reconcile::{Env, ObjectKey, RegistryFailure, RunMode, key_of};
+use crate::registry::credentials::Objects;
+
+/// For how long errors are retried after a resource has last settled. An override's late request may arrive for 30 s.
+const PATIENCE: Duration = Duration::from_secs(45);
+const FIRST_PAUSE: Duration = Duration::from_millis(10);
+const LONGEST_PAUSE: Duration = Duration::from_secs(1);
+/// Adopting a version and following a reference take one pass each.
+const MAX_IDLE_PASSES: u32 = 3;
+
+/// What became of one resource that the plan would change.
+pub struct Applied {
+    pub kind: ManagedKind,
+    pub key: ObjectKey,
+    pub ending: Ending,
+}
+
+pub enum Ending {
+    /// A Schema also has its version and id.
+    InSync(Option<(i64, i64)>),
+    /// The registry rejected it, or kept failing.
+    Failed(Box<Prediction>),
+    /// The run ended first. It has the reason if the resource was waiting for another one.
+    Left(Option<String>),
+}
+
+pub struct Run {
+    env: Arc<Env>,
+    objects: Arc<MemoryStore>,
+    configs: Vec<Job<SubjectConfig, ConfigState>>,
+    schemas: Vec<Job<Schema, SchemaState>>,
+}
+
+impl Run {
+    /// `planned` is the dry run of `manifests`. Only the resources that it would change are reconciled.
+    pub async fn prepare(manifests: Manifests, planned: &Planned, secrets: Objects) -> Result<Run, Duplicate> {
+        let latest = |schema: &Schema| schema.status.as_ref().and_then(|status| status.latest_version);
+        let planned_on = planned.schemas.iter().map(|schema| (key_of(schema), latest(schema).unwrap_or(0))).collect();
+        let manifests = Manifests { schemas: planned.schemas.clone(), ..manifests };
+        let adjust = |env, _: &Manifests| Env { mode: RunMode::Apply, planned_on, ..env };
+        let Loaded { env, objects, configs, schemas, .. } = load(manifests, secrets, adjust).await?;
+        let is_unchanged = |kind, key| {
+            planned.predictions.get(&(kind, key)).is_some_and(|prediction| prediction.expected == Expected::Unchanged)
+        };
+        let mut run = Run { env, objects, configs: Vec::new(), schemas: Vec::new() };
+        for (config, as_planned) in configs.into_iter().zip(&planned.configs) {
+            if is_unchanged(ManagedKind::SubjectConfig, key_of(&config)) {
+                store(&run.objects.configs, as_planned.clone());
+                run.configs.push(Job::new(as_planned.clone(), Stage::InSync));
+            } else {
+                run.configs.push(Job::new(config, Stage::New));
+            }
+        }
+        for (schema, as_planned) in schemas.into_iter().zip(&planned.schemas) {
+            if is_unchanged(ManagedKind::Schema, key_of(&schema)) {
+                store(&run.objects.schemas, as_planned.clone().into());
+            } else {
+                run.schemas.push(Job::new(schema, Stage::New));
+            }
+        }
+        Ok(run)
+    }
+
+    /// Writes the `spec.global` of each registry resource that has one.
+    pub async fn write_global_settings(&self) -> Result<(), RegistryFailure> {
+        let connections = self.env.connections.all();
+        for connection in connections.iter().filter(|connection| connection.resource.spec.global.is_some()) {
+            global::drive(connection, &self.env, &mut Tracker::default()).await?;
+        }
+        for connection in &connections {
+            connection.set_global(connection.global().await?);
+        }
+        Ok(())
+    }
+
+    /// Reconciles until every resource has settled, or one has failed. Calls `progress` for each that has settled.
+    ///
+    /// If `interrupt` completes first, it only waits until no override has a level lowered.
+    pub async fn converge(mut self, progress: &dyn Fn(), interrupt: impl Future<Output = ()>) -> Vec<Applied> {
+        let env = self.env.clone();
+        let interrupted = async {
+            interrupt.await;
+            env.lowered.write().await
+        };
+        tokio::select! {
+            () = self.reconcile_all(progress) => {}
+            _no_override = interrupted => {}
+        }
+        let configs = self.configs.into_iter().map(|job| job.into_applied(None));
+        let schemas = self.schemas.into_iter().map(|job| {
+            let applied = job.object.status.as_ref().and_then(|status| status.last_applied.as_ref());
+            let version = applied.map(|applied| (applied.version, applied.id));
+            job.into_applied(version)
+        });
+        configs.chain(schemas).collect()
+    }
+
+    async fn reconcile_all(&mut self, progress: &dyn Fn()) {
+        let has_failed = Cell::new(false);
+        let (mut last_progress, mut idle_passes) = (Instant::now(), 0);
+        loop {
+            if self.pass(&has_failed, progress).await > 0 {
+                (last_progress, idle_passes) = (Instant::now(), 0);
+                continue;
+            }
+            idle_passes += 1;
+            let mut stages = self.configs.iter().map(|job| job.stage).chain(self.schemas.iter().map(|job| job.stage));
+            let can_end = stages.clone().all(|stage| !stage.is_due(has_failed.get()));
+            let is_stuck = idle_passes >= MAX_IDLE_PASSES && stages.all(|stage| stage != Stage::Retrying);
+            if can_end || is_stuck || last_progress.elapsed() > PATIENCE {
+                return;
+            }
+            tokio::time::sleep((FIRST_PAUSE * 2_u32.pow(idle_passes.min(10))).min(LONGEST_PAUSE)).await;
+            self.try_unavailable_registries().await;
+        }
+    }
+
+    /// Reconciles each resource that is due, levels first. Returns the number that have settled.
+    async fn pass(&mut self, has_failed: &Cell<bool>, progress: &dyn Fn()) -> usize {
+        self.wake_awaited_configs();
+        let (env, objects, settled) = (&self.env, &*self.objects, Cell::new(0));
+        let record = |stage: Stage, is_first_result: bool| {
+            has_failed.set(has_failed.get() || stage == Stage::Failed);
+            if is_first_result && matches!(stage, Stage::InSync | Stage::Failed) {
+                settled.set(settled.get() + 1);
+                progress();
+            }
+        };
+        let configs = stream::iter(self.configs.iter_mut().filter(|job| job.stage.is_due(has_failed.get())));
+        let reconcile = async |job: &mut Job<SubjectConfig, ConfigState>| {
+            let is_first_result = job.stage != Stage::Woken;
+            job.reconcile(env, objects).await;
+            record(job.stage, is_first_result);
+        };
+        configs.for_each_concurrent(CONCURRENCY, &reconcile).await;
+        let schemas = stream::iter(self.schemas.iter_mut().filter(|job| job.stage.is_due(has_failed.get())));
+        let reconcile = async |job: &mut Job<Schema, SchemaState>| {
+            job.reconcile(env, objects).await;
+            record(job.stage, true);
+        };
+        schemas.for_each_concurrent(CONCURRENCY, &reconcile).await;
+        settled.get()
+    }
+
+    /// A Schema waits for a SubjectConfig that is in sync if another client has changed the level since.
+    fn wake_awaited_configs(&mut self) {
+        let waiting = self.schemas.iter().filter(|job| job.reason() == Some(Reason::WaitingForConfig));
+        let awaited: HashSet<_> = waiting.filter_map(|job| self.env.config_of(&key_of(&job.object))).collect();
+        for job in &mut self.configs {
+            if job.stage == Stage::InSync && awaited.contains(&key_of(&job.object)) {
+                job.stage = Stage::Woken;
+            }
+        }
+    }
+
+    /// Does what the operator's monitor does for an open circuit breaker, or after a failed probe.
+    async fn try_unavailable_registries(&self) {
+        for connection in self.env.connections.all() {
+            if connection.cached_server().is_none() {
+                let _ = connection.probe().await;
+            } else if connection.is_open() && connection.may_try() {
+                let _ = connection.ping().await;
+            }
+        }
+    }
+}
