@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::sync::Arc;
+use std::time::{Duration, Instant};
 
 use clap::Args;
 use serde_json::json;
@@ -17,10 +18,12 @@ use crate::reconcile::dry_run::manifests::{MemoryStore, store};
 use crate::registry::credentials::{Object, Objects};
 use crate::registry::{Implementation, Priority};
 
+const CONNECT_PAUSE: Duration = Duration::from_millis(500);
+
 #[derive(Args, Debug)]
 #[command(next_help_heading = "Registry")]
 pub struct RegistryFlags {
-    /// The base URL of the registry. Only restore --apply writes to it.
+    /// The base URL of the registry. Only apply and restore --apply write to it.
     #[arg(long, value_name = "URL", env = "SCHEMA_REGISTRAR_REGISTRY", hide_env_values = true)]
     pub registry: Option<String>,
     /// The registry's product, if a gateway hides it. Default: it is detected.
@@ -94,6 +97,25 @@ impl RegistryFlags {
         Ok(self.connect_as(Management::Observe).await?.0)
     }
 
+    /// Like [`connect`](Self::connect), but tries again for up to `wait` while the registry is unavailable.
+    pub async fn connect_within(&self, wait: Duration) -> Result<RegistryConnection, CliError> {
+        let deadline = Instant::now() + wait;
+        loop {
+            let error = match self.connect().await {
+                Ok(connection) => return Ok(connection),
+                Err(error) => error,
+            };
+            let may_pass = match &error {
+                CliError::Registry(failure) => failure.passes && failure.reason != Reason::RegistryUnauthorized,
+                error => matches!(error, CliError::Timeout(_)),
+            };
+            if !may_pass || Instant::now() >= deadline {
+                return Err(error);
+            }
+            tokio::time::sleep(CONNECT_PAUSE).await;
+        }
+    }
+
     /// The writer refuses every write, except those of a restore under `Management::Full`.
     pub async fn connect_as(&self, management: Management) -> Result<(RegistryConnection, Writer), CliError> {
         let (spec, secrets) = self.registry_spec_and_secrets()?;
@@ -104,14 +126,14 @@ impl RegistryFlags {
         store(&objects.registries, resource.clone());
         let env = Arc::new(loaded::environment(objects, secrets.clone()));
         let open = Session::open(&env, env.connect(&resource)?, Priority::Change);
-        let opened = tokio::time::timeout(std::time::Duration::from_secs(self.timeout.into()), open).await;
+        let opened = tokio::time::timeout(Duration::from_secs(self.timeout.into()), open).await;
         let uses_oauth2 = self.oauth2_token_url.is_some();
         let late = |_| {
             let (server, flags) = match uses_oauth2 {
                 true => ("the token endpoint or the registry", "--oauth2-token-url and --registry"),
                 false => ("the registry", "--registry"),
             };
-            CliError::Usage(format!(
+            CliError::Timeout(format!(
                 "{server} did not respond within {} s; check {flags}, or raise --timeout",
                 self.timeout
             ))

@@ -19,6 +19,9 @@ pub enum CliError {
     /// Its message says whether the token endpoint rejected the client, or the registry rejected the token.
     #[error("{}", .0.message)]
     OAuth2(RegistryFailure),
+    /// The first request to the registry got no response.
+    #[error("{0}")]
+    Timeout(String),
     #[error("git: {0}")]
     Git(String),
     #[error("cannot render environment {environment:?}: {why}")]

@@ -8,6 +8,7 @@ mod error;
 mod output;
 mod proxy;
 mod repository;
+mod signals;
 mod values;
 mod verdict;
 
@@ -16,7 +17,7 @@ use std::process::ExitCode;
 use clap::{Parser, Subcommand};
 
 pub use self::commands::operator::RunArguments;
-use self::commands::{backup, check, compare, explain, export, generate, history, init, operator, usage};
+use self::commands::{apply, backup, check, compare, explain, export, generate, history, init, operator, usage};
 use crate::api::{crds, to_yaml};
 
 /// Manages a Kafka schema registry from Kubernetes resources.
@@ -56,6 +57,14 @@ Exit codes: 0 clean, 1 findings, 2 error or no verdict.")]
 
 Exit codes: 0 no changes, 1 rejected, 2 error, 3 changes.")]
     Plan(check::flags::CheckArguments),
+    /// Registers schemas and sets their levels as the operator would, without a cluster. Never deletes.
+    #[command(after_help = "Examples:
+  schema-registrar apply --registry http://localhost:8081 --new-registry --wait 60
+  schema-registrar apply schemas --registry https://registry.example.com
+  schema-registrar apply --render --environment production --registry https://registry.example.com
+
+Exit codes: 0 all in sync, 1 rejected, 2 error.")]
+    Apply(apply::flags::ApplyArguments),
     /// Turns Avro, Protobuf and JSON Schema files into Schema resources.
     #[command(after_help = "Examples:
   schema-registrar generate
@@ -128,6 +137,7 @@ pub fn main(arguments: Arguments) -> ExitCode {
         Command::Init(arguments) => init::run(&arguments),
         Command::Check(arguments) => check::run(&arguments, false),
         Command::Plan(arguments) => check::run(&arguments, true),
+        Command::Apply(arguments) => apply::run(arguments),
         Command::Generate(arguments) => generate::run(&arguments),
         Command::Export(arguments) => connect::block_on(export::run(&arguments)),
         Command::Backup(arguments) => connect::block_on(backup::take::run(&arguments)),

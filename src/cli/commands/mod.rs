@@ -1,5 +1,6 @@
 //! One module for each command: its flags, and then the calls that carry it out.
 
+pub mod apply;
 pub mod backup;
 pub mod check;
 pub mod compare;

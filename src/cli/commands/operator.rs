@@ -9,11 +9,10 @@ use std::time::Duration;
 use futures::future::{OptionFuture, join};
 use kube::Client;
 use tokio::net::TcpListener;
-use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::watch;
 
 use crate::cli::proxy::api_server_proxy;
-use crate::cli::values;
+use crate::cli::{signals, values};
 use crate::controller::webhook::server::{RunningWebhook, Webhook, tls_config};
 use crate::controller::{self, Options, Readiness, Scope, Settings};
 use crate::reconcile::installation::Installation;
@@ -126,13 +125,11 @@ async fn run_operator(arguments: &RunArguments) -> Result<(), RunError> {
         },
     };
     let controllers = controller::run_with(client, &settings, options, metrics, readiness, stopped);
-    let mut terminate = signal(SignalKind::terminate())?;
-    let mut interrupt = signal(SignalKind::interrupt())?;
+    let stop_requested = signals::stop_requested()?;
     let mut work = pin!(async { tokio::join!(server, controllers).0 });
     tokio::select! {
         served = &mut work => return Ok(served?),
-        _ = terminate.recv() => {}
-        _ = interrupt.recv() => {}
+        () = stop_requested => {}
     }
 
     tracing::info!("stopping");

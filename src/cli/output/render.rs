@@ -77,9 +77,10 @@ fn file_lines(report: &Report) -> Vec<String> {
 }
 
 fn entries_to_print(report: &Report) -> impl Iterator<Item = &Entry> {
+    let is_eventful = |entry: &Entry| !matches!(entry.action, Action::Unchanged | Action::Valid);
     report
         .all_entries()
-        .filter(|entry| !entry.findings.is_empty() || !matches!(entry.action, Action::Unchanged | Action::Valid))
+        .filter(move |entry| !entry.findings.is_empty() || is_eventful(entry) || entry.applied.is_some())
 }
 
 fn entry_heading(entry: &Entry) -> String {
@@ -115,6 +116,7 @@ fn human_lines(report: &Report, is_coloured: bool) -> Vec<String> {
     let mut lines = Vec::new();
     for entry in entries_to_print(report) {
         lines.push(paint(Style::new().bold(), &message_line(&entry_heading(entry))));
+        let heading_end = lines.len();
         for diagnostic in entry.findings.iter().filter(|finding| !is_folded(report, finding)) {
             lines.push(format!("  {}{}", finding(diagnostic), message_line(&diagnostic.own_environments(entry))));
             lines.extend(diagnostic.hint.iter().map(|hint| format!("    help: {}", message_line(hint))));
@@ -124,6 +126,12 @@ fn human_lines(report: &Report, is_coloured: bool) -> Vec<String> {
         lines.extend(entry.offer.iter().flat_map(|offer| {
             [format!("  {}", message_line(&offer.instruction)), format!("    {}", message_line(&offer.block))]
         }));
+        // `apply` lists every subject, so most of its entries are one line.
+        if entry.applied.is_none() || lines.len() > heading_end {
+            lines.push(String::new());
+        }
+    }
+    if lines.last().is_some_and(|line| !line.is_empty()) {
         lines.push(String::new());
     }
     lines.extend(report.files.iter().flat_map(|file| &file.findings).flat_map(|diagnostic| {
@@ -165,8 +173,12 @@ fn github_annotations(report: &Report, root: &RepositoryRoot) -> Vec<String> {
     let offers = report.entries.iter().filter_map(|entry| {
         entry.offer.as_ref().map(|offer| format!("{}: {} {}", entry.title(), offer.instruction, offer.block))
     });
+    let applied = report.entries.iter().filter(|entry| entry.applied.is_some()).map(entry_heading);
     // A log line that starts with `::` or contains `##[` would be a command.
-    let log = offers.chain(file_lines(report)).map(|line| format!("| {}", message_line(&line).replace("##[", "# #[")));
+    let log = applied
+        .chain(offers)
+        .chain(file_lines(report))
+        .map(|line| format!("| {}", message_line(&line).replace("##[", "# #[")));
     annotations.chain(notes).chain(log).chain([totals_line(report)]).collect()
 }
 

@@ -48,7 +48,7 @@ pub enum Status {
 }
 
 /// The override that would permit a rejected change.
-#[derive(Serialize)]
+#[derive(Clone, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct OverrideOffer {
     pub fingerprint: String,
@@ -59,8 +59,19 @@ pub struct OverrideOffer {
     pub block: String,
 }
 
+/// What the registry holds for a resource after `apply`.
+#[derive(Clone, Copy, Serialize)]
+pub struct AppliedState {
+    /// Whether the resource differed from the registry before.
+    pub written: bool,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub version: Option<i64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub id: Option<i64>,
+}
+
 /// The result for one resource.
-#[derive(Default, Serialize)]
+#[derive(Clone, Default, Serialize)]
 pub struct Entry {
     pub kind: String,
     pub namespace: String,
@@ -81,6 +92,9 @@ pub struct Entry {
     pub offer: Option<OverrideOffer>,
     #[serde(rename = "brokenConsumers", skip_serializing_if = "Vec::is_empty")]
     pub broken_consumers: Vec<BrokenConsumer>,
+    /// Set by `apply` for a resource that is in sync at its end.
+    #[serde(flatten)]
+    pub applied: Option<AppliedState>,
     /// Whether it stands for a plain file, whose subject says more than its derived name.
     #[serde(skip)]
     pub is_plain: bool,
@@ -193,6 +207,10 @@ impl Entry {
     pub fn reject(&mut self, code: impl ToString, message: impl ToString, location: Location) {
         self.action = Action::Rejected;
         self.findings.push(Diagnostic { severity: Severity::Error, ..Diagnostic::warning(code, message, location) });
+    }
+
+    pub fn has_error(&self) -> bool {
+        self.findings.iter().any(|finding| finding.severity == Severity::Error)
     }
 
     pub fn warn(&mut self, code: &str, message: String, location: Location) {

@@ -233,7 +233,7 @@ impl<'a> Judge<'a> {
         checked
     }
 
-    fn add_warnings_and_drop_unreported(&self, mut all: CheckedResources) -> CheckedResources {
+    pub fn add_warnings_and_drop_unreported(&self, mut all: CheckedResources) -> CheckedResources {
         all.retain(|(resource, _)| resource.is_reported());
         for (resource, entry) in &mut all {
             if let Some((at, past)) = self.positions.get(&resource.id).zip(self.past_of(resource)) {

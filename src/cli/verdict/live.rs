@@ -10,8 +10,8 @@ use super::details::{EntryDetails, location_of_reason};
 use super::preflight::CheckedResources;
 use super::{consumer_entries, offer};
 use crate::api::{
-    AdviceStatus, DriftPolicy, ManagedKind, Reason, Schema, SchemaConsumer, SchemaRegistry, SchemaRegistrySpec,
-    SubjectConfig, ViolationStatus,
+    AdviceStatus, DriftPolicy, ImplementationChoice, ManagedKind, Reason, Schema, SchemaConsumer, SchemaRegistry,
+    SchemaRegistrySpec, SubjectConfig, ViolationStatus,
 };
 use crate::cli::connect::RegistryConnection;
 use crate::cli::counterexample::SearchBudget;
@@ -25,7 +25,7 @@ use crate::reconcile::common::object::{ObjectKey, key_of};
 use crate::reconcile::connection::registry_id::Address;
 use crate::reconcile::consumer::impact_messages;
 use crate::reconcile::consumer::status::SUBJECT_NOT_MANAGED;
-use crate::reconcile::dry_run::one_shot::{self, Manifests, Planned};
+use crate::reconcile::dry_run::one_shot::{self, Manifests, Planned, Predictions};
 use crate::reconcile::dry_run::prediction::{Expected, Prediction};
 use crate::reconcile::history::references::borrowed;
 use crate::reconcile::schema::observed::Explained;
@@ -42,6 +42,30 @@ pub async fn review_against_registry(
     base: Option<(&Catalog, &CheckedResources)>,
     remote: &RegistryConnection,
 ) -> Result<Vec<String>, CliError> {
+    let used = used_registry(catalog, checked)?;
+    let mut input = valid_manifests(catalog, checked, remote);
+    if let Some(base) = base {
+        take_statuses(&mut input, base, remote).await?;
+    }
+    let has_status = input.schemas.iter().all(|schema| schema.status.is_some());
+    let Planned { predictions, .. } = plan_resources(input, remote, base.is_none()).await?;
+    report_predictions(catalog, checked, &predictions);
+    for (resource, entry) in checked.iter_mut().filter(|(_, entry)| entry.action == Action::Valid) {
+        let is_used = |registry: &&SchemaRegistry| {
+            used.as_ref().is_none_or(|used| used.is_same_tenant(&Address::unprobed(&registry.spec)))
+        };
+        if resource.registry().filter(is_used).is_some() {
+            report_global_settings(catalog, resource, entry, remote).await?;
+        }
+    }
+    let is_assumed =
+        base.is_none() && !has_status && predictions.values().any(|prediction| prediction.compared.is_some());
+    let note = "assumed that each Schema registered its subject's latest version; add --against-git to detect drift and unadopted subjects";
+    Ok(Vec::from_iter(is_assumed.then(|| note.to_owned())))
+}
+
+/// The address of the resources' registry, if a registry resource declares it. Fails if they use several.
+pub fn used_registry(catalog: &Catalog, checked: &CheckedResources) -> Result<Option<Address>, CliError> {
     let mut used: Vec<Address> = Vec::new();
     // Ignore a consumer that has a producer, because it may reach the same registry through another URL.
     let selects_registry = |resource: &&Rc<Resource>| {
@@ -65,45 +89,43 @@ pub async fn review_against_registry(
             used.len()
         )));
     }
+    Ok(used.pop())
+}
 
-    let mut input = valid_manifests(catalog, checked, remote);
-    if let Some(base) = base {
-        take_statuses(&mut input, base, remote).await?;
-    }
-    let has_status = input.schemas.iter().all(|schema| schema.status.is_some());
-    let Planned { predictions, .. } = plan_resources(input, remote, base.is_none()).await?;
-    let (mut searches, mut notes) = (SearchBudget::default(), Vec::new());
+/// Fills in the entry of each valid resource that has a prediction.
+pub fn report_predictions(catalog: &Catalog, checked: &mut CheckedResources, predictions: &Predictions) {
+    let mut searches = SearchBudget::default();
     for (resource, entry) in checked.iter_mut().filter(|(_, entry)| entry.action == Action::Valid) {
-        let prediction = match &resource.object {
-            Object::Schema(_) => predictions.get(&(ManagedKind::Schema, resource.key.clone())).cloned(),
-            Object::Config(_) => predictions.get(&(ManagedKind::SubjectConfig, resource.key.clone())).cloned(),
-            Object::Consumer(..) => {
-                let prediction = predictions.get(&(ManagedKind::SchemaConsumer, resource.key.clone()));
-                prediction.into_iter().for_each(|prediction| report_consumer(prediction, catalog, resource, entry));
-                None
-            }
-            Object::Registry(registry)
-                if used.iter().all(|used| used.is_same_tenant(&Address::unprobed(&registry.spec))) =>
-            {
-                predict_global(&registry.spec, entry, remote).await?
-            }
-            _ => None,
-        };
-        if let Some(prediction) = prediction {
-            let work = prediction.compared.clone();
+        let Some(kind) = resource.managed_kind() else { continue };
+        let Some(prediction) = predictions.get(&(kind, resource.key.clone())) else { continue };
+        if kind == ManagedKind::SchemaConsumer {
+            report_consumer(prediction, catalog, resource, entry);
+        } else {
+            let work = prediction.compared.as_deref();
             report_planned_outcome(
-                prediction,
-                &mut EntryDetails { catalog, resource, work: work.as_deref(), entry, searches: &mut searches },
+                prediction.clone(),
+                &mut EntryDetails { catalog, resource, work, entry, searches: &mut searches },
             );
         }
     }
-    if base.is_none() && !has_status && predictions.values().any(|prediction| prediction.compared.is_some()) {
-        notes.push("assumed that each Schema registered its subject's latest version; add --against-git to detect drift and unadopted subjects".into());
-    }
-    Ok(notes)
 }
 
-async fn plan_resources(
+/// Fills in the entry of a registry resource, if its `spec.global` differs from the registry's settings.
+pub async fn report_global_settings(
+    catalog: &Catalog,
+    resource: &Rc<Resource>,
+    entry: &mut Entry,
+    remote: &RegistryConnection,
+) -> Result<(), CliError> {
+    let Some(registry) = resource.registry() else { return Ok(()) };
+    if let Some(prediction) = predict_global(&registry.spec, entry, remote).await? {
+        let searches = &mut SearchBudget::default();
+        report_planned_outcome(prediction, &mut EntryDetails { catalog, resource, work: None, entry, searches });
+    }
+    Ok(())
+}
+
+pub async fn plan_resources(
     input: Manifests,
     remote: &RegistryConnection,
     assumes_ownership: bool,
@@ -115,7 +137,7 @@ async fn plan_resources(
 }
 
 /// The valid resources. Every registry resource keeps its behaviour, but gets the connection from the flags.
-fn valid_manifests(catalog: &Catalog, checked: &CheckedResources, remote: &RegistryConnection) -> Manifests {
+pub fn valid_manifests(catalog: &Catalog, checked: &CheckedResources, remote: &RegistryConnection) -> Manifests {
     let (mut all, mut registries) = (Manifests::default(), BTreeMap::new());
     let valid = checked.iter().filter(|(_, entry)| entry.action == Action::Valid).map(|(resource, _)| resource);
     // Skip a plain copy of a declared subject, because it would only conflict with the resource.
@@ -153,6 +175,8 @@ fn valid_manifests(catalog: &Catalog, checked: &CheckedResources, remote: &Regis
             header.value.is_some() && !flags.headers.iter().any(|own| own.name.eq_ignore_ascii_case(&header.name))
         });
         headers.extend(flags.headers.clone());
+        let implementation =
+            if flags.implementation == ImplementationChoice::Auto { implementation } else { flags.implementation };
         let spec = SchemaRegistrySpec { global, context, role, verdict, implementation, headers, ..flags.clone() };
         all.registries.push(SchemaRegistry { metadata: object_metadata(&key), spec, status: None });
     }

@@ -1,7 +1,7 @@
 //! Gives each resource and each file of a repository its result.
 
 pub mod already_invalid;
-mod consumer_entries;
+pub mod consumer_entries;
 mod consumer_impact;
 pub mod deployment;
 pub mod details;
@@ -11,7 +11,7 @@ pub mod in_place;
 pub mod invalid;
 pub mod judge;
 mod levels;
-mod live;
+pub mod live;
 mod offer;
 pub mod offline;
 pub mod preflight;

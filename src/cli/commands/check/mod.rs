@@ -8,12 +8,12 @@ mod environments;
 pub mod flags;
 mod former;
 mod gaps;
-mod input;
+pub mod input;
 mod possible;
-mod review;
+pub mod review;
 mod revisions;
 mod selection;
-mod units;
+pub mod units;
 mod unrendered;
 
 use std::collections::HashSet;
@@ -50,7 +50,7 @@ pub fn run(arguments: &CheckArguments, is_plan: bool) -> Result<u8, CliError> {
 }
 
 /// The findings about everything that the verdicts in `report` do not cover, the most exact ones last.
-fn unchecked_parts(review: &Review<'_>, report: &Report) -> Result<Vec<Diagnostic>, CliError> {
+pub fn unchecked_parts(review: &Review<'_>, report: &Report) -> Result<Vec<Diagnostic>, CliError> {
     let input = review.input;
     let mut all = doubt::relevant_findings(&input.doubts, report);
     all.extend(input.gaps.iter().flat_map(|gaps| doubt::relevant_findings(&gaps.doubts, report)));

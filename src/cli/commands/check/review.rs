@@ -210,7 +210,7 @@ fn note_on_assumptions(unit: &ReviewUnit, checked: &CheckedResources) -> Option<
 }
 
 /// Applies `acknowledge` from registrar.yaml to the warnings that only the command line reports.
-fn without_acknowledged(head: &Revision, resource: &Resource, mut entry: Entry) -> Entry {
+pub fn without_acknowledged(head: &Revision, resource: &Resource, mut entry: Entry) -> Entry {
     let nearest = || head.inventory.projects.nearest_project(&resource.source.path);
     let project = resource.source.project.as_ref().unwrap_or_else(nearest);
     let subject = entry.subject.clone().unwrap_or_else(|| entry.name.clone());

@@ -30,6 +30,8 @@ pub struct ReviewUnit {
     pub base: Option<Base>,
     /// The cluster, if the base is something else.
     pub deployed: Option<Base>,
+    /// Reads its earlier revisions.
+    pub loader: Loader,
     /// Notes on how it was read.
     pub notes: Vec<String>,
 }
@@ -197,7 +199,7 @@ impl UnitBuilder<'_> {
             let removed: Vec<_> = before.filter(|old| is_whole || old.consumer().is_none()).cloned().collect();
             cluster.add_cluster_resources(&mut head.resources, &removed);
         }
-        let notes = loader.cluster.map(|cluster| cluster.notes.clone()).unwrap_or_default();
+        let notes = loader.cluster.as_ref().map(|cluster| cluster.notes.clone()).unwrap_or_default();
         Ok(ReviewUnit {
             environment,
             place: Place::default(),
@@ -205,6 +207,7 @@ impl UnitBuilder<'_> {
             head: Revision::new(head, loader.registry.as_deref()),
             base,
             deployed,
+            loader,
             notes,
         })
     }

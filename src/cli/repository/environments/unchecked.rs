@@ -27,8 +27,7 @@ pub fn find_unchecked_change(
     let inputs = inputs_of(environment, change.head);
     let is_changed = |path: &&PathBuf| change.changes.has(path);
     let itself = |changed: &PathBuf| UncheckedChange { changed: changed.clone(), transformation: changed.clone() };
-    let mut transformations = inputs.transforming.clone();
-    transformations.extend(transforming_deployer(environment, &inputs, change.head));
+    let transformations = transforming_files(environment, &inputs, change.head);
     if let Some(changed) = transformations.iter().find(is_changed) {
         return Some(itself(changed));
     }
@@ -48,6 +47,11 @@ pub fn find_unchecked_change(
     let changed =
         schema_sources(environment, &inputs, change.head).iter().find(is_changed).or_else(|| values.next())?.clone();
     Some(UncheckedChange { changed, transformation })
+}
+
+/// The templates, patches and deployers whose effect on our resources only rendering shows.
+pub fn transforming_files(environment: &Environment, inputs: &Inputs, files: &CachedTree<'_>) -> Vec<PathBuf> {
+    inputs.transforming.iter().cloned().chain(transforming_deployer(environment, inputs, files)).collect()
 }
 
 /// The files of an environment that set a level for resources in other files.

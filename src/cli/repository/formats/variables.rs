@@ -11,6 +11,9 @@ static VARIABLE: LazyLock<Option<Regex>> = LazyLock::new(|| Regex::new(r"(\$)?\$
 
 pub const PLACEHOLDER_PREFIX: &str = "var-";
 
+/// The JSON pointers of the fields that hold a level.
+pub const LEVELS: [&str; 2] = ["/spec/compatibility", "/spec/global/compatibility"];
+
 /// Fields that hold users' own text, in which `${` needs no value.
 const FREE_TEXT_KEYS: [&str; 7] = ["schema", "ruleSet", "properties", "annotations", "reason", "data", "stringData"];
 
@@ -62,22 +65,29 @@ pub fn with_placeholders(text: &str) -> String {
 }
 
 /// Makes a resource valid although some variables have no value: a name gets a placeholder, and another field counts
-/// as unset. Returns whether a level was among them.
-pub fn remove_unfilled(resource: &mut Value) -> bool {
-    let has_variable =
-        |pointer| resource.pointer(pointer).and_then(Value::as_str).is_some_and(|text| text.contains("${"));
-    let has_unknown_level = ["/spec/compatibility", "/spec/global/compatibility"].into_iter().any(has_variable);
-    replace_in_field("", resource);
-    has_unknown_level
+/// as unset. Returns the JSON pointers of those fields.
+pub fn remove_unfilled(resource: &mut Value) -> Vec<String> {
+    replace_in_field("", resource)
 }
 
-fn replace_in_field(key: &str, value: &mut Value) {
+/// Returns the pointers of the replaced fields, relative to `value`.
+fn replace_in_field(key: &str, value: &mut Value) -> Vec<String> {
+    let below = |step: &dyn std::fmt::Display, pointers: Vec<String>| -> Vec<_> {
+        pointers.iter().map(|rest| format!("/{step}{rest}")).collect()
+    };
     match value {
-        _ if FREE_TEXT_KEYS.contains(&key) => {}
-        Value::Object(members) => members.iter_mut().for_each(|(key, member)| replace_in_field(key, member)),
-        Value::Array(items) => items.iter_mut().for_each(|item| replace_in_field(key, item)),
-        Value::String(text) if text.contains("${") => *value = stand_in(key, text),
-        _ => {}
+        _ if FREE_TEXT_KEYS.contains(&key) => Vec::new(),
+        Value::Object(members) => {
+            members.iter_mut().flat_map(|(key, member)| below(key, replace_in_field(key, member))).collect()
+        }
+        Value::Array(items) => {
+            items.iter_mut().enumerate().flat_map(|(index, item)| below(&index, replace_in_field(key, item))).collect()
+        }
+        Value::String(text) if text.contains("${") => {
+            *value = stand_in(key, text);
+            vec![String::new()]
+        }
+        _ => Vec::new(),
     }
 }
 
@@ -117,13 +127,13 @@ mod tests {
     }
 
     #[rstest]
-    #[case::level(json!({"compatibility": "${L}"}), json!({"compatibility": null}), true)]
-    #[case::subject(json!({"subject": "${MY_ENV}.a"}), json!({"subject": "var-my-env.a"}), false)]
-    #[case::url(json!({"urls": ["${U}", "http://a:${P}"]}), json!({"urls": ["https://var-u", "http://a-var-p"]}), false)]
-    #[case::other_field(json!({"normalize": "${N}"}), json!({"normalize": null}), false)]
-    #[case::schema_text(json!({"schema": "${S}"}), json!({"schema": "${S}"}), false)]
-    fn an_unfilled_field_is_unknown(#[case] spec: Value, #[case] expected: Value, #[case] is_level: bool) {
+    #[case::level(json!({"compatibility": "${L}"}), json!({"compatibility": null}), "/spec/compatibility")]
+    #[case::subject(json!({"subject": "${MY_ENV}.a"}), json!({"subject": "var-my-env.a"}), "/spec/subject")]
+    #[case::url(json!({"urls": ["${U}", "http://a:${P}"]}), json!({"urls": ["https://var-u", "http://a-var-p"]}), "/spec/urls/0 /spec/urls/1")]
+    #[case::other_field(json!({"normalize": "${N}"}), json!({"normalize": null}), "/spec/normalize")]
+    #[case::schema_text(json!({"schema": "${S}"}), json!({"schema": "${S}"}), "")]
+    fn an_unfilled_field_is_unknown(#[case] spec: Value, #[case] expected: Value, #[case] pointers: &str) {
         let mut resource = json!({"spec": spec});
-        assert_eq!((remove_unfilled(&mut resource), &resource["spec"]), (is_level, &expected));
+        assert_eq!((&*remove_unfilled(&mut resource).join(" "), &resource["spec"]), (pointers, &expected));
     }
 }

@@ -34,11 +34,13 @@ struct DerivedSubject<'a> {
     level: Option<Level>,
     /// Whether the file's name stands in for a subject that needs a record name.
     lacks_record: bool,
+    is_default: bool,
 }
 
 impl<'a> DerivedSubject<'a> {
     fn all_of(member: &'a ProjectMember, project: &Project) -> Vec<DerivedSubject<'a>> {
-        let target = |SubjectPlacement { subject, level }| DerivedSubject {
+        let target = |SubjectPlacement { subject, level, is_default }| DerivedSubject {
+            is_default,
             member,
             level,
             lacks_record: subject.is_none(),
@@ -73,7 +75,7 @@ pub fn derive_resources(
     let names: HashMap<_, _> =
         targets.iter().rev().map(|target| (target.member.plain.key(), name(target.member, &target.subject))).collect();
 
-    let resource = |DerivedSubject { member, subject, level, lacks_record }: &DerivedSubject<'_>| {
+    let resource = |DerivedSubject { member, subject, level, lacks_record, is_default }: &DerivedSubject<'_>| {
         let (plain, body) = (&member.plain, &member.plain.body);
         let (references, problem) = index.resolve_references(plain);
         // Use `follow: Always`: the files of one commit are compiled together, so their versions must move together.
@@ -109,6 +111,7 @@ pub fn derive_resources(
             inputs: [&member.inputs[..], std::slice::from_ref(&project.file)].concat(),
             project: Some(project.clone()),
             plain: Some(plain.clone()),
+            has_default_subject: *is_default,
             problem: problem.or_else(|| lacks_record.then(unnamed)),
             ..Source::new(&plain.path, if is_duplicate(member, subject) { Role::Incidental } else { member.role })
         };

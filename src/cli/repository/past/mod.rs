@@ -1,6 +1,7 @@
 //! What the working tree is compared with, and the earlier versions of each Schema in it.
 
 mod absence;
+pub mod ancestry;
 pub mod base;
 mod checkout;
 mod dangling;

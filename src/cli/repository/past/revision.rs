@@ -120,7 +120,7 @@ impl Revision {
                     resource: resource.clone(),
                     subject,
                     catalog: catalog.clone(),
-                    project_level: twin.or(project.compatibility),
+                    project_level: twin.or(project.compatibility).or(project.global_compatibility),
                 });
             }
         }

@@ -52,6 +52,8 @@ pub struct Project {
     pub output: Option<PathBuf>,
     /// The level of generated Schemas. `check` also assumes it for other Schemas that declare no level.
     pub compatibility: Option<Level>,
+    /// The registry's global level. `check` assumes it where no level is declared, and `apply --global` sets it.
+    pub global_compatibility: Option<Level>,
     /// Globs of files to skip.
     exclude: Vec<String>,
     /// The namespace of generated resources.
@@ -122,6 +124,8 @@ pub struct SubjectPlacement {
     /// None if the template needs a record name that the file does not have.
     pub subject: Option<String>,
     pub level: Option<Level>,
+    /// Whether the subject is only the file's path, because no rule or template gives it one.
+    pub is_default: bool,
 }
 
 pub struct ShadowedRule<'a> {
@@ -268,7 +272,8 @@ impl Project {
             let subject = expand_subject_template(template, file);
             if placements.iter().all(|known| known.subject != subject) {
                 let level = level_rule.and_then(|rule| rule.compatibility).or(self.compatibility);
-                placements.push(SubjectPlacement { subject, level });
+                let is_default = template.is_none() && !subject.as_deref().is_some_and(names_a_subject);
+                placements.push(SubjectPlacement { subject, level, is_default });
             }
         }
         placements

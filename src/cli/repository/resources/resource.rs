@@ -9,7 +9,7 @@ use k8s_openapi::api::core::v1::ConfigMap;
 use serde::Deserialize;
 
 use super::flux;
-use crate::api::{RegistryRef, Schema, SchemaConsumer, SchemaRegistry, SubjectConfig};
+use crate::api::{ManagedKind, RegistryRef, Schema, SchemaConsumer, SchemaRegistry, SubjectConfig};
 use crate::cli::repository::formats::document::Document;
 use crate::cli::repository::formats::plain::PlainFile;
 use crate::cli::repository::formats::validate::{API_VERSION, remove_null_fields};
@@ -56,6 +56,10 @@ pub struct Source {
     pub problem: Option<String>,
     /// Whether its level is a variable without a known value.
     pub has_unknown_level: bool,
+    /// The JSON pointers of the fields that have such a variable.
+    pub unfilled_fields: Vec<String>,
+    /// Whether it is a plain file whose subject is only its path, because no rule or template gives it one.
+    pub has_default_subject: bool,
     /// Whether it comes from elsewhere, and may not be deployed with the checked resources. It then loosens nothing.
     pub is_doubtful: bool,
 }
@@ -103,6 +107,8 @@ impl Source {
             plain: None,
             problem: None,
             has_unknown_level: false,
+            unfilled_fields: Vec::new(),
+            has_default_subject: false,
             is_doubtful: false,
         }
     }
@@ -116,8 +122,15 @@ impl Resource {
         {
             return None;
         }
-        let has_unknown_level = (document.is_ours() || is_context) && variables::remove_unfilled(&mut document.value);
-        Some(Resource::new(document, Source { has_unknown_level, ..Source::new(path, Role::Manifest) }))
+        let unfilled_fields = match document.is_ours() || is_context {
+            true => variables::remove_unfilled(&mut document.value),
+            false => Vec::new(),
+        };
+        let has_unknown_level = unfilled_fields.iter().any(|pointer| variables::LEVELS.contains(&&**pointer));
+        Some(Resource::new(
+            document,
+            Source { has_unknown_level, unfilled_fields, ..Source::new(path, Role::Manifest) },
+        ))
     }
 
     pub fn new(mut document: Document, source: Source) -> Rc<Resource> {
@@ -192,6 +205,16 @@ impl Resource {
     /// Whether it gets an entry in the report.
     pub fn is_reported(&self) -> bool {
         self.document.is_ours() && !matches!(self.source.role, Role::Shadowed | Role::Cluster | Role::Context)
+    }
+
+    /// Its kind, if it is one that names a subject.
+    pub fn managed_kind(&self) -> Option<ManagedKind> {
+        match self.object {
+            Object::Schema(_) => Some(ManagedKind::Schema),
+            Object::Config(_) => Some(ManagedKind::SubjectConfig),
+            Object::Consumer(..) => Some(ManagedKind::SchemaConsumer),
+            _ => None,
+        }
     }
 
     pub fn schema(&self) -> Option<&Schema> {

@@ -1,0 +1,169 @@
+//! `apply`: plans the input against a registry, and carries the plan out unless any part of it is rejected.
+
+mod earlier;
+pub mod flags;
+mod global;
+mod new_registry;
+mod outcome;
+mod ownership;
+mod planning;
+mod refusals;
+mod selection;
+
+use std::collections::HashSet;
+use std::time::Duration;
+
+use self::earlier::{Earlier, Source};
+use self::flags::ApplyArguments;
+use self::planning::Planner;
+use self::refusals::refuse;
+use self::selection::Selection;
+use super::check::input::read_input;
+use super::check::review::{Review, without_acknowledged};
+use super::check::unchecked_parts;
+use super::check::units::ReviewUnit;
+use crate::cli::connect::{RegistryConnection, block_on};
+use crate::cli::error::CliError;
+use crate::cli::output::render::render_report;
+use crate::cli::output::report::{Action, Report};
+use crate::cli::output::{self, progress_bar};
+use crate::cli::repository::formats::validate::Validator;
+use crate::cli::repository::paths;
+use crate::cli::repository::scope::Scope;
+use crate::cli::repository::tree::disk::Disk;
+use crate::cli::signals;
+use crate::cli::verdict::judge::Judge;
+use crate::cli::verdict::offline::Assumptions;
+use crate::cli::verdict::preflight::{CheckedResources, check_resources};
+use crate::cli::verdict::{consumer_entries, file_outcomes, live};
+use crate::reconcile::apply::{Applied, Run};
+use crate::reconcile::dry_run::manifests::Manifests;
+use crate::reconcile::dry_run::one_shot::Planned;
+
+const UNFINISHED: &str = "not everything was applied; correct the cause, and the same command continues";
+
+pub fn run(mut arguments: ApplyArguments) -> Result<u8, CliError> {
+    // Without this revision as a base, the input is the working tree, and not its merge with another branch.
+    let applied_revision = arguments.input.against_git.take();
+    let (arguments, flags) = (&arguments, &arguments.input);
+    let disk = Disk::excluding_path(flags.against.as_deref().map(paths::absolute));
+    let input = read_input(flags, &disk, true)?;
+    let (unit, named) = (refusals::only_unit(&input.units)?, Scope::new(&flags.paths, None)?.paths);
+    let selection = Selection::of(&unit.head, unit.environment.is_none().then_some(&named));
+    let mut reasons = refusals::of_resources(&selection);
+    if unit.environment.is_none() {
+        reasons.extend(refusals::of_unrendered_files(&unit.head.inventory, &selection, &named, &disk));
+    }
+    refuse(reasons)?;
+
+    let source = if flags.against.is_some() { Source::Directory } else { Source::Git(applied_revision) };
+    let earlier = Earlier::new(unit, named.first().cloned().unwrap_or_default(), source);
+    earlier.require_named_revision()?;
+    let review = Review { arguments: flags, is_plan: true, disk: &disk, input: &input };
+    let report = block_on(async {
+        let remote = flags.connection.connect_within(Duration::from_secs(arguments.wait.into())).await?;
+        Apply { arguments, review: &review, unit, selection: &selection, earlier: &earlier, remote: &remote }
+            .run()
+            .await
+    })?;
+    output::print(&render_report(&report, flags.output)?)?;
+    Ok(exit_code(&report))
+}
+
+/// A resource that was left unwritten is an error only if no rejection explains that.
+fn exit_code(report: &Report) -> u8 {
+    let has_error = report.entries.iter().any(|entry| entry.action == Action::Unknown && entry.has_error());
+    if !has_error && report.count_with_action(Action::Rejected) > 0 { 1 } else { report.exit_code(false) }
+}
+
+struct Apply<'a> {
+    arguments: &'a ApplyArguments,
+    review: &'a Review<'a>,
+    unit: &'a ReviewUnit,
+    selection: &'a Selection,
+    earlier: &'a Earlier<'a>,
+    remote: &'a RegistryConnection,
+}
+
+impl Apply<'_> {
+    async fn run(&self) -> Result<Report, CliError> {
+        let (catalog, remote) = (&self.selection.catalog, self.remote);
+        let mut checked = check_resources(&mut Validator::new(), catalog, &catalog.resources);
+        let mut manifests = live::valid_manifests(catalog, &checked, remote);
+        let withheld =
+            global::withhold_unless_asked(self.arguments.global, self.selection, &mut checked, &mut manifests, remote)
+                .await?;
+        let schemas = self.selection.schemas(&self.unit.head);
+        let planner = Planner { arguments: self.arguments, schemas: &schemas, earlier: self.earlier, remote };
+        let mut planned = planner.plan(&mut manifests).await?;
+        withheld.add_rejections(&manifests, &mut planned, remote).await?;
+        live::report_predictions(catalog, &mut checked, &planned.predictions);
+        outcome::add_adoption_hints(&mut checked, || self.earlier.why_not_found());
+
+        let mut notes = Vec::from_iter(withheld.note());
+        let mut plan = self.report(&checked, &notes);
+        if plan.exit_code(false) != 0 {
+            plan.notes.push("nothing was written".to_owned());
+            return Ok(plan);
+        }
+        let mut reasons = refusals::of_plan(self.selection, &checked);
+        reasons.extend(refusals::of_unchecked_parts(&unchecked_parts(self.review, &plan)?));
+        if !self.arguments.new_registry {
+            reasons.extend(self.doubt_of_registry(&checked).await?);
+        }
+        refuse(reasons)?;
+
+        let changes = plan.count_with_action(Action::Create) + plan.count_with_action(Action::Update);
+        let applied = if changes == 0 { Vec::new() } else { self.write(manifests, &planned, changes).await? };
+        global::mark_applied(&mut checked);
+        outcome::report_outcome(catalog, &mut checked, &planned.schemas, applied);
+        let is_unfinished = checked.iter().any(|(resource, entry)| {
+            resource.consumer().is_none() && matches!(entry.action, Action::Rejected | Action::Unknown)
+        });
+        notes.extend(is_unfinished.then(|| UNFINISHED.to_owned()));
+        Ok(self.report(&checked, &notes))
+    }
+
+    async fn doubt_of_registry(&self, checked: &CheckedResources) -> Result<Option<String>, CliError> {
+        let (created, found): (Vec<_>, Vec<_>) = (checked.iter())
+            .filter(|(resource, _)| resource.schema().is_some())
+            .partition(|(_, entry)| entry.action == Action::Create);
+        let created: HashSet<_> = created.iter().map(|(resource, _)| resource.id).collect();
+        let missing: Vec<_> =
+            self.unit.head.schemas.iter().filter(|placed| created.contains(&placed.resource.id)).collect();
+        let present: Vec<_> = found.iter().filter_map(|(_, entry)| entry.subject.as_deref()).collect();
+        new_registry::doubt(&missing, &present, self.earlier, self.remote).await
+    }
+
+    async fn write(&self, manifests: Manifests, planned: &Planned, changes: usize) -> Result<Vec<Applied>, CliError> {
+        let run = Run::prepare(manifests, planned, self.remote.secrets.clone()).await;
+        let run = run.map_err(|error| CliError::Usage(error.to_string()))?;
+        if self.arguments.global {
+            run.write_global_settings().await?;
+        }
+        let bar = progress_bar(changes);
+        Ok(run.converge(&|| bar.inc(1), signals::stop_requested()?).await)
+    }
+
+    fn report(&self, checked: &CheckedResources, notes: &[String]) -> Report {
+        let (head, flags) = (&self.unit.head, &self.arguments.input);
+        let mut own: CheckedResources =
+            checked.iter().filter(|(resource, _)| self.selection.writes(resource)).cloned().collect();
+        // A consumer causes no write, so only its hold on a Schema stops one.
+        consumer_entries::downgrade_expected_errors(&mut own, |_| true);
+        let judge = Judge::new(head, None, Assumptions { level: None, profile: flags.profile });
+        let own = judge.add_warnings_and_drop_unreported(own);
+        let mut files = file_outcomes::file_entries(head, None, &own, &Vec::new(), &self.selection.skipped);
+        if self.unit.environment.is_none() {
+            file_outcomes::attach_findings(&mut files, file_outcomes::project_warnings(head, &[]));
+        }
+        Report {
+            entries: own.into_iter().map(|(resource, entry)| without_acknowledged(head, &resource, entry)).collect(),
+            files,
+            notes: [&self.unit.notes[..], &self.review.input.notes, notes].concat(),
+            fail_on: flags.fail_on.clone(),
+            is_verbose: flags.verbose,
+            ..Report::default()
+        }
+    }
+}

@@ -1,0 +1,87 @@
+//! The dry run that decides whether `apply` writes anything.
+
+use std::collections::HashSet;
+
+use super::earlier::Earlier;
+use super::flags::ApplyArguments;
+use super::ownership::OwnershipSearch;
+use crate::api::{Adoption, ManagedKind, Reason, Schema};
+use crate::cli::connect::RegistryConnection;
+use crate::cli::error::CliError;
+use crate::cli::repository::past::revision::PlacedSchema;
+use crate::cli::verdict::live::plan_resources;
+use crate::reconcile::dry_run::manifests::Manifests;
+use crate::reconcile::dry_run::one_shot::Planned;
+use crate::reconcile::dry_run::prediction::{Expected, Prediction};
+use crate::reconcile::{ObjectKey, key_of};
+
+pub struct Planner<'a> {
+    pub arguments: &'a ApplyArguments,
+    /// The Schemas to write.
+    pub schemas: &'a [&'a PlacedSchema],
+    pub earlier: &'a Earlier<'a>,
+    pub remote: &'a RegistryConnection,
+}
+
+fn prediction_of<'a>(planned: &'a Planned, key: &ObjectKey) -> Option<&'a Prediction> {
+    planned.predictions.get(&(ManagedKind::Schema, key.clone()))
+}
+
+impl Planner<'_> {
+    /// Plans `manifests`, and leaves them as they were planned.
+    pub async fn plan(&self, manifests: &mut Manifests) -> Result<Planned, CliError> {
+        let written: HashSet<_> = self.schemas.iter().map(|placed| &placed.resource.key).collect();
+        manifests.is_for_apply = true;
+        for schema in manifests.schemas.iter_mut().filter(|schema| written.contains(&key_of(*schema))) {
+            // A status may be newer than this checkout, which would then look like an edit.
+            schema.status = None;
+            if self.arguments.adopt {
+                schema.spec.adoption = Adoption::Update;
+            }
+        }
+        let planned = self.dry_run(manifests).await?;
+        let edited: Vec<_> = self.schemas.iter().copied().filter(|placed| may_be_edited(placed, &planned)).collect();
+        if edited.is_empty() {
+            return Ok(planned);
+        }
+        let search = OwnershipSearch { earlier: self.earlier, manifests, remote: self.remote };
+        let records = search.find(&edited).await?;
+        if records.is_empty() {
+            return Ok(planned);
+        }
+        for schema in &mut manifests.schemas {
+            schema.status = records.get(&key_of(schema)).map(|record| record.status.clone()).or(schema.status.take());
+        }
+        loop {
+            let planned = self.dry_run(manifests).await?;
+            let is_unproven_rollback = |schema: &&mut Schema| {
+                let key = key_of(&**schema);
+                schema.status.is_some()
+                    && records.get(&key).is_some_and(|record| !record.allows_rollback)
+                    && prediction_of(&planned, &key).is_some_and(|prediction| prediction.is_rollback)
+            };
+            let stale: Vec<_> = manifests.schemas.iter_mut().filter(is_unproven_rollback).collect();
+            if stale.is_empty() {
+                return Ok(planned);
+            }
+            stale.into_iter().for_each(|schema| schema.status = None);
+        }
+    }
+
+    async fn dry_run(&self, manifests: &Manifests) -> Result<Planned, CliError> {
+        plan_resources(manifests.clone(), self.remote, false).await
+    }
+}
+
+/// Whether the plan for a Schema may depend on what it has applied before.
+fn may_be_edited(placed: &PlacedSchema, without_status: &Planned) -> bool {
+    let Some(prediction) = prediction_of(without_status, &placed.resource.key) else { return false };
+    let spec = placed.resource.schema().map(|schema| &schema.spec);
+    // Only an earlier version shows that an entry of a data contract was removed.
+    let has_contract = spec.is_some_and(|spec| spec.metadata.is_some() || spec.rule_set.is_some());
+    match prediction.expected {
+        Expected::Create | Expected::Unknown => false,
+        Expected::Unchanged => has_contract || prediction.verdict.reason == Reason::Superseded,
+        _ => true,
+    }
+}
