@@ -45,6 +45,10 @@ impl CliError {
         }
     }
 
+    pub fn truncated_subject_list() -> CliError {
+        CliError::Usage("the registry truncates its subject list; on Apicurio, expose /apis/registry or raise apicurio.ccompat.max-subjects".into())
+    }
+
     pub fn for_file(path: impl AsRef<Path>, why: impl ToString) -> CliError {
         CliError::File { file: path.as_ref().display().to_string(), why: why.to_string() }
     }

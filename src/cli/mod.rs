@@ -37,7 +37,8 @@ enum Command {
     /// Writes a registrar.yaml for the schema files of a repository.
     #[command(after_help = "Examples:
   schema-registrar init
-  schema-registrar init services/orders")]
+  schema-registrar init services/orders
+  schema-registrar init --registry https://registry.example.com")]
     Init(init::InitArguments),
     /// Validates resources and schema files, and checks them against a registry, a directory or a git revision.
     #[command(after_help = "Examples:

@@ -99,10 +99,7 @@ async fn read_all_subjects(
     session: &Session,
     arguments: &ExportArguments,
 ) -> Result<(Vec<ExportedSubject>, Vec<String>), CliError> {
-    let truncated = || {
-        CliError::Usage("the registry truncates its subject list; on Apicurio, expose /apis/registry or raise apicurio.ccompat.max-subjects".into())
-    };
-    let mut names = session.connection.subjects().await?.ok_or_else(truncated)?;
+    let mut names = session.connection.subjects().await?.ok_or_else(CliError::truncated_subject_list)?;
     let total = names.len();
     let matches =
         |patterns: &[String], name: &str| patterns.iter().any(|pattern| WildMatch::new(pattern).matches(name));

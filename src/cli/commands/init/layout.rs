@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::path::{Path, PathBuf};
 
+use super::adoption::{Adoption, RegistrySource};
 use super::openapi;
 use super::plugins::Declarations;
 use super::rules::{Member, SubjectRule, format_rules, subject_rules};
@@ -41,6 +42,8 @@ pub struct Layout {
     pub formats: BTreeMap<String, SchemaType>,
     /// The level of the subjects that have none of their own.
     pub level: Option<Level>,
+    /// What the registry says about the files, if one was named.
+    pub adoption: Option<Adoption>,
     /// The levels in build files whose subjects have no file here.
     pub unplaced_levels: BTreeMap<String, Level>,
     /// The subjects that a build file declares for a file that was not found, each with that path.
@@ -63,6 +66,8 @@ struct SourceCriteria<'a> {
     modules: &'a Modules,
     existing: &'a ExistingResources,
     declarations: &'a Declarations,
+    /// The files that a registry has.
+    registered: &'a HashSet<&'a Path>,
     /// The directories that have a registrar.yaml.
     projects: Vec<&'a Path>,
     charts: Vec<&'a Path>,
@@ -81,7 +86,9 @@ struct Omission {
 
 impl SourceCriteria<'_> {
     fn reason_to_omit(&self, file: &Path) -> Option<Omission> {
-        let is_declared = self.declarations.subjects.contains_key(file) || self.existing.subjects.contains_key(file);
+        let is_declared = self.declarations.subjects.contains_key(file)
+            || self.registered.contains(file)
+            || self.existing.subjects.contains_key(file);
         let outside_module = self.modules.left_out(file).filter(|_| extension(file) == "proto");
         let omission = |part: &Path| {
             let name = paths::file_name(part);
@@ -119,7 +126,7 @@ impl SourceCriteria<'_> {
 }
 
 impl Layout {
-    pub fn inspect(top: &Path) -> Result<Layout, CliError> {
+    pub fn inspect(top: &Path, registry: Option<&RegistrySource<'_>>) -> Result<Layout, CliError> {
         let disk = Disk::default();
         let mut listing = disk.list(top)?;
         listing.retain(|path, entry| entry.omission.is_none() && !is_hidden(path, top));
@@ -127,7 +134,13 @@ impl Layout {
         let protobuf = files.iter().map(|file| &*file.path).filter(|path| extension(path) == "proto");
         let modules = Modules::read_above(&disk, protobuf);
         let existing = ExistingResources::find(&disk, top, &files);
-        let declarations = Declarations::read_build_files(&disk, &listing);
+        let adoption = registry.map(|registry| Adoption::find(registry, &disk, top, &files)).transpose()?;
+        // A build file says what should be registered, and the registry says what is.
+        let declarations = match adoption {
+            Some(_) => Declarations::default(),
+            None => Declarations::read_build_files(&disk, &listing),
+        };
+        let (registered, unregistered) = adoption.as_ref().map(Adoption::kept_and_left_out).unwrap_or_default();
         let Suggestion { environments, charts, needs_rendering } = suggestion::suggest_environments(&disk, top);
         let project_files = listing.keys().filter(|file| paths::file_name(file) == FILE_NAME);
         let criteria = SourceCriteria {
@@ -136,6 +149,7 @@ impl Layout {
             modules: &modules,
             existing: &existing,
             declarations: &declarations,
+            registered: &registered,
             projects: project_files.map(|file| paths::parent(file)).collect(),
             charts: charts.iter().map(PathBuf::as_path).collect(),
             api_fragments: openapi::openapi_fragment_files(&disk, &listing, &files, top).unwrap_or_default(),
@@ -143,7 +157,7 @@ impl Layout {
         };
         let omitted = criteria.files_to_omit();
         let unrelated = criteria.unrelated;
-        files.retain(|file| !omitted.contains_key(&file.path));
+        files.retain(|file| !omitted.contains_key(&file.path) && !unregistered.contains(&file.path));
         let roots = include_directories(top, &files, &modules, &disk);
         let root_of = |path: &Path| roots.iter().map(|(root, _)| root).find(|root| path.starts_with(root));
 
@@ -152,6 +166,8 @@ impl Layout {
             existing.output.as_ref().map_or(default_output.to_owned(), |output| relative_path_text(output, top));
         let mut layout =
             Layout { output, environments, needs_rendering, level: declarations.global_level, ..Layout::default() };
+        let excluded = unregistered.iter().filter(|path| !omitted.contains_key(**path) && root_of(path).is_some());
+        layout.exclude.extend(excluded.map(|path| relative_path_text(path, top)));
         for Omission { part, why, .. } in omitted.into_values() {
             let glob = relative_path_text(&part, top) + if part.is_dir() { "/*" } else { "" };
             let is_read = root_of(&part).is_some() || unrelated.get(&part) == Some(&why);
@@ -177,11 +193,14 @@ impl Layout {
         let sources: HashSet<_> = files.iter().map(|file| &file.path).collect();
         let others = listing.keys().filter(|path| !sources.contains(path)).map(|path| relative_path_text(path, top));
         layout.formats = format_rules(&members, &others.collect::<Vec<_>>());
-        layout.subjects = subject_rules(&members, &declarations.levels);
+        layout.subjects = match &adoption {
+            Some(adoption) => adoption.rules(|path| sources.contains(&path.to_owned())),
+            None => subject_rules(&members, &declarations.levels),
+        };
         layout.unresolved_subjects = declarations.unresolved;
         layout.unplaced_levels = declarations.levels;
         layout.unplaced_levels.retain(|subject, _| layout.subjects.iter().all(|rule| rule.subject != *subject));
-        Ok(layout)
+        Ok(Layout { adoption, ..layout })
     }
 }
 

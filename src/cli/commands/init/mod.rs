@@ -1,8 +1,11 @@
 //! `init`: writes a `registrar.yaml` for the schema files of a repository.
 
+mod adoption;
 mod layout;
+mod matching;
 mod openapi;
 mod plugins;
+mod registered;
 mod rules;
 mod survey;
 mod template;
@@ -11,7 +14,9 @@ mod unrelated;
 use std::io::Write;
 use std::path::{Path, PathBuf};
 
+use self::adoption::{Adoption, RegistrySource};
 use self::layout::Layout;
+use crate::cli::connect::RegistryFlags;
 use crate::cli::error::CliError;
 use crate::cli::output::{self, message_line};
 use crate::cli::repository::paths;
@@ -22,10 +27,17 @@ use crate::cli::repository::tree::disk::Disk;
 use crate::cli::repository::tree::git;
 
 #[derive(clap::Args, Debug)]
+// A variable that was set for other commands must not change what a plain `init` writes.
+#[command(mut_arg("registry", |flag| flag.env(None).help("Takes each file's subjects and levels from this registry. It is only read")))]
 pub struct InitArguments {
     /// The directory to inspect, in which registrar.yaml is written.
     #[arg(value_name = "DIR", default_value = ".")]
     directory: PathBuf,
+    /// With --registry: only the subjects that match; * is any text and ? one character. Repeatable.
+    #[arg(long, value_name = "GLOB", default_value = "*", requires = "registry")]
+    subject: Vec<String>,
+    #[command(flatten)]
+    connection: RegistryFlags,
 }
 
 pub fn run(arguments: &InitArguments) -> Result<u8, CliError> {
@@ -39,7 +51,8 @@ pub fn run(arguments: &InitArguments) -> Result<u8, CliError> {
     }
     Scope { paths: vec![directory.clone()], ..Scope::default() }
         .refuse_misnamed_file(&Disk::default(), &Listing::new())?;
-    let layout = Layout::inspect(&directory)?;
+    let registry = RegistrySource { flags: &arguments.connection, patterns: &arguments.subject };
+    let layout = Layout::inspect(&directory, arguments.connection.registry.as_ref().map(|_| &registry))?;
     let created = std::fs::File::create_new(&file)
         .and_then(|mut created| created.write_all(template::render_project_file(&layout, &directory).as_bytes()));
     created.map_err(|error| CliError::for_file(&name, format!("cannot write it: {error}")))?;
@@ -61,11 +74,18 @@ pub fn run(arguments: &InitArguments) -> Result<u8, CliError> {
             "Found no schema file that needs a resource. When you add some, list their directory under include.".into(),
         );
     }
+    lines.extend(layout.adoption.iter().flat_map(Adoption::report));
     lines.extend([String::new(), if place == "." { "Next:".into() } else { format!("Next, in {place}:") }]);
     let apply = format!("kubectl apply --server-side -f {}", layout.output);
     let check = if layout.needs_rendering { "schema-registrar check --render" } else { "schema-registrar check" };
     let steps = [
         (&*format!("{check} --verbose"), "validate the files, and see which ones are read", true),
+        ("schema-registrar plan --registry URL", "see that nothing would change", layout.adoption.is_some()),
+        (
+            "schema-registrar apply --registry URL",
+            "register them without a cluster, or else:",
+            !layout.roots.is_empty(),
+        ),
         ("schema-registrar generate", "write a Schema resource for each", !layout.roots.is_empty()),
         (&apply, "needs the operator, and a SchemaRegistry named default", !layout.roots.is_empty()),
         (&format!("{check} --against-git {}", default_branch(&directory)), "in each pull request", true),

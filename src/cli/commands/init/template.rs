@@ -2,6 +2,7 @@
 
 use std::path::Path;
 
+use super::adoption::Adoption;
 use super::layout::{Layout, relative_path_text};
 use super::rules::SubjectRule;
 use crate::cli::output::escape_controls_in_json;
@@ -44,8 +45,15 @@ pub fn render_project_file(layout: &Layout, directory: &Path) -> String {
         r#"{files: "*/Order.avsc", subject: orders-value, compatibility: FULL}"#,
     );
     let output = &layout.output;
+    let global_level = layout.adoption.as_ref().and_then(Adoption::global_level).map_or_else(String::new, |level| {
+        format!("\n\n# The registry's global level. `check` assumes it, and `apply --global` sets it.\nglobalCompatibility: {level}")
+    });
+    let review = match layout.adoption {
+        Some(_) => "These subjects and levels were found in the registry.",
+        None => "Serializers look for TOPIC-value or TOPIC-key by default, so rename these before the first apply.",
+    };
     format!(
-        r#"# Settings for schema-registrar check, plan and generate. Paths are relative to this file.
+        r#"# Settings for schema-registrar check, plan, apply and generate. Paths are relative to this file.
 
 # The directories with schema files. Imports and default subjects are relative to them.
 {include}
@@ -57,7 +65,7 @@ pub fn render_project_file(layout: &Layout, directory: &Path) -> String {
 output: {output}
 
 # The level that each Schema sets on its subject. Unset: the registry keeps its levels, and `check` assumes BACKWARD.
-{level}
+{level}{global_level}
 
 # The namespace and the registry resource of the generated Schemas.
 # namespace: kafka
@@ -68,7 +76,7 @@ output: {output}
 # subject: "{{record}}"
 
 # Settings for some files; the first match wins. When you move a file, update its path here to keep its subject.
-# Serializers look for TOPIC-value or TOPIC-key by default, so rename these before the first apply.
+# {review}
 {rules}
 
 # What `check --render` renders and judges separately. Whatever Flux and Argo CD objects apply is added.

@@ -1,0 +1,168 @@
+//! What `init --registry` has found, as rules for registrar.yaml and as a report.
+
+use std::collections::{BTreeSet, HashSet};
+use std::path::{Path, PathBuf};
+
+use super::layout::relative_path_text;
+use super::matching::{Placement, SchemaFile, place};
+use super::registered::{self, Registered};
+use super::rules::SubjectRule;
+use super::survey::File;
+use crate::api::Level;
+use crate::cli::connect::{RegistryFlags, block_on};
+use crate::cli::error::CliError;
+use crate::cli::repository::formats::source::extension;
+use crate::cli::repository::inventory::Inventory;
+use crate::cli::repository::inventory::reader::FileClassifier;
+use crate::cli::repository::project::names_a_subject;
+use crate::cli::repository::scope::Scope;
+use crate::cli::repository::tree::disk::Disk;
+
+/// The most lines of one list in the report. A shared registry has thousands of other teams' subjects.
+const MAX_LISTED: usize = 50;
+
+/// The registry that `init` compares the files with.
+pub struct RegistrySource<'a> {
+    pub flags: &'a RegistryFlags,
+    /// The globs of `--subject`.
+    pub patterns: &'a [String],
+}
+
+pub struct Adoption {
+    files: Vec<SchemaFile>,
+    placements: Vec<Placement>,
+    registered: Registered,
+}
+
+impl Adoption {
+    pub fn find(source: &RegistrySource<'_>, disk: &Disk, top: &Path, files: &[File]) -> Result<Adoption, CliError> {
+        let files = schemas_in(disk, top, files)?;
+        let registered = block_on(async {
+            registered::read(&source.flags.connect().await?.session, source.patterns, &files).await
+        })?;
+        let placements = place(&files, &registered.subjects, &registered.matches);
+        if placements.iter().all(|placement| !placement.is_kept()) {
+            return Err(CliError::Usage(format!(
+                "none of the {} schema files has the content of a version in the registry's {} selected subjects; check \
+                 --registry and --subject, or run init without them",
+                files.len(),
+                registered.subjects.len()
+            )));
+        }
+        Ok(Adoption { files, placements, registered })
+    }
+
+    fn placed_files(&self) -> impl Iterator<Item = (&SchemaFile, &Placement)> {
+        self.files.iter().zip(&self.placements)
+    }
+
+    /// The files that belong to the project, and those that the registry speaks against.
+    pub fn kept_and_left_out(&self) -> (HashSet<&Path>, BTreeSet<&PathBuf>) {
+        let kept = self.placed_files().filter(|(_, placement)| placement.is_kept());
+        let kept: HashSet<_> = kept.map(|(file, _)| file.path.as_path()).collect();
+        let left_out = self.files.iter().map(|file| &file.path).filter(|path| !kept.contains(path.as_path())).collect();
+        (kept, left_out)
+    }
+
+    /// The level that subjects inherit, unless `check` assumes it anyway.
+    pub fn global_level(&self) -> Option<Level> {
+        self.registered.global_level.filter(|level| *level != Level::Backward)
+    }
+
+    /// A rule for each subject of the files that `is_included` selects, unless the file's name says it all.
+    pub fn rules(&self, is_included: impl Fn(&Path) -> bool) -> Vec<SubjectRule> {
+        let mut rules = Vec::new();
+        for (file, placement) in self.placed_files().filter(|(file, _)| is_included(&file.path)) {
+            let Placement::Source(own) = placement else { continue };
+            let stem = file.path.file_stem().unwrap_or_default().to_string_lossy();
+            for subject in own.iter().map(|found| &self.registered.subjects[found.subject]) {
+                let is_default = own.len() == 1 && names_a_subject(&stem) && stem == subject.name;
+                if !is_default || subject.level.is_some() {
+                    rules.push(SubjectRule {
+                        path: file.name.clone(),
+                        subject: subject.name.clone(),
+                        level: subject.level,
+                    });
+                }
+            }
+        }
+        rules
+    }
+
+    pub fn report(&self) -> Vec<String> {
+        let subjects = &self.registered.subjects;
+        let (mut sources, mut without_subject, mut placed) = (Vec::new(), Vec::new(), HashSet::new());
+        for (SchemaFile { name, .. }, placement) in self.placed_files() {
+            let why = match placement {
+                Placement::Source(own) => {
+                    for found in own {
+                        let (subject, version) = (&subjects[found.subject], found.version);
+                        let level = subject.level.map(|level| format!(", {level}")).unwrap_or_default();
+                        let behind = match version < subject.latest {
+                            true => format!("; version {} is newer, so update the file", subject.latest),
+                            false => String::new(),
+                        };
+                        sources.push(format!("{name}: {}, version {version}{level}{behind}", subject.name));
+                        placed.insert(found.subject);
+                    }
+                    continue;
+                }
+                Placement::Superseded(found) => format!(
+                    "left out; it is version {} of {}, which has another file",
+                    found.version, subjects[found.subject].name
+                ),
+                Placement::Differs(subject) => format!(
+                    "it resembles {0}, but no version has its content; if it is the next one, add the rule \
+                     {{files: {name:?}, subject: {0:?}}}",
+                    subjects[*subject].name
+                ),
+                Placement::Used => "another file uses it, so apply would register it".to_owned(),
+                Placement::Unregistered => {
+                    "left out; to register it, include it with a rule for its subject".to_owned()
+                }
+            };
+            without_subject.push(format!("{name}: {why}"));
+        }
+        let unplaced = subjects.iter().enumerate().filter(|(position, _)| !placed.contains(position));
+        let without_file = unplaced.map(|(_, subject)| subject.name.clone()).collect();
+        [
+            section("Files with their subjects", sources, usize::MAX),
+            section("Files without a subject", without_subject, usize::MAX),
+            section("Subjects without a file", without_file, MAX_LISTED),
+        ]
+        .concat()
+    }
+}
+
+fn section(title: &str, items: Vec<String>, limit: usize) -> Vec<String> {
+    if items.is_empty() {
+        return Vec::new();
+    }
+    let mut lines = vec![String::new(), format!("{title} ({}):", items.len())];
+    lines.extend(items.iter().take(limit).map(|item| format!("  {item}")));
+    if items.len() > limit {
+        lines.push(format!("  and {} more; --subject selects a part", items.len() - limit));
+    }
+    lines
+}
+
+/// The readable files, with an Avro IDL file replaced by the schemas that it compiles to.
+fn schemas_in(disk: &Disk, top: &Path, files: &[File]) -> Result<Vec<SchemaFile>, CliError> {
+    let readable = files.iter().filter_map(|File { path, body }| {
+        Some(SchemaFile { path: path.clone(), name: relative_path_text(path, top), body: body.clone()? })
+    });
+    let mut all: Vec<_> = readable.collect();
+    if files.iter().any(|file| extension(&file.path) == "avdl") {
+        let scope = Scope { paths: vec![top.to_owned()], ..Scope::default() };
+        let inventory = Inventory::load(disk, &mut FileClassifier::default(), &scope)?;
+        all.extend(inventory.plain_files().filter(|plain| extension(&plain.path) == "avdl").map(|plain| {
+            let part = plain.part.as_ref().map(|part| format!("#{part}")).unwrap_or_default();
+            SchemaFile {
+                path: plain.path.clone(),
+                name: relative_path_text(&plain.path, top) + &part,
+                body: plain.body.clone(),
+            }
+        }));
+    }
+    Ok(all)
+}
