@@ -1,0 +1,143 @@
+//! Git stands in for status, and no checkout moves a subject backwards.
+
+use rstest::rstest;
+use test_support::harness::workspace::manifest;
+
+use super::*;
+
+#[tokio::test]
+async fn commits_that_were_never_applied_are_skipped() {
+    let setting = Setting::with_history(&[A]).await;
+    setting.commit_orders(B);
+    setting.commit_orders(C);
+
+    setting.apply("", 0, "registered: version 2").await;
+
+    assert_eq!(setting.sizes("orders-value"), [1, 3]);
+}
+
+#[tokio::test]
+async fn reverts_are_registered() {
+    let setting = Setting::with_history(&[A, B, A, B]).await;
+
+    assert_eq!(setting.sizes("orders-value"), [1, 2, 1, 2]);
+}
+
+#[rstest]
+#[case::older_version(&[A, B], 1)]
+#[case::before_a_revert(&[A, B, A], 1)]
+#[case::between_reverts(&[A, B, A, B, A], 1)]
+#[case::two_reverts_back(&[A, B, A, B], 3)]
+#[tokio::test]
+async fn old_checkout_never_returns_to_its_version(
+    #[case] history: &[&str],
+    #[case] commits_back: usize,
+    #[values("", "--adopt")] flag: &str,
+) {
+    let setting = Setting::with_history(history).await;
+    setting.workspace.git(&format!("checkout --quiet HEAD~{commits_back}"));
+
+    setting.apply_without_writes(flag, 1, "if this checkout is behind, update it").await;
+}
+
+#[rstest]
+#[case::newer_text(&[C])]
+#[case::newer_text_and_its_revert(&[C, A])]
+#[tokio::test]
+async fn old_checkout_that_was_skipped_is_not_applied_late(#[case] later: &[&str]) {
+    let setting = Setting::with_history(&[A]).await;
+    setting.commit_orders(B);
+    setting.workspace.git("tag skipped");
+    for fields in later {
+        setting.commit_orders(fields);
+        setting.apply("", 0, "registered").await;
+    }
+    setting.workspace.git("checkout --quiet skipped");
+
+    setting.apply_without_writes("", 1, "NotAdopted").await;
+}
+
+#[tokio::test]
+async fn old_checkout_is_not_applied_after_a_revert_to_a_skipped_commit() {
+    let setting = Setting::new().await;
+    setting.commit_orders(A);
+    for fields in [B, A] {
+        setting.commit_orders(fields);
+        setting.apply("--new-registry", 0, "registered").await;
+    }
+    setting.workspace.git("checkout --quiet HEAD~");
+
+    setting.apply_without_writes("", 1, "NotLatest").await;
+}
+
+#[tokio::test]
+async fn foreign_version_needs_adopt() {
+    let setting = Setting::with_history(&[A]).await;
+    setting.register("orders-value", "Order", B);
+    setting.commit_orders(C);
+
+    setting.apply_without_writes("", 1, "add --adopt").await;
+
+    setting.apply("--adopt", 0, "registered: version 3").await;
+}
+
+#[tokio::test]
+async fn version_of_a_merged_branch_is_ours() {
+    let setting = Setting::with_history(&[A]).await;
+    setting.workspace.git("branch local");
+    setting.commit_orders(B);
+    setting.apply("", 0, "version 2").await;
+    setting.workspace.git("tag pushed");
+    setting.workspace.git("checkout --quiet local");
+    setting.commit_orders(C);
+    setting.workspace.git("merge --quiet --strategy=ours --message=merge pushed");
+
+    setting.apply("", 0, "registered: version 3").await;
+}
+
+#[tokio::test]
+async fn working_tree_is_written_and_not_its_merge_with_the_named_branch() {
+    let setting = Setting::with_history(&[A]).await;
+    setting.commit_orders(B);
+    setting.workspace.git("branch ahead");
+    setting.workspace.git("checkout --quiet HEAD~");
+
+    setting.apply_without_writes("--against-git ahead", 0, "unchanged: version 1").await;
+}
+
+#[tokio::test]
+async fn shallow_clone_is_told_to_fetch_its_history() {
+    let mut setting = Setting::with_history(&[A]).await;
+    setting.commit_orders(B);
+    let clone = Workspace::new();
+    clone.git(&format!("pull --quiet --depth=1 file://{}", setting.workspace.0.path().display()));
+    let _origin = std::mem::replace(&mut setting.workspace, clone);
+
+    setting.apply_without_writes("", 1, "git fetch --unshallow").await;
+}
+
+#[tokio::test]
+async fn earlier_manifests_stand_in_for_history() {
+    let setting = Setting::new().await;
+    let [old, new] = [A, B].map(|fields| manifest("orders-value", "schemaType: AVRO", &record("Order", fields)));
+    setting.workspace.write("old.yaml", old);
+    setting.apply("old.yaml --new-registry", 0, "version 1").await;
+
+    let without = setting.workspace.pipe(&setting.line("-"), &new).await;
+    let with = setting.workspace.pipe(&setting.line("- --against old.yaml"), &new).await;
+
+    assert_eq!((without.code, with.code, setting.sizes("orders-value")), (1, 0, vec![1, 2]), "{}", with.stderr);
+}
+
+#[tokio::test]
+async fn entry_that_a_commit_removes_from_a_contract_is_removed() {
+    let setting = Setting::new().await;
+    for properties in ["owner: a, tier: gold", "owner: a"] {
+        let field = format!("metadata: {{properties: {{{properties}}}}}");
+        setting.workspace.write("orders.yaml", manifest("orders-value", &field, &record("Order", A)));
+        setting.workspace.commit();
+        setting.apply("--new-registry", 0, "registered").await;
+    }
+
+    setting.apply_without_writes("", 0, "unchanged: version 2").await;
+}

@@ -1,0 +1,100 @@
+//! `apply` refuses an input that it cannot place, and writes only what is named.
+
+use rstest::rstest;
+use test_support::harness::tools;
+use test_support::harness::workspace::manifest;
+
+use super::*;
+
+fn schema(name: &str, field: &str) -> String {
+    manifest(name, field, &record("Order", A))
+}
+
+fn orders() -> (&'static str, String) {
+    ("orders.yaml", schema("orders-value", "schemaType: AVRO"))
+}
+
+fn registry_with(field: &str) -> (&'static str, String) {
+    ("registry.yaml", resource("SchemaRegistry", "default", &format!("urls: ['http://a'], {field}")))
+}
+
+#[rstest]
+#[case::several_registries(&[orders(), ("b.yaml", schema("b", "registryRef: {name: other}"))], "select one with --registry-name")]
+#[case::observed(&[orders(), registry_with("management: Observe")], "has management: Observe")]
+#[case::replica(&[orders(), registry_with("role: Replica")], "has role: Replica")]
+#[case::unnamed_subject(&[("Order.avsc", record("Order", A))], "nothing names its subject")]
+#[case::variable_in_the_subject(&[("a.yaml", schema("a", "subject: ${ENV}.orders"))], "spec.subject has a variable")]
+#[case::variable_in_the_level(&[("a.yaml", schema("a", "compatibility: ${LEVEL}"))], "spec.compatibility has a variable")]
+#[case::variable_in_the_context(&[orders(), registry_with("context: '${TENANT}'")], "spec.context has a variable")]
+#[case::template(
+    &[orders(), ("chart/Chart.yaml", "apiVersion: v2\nname: a\nversion: 1.0.0\n".into()), ("chart/templates/a.yaml", schema("a", "subject: {{ .Values.topic }}"))],
+    "it is a Helm template; add --render"
+)]
+#[case::renaming_kustomization(
+    &[orders(), ("kustomization.yaml", "resources: [orders.yaml]\nnamePrefix: eu-\n".into())],
+    "kustomization.yaml changes the resources when they are deployed"
+)]
+#[tokio::test]
+async fn unplaceable_input_is_refused(#[case] files: &[(&str, String)], #[case] message: &str) {
+    let setting = Setting::new().await;
+    files.iter().for_each(|(name, text)| setting.workspace.write(name, text));
+
+    setting.apply_without_writes("--new-registry", 2, message).await;
+}
+
+#[rstest]
+#[case::one_of_several_registries(&[orders(), ("b.yaml", schema("b", "registryRef: {name: other}"))], "--registry-name default")]
+#[case::variable_in_the_url(&[orders(), ("r.yaml", resource("SchemaRegistry", "default", "urls: ['${URL}']"))], "")]
+#[case::plain_kustomization(&[orders(), ("kustomization.yaml", "resources: [orders.yaml]\nnamespace: a\n".into())], "")]
+#[case::file_beside_the_resources(&[orders(), ("api/users-value.avsc", record("User", A))], "")]
+#[case::paused_resource(
+    &[orders(), ("b.yaml", schema("b, annotations: {schemaregistrar.dev/paused: 'true'}", "schemaType: AVRO"))], ""
+)]
+#[case::named_file_of_a_project(
+    &[("registrar.yaml", "include: [schemas]\n".into()), (ORDERS, record("Order", A)), ("schemas/b-value.avsc", record("B", A))],
+    ORDERS
+)]
+#[tokio::test]
+async fn only_the_selected_subject_is_written(#[case] files: &[(&str, String)], #[case] more: &str) {
+    let setting = Setting::new().await;
+    files.iter().for_each(|(name, text)| setting.workspace.write(name, text));
+
+    setting.apply(&format!("--new-registry {more}"), 0, "1 new").await;
+
+    assert_eq!(setting.fake.backup().subjects.into_keys().collect::<Vec<_>>(), ["orders-value"]);
+}
+
+#[tokio::test]
+async fn reference_outside_the_named_paths_is_not_written() {
+    let setting = Setting::new().await;
+    setting.workspace.write("registrar.yaml", "include: [schemas]\n");
+    setting.workspace.write("schemas/Money.avsc", record("Money", "cents:long"));
+    setting.workspace.write(ORDERS, record("Order", "total:Money"));
+
+    setting.apply_without_writes(&format!("{ORDERS} --new-registry"), 2, "Money.avsc is needed and differs").await;
+}
+
+#[tokio::test]
+async fn outdated_generated_file_is_refused() {
+    let setting = Setting::new().await;
+    setting.workspace.write("registrar.yaml", "include: [schemas]\noutput: manifests\n");
+    setting.workspace.write(ORDERS, record("Order", A));
+    setting.workspace.expect("generate", 0, "").await;
+    setting.apply("manifests --new-registry", 0, "1 new").await;
+    setting.workspace.write(ORDERS, record("Order", B));
+
+    setting.apply_without_writes("", 2, "run schema-registrar generate").await;
+}
+
+#[tokio::test]
+async fn variable_does_not_name_the_registry() {
+    let setting = Setting::new().await;
+    setting.commit_orders(A);
+    let mut command = setting.workspace.command("apply --new-registry");
+    command.env("SCHEMA_REGISTRAR_REGISTRY", setting.fake.url());
+
+    let output = tools::run("schema-registrar", command, "").await;
+
+    assert!(output.code == 2 && output.stderr.contains("--registry <URL>"), "{}", output.stderr);
+    assert_eq!(setting.fake.routes(), [""; 0]);
+}

@@ -1,0 +1,72 @@
+//! A registry that may have lost data gets no version without `--new-registry`.
+
+use rstest::rstest;
+
+use super::*;
+
+const USERS: &str = "schemas/users-value.avsc";
+
+#[tokio::test]
+async fn empty_registry_needs_the_flag_which_is_harmless_later() {
+    let setting = Setting::new().await;
+    setting.commit_orders(A);
+
+    setting.apply_without_writes("", 2, "the registry is empty; if it has lost data, restore that first").await;
+
+    setting.apply("--new-registry", 0, "registered").await;
+    setting.apply_without_writes("--new-registry", 0, "unchanged").await;
+}
+
+#[rstest]
+#[tokio::test]
+async fn wipe_is_noticed_after_a_producer_has_registered_again(#[values(true, false)] is_committed: bool) {
+    let mut setting = Setting::with_history(&[A]).await;
+    setting.workspace.write(USERS, record("User", A));
+    is_committed.then(|| setting.workspace.commit());
+    setting.fake = registry(Flavour::Confluent).await;
+    setting.register("other-value", "Other", A);
+
+    setting.apply_without_writes("", 2, r#"lacks subject "orders-value", which commit "#).await;
+}
+
+#[tokio::test]
+async fn subject_of_the_last_commit_is_new() {
+    let setting = Setting::with_history(&[A]).await;
+    setting.workspace.write(USERS, record("User", A));
+    setting.workspace.commit();
+
+    setting.apply("", 0, "1 new").await;
+}
+
+#[tokio::test]
+async fn subject_is_new_since_the_named_release() {
+    let setting = Setting::with_history(&[A]).await;
+    setting.workspace.git("tag released");
+    setting.workspace.write(USERS, record("User", A));
+    setting.workspace.commit();
+    setting.commit_orders(B);
+
+    setting.apply_without_writes("", 2, "name the last applied commit with --against-git").await;
+
+    setting.apply("--against-git released", 0, "1 new, 1 changed").await;
+}
+
+#[tokio::test]
+async fn shallow_clone_cannot_show_that_a_subject_is_new() {
+    let mut setting = Setting::with_history(&[A]).await;
+    setting.workspace.write(USERS, record("User", A));
+    setting.workspace.commit();
+    let clone = Workspace::new();
+    clone.git(&format!("pull --quiet --depth=1 file://{}", setting.workspace.0.path().display()));
+    let _origin = std::mem::replace(&mut setting.workspace, clone);
+
+    setting.apply_without_writes("", 2, "this shallow clone lacks the earlier commits").await;
+}
+
+#[tokio::test]
+async fn empty_context_counts_as_an_empty_registry() {
+    let setting = Setting::with_history(&[A]).await;
+    setting.workspace.write("registrar.yaml", "include: [schemas]\nsubject: ':.eu:{stem}'\n");
+
+    setting.apply_without_writes("", 2, r#"context ":.eu:" is empty"#).await;
+}

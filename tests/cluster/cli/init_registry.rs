@@ -1,0 +1,110 @@
+//! `init --registry` takes each file's subjects and levels from a registry that another tool has filled.
+
+use serde_json::json;
+use test_support::fake::{Fake, Flavour};
+use test_support::harness::workspace::{Workspace, record};
+
+use super::apply::{registry, writes};
+use crate::backup::support::{add, add_referrer, flags};
+use crate::fixture::plain::Plain;
+
+const PROTO: &str = "syntax = \"proto3\";\n// A comment.\nmessage Click { string url = 1; }\n";
+const JSON: &str = r#"{"$schema": "http://json-schema.org/draft-07/schema#", "title": "Page", "type": "object"}"#;
+const IDL: &str = "protocol P { record Refund { string id; } }";
+
+/// Each subject with its number of references and its own level, and the global level.
+fn subjects_and_levels(fake: &Fake) -> serde_json::Value {
+    let store = fake.backup();
+    let references = store.subjects.keys().map(|name| (name, store.latest(name).map(|entry| entry.references.len())));
+    let levels = store.configs.iter().map(|(name, config)| (name, config.get("compatibility")));
+    json!([references.collect::<Vec<_>>(), levels.collect::<Vec<_>>()])
+}
+
+async fn started() -> (Workspace, Fake, Plain) {
+    let fake = registry(Flavour::Confluent).await;
+    let plain = Plain::new(&fake.url());
+    (Workspace::new(), fake, plain)
+}
+
+#[tokio::test]
+async fn apply_then_changes_nothing_there_and_fills_a_new_registry_alike() {
+    let (workspace, fake, plain) = started().await;
+    for (file, text) in [
+        ("src/Money.avsc", record("Money", "cents:long")),
+        ("src/Order.avsc", record("WithMoney", "part:Money")),
+        ("src/v1/User.avsc", record("User", "id:int")),
+        ("src/v2/User.avsc", record("User", "id:int age:int=0")),
+        ("src/unused-value.avsc", record("Unused", "id:int")),
+        ("src/refunds.avdl", IDL.to_owned()),
+        ("examples/click.proto", PROTO.to_owned()),
+        ("src/page.json", JSON.to_owned()),
+    ] {
+        workspace.write(file, text);
+    }
+    add(&plain, "common.money", "Money", "cents:long").await;
+    add_referrer(&plain, "orders-value", "Money", "common.money").await;
+    add(&plain, "users-value", "User", "id:int").await;
+    add(&plain, "users-value", "User", "id:int age:int=0").await;
+    add(&plain, "users-retry-value", "User", "id:int age:int=0").await;
+    add(&plain, "refunds-value", "Refund", "id:string").await;
+    plain.register("clicks-value", "PROTOBUF", PROTO).await.ok();
+    plain.register("pages-value", "JSON", JSON).await.ok();
+    plain.set_level("users-retry-value", "NONE").await;
+    plain.put("/config", json!({"compatibility": "FULL"})).await;
+    fake.clear_log();
+
+    let output = workspace.expect(&format!("init {}", flags(&fake.url())), 0, "Files with their subjects (7)").await;
+
+    for line in ["src/v1/User.avsc: left out; it is version 1 of users-value", "src/unused-value.avsc: left out"] {
+        assert!(output.contains(line), "{output}");
+    }
+    workspace.expect(&format!("apply {}", flags(&fake.url())), 0, "7 unchanged").await;
+    assert_eq!(writes(&fake), [""; 0]);
+    let empty = registry(Flavour::Confluent).await;
+    workspace.expect(&format!("apply --new-registry --global {}", flags(&empty.url())), 0, "7 new").await;
+    assert_eq!(subjects_and_levels(&empty), subjects_and_levels(&fake));
+}
+
+#[tokio::test]
+async fn file_that_differs_gets_no_guessed_subject() {
+    let (workspace, fake, plain) = started().await;
+    workspace.write("Order.avsc", record("Order", "id:int note:int=0"));
+    workspace.write("User.avsc", record("User", "id:int"));
+    add(&plain, "orders-value", "Order", "id:int").await;
+    add(&plain, "users-value", "User", "id:int").await;
+    add(&plain, "users-value", "User", "id:int age:int=0").await;
+
+    let output = workspace.expect(&format!("init {}", flags(&fake.url())), 0, "it resembles orders-value").await;
+
+    for line in ["users-value, version 1; version 2 is newer", "Subjects without a file (1):\n  orders-value"] {
+        assert!(output.contains(line), "{output}");
+    }
+    assert!(!workspace.read("registrar.yaml").contains("\"Order.avsc\""));
+}
+
+#[tokio::test]
+async fn equal_keys_go_to_the_subjects_of_their_names() {
+    let (workspace, fake, plain) = started().await;
+    for subject in ["orders-key", "users-key", "another-team-key"] {
+        plain.register(subject, "AVRO", r#""string""#).await.ok();
+    }
+    workspace.write("orders-key.avsc", r#"{"type": "string"}"#);
+    workspace.write("users-key.avsc", r#""string""#);
+
+    workspace.expect(&format!("init {}", flags(&fake.url())), 0, "without a file (1):\n  another-team-key").await;
+
+    workspace.expect(&format!("apply {}", flags(&fake.url())), 0, "2 unchanged").await;
+}
+
+#[tokio::test]
+async fn registry_without_any_of_the_files_writes_no_project() {
+    let (workspace, fake, plain) = started().await;
+    workspace.write("Order.avsc", record("Order", "id:int"));
+    add(&plain, "orders-value", "Order", "id:int").await;
+
+    workspace
+        .expect(&format!("init --subject users-* {}", flags(&fake.url())), 2, "check --registry and --subject")
+        .await;
+
+    assert!(!workspace.0.join("registrar.yaml").exists());
+}
