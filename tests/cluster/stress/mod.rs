@@ -2,6 +2,7 @@
 //!
 //! `make test-stress` runs them.
 
+mod apply_histories;
 mod chart_upgrades;
 mod crash;
 mod gate;

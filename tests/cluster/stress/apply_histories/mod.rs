@@ -1,0 +1,218 @@
+//! For random histories of commits, `apply` leaves the registry that the operator leaves. That also holds if each of its
+//! writes in turn is interrupted, if two run at once, and beside the operator.
+
+mod model;
+
+use std::collections::BTreeMap;
+
+use fastrand::Rng;
+use futures::{StreamExt, stream};
+use serde_json::{Value, json};
+use test_support::fake::{Answer, Fake, Fault, Flavour, Store};
+use test_support::harness::workspace::Workspace;
+use test_support::harness::{Process, TIMEOUT};
+
+use self::model::Repository;
+use crate::backup::support::flags;
+use crate::cli::apply::{registry, writes};
+use crate::fixture::judge::engine;
+use crate::fixture::snapshot::Snapshot;
+use crate::fixture::stage::Stage;
+
+const COMMITS: u32 = 8;
+/// Most cases wait for a read-back to time out.
+const CASES_AT_ONCE: usize = 24;
+
+fn apply_line(fake: &Fake) -> String {
+    format!("apply --new-registry {}", flags(&fake.url()))
+}
+
+/// Every version and setting. Ids depend on the order of concurrent writes.
+fn state(fake: &Fake) -> Value {
+    let store = fake.backup();
+    let versions = store.everything().map(|(subject, entry)| {
+        json!({"subject": subject, "version": entry.version, "text": entry.text, "references": entry.references, "metadata": entry.metadata})
+    });
+    json!({"versions": versions.collect::<Vec<_>>(), "configs": store.configs})
+}
+
+/// One commit that `apply` has accepted.
+struct Applied {
+    checkout: Workspace,
+    before: Store,
+    writes: Vec<String>,
+    after: Value,
+}
+
+#[derive(Clone, Copy, Debug)]
+enum Disturbance<'a> {
+    /// The route of a write, and the number of earlier writes on it.
+    Fails(&'a str, usize),
+    Forbidden(&'a str, usize),
+    Sigkill(&'a str, usize),
+    SecondApply,
+}
+
+impl Applied {
+    fn disturbances(&self) -> Vec<Disturbance<'_>> {
+        let mut counts = BTreeMap::<_, usize>::new();
+        let mut all = vec![Disturbance::SecondApply];
+        for route in &self.writes {
+            let earlier = counts.entry(route).or_default();
+            all.extend(
+                [Disturbance::Fails, Disturbance::Forbidden, Disturbance::Sigkill].map(|how| how(route, *earlier)),
+            );
+            *earlier += 1;
+        }
+        all
+    }
+
+    async fn assert_same_end_after(&self, disturbance: Disturbance<'_>, case: &str) {
+        let fake = registry(Flavour::Confluent).await;
+        fake.restore(self.before.clone());
+        let line = apply_line(&fake);
+        let inject = |route, earlier, fault| {
+            fake.fail(route, earlier, Fault::Delay(Default::default()));
+            fake.fail(route, 1, fault);
+        };
+        match disturbance {
+            Disturbance::Fails(route, earlier) => {
+                inject(route, earlier, Fault::Reply(Answer::error(500, 50001, "Error in the backend data store")));
+                self.checkout.pipe(&line, "").await;
+            }
+            Disturbance::Forbidden(route, earlier) => {
+                inject(route, earlier, Fault::Reply(Answer::error(403, 40301, "User is denied")));
+                let output = self.checkout.pipe(&line, "").await;
+                assert!(output.code == 2 || state(&fake) == self.after, "{case}: {disturbance:?}\n{}", output.stdout);
+            }
+            Disturbance::Sigkill(route, earlier) => {
+                inject(route, earlier, Fault::DoneNeverAnswer);
+                let log = self.checkout.0.join(".git/killed.log");
+                let mut process = Process::start("apply", self.checkout.command(&line), &log);
+                fake.until_count(route, earlier + 1).await;
+                process.kill();
+            }
+            Disturbance::SecondApply => _ = tokio::join!(self.checkout.pipe(&line, ""), self.checkout.pipe(&line, "")),
+        }
+        let next = self.checkout.pipe(&line, "").await;
+        assert_eq!(
+            (next.code, state(&fake)),
+            (0, self.after.clone()),
+            "{case}: {disturbance:?}\n{}{}",
+            next.stdout,
+            next.stderr
+        );
+    }
+}
+
+struct History<'a> {
+    stage: &'a Stage<'a>,
+    workspace: Workspace,
+    /// The registry that only `apply` writes to.
+    fake: Fake,
+    repository: Repository,
+    random: Rng,
+    rejections: usize,
+}
+
+impl History<'_> {
+    /// Commits random edits. While one is rejected, a further commit overrides it or takes it back.
+    async fn commit_and_apply(&mut self, number: u32) -> Applied {
+        let (accepted, before) = (self.repository.clone(), self.fake.backup());
+        self.repository.edit(&mut self.random, number);
+        for attempt in 0.. {
+            let items = self.repository.resources(self.stage);
+            self.workspace.write("all.json", json!({"apiVersion": "v1", "kind": "List", "items": items}).to_string());
+            self.workspace.commit();
+            self.fake.clear_log();
+            let report = self.workspace.report(&apply_line(&self.fake)).await;
+            assert_eq!(report["totals"]["unknown"], 0, "{report:#}");
+            let entries = report["resources"].as_array().expect("a list");
+            let rejected: Vec<_> = entries.iter().filter(|entry| entry["action"] == "rejected").collect();
+            if rejected.is_empty() {
+                break;
+            }
+            assert!(writes(&self.fake).is_empty() && attempt < 3, "{report:#}");
+            self.rejections += 1;
+            for entry in rejected.into_iter().filter(|_| attempt < 2) {
+                let (position, offer) =
+                    (Repository::position(entry["name"].as_str().expect("a name")), &entry["override"]);
+                match &mut self.repository.0[position] {
+                    Some(declared) if attempt == 0 && offer.is_object() && declared.level.is_some() => {
+                        let (new, old) = (&offer["fingerprint"], &offer["replacesFingerprint"]);
+                        declared.breaking_change =
+                            Some(json!({"fingerprint": new, "replacesFingerprint": old, "reason": "a test"}));
+                    }
+                    declared => declared.clone_from(&accepted.0[position]),
+                }
+            }
+            // A Schema that only follows a reference has no edit of its own to take back.
+            if attempt == 2 {
+                self.repository = accepted.clone();
+            }
+        }
+        let checkout = Workspace::new();
+        checkout.git(&format!("pull --quiet {}", self.workspace.0.path().display()));
+        Applied { checkout, before, writes: writes(&self.fake), after: state(&self.fake) }
+    }
+
+    /// Lets the operator apply the same commit, and waits until it has.
+    async fn deploy(&self) {
+        let resources = self.repository.resources(self.stage);
+        self.stage.apply_together(&resources).await;
+        let mut latest = None;
+        for resource in &resources {
+            let name = resource["metadata"]["name"].as_str().expect("a name");
+            if resource["kind"] == "SubjectConfig" {
+                self.stage.until_config_is(name, "True", "InSync").await;
+                continue;
+            }
+            // A Schema references only the one before it.
+            let wanted = json!(latest.filter(|_| resource["spec"]["references"].is_array()));
+            let is_done =
+                |schema: &Snapshot| schema.is("Ready") && schema.object["status"]["references"][0]["version"] == wanted;
+            latest = self.stage.until("Schema", name, "in sync", TIMEOUT, is_done).await.latest();
+        }
+    }
+}
+
+#[rstest::rstest]
+#[case::alone(1, false)]
+#[case::beside_the_operator(2, true)]
+#[tokio::test]
+async fn apply_leaves_the_registry_that_the_operator_leaves(#[case] case: u64, #[case] is_beside_the_operator: bool) {
+    let seed = std::env::var("PROPERTY_SEED").map_or(0, |seed| seed.parse().expect("a number")) + case;
+    let (stage, of_operator) = Stage::with_fake(&format!("apply-{case}"), Flavour::Confluent).await;
+    of_operator.judge(engine(Flavour::Confluent));
+    of_operator.set_cluster_id(&stage.namespace);
+    let mut history = History {
+        stage: &stage,
+        workspace: Workspace::new(),
+        fake: registry(Flavour::Confluent).await,
+        repository: Repository::default(),
+        random: Rng::with_seed(seed),
+        rejections: 0,
+    };
+    let mut commits = Vec::new();
+    for number in 0..COMMITS {
+        let applied = history.commit_and_apply(number).await;
+        let (case, line) = (format!("seed {seed}, commit {number}"), apply_line(&of_operator));
+        let beside = async { if is_beside_the_operator { Some(applied.checkout.pipe(&line, "").await) } else { None } };
+        tokio::join!(history.deploy(), beside);
+        assert_eq!(applied.after, state(&of_operator), "{case}");
+        history.fake.clear_log();
+        history.workspace.expect(&apply_line(&history.fake), 0, "").await;
+        assert_eq!(writes(&history.fake), [""; 0], "{case}: the second run wrote");
+        commits.push((case, applied));
+    }
+
+    let cases: Vec<_> =
+        commits.iter().flat_map(|commit| commit.1.disturbances().into_iter().map(move |how| (commit, how))).collect();
+    println!("seed {seed}: {} rejected commits, {} disturbed runs", history.rejections, cases.len());
+    assert!(cases.len() > 3 * COMMITS as usize, "the commits write too little");
+    stream::iter(cases)
+        .for_each_concurrent(CASES_AT_ONCE, |((case, applied), how)| applied.assert_same_end_after(how, case))
+        .await;
+    drop(history);
+    stage.end_without_vetting().await;
+}
