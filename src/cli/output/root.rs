@@ -18,7 +18,6 @@ impl RepositoryRoot {
     pub fn path_from_root(&self, file: &str) -> String {
         let absolute = paths::absolute(Path::new(file));
         let top = self.0.as_ref().filter(|_| file != source::STANDARD_INPUT);
-        top.and_then(|top| absolute.strip_prefix(top).ok())
-            .map_or_else(|| file.to_owned(), |relative| relative.display().to_string())
+        top.and_then(|top| absolute.strip_prefix(top).ok()).map_or_else(|| file.to_owned(), paths::with_slashes)
     }
 }

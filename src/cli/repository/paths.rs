@@ -34,6 +34,11 @@ pub fn file_name(path: &Path) -> &str {
     path.file_name().and_then(|name| name.to_str()).unwrap_or_default()
 }
 
+/// A path as subjects, globs and reports have it: with `/` on every system.
+pub fn with_slashes(path: &Path) -> String {
+    path.to_string_lossy().replace(std::path::MAIN_SEPARATOR, "/")
+}
+
 pub fn one_contains_the_other(one: &Path, other: &Path) -> bool {
     one.starts_with(other) || other.starts_with(one)
 }

@@ -206,7 +206,7 @@ impl Layout {
 
 pub fn relative_path_text(path: &Path, directory: &Path) -> String {
     let rest = path.strip_prefix(directory).unwrap_or(path);
-    if rest.as_os_str().is_empty() { ".".to_owned() } else { rest.display().to_string() }
+    if rest.as_os_str().is_empty() { ".".to_owned() } else { paths::with_slashes(rest) }
 }
 
 /// The directory above a folder of schemas in which later ones will probably lie: the outermost one with a name for

@@ -74,7 +74,7 @@ impl ExistingResources {
 }
 
 pub fn schema_files(disk: &Disk, listing: &Listing, top: &Path) -> Vec<File> {
-    let (mut reader, real_top) = (FileClassifier::default(), top.canonicalize().unwrap_or_default());
+    let (mut reader, real_top) = (FileClassifier::default(), dunce::canonicalize(top).unwrap_or_default());
     let mut all = Vec::new();
     for (path, entry) in listing {
         let is_linked_directory =

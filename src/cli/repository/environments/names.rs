@@ -22,7 +22,7 @@ fn unique_name(environment: &Environment, all: &[Environment], listed: &[Environ
     let root = environment.root();
     let mut endings = root.ancestors().skip(1).filter_map(|parent| root.strip_prefix(parent).ok());
     let is_unique = |ending: &&Path| all.iter().all(|other| other.root() == root || !other.root().ends_with(ending));
-    let name = endings.find(is_unique).unwrap_or(root).display().to_string();
+    let name = paths::with_slashes(endings.find(is_unique).unwrap_or(root));
     let rivals: Vec<_> =
         all.iter().filter(|other| other.root() == root && !std::ptr::eq(*other, environment)).collect();
     let Some(deployer) = &environment.deployer else {

@@ -48,7 +48,7 @@ impl OtherTools {
         let relative = directory.strip_prefix(top).unwrap_or(directory);
         let is_pattern = |word: &str| word.contains('*') && word.contains('/') && word.contains(char::is_alphanumeric);
         let matches = |word: &String| match is_pattern(word) {
-            true => WildMatch::new(word).matches(&relative.to_string_lossy()),
+            true => WildMatch::new(word).matches(&paths::with_slashes(relative)),
             false => !word.is_empty() && relative.ends_with(word),
         };
         self.words.iter().filter(|(_, words)| words.iter().any(matches)).map(|(file, _)| file).collect()

@@ -321,7 +321,7 @@ impl InventoryBuilder<'_> {
             }
         };
         inputs.push(real);
-        let name = path.strip_prefix(&owner.root).unwrap_or(path).display().to_string();
+        let name = paths::with_slashes(path.strip_prefix(&owner.root).unwrap_or(path));
         let member = |(part, body)| ProjectMember {
             plain: Rc::new(PlainFile { path: path.to_owned(), name: name.clone(), part, body }),
             shown: self.tree.name(path),

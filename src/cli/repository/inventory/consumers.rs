@@ -143,7 +143,7 @@ impl InventoryBuilder<'_> {
 
 /// Its name matches no import, so that an import leads to the nearest file and not to one at the top of the project.
 fn plain_file(path: &Path, body: Rc<SchemaBody>) -> PlainFile {
-    PlainFile { path: path.to_owned(), name: path.display().to_string(), part: None, body }
+    PlainFile { path: path.to_owned(), name: paths::with_slashes(path), part: None, body }
 }
 
 fn select_record(records: &[Rc<SchemaBody>], wanted: Option<&String>) -> Result<Rc<SchemaBody>, String> {

@@ -95,7 +95,7 @@ pub fn compile_idl(tree: &dyn Tree, sources: &Sources) -> Result<Schemas, Locate
         why: format!("cannot compile it: {why}"),
     };
     let directory = tempfile::tempdir().map_err(|error| failed(&error))?;
-    let real = directory.path().canonicalize().map_err(|error| failed(&error))?;
+    let real = dunce::canonicalize(directory.path()).map_err(|error| failed(&error))?;
     let texts = &sources.texts;
     for (number, text) in texts.iter().enumerate() {
         std::fs::write(real.join(number.to_string()), text).map_err(|error| failed(&error))?;

@@ -13,6 +13,7 @@ use crate::cli::error::CliError;
 use crate::cli::repository::formats::file_names::is_candidate;
 use crate::cli::repository::formats::plain::PlainFile;
 use crate::cli::repository::formats::source::extension;
+use crate::cli::repository::paths;
 use crate::cli::repository::project::{Project, is_generated, resource_name};
 use crate::cli::repository::tree::disk::is_hidden;
 use crate::cli::repository::tree::{Listing, Omission};
@@ -21,12 +22,9 @@ impl InventoryBuilder<'_> {
     pub fn retain_sources(&mut self, project: &Project, output: &Path, listing: &Listing) -> Result<(), CliError> {
         let resource = |path: &Path, content: &FileContent| {
             let (FileContent::Schema(body), root) = (content, project.include_directory_of(path)?) else { return None };
-            let name = path
-                .strip_prefix(root)
-                .ok()
-                .filter(|_| !project.excludes(path, root) && !is_hidden(path, root))?
-                .display()
-                .to_string();
+            let below_root = path.strip_prefix(root).ok();
+            let name =
+                paths::with_slashes(below_root.filter(|_| !project.excludes(path, root) && !is_hidden(path, root))?);
             let plain = PlainFile { path: path.to_owned(), name, part: None, body: Rc::clone(body) };
             let subject = project.placements(&plain).into_iter().next()?.subject?;
             Some(output.join(resource_name(&subject) + ".yaml"))

@@ -231,7 +231,7 @@ impl Project {
     fn relative_paths_of(&self, path: &Path, root: &Path) -> Vec<String> {
         [root, self.directory()]
             .iter()
-            .filter_map(|directory| Some(path.strip_prefix(directory).ok()?.display().to_string()))
+            .filter_map(|directory| Some(paths::with_slashes(path.strip_prefix(directory).ok()?)))
             .collect()
     }
 

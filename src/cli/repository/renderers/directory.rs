@@ -78,7 +78,7 @@ fn distinguishing_folder(folder: &Path, all: &[&Path]) -> Option<PathBuf> {
 }
 
 fn is_selected(selection: &FileSelection, file: &Path, root: &Path) -> bool {
-    let name = file.strip_prefix(root).unwrap_or(file).to_string_lossy();
+    let name = paths::with_slashes(file.strip_prefix(root).unwrap_or(file));
     let matches = |globs: &[String]| globs.iter().any(|glob| WildMatch::new(glob).matches(&name));
     matches!(&*extension(file), "yaml" | "yml" | "json")
         && paths::file_name(file) != PROJECT_FILE

@@ -20,7 +20,7 @@ fn describe(error: std::io::Error) -> String {
 impl ScratchDirectory {
     pub fn new() -> Result<ScratchDirectory, String> {
         let guard = tempfile::tempdir().map_err(describe)?;
-        Ok(ScratchDirectory { root: guard.path().canonicalize().map_err(describe)?, _guard: guard })
+        Ok(ScratchDirectory { root: dunce::canonicalize(guard.path()).map_err(describe)?, _guard: guard })
     }
 
     pub fn path_of(&self, path: &Path) -> PathBuf {

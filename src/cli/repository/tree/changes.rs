@@ -47,7 +47,7 @@ impl Changes {
 
     /// The changed file that a path leads to.
     pub fn changed_file_at(&self, path: &Path) -> Option<PathBuf> {
-        self.files.get(path).or_else(|| self.files.get(&path.canonicalize().ok()?)).cloned()
+        self.files.get(path).or_else(|| self.files.get(&dunce::canonicalize(path).ok()?)).cloned()
     }
 
     /// The changed files at or below a path.

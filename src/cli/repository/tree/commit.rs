@@ -105,7 +105,7 @@ impl Commit {
             return Some(path.to_owned());
         }
         let entered = |ancestor: &Path| {
-            let real = ancestor.canonicalize().ok().filter(|real| real.starts_with(&self.top))?;
+            let real = dunce::canonicalize(ancestor).ok().filter(|real| real.starts_with(&self.top))?;
             Some(paths::normalize(&real.join(path.strip_prefix(ancestor).ok()?)))
         };
         path.ancestors().filter_map(entered).last()

@@ -54,7 +54,7 @@ impl Disk {
         let (mut files, mut directories) = (Vec::new(), HashSet::new());
         let mut followed = 0;
         // Resolving the links in every path is slow, and most directories have none.
-        let real_root = root.canonicalize().unwrap_or_else(|_| root.to_owned());
+        let real_root = dunce::canonicalize(root).unwrap_or_else(|_| root.to_owned());
         let mut linked_directory: Option<PathBuf> = None;
         // Ignore walk errors here; those entries are listed below.
         for found in walk.flatten() {
@@ -103,13 +103,13 @@ impl Disk {
     /// Why the walk left out a path. None if that is not worth reporting.
     fn why_omitted(&self, path: &Path) -> Option<Omission> {
         let is_loop = |target: PathBuf| {
-            path.ancestors().skip(1).flat_map(Path::canonicalize).any(|ancestor| ancestor.starts_with(&target))
+            path.ancestors().skip(1).flat_map(dunce::canonicalize).any(|ancestor| ancestor.starts_with(&target))
         };
         match paths::file_name(path) {
             ".git" => None,
             "node_modules" => Some(Omission::Packages),
             _ if self.without.as_deref() == Some(path) => None,
-            _ if path.is_symlink() && path.canonicalize().map_or(true, is_loop) => Some(Omission::BrokenLink),
+            _ if path.is_symlink() && dunce::canonicalize(path).map_or(true, is_loop) => Some(Omission::BrokenLink),
             _ => Some(Omission::Ignored),
         }
     }
@@ -122,8 +122,8 @@ pub fn is_hidden(path: &Path, root: &Path) -> bool {
 
 fn is_walked(entry: &ignore::DirEntry, without: Option<&Path>) -> bool {
     let path = entry.path();
-    let leads_up =
-        entry.path_is_symlink() && path.canonicalize().is_ok_and(|target| paths::parent(path).starts_with(target));
+    let leads_up = entry.path_is_symlink()
+        && dunce::canonicalize(path).is_ok_and(|target| paths::parent(path).starts_with(target));
     entry.file_name() != ".git" && entry.file_name() != "node_modules" && !leads_up && Some(path) != without
 }
 
@@ -131,7 +131,7 @@ fn file_entry(path: &Path) -> Entry {
     if !path.is_file() {
         return Entry::omitted(path, Omission::Special);
     }
-    let real = path.canonicalize().unwrap_or_else(|_| path.to_owned());
+    let real = dunce::canonicalize(path).unwrap_or_else(|_| path.to_owned());
     Entry { is_link: real != path && path.is_symlink(), real, id: None, omission: None }
 }
 

@@ -90,7 +90,7 @@ pub trait Tree {
     /// Whether a file lies in the repository that holds `other`, wherever its links lead.
     fn is_in_repository_of(&self, file: &Path, other: &Path) -> bool {
         let top = self.top_of(other).unwrap_or(super::paths::current_directory());
-        let top = self.on_disk(top).and_then(|top| top.canonicalize().ok()).unwrap_or_else(|| top.to_owned());
+        let top = self.on_disk(top).and_then(|top| dunce::canonicalize(top).ok()).unwrap_or_else(|| top.to_owned());
         self.file(file).is_some_and(|entry| entry.real.starts_with(top))
     }
 
