@@ -103,11 +103,15 @@ IMAGE ?= schema-registrar:$(shell sed -n 's/^appVersion: //p' charts/schema-regi
 image: $(if $(BINARY),,release-binary)
 	scripts/image.sh "$(or $(BINARY),$(TARGET)/release/schema-registrar)" "$(IMAGE)" "$(TARGET)/image.tar"
 
-## dist: the files of a release in target/dist: the binary's tarball, the image, the chart and their checksums
+# The architectures that get a static binary. Without any, the one tarball has the image's binary.
+STATIC ?= $(if $(BINARY),,amd64 arm64)
+
+## dist: the files of a release in target/dist: tarballs with static binaries, the image, the chart and their checksums
 dist: $(if $(BINARY),,release-binary)
-	scripts/dist.sh "$(or $(BINARY),$(TARGET)/release/schema-registrar)" "$(IMAGE)" "$(TARGET)/dist"
+	scripts/dist.sh "$(or $(BINARY),$(TARGET)/release/schema-registrar)" "$(IMAGE)" "$(TARGET)/dist" $(STATIC)
 
 ## test-pod: those files in real pods, on a new node that needs root, or in KUBECONFIG's cluster with DISPOSABLE_CLUSTER=yes
+test-pod: STATIC =
 test-pod: dist
 ifeq ($(DISPOSABLE_CLUSTER),yes)
 	cargo test --locked --test pod -- --test-threads=1 $(ONLY)

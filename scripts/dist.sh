@@ -1,12 +1,14 @@
 #!/usr/bin/env bash
-# Writes the files of a release for this machine's architecture: the binary's tarball, the image, the chart and their checksums.
+# Writes the files of a release: the image for this machine's architecture, the chart, tarballs and their checksums.
+# The tarballs have a static binary for each ARCHITECTURE, or BINARY itself if none is named.
 set -euo pipefail
 
 # shellcheck source-path=SCRIPTDIR
 source "$(dirname "$0")/packaging.sh"
 
-[ $# -eq 3 ] || fail "usage: dist.sh BINARY REPOSITORY:TAG DIRECTORY"
+[ $# -ge 3 ] || fail "usage: dist.sh BINARY REPOSITORY:TAG DIRECTORY [ARCHITECTURE...]"
 binary=$1 image=$2 output=$3
+shift 3
 source=$(dirname "$0")/..
 version=$(sed -n 's/^appVersion: //p' "$source/charts/schema-registrar/Chart.yaml")
 [ "$("$binary" --version)" = "schema-registrar $version" ] || fail "\"$binary\" is not version $version, which the chart installs; rebuild it"
@@ -17,8 +19,14 @@ trap 'rm -rf "$work"' EXIT
 mkdir -p "$work/binary" "$work/chart" "$output"
 
 strip -o "$work/binary/schema-registrar" "$binary"
-cp "$source/LICENSE" "$source/README.md" "$work/binary"
-archive --directory "$work/binary" schema-registrar LICENSE README.md | gzip --no-name >"$output/$name.tar.gz"
+tarballs=()
+if [ $# -eq 0 ]; then
+    tarballs+=("$("$source/scripts/tarball.sh" "$work/binary/schema-registrar" "$(platform)" "$output")")
+fi
+for architecture in "$@"; do
+    static=$("$source/scripts/static.sh" "$architecture")
+    tarballs+=("$("$source/scripts/tarball.sh" "$static" "linux-$architecture" "$output")")
+done
 
 "$source/scripts/image.sh" "$work/binary/schema-registrar" "$image" "$output/$name-image.tar" >/dev/null
 
@@ -33,6 +41,6 @@ fi
 archive --directory "$work/chart" schema-registrar | gzip --no-name >"$output/schema-registrar-$version.tgz"
 
 cd "$output"
-sha256sum "$name.tar.gz" "$name-image.tar" "schema-registrar-$version.tgz" >SHA256SUMS
+sha256sum "${tarballs[@]}" "$name-image.tar" "schema-registrar-$version.tgz" >SHA256SUMS
 echo "wrote to $output, with the image $image:"
 cat SHA256SUMS

@@ -50,11 +50,11 @@ jobs:
       - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      # In the Dockerfile's builder, whose glibc is older than the runner's, so that the binary starts on more systems.
-      - name: Build the files of the release
+      # In the Dockerfile's builder, so that the image has the same glibc as one that is built from it.
+      - name: Build the image and the chart
         run: |
           builder=$(awk '/^FROM .* AS build$/ {print $2}' Dockerfile)
-          docker run --rm --volume "$PWD:/source" --workdir /source "$builder" make dist IMAGE="$IMAGE"
+          docker run --rm --volume "$PWD:/source" --workdir /source "$builder" make dist STATIC= IMAGE="$IMAGE"
       - name: Start the image
         run: |
           docker load --input target/dist/*-image.tar
@@ -62,7 +62,9 @@ jobs:
       - uses: actions/upload-artifact@v7
         with:
           name: dist-${{ matrix.arch }}
-          path: target/dist/schema-registrar-*
+          path: |
+            target/dist/*-image.tar
+            target/dist/*.tgz
           if-no-files-found: error
       - name: Push the image
         env:
@@ -72,8 +74,42 @@ jobs:
           docker tag "$IMAGE" "$IMAGE-$ARCH"
           docker push "$IMAGE-$ARCH"
 
+  binaries:
+    needs: check
+    strategy:
+      matrix:
+        include:
+          - {platform: linux-amd64, runner: ubuntu-24.04}
+          - {platform: linux-arm64, runner: ubuntu-24.04-arm}
+          - {platform: darwin-amd64, runner: macos-15-intel}
+          - {platform: darwin-arm64, runner: macos-15}
+          - {platform: windows-amd64, runner: windows-2025}
+    runs-on: ${{ matrix.runner }}
+    env:
+      PLATFORM: ${{ matrix.platform }}
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - name: Build the binary, and start it
+        run: |
+          source scripts/packaging.sh
+          if [[ $PLATFORM == linux-* ]]; then
+            binary=$(scripts/static.sh "${PLATFORM#linux-}")
+          else
+            CARGO_PROFILE_RELEASE_STRIP=true cargo build --locked --release
+            binary=target/release/$(program_name "$PLATFORM")
+          fi
+          "$binary" check examples/generate
+          scripts/tarball.sh "$binary" "$PLATFORM" target/dist
+      - uses: actions/upload-artifact@v7
+        with:
+          name: dist-${{ matrix.platform }}
+          path: target/dist/*.tar.gz
+          if-no-files-found: error
+
   publish:
-    needs: [check, build]
+    needs: [check, build, binaries]
     runs-on: ubuntu-24.04
     permissions:
       contents: write

@@ -130,7 +130,7 @@ async fn the_ci_definitions_fail_on_a_breaking_change() {
     for (file, pointer) in [
         ("action.yml", "/runs/steps/4/run"),
         ("examples/ci/gitlab-ci.yml", "/schemas/script/0"),
-        (".pre-commit-hooks.yaml", "/0/entry"),
+        (".pre-commit-hooks.yaml", "/1/entry"),
     ] {
         let definition: Value =
             serde_saphyr::from_str(&std::fs::read_to_string(format!("{}/{file}", test_support::ROOT)).unwrap())

@@ -1,4 +1,4 @@
-//! How the GitHub Action gets its binary. A directory stands in for the release page.
+//! How the GitHub Action and the pre-commit hook get their binary. A directory stands in for the release page.
 
 use std::process::Command;
 
@@ -7,6 +7,7 @@ use serde_json::Value;
 use test_support::harness::workspace::Workspace;
 use test_support::harness::{Output, tools};
 
+const REPOSITORY: &str = "server/shop/registrar";
 const RELEASE: &str = "server/shop/registrar/releases/download/v1.2.3";
 const ARCHIVE: &str = "schema-registrar-1.2.3-linux-amd64.tar.gz";
 const INSTALLED: &str = "temp/schema-registrar/bin/schema-registrar";
@@ -30,24 +31,36 @@ async fn bash(it: &Workspace, script: &str, variables: &[(&str, &str)]) -> Outpu
     shell.env("GITHUB_SERVER_URL", format!("file://{}", it.0.join("server").display()));
     shell.envs([("ACTION_REPOSITORY", "shop/registrar"), ("ACTION_REF", "v1.2.3")]);
     shell.envs([("RUNNER_OS", "Linux"), ("RUNNER_ARCH", "X64")]).envs(variables.iter().copied());
+    shell.env("PATH", format!("{}:{}", it.0.join("tools").display(), std::env::var("PATH").expect("a PATH")));
     tools::run("bash", shell, "").await
 }
+
+/// Programs that stand in for the machine. `cargo` installs a program that prints "compiled".
+const TOOLS: [(&str, &str); 2] = [
+    ("uname", r#"if [ "$1" = -s ]; then echo "${SYSTEM:-Linux}"; else echo "${MACHINE:-x86_64}"; fi"#),
+    ("cargo", r#"mkdir -p "$6/bin"; echo 'echo compiled' >"$6/bin/schema-registrar"; chmod +x "$6"/bin/*"#),
+];
 
 /// The action's files, and a release with the names that `make dist` and the release workflow give it. `program` is its binary.
 async fn released(program: &str) -> Workspace {
     let it = Workspace::new();
     it.write("action/Cargo.toml", "[package]\nversion = \"1.2.3\"\n[dependencies.other]\nversion = \"9\"\n");
-    it.write("action/scripts/action-setup.sh", include_str!("../../../scripts/action-setup.sh"));
     it.write("schema-registrar", format!("#!/bin/sh\n{program}\n"));
-    let name_in_script = ARCHIVE.replace("1.2.3", "$version").replace("amd64.tar.gz", "$(architecture)");
-    assert!(include_str!("../../../scripts/dist.sh").contains(&name_in_script));
+    TOOLS.iter().for_each(|(name, script)| it.write(&format!("tools/{name}"), format!("#!/bin/sh\n{script}\n")));
     let workflow = include_str!("../../../.github/workflows/release.yaml");
     let sum = workflow.lines().find(|line| line.trim().starts_with("sha256sum ")).expect("it writes checksums");
-    let pack = r#"tar czf "$ARCHIVE" schema-registrar LICENSE README.md"#;
     let script = format!(
-        "mkdir -p temp {RELEASE}; touch LICENSE README.md; chmod +x schema-registrar; {pack}; cd {RELEASE}; {sum}"
+        r#"cp -R "$SOURCE/scripts" "$SOURCE/LICENSE" "$SOURCE/README.md" action
+        chmod +x schema-registrar tools/*
+        mkdir temp
+        git() {{ GIT_CONFIG_GLOBAL=/dev/null command git -C action -c user.name=a -c user.email=a@example.com "$@"; }}
+        git init --quiet; git add --all; git commit --quiet --message=release; git tag --annotate --message=release v1.2.3
+        git clone --quiet --bare . "$PWD/{REPOSITORY}"
+        git remote add origin "file://$PWD/{REPOSITORY}"
+        for platform in linux-amd64 darwin-arm64 windows-amd64; do action/scripts/tarball.sh schema-registrar $platform {RELEASE}; done
+        cd {RELEASE}; {sum}"#
     );
-    bash(&it, &script, &[("ARCHIVE", &format!("{RELEASE}/{ARCHIVE}"))]).await.ok();
+    bash(&it, &script, &[("SOURCE", test_support::ROOT)]).await.ok();
     it
 }
 
@@ -67,20 +80,65 @@ async fn a_release_tag_installs_the_release_binary_and_builds_nothing() {
 }
 
 #[rstest]
+#[case::macos("Darwin", "arm64", "")]
+#[case::windows("MINGW64_NT-10.0", "x86_64", ".exe")]
+#[tokio::test]
+async fn other_systems_get_their_own_binary(#[case] system: &str, #[case] machine: &str, #[case] extension: &str) {
+    let it = released("true").await;
+    it.remove(&format!("{RELEASE}/{ARCHIVE}"));
+    set_up(&it, &[("SYSTEM", system), ("MACHINE", machine)]).await.0.ok();
+    assert!(it.0.join(format!("{INSTALLED}{extension}")).exists());
+}
+
+#[tokio::test]
+async fn the_commit_of_a_release_tag_counts_as_that_release() {
+    let it = released("true").await;
+    let commit = bash(&it, "git -C action rev-parse HEAD", &[]).await.ok();
+    assert!(set_up(&it, &[("ACTION_REF", &"0".repeat(40))]).await.1.starts_with("build-key="));
+    assert_eq!(set_up(&it, &[("ACTION_REF", commit.trim())]).await.1, "");
+    assert!(it.0.join(INSTALLED).exists());
+}
+
+/// Runs the hook as git and pre-commit would.
+async fn hook(it: &Workspace) -> Output {
+    let hooks: Value = serde_saphyr::from_str(include_str!("../../../.pre-commit-hooks.yaml")).expect("it is YAML");
+    let entry = hooks[0]["entry"].as_str().expect("an entry");
+    bash(it, &format!("GIT_DIR=$PWD/.git action/{entry} schemas"), &[]).await
+}
+
+#[tokio::test]
+async fn the_hook_downloads_its_release_once() {
+    let it = released(r#"echo "released $*""#).await;
+    let expected = "released check --against-git HEAD schemas\n";
+    assert_eq!(hook(&it).await.ok(), expected);
+    it.remove(&format!("{RELEASE}/{ARCHIVE}"));
+    assert_eq!(hook(&it).await.ok(), expected);
+}
+
+#[tokio::test]
+async fn the_hook_compiles_a_later_commit() {
+    let it = released("echo released").await;
+    it.git("-C action commit --quiet --allow-empty --message=later");
+    assert_eq!(hook(&it).await.ok(), "compiled\n");
+}
+
+#[rstest]
 #[case::other_archive(ARCHIVE)]
 #[case::not_listed("SHA256SUMS")]
 #[tokio::test]
-async fn a_download_that_does_not_match_its_checksum_fails_the_step(#[case] replaced: &str) {
+async fn a_download_that_does_not_match_its_checksum_is_not_used(#[case] replaced: &str) {
     let it = released("true").await;
     it.write(&format!("{RELEASE}/{replaced}"), "");
     let (ran, _) = set_up(&it, &[]).await;
-    assert!(ran.code == 1 && ran.stdout.contains("does not match the release's SHA256SUMS"), "{}", ran.stdout);
+    for ran in [ran, hook(&it).await] {
+        assert!(ran.code == 1 && ran.stderr.contains("does not match the release's SHA256SUMS"), "{}", ran.stderr);
+    }
     assert!(!it.0.join(INSTALLED).exists());
 }
 
 #[rstest]
 #[case::branch(("ACTION_REF", "main"), "true", "is not the release tag")]
-#[case::other_system(("RUNNER_OS", "macOS"), "true", "no binary for macOS")]
+#[case::other_system(("SYSTEM", "FreeBSD"), "true", "no binary for FreeBSD")]
 #[case::fork_without_releases(("ACTION_REPOSITORY", "fork/registrar"), "true", "cannot be downloaded")]
 #[case::binary_cannot_start(("RUNNER_OS", "Linux"), "false", "does not start")]
 #[tokio::test]
