@@ -6,7 +6,7 @@ use crate::api::{AdviceStatus, Reason, SchemaConsumerStatus, SchemaStatus, Subje
 use crate::reconcile::consumer::impact::Affected;
 use crate::reconcile::schema::evaluate::Work;
 use crate::reconcile::schema::report::advice::NOT_FINDABLE;
-use crate::reconcile::schema::report::{status, verdicts};
+use crate::reconcile::schema::report::{external, status, verdicts};
 use crate::reconcile::schema::{self, Change, Plan, Step};
 use crate::reconcile::{Progress, Truth, Verdict, consumer, subject_config};
 
@@ -42,6 +42,8 @@ pub struct Prediction {
     pub is_unverified: bool,
     /// Whether an older version would become the latest again.
     pub is_rollback: bool,
+    /// Why the subject is not adopted, without the operator's remedy.
+    pub adoption_problem: Option<String>,
     /// The inputs of the comparison.
     pub compared: Option<Arc<Work>>,
     /// The two fingerprints that an override would need, and the end of the Compatible message that offers them.
@@ -78,6 +80,7 @@ impl Prediction {
             caveat: None,
             is_unverified: false,
             is_rollback: false,
+            adoption_problem: None,
             compared: None,
             offer: None,
             consumers: Vec::new(),
@@ -103,6 +106,7 @@ impl Prediction {
             caveat: observed.settings.caveat.filter(|_| is_planned),
             is_unverified: is_planned && observed.is_unverified(),
             is_rollback: matches!(outcome.plan, Plan::Planned(Step::Register(Change::Rollback(_)))),
+            adoption_problem: external::adoption_problem(observed, &outcome.plan),
             compared: outcome.compared.clone(),
             consumers: observed
                 .consumers

@@ -52,11 +52,11 @@ impl<'a> Earlier<'a> {
     pub fn why_not_found(&self) -> String {
         match (&self.source, self.ancestry()) {
             (Source::Directory, _) => "--against does not have the latest version; name what was last applied".into(),
-            (_, Err(why)) => format!("git history cannot be read ({why})"),
-            (_, Ok(None)) => "no git history shows that these files made the latest version".into(),
+            (_, Err(why)) => format!("git history cannot be read ({why}); correct that"),
+            (_, Ok(None)) => "these files have no git history; name the last applied ones with --against".into(),
             (_, Ok(Some(ancestry))) if ancestry.is_shallow => format!("{SHALLOW}; run git fetch --unshallow"),
             (_, Ok(Some(_))) => {
-                "git history does not lead to the latest version; if this checkout is behind, update it".into()
+                "git history does not lead to that version; if this checkout is behind, update it".into()
             }
         }
     }

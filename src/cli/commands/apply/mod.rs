@@ -97,8 +97,8 @@ impl Apply<'_> {
         let planner = Planner { arguments: self.arguments, schemas: &schemas, earlier: self.earlier, remote };
         let mut planned = planner.plan(&mut manifests).await?;
         withheld.add_rejections(&manifests, &mut planned, remote).await?;
+        outcome::reword_adoption_problems(&mut planned.predictions, || self.earlier.why_not_found());
         live::report_predictions(catalog, &mut checked, &planned.predictions);
-        outcome::add_adoption_hints(&mut checked, || self.earlier.why_not_found());
 
         let mut notes = Vec::from_iter(withheld.note());
         let mut plan = self.report(&checked, &notes);

@@ -3,12 +3,13 @@
 use std::collections::HashMap;
 
 use crate::api::{ManagedKind, Reason, Schema};
-use crate::cli::output::report::{Action, AppliedState, Entry, Severity};
+use crate::cli::output::report::{Action, AppliedState, Entry};
 use crate::cli::repository::resources::catalog::Catalog;
 use crate::cli::verdict::live::report_predictions;
 use crate::cli::verdict::preflight::{CheckedResources, empty_entry};
 use crate::reconcile::apply::{Applied, Ending};
 use crate::reconcile::dry_run::one_shot::Predictions;
+use crate::reconcile::dry_run::prediction::Prediction;
 use crate::reconcile::key_of;
 
 /// The version and id that a Schema has in the registry.
@@ -55,15 +56,14 @@ fn mark_in_sync(entry: &mut Entry, before: Option<(i64, i64)>, after: Option<(i6
     entry.applied = Some(AppliedState { written, version, id });
 }
 
-/// The operator's messages speak of status and `spec.adoption`. This adds what that means on the command line.
-pub fn add_adoption_hints(checked: &mut CheckedResources, why_not_found: impl Fn() -> String) {
-    let findings = checked.iter_mut().flat_map(|(_, entry)| &mut entry.findings);
-    for finding in findings.filter(|finding| finding.severity == Severity::Error) {
-        if finding.code == Reason::NotAdopted.as_str() {
-            finding.hint =
-                Some(format!("{}; to register this schema after it all the same, add --adopt", why_not_found()));
-        } else if finding.code == Reason::NotLatest.as_str() {
-            finding.hint = Some(why_not_found());
-        }
+/// The operator's remedies name `spec.adoption` and new resources. This replaces them with those of the command line.
+pub fn reword_adoption_problems(predictions: &mut Predictions, why_not_found: impl Fn() -> String) {
+    for Prediction { verdict, adoption_problem, .. } in predictions.values_mut() {
+        let Some(problem) = adoption_problem else { continue };
+        let remedy = match verdict.reason {
+            Reason::NotAdopted => "or add --adopt to register this schema after it",
+            _ => "only a revert in git history makes an older version the latest",
+        };
+        verdict.message = format!("{problem}; {}; {remedy}", why_not_found());
     }
 }

@@ -2,17 +2,34 @@
 
 use super::names::Names;
 use crate::compat::diff::listed;
-use crate::reconcile::schema::Observed;
 use crate::reconcile::schema::contract::{Difference, Entry};
 use crate::reconcile::schema::decision::RevertHindrance;
+use crate::reconcile::schema::{Blocked, Observed, Plan};
 use crate::schema::Version;
 
-pub fn not_adopted(observed: &Observed, Names { subject, latest, .. }: &Names) -> String {
-    let (difference, adopt) = (from_latest(observed), copy(observed, &format!("version {latest}")));
-    format!(
-        "subject {subject} already has version {latest}, and this schema is not among its versions{difference}; \
-         {adopt} to adopt it, or set adoption: Update to register this schema as the next version"
-    )
+/// Why a Schema may not write to a subject whose versions it did not register, without the remedy.
+pub fn adoption_problem(observed: &Observed, plan: &Plan) -> Option<String> {
+    match plan {
+        Plan::Blocked(Blocked::NotAdopted { .. }) => Some(not_among_versions(observed, &Names::of(observed))),
+        Plan::Blocked(Blocked::NotLatest { spec_at, .. }) if observed.last_applied.is_none() => {
+            Some(older_version(&Names::of(observed), *spec_at))
+        }
+        _ => None,
+    }
+}
+
+fn not_among_versions(observed: &Observed, Names { subject, latest, .. }: &Names) -> String {
+    let difference = from_latest(observed);
+    format!("subject {subject} already has version {latest}, and this schema is not among its versions{difference}")
+}
+
+fn older_version(Names { subject, latest, .. }: &Names, spec_at: Version) -> String {
+    format!("this schema is version {spec_at} of subject {subject}, and version {latest} is the latest")
+}
+
+pub fn not_adopted(observed: &Observed, names: &Names) -> String {
+    let (what, adopt) = (not_among_versions(observed, names), copy(observed, &format!("version {}", names.latest)));
+    format!("{what}; {adopt} to adopt it, or set adoption: Update to register this schema as the next version")
 }
 
 pub fn overwritten(observed: &Observed, Names { subject, latest, .. }: &Names) -> String {
@@ -47,8 +64,7 @@ pub fn drifted(
 }
 
 pub fn not_latest(observed: &Observed, names: &Names, spec_at: Version, can_make_latest: bool) -> String {
-    let Names { registry, subject, latest, .. } = names;
-    let what = format!("this schema is version {spec_at} of subject {subject}, and version {latest} is the latest");
+    let (Names { registry, latest, .. }, what) = (names, older_version(names, spec_at));
     let put_latest = copy(observed, &format!("version {latest}"));
     match observed.last_applied {
         None => format!("{what}; a new resource never rolls a subject back, so {put_latest}"),
