@@ -38,7 +38,7 @@ pub fn print_table(rounds: &[[Cost; 3]]) {
     row("time ratio", &|round, at| round[at].seconds / round[1].seconds);
 }
 
-fn median(mut figures: Vec<f64>) -> f64 {
+pub fn median(mut figures: Vec<f64>) -> f64 {
     figures.sort_by(f64::total_cmp);
     figures.get(figures.len() / 2).copied().unwrap_or(f64::NAN)
 }

@@ -6,7 +6,10 @@
 //!
 //! Each run's Schemas are created beforehand in a new namespace. The operator runs as a child process with the chart's
 //! ServiceAccount; the loops run in this process as an admin.
+//!
+//! Then `apply` registers the same texts from files. With `ONLY=apply`, the operator is left out.
 
+mod apply;
 mod calls;
 mod cost;
 mod existing;
@@ -53,10 +56,18 @@ async fn main() {
     println!("registering {} versions to start from", existing::VERSIONS);
     let existing = ExistingVersions::register(&servers).await;
     println!("{SCHEMAS} Schemas per run, {RUNS} runs of each after {WARM_UPS} warm-ups, interleaved");
+    if !std::env::var("ONLY").is_ok_and(|part| part == "apply") {
+        measure_operator(&servers).await;
+    }
+    apply::measure(&servers).await;
+    existing.delete(&servers).await;
+}
+
+async fn measure_operator(servers: &Servers) {
     let mut rounds = Vec::new();
     for round in 1..=WARM_UPS + RUNS {
-        let operator = operator_run(&servers, round == WARM_UPS + RUNS).await;
-        let (registering, reporting) = (loops::register(&servers).await, loops::register_and_report(&servers).await);
+        let operator = operator_run(servers, round == WARM_UPS + RUNS).await;
+        let (registering, reporting) = (loops::register(servers).await, loops::register_and_report(servers).await);
         println!(
             "{} {round}: operator {:.2} s, register {:.2} s, with status {:.2} s",
             if round <= WARM_UPS { "warm-up" } else { "run" },
@@ -67,7 +78,6 @@ async fn main() {
         rounds.push([operator, registering, reporting]);
     }
     print_table(&rounds[WARM_UPS..]);
-    existing.delete(&servers).await;
 }
 
 async fn start() -> Servers {
