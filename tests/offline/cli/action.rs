@@ -87,7 +87,7 @@ async fn other_systems_get_their_own_binary(#[case] system: &str, #[case] machin
     let it = released("true").await;
     it.remove(&format!("{RELEASE}/{ARCHIVE}"));
     set_up(&it, &[("SYSTEM", system), ("MACHINE", machine)]).await.0.ok();
-    assert!(it.0.join(format!("{INSTALLED}{extension}")).exists());
+    assert!(it.0.join(&format!("{INSTALLED}{extension}")).exists());
 }
 
 #[tokio::test]

@@ -98,3 +98,21 @@ async fn variable_does_not_name_the_registry() {
     assert!(output.code == 2 && output.stderr.contains("--registry <URL>"), "{}", output.stderr);
     assert_eq!(setting.fake.routes(), [""; 0]);
 }
+
+#[tokio::test]
+async fn compose_service_prints_what_its_guide_shows_and_registers_an_edit() {
+    let read = |file: &str| std::fs::read_to_string(format!("{}/{file}", test_support::ROOT)).unwrap();
+    let compose: Value = serde_saphyr::from_str(&read("examples/compose/compose.yaml")).unwrap();
+    let (setting, guide) = (Setting::new().await, read("docs/guides/local-registry.md"));
+    let command = compose["services"]["schemas"]["command"].as_str().unwrap();
+    for file in [ORDERS, "schemas/Money.avsc"] {
+        setting.workspace.write(file, read(&format!("examples/compose/{file}")));
+    }
+    let line = command.replace("http://registry:8081", &setting.fake.url());
+
+    let output = setting.workspace.expect(&line, 0, "2 new").await;
+
+    assert!(guide.contains(&output) && guide.contains(command), "{output}");
+    setting.workspace.write("schemas/Money.avsc", record("shop.Money", "cents:long unit:int=0"));
+    setting.workspace.expect(&line, 0, "2 changed").await;
+}
