@@ -2,8 +2,7 @@
 
 use std::sync::Arc;
 
-use super::{Applied, Ending};
-use crate::api::{Reason, Schema, SubjectConfig};
+use crate::api::{ManagedKind, Reason, Schema, SubjectConfig};
 use crate::reconcile::dry_run::manifests::{MemoryStore, store};
 use crate::reconcile::dry_run::prediction::Prediction;
 use crate::reconcile::schema::drive::Outcome;
@@ -11,9 +10,25 @@ use crate::reconcile::schema::report::status::{applied_from, status};
 use crate::reconcile::schema::{self, SchemaState};
 use crate::reconcile::subject_config::state::ConfigState;
 use crate::reconcile::{
-    Env, Managed, ObjectState, Progress, RegistryFailure, Result, Truth, Verdict, key_of, subject_config,
+    Env, Managed, ObjectKey, ObjectState, Progress, RegistryFailure, Result, Truth, Verdict, key_of, subject_config,
 };
 use crate::schema::Version;
+
+/// What became of one resource that the plan would change.
+pub struct Applied {
+    pub kind: ManagedKind,
+    pub key: ObjectKey,
+    pub ending: Ending,
+}
+
+pub enum Ending {
+    /// A Schema also has its version and id.
+    InSync(Option<(i64, i64)>),
+    /// The registry rejected it, or kept failing.
+    Failed(Box<Prediction>),
+    /// The run ended first. It has the reason if the resource was waiting for another one.
+    Left(Option<String>),
+}
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Stage {

@@ -12,16 +12,17 @@ use std::time::Duration;
 use futures::{StreamExt, stream};
 use tokio::time::Instant;
 
+pub use self::job::{Applied, Ending};
 use self::job::{Job, Stage};
 use crate::api::{ManagedKind, Reason, Schema, SubjectConfig};
 use crate::reconcile::dry_run::loaded::{Duplicate, Loaded, load};
 use crate::reconcile::dry_run::manifests::{Manifests, MemoryStore, store};
 use crate::reconcile::dry_run::one_shot::{CONCURRENCY, Planned};
-use crate::reconcile::dry_run::prediction::{Expected, Prediction};
+use crate::reconcile::dry_run::prediction::Expected;
 use crate::reconcile::schema::SchemaState;
 use crate::reconcile::settings::{Tracker, global};
 use crate::reconcile::subject_config::state::ConfigState;
-use crate::reconcile::{Env, ObjectKey, RegistryFailure, RunMode, key_of};
+use crate::reconcile::{Env, RegistryFailure, RunMode, key_of};
 use crate::registry::credentials::Objects;
 
 /// For how long errors are retried after a resource has last settled. An override's late request may arrive for 30 s.
@@ -30,22 +31,6 @@ const FIRST_PAUSE: Duration = Duration::from_millis(10);
 const LONGEST_PAUSE: Duration = Duration::from_secs(1);
 /// Adopting a version and following a reference take one pass each.
 const MAX_IDLE_PASSES: u32 = 3;
-
-/// What became of one resource that the plan would change.
-pub struct Applied {
-    pub kind: ManagedKind,
-    pub key: ObjectKey,
-    pub ending: Ending,
-}
-
-pub enum Ending {
-    /// A Schema also has its version and id.
-    InSync(Option<(i64, i64)>),
-    /// The registry rejected it, or kept failing.
-    Failed(Box<Prediction>),
-    /// The run ended first. It has the reason if the resource was waiting for another one.
-    Left(Option<String>),
-}
 
 pub struct Run {
     env: Arc<Env>,

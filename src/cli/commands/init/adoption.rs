@@ -3,11 +3,10 @@
 use std::collections::{BTreeSet, HashSet};
 use std::path::{Path, PathBuf};
 
-use super::layout::relative_path_text;
 use super::matching::{Placement, SchemaFile, place};
 use super::registered::{self, Registered};
 use super::rules::SubjectRule;
-use super::survey::File;
+use super::survey::{File, relative_path_text};
 use crate::api::Level;
 use crate::cli::connect::{RegistryFlags, block_on};
 use crate::cli::error::CliError;

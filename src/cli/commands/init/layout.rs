@@ -7,7 +7,7 @@ use super::adoption::{Adoption, RegistrySource};
 use super::openapi;
 use super::plugins::Declarations;
 use super::rules::{Member, SubjectRule, format_rules, subject_rules};
-use super::survey::{ExistingResources, File, schema_files};
+use super::survey::{ExistingResources, File, relative_path_text, schema_files};
 use super::unrelated;
 use crate::api::{Level, SchemaType};
 use crate::cli::error::CliError;
@@ -202,11 +202,6 @@ impl Layout {
         layout.unplaced_levels.retain(|subject, _| layout.subjects.iter().all(|rule| rule.subject != *subject));
         Ok(Layout { adoption, ..layout })
     }
-}
-
-pub fn relative_path_text(path: &Path, directory: &Path) -> String {
-    let rest = path.strip_prefix(directory).unwrap_or(path);
-    if rest.as_os_str().is_empty() { ".".to_owned() } else { paths::with_slashes(rest) }
 }
 
 /// The directory above a folder of schemas in which later ones will probably lie: the outermost one with a name for

@@ -61,7 +61,7 @@ pub fn run(arguments: &InitArguments) -> Result<u8, CliError> {
     lines.extend(layout.roots.iter().map(|root| format!("  {}: {}", root.path, root.description)));
     lines.extend(layout.left_out.iter().map(|(path, why)| format!("  {path}: left out, because {why}")));
     lines.extend(layout.environments.iter().map(|environment| {
-        format!("  {}: environment {}", layout::relative_path_text(environment.root(), &directory), environment.name)
+        format!("  {}: environment {}", survey::relative_path_text(environment.root(), &directory), environment.name)
     }));
     lines.extend(layout.unresolved_subjects.iter().map(|(subject, path)| {
         format!("  {subject}: this subject was not copied, because {path} was not found; add a rule with its file")

@@ -73,6 +73,11 @@ impl ExistingResources {
     }
 }
 
+pub fn relative_path_text(path: &Path, directory: &Path) -> String {
+    let rest = path.strip_prefix(directory).unwrap_or(path);
+    if rest.as_os_str().is_empty() { ".".to_owned() } else { paths::with_slashes(rest) }
+}
+
 pub fn schema_files(disk: &Disk, listing: &Listing, top: &Path) -> Vec<File> {
     let (mut reader, real_top) = (FileClassifier::default(), dunce::canonicalize(top).unwrap_or_default());
     let mut all = Vec::new();

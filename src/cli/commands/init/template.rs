@@ -3,8 +3,9 @@
 use std::path::Path;
 
 use super::adoption::Adoption;
-use super::layout::{Layout, relative_path_text};
+use super::layout::Layout;
 use super::rules::SubjectRule;
+use super::survey::relative_path_text;
 use crate::cli::output::escape_controls_in_json;
 use crate::cli::repository::renderers::definition::Environment;
 
