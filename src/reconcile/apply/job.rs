@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use crate::api::{ManagedKind, Reason, Schema, SubjectConfig};
 use crate::reconcile::dry_run::manifests::{MemoryStore, store};
-use crate::reconcile::dry_run::prediction::Prediction;
+use crate::reconcile::dry_run::prediction::{Expected, Prediction};
 use crate::reconcile::schema::drive::Outcome;
 use crate::reconcile::schema::report::status::{applied_from, status};
 use crate::reconcile::schema::{self, SchemaState};
@@ -83,7 +83,10 @@ impl<K: Managed, S: Default> Job<K, S> {
     pub fn into_applied(self, version_and_id: Option<(i64, i64)>) -> Applied {
         let ending = match (self.stage, self.problem) {
             (Stage::InSync, _) => Ending::InSync(version_and_id),
-            (Stage::Failed | Stage::Retrying, Some(problem)) => Ending::Failed(problem),
+            (Stage::Failed, Some(problem)) => Ending::Failed(problem),
+            (Stage::Retrying, Some(problem)) => {
+                Ending::Failed(Box::new(Prediction { expected: Expected::Unknown, ..*problem }))
+            }
             (_, problem) => Ending::Left(problem.map(|problem| problem.verdict.message)),
         };
         Applied { kind: K::KIND, key: key_of(&self.object), ending }
@@ -110,7 +113,7 @@ impl Job<SubjectConfig, ConfigState> {
 impl Job<Schema, SchemaState> {
     pub async fn reconcile(&mut self, env: &Arc<Env>, objects: &MemoryStore) {
         // An interrupt may end this reconcile after its write.
-        self.stage = Stage::Retrying;
+        (self.stage, self.problem) = (Stage::Retrying, None);
         let outcome = schema::drive::drive(&self.object, env, &mut self.state).await;
         let status = status(&outcome.observed, &outcome.plan, &outcome.before);
         self.record(Prediction::of_schema(&outcome, status.as_ref()));
@@ -138,8 +141,15 @@ async fn expect_no_version_between(schema: &Schema, outcome: &Outcome, env: &Env
     let known = observed.provenance.planned_on.max(applied).unwrap_or(0);
     let registry = env.with_registry(&key.registry(&schema.spec.registry_ref), |registry| env.connect(registry));
     let Some(connection) = registry.filter(|_| own.version.number() > known + 1) else { return Ok(()) };
-    let is_between = |version: &Version| version.number() > known && *version < own.version;
-    let Some(other) = connection?.versions(subject).await?.into_iter().find(is_between) else { return Ok(()) };
+    let (connection, is_between) =
+        (connection?, |version: &Version| version.number() > known && *version < own.version);
+    let Some(other) = connection.versions(subject).await?.into_iter().rfind(is_between) else { return Ok(()) };
+    // Two runs of one revert may each register its text.
+    let content =
+        async |version| Result::Ok(connection.version(subject, version).await?.map(|it| (it.text, it.references)));
+    if content(other).await? == content(own.version).await? {
+        return Ok(());
+    }
     let message = format!(
         "registered version {} of subject {:?}, but another client registered version {other} in the same moment; if that \
          came from a newer commit, soft-delete version {} or commit a further change, and let only one apply run at a time",

@@ -1,13 +1,19 @@
 //! What was applied before: git history, or the manifests of `--against`.
 
 use std::cell::OnceCell;
-use std::path::PathBuf;
+use std::collections::{BTreeMap, BTreeSet, HashSet};
+use std::path::{Path, PathBuf};
 
+use crate::api::Reason;
 use crate::cli::commands::check::units::ReviewUnit;
 use crate::cli::error::CliError;
 use crate::cli::repository::past::ancestry::Ancestry;
 use crate::cli::repository::past::lineage::{HistoryDepth, Version};
-use crate::cli::repository::past::revision::{PlacedSchema, RevisionPair};
+use crate::cli::repository::past::revision::{PlacedSchema, Revision, RevisionPair};
+use crate::cli::repository::paths;
+use crate::cli::repository::resources::resource::Role;
+use crate::cli::repository::tree::git;
+use crate::reconcile::is_paused;
 
 /// The versions of each of some Schemas along one line of history, newest first.
 pub type Lines = Vec<Vec<Version>>;
@@ -28,15 +34,16 @@ pub enum Source {
     Directory,
 }
 
-/// Whether subjects that the registry lacks were declared before. It has no default, because "new" needs proof.
-pub enum Novelty {
-    AllNew,
-    /// The subject, and the revision that had it.
-    Declared(String, String),
+/// The subjects that were declared before. It has no default, because "new" needs proof.
+pub enum EarlierSubjects {
+    /// Each subject with the revision that had it.
+    Known(BTreeMap<String, String>),
+    /// The reason, and what to do.
     Unknown(String),
 }
 
-pub const SHALLOW: &str = "this shallow clone lacks the earlier commits";
+const NO_HISTORY: &str = "these files have no git history; name the last applied ones with --against";
+const SHALLOW: &str = "this shallow clone lacks the earlier commits";
 
 impl<'a> Earlier<'a> {
     pub fn new(unit: &'a ReviewUnit, path: PathBuf, source: Source) -> Earlier<'a> {
@@ -48,17 +55,42 @@ impl<'a> Earlier<'a> {
         self.ancestry.get_or_init(open).as_ref().map(Option::as_ref).map_err(String::as_str)
     }
 
-    /// Where the earlier versions were looked for, and what to do if that is not enough.
-    pub fn why_not_found(&self) -> String {
-        match (&self.source, self.ancestry()) {
-            (Source::Directory, _) => "--against does not have the latest version; name what was last applied".into(),
+    fn git_history(&self) -> Option<&Ancestry> {
+        self.ancestry().ok().flatten().filter(|_| matches!(self.source, Source::Git(_)))
+    }
+
+    /// Why a subject's latest version does not count as ours, and what to do. `reason` is NotAdopted or NotLatest.
+    pub fn remedy(&self, reason: Reason) -> String {
+        let cause = match (&self.source, self.ancestry()) {
+            (Source::Directory, _) => "--against does not have that version; name what was last applied".into(),
             (_, Err(why)) => format!("git history cannot be read ({why}); correct that"),
-            (_, Ok(None)) => "these files have no git history; name the last applied ones with --against".into(),
+            (_, Ok(None)) => NO_HISTORY.into(),
             (_, Ok(Some(ancestry))) if ancestry.is_shallow => format!("{SHALLOW}; run git fetch --unshallow"),
-            (_, Ok(Some(_))) => {
-                "git history does not lead to that version; if this checkout is behind, update it".into()
-            }
+            (_, Ok(Some(ancestry))) => match ancestry.branch_ahead() {
+                Some((branch, _)) => return format!("this checkout is behind {branch}; apply the newest commit"),
+                None => "git history does not lead to that version; if this checkout is behind, update it".into(),
+            },
+        };
+        match reason {
+            Reason::NotAdopted => format!("{cause}, or else add --adopt to register this schema after it"),
+            _ => format!("{cause}, or else commit the registry's text, apply that, and revert the commit"),
         }
+    }
+
+    /// The default branch and its files, if this checkout is behind it.
+    pub fn later_revision(&self) -> Result<Option<(String, Revision)>, CliError> {
+        let Some((ancestry, (name, hash))) = self.git_history().and_then(|it| Some((it, it.branch_ahead()?))) else {
+            return Ok(None);
+        };
+        Ok(Some((name, ancestry.revision(&hash)?)))
+    }
+
+    /// The versions that the default branch has after those in `main_lines`.
+    pub fn later_lines(&self, schemas: &[&PlacedSchema], main_lines: &Lines) -> Result<Lines, CliError> {
+        let Some((_, hash)) = self.git_history().and_then(Ancestry::branch_ahead) else { return Ok(Vec::new()) };
+        let mut lines = self.lines_from(&hash, schemas)?;
+        lines.iter_mut().zip(main_lines).for_each(|(line, own)| line.truncate(line.len().saturating_sub(own.len())));
+        Ok(lines)
     }
 
     /// The main line of history.
@@ -74,14 +106,12 @@ impl<'a> Earlier<'a> {
 
     /// The commits that start further lines of history, because they were merged.
     pub fn merged_commits(&self, schemas: &[&PlacedSchema]) -> Result<Vec<String>, CliError> {
-        match (&self.source, self.ancestry()) {
-            (Source::Git(_), Ok(Some(ancestry))) if !schemas.is_empty() => ancestry.merged_commits(schemas),
-            _ => Ok(Vec::new()),
-        }
+        let ancestry = self.git_history().filter(|_| !schemas.is_empty());
+        ancestry.map_or(Ok(Vec::new()), |ancestry| ancestry.merged_commits(schemas))
     }
 
     pub fn lines_from(&self, commit: &str, schemas: &[&PlacedSchema]) -> Result<Lines, CliError> {
-        let ancestry = self.ancestry().ok().flatten();
+        let ancestry = self.git_history();
         ancestry
             .map_or(Ok(Vec::new()), |ancestry| ancestry.versions(commit, &self.unit.head, schemas, HistoryDepth::File))
     }
@@ -96,33 +126,46 @@ impl<'a> Earlier<'a> {
         found.map(|(placed, relatives)| versions(placed, &relatives.predecessors)).collect()
     }
 
-    /// Whether an earlier revision has one of these Schemas' subjects.
-    pub fn novelty(&self, schemas: &[&PlacedSchema]) -> Result<Novelty, CliError> {
-        let lines = match (&self.source, self.ancestry()) {
-            (Source::Directory, _) => self.in_base(schemas),
-            (_, Err(why)) => return Ok(Novelty::Unknown(format!("git history cannot be read ({why})"))),
-            (_, Ok(None)) => Vec::new(),
-            (Source::Git(applied), Ok(Some(ancestry))) => {
-                let commit = match applied {
-                    Some(revision) => Some(ancestry.merge_base(revision)?),
-                    None if ancestry.has_uncommitted_schemas(&self.unit.head)? => Some(ancestry.head.clone()),
-                    None => ancestry.parent(),
-                };
-                match commit {
-                    Some(commit) => ancestry.versions(&commit, &self.unit.head, schemas, HistoryDepth::Latest)?,
-                    None if ancestry.is_shallow => return Ok(Novelty::Unknown(SHALLOW.into())),
-                    None => Vec::new(),
-                }
-            }
+    /// Those subjects of `missing` that an earlier revision had, and that revision's subjects beside them.
+    pub fn subjects(&self, missing: &[&PlacedSchema]) -> Result<EarlierSubjects, CliError> {
+        let unknown = |why: String| Ok(EarlierSubjects::Unknown(why));
+        let (ancestry, applied) = match (&self.source, self.ancestry()) {
+            (Source::Directory, _) => return Ok(EarlierSubjects::Known(subjects_in(missing, &self.in_base(missing)))),
+            (_, Err(why)) => return unknown(format!("git history cannot be read ({why}); correct that")),
+            (_, Ok(None)) => return unknown(NO_HISTORY.to_owned()),
+            (Source::Git(applied), Ok(Some(ancestry))) => (ancestry, applied),
         };
-        let declared = schemas.iter().zip(&lines).find_map(|(placed, versions)| {
-            let version = versions.iter().find(|version| version.placed.subject == placed.subject)?;
-            Some(Novelty::Declared(placed.subject.clone(), version.label.clone()))
-        });
-        Ok(declared.unwrap_or(Novelty::AllNew))
+        let directories: BTreeSet<_> = missing.iter().map(|placed| paths::parent(placed.path())).collect();
+        if self.unit.environment.is_none() && directories.iter().any(|directory| git::is_ignored(directory)) {
+            return unknown(NO_HISTORY.to_owned());
+        }
+        let commit = match applied {
+            Some(revision) => Some(ancestry.merge_base(revision)?),
+            None if ancestry.has_uncommitted_schemas(&self.unit.head)? => Some(ancestry.head.clone()),
+            None => ancestry.parent(),
+        };
+        let Some(commit) = commit else {
+            return match ancestry.is_shallow {
+                true => unknown(format!("{SHALLOW}; run git fetch --unshallow")),
+                false => Ok(EarlierSubjects::Known(BTreeMap::new())),
+            };
+        };
+        let mut subjects =
+            subjects_in(missing, &ancestry.versions(&commit, &self.unit.head, missing, HistoryDepth::Latest)?);
+        if self.unit.environment.is_none() {
+            // A command that names only the new files must notice a wipe too.
+            let around = ancestry.revision_around(&commit, directories.into_iter().map(Path::to_owned).collect())?;
+            let registries: HashSet<_> = missing.iter().map(|placed| placed.resource.registry_key()).collect();
+            let beside = around
+                .schemas
+                .iter()
+                .filter(|old| registries.contains(&old.resource.registry_key()) && is_still_declared(old));
+            subjects.extend(beside.map(|old| (old.subject.clone(), format!("commit {commit:.8}"))));
+        }
+        Ok(EarlierSubjects::Known(subjects))
     }
 
-    /// Fails if `--against-git` names no ancestor.
+    /// Fails if `--against-git` names no revision that shares history with HEAD.
     pub fn require_named_revision(&self) -> Result<(), CliError> {
         let Source::Git(Some(revision)) = &self.source else { return Ok(()) };
         match self.ancestry() {
@@ -131,4 +174,21 @@ impl<'a> Earlier<'a> {
             Ok(Some(ancestry)) => ancestry.merge_base(revision).map(drop),
         }
     }
+}
+
+/// The subjects of those Schemas that have an earlier version, each with its revision.
+fn subjects_in(schemas: &[&PlacedSchema], lines: &Lines) -> BTreeMap<String, String> {
+    let declared = schemas.iter().zip(lines).filter_map(|(placed, versions)| {
+        let version = versions.iter().find(|version| version.placed.subject == placed.subject)?;
+        Some((placed.subject.clone(), version.label.clone()))
+    });
+    declared.collect()
+}
+
+/// Whether `apply` would have registered a Schema of an earlier revision, and its file still exists.
+fn is_still_declared(old: &PlacedSchema) -> bool {
+    let source = &old.resource.source;
+    let is_paused = old.resource.schema().is_some_and(is_paused);
+    let is_applied = !(source.has_default_subject || source.role == Role::Incidental || is_paused);
+    is_applied && source.path.exists() && Version::declared_by(old, old, "").is_some()
 }

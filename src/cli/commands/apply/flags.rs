@@ -16,7 +16,7 @@ pub struct ApplyArguments {
     /// Confirms that no message carries an id that this registry has lost. Needed if it is empty, or lacks an old subject.
     #[arg(long)]
     pub new_registry: bool,
-    /// Adds a version to a subject whose latest version is not in git history. Never returns to an older version.
+    /// Adds a version to a subject whose latest version is not in git history. Use it only on the newest commit.
     #[arg(long)]
     pub adopt: bool,
     /// Also writes a registry resource's spec.global, or registrar.yaml's globalCompatibility.

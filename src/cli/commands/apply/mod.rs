@@ -4,10 +4,12 @@ mod earlier;
 pub mod flags;
 mod global;
 mod new_registry;
+mod old_levels;
 mod outcome;
 mod ownership;
 mod planning;
 mod refusals;
+mod returns;
 mod selection;
 
 use std::collections::HashSet;
@@ -97,8 +99,15 @@ impl Apply<'_> {
         let planner = Planner { arguments: self.arguments, schemas: &schemas, earlier: self.earlier, remote };
         let mut planned = planner.plan(&mut manifests).await?;
         withheld.add_rejections(&manifests, &mut planned, remote).await?;
-        outcome::reword_adoption_problems(&mut planned.predictions, || self.earlier.why_not_found());
+        outcome::reword_adoption_problems(&mut planned.predictions, |reason| self.earlier.remedy(reason));
         live::report_predictions(catalog, &mut checked, &planned.predictions);
+        if !self.arguments.adopt {
+            old_levels::reject(&mut checked, &self.unit.head, self.earlier, remote).await?;
+        }
+        // These come first, because they may be the cause of a rejection.
+        refuse(
+            [refusals::of_unwritten, refusals::of_unnamed_subjects].map(|of| of(self.selection, &checked)).concat(),
+        )?;
 
         let mut notes = Vec::from_iter(withheld.note());
         let mut plan = self.report(&checked, &notes);
@@ -106,8 +115,7 @@ impl Apply<'_> {
             plan.notes.push("nothing was written".to_owned());
             return Ok(plan);
         }
-        let mut reasons = refusals::of_plan(self.selection, &checked);
-        reasons.extend(refusals::of_unchecked_parts(&unchecked_parts(self.review, &plan)?));
+        let mut reasons = refusals::of_unchecked_parts(&unchecked_parts(self.review, &plan)?);
         if !self.arguments.new_registry {
             reasons.extend(self.doubt_of_registry(&checked).await?);
         }

@@ -1,11 +1,14 @@
 //! A wiped registry looks like a new one, and would give the ids in old messages to other schemas.
 
-use super::earlier::{Earlier, Novelty};
+use std::collections::BTreeMap;
+
+use super::earlier::{Earlier, EarlierSubjects};
 use crate::api::Reason;
 use crate::cli::connect::RegistryConnection;
 use crate::cli::error::CliError;
 use crate::cli::repository::past::revision::PlacedSchema;
 use crate::registry::archive::model::id_space;
+use crate::schema::Subject;
 
 const IF_WIPED: &str =
     "if it has lost data, restore that first, because new versions would get the ids in old messages";
@@ -24,22 +27,41 @@ pub async fn doubt(
     let has_status = |placed: &&&PlacedSchema| {
         placed.resource.schema().and_then(|schema| schema.status.as_ref()?.last_applied.as_ref()).is_some()
     };
-    let novelty = match missing.iter().find(has_status) {
-        Some(placed) => Novelty::Declared(placed.subject.clone(), "its status".to_owned()),
-        None => earlier.novelty(missing)?,
-    };
-    Ok(match novelty {
-        Novelty::AllNew => None,
-        Novelty::Declared(subject, revision) => Some(format!(
-            "the registry lacks subject {subject:?}, which {revision} already had; {IF_WIPED}; if the subject was never \
-             applied here, name the last applied commit with --against-git, or add --new-registry"
-        )),
-        Novelty::Unknown(why) => Some(format!(
-            "the registry lacks subject {:?}, which may not be new, and {why}; make the history available, or add \
-             --new-registry if the registry has lost no data",
+    if let Some(placed) = missing.iter().find(has_status) {
+        return Ok(Some(lacks(&placed.subject, "its status")));
+    }
+    match earlier.subjects(missing)? {
+        EarlierSubjects::Unknown(why) => Ok(Some(format!(
+            "the registry lacks subject {:?}, which may not be new: {why}, or add --new-registry if the registry has \
+             lost no data",
             first.subject
-        )),
-    })
+        ))),
+        EarlierSubjects::Known(mut subjects) => {
+            present.iter().for_each(|subject| _ = subjects.remove(*subject));
+            first_absent(subjects, remote).await
+        }
+    }
+}
+
+fn lacks(subject: &str, revision: &str) -> String {
+    format!(
+        "the registry lacks subject {subject:?}, which {revision} already had; {IF_WIPED}; if the subject was never \
+         applied here, name the last applied commit with --against-git, or add --new-registry"
+    )
+}
+
+/// `subjects` has the revision of each subject.
+async fn first_absent(
+    subjects: BTreeMap<String, String>,
+    remote: &RegistryConnection,
+) -> Result<Option<String>, CliError> {
+    for (name, revision) in subjects {
+        let Ok(subject) = Subject::parse(&name) else { continue };
+        if remote.session.connection.latest(&subject).await?.is_none() {
+            return Ok(Some(lacks(&name, &revision)));
+        }
+    }
+    Ok(None)
 }
 
 /// Says that the registry has no subject, or none in a context that gets one. Each context has its own ids.

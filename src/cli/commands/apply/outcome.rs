@@ -2,7 +2,7 @@
 
 use std::collections::HashMap;
 
-use crate::api::{ManagedKind, Reason, Schema};
+use crate::api::{Level, ManagedKind, Reason, Schema};
 use crate::cli::output::report::{Action, AppliedState, Entry};
 use crate::cli::repository::resources::catalog::Catalog;
 use crate::cli::verdict::live::report_predictions;
@@ -12,23 +12,41 @@ use crate::reconcile::dry_run::one_shot::Predictions;
 use crate::reconcile::dry_run::prediction::Prediction;
 use crate::reconcile::key_of;
 
-/// The version and id that a Schema has in the registry.
-fn version_and_id(schema: &Schema) -> Option<(i64, i64)> {
-    let applied = schema.status.as_ref()?.last_applied.as_ref()?;
-    Some((applied.version, applied.id))
+/// What the plan saw of a Schema's subject.
+#[derive(Clone, Copy, Default)]
+struct Before {
+    /// The version and id that the Schema had.
+    applied: Option<(i64, i64)>,
+    /// The level in force, if the plan was only to set another one.
+    replaced_level: Option<Level>,
+}
+
+impl Before {
+    fn of(schema: &Schema) -> Option<Before> {
+        let status = schema.status.as_ref()?;
+        let level = status.compatibility.as_ref().filter(|_| status.candidate.is_none()).and_then(|it| it.level);
+        Some(Before {
+            applied: status.last_applied.as_ref().map(|applied| (applied.version, applied.id)),
+            replaced_level: level,
+        })
+    }
 }
 
 /// `planned` has the Schemas with the statuses of the dry run.
 pub fn report_outcome(catalog: &Catalog, checked: &mut CheckedResources, planned: &[Schema], applied: Vec<Applied>) {
-    let before: HashMap<_, _> = planned.iter().map(|schema| (key_of(schema), version_and_id(schema))).collect();
+    let before: HashMap<_, _> = planned.iter().map(|schema| (key_of(schema), Before::of(schema))).collect();
     let mut endings: HashMap<_, _> = applied.into_iter().map(|it| ((it.kind, it.key), it.ending)).collect();
     let mut failures = Predictions::new();
     for (resource, entry) in checked.iter_mut() {
         let Some(kind) = resource.managed_kind().filter(|kind| *kind != ManagedKind::SchemaConsumer) else { continue };
         let key = (kind, resource.key.clone());
-        let before = before.get(&resource.key).copied().flatten().filter(|_| kind == ManagedKind::Schema);
+        let before =
+            before.get(&resource.key).copied().flatten().filter(|_| kind == ManagedKind::Schema).unwrap_or_default();
+        let level = resource
+            .schema()
+            .map_or(resource.config().and_then(|it| it.spec.compatibility), |it| it.spec.compatibility);
         match endings.remove(&key) {
-            Some(Ending::InSync(after)) => mark_in_sync(entry, before, after),
+            Some(Ending::InSync(after)) => mark_in_sync(entry, before, after, level),
             Some(Ending::Failed(prediction)) => {
                 *entry = empty_entry(catalog, resource);
                 failures.insert(key, *prediction);
@@ -37,33 +55,38 @@ pub fn report_outcome(catalog: &Catalog, checked: &mut CheckedResources, planned
                 entry.action = Action::Unknown;
                 entry.summary = format!("not finished: {}", why.unwrap_or_else(|| entry.summary.clone()));
             }
-            None => mark_in_sync(entry, before, before),
+            None => mark_in_sync(entry, before, before.applied, level),
         }
     }
     report_predictions(catalog, checked, &failures);
 }
 
-fn mark_in_sync(entry: &mut Entry, before: Option<(i64, i64)>, after: Option<(i64, i64)>) {
-    let written = entry.action != Action::Unchanged;
-    entry.summary = match (after, written) {
-        (Some((version, id)), false) => format!("unchanged: version {version}, id {id}"),
-        (Some((version, id)), true) if before == after => format!("set the level: version {version}, id {id}"),
-        (Some((version, id)), true) => format!("registered: version {version}, id {id}"),
-        (None, false) => "unchanged".to_owned(),
-        (None, true) => "applied".to_owned(),
+/// `after` is a Schema's version and id, and `level` the declared level.
+fn mark_in_sync(entry: &mut Entry, before: Before, after: Option<(i64, i64)>, level: Option<Level>) {
+    let done = match (after, before.replaced_level.zip(level)) {
+        _ if entry.action == Action::Unchanged => None,
+        (None, _) => Some(level.map_or("applied".to_owned(), |level| format!("applied, with the level {level}"))),
+        _ if after != before.applied => Some("registered".to_owned()),
+        (_, Some((old, new))) if old != new => Some(format!("changed the level from {old} to {new}")),
+        (_, Some((_, new))) => Some(format!("set the level {new}")),
+        // The registry took the text for the version that it has already.
+        (_, None) => None,
     };
+    let written = done.is_some();
+    if !written {
+        (entry.action, entry.changes) = (Action::Unchanged, Vec::new());
+    }
+    let place = after.map(|(version, id)| format!(": version {version}, id {id}")).unwrap_or_default();
+    entry.summary = done.unwrap_or_else(|| "unchanged".to_owned()) + &place;
     let (version, id) = after.unzip();
     entry.applied = Some(AppliedState { written, version, id });
 }
 
 /// The operator's remedies name `spec.adoption` and new resources. This replaces them with those of the command line.
-pub fn reword_adoption_problems(predictions: &mut Predictions, why_not_found: impl Fn() -> String) {
+pub fn reword_adoption_problems(predictions: &mut Predictions, remedy: impl Fn(Reason) -> String) {
     for Prediction { verdict, adoption_problem, .. } in predictions.values_mut() {
-        let Some(problem) = adoption_problem else { continue };
-        let remedy = match verdict.reason {
-            Reason::NotAdopted => "or add --adopt to register this schema after it",
-            _ => "only a revert in git history makes an older version the latest",
-        };
-        verdict.message = format!("{problem}; {}; {remedy}", why_not_found());
+        if let Some(problem) = adoption_problem {
+            verdict.message = format!("{problem}; {}", remedy(verdict.reason));
+        }
     }
 }

@@ -2,9 +2,10 @@
 //!
 //! The operator's own dry run compares the two, so there is one meaning of "the same schema".
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 
 use super::earlier::{Earlier, Lines};
+use super::returns::{Returns, is_same_version};
 use crate::api::{Adoption, DriftPolicy, Follow, ManagedKind, Schema, SchemaReference, SchemaSpec, SchemaStatus};
 use crate::cli::connect::RegistryConnection;
 use crate::cli::error::CliError;
@@ -13,9 +14,9 @@ use crate::cli::repository::past::revision::PlacedSchema;
 use crate::cli::verdict::live::plan_resources;
 use crate::reconcile::dry_run::manifests::Manifests;
 use crate::reconcile::dry_run::prediction::Expected;
-use crate::reconcile::history::MAX_VERSIONS;
 use crate::reconcile::{ObjectKey, key_of};
-use crate::schema::{CanonicalForm, Subject};
+use crate::registry::StoredReference;
+use crate::schema::Subject;
 
 /// How many earlier versions of a Schema are tried. Each costs a few requests.
 const MAX_EARLIER_VERSIONS: usize = 100;
@@ -27,6 +28,15 @@ pub struct Record {
     pub allows_rollback: bool,
 }
 
+/// What history says about the latest versions of some Schemas' subjects.
+#[derive(Default)]
+pub struct Ownership {
+    /// The Schemas whose subject's latest version is an earlier version of theirs.
+    pub records: HashMap<ObjectKey, Record>,
+    /// The Schemas whose subject's latest version is in a commit after HEAD.
+    pub outdated: HashSet<ObjectKey>,
+}
+
 pub struct OwnershipSearch<'a> {
     pub earlier: &'a Earlier<'a>,
     /// The input of the plan. Its registry resources are used.
@@ -34,55 +44,84 @@ pub struct OwnershipSearch<'a> {
     pub remote: &'a RegistryConnection,
 }
 
+/// The version in a line of history that is in sync with the registry.
+struct InSync<'a> {
+    placed: &'a PlacedSchema,
+    line: &'a [Version],
+    /// Its position in `line`.
+    age: usize,
+    status: SchemaStatus,
+}
+
 impl OwnershipSearch<'_> {
-    /// The records of those Schemas whose subject's latest version is an earlier version of theirs.
-    pub async fn find(&self, schemas: &[&PlacedSchema]) -> Result<HashMap<ObjectKey, Record>, CliError> {
-        let mut records = HashMap::new();
-        if let Some(lines) = self.earlier.main_lines(schemas)? {
-            self.search(schemas, lines, &mut records).await?;
-        }
+    pub async fn find(&self, schemas: &[&PlacedSchema]) -> Result<Ownership, CliError> {
+        let Some(lines) = self.earlier.main_lines(schemas)? else { return Ok(Ownership::default()) };
+        let mut records = self.records(schemas, &lines).await?;
         let unresolved = |records: &HashMap<_, _>| -> Vec<_> {
             schemas.iter().copied().filter(|placed| !records.contains_key(&placed.resource.key)).collect()
         };
         for commit in self.earlier.merged_commits(&unresolved(&records))? {
             let schemas = unresolved(&records);
             if !schemas.is_empty() {
-                self.search(&schemas, self.earlier.lines_from(&commit, &schemas)?, &mut records).await?;
+                records.extend(self.records(&schemas, &self.earlier.lines_from(&commit, &schemas)?).await?);
+            }
+        }
+        let later = self.earlier.later_lines(schemas, &lines)?;
+        let outdated =
+            self.newest_in_sync(schemas, &later).await?.iter().map(|it| it.placed.resource.key.clone()).collect();
+        Ok(Ownership { records, outdated })
+    }
+
+    async fn records(&self, schemas: &[&PlacedSchema], lines: &Lines) -> Result<HashMap<ObjectKey, Record>, CliError> {
+        let mut records = HashMap::new();
+        for InSync { placed, line, age, status } in self.newest_in_sync(schemas, lines).await? {
+            let in_history = Returns::in_history(line, &line[age].snapshot);
+            // If the registry has returned to this version more often than history has, a newer commit did that.
+            if Returns::in_registry(placed, &self.remote.session.connection).await?.are_within(in_history) {
+                let current = placed.snapshot();
+                let is_current = |old: &Version| current.as_ref().is_some_and(|it| is_same_version(it, &old.snapshot));
+                let allows_rollback = line[age + 1..].iter().any(is_current);
+                records.insert(placed.resource.key.clone(), Record { status, allows_rollback });
             }
         }
         Ok(records)
     }
 
     /// Tries the newest version of every Schema in one dry run, then the one before, and so on.
-    async fn search(
+    async fn newest_in_sync<'a>(
         &self,
-        schemas: &[&PlacedSchema],
-        lines: Lines,
-        records: &mut HashMap<ObjectKey, Record>,
-    ) -> Result<(), CliError> {
-        let mut open: Vec<_> = schemas.iter().zip(&lines).collect();
-        for age in 0..MAX_EARLIER_VERSIONS {
-            open.retain(|(_, line)| age < line.len());
-            let tried = open.iter().filter_map(|(placed, line)| earlier_schema(placed, &line[age]));
-            let mut in_sync = self.statuses_if_in_sync(tried.collect()).await?;
-            let mut rest = Vec::new();
-            for (placed, line) in open {
-                let Some(status) = in_sync.remove(&placed.resource.key) else {
-                    rest.push((placed, line));
-                    continue;
-                };
-                let is_latest: Vec<_> = line.iter().map(|it| it.snapshot.has_same_text(&line[age].snapshot)).collect();
-                // If the registry has returned to this text more often than history has, a newer commit did that.
-                if self.registrations_of_latest_text(&placed.subject).await? <= count_runs(&is_latest) {
-                    let current = placed.snapshot();
-                    let is_current = |old: &Version| current.as_ref().is_some_and(|it| it.has_same_text(&old.snapshot));
-                    let allows_rollback = line[age + 1..].iter().any(is_current);
-                    records.insert(placed.resource.key.clone(), Record { status, allows_rollback });
-                }
-            }
-            open = rest;
+        schemas: &[&'a PlacedSchema],
+        lines: &'a Lines,
+    ) -> Result<Vec<InSync<'a>>, CliError> {
+        let (mut open, mut found) = (Vec::new(), Vec::new());
+        for (placed, line) in schemas.iter().zip(lines).filter(|(_, line)| !line.is_empty()) {
+            open.push((*placed, line, self.registered_references(placed, line).await?));
         }
-        Ok(())
+        for age in 0..MAX_EARLIER_VERSIONS {
+            open.retain(|(_, line, _)| age < line.len());
+            let tried =
+                open.iter().filter_map(|(placed, line, references)| earlier_schema(placed, &line[age], references));
+            let mut statuses = self.statuses_if_in_sync(tried.collect()).await?;
+            open.retain(|(placed, line, _)| {
+                let Some(status) = statuses.remove(&placed.resource.key) else { return true };
+                found.push(InSync { placed, line, age, status });
+                false
+            });
+        }
+        Ok(found)
+    }
+
+    /// The references of a subject's latest version, if a version in `line` has any.
+    async fn registered_references(
+        &self,
+        placed: &PlacedSchema,
+        line: &[Version],
+    ) -> Result<Vec<StoredReference>, CliError> {
+        let has_references = line.iter().any(|version| !version.snapshot.references.is_empty());
+        let Some(subject) = Subject::parse(&placed.subject).ok().filter(|_| has_references) else {
+            return Ok(Vec::new());
+        };
+        Ok(self.remote.session.connection.latest(&subject).await?.map(|latest| latest.references).unwrap_or_default())
     }
 
     async fn statuses_if_in_sync(&self, schemas: Vec<Schema>) -> Result<HashMap<ObjectKey, SchemaStatus>, CliError> {
@@ -103,37 +142,18 @@ impl OwnershipSearch<'_> {
         }
         Ok(statuses)
     }
-
-    /// How often the text of a subject's latest version has followed another text, or been the first.
-    async fn registrations_of_latest_text(&self, subject: &str) -> Result<usize, CliError> {
-        let connection = &self.remote.session.connection;
-        let subject = Subject::parse(subject).map_err(|error| CliError::Usage(error.to_string()))?;
-        let mut forms = Vec::new();
-        for version in connection.versions(&subject).await?.into_iter().rev().take(MAX_VERSIONS) {
-            let stored = connection.version(&subject, version).await?;
-            forms.push(stored.and_then(|stored| CanonicalForm::read(stored.schema_type, &stored.text).ok()));
-        }
-        let Some(Some(latest)) = forms.first() else { return Ok(1) };
-        let is_latest = forms.iter().map(|form| form.as_ref().is_some_and(|form| form.has_same_text(latest)));
-        Ok(count_runs(&is_latest.collect::<Vec<_>>()))
-    }
-}
-
-/// The number of unbroken sequences of `true`.
-fn count_runs(flags: &[bool]) -> usize {
-    flags.chunk_by(|one, next| one == next).filter(|run| run[0]).count()
 }
 
 /// An earlier version as a Schema that needs no other resource. None if it is the current one.
-fn earlier_schema(current: &PlacedSchema, earlier: &Version) -> Option<Schema> {
+fn earlier_schema(current: &PlacedSchema, earlier: &Version, registered: &[StoredReference]) -> Option<Schema> {
     let (schema, old) = (current.resource.schema()?, &earlier.placed.resource.schema()?.spec);
     let snapshot = current.snapshot()?;
     let declared = |spec: &SchemaSpec| (spec.references.clone(), spec.metadata.clone(), spec.rule_set.clone());
     let is_current = snapshot.has_same_text(&earlier.snapshot) && declared(old) == declared(&schema.spec);
-    // A referenced file may have had another subject before the project named one.
+    // A referenced file may have been registered under another subject than it had in that revision.
     let by_subject = |reference: &SchemaReference| {
-        let named = snapshot.references.iter().chain(&earlier.snapshot.references).find(|it| it.name == reference.name);
-        let subject = reference.subject.clone().or_else(|| Some(named?.stored.subject.clone()))?;
+        let named = registered.iter().find(|stored| stored.name == reference.name);
+        let subject = reference.subject.clone().or_else(|| Some(named?.subject.clone()))?;
         Some(SchemaReference {
             schema_ref: None,
             subject: Some(subject),

@@ -4,7 +4,8 @@ use std::collections::HashSet;
 
 use super::earlier::Earlier;
 use super::flags::ApplyArguments;
-use super::ownership::OwnershipSearch;
+use super::ownership::{Ownership, OwnershipSearch};
+use super::returns::has_contract;
 use crate::api::{Adoption, ManagedKind, Reason, Schema};
 use crate::cli::connect::RegistryConnection;
 use crate::cli::error::CliError;
@@ -45,19 +46,20 @@ impl Planner<'_> {
             return Ok(planned);
         }
         let search = OwnershipSearch { earlier: self.earlier, manifests, remote: self.remote };
-        let records = search.find(&edited).await?;
-        if records.is_empty() {
-            return Ok(planned);
-        }
+        let Ownership { records, outdated } = search.find(&edited).await?;
         for schema in &mut manifests.schemas {
-            schema.status = records.get(&key_of(schema)).map(|record| record.status.clone()).or(schema.status.take());
+            let key = key_of(schema);
+            schema.status = records.get(&key).map(|record| record.status.clone()).or(schema.status.take());
+            if outdated.contains(&key) {
+                schema.spec.adoption = Adoption::IfLatest;
+            }
         }
         loop {
             let planned = self.dry_run(manifests).await?;
             let is_unproven_rollback = |schema: &&mut Schema| {
                 let key = key_of(&**schema);
                 schema.status.is_some()
-                    && records.get(&key).is_some_and(|record| !record.allows_rollback)
+                    && records.get(&key).is_some_and(|record| !record.allows_rollback || outdated.contains(&key))
                     && prediction_of(&planned, &key).is_some_and(|prediction| prediction.is_rollback)
             };
             let stale: Vec<_> = manifests.schemas.iter_mut().filter(is_unproven_rollback).collect();
@@ -78,7 +80,7 @@ fn may_be_edited(placed: &PlacedSchema, without_status: &Planned) -> bool {
     let Some(prediction) = prediction_of(without_status, &placed.resource.key) else { return false };
     let spec = placed.resource.schema().map(|schema| &schema.spec);
     // Only an earlier version shows that an entry of a data contract was removed.
-    let has_contract = spec.is_some_and(|spec| spec.metadata.is_some() || spec.rule_set.is_some());
+    let has_contract = spec.is_some_and(has_contract);
     match prediction.expected {
         Expected::Create | Expected::Unknown => false,
         Expected::Unchanged => has_contract || prediction.verdict.reason == Reason::Superseded,

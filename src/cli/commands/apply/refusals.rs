@@ -1,14 +1,15 @@
 //! Refuses an input that does not say exactly what belongs into this registry.
 
-use std::collections::{BTreeSet, HashSet};
+use std::collections::{BTreeSet, HashMap, HashSet};
 use std::path::PathBuf;
+use std::rc::Rc;
 
 use super::selection::Selection;
-use crate::api::{Management, Role as RegistryRole, SchemaRegistry};
+use crate::api::{ManagedKind, Management, Role as RegistryRole, SchemaRegistry};
 use crate::cli::codes;
 use crate::cli::commands::check::units::ReviewUnit;
 use crate::cli::error::CliError;
-use crate::cli::output::report::{Action, Diagnostic};
+use crate::cli::output::report::{Action, Diagnostic, Entry};
 use crate::cli::repository::environments::discovery::Search;
 use crate::cli::repository::environments::unchecked::transforming_files;
 use crate::cli::repository::inventory::{FileState, Inventory};
@@ -61,7 +62,7 @@ pub fn only_unit(units: &[ReviewUnit]) -> Result<&ReviewUnit, CliError> {
 /// The reasons that the resources themselves show.
 pub fn of_resources(selection: &Selection) -> Vec<String> {
     let catalog = &selection.catalog;
-    let mut reasons = Vec::from_iter(several_registries(selection));
+    let mut reasons = Vec::from_iter(several_registries(selection).into_iter().chain(several_global_levels(selection)));
     let registries = selection.written().flat_map(|resource| catalog.registries_of(resource));
     for resource in selection.written().chain(registries) {
         let file = resource.document.file_name();
@@ -99,6 +100,15 @@ fn several_registries(selection: &Selection) -> Option<String> {
     Some(format!(
         "the resources use several registries (registryRef {names}); select one with --registry-name or by path"
     ))
+}
+
+fn several_global_levels(selection: &Selection) -> Option<String> {
+    let projects = selection.written().filter_map(|resource| resource.source.project.as_ref());
+    let mut declared =
+        projects.filter_map(|project| Some((paths::display(&project.file), project.global_compatibility?)));
+    let (file, level) = declared.next()?;
+    let (other_file, other) = declared.find(|(_, other)| *other != level)?;
+    Some(format!("{file} has the global level {level}, and {other_file} has {other}; a registry has only one"))
 }
 
 fn why_not_written(registry: &SchemaRegistry) -> Option<&'static str> {
@@ -156,33 +166,54 @@ pub fn of_unchecked_parts(findings: &[Diagnostic]) -> Vec<String> {
     skipped.map(|finding| format!("{}: {}", finding.location.file, finding.message)).collect()
 }
 
-/// The reasons that only the plan shows.
-pub fn of_plan(selection: &Selection, planned: &CheckedResources) -> Vec<String> {
-    let references =
-        selection.written().filter_map(|resource| resource.schema()).flat_map(|schema| &schema.spec.references);
-    let referenced: HashSet<_> =
-        references.filter_map(|reference| Some(&reference.schema_ref.as_ref()?.name)).collect();
-    let mut reasons = Vec::new();
-    for (resource, entry) in
-        planned.iter().filter(|(resource, _)| resource.schema().is_some() || resource.config().is_some())
-    {
-        let file = &entry.file;
-        if !selection.writes(resource) && entry.action != Action::Unchanged {
-            let why = selection.skipped.get(&resource.source.path).map_or("it is outside the named paths", |why| why);
-            let title = entry.title();
-            reasons.push(format!("{file}: {title} is needed and differs from the registry, but {why}; apply it too"));
+/// The resources that are needed to judge the written ones, and that are invalid or not in the registry.
+pub fn of_unwritten(selection: &Selection, planned: &CheckedResources) -> Vec<String> {
+    let reason = |(resource, entry): &(Rc<Resource>, Entry)| {
+        let (file, title) = (&entry.file, entry.title());
+        let why = selection.skipped.get(&resource.source.path).map_or("it is outside the named paths", |why| why);
+        match resource.managed_kind() {
+            Some(ManagedKind::Schema | ManagedKind::SubjectConfig) => (entry.action != Action::Unchanged)
+                .then(|| format!("{file}: {title} is needed and differs from the registry, but {why}; apply it too")),
+            // A Schema that is needed makes its users fail. Any other resource may hold a level or a consumer.
+            _ if resource.kind == "Schema" || entry.is_unready => None,
+            _ => (entry.action == Action::Rejected).then(|| {
+                let problem = entry.findings.first().map_or("", |finding| &finding.message);
+                format!("{file}: {title} may concern the applied subjects, but is invalid: {problem}")
+            }),
         }
-        // Clients find a referenced schema through its referrer, so its subject can have any name.
-        if resource.source.has_default_subject
-            && entry.action == Action::Create
-            && !referenced.contains(&resource.key.name)
-        {
-            reasons.push(format!(
-                "{file}: nothing names its subject, and serializers would not look for {:?}; rename the file to \
-                 TOPIC-value, or give it a subject in registrar.yaml",
-                entry.subject.as_deref().unwrap_or_default()
-            ));
-        }
+    };
+    planned.iter().filter(|(resource, _)| !selection.writes(resource)).filter_map(reason).collect()
+}
+
+/// The new subjects that are only the path of a file.
+pub fn of_unnamed_subjects(selection: &Selection, planned: &CheckedResources) -> Vec<String> {
+    let mut referenced = HashMap::<_, Vec<_>>::new();
+    for reference in selection.written().filter_map(|resource| resource.schema()).flat_map(|it| &it.spec.references) {
+        reference
+            .schema_ref
+            .iter()
+            .for_each(|target| referenced.entry(&target.name).or_default().push(&*reference.name));
     }
-    reasons
+    let reason = |(resource, entry): &(Rc<Resource>, Entry)| {
+        let (file, subject) = (&entry.file, entry.subject.as_deref()?);
+        // Clients find a referenced schema through its referrer, so its subject only has to stay the same.
+        let depends_on_paths =
+            |names: &[&str]| resource.is_outside_project() && subject.contains('/') && !names.contains(&subject);
+        match referenced.get(&resource.key.name) {
+            None => Some(format!(
+                "{file}: nothing names its subject, and serializers would not look for {subject:?}; rename the file to \
+                 TOPIC-value, or give it a subject in registrar.yaml"
+            )),
+            Some(names) => depends_on_paths(names).then(|| {
+                format!(
+                    "{file}: its subject {subject:?} would depend on the path that you name; name the directory of \
+                     the schemas, or run schema-registrar init"
+                )
+            }),
+        }
+    };
+    let is_unnamed = |(resource, entry): &&(Rc<Resource>, Entry)| {
+        resource.source.has_default_subject && entry.action == Action::Create && selection.writes(resource)
+    };
+    planned.iter().filter(is_unnamed).filter_map(reason).collect()
 }

@@ -7,11 +7,21 @@ use super::lineage::{HistoryDepth, HistorySearch, Version, follow_git_history};
 use super::loader::Loader;
 use super::revision::{PlacedSchema, Revision, RevisionPair};
 use crate::cli::error::CliError;
+use crate::cli::repository::scope::Scope;
 use crate::cli::repository::tree::commit::Commit;
 use crate::cli::repository::tree::git;
 
 /// How many merges are searched for a version that only their other parents have.
 const MAX_MERGES: usize = 10;
+
+/// The usual names of the default branch. A feature branch after HEAD is no sign that HEAD is outdated.
+const DEFAULT_BRANCHES: [&str; 5] = [
+    "refs/remotes/origin/HEAD",
+    "refs/remotes/origin/main",
+    "refs/remotes/origin/master",
+    "refs/heads/main",
+    "refs/heads/master",
+];
 
 /// The git history behind the working tree.
 pub struct Ancestry {
@@ -49,6 +59,25 @@ impl Ancestry {
         })
     }
 
+    /// The name and the hash of the default branch, if it continues HEAD.
+    pub fn branch_ahead(&self) -> Option<(String, String)> {
+        let arguments = ["for-each-ref", "--contains", "HEAD", "--format=%(objectname) %(refname:lstrip=2)"];
+        let branches = git::run(&self.top, &[&arguments[..], &DEFAULT_BRANCHES].concat()).ok()?;
+        let (hash, name) =
+            branches.lines().filter_map(|line| line.split_once(' ')).rfind(|(hash, _)| *hash != self.head)?;
+        Some((name.to_owned(), hash.to_owned()))
+    }
+
+    pub fn revision(&self, hash: &str) -> Result<Revision, CliError> {
+        self.loader.load(&Commit::open(&self.top, Some(hash))?)
+    }
+
+    /// Like [`revision`](Self::revision), with everything in these directories and their projects.
+    pub fn revision_around(&self, hash: &str, directories: Vec<PathBuf>) -> Result<Revision, CliError> {
+        let loader = Loader { scope: Scope { paths: directories, ..self.loader.scope.clone() }, ..self.loader.clone() };
+        loader.load(&Commit::open(&self.top, Some(hash))?)
+    }
+
     /// The other parents of the latest merges that concern these Schemas.
     pub fn merged_commits(&self, schemas: &[&PlacedSchema]) -> Result<Vec<String>, CliError> {
         let limit = format!("--max-count={MAX_MERGES}");
@@ -83,7 +112,7 @@ impl Ancestry {
 
     /// Whether some Schema has a text that HEAD does not have.
     pub fn has_uncommitted_schemas(&self, working_tree: &Revision) -> Result<bool, CliError> {
-        let committed = self.loader.load(&Commit::open(&self.top, Some(&self.head))?)?;
+        let committed = self.revision(&self.head)?;
         let text = |placed: &PlacedSchema| placed.snapshot().map(|snapshot| snapshot.stored.text.replace('\r', ""));
         let is_committed =
             |placed: &PlacedSchema| committed.schemas_of_subject(&placed.subject).any(|old| text(old) == text(placed));

@@ -31,10 +31,10 @@ async fn forbidden_write_is_an_error_and_the_next_run_continues() {
     setting.commit_orders("total:Money");
     setting.fake.fail(REGISTER, 1, Fault::Reply(Answer::error(403, 40301, "User is denied")));
 
-    let output = setting.apply("--new-registry", 2, "User is denied").await;
+    let output = setting.apply("schemas --new-registry", 2, "User is denied").await;
 
     assert!(output.contains("orders-value: not finished") && !output.contains("registered:"), "{output}");
-    setting.apply("--new-registry", 0, "2 new").await;
+    setting.apply("schemas --new-registry", 0, "2 new").await;
 }
 
 #[tokio::test]
@@ -70,9 +70,10 @@ async fn sigterm_waits_until_an_override_has_restored_the_level() {
 
     process.signal("TERM");
     setting.fake.release();
-    process.exit(TIMEOUT).await;
+    let status = process.exit(TIMEOUT).await;
 
     assert_eq!(setting.level("orders-value").as_deref(), Some("FULL"));
+    assert_ne!(status.code(), Some(1), "nothing was rejected: {}", process.log_tail());
 }
 
 /// Holds the run between its plan and its version, by way of the level that it writes first.

@@ -36,6 +36,7 @@ async fn old_checkout_never_returns_to_its_version(
 ) {
     let setting = Setting::with_history(history).await;
     setting.workspace.git(&format!("checkout --quiet HEAD~{commits_back}"));
+    setting.forget_later_commits();
 
     setting.apply_without_writes(flag, 1, "if this checkout is behind, update it").await;
 }
@@ -53,6 +54,7 @@ async fn old_checkout_that_was_skipped_is_not_applied_late(#[case] later: &[&str
         setting.apply("", 0, "registered").await;
     }
     setting.workspace.git("checkout --quiet skipped");
+    setting.forget_later_commits();
 
     setting.apply_without_writes("", 1, "NotAdopted").await;
 }
@@ -66,6 +68,7 @@ async fn old_checkout_is_not_applied_after_a_revert_to_a_skipped_commit() {
         setting.apply("--new-registry", 0, "registered").await;
     }
     setting.workspace.git("checkout --quiet HEAD~");
+    setting.forget_later_commits();
 
     setting.apply_without_writes("", 1, "NotLatest").await;
 }
@@ -140,4 +143,81 @@ async fn entry_that_a_commit_removes_from_a_contract_is_removed() {
     }
 
     setting.apply_without_writes("", 0, "unchanged: version 2").await;
+}
+
+#[rstest]
+#[case::one_revert(&["z", "a", "b", "a"])]
+#[case::two_reverts(&["z", "a", "b", "a", "b", "a"])]
+#[tokio::test]
+async fn old_checkout_never_returns_to_its_contract(#[case] owners: &[&str]) {
+    let setting = Setting::new().await;
+    for owner in owners {
+        let field = format!("metadata: {{properties: {{owner: {owner}}}}}");
+        setting.workspace.write("orders.yaml", manifest("orders-value", &field, &record("Order", A)));
+        setting.workspace.commit();
+        setting.apply("--new-registry", 0, "registered").await;
+    }
+    setting.workspace.git("checkout --quiet HEAD~");
+    setting.forget_later_commits();
+
+    setting.apply_without_writes("", 1, "NotLatest").await;
+}
+
+#[rstest]
+#[case::skipped_commit(&[A], B, C)]
+#[case::skipped_revert(&[A, B], A, B)]
+#[tokio::test]
+async fn commit_behind_the_default_branch_is_not_adopted(
+    #[case] history: &[&str],
+    #[case] skipped: &str,
+    #[case] newest: &str,
+) {
+    let setting = Setting::with_history(history).await;
+    setting.commit_orders(skipped);
+    setting.commit_orders(newest);
+    setting.apply("", 0, "").await;
+    setting.workspace.git("checkout --quiet HEAD~");
+
+    setting.apply_without_writes("--adopt", 1, "this checkout is behind master").await;
+}
+
+#[tokio::test]
+async fn commit_behind_the_default_branch_loosens_no_level() {
+    let setting = Setting::with_history(&[A]).await;
+    for (level, change) in [("FULL", "BACKWARD to FULL"), ("NONE", "FULL to NONE"), ("FULL", "NONE to FULL")] {
+        setting.workspace.write("registrar.yaml", format!("include: [schemas]\ncompatibility: {level}\n"));
+        setting.workspace.commit();
+        setting.apply("", 0, &format!("changed the level from {change}")).await;
+    }
+    setting.workspace.git("checkout --quiet HEAD~");
+
+    setting.apply_without_writes("", 1, "would loosen the level from FULL").await;
+}
+
+#[tokio::test]
+async fn advice_leads_back_from_an_edit_that_was_applied_and_discarded() {
+    let setting = Setting::with_history(&[A]).await;
+    setting.workspace.write(ORDERS, record("Order", B));
+    setting.apply("", 0, "version 2").await;
+    setting.workspace.git("checkout --quiet .");
+    setting.apply_without_writes("", 1, "commit the registry's text, apply that, and revert the commit").await;
+
+    setting.commit_orders(B);
+    setting.apply("", 0, "unchanged").await;
+    setting.commit_orders(A);
+
+    setting.apply("", 0, "registered: version 3").await;
+}
+
+#[tokio::test]
+async fn moved_reference_stays_ours() {
+    let setting = Setting::new().await;
+    setting.workspace.write("registrar.yaml", "include: [schemas]\n");
+    setting.workspace.write("schemas/Money.avsc", record("Money", "cents:long"));
+    setting.commit_orders("total:Money");
+    setting.apply("--new-registry", 0, "2 new").await;
+    setting.workspace.git("mv schemas/Money.avsc schemas/Amount.avsc");
+    setting.workspace.commit();
+
+    setting.apply("", 0, "orders-value: registered: version 2").await;
 }

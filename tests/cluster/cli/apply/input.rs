@@ -26,6 +26,17 @@ fn registry_with(field: &str) -> (&'static str, String) {
 #[case::variable_in_the_subject(&[("a.yaml", schema("a", "subject: ${ENV}.orders"))], "spec.subject has a variable")]
 #[case::variable_in_the_level(&[("a.yaml", schema("a", "compatibility: ${LEVEL}"))], "spec.compatibility has a variable")]
 #[case::variable_in_the_context(&[orders(), registry_with("context: '${TENANT}'")], "spec.context has a variable")]
+#[case::reference_below_the_named_path(
+    &[(ORDERS, record("Order", "total:Money")), ("schemas/Money.avsc", record("Money", A))],
+    "would depend on the path that you name"
+)]
+#[case::two_global_levels(
+    &[
+        ("a/registrar.yaml", "include: [.]\nglobalCompatibility: NONE\n".into()), ("a/a-value.avsc", record("A", A)),
+        ("b/registrar.yaml", "include: [.]\nglobalCompatibility: FULL\n".into()), ("b/b-value.avsc", record("B", A)),
+    ],
+    "a registry has only one"
+)]
 #[case::template(
     &[orders(), ("chart/Chart.yaml", "apiVersion: v2\nname: a\nversion: 1.0.0\n".into()), ("chart/templates/a.yaml", schema("a", "subject: {{ .Values.topic }}"))],
     "it is a Helm template; add --render"
@@ -72,6 +83,19 @@ async fn reference_outside_the_named_paths_is_not_written() {
     setting.workspace.write(ORDERS, record("Order", "total:Money"));
 
     setting.apply_without_writes(&format!("{ORDERS} --new-registry"), 2, "Money.avsc is needed and differs").await;
+}
+
+#[rstest]
+#[case::level("SubjectConfig", "compatibility: Full")]
+#[case::consumer("SchemaConsumer", "subject: orders-value, version: 1, enforcement: Block, contakt: a")]
+#[tokio::test]
+async fn invalid_setting_outside_the_named_paths_is_refused(#[case] kind: &str, #[case] spec: &str) {
+    let setting = Setting::new().await;
+    setting.workspace.write("registrar.yaml", "include: [.]\n");
+    setting.workspace.write("own/orders.yaml", orders().1);
+    setting.workspace.write("other/setting.yaml", resource(kind, "orders-value", spec));
+
+    setting.apply_without_writes("own --new-registry", 2, "may concern the applied subjects, but is invalid").await;
 }
 
 #[tokio::test]

@@ -31,7 +31,9 @@ impl Setting {
     }
 
     async fn on(flavour: Flavour) -> Setting {
-        Setting { workspace: Workspace::new(), fake: registry(flavour).await }
+        let workspace = Workspace::new();
+        workspace.git("symbolic-ref HEAD refs/heads/master");
+        Setting { workspace, fake: registry(flavour).await }
     }
 
     /// Commits and applies each of these versions of `orders-value`.
@@ -47,6 +49,11 @@ impl Setting {
     fn commit_orders(&self, fields: &str) {
         self.workspace.write(ORDERS, record("Order", fields));
         self.workspace.commit();
+    }
+
+    /// Makes the checkout look like a clone that has only HEAD and its ancestors.
+    fn forget_later_commits(&self) {
+        self.workspace.git("branch --quiet --delete --force master");
     }
 
     fn line(&self, more: &str) -> String {

@@ -70,3 +70,23 @@ async fn empty_context_counts_as_an_empty_registry() {
 
     setting.apply_without_writes("", 2, r#"context ":.eu:" is empty"#).await;
 }
+
+#[rstest]
+#[case::only_the_new_file_is_named(USERS, r#"lacks subject "orders-value""#)]
+#[case::standard_input("-", "these files have no git history")]
+#[case::ignored_directory("rendered", "these files have no git history")]
+#[tokio::test]
+async fn wipe_is_not_passed_for_a_part_of_the_repository(#[case] path: &str, #[case] message: &str) {
+    let mut setting = Setting::with_history(&[A]).await;
+    let rendered = test_support::harness::workspace::manifest("users-value", "schemaType: AVRO", &record("User", A));
+    setting.workspace.write(".gitignore", "rendered\n");
+    setting.workspace.write("rendered/users.yaml", &rendered);
+    setting.workspace.write(USERS, record("User", A));
+    setting.workspace.commit();
+    setting.fake = registry(Flavour::Confluent).await;
+    setting.register("other-value", "Other", A);
+
+    let output = setting.workspace.pipe(&setting.line(path), if path == "-" { &rendered } else { "" }).await;
+
+    assert!(output.code == 2 && output.stderr.contains(message), "{}{}", output.stdout, output.stderr);
+}

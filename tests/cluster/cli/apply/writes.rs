@@ -65,6 +65,7 @@ async fn level_is_set_before_the_version_of_the_same_commit() {
 #[tokio::test]
 async fn referrer_follows_its_changed_reference() {
     let setting = Setting::new().await;
+    setting.workspace.write("registrar.yaml", "include: [schemas]\n");
     setting.workspace.write(ORDERS, record("Order", "total:Money"));
     for (fields, version) in [("cents:long", 1), ("cents:long unit:int=0", 2)] {
         setting.workspace.write("schemas/Money.avsc", record("Money", fields));
