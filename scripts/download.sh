@@ -42,6 +42,7 @@ for file in "$tarball" SHA256SUMS; do
 done
 grep -qxF -- "$(checksum "$download/$tarball")  $tarball" "$download/SHA256SUMS" ||
     fail "$tarball does not match the release's SHA256SUMS; try again, and report it if that fails too"
-tar xzf - -C "$download" "$program" <"$download/$tarball"
+# GNU tar would take the colon and the backslashes in a Windows path for syntax.
+(cd "$download" && tar xzf "$tarball" "$program")
 "$download/$program" --version >&2 || unavailable "the release binary does not start on this machine"
 mv "$download/$program" "$bin/$program"

@@ -11,7 +11,7 @@ install_program() (
     # shellcheck disable=SC2046
     unset $(git rev-parse --local-env-vars)
     cd "$source"
-    repository=$(git remote get-url origin | sed -E 's|^(ssh://)?git@([^:/]+)[:/]|https://\2/|; s|(\.git)?/?$||')
+    repository=$(git remote get-url origin | sed -E 's|^(ssh://)?git@([^:/]+)[:/]|https://\2/|; s|//[^/]*@|//|; s|(\.git)?/?$||')
     status=0
     why=$(bash scripts/download.sh "$repository" "$(git rev-parse HEAD)" "$root/bin") || status=$?
     ((status == 3)) || exit "$status"

@@ -108,3 +108,67 @@ async fn registry_without_any_of_the_files_writes_no_project() {
 
     assert!(!workspace.0.join("registrar.yaml").exists());
 }
+
+#[tokio::test]
+async fn references_that_the_texts_do_not_show_are_kept() {
+    let (workspace, fake, plain) = started().await;
+    let (order, click) =
+        (record("Order", "total:Money"), PROTO.replace("// A comment.", "import \"buf/rules.proto\";"));
+    for (file, text) in
+        [("Money.avsc", &record("Money", "cents:long")), ("Order.avsc", &order), ("click.proto", &click)]
+    {
+        workspace.write(file, text);
+    }
+    add(&plain, "money", "Money", "cents:long").await;
+    plain.register("rules", "PROTOBUF", "syntax = \"proto3\";\nmessage Rules {}\n").await.ok();
+    let reference = |name, subject| json!([{"name": name, "subject": subject, "version": 1}]);
+    plain.register_referring("orders-value", "AVRO", &order, reference("money.avsc", "money")).await.ok();
+    plain.register_referring("clicks-value", "PROTOBUF", &click, reference("buf/rules.proto", "rules")).await.ok();
+
+    workspace.expect(&format!("init {}", flags(&fake.url())), 0, "it references rules, which needs a file").await;
+
+    workspace.expect(&format!("apply {}", flags(&fake.url())), 0, "3 unchanged").await;
+    let empty = registry(Flavour::Confluent).await;
+    workspace.expect(&format!("apply --new-registry {}", flags(&empty.url())), 1, "ReferenceNotFound").await;
+}
+
+#[tokio::test]
+async fn reference_to_an_older_version_is_reported() {
+    let (workspace, fake, plain) = started().await;
+    workspace.write("Money.avsc", record("Money", "cents:long unit:int=0"));
+    workspace.write("Order.avsc", record("WithMoney", "part:Money"));
+    add(&plain, "money", "Money", "cents:long").await;
+    add_referrer(&plain, "orders-value", "Money", "money").await;
+    add(&plain, "money", "Money", "cents:long unit:int=0").await;
+
+    workspace.expect(&format!("init {}", flags(&fake.url())), 0, "apply will register it again with version 2").await;
+}
+
+#[rstest::rstest]
+#[case::fixture_of_an_edited_file(&[("src/main/Order.avsc", "id:int b:int=0"), ("src/test/Order.avsc", "id:int")], "src/main/Order.avsc: it resembles")]
+#[case::deeper_copy(&[("agents/a/Order.avsc", "id:int"), ("schemas/Order.avsc", "id:int")], "schemas/Order.avsc: prod.orders-value")]
+#[case::name_of_another_subject(&[("orders-value.avsc", "id:int b:int=0")], "orders-value.avsc: left out; it resembles")]
+#[tokio::test]
+async fn only_the_real_source_is_included(#[case] files: &[(&str, &str)], #[case] line: &str) {
+    let (workspace, fake, plain) = started().await;
+    files.iter().for_each(|(file, fields)| workspace.write(file, record("Order", fields)));
+    add(&plain, "prod.orders-value", "Order", "id:int").await;
+
+    workspace.expect(&format!("init {}", flags(&fake.url())), 0, line).await;
+}
+
+#[tokio::test]
+async fn of_two_equal_files_the_imported_one_is_the_source() {
+    let (workspace, fake, plain) = started().await;
+    let user = "syntax = \"proto3\";\nimport \"b/shared.proto\";\nmessage Visit { Click click = 1; }\n";
+    for (file, text) in [("a/common.proto", PROTO), ("b/shared.proto", PROTO), ("b/visit.proto", user)] {
+        workspace.write(file, text);
+    }
+    plain.register("common", "PROTOBUF", PROTO).await.ok();
+    let references = json!([{"name": "b/shared.proto", "subject": "common", "version": 1}]);
+    plain.register_referring("visits-value", "PROTOBUF", user, references).await.ok();
+
+    workspace.expect(&format!("init {}", flags(&fake.url())), 0, "b/shared.proto: common").await;
+
+    workspace.expect(&format!("apply {}", flags(&fake.url())), 0, "2 unchanged").await;
+}

@@ -3,19 +3,20 @@
 use std::collections::{BTreeSet, HashSet};
 use std::path::{Path, PathBuf};
 
-use super::matching::{Placement, SchemaFile, place};
+use super::matching::{Match, Placement, RegisteredSubject, SchemaFile, place};
 use super::registered::{self, Registered};
 use super::rules::SubjectRule;
 use super::survey::{File, relative_path_text};
-use crate::api::Level;
+use crate::api::{Level, SchemaType};
 use crate::cli::connect::{RegistryFlags, block_on};
 use crate::cli::error::CliError;
 use crate::cli::repository::formats::source::extension;
 use crate::cli::repository::inventory::Inventory;
 use crate::cli::repository::inventory::reader::FileClassifier;
-use crate::cli::repository::project::names_a_subject;
+use crate::cli::repository::project::{RuleReference, names_a_subject};
 use crate::cli::repository::scope::Scope;
 use crate::cli::repository::tree::disk::Disk;
+use crate::registry::StoredReference;
 
 /// The most lines of one list in the report. A shared registry has thousands of other teams' subjects.
 const MAX_LISTED: usize = 50;
@@ -31,6 +32,8 @@ pub struct Adoption {
     files: Vec<SchemaFile>,
     placements: Vec<Placement>,
     registered: Registered,
+    /// The subjects that have a source.
+    placed_subjects: HashSet<String>,
 }
 
 impl Adoption {
@@ -40,7 +43,7 @@ impl Adoption {
             registered::read(&source.flags.connect().await?.session, source.patterns, &files).await
         })?;
         let placements = place(&files, &registered.subjects, &registered.matches);
-        if placements.iter().all(|placement| !placement.is_kept()) {
+        if placements.iter().all(|placement| matches!(placement, Placement::Unregistered)) {
             return Err(CliError::Usage(format!(
                 "none of the {} schema files has the content of a version in the registry's {} selected subjects; check \
                  --registry and --subject, or run init without them",
@@ -48,7 +51,9 @@ impl Adoption {
                 registered.subjects.len()
             )));
         }
-        Ok(Adoption { files, placements, registered })
+        let sources = placements.iter().filter_map(|it| if let Placement::Source(own) = it { Some(own) } else { None });
+        let placed_subjects = sources.flatten().map(|found| registered.subjects[found.subject].name.clone()).collect();
+        Ok(Adoption { files, placements, registered, placed_subjects })
     }
 
     fn placed_files(&self) -> impl Iterator<Item = (&SchemaFile, &Placement)> {
@@ -76,11 +81,13 @@ impl Adoption {
             let stem = file.path.file_stem().unwrap_or_default().to_string_lossy();
             for subject in own.iter().map(|found| &self.registered.subjects[found.subject]) {
                 let is_default = own.len() == 1 && names_a_subject(&stem) && stem == subject.name;
-                if !is_default || subject.level.is_some() {
+                let references = self.hidden_references(file, subject);
+                if !is_default || subject.level.is_some() || !references.is_empty() {
                     rules.push(SubjectRule {
                         path: file.name.clone(),
                         subject: subject.name.clone(),
                         level: subject.level,
+                        references,
                     });
                 }
             }
@@ -88,33 +95,45 @@ impl Adoption {
         rules
     }
 
+    fn has_source(&self, subject: &str) -> bool {
+        self.placed_subjects.contains(subject)
+    }
+
+    /// The references of a subject that would not be found from its file's text.
+    fn hidden_references(&self, file: &SchemaFile, subject: &RegisteredSubject) -> Vec<RuleReference> {
+        let is_found = |reference: &&StoredReference| {
+            let is_named_by_text =
+                file.body.schema_type == SchemaType::Json || file.body.uses.contains(&reference.name);
+            is_named_by_text && self.has_source(&reference.subject)
+        };
+        let hidden = subject.references.iter().filter(|reference| !is_found(reference));
+        hidden
+            .map(|reference| RuleReference { name: reference.name.clone(), subject: reference.subject.clone() })
+            .collect()
+    }
+
     pub fn report(&self) -> Vec<String> {
         let subjects = &self.registered.subjects;
-        let (mut sources, mut without_subject, mut placed) = (Vec::new(), Vec::new(), HashSet::new());
+        let (mut sources, mut without_subject) = (Vec::new(), Vec::new());
         for (SchemaFile { name, .. }, placement) in self.placed_files() {
+            let resemblance = |subject: &usize| {
+                let subject = &subjects[*subject].name;
+                format!(
+                    "it resembles {subject}, but no version has its content; if it is the next one, add the rule \
+                     {{files: {name:?}, subject: {subject:?}}}"
+                )
+            };
             let why = match placement {
                 Placement::Source(own) => {
-                    for found in own {
-                        let (subject, version) = (&subjects[found.subject], found.version);
-                        let level = subject.level.map(|level| format!(", {level}")).unwrap_or_default();
-                        let behind = match version < subject.latest {
-                            true => format!("; version {} is newer, so update the file", subject.latest),
-                            false => String::new(),
-                        };
-                        sources.push(format!("{name}: {}, version {version}{level}{behind}", subject.name));
-                        placed.insert(found.subject);
-                    }
+                    sources.extend(own.iter().map(|found| format!("{name}: {}", self.describe(found))));
                     continue;
                 }
                 Placement::Superseded(found) => format!(
                     "left out; it is version {} of {}, which has another file",
                     found.version, subjects[found.subject].name
                 ),
-                Placement::Differs(subject) => format!(
-                    "it resembles {0}, but no version has its content; if it is the next one, add the rule \
-                     {{files: {name:?}, subject: {0:?}}}",
-                    subjects[*subject].name
-                ),
+                Placement::Differs(subject) => resemblance(subject),
+                Placement::Misnamed(subject) => format!("left out; {}, and include it", resemblance(subject)),
                 Placement::Used => "another file uses it, so apply would register it".to_owned(),
                 Placement::Unregistered => {
                     "left out; to register it, include it with a rule for its subject".to_owned()
@@ -122,14 +141,38 @@ impl Adoption {
             };
             without_subject.push(format!("{name}: {why}"));
         }
-        let unplaced = subjects.iter().enumerate().filter(|(position, _)| !placed.contains(position));
-        let without_file = unplaced.map(|(_, subject)| subject.name.clone()).collect();
+        let unplaced = subjects.iter().filter(|subject| !self.has_source(&subject.name));
+        let without_file = unplaced.map(|subject| subject.name.clone()).collect();
         [
             section("Files with their subjects", sources, usize::MAX),
             section("Files without a subject", without_subject, usize::MAX),
             section("Subjects without a file", without_file, MAX_LISTED),
         ]
         .concat()
+    }
+
+    /// A file's subject, version and level, and whatever keeps `apply` from leaving it as it is.
+    fn describe(&self, found: &Match) -> String {
+        let (subjects, version) = (&self.registered.subjects, found.version);
+        let subject = &subjects[found.subject];
+        let level = subject.level.map(|level| format!(", {level}")).unwrap_or_default();
+        let mut parts = vec![format!("{}, version {version}{level}", subject.name)];
+        if version < subject.latest {
+            parts.push(format!("version {} is newer, so update the file", subject.latest));
+        }
+        for StoredReference { subject: target, version, .. } in &subject.references {
+            let latest = subjects.iter().find(|other| other.name == *target).map(|other| other.latest);
+            if !self.has_source(target) {
+                parts.push(format!(
+                    "it references {target}, which needs a file before apply can fill an empty registry"
+                ));
+            } else if let Some((used, latest)) = version.zip(latest).filter(|(used, latest)| used < latest) {
+                parts.push(format!(
+                    "it uses version {used} of {target}, so apply will register it again with version {latest}"
+                ));
+            }
+        }
+        parts.join("; ")
     }
 }
 

@@ -1,5 +1,6 @@
 //! Decides which file is the source of each registered subject. No IO.
 
+use std::cmp::Reverse;
 use std::collections::{BTreeMap, HashSet};
 use std::path::PathBuf;
 use std::rc::Rc;
@@ -7,6 +8,8 @@ use std::rc::Rc;
 use crate::api::{Level, SchemaType};
 use crate::cli::repository::formats::plain::SchemaBody;
 use crate::cli::repository::paths;
+use crate::cli::repository::project::names_a_subject;
+use crate::registry::StoredReference;
 use crate::schema::Version;
 
 /// Directories whose schemas are usually copies, or not meant for a registry.
@@ -26,7 +29,7 @@ pub struct RegisteredSubject {
     /// These three describe the latest version.
     pub schema_type: SchemaType,
     pub record: Option<String>,
-    pub references: Vec<String>,
+    pub references: Vec<StoredReference>,
     /// Its own level.
     pub level: Option<Level>,
 }
@@ -47,9 +50,17 @@ pub enum Placement {
     Superseded(Match),
     /// No version has its content, but this subject has no source, and has its record name or file name.
     Differs(usize),
+    /// Like `Differs`, but the file's name would give it another subject.
+    Misnamed(usize),
     /// No subject has it, but a file that stays in the project may use it.
     Used,
     Unregistered,
+}
+
+impl SchemaFile {
+    fn is_secondary(&self) -> bool {
+        self.name.split('/').any(|part| SECONDARY_FOLDERS.contains(&part))
+    }
 }
 
 impl RegisteredSubject {
@@ -78,16 +89,24 @@ pub fn place(files: &[SchemaFile], subjects: &[RegisteredSubject], matches: &[Ma
     let mut by_subject = BTreeMap::<_, Vec<_>>::new();
     matches.iter().for_each(|found| by_subject.entry(found.subject).or_default().push(*found));
     let similarity = |found: &Match| name_similarity(&files[found.file], &subjects[found.subject].name);
+    let references: Vec<_> = subjects.iter().flat_map(|subject| &subject.references).collect();
+    let referenced: HashSet<_> = references.iter().map(|reference| &reference.subject).collect();
+    let is_imported = |file: &SchemaFile| references.iter().any(|reference| file.path.ends_with(&reference.name));
     let rank = |found: &Match| {
         let file = &files[found.file];
-        let is_secondary = file.name.split('/').any(|part| SECONDARY_FOLDERS.contains(&part));
-        (found.version, !is_secondary, (similarity(found) * 1000.0) as u32, std::cmp::Reverse(&file.name))
+        let place = (Reverse(file.path.components().count()), Reverse(&file.name));
+        (found.version, is_imported(file), !file.is_secondary(), (similarity(found) * 1000.0) as u32, place)
+    };
+    // A fixture is no source while the real file has only been edited since.
+    let matched: HashSet<_> = matches.iter().map(|found| found.file).collect();
+    let has_edited_source = |found: &Match| {
+        let mut unmatched = files.iter().enumerate().filter(|(position, _)| !matched.contains(position));
+        files[found.file].is_secondary()
+            && unmatched.any(|(_, file)| !file.is_secondary() && subjects[found.subject].resembles(file))
     };
     let mut sources = vec![Vec::new(); files.len()];
-    for best in by_subject.into_values().filter_map(|all| all.into_iter().max_by_key(rank)) {
-        sources[best.file].push(best);
-    }
-    let referenced: HashSet<_> = subjects.iter().flat_map(|subject| &subject.references).collect();
+    let best = by_subject.into_values().filter_map(|all| all.into_iter().max_by_key(rank));
+    best.filter(|best| !has_edited_source(best)).for_each(|best| sources[best.file].push(best));
     for (file, own) in files.iter().zip(&mut sources) {
         // Unrelated topics often have the same text as their key, such as "string".
         let is_generic = file.body.schema_type == SchemaType::Avro && file.body.record.is_none();
@@ -105,7 +124,14 @@ pub fn place(files: &[SchemaFile], subjects: &[RegisteredSubject], matches: &[Ma
         } else if let Some(found) = matches.iter().find(|found| found.file == position) {
             Placement::Superseded(*found)
         } else {
-            differing().map_or(Placement::Unregistered, Placement::Differs)
+            let stem = files[position].path.file_stem().unwrap_or_default().to_string_lossy();
+            match differing() {
+                Some(subject) if names_a_subject(&stem) && stem != subjects[subject].name => {
+                    Placement::Misnamed(subject)
+                }
+                Some(subject) => Placement::Differs(subject),
+                None => Placement::Unregistered,
+            }
         }
     };
     let mut placements: Vec<_> = sources.into_iter().enumerate().map(placement).collect();

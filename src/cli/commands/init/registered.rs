@@ -14,7 +14,7 @@ use crate::reconcile::history::MAX_VERSIONS;
 use crate::reconcile::schema::references_of;
 use crate::reconcile::{Connection, Result as RegistryResult, Session};
 use crate::registry::archive::model::matches_any;
-use crate::registry::{Candidate, Lookup, Stored, Submission};
+use crate::registry::{Candidate, Lookup, Stored, StoredReference, Submission};
 use crate::schema::{CanonicalForm, Subject, Version};
 
 const CONCURRENT_REQUESTS: usize = 16;
@@ -87,7 +87,9 @@ async fn read_subject(
         latest: latest.version,
         schema_type: latest.schema_type,
         record: record_name(latest.schema_type, &latest.text),
-        references: latest.references.iter().map(|reference| name.qualify(&reference.subject)).collect(),
+        references: (latest.references.iter())
+            .map(|reference| StoredReference { subject: name.qualify(&reference.subject), ..reference.clone() })
+            .collect(),
         level: None,
     };
     let mut versions: HashMap<_, _> = index.with_text_of(&latest).iter().map(|file| (*file, latest.version)).collect();

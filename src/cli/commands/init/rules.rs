@@ -7,7 +7,7 @@ use wildmatch::WildMatch;
 
 use crate::api::{Level, SchemaType};
 use crate::cli::repository::paths;
-use crate::cli::repository::project::names_a_subject;
+use crate::cli::repository::project::{RuleReference, names_a_subject};
 
 /// The most files that get their own subject rule. More rules would make registrar.yaml hard to read.
 const MAX_FILES_WITH_RULES: usize = 50;
@@ -28,6 +28,7 @@ pub struct SubjectRule {
     pub path: String,
     pub subject: String,
     pub level: Option<Level>,
+    pub references: Vec<RuleReference>,
 }
 
 /// One rule for each subject that differs from the default, has a level, or is worth a review.
@@ -45,7 +46,12 @@ pub fn subject_rules(members: &[Member], levels: &BTreeMap<String, Level>) -> Ve
             let subject = if taken.insert(wanted.clone()) { wanted } else { &member.path };
             let level = levels.get(subject).copied();
             if *subject != default || subjects.len() > 1 || level.is_some() || needs_review {
-                rules.push(SubjectRule { path: member.path.clone(), subject: subject.clone(), level });
+                rules.push(SubjectRule {
+                    path: member.path.clone(),
+                    subject: subject.clone(),
+                    level,
+                    references: Vec::new(),
+                });
             }
         }
     }

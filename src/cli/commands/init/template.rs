@@ -31,9 +31,14 @@ fn environment_as_yaml(environment: &Environment, directory: &Path) -> String {
 pub fn render_project_file(layout: &Layout, directory: &Path) -> String {
     let include = yaml_list("include", layout.roots.iter().map(|root| quoted(&root.path)), "schemas");
     let exclude = yaml_list("exclude", layout.exclude.iter().map(|glob| quoted(glob)), r#""drafts/*""#);
-    let subjects = layout.subjects.iter().map(|SubjectRule { path, subject, level }| {
+    let subjects = layout.subjects.iter().map(|SubjectRule { path, subject, level, references }| {
         let level = level.map(|level| format!(", compatibility: {level}")).unwrap_or_default();
-        format!("{{files: {}, subject: {}{level}}}", quoted(path), quoted(subject))
+        let references: Vec<_> = (references.iter())
+            .map(|reference| format!("{{name: {}, subject: {}}}", quoted(&reference.name), quoted(&reference.subject)))
+            .collect();
+        let references =
+            if references.is_empty() { String::new() } else { format!(", references: [{}]", references.join(", ")) };
+        format!("{{files: {}, subject: {}{level}{references}}}", quoted(path), quoted(subject))
     });
     let formats =
         layout.formats.iter().map(|(glob, format)| format!("{{files: {}, schemaType: {format}}}", quoted(glob)));

@@ -4,7 +4,7 @@ use std::collections::HashMap;
 use std::path::PathBuf;
 use std::rc::Rc;
 
-use serde_json::json;
+use serde_json::{Value, json};
 
 use crate::api::Level;
 use crate::cli::codes;
@@ -13,7 +13,7 @@ use crate::cli::repository::formats::outline::SchemaFile;
 use crate::cli::repository::formats::plain::PlainFile;
 use crate::cli::repository::formats::validate::API_VERSION;
 use crate::cli::repository::paths;
-use crate::cli::repository::project::{Project, SubjectPlacement, resource_name};
+use crate::cli::repository::project::{Project, RuleReference, SubjectPlacement, resource_name};
 use crate::cli::repository::references::imports::ImportIndex;
 use crate::cli::repository::resources::resource::{Resource, Role, Source};
 
@@ -74,17 +74,14 @@ pub fn derive_resources(
     // References lead to a file's first subject.
     let names: HashMap<_, _> =
         targets.iter().rev().map(|target| (target.member.plain.key(), name(target.member, &target.subject))).collect();
+    let names_by_subject: HashMap<_, _> =
+        targets.iter().map(|target| (&*target.subject, name(target.member, &target.subject))).collect();
 
     let resource = |DerivedSubject { member, subject, level, lacks_record, is_default }: &DerivedSubject<'_>| {
         let (plain, body) = (&member.plain, &member.plain.body);
         let (references, problem) = index.resolve_references(plain);
-        // Use `follow: Always`: the files of one commit are compiled together, so their versions must move together.
-        let references: Vec<_> = references
-            .into_iter()
-            .map(
-                |(name, target)| json!({"name": name, "schemaRef": {"name": names[&target.key()]}, "follow": "Always"}),
-            )
-            .collect();
+        let found = references.into_iter().map(|(name, target)| (name, &*names[&target.key()])).collect();
+        let references = references_as_json(found, project.references_of(plain), &names_by_subject);
         let acknowledged: Vec<_> = project
             .acknowledgements_of(subject)
             .filter(|entry| !codes::COMMAND_LINE_WARNINGS.contains(&&*entry.code))
@@ -119,4 +116,24 @@ pub fn derive_resources(
         Resource::new(Document::for_plain_file(value, file), source)
     };
     targets.iter().map(resource).collect()
+}
+
+/// `found` has the references in a text, each with its Schema's name. `declared` renames them, or adds to them.
+fn references_as_json(
+    found: Vec<(String, &str)>,
+    declared: &[RuleReference],
+    schemas_by_subject: &HashMap<&str, String>,
+) -> Vec<Value> {
+    // Use `follow: Always`: the files of one commit are compiled together, so their versions must move together.
+    let to_schema = |name: &str, schema: &str| json!({"name": name, "schemaRef": {"name": schema}, "follow": "Always"});
+    let schema_of = |reference: &RuleReference| schemas_by_subject.get(&*reference.subject).map(String::as_str);
+    let is_replaced = |(name, schema): &&(String, &str)| {
+        declared.iter().any(|reference| reference.name == *name || schema_of(reference) == Some(schema))
+    };
+    let kept = found.iter().filter(|reference| !is_replaced(reference)).map(|(name, schema)| to_schema(name, schema));
+    let declared = declared.iter().map(|reference| match schema_of(reference) {
+        Some(schema) => to_schema(&reference.name, schema),
+        None => json!({"name": reference.name, "subject": reference.subject, "version": "latest"}),
+    });
+    kept.chain(declared).collect()
 }

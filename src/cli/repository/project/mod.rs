@@ -89,6 +89,19 @@ struct FileRule {
     compatibility: Option<Level>,
     /// Reads the files as schemas of this type, whatever their names and content.
     schema_type: Option<SchemaType>,
+    /// References that the files' texts do not show: to a subject without a file, or under another name.
+    #[serde(default)]
+    references: Vec<RuleReference>,
+}
+
+#[derive(Clone, Deserialize, PartialEq)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(deny_unknown_fields)]
+pub struct RuleReference {
+    /// The reference's name in the registry.
+    pub name: String,
+    /// The referenced subject.
+    pub subject: String,
 }
 
 #[derive(Clone, Deserialize)]
@@ -262,6 +275,11 @@ impl Project {
             );
         }
         self.rules.iter().filter(move |rule| names.iter().any(|name| glob_matches(&rule.files, name)))
+    }
+
+    /// The references of the first matching rule that has any.
+    pub fn references_of(&self, file: &PlainFile) -> &[RuleReference] {
+        self.matching_rules(file).map(|rule| &rule.references[..]).find(|all| !all.is_empty()).unwrap_or_default()
     }
 
     /// The subjects of a file, each with its level. There is at least one.
