@@ -66,14 +66,15 @@ impl Stage {
 pub struct Job<K, S> {
     pub object: K,
     pub stage: Stage,
-    state: ObjectState<S>,
+    /// Only a resource that is under way has one, because a run may have thousands.
+    state: Option<Box<ObjectState<S>>>,
     /// The result of the last reconcile, unless it is in sync.
     problem: Option<Box<Prediction>>,
 }
 
 impl<K: Managed, S: Default> Job<K, S> {
     pub fn new(object: K, stage: Stage) -> Self {
-        Job { object, stage, state: ObjectState::default(), problem: None }
+        Job { object, stage, state: None, problem: None }
     }
 
     pub fn reason(&self) -> Option<Reason> {
@@ -100,7 +101,7 @@ impl<K: Managed, S: Default> Job<K, S> {
 
 impl Job<SubjectConfig, ConfigState> {
     pub async fn reconcile(&mut self, env: &Arc<Env>, objects: &MemoryStore) {
-        let outcome = subject_config::drive::drive(&self.object, env, &mut self.state).await;
+        let outcome = subject_config::drive::drive(&self.object, env, self.state.get_or_insert_default()).await;
         let status = subject_config::status::status(&outcome);
         self.record(Prediction::of_config(&outcome, status.as_ref()));
         if status.is_some() {
@@ -114,11 +115,11 @@ impl Job<Schema, SchemaState> {
     pub async fn reconcile(&mut self, env: &Arc<Env>, objects: &MemoryStore) {
         // An interrupt may end this reconcile after its write.
         (self.stage, self.problem) = (Stage::Retrying, None);
-        let outcome = schema::drive::drive(&self.object, env, &mut self.state).await;
+        let outcome = schema::drive::drive(&self.object, env, self.state.get_or_insert_default()).await;
         let status = status(&outcome.observed, &outcome.plan, &outcome.before);
         self.record(Prediction::of_schema(&outcome, status.as_ref()));
         if let Some(status) = status {
-            self.state.own.confirm_reported(applied_from(&status).as_ref());
+            self.state.get_or_insert_default().own.confirm_reported(applied_from(&status).as_ref());
             self.object.status = Some(status);
             store(&objects.schemas, self.object.clone().into());
         }
@@ -127,7 +128,7 @@ impl Job<Schema, SchemaState> {
         } else if self.stage == Stage::InSync && outcome.observed.inputs.is_following() {
             self.stage = Stage::Waiting;
         } else if self.stage == Stage::InSync {
-            self.state = ObjectState::default();
+            self.state = None;
         }
     }
 }

@@ -5,7 +5,7 @@
 mod job;
 
 use std::cell::Cell;
-use std::collections::HashSet;
+use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -41,29 +41,32 @@ pub struct Run {
 
 impl Run {
     /// `planned` is the dry run of `manifests`. Only the resources that it would change are reconciled.
-    pub async fn prepare(manifests: Manifests, planned: &Planned, secrets: Objects) -> Result<Run, Duplicate> {
+    pub async fn prepare(mut manifests: Manifests, planned: Planned, secrets: Objects) -> Result<Run, Duplicate> {
+        let Planned { configs: planned_configs, schemas, predictions, .. } = planned;
+        let is_unchanged = |kind, key| {
+            predictions.get(&(kind, key)).is_some_and(|prediction| prediction.expected == Expected::Unchanged)
+        };
         let latest = |schema: &Schema| schema.status.as_ref().and_then(|status| status.latest_version);
-        let planned_on = planned.schemas.iter().map(|schema| (key_of(schema), latest(schema).unwrap_or(0))).collect();
-        let manifests = Manifests { schemas: planned.schemas.clone(), ..manifests };
+        let planned_on = schemas.iter().map(|schema| (key_of(schema), latest(schema).unwrap_or(0))).collect();
+        // Loading resets a status, but other Schemas need the whole status of one that is not reconciled.
+        let unchanged = schemas.iter().filter(|schema| is_unchanged(ManagedKind::Schema, key_of(*schema)));
+        let mut statuses: HashMap<_, _> = unchanged.map(|schema| (key_of(schema), schema.status.clone())).collect();
+        manifests.schemas = schemas;
         let adjust = |env, _: &Manifests| Env { mode: RunMode::Apply, planned_on, ..env };
         let Loaded { env, objects, configs, schemas, .. } = load(manifests, secrets, adjust).await?;
-        let is_unchanged = |kind, key| {
-            planned.predictions.get(&(kind, key)).is_some_and(|prediction| prediction.expected == Expected::Unchanged)
-        };
         let mut run = Run { env, objects, configs: Vec::new(), schemas: Vec::new() };
-        for (config, as_planned) in configs.into_iter().zip(&planned.configs) {
+        for (config, as_planned) in configs.into_iter().zip(planned_configs) {
             if is_unchanged(ManagedKind::SubjectConfig, key_of(&config)) {
                 store(&run.objects.configs, as_planned.clone());
-                run.configs.push(Job::new(as_planned.clone(), Stage::InSync));
+                run.configs.push(Job::new(as_planned, Stage::InSync));
             } else {
                 run.configs.push(Job::new(config, Stage::New));
             }
         }
-        for (schema, as_planned) in schemas.into_iter().zip(&planned.schemas) {
-            if is_unchanged(ManagedKind::Schema, key_of(&schema)) {
-                store(&run.objects.schemas, as_planned.clone().into());
-            } else {
-                run.schemas.push(Job::new(schema, Stage::New));
+        for schema in schemas {
+            match statuses.remove(&key_of(&schema)) {
+                Some(status) => store(&run.objects.schemas, Schema { status, ..schema }.into()),
+                None => run.schemas.push(Job::new(schema, Stage::New)),
             }
         }
         Ok(run)

@@ -1,5 +1,6 @@
 //! The connection of one registry resource: client, limits, circuit breaker and server info.
 
+mod absences;
 pub mod backup_report;
 mod deleted_secret;
 pub mod findings;
@@ -26,6 +27,7 @@ use std::time::Duration;
 use tokio::sync::{Notify, Semaphore, watch};
 use tokio::time::Instant;
 
+use self::absences::Absences;
 use self::backup_report::BackupReport;
 use self::deleted_secret::DeletedSecret;
 use self::ledger::{Backups, Ledger};
@@ -83,6 +85,7 @@ pub struct Connection {
     pub versions: VersionCache,
     /// Recent reads of subjects, shared by the SchemaConsumers of each subject.
     pub views: SubjectViews,
+    pub absences: Absences,
     /// The result of one bulk read, and its time.
     pub listing: tokio::sync::OnceCell<(Instant, Listing)>,
     /// Whether a drift check has begun. From then on, reconciles read the registry instead of the cached `listing`.
@@ -160,6 +163,7 @@ impl Connection {
             reconnect: Notify::new(),
             versions: VersionCache::default(),
             views: SubjectViews::default(),
+            absences: Absences::default(),
             listing: Default::default(),
             is_swept: false.into(),
             backup: Mutex::default(),

@@ -29,7 +29,6 @@ macro_rules! tracked {
 
 impl Connection {
     tracked! {
-        latest(subject: &Subject) -> Option<Stored>;
         version(subject: &Subject, version: Version) -> Option<Stored>;
         versions(subject: &Subject) -> Vec<Version>;
         highest_version(subject: &Subject) -> Option<i64>;
@@ -41,6 +40,17 @@ impl Connection {
         is_known_to_store_rules(rule_type: &str) -> bool;
         subjects() -> Option<BTreeSet<String>>;
         all_versions() -> Vec<Stored>;
+    }
+
+    pub async fn latest(&self, subject: &Subject) -> Result<Option<Stored>> {
+        if self.absences.lacks(subject, async { Box::pin(self.subjects()).await.ok().flatten() }).await {
+            return Ok(None);
+        }
+        let latest = self.track(self.client.latest(subject).await)?;
+        if latest.is_none() {
+            self.absences.record_miss();
+        }
+        Ok(latest)
     }
 
     /// Like [`track`](Self::track), but returns the client's error for callers that match on it.

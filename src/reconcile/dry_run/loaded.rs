@@ -54,13 +54,16 @@ pub async fn load(
         ..environment(objects.clone(), secrets)
     };
     let env = Arc::new(adjust(env, &manifests));
-    let Manifests { registries, mut configs, mut schemas, mut consumers, unedited, .. } = manifests;
+    let Manifests { registries, mut configs, mut schemas, mut consumers, unedited, is_for_apply, .. } = manifests;
     for mut registry in registries {
         registry.spec.management = if env.mode == RunMode::Apply { Management::Full } else { Management::Observe };
         store(&objects.registries, registry.clone());
         // Ownership depends on the probed identity. Errors are reported on the resources that use the registry.
         if let Ok(connection) = env.connect(&registry) {
             let _ = connection.server().await;
+            if is_for_apply && env.mode == RunMode::OneShot {
+                connection.absences.enable();
+            }
         }
     }
     for config in &mut configs {

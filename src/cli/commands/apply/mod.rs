@@ -122,9 +122,10 @@ impl Apply<'_> {
         refuse(reasons)?;
 
         let changes = plan.count_with_action(Action::Create) + plan.count_with_action(Action::Update);
-        let applied = if changes == 0 { Vec::new() } else { self.write(manifests, &planned, changes).await? };
+        let before = outcome::seen_by_plan(&planned.schemas);
+        let applied = if changes == 0 { Vec::new() } else { self.write(manifests, planned, changes).await? };
         global::mark_applied(&mut checked);
-        outcome::report_outcome(catalog, &mut checked, &planned.schemas, applied);
+        outcome::report_outcome(catalog, &mut checked, &before, applied);
         let is_unfinished = checked.iter().any(|(resource, entry)| {
             resource.consumer().is_none() && matches!(entry.action, Action::Rejected | Action::Unknown)
         });
@@ -143,7 +144,7 @@ impl Apply<'_> {
         new_registry::doubt(&missing, &present, self.earlier, self.remote).await
     }
 
-    async fn write(&self, manifests: Manifests, planned: &Planned, changes: usize) -> Result<Vec<Applied>, CliError> {
+    async fn write(&self, manifests: Manifests, planned: Planned, changes: usize) -> Result<Vec<Applied>, CliError> {
         let run = Run::prepare(manifests, planned, self.remote.secrets.clone()).await;
         let run = run.map_err(|error| CliError::Usage(error.to_string()))?;
         if self.arguments.global {

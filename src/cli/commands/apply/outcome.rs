@@ -10,11 +10,11 @@ use crate::cli::verdict::preflight::{CheckedResources, empty_entry};
 use crate::reconcile::apply::{Applied, Ending};
 use crate::reconcile::dry_run::one_shot::Predictions;
 use crate::reconcile::dry_run::prediction::Prediction;
-use crate::reconcile::key_of;
+use crate::reconcile::{ObjectKey, key_of};
 
 /// What the plan saw of a Schema's subject.
 #[derive(Clone, Copy, Default)]
-struct Before {
+pub struct Before {
     /// The version and id that the Schema had.
     applied: Option<(i64, i64)>,
     /// The level in force, if the plan was only to set another one.
@@ -33,15 +33,22 @@ impl Before {
 }
 
 /// `planned` has the Schemas with the statuses of the dry run.
-pub fn report_outcome(catalog: &Catalog, checked: &mut CheckedResources, planned: &[Schema], applied: Vec<Applied>) {
-    let before: HashMap<_, _> = planned.iter().map(|schema| (key_of(schema), Before::of(schema))).collect();
+pub fn seen_by_plan(planned: &[Schema]) -> HashMap<ObjectKey, Before> {
+    planned.iter().filter_map(|schema| Some((key_of(schema), Before::of(schema)?))).collect()
+}
+
+pub fn report_outcome(
+    catalog: &Catalog,
+    checked: &mut CheckedResources,
+    before: &HashMap<ObjectKey, Before>,
+    applied: Vec<Applied>,
+) {
     let mut endings: HashMap<_, _> = applied.into_iter().map(|it| ((it.kind, it.key), it.ending)).collect();
     let mut failures = Predictions::new();
     for (resource, entry) in checked.iter_mut() {
         let Some(kind) = resource.managed_kind().filter(|kind| *kind != ManagedKind::SchemaConsumer) else { continue };
         let key = (kind, resource.key.clone());
-        let before =
-            before.get(&resource.key).copied().flatten().filter(|_| kind == ManagedKind::Schema).unwrap_or_default();
+        let before = before.get(&resource.key).copied().filter(|_| kind == ManagedKind::Schema).unwrap_or_default();
         let level = resource
             .schema()
             .map_or(resource.config().and_then(|it| it.spec.compatibility), |it| it.spec.compatibility);

@@ -166,3 +166,18 @@ async fn global_level_binds_always_and_is_written_only_when_asked(#[case] file: 
     assert_eq!(setting.level("").as_deref(), Some("FULL"));
     setting.apply_without_writes("--global", 0, "").await;
 }
+
+#[tokio::test]
+async fn large_plan_lists_the_subjects_and_still_finds_a_foreign_one() {
+    let setting = Setting::new().await;
+    for number in 0..200 {
+        setting.workspace.write(&format!("schemas/{number:03}-value.avsc"), record("Order", B));
+    }
+    setting.register("199-value", "Order", A);
+
+    setting.apply_without_writes("--new-registry", 1, "199 new, 1 rejected").await;
+
+    let reads =
+        setting.fake.log().iter().filter(|logged| logged.request.path.ends_with(&["latest".to_owned()])).count();
+    assert!((100..150).contains(&reads), "{reads}");
+}
