@@ -172,3 +172,36 @@ async fn of_two_equal_files_the_imported_one_is_the_source() {
 
     workspace.expect(&format!("apply {}", flags(&fake.url())), 0, "2 unchanged").await;
 }
+
+#[tokio::test]
+async fn level_of_a_context_is_declared_for_its_subjects() {
+    let (workspace, fake, plain) = started().await;
+    workspace.write("Order.avsc", record("Order", "id:int"));
+    add(&plain, ":.eu:orders-value", "Order", "id:int").await;
+    plain.set_level(":.eu:", "FULL").await;
+
+    workspace.expect(&format!("init {}", flags(&fake.url())), 0, "FULL; that is its context's level").await;
+
+    assert!(workspace.read("registrar.yaml").contains(r#"subject: ":.eu:orders-value", compatibility: FULL"#));
+}
+
+#[tokio::test]
+async fn references_keep_the_order_that_the_registry_has() {
+    let (workspace, fake, plain) = started().await;
+    let user =
+        "syntax = \"proto3\";\nimport \"rules.proto\";\nimport \"click.proto\";\nmessage Visit { Click click = 1; }\n";
+    workspace.write("click.proto", PROTO);
+    workspace.write("visit.proto", user);
+    plain.register("click", "PROTOBUF", PROTO).await.ok();
+    plain.register("rules", "PROTOBUF", "syntax = \"proto3\";\nmessage Rules {}\n").await.ok();
+    let references =
+        ["rules", "click"].map(|name| json!({"name": format!("{name}.proto"), "subject": name, "version": 1}));
+    plain.register_referring("visits-value", "PROTOBUF", user, json!(references)).await.ok();
+    workspace.expect(&format!("init {}", flags(&fake.url())), 0, "").await;
+
+    workspace.expect("generate", 0, "").await;
+
+    let generated = workspace.read("manifests/visits-value.yaml");
+    let positions = ["name: rules.proto", "name: click.proto"].map(|line| generated.find(line).expect(line));
+    assert!(positions.is_sorted(), "{generated}");
+}

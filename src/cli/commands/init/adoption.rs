@@ -81,7 +81,7 @@ impl Adoption {
             let stem = file.path.file_stem().unwrap_or_default().to_string_lossy();
             for subject in own.iter().map(|found| &self.registered.subjects[found.subject]) {
                 let is_default = own.len() == 1 && names_a_subject(&stem) && stem == subject.name;
-                let references = self.hidden_references(file, subject);
+                let references = self.references_for_rule(file, subject);
                 if !is_default || subject.level.is_some() || !references.is_empty() {
                     rules.push(SubjectRule {
                         path: file.name.clone(),
@@ -99,16 +99,19 @@ impl Adoption {
         self.placed_subjects.contains(subject)
     }
 
-    /// The references of a subject that would not be found from its file's text.
-    fn hidden_references(&self, file: &SchemaFile, subject: &RegisteredSubject) -> Vec<RuleReference> {
-        let is_found = |reference: &&StoredReference| {
+    /// A subject's references, unless its file's text shows them all. The registry's lookup depends on their order, so
+    /// a rule lists either all or none.
+    fn references_for_rule(&self, file: &SchemaFile, subject: &RegisteredSubject) -> Vec<RuleReference> {
+        let is_found = |reference: &StoredReference| {
             let is_named_by_text =
                 file.body.schema_type == SchemaType::Json || file.body.uses.contains(&reference.name);
             is_named_by_text && self.has_source(&reference.subject)
         };
-        let hidden = subject.references.iter().filter(|reference| !is_found(reference));
-        hidden
-            .map(|reference| RuleReference { name: reference.name.clone(), subject: reference.subject.clone() })
+        if subject.references.iter().all(is_found) {
+            return Vec::new();
+        }
+        let all = subject.references.iter();
+        all.map(|reference| RuleReference { name: reference.name.clone(), subject: reference.subject.clone() })
             .collect()
     }
 
@@ -157,6 +160,9 @@ impl Adoption {
         let subject = &subjects[found.subject];
         let level = subject.level.map(|level| format!(", {level}")).unwrap_or_default();
         let mut parts = vec![format!("{}, version {version}{level}", subject.name)];
+        if subject.inherits_level {
+            parts.push("that is its context's level, which apply will set on the subject".to_owned());
+        }
         if version < subject.latest {
             parts.push(format!("version {} is newer, so update the file", subject.latest));
         }

@@ -30,8 +30,9 @@ pub struct RegisteredSubject {
     pub schema_type: SchemaType,
     pub record: Option<String>,
     pub references: Vec<StoredReference>,
-    /// Its own level.
+    /// Its own level, or that of its context if the global one differs.
     pub level: Option<Level>,
+    pub inherits_level: bool,
 }
 
 /// A file that has the content of a version. `file` and `subject` are positions.

@@ -91,6 +91,7 @@ async fn read_subject(
             .map(|reference| StoredReference { subject: name.qualify(&reference.subject), ..reference.clone() })
             .collect(),
         level: None,
+        inherits_level: false,
     };
     let mut versions: HashMap<_, _> = index.with_text_of(&latest).iter().map(|file| (*file, latest.version)).collect();
     let is_open = |file: &usize| !versions.contains_key(file) && subject.resembles(&index.files[*file]);
@@ -109,8 +110,12 @@ async fn read_subject(
             versions.extend(found.max(versions.get(&file).copied()).map(|version| (file, version)));
         }
     }
-    if !versions.is_empty() {
-        subject.level = connection.level(&name, &session.server.global).await?.and_then(|level| level.own);
+    if !versions.is_empty()
+        && let Some(in_force) = connection.level(&name, &session.server.global).await?
+    {
+        let is_global = name.context().is_none() || Some(in_force.level) == session.server.global.level;
+        subject.inherits_level = in_force.own.is_none() && !is_global;
+        subject.level = in_force.own.or(subject.inherits_level.then_some(in_force.level));
     }
     Ok(Some((subject, versions)))
 }
