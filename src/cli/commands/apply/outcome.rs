@@ -11,6 +11,7 @@ use crate::reconcile::apply::{Applied, Ending};
 use crate::reconcile::dry_run::one_shot::Predictions;
 use crate::reconcile::dry_run::prediction::Prediction;
 use crate::reconcile::{ObjectKey, key_of};
+use crate::registry::LevelSource;
 
 /// What the plan saw of a Schema's subject.
 #[derive(Clone, Copy, Default)]
@@ -19,15 +20,22 @@ pub struct Before {
     applied: Option<(i64, i64)>,
     /// The level in force, if the plan was only to set another one.
     replaced_level: Option<Level>,
+    /// The level that was to be set before a new version.
+    planned_level: Option<Level>,
 }
 
 impl Before {
     fn of(schema: &Schema) -> Option<Before> {
         let status = schema.status.as_ref()?;
         let level = status.compatibility.as_ref().filter(|_| status.candidate.is_none()).and_then(|it| it.level);
+        let planned = status
+            .compatibility
+            .as_ref()
+            .filter(|it| status.latest_version.is_some() && it.level_source == Some(LevelSource::Planned.to_string()));
         Some(Before {
             applied: status.last_applied.as_ref().map(|applied| (applied.version, applied.id)),
             replaced_level: level,
+            planned_level: planned.and_then(|it| it.level),
         })
     }
 }
@@ -73,7 +81,11 @@ fn mark_in_sync(entry: &mut Entry, before: Before, after: Option<(i64, i64)>, le
     let done = match (after, before.replaced_level.zip(level)) {
         _ if entry.action == Action::Unchanged => None,
         (None, _) => Some(level.map_or("applied".to_owned(), |level| format!("applied, with the level {level}"))),
-        _ if after != before.applied => Some("registered".to_owned()),
+        _ if after != before.applied => Some(
+            before
+                .planned_level
+                .map_or("registered".to_owned(), |level| format!("changed the level to {level}, and registered")),
+        ),
         (_, Some((old, new))) if old != new => Some(format!("changed the level from {old} to {new}")),
         (_, Some((_, new))) => Some(format!("set the level {new}")),
         // The registry took the text for the version that it has already.

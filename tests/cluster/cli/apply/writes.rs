@@ -59,7 +59,7 @@ async fn level_is_set_before_the_version_of_the_same_commit() {
     setting.workspace.write("registrar.yaml", "include: [schemas]\ncompatibility: NONE\n");
     setting.commit_orders("id:int");
 
-    setting.apply("", 0, "registered: version 2").await;
+    setting.apply("", 0, "changed the level to NONE, and registered: version 2").await;
 }
 
 #[tokio::test]
@@ -179,5 +179,6 @@ async fn large_plan_lists_the_subjects_and_still_finds_a_foreign_one() {
 
     let reads =
         setting.fake.log().iter().filter(|logged| logged.request.path.ends_with(&["latest".to_owned()])).count();
-    assert!((100..150).contains(&reads), "{reads}");
+    // There are two plans, before and after the search in git history.
+    assert!((200..300).contains(&reads), "{reads}");
 }
