@@ -27,15 +27,14 @@ pub struct Before {
 impl Before {
     fn of(schema: &Schema) -> Option<Before> {
         let status = schema.status.as_ref()?;
-        let level = status.compatibility.as_ref().filter(|_| status.candidate.is_none()).and_then(|it| it.level);
-        let planned = status
-            .compatibility
-            .as_ref()
-            .filter(|it| status.latest_version.is_some() && it.level_source == Some(LevelSource::Planned.to_string()));
+        let compatibility = status.compatibility.as_ref();
+        let level = compatibility.and_then(|compatibility| compatibility.level);
+        let source = compatibility.and_then(|compatibility| compatibility.level_source.clone());
+        let is_planned = status.latest_version.is_some() && source == Some(LevelSource::Planned.to_string());
         Some(Before {
             applied: status.last_applied.as_ref().map(|applied| (applied.version, applied.id)),
-            replaced_level: level,
-            planned_level: planned.and_then(|it| it.level),
+            replaced_level: level.filter(|_| status.candidate.is_none()),
+            planned_level: level.filter(|_| is_planned),
         })
     }
 }

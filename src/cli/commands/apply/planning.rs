@@ -42,7 +42,12 @@ impl Planner<'_> {
         }
         let planned = self.dry_run(manifests).await?;
         let edited: Vec<_> = self.schemas.iter().copied().filter(|placed| may_be_edited(placed, &planned)).collect();
-        if edited.is_empty() {
+        // History was not consulted for a Schema without a verdict, so a later plan must not pass it.
+        let has_no_verdict = |placed: &&PlacedSchema| {
+            prediction_of(&planned, &placed.resource.key)
+                .is_some_and(|prediction| prediction.expected == Expected::Unknown)
+        };
+        if edited.is_empty() || self.schemas.iter().any(has_no_verdict) {
             return Ok(planned);
         }
         let search = OwnershipSearch { earlier: self.earlier, manifests, remote: self.remote };
@@ -82,7 +87,7 @@ fn may_be_edited(placed: &PlacedSchema, without_status: &Planned) -> bool {
     // Only an earlier version shows that an entry of a data contract was removed.
     let has_contract = spec.is_some_and(has_contract);
     match prediction.expected {
-        Expected::Create | Expected::Unknown => false,
+        Expected::Create => false,
         Expected::Unchanged => has_contract || prediction.verdict.reason == Reason::Superseded,
         _ => true,
     }

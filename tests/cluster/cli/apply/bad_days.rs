@@ -117,3 +117,18 @@ async fn version_that_arrives_during_the_write_is_reported() {
 
     tokio::join!(setting.apply("", 1, "another client registered version 2 in the same moment"), overtake);
 }
+
+#[tokio::test]
+async fn error_in_the_first_plan_does_not_skip_the_search_in_history() {
+    let setting = Setting::with_history(&[A]).await;
+    setting.register("users-value", "User", A);
+    setting.workspace.write("schemas/users-value.avsc", record("User", B));
+    setting.commit_orders(B);
+    setting.commit_orders(C);
+    setting.register("orders-value", "Order", C);
+    setting.workspace.git("checkout --quiet HEAD~");
+    let denied = Fault::Reply(Answer::error(403, 40301, "User is denied"));
+    setting.fake.fail("GET /subjects/orders-value/versions/latest", 1, denied);
+
+    setting.apply_without_writes("--adopt", 2, "User is denied").await;
+}
