@@ -128,7 +128,7 @@ async fn error_in_the_first_plan_does_not_skip_the_search_in_history() {
     setting.register("orders-value", "Order", C);
     setting.workspace.git("checkout --quiet HEAD~");
     let denied = Fault::Reply(Answer::error(403, 40301, "User is denied"));
-    setting.fake.fail("GET /subjects/orders-value/versions/latest", 1, denied);
+    setting.fake.fail("GET /subjects/{}/versions/latest", 1, denied);
 
     setting.apply_without_writes("--adopt", 2, "User is denied").await;
 }
