@@ -4,6 +4,7 @@
 mod model;
 
 use std::collections::BTreeMap;
+use std::process::Command;
 
 use fastrand::Rng;
 use futures::{StreamExt, stream};
@@ -156,10 +157,17 @@ impl History<'_> {
         Applied { checkout, before, writes: writes(&self.fake), after: state(&self.fake) }
     }
 
-    /// Lets the operator apply the same commit, and waits until it has.
-    async fn deploy(&self) {
-        let resources = self.repository.resources(self.stage);
-        self.stage.apply_together(&resources).await;
+    /// Lets the operator apply the same commit, and waits until it has. `beside` runs once the cluster has the commit.
+    async fn deploy(&self, beside: Option<Command>) {
+        let (resources, mut process) = (self.repository.resources(self.stage), None);
+        let start = async || {
+            self.stage.apply_all(&resources).await;
+            process = beside.map(|command| Process::start("apply", command, &self.workspace.0.join(".git/beside.log")));
+        };
+        self.stage.as_one_apply(start).await;
+        if let Some(process) = &mut process {
+            process.exit(TIMEOUT).await;
+        }
         let mut latest = None;
         for resource in &resources {
             let name = resource["metadata"]["name"].as_str().expect("a name");
@@ -197,8 +205,7 @@ async fn apply_leaves_the_registry_that_the_operator_leaves(#[case] case: u64, #
     for number in 0..COMMITS {
         let applied = history.commit_and_apply(number).await;
         let (case, line) = (format!("seed {seed}, commit {number}"), apply_line(&of_operator));
-        let beside = async { if is_beside_the_operator { Some(applied.checkout.pipe(&line, "").await) } else { None } };
-        tokio::join!(history.deploy(), beside);
+        history.deploy(is_beside_the_operator.then(|| applied.checkout.command(&line))).await;
         assert_eq!(applied.after, state(&of_operator), "{case}");
         history.fake.clear_log();
         history.workspace.expect(&apply_line(&history.fake), 0, "").await;
