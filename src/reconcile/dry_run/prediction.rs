@@ -3,9 +3,9 @@
 use std::sync::Arc;
 
 use crate::api::{AdviceStatus, Reason, SchemaConsumerStatus, SchemaStatus, SubjectConfigStatus, ViolationStatus};
+use crate::policy::PolicyReview;
 use crate::reconcile::consumer::impact::Affected;
 use crate::reconcile::schema::evaluate::Work;
-use crate::reconcile::schema::observed::PolicyReview;
 use crate::reconcile::schema::report::advice::NOT_FINDABLE;
 use crate::reconcile::schema::report::{external, status, verdicts};
 use crate::reconcile::schema::{self, Change, Plan, Step};

@@ -13,7 +13,7 @@ use crate::api::{
 use crate::compat::advice::Advice;
 use crate::compat::diff::Changes;
 use crate::compat::model::direction::UpgradeOrder;
-use crate::policy::{Trap, Violation};
+use crate::policy::{PolicyReview, Violation};
 use crate::reconcile::consumer::impact::Affected;
 use crate::reconcile::settings::Inheritance;
 use crate::reconcile::{Claim, Failed, InputError, ObjectKey, RegistryFailure, Timings};
@@ -70,23 +70,6 @@ pub struct Observed {
     pub consumers: Consumers,
     /// None unless an edit is waiting, and the subject was read.
     pub policies: Option<PolicyReview>,
-}
-
-/// What the policies say about a pending change.
-#[derive(Clone, Debug, Default)]
-pub struct PolicyReview {
-    /// Blocking ones first.
-    pub(crate) violations: Vec<Violation>,
-    /// The advice on a first version.
-    pub(crate) trap: Option<Trap>,
-}
-
-impl PolicyReview {
-    /// Drops the advice if a policy reports the same.
-    pub(crate) fn new(violations: Vec<Violation>, trap: Option<Trap>) -> PolicyReview {
-        let trap = trap.filter(|trap| violations.iter().all(|violation| violation.rule != trap.rule));
-        PolicyReview { violations, trap }
-    }
 }
 
 /// What is known about the consumers of a subject.

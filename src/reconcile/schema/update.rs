@@ -3,10 +3,11 @@
 use std::time::Duration;
 
 use super::contract::{Difference, Entry};
-use super::observed::{ConsumerVerdicts, Levels, PolicyReview, RecordedIds, SubjectSnapshot, Unread};
+use super::observed::{ConsumerVerdicts, Levels, RecordedIds, SubjectSnapshot, Unread};
 use super::references::Declared;
 use super::{Answer, Applied, ConfigView, Declarer, Evaluation, Observed, RegistryView};
 use crate::api::{AdviceStatus, BrokenDependent, DriftPolicy, Level, Mode, ReferenceStatus, SchemaType};
+use crate::policy::PolicyReview;
 use crate::reconcile::{Failed, InputError, NoSession, RegistryFailure};
 use crate::registry::{LevelInForce, LevelSource};
 use crate::schema::Fingerprint;

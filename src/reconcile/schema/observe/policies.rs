@@ -1,11 +1,16 @@
 //! Judges a pending change by the policies of its registry, and looks for the traps of a first version. Reads only.
 
-use crate::api::{Enforcement, ManagedKind, Schema, SchemaRegistry, SchemaType};
-use crate::policy::{self, Import, Namespace, Origin, Past, PolicySet, Problem, Scope, Trap, Violation, next_tags};
+use std::iter;
+
+use crate::api::{Enforcement, ManagedKind, Reason, Schema, SchemaRegistry, SchemaType};
+use crate::policy::{
+    self, Import, Namespace, Origin, Past, PolicyReview, PolicySet, Problem, Scope, Trap, Violation, next_tags,
+};
+use crate::reconcile::common::object::registry_name;
 use crate::reconcile::connection::registry_id::RegistryId;
 use crate::reconcile::env::GivenPolicies;
+use crate::reconcile::failure::RegistryFailure;
 use crate::reconcile::history::for_policies::{PastReader, policy_version, with_imports};
-use crate::reconcile::schema::observed::PolicyReview;
 use crate::reconcile::schema::{Observed, SchemaState, Target, Update, contract};
 use crate::reconcile::{Env, ObjectKey, Result, Session, context_of, key_of};
 use crate::registry::Comparison;
@@ -22,7 +27,7 @@ pub async fn observe(
     if !observed.is_pending() || is_latest || observed.settings.is_replica {
         return Ok(None);
     }
-    let GivenPolicies { mut scope, stand_in } = policies_of(schema, target);
+    let GivenPolicies { mut scope, stand_in } = policies_of(schema, target)?;
     let is_first = observed.latest().is_none() && observed.last_applied.is_none() && stand_in.is_none();
     let mut violations = Vec::new();
     if scope.has_policies() {
@@ -37,33 +42,38 @@ pub async fn observe(
 }
 
 /// The policies are read from the cache, because a connection outlives an edit of them.
-fn policies_of(schema: &Schema, target: &Target) -> GivenPolicies {
+fn policies_of(schema: &Schema, target: &Target) -> Result<GivenPolicies> {
     let (env, key) = (&target.session.env, key_of(schema));
     if let Some(given) = env.given_policies.get(&key) {
-        return given.clone();
+        return Ok(given.clone());
     }
     let labels = env.resources.namespace(&key.namespace).map(|info| info.labels.clone());
     let scope = Scope {
-        sets: sets_of(&target.session.connection.registry, &target.session.registry_id(), env),
+        sets: sets_of(&target.session.connection.registry, &target.session.registry_id(), env)?,
         subjects: vec![target.subject.without_default_context().to_owned()],
         is_key: target.is_key,
         namespace: Namespace { name: Some(key.namespace), labels },
         ..Scope::default()
     };
-    GivenPolicies { scope, stand_in: None }
+    Ok(GivenPolicies { scope, stand_in: None })
 }
 
 /// The policies of a registry resource, and of the ClusterSchemaRegistries for the same registry.
-fn sets_of(registry: &ObjectKey, id: &RegistryId, env: &Env) -> Vec<PolicySet> {
-    let set = |key, origin| {
-        env.with_registry(key, |registry: &SchemaRegistry| PolicySet {
+/// Fails if one has just been deleted, because its policies are then unknown.
+fn sets_of(registry: &ObjectKey, id: &RegistryId, env: &Env) -> Result<Vec<PolicySet>> {
+    let read = |key, origin| {
+        let set = env.with_registry(key, |registry: &SchemaRegistry| PolicySet {
             policies: registry.spec.policies.as_slice().into(),
             context: context_of(&registry.spec).map(str::to_owned),
             origin,
+        });
+        set.ok_or_else(|| {
+            let message = format!("the policies of {} cannot be read; the change waits for them", registry_name(key));
+            RegistryFailure::transient(Reason::RegistryNotFound, message)
         })
     };
-    let shared = id.governing().filter_map(|shared| set(shared, Origin::Shared));
-    set(registry, Origin::Own).into_iter().chain(shared).collect()
+    let shared = id.governing().map(|shared| read(shared, Origin::Shared));
+    iter::once(read(registry, Origin::Own)).chain(shared).collect()
 }
 
 /// Adds the policies of the Schemas that own the imported subjects.
@@ -75,7 +85,9 @@ fn add_sets_of_imports(scope: &mut Scope, imports: &[Import], session: &Session)
             return Some(given.scope.sets.clone());
         }
         let registry = env.index().claims(ManagedKind::Schema).claimant(&owner)?.registry.clone();
-        Some(sets_of(&registry, &env.registry_id_at(&registry)?, env))
+        // Without its policies, the import counts as not covered, and so is judged.
+        let sets = env.registry_id_at(&registry).and_then(|id| sets_of(&registry, &id, env).ok());
+        Some(sets.unwrap_or_default())
     };
     let known = imports.iter().filter_map(|import| Some((import.subject.clone(), of_owner(&import.subject)?)));
     scope.sets_of_imports.extend(known);
@@ -158,4 +170,30 @@ async fn trap(scope: &Scope, observed: &Observed, target: &Target) -> Option<Tra
     let trap = session.blocking(move || policy::trap(&version, &levels)).await??;
     let is_lenient = is_json && Comparison::of(&settings(target).await.ok()?).is_lenient;
     (!is_lenient).then_some(trap)
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+
+    use serde_json::json;
+
+    use super::*;
+    use crate::reconcile::dry_run::loaded::environment;
+    use crate::reconcile::dry_run::manifests::{MemoryStore, store};
+
+    #[test]
+    fn registry_resource_that_has_left_the_cache_is_not_taken_for_one_without_policies() {
+        let registry = json!({"metadata": {"name": "main", "namespace": "shop"}, "spec": {"urls": ["http://a"]}});
+        let registry: SchemaRegistry = serde_json::from_value(registry).unwrap();
+        let objects = Arc::new(MemoryStore::default());
+        let env = environment(objects.clone(), Default::default());
+        let (key, id) = (key_of(&registry), env.registry_id(&registry));
+
+        let failure = sets_of(&key, &id, &env).unwrap_err();
+        assert!(failure.passes && failure.message.contains(r#"SchemaRegistry "main""#), "{failure:?}");
+
+        store(&objects.registries, registry);
+        assert_eq!(sets_of(&key, &id, &env).unwrap().len(), 1);
+    }
 }
