@@ -37,7 +37,7 @@ pub struct Comparison<'a> {
 
 impl<'a> Comparison<'a> {
     pub fn new(candidate: &'a Version, past: &'a Past, excuses: bool) -> Result<Comparison<'a>, String> {
-        let previous = past.previous.as_ref().map(|it| it.parse().map_err(|why| format!("in {}, {why}", it.name)));
+        let previous = past.previous.as_ref().map(parse_earlier);
         Ok(Comparison { candidate, past, new: candidate.parse()?, previous: previous.transpose()?, excuses })
     }
 
@@ -52,7 +52,7 @@ impl<'a> Comparison<'a> {
         }
         let older = self.past.older.iter().filter(|_| level.is_transitive());
         for version in self.past.rivals.iter().chain(older) {
-            let Some(old) = parse_older(version)? else { continue };
+            let old = parse_earlier(version)?;
             let mut found = breaks(level, &self.new, &old, &mut budget)?;
             if let Some(previous) = self.previous.as_ref().filter(|_| self.excuses && !found.is_empty()) {
                 let known = breaks(level, previous, &old, &mut budget)?;
@@ -89,7 +89,7 @@ impl<'a> Comparison<'a> {
 
     /// The advice on the change from a version before the previous one, or beside it, that the previous one does not get.
     fn advice_since(&self, version: &Version, adviser: Adviser) -> Result<Vec<Advice>, String> {
-        let Some(old) = parse_older(version)? else { return Ok(Vec::new()) };
+        let old = parse_earlier(version)?;
         let previous = self.previous.as_ref().filter(|_| self.excuses);
         let known = previous.map(|previous| adviser.on(previous, &old, version)).transpose()?.unwrap_or_default();
         let mut found = adviser.on(&self.new, &old, version)?;
@@ -146,12 +146,9 @@ impl<'a> Comparison<'a> {
 const UNDO: &str = "undo that change, or use a new subject";
 const ASK: &str = "ask for an exception";
 
-/// None for a text that does not parse, with which the previous version could not be compared either.
-fn parse_older(version: &Version) -> Result<Option<Parsed>, String> {
-    match version.parse() {
-        Err(why) if version.has_unread_import() => Err(format!("in {}, {why}", version.name)),
-        parsed => Ok(parsed.ok()),
-    }
+/// Parses a version before the candidate. The error names it.
+fn parse_earlier(version: &Version) -> Result<Parsed, String> {
+    version.parse().map_err(|why| format!("in {}, {why}", version.name))
 }
 
 fn gives_a_new_name(advice: &Advice) -> bool {

@@ -236,6 +236,8 @@ fn history(previous: Version, older: Version) -> Past {
 )]
 #[case::older_break_that_is_partly_repaired("BACKWARD_TRANSITIVE", symbols(&["A", "B"]), history(symbols(&["A"]), symbols(&["A", "B", "C"])), 0)]
 #[case::older_version_with_an_unread_import("FULL_TRANSITIVE", named(&[]), history(named(&[]), typed(json!("Card")).importing("Card", "c", None)), 1)]
+#[case::older_version_that_does_not_parse("FULL_TRANSITIVE", named(&[]), history(named(&[]), typed(json!("Card"))), 1)]
+#[case::deleted_version_that_does_not_parse("BACKWARD", named(&[]), Past { rivals: vec![typed(json!("Card"))], ..after(named(&[])) }, 1)]
 #[case::deleted_version("BACKWARD", with_b("string", json!("")), Past { rivals: vec![named(&["b"])], ..after(named(&[])) }, 1)]
 #[case::unknown_version("BACKWARD", named(&[]), Past { gap: Some("why".into()), ..Past::default() }, 1)]
 fn minimum_level(#[case] level: &str, #[case] candidate: Version, #[case] past: Past, #[case] count: usize) {

@@ -29,7 +29,7 @@ pub fn outline(version: &Version) -> Result<Outline, String> {
     size.add(package.len(), extensions.len())?;
     let package = Item { path: package.to_string(), ..Item::default() };
     outline.items.extend(extensions.iter().map(|extension| sources[0].field_item(&package, &extension.field)));
-    // Serializers and connectors take the first message unless they are told otherwise.
+    // Serializers and connectors take the first message by default.
     let mut top_level = schema.main().types.iter().map(|id| schema.get(*id));
     if let Some((first, message)) = top_level.find_map(|it| Some((it, message_of(it)?))) {
         let field_names = message.all_fields().map(|field| field.name.to_string()).collect();
