@@ -27,6 +27,7 @@ use crate::cli::output::report::{Diagnostic, Report};
 use crate::cli::repository::paths;
 use crate::cli::repository::tree::disk::Disk;
 use crate::cli::verdict::{file_outcomes, warnings};
+use crate::compat::diff::listed;
 
 pub fn run(arguments: &CheckArguments, is_plan: bool) -> Result<u8, CliError> {
     let disk = Disk::excluding_path(arguments.against.as_deref().map(paths::absolute));
@@ -37,9 +38,12 @@ pub fn run(arguments: &CheckArguments, is_plan: bool) -> Result<u8, CliError> {
     let unchecked = unchecked_parts(&review, &report)?;
     file_outcomes::attach_findings(&mut report.files, unchecked);
     report.notes.extend(input.notes.iter().cloned());
-    report.notes.extend(input.gaps.iter().filter_map(|gaps| gaps.unread_policies.first()).map(|file| {
-        format!("the policies in {file} were not applied; if its registry has these subjects, add that path")
-    }));
+    if let Some(gaps) = input.gaps.as_ref().filter(|gaps| !gaps.unread_policies.is_empty()) {
+        let files = listed(&gaps.unread_policies);
+        report
+            .notes
+            .push(format!("the policies in {files} were not applied; if they cover these subjects, add those paths"));
+    }
     if arguments.against.is_some() || arguments.against_git.is_some() {
         let mut coverage = report.coverage_of_entries();
         coverage.compared += input.gaps.as_ref().map_or(0, |gaps| gaps.rejected_texts);

@@ -86,6 +86,14 @@ async fn policy_outside_the_named_paths_is_mentioned() {
 }
 
 #[tokio::test]
+async fn every_file_with_policies_outside_the_named_paths_is_mentioned() {
+    let workspace = with_new_violation("platform/a.yaml", &registry("SchemaRegistry", "a", SNAKE_CASE));
+    workspace.write("platform/b.yaml", registry("SchemaRegistry", "b", SNAKE_CASE));
+
+    workspace.expect("check schemas --against-git HEAD", 0, "in platform/a.yaml, platform/b.yaml were not").await;
+}
+
+#[tokio::test]
 async fn inherited_tag_may_not_be_replaced() {
     let policy = "policies: [{name: p, enforcement: Block, tags: [{fields: [email], tag: PII}]}]";
     let workspace = committed(&[("registrar.yaml", policy)]);
