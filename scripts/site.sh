@@ -29,11 +29,10 @@ while IFS= read -r directory; do
     printf '<!DOCTYPE html>\n<title>%s</title>\n<ul>\n%s\n</ul>\n' "${directory#"$book/src/"}" "$list" >"$directory/index.html"
 done < <(find "${linked_directories[@]/#/$book/src/}" -type d)
 
-# The navigation follows docs/README.md: its headings and table headers are the parts, and its links are the pages.
+# The navigation follows docs/README.md: its headings are the parts, and its links are the pages.
 awk '
     BEGIN { print "[Schema Registrar](README.md)\n[Contents](docs/README.md)" }
-    /^## /          { part = substr($0, 4) }
-    /^\| If .*\| \|$/ { part = substr($0, 3, length($0) - 6) }
+    /^## / { part = substr($0, 4) }
     {
         for (rest = $0; match(rest, /\[[^]]+\]\([^)#]+\.md\)/); rest = substr(rest, RSTART + RLENGTH)) {
             split(substr(rest, RSTART + 1, RLENGTH - 2), link, /\]\(/)
