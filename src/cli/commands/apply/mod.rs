@@ -11,6 +11,7 @@ mod planning;
 mod refusals;
 mod returns;
 mod selection;
+mod unnamed;
 
 use std::collections::HashSet;
 use std::time::Duration;
@@ -113,11 +114,10 @@ impl Apply<'_> {
             old_levels::reject(&mut checked, &self.unit.head, self.earlier, remote).await?;
         }
         // These come first, because they may be the cause of a rejection.
-        refuse(
-            [refusals::of_unwritten, refusals::of_unnamed_subjects].map(|of| of(self.selection, &checked)).concat(),
-        )?;
+        refuse([refusals::of_unwritten, unnamed::refusals].map(|of| of(self.selection, &checked)).concat())?;
 
         let mut notes = Vec::from_iter(withheld.note());
+        notes.extend(unnamed::note(self.selection, &checked));
         let mut plan = self.report(&checked, &notes);
         if plan.exit_code(false) != 0 {
             plan.notes.push("nothing was written".to_owned());

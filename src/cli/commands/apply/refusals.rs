@@ -1,6 +1,6 @@
 //! Refuses an input that does not say exactly what belongs into this registry.
 
-use std::collections::{BTreeSet, HashMap, HashSet};
+use std::collections::{BTreeSet, HashSet};
 use std::path::PathBuf;
 use std::rc::Rc;
 
@@ -196,37 +196,4 @@ pub fn of_unwritten(selection: &Selection, planned: &CheckedResources) -> Vec<St
         }
     };
     planned.iter().filter(|(resource, _)| !selection.writes(resource)).filter_map(reason).collect()
-}
-
-/// The new subjects that are only the path of a file.
-pub fn of_unnamed_subjects(selection: &Selection, planned: &CheckedResources) -> Vec<String> {
-    let mut referenced = HashMap::<_, Vec<_>>::new();
-    for reference in selection.written().filter_map(|resource| resource.schema()).flat_map(|it| &it.spec.references) {
-        reference
-            .schema_ref
-            .iter()
-            .for_each(|target| referenced.entry(&target.name).or_default().push(&*reference.name));
-    }
-    let reason = |(resource, entry): &(Rc<Resource>, Entry)| {
-        let (file, subject) = (&entry.file, entry.subject.as_deref()?);
-        // Clients find a referenced schema through its referrer, so its subject only has to stay the same.
-        let depends_on_paths =
-            |names: &[&str]| resource.is_outside_project() && subject.contains('/') && !names.contains(&subject);
-        match referenced.get(&resource.key.name) {
-            None => Some(format!(
-                "{file}: nothing names its subject, and serializers would not look for {subject:?}; rename the file to \
-                 TOPIC-value, or give it a subject in registrar.yaml"
-            )),
-            Some(names) => depends_on_paths(names).then(|| {
-                format!(
-                    "{file}: its subject {subject:?} would depend on the path that you name; name the directory of \
-                     the schemas, or run schema-registrar init"
-                )
-            }),
-        }
-    };
-    let is_unnamed = |(resource, entry): &&(Rc<Resource>, Entry)| {
-        resource.source.has_default_subject && entry.action == Action::Create && selection.writes(resource)
-    };
-    planned.iter().filter(is_unnamed).filter_map(reason).collect()
 }

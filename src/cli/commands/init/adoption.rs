@@ -88,6 +88,7 @@ impl Adoption {
                         subject: subject.name.clone(),
                         level: subject.level,
                         references,
+                        needs_review: false,
                     });
                 }
             }

@@ -74,6 +74,7 @@ pub fn run(arguments: &InitArguments) -> Result<u8, CliError> {
             "Found no schema file that needs a resource. When you add some, list their directory under include.".into(),
         );
     }
+    lines.extend(reminder_of_subjects(layout.subjects.iter().filter(|rule| rule.needs_review).count()));
     lines.extend(layout.adoption.iter().flat_map(Adoption::report));
     lines.extend([String::new(), if place == "." { "Next:".into() } else { format!("Next, in {place}:") }]);
     let apply = format!("kubectl apply --server-side -f {}", layout.output);
@@ -89,6 +90,15 @@ pub fn run(arguments: &InitArguments) -> Result<u8, CliError> {
     lines.extend(steps.iter().filter(|step| step.2).map(|(command, why, _)| format!("  {command:<50} # {why}")));
     output::print(&lines.iter().map(|line| message_line(line) + "\n").collect::<String>())?;
     Ok(0)
+}
+
+fn reminder_of_subjects(files: usize) -> Option<String> {
+    let fact = match files {
+        0 => return None,
+        1 => "The subject of 1 file is only its file name".to_owned(),
+        _ => format!("The subjects of {files} files are only their file names"),
+    };
+    Some(format!("{fact}. Serializers look for TOPIC-value, so edit the rules in {FILE_NAME} before you register."))
 }
 
 /// The remote's default branch, which a clone records.

@@ -29,6 +29,8 @@ pub struct SubjectRule {
     pub subject: String,
     pub level: Option<Level>,
     pub references: Vec<RuleReference>,
+    /// Whether the subject is only the file's path, because nothing shows a better one.
+    pub needs_review: bool,
 }
 
 /// One rule for each subject that differs from the default, has a level, or is worth a review.
@@ -51,6 +53,7 @@ pub fn subject_rules(members: &[Member], levels: &BTreeMap<String, Level>) -> Ve
                     subject: subject.clone(),
                     level,
                     references: Vec::new(),
+                    needs_review: needs_review && member.subjects.is_empty(),
                 });
             }
         }

@@ -31,7 +31,7 @@ fn environment_as_yaml(environment: &Environment, directory: &Path) -> String {
 pub fn render_project_file(layout: &Layout, directory: &Path) -> String {
     let include = yaml_list("include", layout.roots.iter().map(|root| quoted(&root.path)), "schemas");
     let exclude = yaml_list("exclude", layout.exclude.iter().map(|glob| quoted(glob)), r#""drafts/*""#);
-    let subjects = layout.subjects.iter().map(|SubjectRule { path, subject, level, references }| {
+    let subjects = layout.subjects.iter().map(|SubjectRule { path, subject, level, references, .. }| {
         let level = level.map(|level| format!(", compatibility: {level}")).unwrap_or_default();
         let references: Vec<_> = (references.iter())
             .map(|reference| format!("{{name: {}, subject: {}}}", quoted(&reference.name), quoted(&reference.subject)))

@@ -144,3 +144,16 @@ async fn compose_service_prints_what_its_guide_shows_and_registers_an_edit() {
     setting.workspace.write("schemas/Money.avsc", record("shop.Money", "cents:long unit:int=0"));
     setting.workspace.expect(&line, 0, "2 changed").await;
 }
+
+#[tokio::test]
+async fn file_name_that_init_left_as_a_subject_is_pointed_out() {
+    let setting = Setting::new().await;
+    setting.workspace.write("schemas/Money.avsc", record("Money", "cents:long"));
+    setting.workspace.write("schemas/Order.avsc", record("Order", "total:Money"));
+    setting.workspace.expect("init", 0, "The subjects of 2 files are only their file names").await;
+
+    let output = setting.apply("--new-registry", 0, r#"serializers do not look for the subject "Order.avsc";"#).await;
+    assert!(output.contains("2 new"), "{output}");
+
+    assert!(!setting.apply("", 0, "2 unchanged").await.contains("serializers"));
+}
