@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use crate::api::{ManagedKind, Reason, Schema, SubjectConfig};
+use crate::api::{AdviceStatus, ManagedKind, Reason, Schema, SubjectConfig};
 use crate::reconcile::dry_run::manifests::{MemoryStore, store};
 use crate::reconcile::dry_run::prediction::{Expected, Prediction};
 use crate::reconcile::schema::drive::Outcome;
@@ -19,6 +19,8 @@ pub struct Applied {
     pub kind: ManagedKind,
     pub key: ObjectKey,
     pub ending: Ending,
+    /// Why serializers may not find a Schema's version.
+    pub lookup_advice: Vec<AdviceStatus>,
 }
 
 pub enum Ending {
@@ -90,7 +92,7 @@ impl<K: Managed, S: Default> Job<K, S> {
             }
             (_, problem) => Ending::Left(problem.map(|problem| problem.verdict.message)),
         };
-        Applied { kind: K::KIND, key: key_of(&self.object), ending }
+        Applied { kind: K::KIND, key: key_of(&self.object), ending, lookup_advice: Vec::new() }
     }
 
     fn record(&mut self, result: Prediction) {

@@ -20,6 +20,7 @@ use crate::reconcile::dry_run::manifests::{Manifests, MemoryStore, store};
 use crate::reconcile::dry_run::one_shot::{CONCURRENCY, Planned};
 use crate::reconcile::dry_run::prediction::Expected;
 use crate::reconcile::schema::SchemaState;
+use crate::reconcile::schema::report::advice::is_about_lookups;
 use crate::reconcile::settings::{Tracker, global};
 use crate::reconcile::subject_config::state::ConfigState;
 use crate::reconcile::{Env, RegistryFailure, RunMode, key_of};
@@ -101,7 +102,9 @@ impl Run {
         let schemas = self.schemas.into_iter().map(|job| {
             let applied = job.object.status.as_ref().and_then(|status| status.last_applied.as_ref());
             let version = applied.map(|applied| (applied.version, applied.id));
-            job.into_applied(version)
+            let advice = job.object.status.iter().flat_map(|status| &status.advice);
+            let lookup_advice = advice.filter(|advice| is_about_lookups(&advice.code)).cloned().collect();
+            Applied { lookup_advice, ..job.into_applied(version) }
         });
         configs.chain(schemas).collect()
     }

@@ -5,11 +5,13 @@ use std::collections::HashMap;
 use crate::api::{Level, ManagedKind, Reason, Schema};
 use crate::cli::output::report::{Action, AppliedState, Entry};
 use crate::cli::repository::resources::catalog::Catalog;
+use crate::cli::verdict::details::location_in_text;
 use crate::cli::verdict::live::report_predictions;
 use crate::cli::verdict::preflight::{CheckedResources, empty_entry};
 use crate::reconcile::apply::{Applied, Ending};
 use crate::reconcile::dry_run::one_shot::Predictions;
 use crate::reconcile::dry_run::prediction::Prediction;
+use crate::reconcile::schema::report::advice::is_about_lookups;
 use crate::reconcile::{ObjectKey, key_of};
 use crate::registry::LevelSource;
 
@@ -50,7 +52,8 @@ pub fn report_outcome(
     before: &HashMap<ObjectKey, Before>,
     applied: Vec<Applied>,
 ) {
-    let mut endings: HashMap<_, _> = applied.into_iter().map(|it| ((it.kind, it.key), it.ending)).collect();
+    let mut results: HashMap<_, _> =
+        applied.into_iter().map(|result| ((result.kind, result.key.clone()), result)).collect();
     let mut failures = Predictions::new();
     for (resource, entry) in checked.iter_mut() {
         let Some(kind) = resource.managed_kind().filter(|kind| *kind != ManagedKind::SchemaConsumer) else { continue };
@@ -59,17 +62,27 @@ pub fn report_outcome(
         let level = resource
             .schema()
             .map_or(resource.config().and_then(|it| it.spec.compatibility), |it| it.spec.compatibility);
-        match endings.remove(&key) {
-            Some(Ending::InSync(after)) => mark_in_sync(entry, before, after, level),
-            Some(Ending::Failed(prediction)) => {
+        let Some(Applied { ending, lookup_advice, .. }) = results.remove(&key) else {
+            mark_in_sync(entry, before, before.applied, level);
+            continue;
+        };
+        match ending {
+            Ending::InSync(after) => {
+                mark_in_sync(entry, before, after, level);
+                // The plan's advice was about the version that was the latest then.
+                entry.findings.retain(|finding| !is_about_lookups(&finding.code));
+                for advice in lookup_advice {
+                    entry.warn(&advice.code, advice.message, location_in_text(catalog, resource, None));
+                }
+            }
+            Ending::Failed(prediction) => {
                 *entry = empty_entry(catalog, resource);
                 failures.insert(key, *prediction);
             }
-            Some(Ending::Left(why)) => {
+            Ending::Left(why) => {
                 entry.action = Action::Unknown;
                 entry.summary = format!("not finished: {}", why.unwrap_or_else(|| entry.summary.clone()));
             }
-            None => mark_in_sync(entry, before, before.applied, level),
         }
     }
     report_predictions(catalog, checked, &failures);

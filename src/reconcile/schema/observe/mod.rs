@@ -100,7 +100,9 @@ pub async fn observe(
             target.planned = planned;
             observed.update(Update::Assumed(assumed));
             observed.update(levels::observe(schema, before, &observed, &target, state).await?);
-            observed.update(normalize::observe(&observed, &target, state.has_pending_edit).await?);
+            // Without a lasting status, nothing shows whether the spec was edited.
+            let may_be_edited = state.has_pending_edit || target.session.env.has_volatile_statuses;
+            observed.update(normalize::observe(&observed, &target, may_be_edited).await?);
             if let Some(review) = policies::observe(schema, &observed, &target, state).await? {
                 observed.update(review);
             }

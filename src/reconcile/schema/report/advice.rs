@@ -106,6 +106,11 @@ pub fn advice(
     all
 }
 
+/// Whether the advice code says that serializers may not find the latest version.
+pub(crate) fn is_about_lookups(code: &str) -> bool {
+    code == NOT_NORMALIZED || code == NOT_FINDABLE
+}
+
 /// Whether the advice code describes a change, and so stays in status until the next change.
 fn is_of_change(code: &str) -> bool {
     code == VERDICTS_DIFFER

@@ -190,3 +190,19 @@ async fn large_plan_lists_the_subjects_and_still_finds_a_foreign_one() {
     // There are two plans, before and after the search in git history.
     assert!((200..300).contains(&reads), "{reads}");
 }
+
+#[tokio::test]
+async fn version_that_serializers_would_miss_is_reported_and_normalize_cures_it() {
+    let setting = Setting::new().await;
+    let text = r#"syntax = "proto3"; package t; message A { B b = 1; } message B { string s = 1; }"#;
+    setting.workspace.write("registrar.yaml", PROJECT);
+    setting.workspace.write("schemas/orders-value.proto", text);
+    setting.workspace.commit();
+    setting.apply("--new-registry", 0, "warning[NotNormalized]").await;
+
+    setting.workspace.write("registrar.yaml", format!("{PROJECT}normalize: true\n"));
+    let output = setting.apply("", 0, "registered: version 2").await;
+    assert!(output.contains("0 warnings"), "{output}");
+
+    setting.apply_without_writes("", 0, "1 unchanged; 0 warnings").await;
+}
