@@ -113,8 +113,8 @@ async fn judge(
     }
     let mut reader = PastReader { connection, subject: &target.subject, scope, texts: &mut state.texts };
     let registered = reader.before_next(observed.latest().map(|it| it.version)).await?;
-    // `plan` predicts the operator, which has no stand-in.
-    let is_predicted = registered.previous.is_none() && stand_in.is_some() && !target.session.env.has_volatile_statuses;
+    // Nothing proves that a stand-in was ever accepted, so what it excuses is still reported.
+    let uses_stand_in = registered.previous.is_none() && stand_in.is_some();
     let past = completed(registered, stand_in, observed);
     // Only a live version passes its metadata on. The spec's own tags count even where the registry drops them.
     let inherited = past.previous.as_ref().filter(|_| observed.latest().is_some()).map(|previous| &previous.tags);
@@ -125,7 +125,7 @@ async fn judge(
     let owned = scope.clone();
     let work = move || {
         let mut violations = policy::judge(&owned, &candidate, &past);
-        if is_predicted && !violations.iter().any(Violation::blocks) {
+        if uses_stand_in && !violations.iter().any(Violation::blocks) {
             violations.extend(policy::judge(&owned, &candidate, &Past::default()).into_iter().find_map(as_prediction));
         }
         violations

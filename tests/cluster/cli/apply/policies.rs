@@ -42,7 +42,8 @@ async fn new_registry_gets_the_old_violations_but_no_new_one() {
     assert_eq!(writes(&setting.fake), [""; 0]);
 
     setting.workspace.remove("schemas/users-value.avsc");
-    setting.apply("--new-registry", 0, "1 new").await;
+    let output = setting.apply("--new-registry", 0, "1 new").await;
+    assert!(output.contains("warning[PolicyViolation]") && output.contains("Order.userId"), "{output}");
 }
 
 #[tokio::test]
