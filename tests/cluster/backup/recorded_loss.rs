@@ -74,7 +74,7 @@ async fn loss_waits_for_the_id_of_a_schema_that_was_edited_meanwhile() {
     stage.apply_schema("orders", &record("ORDERS", "id:int note:int=0"), revert()).await;
     let line = format!("{} --apply", advised(&*until_lost(&stage, "").await));
 
-    workspace.expect(&line, 1, "put that version's text back").await;
+    workspace.expect(&line, 1, "text back in its spec, run this again, and undo the edit before you resume").await;
 
     expect_still_stopped(&stage, &fake).await;
     stage.apply_schema("orders", &text("orders"), revert()).await;

@@ -189,7 +189,8 @@ async fn declared_text(server: &ApiServer, schema: &Schema) -> Result<Result<Str
 /// A version that the status records, if the spec still is that version.
 fn rebuild(schema: &Schema, applied: &MissingVersion, text: String) -> Result<Archived, String> {
     let edited = || {
-        "its spec has changed since; pause the Schema, put that version's text back in its spec, and run this again"
+        "its spec has changed since; pause the Schema, put that version's text back in its spec, run this again, and \
+         undo the edit before you resume it"
             .to_owned()
     };
     let (spec, subject) = (&schema.spec, subject_of(schema).ok_or_else(edited)?);
