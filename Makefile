@@ -36,9 +36,9 @@ test-restore:
 	@test -n "$$REGISTRY_URL" || { echo "usage: make test-restore REGISTRY_URL=http://localhost:8081" >&2; exit 2; }
 	cargo test --locked --test cluster -- --ignored --exact --quiet qualify::restore::any_registry
 
-## test-extra: the further suites that CI runs. The fakes leave a core free for the optimised build
+## test-extra: the further suites that CI runs. The builds use the time in which the suites beside them wait
 test-extra:
-	@status=0; for suites in test-stress "test-fakes test-release" extra-binary test-pod; do \
+	@status=0; for suites in "test-stress release-binary" "test-fakes test-release" extra-binary test-pod; do \
 		$(MAKE) --no-print-directory --keep-going --jobs=2 $$suites || status=$$?; \
 	done; exit $$status
 
@@ -128,8 +128,9 @@ else
 	cargo test --locked --test pod -- --ignored --exact node::suite_passes_on_a_new_node
 endif
 
+# At a low priority, so that it does not slow down the suite beside it in test-extra.
 release-binary:
-	cargo build --locked --release
+	nice -n 19 cargo build --locked --release
 
 ## check: the lints and the quick tests; run it before each commit
 check: lint unit
