@@ -36,9 +36,10 @@ test-restore:
 	@test -n "$$REGISTRY_URL" || { echo "usage: make test-restore REGISTRY_URL=http://localhost:8081" >&2; exit 2; }
 	cargo test --locked --test cluster -- --ignored --exact --quiet qualify::restore::any_registry
 
-## test-extra: the further suites that CI runs. The builds use the time in which the suites beside them wait
+## test-extra: the further suites that CI runs. The fakes leave a core free for the optimised build
+# The pods get the binary of test-release, which spares a release build.
 test-extra:
-	@status=0; for suites in "test-stress release-binary" "test-fakes test-release" extra-binary test-pod; do \
+	@status=0; for suites in test-stress "test-fakes test-release" extra-binary "test-pod BINARY=$(OPTIMISED_BINARY)"; do \
 		$(MAKE) --no-print-directory --keep-going --jobs=2 $$suites || status=$$?; \
 	done; exit $$status
 
@@ -71,6 +72,7 @@ test-oauth:
 OWN_CODE := profile.dev.package.schema-registrar
 OPTIMISED := --config $(OWN_CODE).opt-level=3 --config $(OWN_CODE).incremental=false \
 	--config 'build.build-dir="$(abspath $(TARGET))"' --target-dir $(TARGET)/optimised
+OPTIMISED_BINARY := $(TARGET)/optimised/debug/schema-registrar
 
 ## test-release: resource limits and the image, with our own code optimised
 test-release: servers
@@ -128,9 +130,8 @@ else
 	cargo test --locked --test pod -- --ignored --exact node::suite_passes_on_a_new_node
 endif
 
-# At a low priority, so that it does not slow down the suite beside it in test-extra.
 release-binary:
-	nice -n 19 cargo build --locked --release
+	cargo build --locked --release
 
 ## check: the lints and the quick tests; run it before each commit
 check: lint unit
@@ -144,8 +145,9 @@ fmt:
 # The variable keeps libFuzzer from being built, so linting needs no C++ compiler.
 CLIPPY := CUSTOM_LIBFUZZER_PATH=target/none.a cargo clippy --locked --workspace
 
-# The first command leaves out the suites that a plain `cargo test` leaves out.
+# The product without the tests' features, then the targets of a plain `cargo test`, then the other suites.
 clippy:
+	cargo clippy --locked -- -D warnings
 	$(CLIPPY) --all-targets -- -D warnings
 	$(CLIPPY) --test '*' -- -D warnings
 
