@@ -57,7 +57,7 @@ pub struct Problem {
 
 impl Problem {
     pub fn unchecked(why: impl fmt::Display) -> Problem {
-        let fix = "correct that, or ask for an exception".to_owned();
+        let fix = "correct that if it is in your files, or ask for an exception".to_owned();
         Problem {
             message: format!("it cannot be checked, because {why}"),
             fix,

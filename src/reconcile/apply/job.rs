@@ -6,6 +6,7 @@ use crate::api::{AdviceStatus, ManagedKind, Reason, Schema, SubjectConfig};
 use crate::reconcile::dry_run::manifests::{MemoryStore, store};
 use crate::reconcile::dry_run::prediction::{Expected, Prediction};
 use crate::reconcile::schema::drive::Outcome;
+use crate::reconcile::schema::report::advice::is_about_lookups;
 use crate::reconcile::schema::report::status::{applied_from, status};
 use crate::reconcile::schema::{self, SchemaState};
 use crate::reconcile::subject_config::state::ConfigState;
@@ -19,13 +20,28 @@ pub struct Applied {
     pub kind: ManagedKind,
     pub key: ObjectKey,
     pub ending: Ending,
-    /// Why serializers may not find a Schema's version.
+}
+
+/// What a Schema's status says about its registered version. It is empty for other kinds.
+#[derive(Clone, Default)]
+pub struct Registration {
+    pub version_and_id: Option<(i64, i64)>,
+    /// Why serializers may not find the version.
     pub lookup_advice: Vec<AdviceStatus>,
 }
 
+impl Registration {
+    pub fn of(schema: &Schema) -> Registration {
+        let Some(status) = &schema.status else { return Registration::default() };
+        Registration {
+            version_and_id: status.last_applied.as_ref().map(|applied| (applied.version, applied.id)),
+            lookup_advice: status.advice.iter().filter(|advice| is_about_lookups(&advice.code)).cloned().collect(),
+        }
+    }
+}
+
 pub enum Ending {
-    /// A Schema also has its version and id.
-    InSync(Option<(i64, i64)>),
+    InSync(Registration),
     /// The registry rejected it, or kept failing.
     Failed(Box<Prediction>),
     /// The run ended first. It has the reason if the resource was waiting for another one.
@@ -83,16 +99,16 @@ impl<K: Managed, S: Default> Job<K, S> {
         self.problem.as_ref().map(|problem| problem.verdict.reason)
     }
 
-    pub fn into_applied(self, version_and_id: Option<(i64, i64)>) -> Applied {
+    pub fn into_applied(self, registration: Registration) -> Applied {
         let ending = match (self.stage, self.problem) {
-            (Stage::InSync, _) => Ending::InSync(version_and_id),
+            (Stage::InSync, _) => Ending::InSync(registration),
             (Stage::Failed, Some(problem)) => Ending::Failed(problem),
             (Stage::Retrying, Some(problem)) => {
                 Ending::Failed(Box::new(Prediction { expected: Expected::Unknown, ..*problem }))
             }
             (_, problem) => Ending::Left(problem.map(|problem| problem.verdict.message)),
         };
-        Applied { kind: K::KIND, key: key_of(&self.object), ending, lookup_advice: Vec::new() }
+        Applied { kind: K::KIND, key: key_of(&self.object), ending }
     }
 
     fn record(&mut self, result: Prediction) {

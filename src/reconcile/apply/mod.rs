@@ -12,7 +12,7 @@ use std::time::Duration;
 use futures::{StreamExt, stream};
 use tokio::time::Instant;
 
-pub use self::job::{Applied, Ending};
+pub use self::job::{Applied, Ending, Registration};
 use self::job::{Job, Stage};
 use crate::api::{ManagedKind, Reason, Schema, SubjectConfig};
 use crate::reconcile::dry_run::loaded::{Duplicate, Loaded, load};
@@ -20,7 +20,6 @@ use crate::reconcile::dry_run::manifests::{Manifests, MemoryStore, store};
 use crate::reconcile::dry_run::one_shot::{CONCURRENCY, Planned};
 use crate::reconcile::dry_run::prediction::Expected;
 use crate::reconcile::schema::SchemaState;
-use crate::reconcile::schema::report::advice::is_about_lookups;
 use crate::reconcile::settings::{Tracker, global};
 use crate::reconcile::subject_config::state::ConfigState;
 use crate::reconcile::{Env, RegistryFailure, RunMode, key_of};
@@ -98,13 +97,10 @@ impl Run {
             () = self.reconcile_all(progress) => {}
             _no_override = interrupted => {}
         }
-        let configs = self.configs.into_iter().map(|job| job.into_applied(None));
+        let configs = self.configs.into_iter().map(|job| job.into_applied(Registration::default()));
         let schemas = self.schemas.into_iter().map(|job| {
-            let applied = job.object.status.as_ref().and_then(|status| status.last_applied.as_ref());
-            let version = applied.map(|applied| (applied.version, applied.id));
-            let advice = job.object.status.iter().flat_map(|status| &status.advice);
-            let lookup_advice = advice.filter(|advice| is_about_lookups(&advice.code)).cloned().collect();
-            Applied { lookup_advice, ..job.into_applied(version) }
+            let registration = Registration::of(&job.object);
+            job.into_applied(registration)
         });
         configs.chain(schemas).collect()
     }

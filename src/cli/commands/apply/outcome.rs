@@ -5,10 +5,10 @@ use std::collections::HashMap;
 use crate::api::{Level, ManagedKind, Reason, Schema};
 use crate::cli::output::report::{Action, AppliedState, Entry};
 use crate::cli::repository::resources::catalog::Catalog;
-use crate::cli::verdict::details::location_in_text;
+use crate::cli::verdict::details::{location_in_text, with_project_settings};
 use crate::cli::verdict::live::report_predictions;
 use crate::cli::verdict::preflight::{CheckedResources, empty_entry};
-use crate::reconcile::apply::{Applied, Ending};
+use crate::reconcile::apply::{Applied, Ending, Registration};
 use crate::reconcile::dry_run::one_shot::Predictions;
 use crate::reconcile::dry_run::prediction::Prediction;
 use crate::reconcile::schema::report::advice::is_about_lookups;
@@ -16,10 +16,9 @@ use crate::reconcile::{ObjectKey, key_of};
 use crate::registry::LevelSource;
 
 /// What the plan saw of a Schema's subject.
-#[derive(Clone, Copy, Default)]
+#[derive(Clone, Default)]
 pub struct Before {
-    /// The version and id that the Schema had.
-    applied: Option<(i64, i64)>,
+    registration: Registration,
     /// The level in force, if the plan was only to set another one.
     replaced_level: Option<Level>,
     /// The level that was to be set before a new version.
@@ -34,7 +33,7 @@ impl Before {
         let source = compatibility.and_then(|compatibility| compatibility.level_source.clone());
         let is_planned = status.latest_version.is_some() && source == Some(LevelSource::Planned.to_string());
         Some(Before {
-            applied: status.last_applied.as_ref().map(|applied| (applied.version, applied.id)),
+            registration: Registration::of(schema),
             replaced_level: level.filter(|_| status.candidate.is_none()),
             planned_level: level.filter(|_| is_planned),
         })
@@ -52,27 +51,25 @@ pub fn report_outcome(
     before: &HashMap<ObjectKey, Before>,
     applied: Vec<Applied>,
 ) {
-    let mut results: HashMap<_, _> =
-        applied.into_iter().map(|result| ((result.kind, result.key.clone()), result)).collect();
+    let mut endings: HashMap<_, _> =
+        applied.into_iter().map(|result| ((result.kind, result.key), result.ending)).collect();
     let mut failures = Predictions::new();
     for (resource, entry) in checked.iter_mut() {
         let Some(kind) = resource.managed_kind().filter(|kind| *kind != ManagedKind::SchemaConsumer) else { continue };
         let key = (kind, resource.key.clone());
-        let before = before.get(&resource.key).copied().filter(|_| kind == ManagedKind::Schema).unwrap_or_default();
+        let before = before.get(&resource.key).filter(|_| kind == ManagedKind::Schema).cloned().unwrap_or_default();
         let level = resource
             .schema()
             .map_or(resource.config().and_then(|it| it.spec.compatibility), |it| it.spec.compatibility);
-        let Some(Applied { ending, lookup_advice, .. }) = results.remove(&key) else {
-            mark_in_sync(entry, before, before.applied, level);
-            continue;
-        };
-        match ending {
+        // A resource that the plan would not change has no ending.
+        match endings.remove(&key).unwrap_or_else(|| Ending::InSync(before.registration.clone())) {
             Ending::InSync(after) => {
-                mark_in_sync(entry, before, after, level);
+                mark_in_sync(entry, &before, after.version_and_id, level);
                 // The plan's advice was about the version that was the latest then.
                 entry.findings.retain(|finding| !is_about_lookups(&finding.code));
-                for advice in lookup_advice {
-                    entry.warn(&advice.code, advice.message, location_in_text(catalog, resource, None));
+                for advice in after.lookup_advice {
+                    let message = with_project_settings(resource, advice.message);
+                    entry.warn(&advice.code, message, location_in_text(catalog, resource, None));
                 }
             }
             Ending::Failed(prediction) => {
@@ -89,11 +86,11 @@ pub fn report_outcome(
 }
 
 /// `after` is a Schema's version and id, and `level` the declared level.
-fn mark_in_sync(entry: &mut Entry, before: Before, after: Option<(i64, i64)>, level: Option<Level>) {
+fn mark_in_sync(entry: &mut Entry, before: &Before, after: Option<(i64, i64)>, level: Option<Level>) {
     let done = match (after, before.replaced_level.zip(level)) {
         _ if entry.action == Action::Unchanged => None,
         (None, _) => Some(level.map_or("applied".to_owned(), |level| format!("applied, with the level {level}"))),
-        _ if after != before.applied => Some(
+        _ if after != before.registration.version_and_id => Some(
             before
                 .planned_level
                 .map_or("registered".to_owned(), |level| format!("changed the level to {level}, and registered")),

@@ -199,6 +199,8 @@ async fn version_that_serializers_would_miss_is_reported_and_normalize_cures_it(
     setting.workspace.write("schemas/orders-value.proto", text);
     setting.workspace.commit();
     setting.apply("--new-registry", 0, "warning[NotNormalized]").await;
+    setting.apply_without_writes("", 0, "warning[NotNormalized]").await;
+    setting.apply_without_writes("", 0, "set normalize: true in registrar.yaml").await;
 
     setting.workspace.write("registrar.yaml", format!("{PROJECT}normalize: true\n"));
     let output = setting.apply("", 0, "registered: version 2").await;
