@@ -8,7 +8,7 @@ DENY := $(DENY_ROOT)/bin/cargo-deny
 TARGET := $(or $(CARGO_TARGET_DIR),target)
 
 .PHONY: demo sandbox test servers check lint fmt clippy deny unit docs address image dist release-binary bench bench-scale fuzz
-.PHONY: test-extra extra-binary test-stress test-fakes test-harness test-operations test-oauth test-release test-pod
+.PHONY: test-extra extra-binary test-stress test-fakes test-harness test-operations test-oauth test-release test-pod test-generated
 .PHONY: test-registry test-restore test-long test-soak test-random
 
 ## demo: a guided run of the operator on real servers; `make demo KEEP=1` leaves them running
@@ -36,10 +36,10 @@ test-restore:
 	@test -n "$$REGISTRY_URL" || { echo "usage: make test-restore REGISTRY_URL=http://localhost:8081" >&2; exit 2; }
 	cargo test --locked --test cluster -- --ignored --exact --quiet qualify::restore::any_registry
 
-## test-extra: the further suites that CI runs. The fakes leave a core free for the optimised build
+## test-extra: the further suites that CI runs. The fakes leave a core free for the optimised build, and the pods for the generated tests
 # The pods get the binary of test-release, which spares a release build.
 test-extra:
-	@status=0; for suites in test-stress "test-fakes test-release" extra-binary "test-pod BINARY=$(OPTIMISED_BINARY)"; do \
+	@status=0; for suites in test-stress "test-fakes test-release" extra-binary "test-generated test-pod BINARY=$(OPTIMISED_BINARY)"; do \
 		$(MAKE) --no-print-directory --keep-going --jobs=2 $$suites || status=$$?; \
 	done; exit $$status
 
@@ -50,6 +50,10 @@ extra-binary: servers
 ## test-stress: outages, crashes, interrupted writes, random histories, chart upgrades and large fleets
 test-stress: servers
 	cargo test --locked --test cluster stress::
+
+## test-generated: the engine on generated schemas, against laws and against real decoders
+test-generated:
+	cargo test --locked --test offline -- --test-threads=1 properties:: soundness::
 
 ## test-fakes: the behaviour suite on the fakes of Confluent, Karapace and Redpanda
 test-fakes: servers

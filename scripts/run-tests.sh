@@ -75,7 +75,8 @@ without_servers() {
     local threads
     threads=$(nproc)
     step unit "the library's unit tests" --lib -- --test-threads="$threads"
-    step offline "the engine, the command line and the docs" --test offline -- --test-threads="$threads"
+    step offline "the engine, the command line and the docs" --test offline -- --test-threads="$threads" \
+        --skip properties:: --skip soundness::
     step doc "the library's examples" --doc
 }
 
