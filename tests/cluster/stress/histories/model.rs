@@ -173,6 +173,12 @@ impl Declaration {
         all.into_iter().filter_map(|(reason, applies)| applies.then_some(reason)).collect()
     }
 
+    /// Whether a change can be checked against this consumer. Its own text needs no version of the subject for that.
+    pub fn can_be_evaluated(&self, subject: &Content) -> bool {
+        let names_version = !self.spec["version"].is_null() || !self.spec["oldestVersion"].is_null();
+        self.faults(subject).iter().all(|fault| *fault == "SubjectMissing" && !names_version)
+    }
+
     pub fn is_blocking(&self) -> bool {
         !self.is_deleted && self.spec["enforcement"] == "Block"
     }

@@ -6,7 +6,7 @@ use super::Fleet;
 use crate::fixture::snapshot::Snapshot;
 use crate::stress::histories::journal::Journal;
 use crate::stress::histories::model::Declaration;
-use crate::stress::histories::registry::{State, Version};
+use crate::stress::histories::registry::{Entries, State, Version};
 use crate::stress::histories::subjects::{Resource, Subject};
 use crate::stress::histories::texts::{FieldType, Fields, Text};
 
@@ -57,7 +57,7 @@ pub struct Reader<'a> {
 impl<'a> Reader<'a> {
     /// None if the consumer is deleted, or cannot be evaluated.
     fn of(declared: &Declaration, subject: Subject, state: &'a State) -> Option<Reader<'a>> {
-        let content = Some(state.of(subject)).filter(|own| !declared.is_deleted && declared.faults(own).is_empty())?;
+        let content = Some(state.of(subject)).filter(|own| !declared.is_deleted && declared.can_be_evaluated(own))?;
         let records = match declared.spec["version"].as_i64() {
             Some(number) => records(content.version(number)?, subject, state),
             None => vec![declared.fields_read().expect("a consumer has a text or a version")],
@@ -139,7 +139,18 @@ pub fn holds_change(subject: Subject, consumer: &Declaration, fleet: Fleet<'_>) 
 }
 
 fn may_hold_change(subject: Subject, consumer: &Declaration, fleet: Fleet<'_>) -> bool {
-    pending_impact(subject, consumer, fleet) > Some(Impact::Harmless)
+    match fleet.state.of(subject).latest() {
+        Some(_) => pending_impact(subject, consumer, fleet) > Some(Impact::Harmless),
+        None => may_hold_first_version(subject, consumer, fleet),
+    }
+}
+
+/// After a deletion, the earlier versions may be unknown, so anything that the consumer would not receive can count.
+fn may_hold_first_version(subject: Subject, consumer: &Declaration, fleet: Fleet<'_>) -> bool {
+    let Some(text) = fleet.model.current(Resource::Schema(subject)).and_then(Declaration::text) else { return false };
+    let first = Version { number: 0, text, referent: None, entries: Entries::new() };
+    let is_harmed = |reader: Reader<'_>| !reader.can_read(&first) || reader.misses_a_field(&first);
+    consumer.is_blocking() && Reader::of(consumer, subject, fleet.state).is_none_or(is_harmed)
 }
 
 pub fn holds_deletion(subject: Subject, fleet: Fleet<'_>) -> bool {
@@ -189,7 +200,7 @@ pub fn agrees(subject: Subject, declared: &Declaration, status: &Snapshot, fleet
     Ok(())
 }
 
-fn is_held(subject: Subject, fleet: Fleet<'_>) -> bool {
+pub fn is_held(subject: Subject, fleet: Fleet<'_>) -> bool {
     has_reason(subject, "BreaksConsumers", fleet) || has_reason(subject, "WaitingForConsumers", fleet)
 }
 

@@ -71,6 +71,11 @@ impl Oracle {
                 case.settings("/status/compatibility/level")?;
                 if settings.has_copied_level(resource.scope()) { case.copied_level(subject) } else { Ok(()) }
             }
+            Resource::Schema(subject) if content.live.is_empty() && consumers::is_held(subject, fleet) => {
+                let has_had_versions = self.stored.iter().any(|(name, ..)| *name == resource.name());
+                require!(has_had_versions, "the first version of a new subject is held");
+                consumers::explain_hold(subject, &status, fleet)
+            }
             Resource::Schema(subject) => case.schema(subject, self.foreign_versions(subject) > 0),
             Resource::Consumer(subject, _) => consumers::agrees(subject, declared, &status, fleet),
         }
