@@ -30,7 +30,8 @@ pub fn loss(resource: &SchemaRegistry, findings: &Findings, has_unread_backups: 
         let restore = restore_from_backups(resource, &[]).unwrap_or_else(|| restore_from_statuses(resource));
         return format!(
             "registry {name:?} is still in IMPORT mode after a loss, so nothing is written; unless a restore is \
-             running, finish the one that was interrupted, or run: {restore}"
+             running, finish the one that was interrupted, or run: {restore}; only if a finished restore keeps that \
+             mode, set the mode to READWRITE with PUT /mode, or declare spec.global.mode: IMPORT if it is to stay"
         );
     }
     let mut clauses = vec![format!("registry {name:?} has lost {}, so nothing is written", describe(ids, findings))];

@@ -106,6 +106,43 @@ async fn operator_writes_nothing_until_the_restore_has_left_import_mode() {
     stage.end_without_vetting().await;
 }
 
+/// Wipes the registry, and restores a backup that was taken in IMPORT mode. Returns the message about that mode.
+async fn restore_into_import_mode(stage: &Stage<'_>, fake: &Fake) -> String {
+    let empty = register_money_and_orders(stage, fake, 1, json!({})).await;
+    stage.registry.put("/mode?force=true", json!({"mode": "IMPORT"})).await;
+    let workspace = back_up(&fake.url()).await;
+    fake.restore(empty);
+    stage.apply(&stage.schema("keys", r#""string""#)).await;
+    stage.until_registry_is("default", "False", "RegistryIdentityChanged").await;
+    workspace.expect(&restore(&fake.url(), "--apply"), 0, "the registry stays in IMPORT mode").await;
+    until_lost(stage, "is still in IMPORT mode").await.message().to_owned()
+}
+
+#[tokio::test]
+async fn loss_ends_when_the_import_mode_of_a_backup_is_left_as_advised() {
+    let (stage, fake) = Stage::with_fake("restore-leaves-import", Flavour::Confluent).await;
+    let message = restore_into_import_mode(&stage, &fake).await;
+    assert!(message.contains("set the mode to READWRITE with PUT /mode"), "{message}");
+
+    stage.registry.put("/mode", json!({"mode": "READWRITE"})).await;
+
+    assert_eq!(stage.until_version("keys", 1).await.object["status"]["id"], 1004);
+    stage.end_without_vetting().await;
+}
+
+#[tokio::test]
+async fn loss_ends_when_the_import_mode_of_a_backup_is_declared_as_advised() {
+    let (stage, fake) = Stage::with_fake("restore-keeps-import", Flavour::Confluent).await;
+    let message = restore_into_import_mode(&stage, &fake).await;
+    assert!(message.contains("declare spec.global.mode: IMPORT"), "{message}");
+
+    stage.connect(json!({"global": {"mode": "IMPORT"}})).await;
+
+    stage.until_registry_is("default", "True", "Connected").await;
+    stage.until_schema_is("keys", "False", "RegistryReadOnly").await;
+    stage.end_without_vetting().await;
+}
+
 #[tokio::test]
 async fn version_that_is_newer_than_the_backup_keeps_its_id_under_revert() {
     let (world, fake) = (World::lease("restore-newer").await, Fake::start(Flavour::Confluent).await);

@@ -60,7 +60,7 @@ impl Episode<'_> {
         }
     }
 
-    /// Takes the first way out that changes anything: restore, give ids up, or accept the loss.
+    /// Takes the first way out that changes anything: restore, leave IMPORT mode, give ids up, or accept the loss.
     async fn follow(&mut self, advice: &Advice, has_given_up_ids: &mut bool) {
         let purged = advice.deletion().filter(|(_, ids)| ids.iter().all(|id| self.oracle.was_purged(*id)));
         if let Some((arguments, ids)) = purged.filter(|_| self.rng.bool()) {
@@ -80,7 +80,9 @@ impl Episode<'_> {
         self.journal.check(Invariant::KnownIdIsRestorable, left.is_empty(), || {
             format!("the advised restores do not bring back {left:?}")
         });
-        if let Some((arguments, ids)) = advice.deletion() {
+        if advice.0.contains(LEAVE_IMPORT_MODE) {
+            self.leave_import_mode().await;
+        } else if let Some((arguments, ids)) = advice.deletion() {
             *has_given_up_ids = true;
             self.give_up(advice, arguments, &ids).await;
         } else if let Some(arguments) = advice.acceptance().filter(|_| !*has_given_up_ids) {
