@@ -80,7 +80,7 @@ pub async fn load(
         store(&objects.schemas, cached);
     }
     for consumer in &mut consumers {
-        keep_referenced_versions(consumer);
+        keep_read_record(consumer, &env);
         let claimant = env.consumer_claimant(consumer);
         env.index().consumers.set(consumer, claimant);
         store(&objects.consumers, consumer.clone().into());
@@ -98,11 +98,15 @@ fn keep_applied_record(schema: &mut Schema, unedited: &HashSet<ObjectKey>) {
     schema.metadata.generation = Some(1);
 }
 
-fn keep_referenced_versions(consumer: &mut SchemaConsumer) {
-    let SchemaConsumerStatus { subject, alias_of, fingerprint, references, .. } =
+/// Reduces a status to what the consumer has read: its alias, its referenced versions and its subject's latest version.
+fn keep_read_record(consumer: &mut SchemaConsumer, env: &Env) {
+    let SchemaConsumerStatus { subject, alias_of, fingerprint, references, latest_version, .. } =
         consumer.status.take().unwrap_or_default();
+    // After a permanent delete, only this shows that the subject has had versions.
+    let latest_version = latest_version.filter(|_| subject == env.consumer_subject(consumer).ok());
     let subject = subject.filter(|_| alias_of.is_some());
-    consumer.status = Some(SchemaConsumerStatus { subject, alias_of, fingerprint, references, ..Default::default() });
+    consumer.status =
+        Some(SchemaConsumerStatus { subject, alias_of, fingerprint, references, latest_version, ..Default::default() });
 }
 
 fn claim(kind: ManagedKind, claimant: Claimant, env: &Env) -> Result<(), Duplicate> {

@@ -28,8 +28,8 @@ pub struct Manifests {
     pub schemas: Vec<Schema>,
     /// The ConfigMaps that `schemaFrom` may name.
     pub config_maps: Vec<ConfigMap>,
-    /// The SchemaConsumers to plan. Their `enforcement` is taken as allowed. Of a status, only the referenced versions
-    /// are used.
+    /// The SchemaConsumers to plan. Their `enforcement` is taken as allowed. Of a status, only the alias and the
+    /// versions that were read are used.
     pub(crate) consumers: Vec<SchemaConsumer>,
     /// The Schemas whose spec is known to be the one in the cluster.
     pub(crate) unedited: std::collections::HashSet<ObjectKey>,

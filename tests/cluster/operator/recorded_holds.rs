@@ -6,7 +6,7 @@ use rstest::rstest;
 use serde_json::{Value, json};
 use test_support::fake::{Fake, Flavour};
 use test_support::harness::TIMEOUT;
-use test_support::harness::workspace::record;
+use test_support::harness::workspace::{Workspace, record};
 
 use crate::behaviour::consumers::{
     ORIGINAL, READS_USER_ID, RENAMED, hold_rename, offered, order, reading, register_with_consumer, until_consumer,
@@ -177,6 +177,26 @@ async fn first_version_after_a_deletion_is_held(#[values(true, false)] is_perman
 
     stage.apply(&stage.schema("orders", &order(ORIGINAL))).await;
     stage.until_schema_is("orders", "True", "InSync").await;
+    stage.end_without_vetting().await;
+}
+
+#[rstest]
+#[case::it_has_read_the_subject("orders", 1, "error[BreaksConsumers]")]
+#[case::it_has_read_another_subject("refunds", 3, "would register the first version")]
+#[tokio::test]
+async fn plan_predicts_the_hold_of_a_first_version_from_the_status_of_a_consumer(
+    #[case] read_before: &str,
+    #[case] code: i32,
+    #[case] expected: &str,
+) {
+    let (stage, fake) = stage(&format!("hold-planned-{read_before}")).await;
+    let mut consumer = reading(&stage, "invoicing", READS_USER_ID, "Block");
+    consumer["status"] = json!({"subject": stage.subject(read_before), "latestVersion": 1});
+    let input = format!("{consumer}\n---\n{}\n", stage.schema("orders", &order(RENAMED)));
+
+    let output = Workspace::new().pipe(&format!("plan - --registry {}", fake.url()), &input).await;
+
+    assert!(output.code == code && output.stdout.contains(expected), "{output:?}");
     stage.end_without_vetting().await;
 }
 
