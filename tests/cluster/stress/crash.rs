@@ -41,7 +41,8 @@ async fn each_edit_is_registered_exactly_once_across_twenty_random_kills() {
 
     let kills = async {
         for _ in 0..KILLS {
-            tokio::time::sleep(Duration::from_millis(random.u64(20..1200))).await;
+            // Counted, not timed: on a loaded machine, a timed kill would come before the first write.
+            until_registers(&stage, random.u64(1..10)).await;
             world.kill_operator().await;
             world.start_operator_again().await;
             world.operator().await.ready(TIMEOUT).await;
@@ -56,6 +57,12 @@ async fn each_edit_is_registered_exactly_once_across_twenty_random_kills() {
             let is_last = over.get();
             made += 1;
             stage.apply(&stage.schema(&name, &version(made))).await;
+            // A short-lived operator need not reach this Schema, so the deadline starts after the last kill.
+            let is_ready = |it: &Snapshot| it.is("Ready");
+            until("the last kill", Duration::MAX, async || {
+                if over.get() { Ok(()) } else { stage.settled("Schema", &name, is_ready).map(drop) }
+            })
+            .await;
             stage.until_schema_is(&name, "True", "InSync").await;
             if is_last {
                 return (name, made);
@@ -97,11 +104,7 @@ async fn edit_after_a_crash_is_registered_or_reports_the_unrecorded_version_that
         let registered = registers(&stage).await;
         let moment = registered + random.u64(1..SCHEMAS as u64);
         let kill = async {
-            until(&format!("{moment} registers"), TIMEOUT, async || match registers(&stage).await {
-                made if made >= moment => Ok(()),
-                made => Err(format!("{made} were made")),
-            })
-            .await;
+            until_registers(&stage, moment).await;
             world.kill_operator().await;
         };
         join(apply_all(&stage, all, 2), kill).await;
@@ -121,6 +124,15 @@ async fn edit_after_a_crash_is_registered_or_reports_the_unrecorded_version_that
 
 async fn registers(stage: &Stage<'_>) -> u64 {
     stage.world.calls(&stage.namespace, "POST", "/subjects/{subject}/versions").await
+}
+
+/// Waits until the running operator has sent this many registrations.
+async fn until_registers(stage: &Stage<'_>, count: u64) {
+    until(&format!("{count} registers"), TIMEOUT, async || match registers(stage).await {
+        made if made >= count => Ok(()),
+        made => Err(format!("{made} were made")),
+    })
+    .await;
 }
 
 fn is_settled(it: &Snapshot) -> bool {
