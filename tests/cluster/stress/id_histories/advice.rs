@@ -43,6 +43,10 @@ pub fn offered_flag(line: &str, output: &str) -> Option<&'static str> {
     ["--missing restore", "--skip-conflicts"].into_iter().find(|flag| output.contains(flag) && !line.contains(flag))
 }
 
+pub fn announces_import_mode(output: &str) -> bool {
+    output.contains("the registry stays in IMPORT mode")
+}
+
 pub fn asks_for_one_backup(output: &str) -> bool {
     output.contains("name the backup that your messages need")
 }

@@ -113,6 +113,7 @@ impl Episode<'_> {
         let known_before = self.known_to(line);
         let ran = self.run(line).await;
         if ran.succeeded {
+            self.was_import_mode_announced |= advice::announces_import_mode(&ran.output);
             let known = &known_before & &self.known_to(line);
             let missing = &known - &self.oracle.contents.bindings();
             self.journal.check(Invariant::SuccessAccountsForEveryId, missing.is_empty(), || {

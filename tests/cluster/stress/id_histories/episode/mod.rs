@@ -42,6 +42,8 @@ pub struct Episode<'a> {
     snapshots: Vec<String>,
     /// The interrupted restores, which the user has to run again.
     unfinished: BTreeSet<String>,
+    /// Whether a restore has said that it keeps IMPORT mode, since the user last left that mode.
+    was_import_mode_announced: bool,
     seen: observe::Seen,
 }
 
@@ -75,6 +77,7 @@ impl<'a> Episode<'a> {
             manifests: BTreeMap::new(),
             snapshots: Vec::new(),
             unfinished: BTreeSet::new(),
+            was_import_mode_announced: false,
             seen: observe::Seen::default(),
             stage,
             store,

@@ -80,7 +80,8 @@ impl Episode<'_> {
         self.journal.check(Invariant::KnownIdIsRestorable, left.is_empty(), || {
             format!("the advised restores do not bring back {left:?}")
         });
-        if advice.0.contains(LEAVE_IMPORT_MODE) {
+        // A restore that keeps the mode without saying so is at fault, and the user must not cover for it.
+        if advice.0.contains(LEAVE_IMPORT_MODE) && self.was_import_mode_announced {
             self.leave_import_mode().await;
         } else if let Some((arguments, ids)) = advice.deletion() {
             *has_given_up_ids = true;
@@ -94,6 +95,7 @@ impl Episode<'_> {
     async fn leave_import_mode(&mut self) {
         self.journal.note(format_args!("  $ PUT /mode READWRITE"));
         self.stage.registry.put("/mode", serde_json::json!({"mode": "READWRITE"})).await;
+        self.was_import_mode_announced = false;
         self.until_operator_reacts(None).await;
     }
 
