@@ -37,11 +37,15 @@ test-restore:
 	cargo test --locked --test cluster -- --ignored --exact --quiet qualify::restore::any_registry
 
 ## test-extra: the further suites that CI runs. The fakes leave a core free for the optimised build, and the pods for the generated tests
-# The pods get the binary of test-release, which spares a release build.
+# The later suites get the binary of test-release. It spares them processor time, and the pods a release build.
 test-extra:
-	@status=0; for suites in test-stress "test-fakes test-release" extra-binary "test-generated test-pod BINARY=$(OPTIMISED_BINARY)"; do \
-		$(MAKE) --no-print-directory --keep-going --jobs=2 $$suites || status=$$?; \
-	done; exit $$status
+	@status=0; run() { $(MAKE) --no-print-directory --keep-going --jobs=2 "$$@" || status=$$?; }; \
+	run test-fakes test-release; \
+	export REGISTRAR_BINARY="$(abspath $(OPTIMISED_BINARY))"; \
+	run test-stress; \
+	run extra-binary; \
+	run test-generated test-pod BINARY="$$REGISTRAR_BINARY"; \
+	exit $$status
 
 # test-harness, test-operations and test-oauth in one run, so that each computes while the others wait.
 extra-binary: servers
