@@ -10,8 +10,8 @@ mkdir -p "$logs" || exit
 
 # A scratch folder ends with its process id. Those of a running sandbox stay.
 for folder in "$target"/tmp/*.*; do
-    [[ -d /proc/${folder##*.} ]] || rm -rf "$folder"
-done
+    [[ -d /proc/${folder##*.} ]] || printf '%s\0' "$folder"
+done | xargs -0 rm -rf
 # Otherwise a suite would delete the server logs of one that has ended.
 export KEEP_SCRATCH=1
 export CARGO_TERM_COLOR=never
