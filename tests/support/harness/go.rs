@@ -7,8 +7,8 @@ use std::process::Command;
 use super::cache;
 
 /// Settings of Go's runtime. On a machine that many processes share, idle threads and garbage collection would use a
-/// large part of their CPU time.
-pub const SHORT_RUN: [(&str, &str); 2] = [("GOMAXPROCS", "1"), ("GOGC", "800")];
+/// large part of their CPU time. A short run collects garbage only near its memory limit.
+pub const SHORT_RUN: [(&str, &str); 3] = [("GOMAXPROCS", "1"), ("GOGC", "off"), ("GOMEMLIMIT", "256MiB")];
 pub const LONG_RUN: [(&str, &str); 2] = [("GOMAXPROCS", "1"), ("GOGC", "400")];
 
 /// Compiler flags. A tool runs briefly, so it is not optimised, which halves its build time.

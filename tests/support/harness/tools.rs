@@ -44,7 +44,7 @@ pub async fn kubectl(kubeconfig: &Path, arguments: &[&str], stdin: &str) -> Outp
     let mut command = Command::new(programs::kubernetes().kubectl);
     command.env("KUBECONFIG", kubeconfig).env("HOME", home(kubeconfig)).env_remove("KUBECACHEDIR");
     // Without this flag, kubectl gives discovery 32 seconds.
-    command.arg(format!("--request-timeout={}s", TIMEOUT.as_secs())).args(arguments).envs(go::SHORT_RUN);
+    command.arg(format!("--request-timeout={}s", TIMEOUT.as_secs())).args(arguments);
     run("kubectl", command, stdin).await
 }
 
@@ -78,6 +78,8 @@ pub async fn run(name: &str, command: Command, stdin: &str) -> Output {
     let arguments: Vec<_> = command.get_args().map(|argument| argument.to_string_lossy().into_owned()).collect();
     let line = format!("{name} {}", arguments.join(" "));
     let mut command = tokio::process::Command::from(command);
+    // Scripts and the product pass these on to the kubectl and Helm that they start.
+    command.envs(go::SHORT_RUN);
     command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).kill_on_drop(true);
     let mut child = command.spawn().unwrap_or_else(|error| panic!("cannot run {line}: {error}"));
     let mut pipe = child.stdin.take().expect("standard input is a pipe");
@@ -100,7 +102,6 @@ fn home(kubeconfig: &Path) -> &Path {
 }
 
 fn without_users_settings(mut command: Command) -> Command {
-    command.envs(go::SHORT_RUN);
     for (name, _) in std::env::vars_os() {
         if name.to_string_lossy().starts_with("HELM_") {
             command.env_remove(name);
