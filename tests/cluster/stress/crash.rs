@@ -7,7 +7,7 @@ use futures::future::{join, join_all};
 use test_support::harness::{TIMEOUT, until};
 use tokio::sync::{Mutex, MutexGuard, OnceCell};
 
-use crate::fixture::growing_schema::{apply_all, held, version};
+use crate::fixture::growing_schema::{apply_all, held, registers, until_registers, version};
 use crate::fixture::registries::shared_registry;
 use crate::fixture::snapshot::Snapshot;
 use crate::fixture::stage::Stage;
@@ -120,19 +120,6 @@ async fn edit_after_a_crash_is_registered_or_reports_the_unrecorded_version_that
     }
     println!("{in_the_way} of {} had a version in their way", SCHEMAS * ROUNDS);
     stage.end().await;
-}
-
-async fn registers(stage: &Stage<'_>) -> u64 {
-    stage.world.calls(&stage.namespace, "POST", "/subjects/{subject}/versions").await
-}
-
-/// Waits until the running operator has sent this many registrations.
-async fn until_registers(stage: &Stage<'_>, count: u64) {
-    until(&format!("{count} registers"), TIMEOUT, async || match registers(stage).await {
-        made if made >= count => Ok(()),
-        made => Err(format!("{made} were made")),
-    })
-    .await;
 }
 
 fn is_settled(it: &Snapshot) -> bool {

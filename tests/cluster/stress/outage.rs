@@ -8,7 +8,7 @@ use test_support::fake::{Fake, Flavour};
 use test_support::harness::{BlackHole, Registry, Release, Storage, TIMEOUT, until};
 use tokio::sync::{Mutex, MutexGuard, OnceCell};
 
-use crate::fixture::growing_schema::{apply_all, held, version};
+use crate::fixture::growing_schema::{apply_all, held, registers, until_registers, version};
 use crate::fixture::registries::shared_registry;
 use crate::fixture::snapshot::Snapshot;
 use crate::fixture::stage::Stage;
@@ -69,7 +69,7 @@ async fn each_change_is_registered_once_across_registry_restarts() {
     for (number, by_force) in [(2, false), (3, true)] {
         let before = registers(&stage).await;
         let goes = async {
-            wait_for_registers(&stage, before + SCHEMAS as u64 / 3).await;
+            until_registers(&stage, before + SCHEMAS as u64 / 3).await;
             if by_force { registry.kill() } else { registry.stop().await }
         };
         join(apply_all(&stage, &names, number), goes).await;
@@ -119,18 +119,6 @@ async fn budget(stage: &Stage<'_>) -> (u64, u64, Duration) {
     (calls, pings, stage.world.operator().await.cpu())
 }
 
-async fn registers(stage: &Stage<'_>) -> u64 {
-    stage.world.calls(&stage.namespace, "POST", "/subjects/{subject}/versions").await
-}
-
-async fn wait_for_registers(stage: &Stage<'_>, wanted: u64) {
-    until(&format!("{wanted} registers"), TIMEOUT, async || match registers(stage).await {
-        made if made >= wanted => Ok(()),
-        made => Err(format!("{made} were made")),
-    })
-    .await;
-}
-
 #[tokio::test]
 async fn operator_recovers_from_an_api_server_outage_without_a_hot_loop() {
     let (world, _turn) = world().await;
@@ -144,7 +132,7 @@ async fn operator_recovers_from_an_api_server_outage_without_a_hot_loop() {
 
     // Kill the API server during registration, so some status writes fail.
     apply_all(&stage, &names, 2).await;
-    wait_for_registers(&stage, (SCHEMAS + SCHEMAS / 3) as u64).await;
+    until_registers(&stage, (SCHEMAS + SCHEMAS / 3) as u64).await;
     stage.assert_nothing_forbidden();
     world.server.kill();
     // Meanwhile someone else registers a version.
