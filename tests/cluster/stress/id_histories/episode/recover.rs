@@ -54,7 +54,7 @@ impl Episode<'_> {
             }
             match advice {
                 Some(advice) => self.follow(&advice, &mut has_given_up_ids).await,
-                None if schema.message().contains(LEAVE_IMPORT_MODE) => self.leave_import_mode().await,
+                None if self.may_leave_import_mode(schema.message()) => self.leave_import_mode().await,
                 None => self.until_operator_reacts(None).await,
             }
         }
@@ -80,8 +80,7 @@ impl Episode<'_> {
         self.journal.check(Invariant::KnownIdIsRestorable, left.is_empty(), || {
             format!("the advised restores do not bring back {left:?}")
         });
-        // A restore that keeps the mode without saying so is at fault, and the user must not cover for it.
-        if advice.0.contains(LEAVE_IMPORT_MODE) && self.was_import_mode_announced {
+        if self.may_leave_import_mode(&advice.0) {
             self.leave_import_mode().await;
         } else if let Some((arguments, ids)) = advice.deletion() {
             *has_given_up_ids = true;
@@ -89,6 +88,11 @@ impl Episode<'_> {
         } else if let Some(arguments) = advice.acceptance().filter(|_| !*has_given_up_ids) {
             self.accept_loss(&arguments).await;
         }
+    }
+
+    /// A restore that keeps the mode without saying so is at fault, and the user must not cover for it.
+    fn may_leave_import_mode(&self, message: &str) -> bool {
+        message.contains(LEAVE_IMPORT_MODE) && self.was_import_mode_announced
     }
 
     /// Every interrupted restore has been run again by now.
