@@ -51,13 +51,13 @@ test-extra:
 extra-binary: servers
 	cargo test --locked --test extra
 
-## test-stress: outages, crashes, interrupted writes, random histories, chart upgrades and large fleets
+## test-stress: outages, crashes, interrupted writes, random histories, generated repositories, chart upgrades and large fleets
 test-stress: servers
 	cargo test --locked --test cluster stress::
 
-## test-generated: the engine on generated schemas, against laws and against real decoders
+## test-generated: the engine on generated schemas, against laws and against real decoders, and `check` on generated changes
 test-generated:
-	cargo test --locked --test offline -- --test-threads=1 properties:: soundness::
+	cargo test --locked --test offline -- --test-threads=1 properties:: soundness:: hidden_breaks::
 
 ## test-fakes: the behaviour suite on the fakes of Confluent, Karapace and Redpanda
 test-fakes: servers
@@ -96,10 +96,9 @@ test-soak:
 
 ## test-random: the generated tests with a new, printed seed; REGISTRY_URL runs the histories on an empty Confluent
 test-random:
-	PROPERTY_SEED=$(or $(SEED),$(shell date +%s)) cargo test --locked --test offline -- properties:: soundness::
-	PROPERTY_SEED=$(or $(SEED),$(shell date +%s)) cargo test --locked --test offline hidden_breaks
+	PROPERTY_SEED=$(or $(SEED),$(shell date +%s)) cargo test --locked --test offline -- properties:: soundness:: hidden_breaks::
 	PROPERTY_SEED=$(or $(SEED),$(shell date +%s)) cargo test --locked --test cluster random_losses
-	PROPERTY_SEED=$(or $(SEED),$(shell date +%s)) cargo test --locked --test cluster -- stress::gate stress::apply_histories cli::layouts
+	PROPERTY_SEED=$(or $(SEED),$(shell date +%s)) cargo test --locked --test cluster -- stress::gate stress::apply_histories stress::layouts
 	HISTORY_SEED=$(or $(SEED),$(shell date +%s)) HISTORY_SECONDS=$(or $(HISTORY_SECONDS),1200) HISTORY_REGISTRY="$$REGISTRY_URL" \
 		cargo test --locked --test cluster random_histories -- --nocapture
 	HISTORY_SEED=$(or $(SEED),$(shell date +%s)) HISTORY_SECONDS=$(or $(HISTORY_SECONDS),600) \

@@ -80,7 +80,7 @@ without_servers() {
     threads=$(nproc)
     step unit "the library's unit tests" --lib -- --test-threads="$threads"
     step offline "the engine, the command line and the docs" --test offline -- --test-threads="$threads" \
-        --skip properties:: --skip soundness::
+        --skip properties:: --skip soundness:: --skip hidden_breaks::
     step doc "the library's examples" --doc
 }
 

@@ -1,4 +1,4 @@
-//! The tests that take minutes each: outages, crashes, random histories, chart upgrades and large fleets.
+//! The slow tests: outages, crashes, random histories, generated repositories, chart upgrades and large fleets.
 //!
 //! `make test-stress` runs them.
 
@@ -11,6 +11,7 @@ mod id_histories;
 mod idle;
 mod interrupted_restores;
 mod interrupted_writes;
+mod layouts;
 mod many_subjects;
 mod new_policy;
 mod outage;
