@@ -40,7 +40,9 @@ test-restore:
 # The later suites get the binary of test-release. It spares them processor time, and the pods a release build.
 test-extra:
 	@status=0; run() { $(MAKE) --no-print-directory --keep-going --jobs=2 "$$@" || status=$$?; }; \
+	rm -f "$(OPTIMISED_BINARY)"; \
 	run test-fakes test-release; \
+	test -x "$(OPTIMISED_BINARY)" || { echo "the optimised build failed, so the later suites did not run" >&2; exit 2; }; \
 	export REGISTRAR_BINARY="$(abspath $(OPTIMISED_BINARY))"; \
 	run test-stress; \
 	run extra-binary; \
