@@ -38,6 +38,8 @@ test-restore:
 
 ## test-extra: the further suites that CI runs. The fakes leave a core free for the optimised build, and the pods for the generated tests
 # The later suites get the binary of test-release. It spares them processor time, and the pods a release build.
+# Without KEEP_SCRATCH, a suite would delete the server logs of one that has failed.
+test-extra: export KEEP_SCRATCH = 1
 test-extra:
 	@status=0; run() { $(MAKE) --no-print-directory --keep-going --jobs=2 "$$@" || status=$$?; }; \
 	rm -f "$(OPTIMISED_BINARY)"; \
