@@ -136,12 +136,11 @@ async fn operator_recovers_from_an_api_server_outage_without_a_hot_loop() {
     stage.assert_nothing_forbidden();
     world.server.kill();
     // Meanwhile someone else registers a version.
-    until("the change of the last one to be registered", TIMEOUT, async || match held(&stage, &names[0]).await {
-        held if held == [1, 2] => Ok(()),
-        held => Err(format!("{held:?}")),
+    let overtaken = until("an edit to be registered", TIMEOUT, async || {
+        with_second_version(&stage, &names).await.pop().ok_or("none is")
     })
     .await;
-    stage.registry.register(&stage.subject(&names[0]), "AVRO", &version(3)).await.ok();
+    stage.registry.register(&stage.subject(overtaken), "AVRO", &version(3)).await.ok();
 
     // Watches retry after at most 0.8, 1.6, 3.2 and 5 s; status writes after 1, 2 and 4 s.
     let earlier_tries = tries(world, "");
@@ -154,21 +153,41 @@ async fn operator_recovers_from_an_api_server_outage_without_a_hot_loop() {
     wait_for_watch_retries(world).await;
     assert_mostly_idle(world.operator().await.cpu() - cpu, start);
 
+    // The watch need not have delivered every edit before the kill. The next edit may replace an undelivered one.
+    let delivered = with_second_version(&stage, &names).await;
+    println!("{} of {SCHEMAS} edits were delivered", delivered.len());
+
     world.server.restart().await;
     let drifted = |it: &Snapshot| it.reason() == "Drifted" && it.latest() == Some(3);
-    stage.until("Schema", &names[0], "reported as drifted", TIMEOUT, drifted).await;
+    stage.until("Schema", overtaken, "reported as drifted", TIMEOUT, drifted).await;
     // Edit again at once: the operator must not treat its own unreported versions as drift.
     apply_all(&stage, &names, 3).await;
-    all_recover(&stage, &names, 3).await;
+    for name in &names {
+        stage.until_schema_is(name, "True", "InSync").await;
+    }
     world.excuse_forbidden();
     let foreign = |it: &Snapshot| it.reason() == "OverwritesForeign";
     let taken_for_foreign = names.iter().flat_map(|name| stage.record.history("Schema", name)).find(|it| foreign(it));
     assert!(taken_for_foreign.is_none(), "{}", taken_for_foreign.expect("there is one"));
     for name in &names {
-        assert_eq!(held(&stage, name).await, [1, 2, 3], "of {name}");
+        let held = held(&stage, name).await;
+        let skipped_an_undelivered_edit = held == [1, 3] && !delivered.contains(&name);
+        assert!(held == [1, 2, 3] || skipped_an_undelivered_edit, "{name} has {held:?}");
+        let reported = stage.record.newest("Schema", name).and_then(|it| it.latest());
+        assert_eq!(reported, i64::try_from(held.len()).ok(), "of {name}");
     }
     world.assert_operator_runs().await;
     stage.end().await;
+}
+
+async fn with_second_version<'a>(stage: &Stage<'_>, names: &'a [String]) -> Vec<&'a String> {
+    let mut found = Vec::new();
+    for name in names {
+        if held(stage, name).await.contains(&2) {
+            found.push(name);
+        }
+    }
+    found
 }
 
 async fn wait_for_watch_retries(world: &World) {
