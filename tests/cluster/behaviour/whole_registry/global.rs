@@ -6,6 +6,7 @@ use test_support::harness::{TIMEOUT, until};
 use crate::behaviour::settings::configure;
 use crate::fixture::features::Feature;
 use crate::fixture::orders::{V1, WITH_CURRENCY};
+use crate::fixture::snapshot::Snapshot;
 use crate::fixture::stage::Stage;
 
 #[tokio::test]
@@ -71,9 +72,11 @@ async fn inherited_settings_are_copied_and_follow_their_source() {
         .put("/config", json!({"normalize": false, "compatibilityPolicy": null, "validateFields": true}))
         .await;
     let expected = json!({"compatibilityLevel": "FULL", "normalize": false, "validateFields": true});
-    for name in ["config", "schema"] {
-        until("the copies", TIMEOUT, async || (config(name).await == expected).then_some(()).ok_or("they differ"))
-            .await;
+    // Wait for the status, not for the registry: a write is counted only once its response has arrived.
+    let has_new_copy = |it: &Snapshot| it.object["status"]["inheritedSettings"].to_string().contains("validateFields");
+    for (kind, name) in [("SubjectConfig", "config"), ("Schema", "schema")] {
+        stage.until(kind, name, "reporting the new copy", TIMEOUT, has_new_copy).await;
+        assert_eq!(config(name).await, expected, "of {name}");
     }
     assert_eq!(
         (config("lost").await, stage.world.calls("inherit", "PUT", "/config").await),
