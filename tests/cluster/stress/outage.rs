@@ -4,7 +4,8 @@
 use std::time::{Duration, Instant};
 
 use futures::future::join;
-use test_support::fake::{Fake, Flavour};
+use serde_json::json;
+use test_support::fake::{Fake, Fault, Flavour};
 use test_support::harness::{BlackHole, Registry, Release, Storage, TIMEOUT, until};
 use tokio::sync::{Mutex, MutexGuard, OnceCell};
 
@@ -122,7 +123,8 @@ async fn budget(stage: &Stage<'_>) -> (u64, u64, Duration) {
 #[tokio::test]
 async fn operator_recovers_from_an_api_server_outage_without_a_hot_loop() {
     let (world, _turn) = world().await;
-    let stage = stage(world, "api-outage", &shared_registry().await.url()).await;
+    let fake = Fake::start(Flavour::Confluent).await;
+    let stage = stage(world, "api-outage", &fake.url()).await;
     stage.watch_for_drift().await;
     let names = names();
     apply_all(&stage, &names, 1).await;
@@ -130,16 +132,19 @@ async fn operator_recovers_from_an_api_server_outage_without_a_hot_loop() {
         stage.until_schema_is(name, "True", "InSync").await;
     }
 
-    // Kill the API server during registration, so some status writes fail.
+    // The API server dies after the operator has seen the edits, and before it can register and report them.
+    fake.fail("POST /subjects/{}/versions", usize::MAX, Fault::Hold);
     apply_all(&stage, &names, 2).await;
-    until_registers(&stage, (SCHEMAS + SCHEMAS / 3) as u64).await;
+    until_earlier_edits_are_seen(&stage).await;
     stage.assert_nothing_forbidden();
     world.server.kill();
+    fake.heal();
+    fake.release();
+    for name in &names {
+        until_second_version_is_registered(&stage, name).await;
+    }
     // Meanwhile someone else registers a version.
-    let overtaken = until("an edit to be registered", TIMEOUT, async || {
-        with_second_version(&stage, &names).await.pop().ok_or("none is")
-    })
-    .await;
+    let overtaken = &names[0];
     stage.registry.register(&stage.subject(overtaken), "AVRO", &version(3)).await.ok();
 
     // Watches retry after at most 0.8, 1.6, 3.2 and 5 s; status writes after 1, 2 and 4 s.
@@ -153,41 +158,35 @@ async fn operator_recovers_from_an_api_server_outage_without_a_hot_loop() {
     wait_for_watch_retries(world).await;
     assert_mostly_idle(world.operator().await.cpu() - cpu, start);
 
-    // The watch need not have delivered every edit before the kill. The next edit may replace an undelivered one.
-    let delivered = with_second_version(&stage, &names).await;
-    println!("{} of {SCHEMAS} edits were delivered", delivered.len());
-
     world.server.restart().await;
     let drifted = |it: &Snapshot| it.reason() == "Drifted" && it.latest() == Some(3);
     stage.until("Schema", overtaken, "reported as drifted", TIMEOUT, drifted).await;
     // Edit again at once: the operator must not treat its own unreported versions as drift.
     apply_all(&stage, &names, 3).await;
-    for name in &names {
-        stage.until_schema_is(name, "True", "InSync").await;
-    }
+    all_recover(&stage, &names, 3).await;
     world.excuse_forbidden();
     let foreign = |it: &Snapshot| it.reason() == "OverwritesForeign";
     let taken_for_foreign = names.iter().flat_map(|name| stage.record.history("Schema", name)).find(|it| foreign(it));
     assert!(taken_for_foreign.is_none(), "{}", taken_for_foreign.expect("there is one"));
     for name in &names {
-        let held = held(&stage, name).await;
-        let skipped_an_undelivered_edit = held == [1, 3] && !delivered.contains(&name);
-        assert!(held == [1, 2, 3] || skipped_an_undelivered_edit, "{name} has {held:?}");
-        let reported = stage.record.newest("Schema", name).and_then(|it| it.latest());
-        assert_eq!(reported, i64::try_from(held.len()).ok(), "of {name}");
+        assert_eq!(held(&stage, name).await, [1, 2, 3], "of {name}");
     }
     world.assert_operator_runs().await;
     stage.end().await;
 }
 
-async fn with_second_version<'a>(stage: &Stage<'_>, names: &'a [String]) -> Vec<&'a String> {
-    let mut found = Vec::new();
-    for name in names {
-        if held(stage, name).await.contains(&2) {
-            found.push(name);
-        }
-    }
-    found
+/// One watch delivers all Schemas in order, so a report on a new one shows that the earlier edits have arrived.
+async fn until_earlier_edits_are_seen(stage: &Stage<'_>) {
+    stage.apply_schema("witness", &version(1), json!({"registryRef": {"name": "missing"}})).await;
+    stage.until_schema_is("witness", "False", "RegistryNotFound").await;
+}
+
+async fn until_second_version_is_registered(stage: &Stage<'_>, name: &str) {
+    until(&format!("the edit of {name} to be registered"), TIMEOUT, async || match held(stage, name).await {
+        held if held == [1, 2] => Ok(()),
+        held => Err(format!("it has {held:?}")),
+    })
+    .await;
 }
 
 async fn wait_for_watch_retries(world: &World) {
