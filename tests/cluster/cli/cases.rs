@@ -1,36 +1,12 @@
 //! Each directory in tests/cases is a small repository with a script, which exits and prints as its comments say.
 
 use std::path::{Path, PathBuf};
-use std::process::Command;
 
 use test_support::fake::{Fake, Flavour};
+use test_support::harness::Output;
 use test_support::harness::workspace::{Workspace, manifest, record};
-use test_support::harness::{Output, operator, programs, tools};
 
-/// Runs a script in a repository, with the product, kubectl and Helm on its path.
-pub async fn bash(workspace: &Workspace, script: &str, variables: &[(&str, &str)]) -> Output {
-    let programs = [operator::binary().into(), programs::kubernetes().kubectl, programs::helm()];
-    let directory = workspace.0.join(".git/programs");
-    if std::fs::create_dir(&directory).is_ok() {
-        for (name, program) in ["schema-registrar", "kubectl", "helm"].into_iter().zip(programs) {
-            std::os::unix::fs::symlink(program, directory.join(name)).expect(name);
-        }
-        ["config user.name test", "config user.email test@example.com"]
-            .into_iter()
-            .for_each(|line| workspace.git(line));
-    }
-    let mut shell = Command::new("bash");
-    shell.current_dir(workspace.0.path()).args(["-eo", "pipefail", "-c", &format!("exec 2>&1\n{script}")]);
-    shell.env("PATH", format!("{}:{}", directory.display(), std::env::var("PATH").expect("a PATH")));
-    shell.env("GIT_CONFIG_GLOBAL", "/dev/null").env("KUBECONFIG", "/dev/null").envs(variables.iter().copied());
-    tools::run("bash", shell, "").await
-}
-
-/// Copies a folder's files over those of a repository, and commits them.
-pub async fn commit_copy(workspace: &Workspace, folder: &Path) {
-    bash(workspace, r#"cp -R "$FOLDER/." ."#, &[("FOLDER", &folder.to_string_lossy())]).await.ok();
-    workspace.commit();
-}
+use crate::fixture::shell::{bash, commit_copy};
 
 #[rstest::rstest]
 #[tokio::test]

@@ -5,7 +5,7 @@ use std::path::Path;
 use serde_json::Value;
 use test_support::harness::workspace::Workspace;
 
-use super::cases::{bash, commit_copy};
+use crate::fixture::shell::{bash, commit_copy};
 
 async fn report(workspace: &Workspace, flags: &str) -> Value {
     let output = bash(workspace, &format!("schema-registrar check {flags} -o json"), &[]).await.stdout;

@@ -1,7 +1,7 @@
 //! The tests of the command line that need more than git: a registry, an API server, Python or a browser.
 
 pub mod apply;
-pub mod cases;
+mod cases;
 mod cluster;
 mod examples;
 mod init_registry;

@@ -5,7 +5,7 @@ use serde_json::Value;
 use test_support::harness::programs;
 use test_support::harness::workspace::{Workspace, manifest, record};
 
-use super::cases::bash;
+use crate::fixture::shell::bash;
 
 /// Flux rewrites the files that it builds, so it gets a copy of each revision.
 const FLUX_BUILD: &str = r#"

@@ -11,7 +11,7 @@ use rstest::rstest;
 
 use self::mechanisms::Mechanism::{self, *};
 use self::repository::{Edit, Repository};
-use crate::cli::cases::bash;
+use crate::fixture::shell::bash;
 
 const CHECK: &str = "schema-registrar check --render --against-git HEAD --fail-on FileSkipped";
 
