@@ -41,6 +41,7 @@ test-restore:
 # Without KEEP_SCRATCH, a suite would delete the server logs of one that has failed.
 test-extra: export KEEP_SCRATCH = 1
 test-extra:
+	@scripts/remove-old-scratch.sh
 	@status=0; run() { $(MAKE) --no-print-directory --keep-going --jobs=2 "$$@" || status=$$?; }; \
 	rm -f "$(OPTIMISED_BINARY)"; \
 	run test-fakes test-release; \

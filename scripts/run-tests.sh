@@ -8,14 +8,8 @@ logs=$target/test-logs
 rm -rf "$logs" || exit
 mkdir -p "$logs" || exit
 
-# A scratch folder ends with its process id. Those of a running sandbox stay.
-# The others are deleted beside the suites, from a place where no new folder can have the same name.
-old_scratch=$target/old-scratch
-mkdir -p "$old_scratch/$$" || exit
-for folder in "$target"/tmp/*.*; do
-    [[ ! -e $folder || -d /proc/${folder##*.} ]] || printf '%s\0' "$folder"
-done | xargs -0 --no-run-if-empty mv -t "$old_scratch/$$"
-rm -rf "$old_scratch" &
+# It mostly waits for the disk, so it runs beside the suites.
+scripts/remove-old-scratch.sh &
 # Otherwise a suite would delete the server logs of one that has ended.
 export KEEP_SCRATCH=1
 export CARGO_TERM_COLOR=never
