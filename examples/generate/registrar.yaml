@@ -1,7 +1,8 @@
 # Run `schema-registrar generate` here to print the resources for schemas/.
-# The reference to money.proto is derived from the import.
+# The reference to amount.proto is derived from the import.
 include: [schemas]
 compatibility: BACKWARD
+normalize: true
 rules:
   - files: shop/credits.proto
     subject: "{stem}-value"

@@ -12,6 +12,7 @@ metadata:
   name: stock-value
 spec:
   schemaType: PROTOBUF
+  normalize: true
   schemaFrom:
     configMapKeyRef: {name: schemas, key: stock.proto}
 ---

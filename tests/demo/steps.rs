@@ -63,7 +63,7 @@ async fn imports(shell: &Shell) -> Result<(), Failure> {
     shell.run("kubectl get rschema money refunds-value").await?;
     let stored = shell.curl("/subjects/refunds-value/versions/1").await?;
     shell.screen.blank_line();
-    let expected = json!([{"name": "shop/money.proto", "subject": "money", "version": 1}]);
+    let expected = json!([{"name": "shop/money.proto", "subject": "shop/money.proto", "version": 1}]);
     shell.check("refunds-value references version 1 of money", &stored["references"], &expected)?;
 
     shell
@@ -75,7 +75,7 @@ async fn imports(shell: &Shell) -> Result<(), Failure> {
     shell.run("kubectl get rschema money refunds-value").await?;
     let broken = shell.run("kubectl get rschema money --output=jsonpath={.status.brokenDependents}").await?;
     shell.screen.blank_line();
-    shell.check("money still has one version", shell.versions("money").await?, json!([1]))?;
+    shell.check("money still has one version", shell.versions("shop%2Fmoney.proto").await?, json!([1]))?;
     shell.check("refunds-value is listed", broken.contains("refunds-value"), true)
 }
 

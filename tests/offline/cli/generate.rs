@@ -44,7 +44,7 @@ async fn example_project_generates_its_resources() {
         .expect(
             &format!("generate --config {}/examples/generate/registrar.yaml", test_support::ROOT),
             0,
-            "name: shop/money.proto",
+            "name: shop/amount.proto",
         )
         .await;
 }

@@ -27,7 +27,7 @@ pub async fn advice(
     let Obstacle { cause, remedy } = obstacle?;
     let message = format!(
         "serializers with auto.register.schemas=false may not find version {} (40403), because {cause}; {remedy}set \
-         use.latest.version=true in producers",
+         use.schema.id to that version's id in the producers that were built with it",
         latest.version
     );
     Some(plain(NOT_FINDABLE, one_line(&message, 700)))
