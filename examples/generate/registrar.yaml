@@ -2,7 +2,7 @@
 # The reference to amount.proto is derived from the import.
 include: [schemas]
 compatibility: BACKWARD
-normalize: true
+normalize: [PROTOBUF]
 rules:
   - files: shop/credits.proto
     subject: "{stem}-value"

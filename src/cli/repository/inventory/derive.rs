@@ -97,7 +97,7 @@ pub fn derive_resources(
                 "references": Some(references).filter(|references| !references.is_empty()),
                 "compatibility": level,
                 "registryRef": project.registry_ref,
-                "normalize": project.normalize,
+                "normalize": project.normalize.as_ref().and_then(|normalize| normalize.of(body.schema_type)),
                 "override": project.override_of(subject),
                 "acknowledge": Some(acknowledged).filter(|entries| !entries.is_empty()),
             },

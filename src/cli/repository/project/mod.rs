@@ -2,6 +2,7 @@
 
 pub mod consumers;
 mod names;
+mod normalize;
 mod policies;
 
 use std::collections::HashSet;
@@ -13,6 +14,7 @@ use wildmatch::WildMatch;
 
 use self::consumers::ProjectConsumer;
 pub use self::names::resource_name;
+pub use self::normalize::Normalize;
 use super::formats::pinpoint::Location;
 use super::formats::plain::PlainFile;
 use super::formats::position::Lines;
@@ -62,8 +64,8 @@ pub struct Project {
     pub namespace: Option<String>,
     /// The registry of generated resources.
     pub registry_ref: Option<RegistryRef>,
-    /// Copied into `spec.normalize` of generated Schemas.
-    pub normalize: Option<bool>,
+    /// The formats whose Schemas get `spec.normalize: true`, such as `[PROTOBUF]`. `true` or `false` is copied into all Schemas.
+    pub normalize: Option<Normalize>,
     /// A template for subjects, with {stem}, {path} or {record}.
     subject: Option<String>,
     /// Settings for some files. For each setting, the first matching rule that has it wins. Rules with the same `files`
