@@ -632,6 +632,7 @@ spec:
                             - BranchesOverlap
                             - InvalidElsewhere
                             - KeySchemaChanged
+                            - FieldsShift
                             type: string
                           subjects:
                             description: Subject patterns, as in the policy.
@@ -689,6 +690,7 @@ spec:
                         - BranchesOverlap
                         - InvalidElsewhere
                         - KeySchemaChanged
+                        - FieldsShift
                         type: string
                       maxItems: 64
                       minItems: 1

@@ -8,7 +8,7 @@ use super::enforcement::Enforcement;
 use super::vocabulary::{Level, SchemaType};
 
 /// The advice codes that `failOn` accepts. The others depend on more than two versions, or on the subject's level.
-pub(crate) const FAIL_ON_CODES: [&str; 28] = [
+pub(crate) const FAIL_ON_CODES: [&str; 29] = [
     "RenameWithoutAlias",
     "NeedsAlias",
     "FullNameChanged",
@@ -37,6 +37,7 @@ pub(crate) const FAIL_ON_CODES: [&str; 28] = [
     "BranchesOverlap",
     "InvalidElsewhere",
     "KeySchemaChanged",
+    "FieldsShift",
 ];
 
 /// The levels that `minimumLevel` accepts. NONE would make a rule that does nothing.

@@ -88,9 +88,18 @@ fn entry_heading(entry: &Entry) -> String {
     parts.into_iter().filter(|part| !part.is_empty()).cloned().collect::<Vec<_>>().join(": ")
 }
 
-/// Most compatible changes get this advice, and most clients do not have the setting that it is about.
-fn is_folded(report: &Report, finding: &Diagnostic) -> bool {
-    finding.code == Code::LatestClients.as_str() && !report.is_verbose && !report.has_failing_findings(finding)
+/// Advice that gets one line for all Schemas. Many changes cause it, and few clients have the setting that it is about.
+const FOLDED: [(Code, &str); 2] = [
+    (Code::LatestClients, "clients with use.latest.version must be upgraded in order"),
+    (Code::FieldsShift, "Java producers with use.latest.version may write values into the wrong fields"),
+];
+
+fn is_folded(report: &Report, entry: &Entry, finding: &Diagnostic) -> bool {
+    if report.is_verbose || report.has_failing_findings(finding) {
+        return false;
+    }
+    let is_shift_in_union = entry.is_union && finding.code == Code::FieldsShift.as_str();
+    FOLDED.iter().any(|(code, _)| finding.code == code.as_str()) && !is_shift_in_union
 }
 
 /// For each resource: its file and verdict, the causes, the diff, and last the override.
@@ -117,7 +126,7 @@ fn human_lines(report: &Report, is_coloured: bool) -> Vec<String> {
     for entry in entries_to_print(report) {
         lines.push(paint(Style::new().bold(), &message_line(&entry_heading(entry))));
         let heading_end = lines.len();
-        for diagnostic in entry.findings.iter().filter(|finding| !is_folded(report, finding)) {
+        for diagnostic in entry.findings.iter().filter(|finding| !is_folded(report, entry, finding)) {
             lines.push(format!("  {}{}", finding(diagnostic), message_line(&diagnostic.own_environments(entry))));
             lines.extend(diagnostic.hint.iter().map(|hint| format!("    help: {}", message_line(hint))));
         }
@@ -138,13 +147,14 @@ fn human_lines(report: &Report, is_coloured: bool) -> Vec<String> {
         let hint = diagnostic.hint.iter().map(|hint| format!("  help: {}", message_line(hint)));
         [finding(diagnostic)].into_iter().chain(hint).chain([String::new()])
     }));
-    let folded = report.all_entries().filter(|entry| entry.findings.iter().any(|finding| is_folded(report, finding)));
-    if let count @ 1.. = folded.count() {
-        let label = paint(AnsiColor::Yellow.on_default().bold(), &format!("warning[{}]", Code::LatestClients.as_str()));
-        let schemas = count_with_noun(count, "Schema");
-        lines.push(format!(
-            "{label}: clients with use.latest.version must be upgraded in order for {schemas}; --verbose says how"
-        ));
+    for (code, summary) in FOLDED {
+        let has_code = |entry: &&Entry| {
+            entry.findings.iter().any(|finding| finding.code == code.as_str() && is_folded(report, entry, finding))
+        };
+        if let count @ 1.. = report.all_entries().filter(has_code).count() {
+            let label = paint(AnsiColor::Yellow.on_default().bold(), &format!("warning[{code}]"));
+            lines.push(format!("{label}: {summary} for {}; --verbose says how", count_with_noun(count, "Schema")));
+        }
     }
     lines.extend(report.notes.iter().map(|note| format!("note: {}", message_line(note))));
     lines.extend(file_lines(report).iter().map(|line| message_line(line)).chain([totals_line(report)]));

@@ -104,6 +104,9 @@ pub struct Entry {
     /// Whether it is a valid consumer that would not be Ready.
     #[serde(skip)]
     pub is_unready: bool,
+    /// Whether its schema is an Avro union, whose producers often use the latest version.
+    #[serde(skip)]
+    pub is_union: bool,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]

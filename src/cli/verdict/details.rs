@@ -108,6 +108,7 @@ impl EntryDetails<'_> {
     }
 
     pub fn add_advice(&mut self, all: Vec<AdviceStatus>) {
+        self.entry.is_union = self.work.is_some_and(|work| work.text.trim_start().starts_with('['));
         if all.iter().any(|advice| advice.code == Code::RenameWithoutAlias.as_str())
             && let Some((old, new)) = self.decoding_sides(None)
         {

@@ -92,11 +92,13 @@ pub enum Code {
     SubjectFrozen,
     /// A reference uses a version number, which may mean another schema in another registry or context.
     PinnedReferenceNotPortable,
+    /// An Avro field has another position, and Java producers with `use.latest.version` write their classes by position.
+    FieldsShift,
 }
 
 impl Code {
     /// Every code.
-    pub const ALL: [Code; 41] = [
+    pub const ALL: [Code; 42] = [
         Code::RenameWithoutAlias,
         Code::NeedsAlias,
         Code::FullNameChanged,
@@ -138,6 +140,7 @@ impl Code {
         Code::LatestClients,
         Code::SubjectFrozen,
         Code::PinnedReferenceNotPortable,
+        Code::FieldsShift,
     ];
 
     /// The code as it appears in status.
@@ -184,6 +187,7 @@ impl Code {
             Code::LatestClients => "LatestClients",
             Code::SubjectFrozen => "SubjectFrozen",
             Code::PinnedReferenceNotPortable => "PinnedReferenceNotPortable",
+            Code::FieldsShift => "FieldsShift",
         }
     }
 
@@ -226,7 +230,11 @@ impl Code {
             Code::RegistriesDiffer => 22,
             Code::RegistryFails | Code::RegistrySlow => 23,
             Code::InvalidElsewhere => 24,
-            Code::KeySchemaChanged | Code::LatestClients | Code::SubjectFrozen | Code::PinnedReferenceNotPortable => {
+            Code::KeySchemaChanged
+            | Code::LatestClients
+            | Code::SubjectFrozen
+            | Code::PinnedReferenceNotPortable
+            | Code::FieldsShift => {
                 return None;
             }
         })

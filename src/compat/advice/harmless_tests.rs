@@ -29,7 +29,6 @@ const STATUS: &str =
     avro(ID), avro(&format!(r#"{ID},{{"name":"note","type":["null","string"],"default":null}}"#))
 )]
 #[case::field_with_a_default_removed(avro(&format!(r#"{ID},{{"name":"note","type":"string","default":""}}"#)), avro(ID))]
-#[case::order_of_fields(avro(&format!("{ID},{STATUS}")), avro(&format!("{STATUS},{ID}")))]
 #[case::order_of_symbols(avro(STATUS), avro(STATUS).replace(r#""NEW","PAID""#, r#""PAID","NEW""#))]
 #[case::an_alias_for_the_future(avro(ID), avro(r#"{"name":"id","type":"string","aliases":["key"]}"#))]
 #[case::properties(avro(ID), avro(r#"{"name":"id","type":{"type":"string","avro.java.string":"String"},"team":"a"}"#))]

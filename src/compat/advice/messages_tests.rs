@@ -150,6 +150,7 @@ fn example(code: Code) -> Vec<Advice> {
         }
         Code::InvalidElsewhere => avro("", r#"{"name":"total","type":["null","int"],"default":0}"#).collected(),
         Code::KeySchemaChanged => Case { is_key: true, ..avro(A, A_B_DEFAULT) }.collected(),
+        Code::FieldsShift => avro(A_B, r#"{"name":"total","type":"int"}"#).collected(),
         Code::LatestClients => avro(A_B, A).collected(),
         Code::SubjectFrozen => {
             frozen(Level::FullTransitive, &history(&[A, TEXT]), &CONFLUENT_8_3, Policy::Strict).into_iter().collect()
@@ -460,7 +461,7 @@ fn protobuf_changes_get_messages_in_protobuf_terms(
 }
 
 /// Code, path, message, remedy.
-const EXPECTED: [(Code, &str, &str, &str); 41] = [
+const EXPECTED: [(Code, &str, &str, &str); 42] = [
     (
         Code::RenameWithoutAlias,
         "/fields/0",
@@ -706,5 +707,11 @@ const EXPECTED: [(Code, &str, &str, &str); 41] = [
         "",
         r#"reference "common.proto" is pinned to version 2 of subject "common-value", which may be a different schema in another registry or context"#,
         "use schemaRef or version: latest before you apply this elsewhere",
+    ),
+    (
+        Code::FieldsShift,
+        "/fields/0",
+        r#"field "total" has the position that "id" had in version 3; older Java producers with use.latest.version write "id" into it, or fail"#,
+        "keep the positions, or first replace that setting with use.schema.id and the id of their own version",
     ),
 ];

@@ -22,7 +22,8 @@ use crate::schema::{Reading, Version, is_plainly_another_type, json};
 const MAX_HINTS: usize = 20;
 
 /// Advice that applies under any registry's rules.
-const ABOUT_DATA: [Code; 4] = [Code::RenameWithoutAlias, Code::FullNameChanged, Code::EnumGrew, Code::InvalidElsewhere];
+const ABOUT_DATA: [Code; 5] =
+    [Code::RenameWithoutAlias, Code::FullNameChanged, Code::EnumGrew, Code::InvalidElsewhere, Code::FieldsShift];
 
 /// The level of one comparison, and whether only the operator enforces it.
 type Demand = (Level, bool);

@@ -634,6 +634,7 @@ spec:
                             - BranchesOverlap
                             - InvalidElsewhere
                             - KeySchemaChanged
+                            - FieldsShift
                             type: string
                           subjects:
                             description: Subject patterns, as in the policy.
@@ -691,6 +692,7 @@ spec:
                         - BranchesOverlap
                         - InvalidElsewhere
                         - KeySchemaChanged
+                        - FieldsShift
                         type: string
                       maxItems: 64
                       minItems: 1

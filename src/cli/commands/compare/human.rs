@@ -129,8 +129,8 @@ impl Report<'_> {
         // Skip the upgrade-order advice, because the output has its own line for that.
         let remaining = self.comparison.advice.iter().filter(|(advice, _)| advice.code != Code::UpgradeOrder);
         let mut remaining: Vec<_> = remaining.collect();
-        // LatestClients is only a note, because few clients use the latest version automatically.
-        let is_note = |code: Code| code.is_standing() || code == Code::LatestClients;
+        // These two are only notes, because few clients use the latest version automatically.
+        let is_note = |code: Code| code.is_standing() || matches!(code, Code::LatestClients | Code::FieldsShift);
         let grade = |code: Code| if is_note(code) { Grade::NOTE } else { Grade::WARNING };
         let mut parts = Vec::new();
         while let Some(code) = remaining.first().map(|(advice, _)| advice.code) {

@@ -4,6 +4,7 @@
 use std::collections::{HashMap, HashSet};
 
 use super::lint::MAX_STEPS;
+use super::positions::{Shift, first_shift};
 use crate::compat::advice::code::Code;
 use crate::compat::advice::collector::{Collector, Measured};
 use crate::compat::check::avro::fast_path;
@@ -240,6 +241,22 @@ impl<'s> RiskDetector<'s> {
             );
             self.collector.push(Risk { code: Code::RenameWithoutAlias, path, operands, detail });
         }
+        self.check_positions(new, old, &all, here);
+    }
+
+    /// Detects `Code::FieldsShift`.
+    fn check_positions(&mut self, new: &Record, old: &Record, renames: &[Renamed], here: PathId) {
+        // The producers of a union cannot look up their schema, so many of them use the latest version.
+        let is_in_union = matches!(self.new.kind(self.new.root()), Kind::Union(_));
+        // Elsewhere, the advice on a suspected rename is enough.
+        let renames = if is_in_union { &[] } else { renames };
+        let (at, replaced) = match first_shift(new, old, renames) {
+            Some(Shift::Moved(at)) => (at, old.fields[at].name.to_string().into()),
+            Some(Shift::Added(at)) if is_in_union => (at, Operand::None),
+            Some(Shift::Added(_)) | None => return,
+        };
+        let field = element::of_field(self.new, &new.fields[at], new);
+        self.report_field(Code::FieldsShift, here, at, Operands::new(field, Operand::None, replaced));
     }
 
     /// Describes the record alias that field aliases need to take effect: `alias "a.P" to record "b.P"`. Empty if none

@@ -16,7 +16,8 @@ fn risk_lines(old: &str, new: &str) -> Vec<String> {
         let operands = advice.operands;
         format!("{} {} {}: {} ← {}", advice.code, advice.path, operands.subject, operands.reader, operands.writer)
     };
-    risks(&schema(new), &schema(old)).into_iter().map(line).collect()
+    // `positions` has the cases of `FieldsShift`.
+    risks(&schema(new), &schema(old)).into_iter().filter(|risk| risk.code != Code::FieldsShift).map(line).collect()
 }
 
 fn order(fields: &[&str]) -> String {

@@ -3,6 +3,7 @@
 mod detect;
 mod lint;
 mod missed_breaks;
+mod positions;
 
 use super::code::Code;
 use super::collector::Collector;
@@ -19,6 +20,8 @@ use detect::{Risk, RiskDetail, risks};
 use lint::lint;
 
 pub(super) use missed_breaks::find_missed_breaks;
+
+const STOP_USING_LATEST: &str = "first replace that setting with use.schema.id and the id of their own version";
 
 /// Returns all advice for a change, including informational advice, and the directions that the change breaks.
 pub(super) fn of_change(change: &Change<'_>, new: &Schema, old: &Schema) -> (Vec<Advice>, Breaks) {
@@ -176,6 +179,20 @@ fn message_and_remedy(code: Code, operands: &Operands, change: &Change<'_>) -> O
         Code::ValuesMayNotFit => (
             format!("{subject} changed from string to bytes; readers using {old} cannot read non-UTF-8 data"),
             format!("write only UTF-8 to {name} until no reader uses {old}"),
+        ),
+        Code::FieldsShift if writer.is_none() => (
+            format!(
+                "{subject} was added; Java producers with use.latest.version that were built with {old} fail at \
+                 their next start"
+            ),
+            STOP_USING_LATEST.to_owned(),
+        ),
+        Code::FieldsShift => (
+            format!(
+                "{subject} has the position that \"{writer}\" had in {old}; older Java producers with \
+                 use.latest.version write \"{writer}\" into it, or fail"
+            ),
+            format!("keep the positions, or {STOP_USING_LATEST}"),
         ),
         _ => return None,
     })
