@@ -13,6 +13,7 @@ pub mod failure;
 pub mod history;
 pub mod index;
 pub mod installation;
+pub(crate) mod producer;
 pub mod resources;
 pub mod retries;
 pub mod schema;

@@ -7,6 +7,7 @@ use serde::Serialize;
 use super::coverage::Coverage;
 use crate::api::BrokenConsumer;
 use crate::cli::repository::formats::pinpoint::Location;
+use crate::reconcile::producer::obstacle::Obstacle;
 
 #[derive(Default)]
 pub struct Report {
@@ -107,6 +108,9 @@ pub struct Entry {
     /// Whether its schema is an Avro union, whose producers often use the latest version.
     #[serde(skip)]
     pub is_union: bool,
+    /// Why producers may not find their version, if a registry has shown that. Each becomes a finding at the end.
+    #[serde(skip)]
+    pub obstacles: Option<Vec<Obstacle>>,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]

@@ -42,15 +42,6 @@ pub fn location_in_text(catalog: &Catalog, resource: &Resource, offset: Option<u
     )
 }
 
-/// A plain file has no spec, so advice names the setting in `registrar.yaml` instead.
-pub fn with_project_settings(resource: &Resource, advice: String) -> String {
-    const IN_PROJECT: &str = "normalize: true in registrar.yaml";
-    match resource.source.plain {
-        Some(_) => advice.replace("spec.normalize: true here", IN_PROJECT).replace("spec.normalize: true", IN_PROJECT),
-        None => advice,
-    }
-}
-
 /// The location for an error with this reason.
 pub fn location_of_reason(catalog: &Catalog, resource: &Rc<Resource>, reason: &str) -> Location {
     let is_about_references = [Reason::ReferenceNotFound, Reason::ReferenceCycle, Reason::DependencyNotReady]
@@ -119,7 +110,7 @@ impl EntryDetails<'_> {
                 offset_of_path(schema.spec.schema_type, &self.catalog.schema_text(self.resource, schema).ok()?, &path?)
             });
             let location = location_in_text(self.catalog, self.resource, offset);
-            self.entry.warn(&code, with_project_settings(self.resource, message), location);
+            self.entry.warn(&code, message, location);
         }
     }
 

@@ -9,6 +9,7 @@ use super::details::EntryDetails;
 use super::offline::{self, Assumptions};
 use super::policies::OfflineReview;
 use super::preflight::{self, CheckedResources};
+use super::producers::ProducerAdvice;
 use super::{consumer_entries, live, policies, warnings};
 use crate::api::Reason;
 use crate::cli::codes;
@@ -307,6 +308,13 @@ impl<'a> Judge<'a> {
             consumer_entries::downgrade_expected_errors(&mut all, is_unchanged);
         }
         all.sort_by(|a, b| a.0.source.path.cmp(&b.0.source.path));
+        let mut producers = ProducerAdvice::new(self.assumptions.profile);
+        for (resource, entry) in &mut all {
+            if let Some(at) = self.positions.get(&resource.id) {
+                producers.review(&self.head.schemas[*at], self.past_of(resource), entry);
+            }
+        }
+        producers.report(&mut all);
         all
     }
 }

@@ -10,7 +10,7 @@ use crate::reconcile::settings;
 use crate::registry::settings::Settings;
 
 /// The SubjectConfigs for a Schema's subject and registry. An unknown registry counts if the subject has one Schema.
-fn config_resources(placed: &PlacedSchema) -> impl Iterator<Item = &Rc<Resource>> {
+pub fn config_resources(placed: &PlacedSchema) -> impl Iterator<Item = &Rc<Resource>> {
     let PlacedSchema { catalog, resource, subject, .. } = placed;
     let is_only_schema = catalog.of_subject("Schema", subject).count() == 1;
     let all = catalog.of_subject("SubjectConfig", subject);

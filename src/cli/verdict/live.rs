@@ -30,7 +30,7 @@ use crate::reconcile::dry_run::prediction::{Expected, Prediction};
 use crate::reconcile::env::GivenPolicies;
 use crate::reconcile::history::references::borrowed;
 use crate::reconcile::schema::observed::Explained;
-use crate::reconcile::schema::report::advice::{acknowledges, fetched_url, remote_reference};
+use crate::reconcile::schema::report::advice::{acknowledges, fetched_url, is_about_lookups, remote_reference};
 use crate::reconcile::schema::report::policies::is_own_code;
 use crate::reconcile::settings::global;
 use crate::reconcile::settings::tracker::Tracker;
@@ -263,10 +263,10 @@ fn report_planned_outcome(prediction: Prediction, details: &mut EntryDetails<'_>
     if matches!(action, Action::Create | Action::Update) || *reason == Reason::PolicyViolation {
         details.add_policy_review(&prediction.policies, false);
     }
-    details.add_advice(prediction.lookup_advice);
+    details.entry.obstacles = prediction.obstacles;
+    details.add_advice(prediction.gaps);
     if let Some(mut advice) = prediction.advice {
-        // Drop the advice on consumers and policies, because status lists only the first few.
-        advice.retain(|advice| !impact_messages::CODES.contains(&advice.code.as_str()) && !is_own_code(&advice.code));
+        advice.retain(|advice| !has_own_report(&advice.code));
         // The operator evaluates a first version only once it is registered.
         advice.extend((action == Action::Create).then(|| remote_advice(details.catalog, details.resource)).flatten());
         details.add_changes();
@@ -276,6 +276,12 @@ fn report_planned_outcome(prediction: Prediction, details: &mut EntryDetails<'_>
     if let Some(work) = prediction.compared.filter(|_| prediction.is_unverified && !is_overridden) {
         report_estimate(&work, details);
     }
+}
+
+/// Whether an advice code is about consumers, policies or producers. Status lists only the first few of those, so the
+/// command line reports them from the complete findings.
+pub fn has_own_report(code: &str) -> bool {
+    impact_messages::CODES.contains(&code) || is_own_code(code) || is_about_lookups(code)
 }
 
 fn remote_advice(catalog: &Catalog, resource: &Rc<Resource>) -> Option<AdviceStatus> {

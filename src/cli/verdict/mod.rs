@@ -16,6 +16,7 @@ mod offer;
 pub mod offline;
 pub mod policies;
 pub mod preflight;
+mod producers;
 mod rules;
 pub mod undeclared;
 pub mod warnings;

@@ -2,12 +2,11 @@
 
 use std::collections::HashSet;
 use std::rc::Rc;
-use std::sync::Arc;
 
 use super::offline::{Assumptions, SchemaReview};
 use super::preflight::{self, CheckedResources};
 use super::{details, levels};
-use crate::api::{DeletionPolicy, Level, SchemaType};
+use crate::api::{DeletionPolicy, Level};
 use crate::cli::codes;
 use crate::cli::output::report::{Action, Diagnostic, Entry, Report};
 use crate::cli::repository::inventory::FileState;
@@ -16,8 +15,6 @@ use crate::cli::repository::past::revision::{PlacedSchema, Revision};
 use crate::cli::repository::past::schema_past::SchemaPast;
 use crate::cli::repository::resources::flux;
 use crate::cli::repository::resources::resource::{Object, Resource, Role};
-use crate::reconcile::schema::report::advice::NOT_FINDABLE;
-use crate::schema::spelling::is_spelled_alike;
 
 pub fn add_schema_warnings(placed: &PlacedSchema, past: &SchemaPast, assumptions: Assumptions, entry: &mut Entry) {
     let (document, predecessor) = (&placed.resource.document, past.predecessors.first());
@@ -72,15 +69,6 @@ pub fn add_schema_warnings(placed: &PlacedSchema, past: &SchemaPast, assumptions
         );
         entry.warn(codes::SUBJECT_CHANGED, message, at_text());
     }
-    if entry.action == Action::Unchanged
-        && is_reordered(placed, past)
-        && !entry.findings.iter().any(|known| known.code == NOT_FINDABLE)
-    {
-        let message = "only the order or spelling changes, so no version is registered, and on Confluent, serializers \
-                       with auto.register.schemas=false may not find this text (40403); set normalize: true and \
-                       normalize.schemas=true in producers, or undo the change";
-        entry.warn(NOT_FINDABLE, message.to_owned(), at_text());
-    }
     for other in past.others.iter().filter(|_| past.versions().is_empty()) {
         if let Some(violation) =
             case.as_ref().and_then(|case| case.first_violation(std::slice::from_ref(other), None)?)
@@ -92,16 +80,6 @@ pub fn add_schema_warnings(placed: &PlacedSchema, past: &SchemaPast, assumptions
             return entry.warn(codes::SUBJECT_SHARED, message, at_text());
         }
     }
-}
-
-/// Whether a JSON Schema that is not normalized has another spelling than in the base, and nobody has acknowledged that.
-fn is_reordered(placed: &PlacedSchema, past: &SchemaPast) -> bool {
-    let Some((schema, latest)) = placed.resource.schema().zip(past.versions().last()) else { return false };
-    let is_respelled = |text: Arc<str>| !is_spelled_alike(SchemaType::Json, &text, &latest.snapshot.stored.text);
-    schema.spec.schema_type == SchemaType::Json
-        && schema.spec.normalize != Some(true)
-        && schema.spec.acknowledge.iter().all(|known| known.code != NOT_FINDABLE)
-        && placed.catalog.schema_text(&placed.resource, schema).is_ok_and(is_respelled)
 }
 
 /// The level that a SubjectConfig or a registry resource sets, and its field.

@@ -85,7 +85,15 @@ mod tests {
     use crate::reconcile::subject_config::plan::{Observed, tests::in_sync};
 
     fn outcome(plan: Plan, before: SubjectConfigStatus) -> Outcome {
-        Outcome { before, observed: in_sync(), plan, audit: Default::default(), level_set: None, copies: None }
+        Outcome {
+            before,
+            observed: in_sync(),
+            plan,
+            audit: Default::default(),
+            level_set: None,
+            copies: None,
+            obstacles: None,
+        }
     }
 
     #[test]

@@ -5,8 +5,8 @@ use std::sync::Arc;
 use crate::api::{AdviceStatus, ManagedKind, Reason, Schema, SubjectConfig};
 use crate::reconcile::dry_run::manifests::{MemoryStore, store};
 use crate::reconcile::dry_run::prediction::{Expected, Prediction};
+use crate::reconcile::producer::obstacle::Obstacle;
 use crate::reconcile::schema::drive::Outcome;
-use crate::reconcile::schema::report::advice::is_about_lookups;
 use crate::reconcile::schema::report::status::{applied_from, status};
 use crate::reconcile::schema::{self, SchemaState};
 use crate::reconcile::subject_config::state::ConfigState;
@@ -22,22 +22,13 @@ pub struct Applied {
     pub ending: Ending,
 }
 
-/// What a Schema's status says about its registered version. It is empty for other kinds.
+/// What the last reconcile of a Schema says about its registered version. It is empty for other kinds.
 #[derive(Clone, Default)]
 pub struct Registration {
     pub version_and_id: Option<(i64, i64)>,
-    /// Why serializers may not find the version.
-    pub lookup_advice: Vec<AdviceStatus>,
-}
-
-impl Registration {
-    pub fn of(schema: &Schema) -> Registration {
-        let Some(status) = &schema.status else { return Registration::default() };
-        Registration {
-            version_and_id: status.last_applied.as_ref().map(|applied| (applied.version, applied.id)),
-            lookup_advice: status.advice.iter().filter(|advice| is_about_lookups(&advice.code)).cloned().collect(),
-        }
-    }
+    pub advice: Vec<AdviceStatus>,
+    /// Why producers may not find the version. None if that is not known.
+    pub(crate) obstacles: Option<Vec<Obstacle>>,
 }
 
 pub enum Ending {
@@ -88,20 +79,21 @@ pub struct Job<K, S> {
     state: Option<Box<ObjectState<S>>>,
     /// The result of the last reconcile, unless it is in sync.
     problem: Option<Box<Prediction>>,
+    registration: Registration,
 }
 
 impl<K: Managed, S: Default> Job<K, S> {
     pub fn new(object: K, stage: Stage) -> Self {
-        Job { object, stage, state: None, problem: None }
+        Job { object, stage, state: None, problem: None, registration: Registration::default() }
     }
 
     pub fn reason(&self) -> Option<Reason> {
         self.problem.as_ref().map(|problem| problem.verdict.reason)
     }
 
-    pub fn into_applied(self, registration: Registration) -> Applied {
+    pub fn into_applied(self) -> Applied {
         let ending = match (self.stage, self.problem) {
-            (Stage::InSync, _) => Ending::InSync(registration),
+            (Stage::InSync, _) => Ending::InSync(self.registration),
             (Stage::Failed, Some(problem)) => Ending::Failed(problem),
             (Stage::Retrying, Some(problem)) => {
                 Ending::Failed(Box::new(Prediction { expected: Expected::Unknown, ..*problem }))
@@ -137,6 +129,11 @@ impl Job<Schema, SchemaState> {
         let status = status(&outcome.observed, &outcome.plan, &outcome.before);
         self.record(Prediction::of_schema(&outcome, status.as_ref()));
         if let Some(status) = status {
+            self.registration = Registration {
+                version_and_id: status.last_applied.as_ref().map(|applied| (applied.version, applied.id)),
+                advice: status.advice.clone(),
+                obstacles: outcome.observed.settings.findability.as_ref().map(|found| found.obstacles.clone()),
+            };
             self.state.get_or_insert_default().own.confirm_reported(applied_from(&status).as_ref());
             self.object.status = Some(status);
             store(&objects.schemas, self.object.clone().into());

@@ -97,12 +97,8 @@ impl Run {
             () = self.reconcile_all(progress) => {}
             _no_override = interrupted => {}
         }
-        let configs = self.configs.into_iter().map(|job| job.into_applied(Registration::default()));
-        let schemas = self.schemas.into_iter().map(|job| {
-            let registration = Registration::of(&job.object);
-            job.into_applied(registration)
-        });
-        configs.chain(schemas).collect()
+        let configs = self.configs.into_iter().map(Job::into_applied);
+        configs.chain(self.schemas.into_iter().map(Job::into_applied)).collect()
     }
 
     async fn reconcile_all(&mut self, progress: &dyn Fn()) {

@@ -11,6 +11,7 @@ use super::prediction::Prediction;
 use crate::api::{LastApplied, ManagedKind, Schema, SchemaConsumer, SubjectConfig, condition};
 use crate::reconcile::connection::version_cache::PLANNED_ID;
 use crate::reconcile::schema::drive::Outcome;
+use crate::reconcile::schema::references::Available;
 use crate::reconcile::schema::{self, Plan, SchemaState};
 use crate::reconcile::{Env, InputError, ObjectKey, ObjectState, consumer, key_of, subject_config};
 use crate::registry::credentials::Objects;
@@ -108,7 +109,11 @@ async fn plan_schemas(
             predictions
                 .insert((ManagedKind::Schema, key_of(schema)), Prediction::of_schema(&outcome, schema.status.as_ref()));
             let inputs = &outcome.observed.inputs;
+            // Even a reference that does not follow needs its target's plan, to say that it falls behind.
+            let awaits_target =
+                inputs.declared.iter().any(|reference| matches!(reference.available, Available::Pending { .. }));
             if inputs.is_following()
+                || awaits_target
                 || outcome.observed.consumers.verdicts.as_ref().is_some_and(|it| it.is_provisional)
                 || matches!(inputs.error, Some(InputError::NotReady { .. } | InputError::VersionNotFound { .. }))
             {

@@ -5,8 +5,9 @@ use std::sync::Arc;
 use crate::api::{AdviceStatus, Reason, SchemaConsumerStatus, SchemaStatus, SubjectConfigStatus, ViolationStatus};
 use crate::policy::PolicyReview;
 use crate::reconcile::consumer::impact::Affected;
+use crate::reconcile::producer::obstacle::Obstacle;
 use crate::reconcile::schema::evaluate::Work;
-use crate::reconcile::schema::report::advice::NOT_FINDABLE;
+use crate::reconcile::schema::report::advice::is_about_a_gap;
 use crate::reconcile::schema::report::{external, status, verdicts};
 use crate::reconcile::schema::{self, Change, Plan, Step};
 use crate::reconcile::{Progress, Truth, Verdict, consumer, subject_config};
@@ -49,8 +50,10 @@ pub struct Prediction {
     pub compared: Option<Arc<Work>>,
     /// The two fingerprints that an override would need, and the end of the Compatible message that offers them.
     pub offer: Option<((String, String), String)>,
-    /// Why serializers may not find a version that needs no change.
-    pub lookup_advice: Vec<AdviceStatus>,
+    /// The advice on what the registry lacks, for a version that needs no change.
+    pub gaps: Vec<AdviceStatus>,
+    /// Why producers may not find their version. None if that is not known.
+    pub(crate) obstacles: Option<Vec<Obstacle>>,
     /// The consumers that a pending change affects.
     pub consumers: Vec<Affected>,
     /// What the policies say about a pending change. `advice` has a part of it too.
@@ -79,7 +82,8 @@ impl Prediction {
             plan,
             violations: Vec::new(),
             advice: None,
-            lookup_advice: Vec::new(),
+            gaps: Vec::new(),
+            obstacles: None,
             caveat: None,
             is_unverified: false,
             is_rollback: false,
@@ -99,14 +103,15 @@ impl Prediction {
     /// The prediction for a Schema. `status` is the status that `outcome` would produce.
     pub fn of_schema(outcome: &schema::drive::Outcome, status: Option<&SchemaStatus>) -> Prediction {
         let (Some(status), observed) = (status, &outcome.observed) else { return Prediction::unread() };
-        let is_of_lookup = |advice: &&AdviceStatus| status.candidate.is_none() && advice.code == NOT_FINDABLE;
+        let is_gap = |advice: &&AdviceStatus| status.candidate.is_none() && is_about_a_gap(&advice.code);
         let is_planned = matches!(outcome.plan, Plan::Planned(_));
         let base = Prediction::of(status::verdict(observed, &outcome.plan), status.plan.clone());
         Prediction {
             expected: if is_planned && observed.latest().is_none() { Expected::Create } else { base.expected },
             violations: status.compatibility.iter().flat_map(|it| it.violations.clone()).collect(),
             advice: status.candidate.as_ref().map(|_| status.advice.clone()),
-            lookup_advice: status.advice.iter().filter(is_of_lookup).cloned().collect(),
+            obstacles: observed.settings.findability.as_ref().map(|found| found.obstacles.clone()),
+            gaps: status.advice.iter().filter(is_gap).cloned().collect(),
             caveat: observed.settings.caveat.filter(|_| is_planned),
             is_unverified: is_planned && observed.is_unverified(),
             is_rollback: matches!(outcome.plan, Plan::Planned(Step::Register(Change::Rollback(_)))),
@@ -129,8 +134,9 @@ impl Prediction {
     }
 
     pub fn of_config(outcome: &subject_config::drive::Outcome, status: Option<&SubjectConfigStatus>) -> Prediction {
-        status.map_or_else(Prediction::unread, |status| {
-            Prediction::of(subject_config::status::verdict(outcome), status.plan.clone())
+        status.map_or_else(Prediction::unread, |status| Prediction {
+            obstacles: outcome.obstacles.clone(),
+            ..Prediction::of(subject_config::status::verdict(outcome), status.plan.clone())
         })
     }
 

@@ -11,8 +11,8 @@ use super::report::consumers::names_consumers;
 use super::report::status;
 use super::state::Journal;
 use super::{
-    Change, InSync, Observed, Plan, SchemaState, Step, Target, Update, consumers, dependents, evaluate, overrides,
-    timeouts,
+    Blocked, Change, InSync, Observed, Plan, SchemaState, Step, Target, Update, consumers, dependents, evaluate,
+    overrides, timeouts,
 };
 use crate::api::{Schema, SchemaStatus};
 use crate::reconcile::connection::shared_check::SharedCheck;
@@ -119,8 +119,19 @@ async fn review(
         if registered.is_some() {
             updates.extend(normalize::observe(observed, target, false).await);
         }
-        let not_findable = findable::advice(observed, before, target, registered.is_some()).await;
-        updates.extend(not_findable.map(Update::NotFindable));
+    }
+    let is_or_may_become_latest = matches!(
+        plan,
+        Plan::InSync(InSync::Latest | InSync::LatestToRegistry)
+            | Plan::Planned(_)
+            | Plan::PlannedLevel(_)
+            | Plan::Blocked(Blocked::NotAdopted { .. })
+    );
+    if is_or_may_become_latest
+        && !observed.settings.is_replica
+        && let Ok(found) = findable::observe(schema, observed, target, registered.is_some(), state).await
+    {
+        updates.push(Update::Findability(found));
     }
     if let Plan::InSync(_) | Plan::Planned(_) | Plan::Refused(_) = plan {
         updates

@@ -15,6 +15,7 @@ use crate::compat::diff::Changes;
 use crate::compat::model::direction::UpgradeOrder;
 use crate::policy::{PolicyReview, Violation};
 use crate::reconcile::consumer::impact::Affected;
+use crate::reconcile::producer::obstacle::Obstacle;
 use crate::reconcile::settings::Inheritance;
 use crate::reconcile::{Claim, Failed, InputError, ObjectKey, RegistryFailure, Timings};
 use crate::registry::{LevelInForce, LevelSource, Rejection};
@@ -177,8 +178,8 @@ pub struct SettingsState {
     /// Whether the latest version has to be registered again, normalized.
     pub(crate) normalize_due: bool,
     pub(crate) normalize_advice: Vec<AdviceStatus>,
-    /// Why serializers may not find the latest version.
-    pub(crate) lookup_advice: Option<AdviceStatus>,
+    /// None if the registry was not asked, or did not answer.
+    pub(crate) findability: Option<Findability>,
     pub(crate) is_replica: bool,
     /// Whether the registry's data does not matter.
     pub(crate) is_disposable: bool,
@@ -194,6 +195,14 @@ pub struct SettingsState {
     /// Why a dry run cannot predict the registry's answer.
     pub(crate) caveat: Option<&'static str>,
     pub(crate) advice: Vec<AdviceStatus>,
+}
+
+/// Whether producers find the spec, and the versions before it.
+#[derive(Clone, Debug, Default)]
+pub struct Findability {
+    pub(crate) obstacles: Vec<Obstacle>,
+    /// The version that their lookup returns, if it was sent.
+    pub(crate) version: Option<Version>,
 }
 
 /// The declared levels of a subject.
@@ -365,6 +374,8 @@ pub struct Latest {
     pub has_same_text: bool,
     /// Whether it is the spec in another order or spelling, which a serializer's lookup may miss.
     pub(crate) is_respelled: bool,
+    /// Whether it has the property of classes that were generated with `stringType=String`.
+    pub(crate) has_java_strings: bool,
     /// Its fingerprint, if it parses and differs from the spec's.
     pub stored: Option<Fingerprint>,
 }

@@ -241,6 +241,7 @@ impl Scenario {
             refers: false,
             has_same_text: false,
             is_respelled: false,
+            has_java_strings: false,
             stored: None,
         });
         reading.spec_at = at(spec).filter(|_| latest != Some(spec));
@@ -260,6 +261,7 @@ impl Scenario {
                 refers: false,
                 has_same_text: false,
                 is_respelled: false,
+                has_java_strings: false,
                 stored: None,
             })
         })

@@ -14,6 +14,7 @@ use crate::api::{Level, SchemaStatus};
 use crate::compat::model::profile::Policy;
 use crate::reconcile::consumer::impact::Consumer;
 use crate::reconcile::history::Texts;
+use crate::reconcile::producer::running_builds::Registered;
 use crate::reconcile::settings::Tracker;
 use crate::reconcile::{Failed, Failures, InputError, RunMode, Written};
 use crate::registry::{Placement, Stored};
@@ -52,6 +53,8 @@ pub struct SchemaState {
     pub(crate) rejected_under: Option<(Fingerprint, Level)>,
     /// The registry's last rejection, reused until something changes.
     pub(crate) rejection: Option<Box<super::rejection::CachedRejection>>,
+    /// The latest id, and the numbers and contents of the newest versions. Only for a Schema with a data contract.
+    pub(crate) recent_versions: Option<Box<(SchemaId, Vec<Version>, Vec<Registered>)>>,
     /// The last search of the history for the spec.
     pub(crate) search: Option<Search>,
     /// The writes of the subject's settings.

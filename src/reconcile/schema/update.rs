@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use super::contract::{Difference, Entry};
-use super::observed::{ConsumerVerdicts, Levels, RecordedIds, SubjectSnapshot, Unread};
+use super::observed::{ConsumerVerdicts, Findability, Levels, RecordedIds, SubjectSnapshot, Unread};
 use super::references::Declared;
 use super::{Answer, Applied, ConfigView, Declarer, Evaluation, Observed, RegistryView};
 use crate::api::{AdviceStatus, BrokenDependent, DriftPolicy, Level, Mode, ReferenceStatus, SchemaType};
@@ -28,8 +28,7 @@ pub enum Update {
     LevelFailed(RegistryFailure),
     /// The advice on normalization, and whether a normalized version is due.
     Normalization(Vec<AdviceStatus>, bool),
-    /// No serializer setting finds the latest version.
-    NotFindable(AdviceStatus),
+    Findability(Findability),
     /// The engine's result. If it is for a declared level that the registry does not enforce, also that level.
     Evaluation(Evaluation, Option<(Level, Declarer)>),
     Answer(Answer),
@@ -156,7 +155,7 @@ impl Observed {
             (Update::Normalization(advice, is_due), _) => {
                 (settings.normalize_advice, settings.normalize_due) = (advice, is_due)
             }
-            (Update::NotFindable(advice), _) => settings.lookup_advice = Some(advice),
+            (Update::Findability(found), _) => settings.findability = Some(found),
             (Update::Evaluation(evaluation, required), _) => {
                 self.config =
                     required.as_ref().map_or(self.config, |(demanded, _)| ConfigView::NotHeld { demanded: *demanded });

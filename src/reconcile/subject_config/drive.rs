@@ -3,11 +3,13 @@
 use std::sync::Arc;
 
 use super::audit_history::{self, Audit};
+use super::hidden_versions;
 use super::observe::{self, observed};
 use super::plan::{Observed, Plan, plan};
 use super::state::{ConfigState, LevelSet};
 use crate::api::{SubjectConfig, SubjectConfigStatus};
 use crate::reconcile::connection::session;
+use crate::reconcile::producer::obstacle::Obstacle;
 use crate::reconcile::settings::task::MAX_WRITES;
 use crate::reconcile::settings::{Step, Task};
 use crate::reconcile::{Claim, Env, NoSession, ObjectState, Result, Writer, newest, within_the_hour};
@@ -25,6 +27,8 @@ pub struct Outcome {
     pub level_set: Option<LevelSet>,
     /// The copies of inherited settings as of the last write.
     pub copies: Option<Vec<String>>,
+    /// What the settings do to producers. None if that is not known.
+    pub(crate) obstacles: Option<Vec<Obstacle>>,
 }
 
 /// Brings the subject's settings in line with the resource.
@@ -55,6 +59,7 @@ pub async fn drive(config: &SubjectConfig, env: &Arc<Env>, state: &mut ObjectSta
                 observed,
                 audit: Audit::default(),
                 level_set: None,
+                obstacles: None,
             };
         }
     };
@@ -92,7 +97,11 @@ pub async fn drive(config: &SubjectConfig, env: &Arc<Env>, state: &mut ObjectSta
     }
     let level_set = state.level_set.take_if(|_| observed.snapshot().is_some() && observed.replaced_level().is_none());
     let audit = audit_history::audit(&observed, &plan, &before, &session).await;
-    Outcome { before, observed, plan, audit, level_set, copies }
+    let obstacles = match observed.snapshot() {
+        Some(_) => hidden_versions::observe(&observed, subject, &session, state).await.ok(),
+        None => None,
+    };
+    Outcome { before, observed, plan, audit, level_set, copies, obstacles }
 }
 
 async fn apply(

@@ -2,6 +2,7 @@
 
 pub mod audit_history;
 pub mod drive;
+mod hidden_versions;
 pub mod observe;
 pub mod plan;
 pub mod readiness;

@@ -5,7 +5,9 @@ use tokio::time::Instant;
 
 use crate::api::{Level, SubjectConfigStatus};
 use crate::reconcile::Written;
+use crate::reconcile::producer::obstacle::Obstacle;
 use crate::reconcile::settings::Tracker;
+use crate::schema::Version;
 
 /// The in-memory state of one SubjectConfig between reconciles.
 #[derive(Debug, Default)]
@@ -22,6 +24,8 @@ pub struct ConfigState {
     pub(crate) resetting: Option<String>,
     /// Since when the deletion policy has found no config.
     pub(crate) absent_since: Option<Instant>,
+    /// The versions that were last looked up with normalization, and the result.
+    pub(crate) hidden_versions: Option<(Vec<Version>, Vec<Obstacle>)>,
 }
 
 /// A write of the declared level.

@@ -6,6 +6,7 @@ use super::plan::{Observed, Plan};
 use crate::api::{LevelStatus, Reason, SubjectConfigStatus};
 use crate::compat::advice::Code;
 use crate::reconcile::common::messages::{paused_message, registry_not_found, waiting_for_registry};
+use crate::reconcile::producer::obstacle::{NOT_FINDABLE, Obstacle};
 use crate::reconcile::settings::Inheritance;
 use crate::reconcile::{Progress, Truth, Verdict, conditions, frozen, one_line};
 use crate::registry::LevelInForce;
@@ -28,6 +29,11 @@ pub fn status(outcome: &Outcome) -> Option<SubjectConfigStatus> {
         _ => None,
     };
     let inheritance = observed.snapshot().and_then(|it| it.settings.changes.inheritance.as_ref());
+    let mut advice = inheritance.map(Inheritance::advice).unwrap_or_default();
+    match &outcome.obstacles {
+        Some(obstacles) => advice.extend(obstacles.iter().map(Obstacle::advice)),
+        None => advice.extend(before.advice.iter().filter(|advice| advice.code == NOT_FINDABLE).cloned()),
+    }
     Some(SubjectConfigStatus {
         observed_generation: Some(observed.generation),
         subject: observed.subject.as_ref().ok().map(ToString::to_string),
@@ -43,7 +49,7 @@ pub fn status(outcome: &Outcome) -> Option<SubjectConfigStatus> {
             _ => copies.clone(),
         },
         plan: planned,
-        advice: inheritance.map(Inheritance::advice).unwrap_or_default(),
+        advice,
         conditions: conditions(&verdict, &before.conditions, observed.generation, &observed.now),
     })
 }

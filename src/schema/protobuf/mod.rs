@@ -31,6 +31,7 @@ pub use elements::{
 };
 pub use error::ParseError;
 pub use imports::Import;
+pub(crate) use well_known::is_built_in_file;
 
 /// A Protobuf schema and its references.
 #[derive(Debug, Default)]

@@ -15,6 +15,24 @@ const TEXTS: [(&str, &str); 5] = [
     ("confluent/type/decimal.proto", include_str!("well_known/confluent_type.proto")),
 ];
 
+/// The files that Confluent has built in, by their folder.
+const BUILT_IN_FILES: [(&str, &str); 4] = [
+    ("confluent", "meta"),
+    ("confluent/type", "decimal variant"),
+    ("google/protobuf", "any api descriptor duration empty field_mask source_context struct timestamp type wrappers"),
+    (
+        "google/type",
+        "calendar_period color date datetime dayofweek decimal expr fraction interval latlng money month phone_number \
+         postal_address quaternion timeofday",
+    ),
+];
+
+/// Whether serializers skip an import instead of looking it up.
+pub(crate) fn is_built_in_file(path: &str) -> bool {
+    let Some((folder, stem)) = path.strip_suffix(".proto").and_then(|rest| rest.rsplit_once('/')) else { return false };
+    BUILT_IN_FILES.iter().any(|(known, stems)| *known == folder && stems.split(' ').any(|known| known == stem))
+}
+
 struct WellKnown {
     schema: Schema,
     names: Names,

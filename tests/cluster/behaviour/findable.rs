@@ -41,13 +41,14 @@ async fn import_that_is_not_normalized_is_reported_on_the_schema_that_uses_it() 
                          message Currency { string code = 1; }\n";
     let order = |more: &str| {
         format!(
-            "syntax = \"proto3\";\npackage findable;\nimport \"money.proto\";\n\
+            "syntax = \"proto3\";\npackage findable;\nimport \"findable-import.money\";\n\
              message Order {{ Money total = 1; map<string, string> tags = 2; {more} }}\n"
         )
     };
     let Some(stage) = Stage::with("findable-import", Feature::Settings).await else { return };
     let spec = |references: Value| json!({"schemaType": "PROTOBUF", "normalize": true, "references": references});
-    let following = || spec(json!([{"name": "money.proto", "schemaRef": {"name": "money"}, "follow": "Always"}]));
+    let following =
+        || spec(json!([{"name": "findable-import.money", "schemaRef": {"name": "money"}, "follow": "Always"}]));
     stage.registry.register(&stage.subject("money"), "PROTOBUF", MONEY).await.ok();
     stage.apply_schema("money", MONEY, spec(json!([]))).await;
     stage.until_version("money", 1).await;
@@ -55,7 +56,10 @@ async fn import_that_is_not_normalized_is_reported_on_the_schema_that_uses_it() 
     stage.apply_schema("orders", &order("string note = 3;"), following()).await;
 
     let orders = stage.until_version("orders", 1).await;
-    assert!(orders.advice("NotFindable").is_some_and(|advice| advice.contains(r#"import "money.proto""#)), "{orders}");
+    assert!(
+        orders.advice("NotFindable").is_some_and(|advice| advice.contains(r#"import "findable-import.money""#)),
+        "{orders}"
+    );
     stage.apply_schema("money", &format!("{MONEY}\n"), spec(json!([]))).await;
     let is_findable = |orders: &Snapshot| orders.latest() == Some(2) && orders.advice("NotFindable").is_none();
     stage.until("Schema", "orders", "findable", TIMEOUT, is_findable).await;

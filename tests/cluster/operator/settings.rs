@@ -36,7 +36,7 @@ async fn normalize_is_advised_and_takes_effect_when_it_is_turned_on() {
     stage.apply_schema("mini", text, json!({"schemaType": "PROTOBUF"})).await;
     let mini = stage.until_version("mini", 1).await;
     let advice = mini.advice("NotNormalized").unwrap();
-    assert!(advice.contains("may not find version 1") && advice.contains("spec.normalize: true"), "{advice}");
+    assert!(advice.contains("may not find it") && advice.contains("spec.normalize: true"), "{advice}");
     stage.vet().await;
     fake.fail("POST /subjects/{}", usize::MAX, test_support::fake::Fault::Reset);
     stage.apply_schema("mini", text, json!({"schemaType": "PROTOBUF", "normalize": true})).await;

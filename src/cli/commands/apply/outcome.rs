@@ -4,21 +4,23 @@ use std::collections::HashMap;
 
 use crate::api::{Level, ManagedKind, Reason, Schema};
 use crate::cli::output::report::{Action, AppliedState, Entry};
+use crate::cli::repository::formats::pinpoint::Location;
 use crate::cli::repository::resources::catalog::Catalog;
-use crate::cli::verdict::details::{location_in_text, with_project_settings};
-use crate::cli::verdict::live::report_predictions;
+use crate::cli::verdict::details::location_in_text;
+use crate::cli::verdict::live::{has_own_report, report_predictions};
 use crate::cli::verdict::preflight::{CheckedResources, empty_entry};
 use crate::reconcile::apply::{Applied, Ending, Registration};
 use crate::reconcile::dry_run::one_shot::Predictions;
 use crate::reconcile::dry_run::prediction::Prediction;
-use crate::reconcile::schema::report::advice::is_about_lookups;
+use crate::reconcile::producer::obstacle::Obstacle;
+use crate::reconcile::schema::report::advice::is_about_a_gap;
 use crate::reconcile::{ObjectKey, key_of};
 use crate::registry::LevelSource;
 
 /// What the plan saw of a Schema's subject.
 #[derive(Clone, Default)]
 pub struct Before {
-    registration: Registration,
+    version_and_id: Option<(i64, i64)>,
     /// The level in force, if the plan was only to set another one.
     replaced_level: Option<Level>,
     /// The level that was to be set before a new version.
@@ -33,7 +35,7 @@ impl Before {
         let source = compatibility.and_then(|compatibility| compatibility.level_source.clone());
         let is_planned = status.latest_version.is_some() && source == Some(LevelSource::Planned.to_string());
         Some(Before {
-            registration: Registration::of(schema),
+            version_and_id: status.last_applied.as_ref().map(|applied| (applied.version, applied.id)),
             replaced_level: level.filter(|_| status.candidate.is_none()),
             planned_level: level.filter(|_| is_planned),
         })
@@ -62,15 +64,15 @@ pub fn report_outcome(
             .schema()
             .map_or(resource.config().and_then(|it| it.spec.compatibility), |it| it.spec.compatibility);
         // A resource that the plan would not change has no ending.
-        match endings.remove(&key).unwrap_or_else(|| Ending::InSync(before.registration.clone())) {
+        let Some(ending) = endings.remove(&key) else {
+            mark_in_sync(entry, &before, before.version_and_id, level);
+            continue;
+        };
+        match ending {
             Ending::InSync(after) => {
                 mark_in_sync(entry, &before, after.version_and_id, level);
-                // The plan's advice was about the version that was the latest then.
-                entry.findings.retain(|finding| !is_about_lookups(&finding.code));
-                for advice in after.lookup_advice {
-                    let message = with_project_settings(resource, advice.message);
-                    entry.warn(&advice.code, message, location_in_text(catalog, resource, None));
-                }
+                let is_new_version = after.version_and_id != before.version_and_id;
+                add_later_advice(entry, after, is_new_version, || location_in_text(catalog, resource, None));
             }
             Ending::Failed(prediction) => {
                 *entry = empty_entry(catalog, resource);
@@ -85,12 +87,29 @@ pub fn report_outcome(
     report_predictions(catalog, checked, &failures);
 }
 
+/// Adds the advice that only the write has shown. Without a new version, most advice is about an earlier change.
+fn add_later_advice(entry: &mut Entry, after: Registration, is_new_version: bool, location: impl Fn() -> Location) {
+    entry.findings.retain(|finding| !is_about_a_gap(&finding.code));
+    let planned: Vec<_> = entry.findings.iter().map(|finding| finding.code.clone()).collect();
+    for advice in after.advice {
+        let is_current = is_new_version || is_about_a_gap(&advice.code);
+        if is_current && !planned.contains(&advice.code) && !has_own_report(&advice.code) {
+            entry.warn(&advice.code, advice.message, location());
+        }
+    }
+    if let Some(found) = after.obstacles {
+        let obstacles = entry.obstacles.get_or_insert_default();
+        obstacles.retain(Obstacle::is_of_change);
+        obstacles.extend(found);
+    }
+}
+
 /// `after` is a Schema's version and id, and `level` the declared level.
 fn mark_in_sync(entry: &mut Entry, before: &Before, after: Option<(i64, i64)>, level: Option<Level>) {
     let done = match (after, before.replaced_level.zip(level)) {
         _ if entry.action == Action::Unchanged => None,
         (None, _) => Some(level.map_or("applied".to_owned(), |level| format!("applied, with the level {level}"))),
-        _ if after != before.registration.version_and_id => Some(
+        _ if after != before.version_and_id => Some(
             before
                 .planned_level
                 .map_or("registered".to_owned(), |level| format!("changed the level to {level}, and registered")),

@@ -44,13 +44,24 @@ pub struct SchemaBody {
     /// The Avro types or Protobuf imports that it uses.
     pub uses: BTreeSet<String>,
     pub links: Links,
+    /// Whether it has a doc of several lines, and comes from Avro IDL in which such a comment has CRLF.
+    pub had_crlf_in_doc: bool,
 }
 
 impl SchemaBody {
     pub fn new(schema_type: SchemaType, text: &str, original: Option<OriginalText>) -> SchemaBody {
         let (defines, uses, links) = Default::default();
         let record = record_name(schema_type, text);
-        let mut body = SchemaBody { schema_type, text: text.into(), original, record, defines, uses, links };
+        let mut body = SchemaBody {
+            schema_type,
+            text: text.into(),
+            original,
+            record,
+            defines,
+            uses,
+            links,
+            had_crlf_in_doc: false,
+        };
         match schema_type {
             SchemaType::Avro => Json::read(text).iter().for_each(|root| body.visit_avro(root, "")),
             SchemaType::Protobuf => {

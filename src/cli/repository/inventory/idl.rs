@@ -25,6 +25,8 @@ pub struct Sources {
     pub paths: Vec<PathBuf>,
     pub own_text: Rc<str>,
     texts: Vec<String>,
+    /// Whether a doc comment had CRLF, which `texts` no longer show.
+    pub has_crlf_in_doc: bool,
 }
 
 /// Each schema with its full name. None stands for the file's main schema.
@@ -32,7 +34,8 @@ pub type Schemas = Vec<(Option<String>, String)>;
 
 /// Imports are relative to the importing file, or else to one of `roots`.
 pub fn collect_imports(tree: &dyn Tree, path: &Path, roots: &[PathBuf]) -> Result<Sources, Located> {
-    let mut sources = Sources { paths: vec![path.to_owned()], own_text: "".into(), texts: Vec::new() };
+    let mut sources =
+        Sources { paths: vec![path.to_owned()], own_text: "".into(), texts: Vec::new(), has_crlf_in_doc: false };
     let (mut bytes, mut types) = (0, 0);
     while let Some(current) = sources.paths.get(sources.texts.len()).cloned() {
         let name = tree.name(&current);
@@ -43,6 +46,7 @@ pub fn collect_imports(tree: &dyn Tree, path: &Path, roots: &[PathBuf]) -> Resul
             .map_err(|error| at_start(error.to_string()))?;
         let (tokens, mut copy, mut depth) = (tokens(&text), text.clone(), 0_usize);
         bytes += text.len();
+        sources.has_crlf_in_doc |= text.contains("/**") && has_crlf_in_doc(tree, &current);
         for (word, _) in &tokens {
             depth = match *word {
                 "{" | "[" | "(" | "<" => depth + 1,
@@ -85,6 +89,13 @@ pub fn collect_imports(tree: &dyn Tree, path: &Path, roots: &[PathBuf]) -> Resul
         sources.texts.push(copy);
     }
     Ok(sources)
+}
+
+fn has_crlf_in_doc(tree: &dyn Tree, path: &Path) -> bool {
+    let Some(Ok(bytes)) = tree.file(path).map(|entry| tree.read(&entry, MAX_BYTES as u64)) else { return false };
+    let text = String::from_utf8_lossy(&bytes);
+    let mut comments = text.split("/**").skip(1).filter_map(|rest| rest.split("*/").next());
+    comments.any(|comment| comment.trim().contains("\r\n"))
 }
 
 /// Returns the main schema of a file that has one, or else each record that the file itself declares.

@@ -129,7 +129,8 @@ impl FileClassifier {
         let sources = idl::collect_imports(tree, path, roots)?;
         let compile = || {
             let body = |text: &str| {
-                Rc::new(SchemaBody::new(SchemaType::Avro, text, Some(OriginalText::Idl(sources.own_text.clone()))))
+                let body = SchemaBody::new(SchemaType::Avro, text, Some(OriginalText::Idl(sources.own_text.clone())));
+                Rc::new(SchemaBody { had_crlf_in_doc: sources.has_crlf_in_doc && text.contains("\\n"), ..body })
             };
             let all = idl::compile_idl(tree, &sources)?.into_iter().map(|(part, text)| (part, body(&text))).collect();
             Ok(if names_a_subject(&path.file_stem().unwrap_or_default().to_string_lossy()) {

@@ -294,6 +294,14 @@ impl Project {
         self.matching_rules(file).map(|rule| &rule.references[..]).find(|all| !all.is_empty()).unwrap_or_default()
     }
 
+    /// The `files` for a further rule about only this file. Rules add up only if they spell it alike.
+    pub fn name_in_rules<'a>(&'a self, file: &'a PlainFile) -> &'a str {
+        match self.matching_rules(file).find(|rule| rule.subject.is_some()) {
+            Some(rule) if !rule.files.contains(['*', '?']) => &rule.files,
+            _ => &file.name,
+        }
+    }
+
     /// The subjects of a file, each with its level. There is at least one.
     pub fn placements(&self, file: &PlainFile) -> Vec<SubjectPlacement> {
         let mut placements: Vec<SubjectPlacement> = Vec::new();

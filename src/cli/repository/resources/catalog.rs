@@ -286,7 +286,7 @@ impl Snapshot {
     }
 }
 
-fn is_same_stored_schema(one: &Stored, other: &Stored) -> bool {
+pub fn is_same_stored_schema(one: &Stored, other: &Stored) -> bool {
     let form = |stored: &Stored| CanonicalForm::read(stored.schema_type, &stored.text).ok();
     one.schema_type == other.schema_type
         && (one.text == other.text || form(one).is_some_and(|own| Some(own) == form(other)))

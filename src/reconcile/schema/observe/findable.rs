@@ -1,112 +1,180 @@
-//! Asks the registry for the latest version as a serializer with `auto.register.schemas=false` would. Reads only.
+//! Finds out whether producers find the spec: by asking as they do, or from the texts if it is not registered yet.
+//! Reads only.
 
-use crate::api::{AdviceStatus, SchemaStatus, SchemaType};
-use crate::reconcile::history::references::Named;
-use crate::reconcile::one_line;
-use crate::reconcile::schema::report::advice::{NOT_FINDABLE, plain};
-use crate::reconcile::schema::{Observed, Target, references_of};
-use crate::registry::{Candidate, Lookup, Submission};
-use crate::schema::{Subject, Version, needs_normalize};
+use super::hidden_versions;
+use crate::api::{ManagedKind, Schema, SchemaType};
+use crate::reconcile::producer::lookup::{self, Answer, Asked, Unanswered};
+use crate::reconcile::producer::obstacle::Obstacle;
+use crate::reconcile::producer::requests::Requests;
+use crate::reconcile::producer::running_builds::{NORMALIZE, contract_setting, has_java_strings, normalizes};
+use crate::reconcile::schema::observed::{Findability, Latest};
+use crate::reconcile::schema::{Observed, SchemaState, Target};
+use crate::reconcile::{key_of, settings};
+use crate::registry::Stored;
+use crate::registry::settings::Settings;
 
-/// A request failed, so nothing is known.
-struct Unanswered;
-
-/// The advice if no serializer setting finds the version. After a failed request, that of `before` stays.
-pub async fn advice(
+pub async fn observe(
+    schema: &Schema,
     observed: &Observed,
-    before: &SchemaStatus,
     target: &Target,
     was_just_registered: bool,
-) -> Option<AdviceStatus> {
-    let latest = observed.latest().filter(|latest| latest.is_spec() && !observed.settings.is_replica)?;
-    let may_be_respelled = latest.is_respelled && !was_just_registered;
-    let Ok(obstacle) = obstacle(target, may_be_respelled).await else {
-        let is_same_version = before.latest_version == Some(latest.version.number());
-        return before.advice.iter().find(|advice| advice.code == NOT_FINDABLE && is_same_version).cloned();
+    state: &mut SchemaState,
+) -> Asked<Findability> {
+    let session = &target.session;
+    let requests = lookup::requests_for(session, target.as_stored()).await?;
+    let producer = Producer { target, requests, declared: declared_settings(schema, target) };
+    let mut found = match observed.latest() {
+        Some(latest) if latest.is_spec() && !observed.settings.normalize_due => {
+            producer.of_registered(latest, was_just_registered).await?
+        }
+        latest => producer.of_candidate(latest).await?,
     };
-    let Obstacle { cause, remedy } = obstacle?;
-    let message = format!(
-        "serializers with auto.register.schemas=false may not find version {} (40403), because {cause}; {remedy}set \
-         use.schema.id to that version's id in the producers that were built with it",
-        latest.version
-    );
-    Some(plain(NOT_FINDABLE, one_line(&message, 700)))
+    let is_declared =
+        |subject: &str| !session.env.claimants(ManagedKind::Schema, subject, &session.registry_id()).is_empty();
+    found.obstacles.extend(hidden_versions::observe(observed, target, state).await?);
+    found.obstacles.extend(producer.requests.messages_without_subject(is_declared));
+    Ok(found)
 }
 
-/// Why a lookup fails.
-struct Obstacle {
-    cause: String,
-    /// Empty, or a remedy that ends with ", or ".
-    remedy: &'static str,
-}
-
-const NORMALIZE: &str = "set spec.normalize: true and normalize.schemas=true in producers, or ";
-
-async fn obstacle(target: &Target, may_be_respelled: bool) -> Result<Option<Obstacle>, Unanswered> {
-    let normalizes = target.session.quirks().normalizes_like_confluent;
-    let remedy = match target.candidate.schema_type {
-        // In these two cases, `normalize` has looked up the text itself.
-        SchemaType::Protobuf if normalizes => return unnormalized_part(target).await,
-        SchemaType::Json if normalizes && target.candidate.normalize == Some(true) => return Ok(None),
-        SchemaType::Json if normalizes => NORMALIZE,
-        _ => "",
-    };
-    let is_hidden = may_be_respelled && is_absent(target, false).await? && is_absent(target, true).await?;
-    Ok(is_hidden.then(|| Obstacle { cause: "it has this schema in another order or spelling".to_owned(), remedy }))
-}
-
-async fn is_absent(target: &Target, normalize: bool) -> Result<bool, Unanswered> {
-    if !target.may_send {
-        return Ok(false);
+/// The settings that the resources give the subject. In a dry run, the registry may not have them yet.
+fn declared_settings(schema: &Schema, target: &Target) -> Settings {
+    let env = &target.session.env;
+    let mut all = settings::declared(&target.session.connection.resource.spec.global);
+    if let Some(key) = env.config_of(&key_of(schema)) {
+        all.extend(env.with_config(&key, |config| settings::declared(&config.spec)).unwrap_or_default());
     }
-    let lookup = target.session.connection.lookup(&target.subject, target.submission(), normalize).await;
-    Ok(lookup.map_err(|_| Unanswered)? == Lookup::Absent)
+    all
 }
 
-/// A serializer looks up a file and all its imports with one setting. So if one needs normalization, all need it.
-async fn unnormalized_part(target: &Target) -> Result<Option<Obstacle>, Unanswered> {
-    if target.references.is_empty() {
-        return Ok(None);
+/// A producer that is built from the spec, and normalizes if the spec does.
+struct Producer<'a> {
+    target: &'a Target,
+    requests: Requests,
+    declared: Settings,
+}
+
+impl Producer<'_> {
+    async fn of_candidate(&self, latest: Option<&Latest>) -> Asked<Findability> {
+        let mut obstacles = self.requests.reference_obstacles();
+        obstacles.extend(self.predicted_normalization().await?);
+        if latest.is_some_and(|latest| latest.has_java_strings) && !has_java_strings(&self.target.candidate.text) {
+            obstacles.push(Obstacle::JavaStringsDropped);
+        }
+        Ok(Findability { obstacles, ..Findability::default() })
     }
-    let Ok(Ok(imports)) = target.referenced().await else { return Err(Unanswered) };
-    let own = target.candidate.text.clone();
-    let others: Vec<_> = imports.iter().map(|import| import.stored.text.clone()).collect();
-    let classify = move || (needs_normalize(&own), others.iter().any(|text| needs_normalize(text)));
-    let (needs_own, needs_other) = target.session.blocking(classify).await.ok_or(Unanswered)?;
-    if !needs_own && !needs_other && !is_absent(target, false).await? {
-        return Ok(None);
-    }
-    for import in &imports {
-        let (name, subject, version) = (&import.name, &import.stored.subject, import.stored.version);
-        let remedy = match normalized_version(import, target).await? {
-            Some(found) if found == version => continue,
-            Some(_) => {
-                "set spec.normalize: true here, follow: Always on the references that lead to it, and \
-                 normalize.schemas=true in producers, or "
+
+    async fn of_registered(&self, latest: &Latest, was_just_registered: bool) -> Asked<Findability> {
+        let mut found = Findability { obstacles: self.requests.reference_obstacles(), ..Findability::default() };
+        let is_worth_asking = found.obstacles.is_empty() && self.may_miss(latest, was_just_registered);
+        // Our lookup sends the file's own spelling, so it cannot show what a Protobuf serializer would get.
+        if self.format() == SchemaType::Protobuf {
+            found.obstacles.extend(self.predicted_normalization().await?);
+        }
+        if !is_worth_asking {
+            return Ok(found);
+        }
+        match self.send(self.normalizes_lookups()).await? {
+            Answer::Found(version) => {
+                found.version = Some(version);
+                found.obstacles.extend(self.avro_without_normalization().await?);
             }
-            None => {
-                "set spec.normalize: true here and on the import's Schema (or edit that, if it is set), follow: Always \
-                 on the references that lead to it, and normalize.schemas=true in producers, or "
+            _ if !found.obstacles.is_empty() => {}
+            Answer::StoppedAtImport(obstacle) => found.obstacles.push(obstacle),
+            Answer::Absent => found.obstacles.extend(self.explain_miss(latest).await?),
+        }
+        Ok(found)
+    }
+
+    /// False where the answer is known without a request.
+    fn may_miss(&self, latest: &Latest, was_just_registered: bool) -> bool {
+        if !self.is_on_confluent() {
+            // Some registries compare the comments and the white space of Protobuf too.
+            return (latest.is_respelled || self.format() == SchemaType::Protobuf) && !was_just_registered;
+        }
+        match self.format() {
+            SchemaType::Protobuf => true,
+            SchemaType::Avro if self.spec_normalizes() => true,
+            _ if was_just_registered => false,
+            _ => {
+                latest.is_respelled
+                    || self.requests.own.depends_on_normalization
+                    || contract_setting(&self.declared).is_some()
             }
+        }
+    }
+
+    async fn predicted_normalization(&self) -> Asked<Option<Obstacle>> {
+        let obstacle = self.requests.normalization_obstacle(self.spec_normalizes());
+        if obstacle.is_none() || !self.is_on_confluent() {
+            return Ok(None);
+        }
+        let by_registry = match normalizes(&self.declared) {
+            Some(is_on) => is_on,
+            None => normalizes(&self.effective_settings().await?) == Some(true),
         };
-        let cause =
-            format!("it needs normalization, and import {name:?} (version {version} of {subject:?}) lacks that");
-        return Ok(Some(Obstacle { cause, remedy }));
+        Ok(if by_registry { None } else { obstacle })
     }
-    let is_reported = target.candidate.normalize == Some(true) || needs_own;
-    let is_hidden = needs_other && !is_reported && is_absent(target, true).await?;
-    let cause = "an import needs normalization, and it lacks that".to_owned();
-    Ok(is_hidden.then_some(Obstacle { cause, remedy: NORMALIZE }))
-}
 
-/// The version that a normalizing serializer finds for an import.
-async fn normalized_version(Named { stored, .. }: &Named, target: &Target) -> Result<Option<Version>, Unanswered> {
-    let subject = Subject::parse(&target.subject.qualify(&stored.subject)).map_err(|_| Unanswered)?;
-    let candidate = Candidate { schema_type: stored.schema_type, text: stored.text.clone(), normalize: None };
-    let submission = Submission { candidate: &candidate, references: &references_of(stored), contract: None };
-    match target.session.connection.lookup(&subject, submission, true).await {
-        Ok(Lookup::Found(version)) => Ok(Some(version)),
-        Ok(Lookup::Absent) => Ok(None),
-        Ok(Lookup::Invalid(_)) | Err(_) => Err(Unanswered),
+    /// Most Avro texts are found with either setting, so their producers rarely have it.
+    async fn avro_without_normalization(&self) -> Asked<Option<Obstacle>> {
+        let is_normalized_avro = self.format() == SchemaType::Avro && self.spec_normalizes();
+        let is_missed = is_normalized_avro && self.send(false).await? == Answer::Absent;
+        Ok(is_missed.then_some(Obstacle::StoredNormalized))
+    }
+
+    async fn explain_miss(&self, latest: &Latest) -> Asked<Option<Obstacle>> {
+        let format = self.format();
+        if !self.is_on_confluent() {
+            let is_missed = self.send(!self.normalizes_lookups()).await? == Answer::Absent;
+            return Ok(is_missed.then_some(Obstacle::Respelled { format, normalizing_helps: false }));
+        }
+        let effective = self.effective_settings().await?;
+        let hidden_by =
+            |setting| Obstacle::HiddenBySetting { setting, versions: format!("version {}", latest.version) };
+        if let Some(setting) = contract_setting(&effective) {
+            let own = Stored { version: latest.version, ..self.target.as_stored() };
+            if lookup::finds_with_own_contract(&self.target.session.connection, &own, self.normalizes_lookups()).await?
+            {
+                return Ok(Some(hidden_by(setting)));
+            }
+        }
+        Ok(match (normalizes(&self.declared), normalizes(&effective)) {
+            // The setting is about to be turned off.
+            (Some(false), Some(true)) => None,
+            (Some(true), _) | (_, Some(true)) => Some(hidden_by(NORMALIZE)),
+            _ if self.spec_normalizes() => Some(Obstacle::StoredUnnormalized(format)),
+            _ => {
+                // `spec.normalize` registers no new version of an Avro text.
+                let normalizing_helps = format != SchemaType::Avro || self.send(true).await? != Answer::Absent;
+                Some(Obstacle::Respelled { format, normalizing_helps })
+            }
+        })
+    }
+
+    async fn send(&self, normalize: bool) -> Asked<Answer> {
+        if !self.target.may_send {
+            return Err(Unanswered);
+        }
+        lookup::send(&self.target.session.connection, &self.requests, normalize).await
+    }
+
+    async fn effective_settings(&self) -> Asked<Settings> {
+        Ok(self.target.session.connection.effective_settings(&self.target.subject).await?)
+    }
+
+    fn format(&self) -> SchemaType {
+        self.target.candidate.schema_type
+    }
+
+    fn is_on_confluent(&self) -> bool {
+        self.target.session.quirks().normalizes_like_confluent
+    }
+
+    fn spec_normalizes(&self) -> bool {
+        self.target.candidate.normalize == Some(true)
+    }
+
+    fn normalizes_lookups(&self) -> bool {
+        self.spec_normalizes() || normalizes(&self.declared) == Some(true)
     }
 }

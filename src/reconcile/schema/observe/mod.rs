@@ -3,6 +3,7 @@
 
 pub mod equality;
 pub mod findable;
+mod hidden_versions;
 pub mod identify;
 pub mod inputs;
 pub mod levels;

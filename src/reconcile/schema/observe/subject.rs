@@ -7,6 +7,7 @@ use super::review::{Review, review};
 use super::{identify, migrate, spelling, type_clash};
 use crate::api::{Adoption, Level, Management, Mode, Reason, VerdictChoice};
 use crate::reconcile::connection::id_check::guard;
+use crate::reconcile::producer::running_builds::has_java_strings;
 use crate::reconcile::schema::observed::{Latest, Sameness, SubjectSnapshot};
 use crate::reconcile::schema::state::Found;
 use crate::reconcile::schema::update::SubjectRead;
@@ -206,6 +207,7 @@ async fn locate(
         has_same_text: form.is_some_and(|form| form.has_same_text(&target.form)),
         is_respelled: sameness != Sameness::Other
             && !is_spelled_alike(stored.schema_type, &stored.text, &target.candidate.text),
+        has_java_strings: has_java_strings(&stored.text),
         stored: stored_as,
     };
     if sameness != Sameness::Other {

@@ -11,6 +11,7 @@ use crate::reconcile::common::messages::advice_status;
 use crate::reconcile::consumer::impact_messages;
 use crate::reconcile::installation::FINALIZER_NEEDS_ROLE;
 use crate::reconcile::one_line;
+use crate::reconcile::producer::obstacle::{NOT_FINDABLE, NOT_NORMALIZED, Obstacle};
 use crate::reconcile::schema::references::Declared;
 use crate::reconcile::schema::{Declarer, InSync, Observed, Plan};
 use crate::reconcile::settings::inheritance::SETTINGS_LOST;
@@ -24,10 +25,6 @@ const VERDICTS_DIFFER: &str = "VerdictsDiffer";
 const UNKNOWN_CODE: &str = "UnknownCode";
 /// A newer version of a referenced schema exists.
 pub const REFERENCE_BEHIND: &str = "ReferenceBehind";
-/// The latest version is not normalized, but should be.
-pub const NOT_NORMALIZED: &str = "NotNormalized";
-/// No serializer setting finds the latest version.
-pub const NOT_FINDABLE: &str = "NotFindable";
 /// The registry's config overrides `normalize: false`.
 pub const NORMALIZE_IGNORED: &str = "NormalizeIgnored";
 /// The level is NONE, and no resource declares that.
@@ -55,8 +52,13 @@ const DERIVED: [&str; 10] = [
 /// Marks a truncated list.
 pub const MORE: &str = "MoreAdvice";
 
+/// The end of each message of [`REFERENCE_BEHIND`].
+pub const BEHIND_EFFECT: &str = "producers that are built with a newer text of it do not find this schema (40403) until \
+     the reference moves, with the next change of this schema or now with follow: Always";
+
 const MAX_ADVICE: usize = 12;
 const MAX_REFERENCE_ADVICE: usize = 4;
+const MAX_LOOKUP_ADVICE: usize = 3;
 const MAX_UNKNOWN: usize = 8;
 
 /// The advice to report. `previous` is the status `before`, if that describes the same version.
@@ -95,7 +97,7 @@ pub fn advice(
     let derived = settings.advice.iter().cloned().chain(settings.levels.inheritance.iter().flat_map(|it| it.advice()));
     let derived = derived
         .chain(settings.normalize_advice.iter().cloned())
-        .chain(settings.lookup_advice.clone())
+        .chain(lookup_advice(observed, previous).into_iter().filter(is_new).take(MAX_LOOKUP_ADVICE))
         .chain(unsupported_draft(observed));
     all.extend(derived.chain(undeclared_none(observed)).chain(not_replicated(observed)).filter(is_new));
     all.extend(reference_advice(observed).filter(is_new).take(MAX_REFERENCE_ADVICE));
@@ -104,6 +106,22 @@ pub fn advice(
         observed.acknowledged.iter().filter(|known| previous.insert(&known.code)).filter_map(unknown).take(MAX_UNKNOWN),
     );
     all
+}
+
+/// Without a new answer from the registry, the previous advice stays.
+fn lookup_advice(observed: &Observed, previous: Option<&SchemaStatus>) -> Vec<AdviceStatus> {
+    match (&observed.settings.findability, previous) {
+        (Some(found), _) => found.obstacles.iter().map(Obstacle::advice).collect(),
+        (None, Some(previous)) => {
+            previous.advice.iter().filter(|advice| is_about_lookups(&advice.code)).cloned().collect()
+        }
+        (None, None) => Vec::new(),
+    }
+}
+
+/// Whether the advice code says that the registry does not hold all that the files do, although nothing is to be written.
+pub(crate) fn is_about_a_gap(code: &str) -> bool {
+    [REGISTRY_IGNORED_CHANGE, REFERENCE_BEHIND, NORMALIZE_IGNORED].contains(&code)
 }
 
 /// Whether the advice code says that serializers may not find the latest version.
@@ -135,8 +153,8 @@ fn reference_behind(declared: &Declared, used: &ReferenceStatus) -> Option<Advic
     let newer =
         declared.current().ok().filter(|current| current > version && declared.follow == Follow::OnOwnChange)?;
     let message = format!(
-        "reference {name:?} uses version {version} of subject {subject:?}, but version {newer} exists; it moves with the \
-         next change of this schema, or now with follow: Always"
+        "reference {name:?} uses version {version} of subject {subject:?}, but version {newer} exists; \
+         {BEHIND_EFFECT}"
     );
     Some(plain(REFERENCE_BEHIND, one_line(&message, 500)))
 }

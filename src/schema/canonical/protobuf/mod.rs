@@ -5,8 +5,8 @@ mod normalize;
 mod options;
 mod statements;
 
+use crate::schema::protobuf::Scalar;
 use crate::schema::protobuf::scanner::{NotClosed, Scanner};
-use crate::schema::protobuf::{Body, Field, FieldType, outline};
 use crate::schema::text::{MAX_DEPTH, TextError};
 
 pub(crate) use normalize::canonical;
@@ -45,27 +45,18 @@ pub(crate) fn comment_hides_definitions(text: &str) -> bool {
     text.lines().filter_map(|line| line.split_once("//")).any(hides) && tokens(text).is_ok_and(|code| !defines(&code))
 }
 
-/// Whether serializers would send a different text for this schema, because they write maps as messages, type names
-/// in full, and one statement for each reserved number or name.
+/// Whether a text has more than messages of scalar fields. Each serializer spells the rest in its own way.
 pub(crate) fn needs_normalize(text: &str) -> bool {
-    let is_rewritten = |field: &Field| match &field.field_type {
-        FieldType::Scalar(_) => false,
-        FieldType::Map(_) => true,
-        FieldType::Named(named) => !named.written.starts_with('.'),
-    };
-    let has_rewritten_field = outline(text).is_ok_and(|schema| {
-        schema
-            .definitions()
-            .any(|it| matches!(&it.body, Body::Message(message) if message.all_fields().any(is_rewritten)))
-    });
-    has_rewritten_field || tokens(text).is_ok_and(|code| code.split([';', '{', '}']).any(is_rewritten_statement))
+    tokens(text).is_ok_and(|code| !code.split([';', '{', '}']).all(is_plain_statement))
 }
 
-fn is_rewritten_statement(statement: &str) -> bool {
+fn is_plain_statement(statement: &str) -> bool {
     let words: Vec<_> = statement.split_whitespace().collect();
     match words[..] {
-        ["reserved", ..] => words.contains(&","),
-        ["rpc", _, "(", ..] => true,
+        [] | ["syntax", "=", _] | ["package" | "message" | "reserved", _] => true,
+        [field_type, _, "=", _] | ["repeated" | "optional" | "required", field_type, _, "=", _] => {
+            Scalar::named(field_type).is_some()
+        }
         _ => false,
     }
 }
@@ -112,6 +103,9 @@ mod tests {
     #[case::scalars("message M { string rpc = 1; reserved 2; reserved \"a\"; }", false)]
     #[case::reserved_numbers("message M { reserved 2, 3; }", true)]
     #[case::reserved_names("message M { reserved \"a\",\"b\"; }", true)]
+    #[case::option("option java_multiple_files = true; message M {}", true)]
+    #[case::field_option("message M { string a = 1 [deprecated = true]; }", true)]
+    #[case::oneof("message M { oneof a { string b = 1; } }", true)]
     #[case::service("message M {} service S { rpc Get(M) returns (M); }", true)]
     fn text_that_serializers_rewrite_needs_normalization(#[case] text: &str, #[case] expected: bool) {
         assert_eq!(super::needs_normalize(&format!("syntax = \"proto3\"; {text}")), expected);

@@ -200,9 +200,9 @@ async fn version_that_serializers_would_miss_is_reported_and_normalize_cures_it(
     setting.workspace.commit();
     setting.apply("--new-registry", 0, "warning[NotNormalized]").await;
     setting.apply_without_writes("", 0, "warning[NotNormalized]").await;
-    setting.apply_without_writes("", 0, "set normalize: true in registrar.yaml").await;
+    setting.apply_without_writes("", 0, "set normalize: [PROTOBUF] in registrar.yaml").await;
 
-    setting.workspace.write("registrar.yaml", format!("{PROJECT}normalize: true\n"));
+    setting.workspace.write("registrar.yaml", format!("{PROJECT}normalize: [PROTOBUF]\n"));
     let output = setting.apply("", 0, "registered: version 2").await;
     assert!(output.contains("0 warnings"), "{output}");
 

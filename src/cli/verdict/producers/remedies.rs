@@ -1,0 +1,70 @@
+//! A plain file has no spec, so its remedies name the lines of registrar.yaml.
+
+use crate::api::{AdviceStatus, SchemaType};
+use crate::cli::repository::formats::plain::PlainFile;
+use crate::cli::repository::past::revision::PlacedSchema;
+use crate::cli::repository::project::{Normalize, Project};
+use crate::reconcile::producer::obstacle::Obstacle;
+
+pub fn advice(obstacle: &Obstacle, placed: &PlacedSchema) -> AdviceStatus {
+    match remedy_in_project(obstacle, placed) {
+        Some(remedy) => AdviceStatus { message: format!("{}; {remedy}", obstacle.cause()), ..obstacle.advice() },
+        None => obstacle.advice(),
+    }
+}
+
+fn remedy_in_project(obstacle: &Obstacle, placed: &PlacedSchema) -> Option<String> {
+    let file = placed.resource.source.plain.as_ref()?;
+    let project = placed.resource.source.project.as_ref()?;
+    let format = file.body.schema_type;
+    Some(match obstacle {
+        Obstacle::ImportUnderOtherSubject { import, subject } => {
+            let imported = placed.catalog.of_subject("Schema", subject).find_map(|schema| schema.source.plain.as_ref());
+            let is_declared = project.references_of(file).iter().any(|reference| reference.name == *import);
+            let Some(imported) = imported.filter(|_| !is_declared) else {
+                return Some(format!("in registrar.yaml, give that file and its reference the subject {import:?}"));
+            };
+            let others = subjects_of(imported, project).into_iter().filter(|subject| subject != import);
+            start_the_rules(imported, project, [import.clone()].into_iter().chain(others))
+        }
+        Obstacle::MessageWithoutSubject { subject, .. } => {
+            let subjects = subjects_of(file, project).into_iter().chain([subject.clone()]);
+            format!("if it is sent, {}", start_the_rules(file, project, subjects))
+        }
+        Obstacle::ImportWithoutReference { .. } => {
+            "copy the file that your build uses to that path, below a directory of include in registrar.yaml".to_owned()
+        }
+        Obstacle::SurplusReference { name } => {
+            format!("in registrar.yaml, add {name:?} to exclude, or remove it from the references of its rule")
+        }
+        Obstacle::NeedsNormalization | Obstacle::Respelled { normalizing_helps: true, .. } => format!(
+            "set normalize: [{}] in registrar.yaml, and then normalize.schemas=true in the producers",
+            formats_with(format, project)
+        ),
+        Obstacle::StoredNormalized => format!(
+            "if normalize: true is meant only for Protobuf, write normalize: [PROTOBUF] in registrar.yaml before this \
+             text is registered; otherwise add {format} to that list, and set normalize.schemas=true in the producers"
+        ),
+        _ => return None,
+    })
+}
+
+fn subjects_of(file: &PlainFile, project: &Project) -> Vec<String> {
+    project.placements(file).into_iter().filter_map(|placement| placement.subject).collect()
+}
+
+fn start_the_rules(file: &PlainFile, project: &Project, subjects: impl Iterator<Item = String>) -> String {
+    let files = project.name_in_rules(file);
+    let rules: Vec<_> = subjects.map(|subject| format!("{{files: {files:?}, subject: {subject:?}}}")).collect();
+    format!("start the rules in registrar.yaml with these, in this order: {}", rules.join(", "))
+}
+
+/// The formats that are normalized already, and this one.
+fn formats_with(format: SchemaType, project: &Project) -> String {
+    let mut formats = match &project.normalize {
+        Some(Normalize::Formats(formats)) => formats.clone(),
+        _ => Vec::new(),
+    };
+    formats.push(format);
+    formats.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ")
+}

@@ -1,0 +1,92 @@
+//! Sends a serializer's requests to the registry. Reads only.
+
+use std::collections::HashMap;
+
+use super::obstacle::Obstacle;
+use super::requests::{Request, Requests};
+use crate::api::{ReferenceStatus, SchemaType};
+use crate::reconcile::history::references;
+use crate::reconcile::schema::references_of;
+use crate::reconcile::{Connection, RegistryFailure, Session};
+use crate::registry::contract::Contract;
+use crate::registry::{Candidate, Lookup, Stored, Submission};
+use crate::schema::{Subject, Version};
+
+/// A request failed, so nothing is known.
+pub struct Unanswered;
+
+impl From<RegistryFailure> for Unanswered {
+    fn from(_: RegistryFailure) -> Unanswered {
+        Unanswered
+    }
+}
+
+pub type Asked<T> = Result<T, Unanswered>;
+
+#[derive(PartialEq)]
+pub enum Answer {
+    Found(Version),
+    /// An import explains why the schema is not found.
+    StoppedAtImport(Obstacle),
+    Absent,
+}
+
+/// Reads the imports of a version, and derives its requests.
+pub async fn requests_for(session: &Session, stored: Stored) -> Asked<Requests> {
+    let mut referenced = Vec::new();
+    if stored.schema_type == SchemaType::Protobuf {
+        let resolved = references::resolve(&stored.subject, &stored.references, &session.connection, None).await?;
+        referenced = resolved.map_err(|_| Unanswered)?;
+    }
+    session.blocking(move || Requests::of(&stored, &referenced)).await.ok_or(Unanswered)
+}
+
+/// Sends the requests in order, and stops at the first that finds nothing.
+pub async fn send(connection: &Connection, requests: &Requests, normalize: bool) -> Asked<Answer> {
+    let mut found: HashMap<&str, Version> = HashMap::new();
+    for request in requests.in_order() {
+        let references = references_to_send(request, &found)?;
+        if let Some(version) = look_up(connection, &request.expected, &references, None, normalize).await? {
+            found.insert(&request.name, version);
+        } else if let Some(obstacle) = request.import_at_other_version(|import| found.get(import).copied()) {
+            return Ok(Answer::StoppedAtImport(obstacle));
+        } else if request.name != requests.own.name {
+            return Ok(Answer::StoppedAtImport(Obstacle::ImportNotFound { import: request.name.clone() }));
+        }
+    }
+    Ok(found.get(&*requests.own.name).copied().map_or(Answer::Absent, Answer::Found))
+}
+
+fn references_to_send(request: &Request, found: &HashMap<&str, Version>) -> Asked<Vec<ReferenceStatus>> {
+    if request.expected.schema_type != SchemaType::Protobuf {
+        return Ok(references_of(&request.expected));
+    }
+    let reference = |import: &String| {
+        let version = found.get(&**import).ok_or(Unanswered)?.number();
+        Ok(ReferenceStatus { name: import.clone(), subject: import.clone(), version, id: 0 })
+    };
+    request.imports.iter().map(reference).collect()
+}
+
+/// Whether a lookup finds a text if it is given the references and the contract of `stored`.
+pub async fn finds_with_own_contract(connection: &Connection, stored: &Stored, normalize: bool) -> Asked<bool> {
+    let subject = Subject::parse(&stored.subject).map_err(|_| Unanswered)?;
+    let contract = connection.contract(&subject, stored.version).await?;
+    Ok(look_up(connection, stored, &references_of(stored), Some(&contract), normalize).await?.is_some())
+}
+
+async fn look_up(
+    connection: &Connection,
+    stored: &Stored,
+    references: &[ReferenceStatus],
+    contract: Option<&Contract>,
+    normalize: bool,
+) -> Asked<Option<Version>> {
+    let subject = Subject::parse(&stored.subject).map_err(|_| Unanswered)?;
+    let candidate = Candidate { schema_type: stored.schema_type, text: stored.text.clone(), normalize: None };
+    match connection.lookup(&subject, Submission { candidate: &candidate, references, contract }, normalize).await {
+        Ok(Lookup::Found(version)) => Ok(Some(version)),
+        Ok(Lookup::Absent) => Ok(None),
+        Ok(Lookup::Invalid(_)) | Err(_) => Err(Unanswered),
+    }
+}

@@ -1,0 +1,133 @@
+//! The advice for each obstacle: its cause, and a remedy. Pure.
+
+use super::obstacle::Obstacle;
+use super::running_builds::NORMALIZE;
+use crate::api::{AdviceStatus, SchemaType};
+use crate::reconcile::one_line;
+
+/// Below the CRD's limits.
+const MAX_MESSAGE: usize = 900;
+const MAX_PATH: usize = 200;
+
+impl Obstacle {
+    /// The advice for a resource.
+    pub fn advice(&self) -> AdviceStatus {
+        AdviceStatus {
+            code: self.code().to_owned(),
+            message: one_line(&format!("{}; {}", self.cause(), self.remedy()), MAX_MESSAGE),
+            path: self.path().map(|path| one_line(path, MAX_PATH)),
+        }
+    }
+
+    pub fn cause(&self) -> String {
+        match self {
+            Obstacle::ImportUnderOtherSubject { import, subject } => format!(
+                "producers look up import {import:?} under that path, but its reference leads to subject {subject:?}, \
+                 so they fail (40401 or 40403)"
+            ),
+            Obstacle::ImportWithoutReference { import } => format!(
+                "producers look up import {import:?} even if it has only options, but no reference provides it, so \
+                 they fail (40401 or 40403)"
+            ),
+            Obstacle::SurplusReference { name } => format!(
+                "producers leave out the reference {name:?}, which is built in or not imported, so they do not find \
+                 this schema (40403)"
+            ),
+            Obstacle::ImportNotFound { import } => format!(
+                "producers may not find import {import:?} (40403), because its referenced version is not normalized \
+                 or has outdated metadata"
+            ),
+            Obstacle::ImportAtOtherVersion { import, importer, referenced, found } => format!(
+                "producers find import {import:?} as version {found}, but subject {importer:?} references version \
+                 {referenced}, so they fail (40403)"
+            ),
+            Obstacle::MessageWithoutSubject { message, subject } => {
+                format!("producers of message {message:?} look for subject {subject:?}, which no Schema has (40401)")
+            }
+            Obstacle::NeedsNormalization => "Protobuf producers send their own spelling of this text, so without \
+                 normalization they may not find it (40403), unless they registered it themselves"
+                .to_owned(),
+            Obstacle::StoredUnnormalized(_) => "the latest version was registered without normalization, so producers \
+                 with normalize.schemas=true do not find it (40403)"
+                .to_owned(),
+            Obstacle::StoredNormalized => {
+                "normalization rewrites this text, so producers that do not normalize cannot find it (40403)".to_owned()
+            }
+            Obstacle::Respelled { .. } => "the registry keeps this schema in another order or spelling, so producers \
+                 that are built from this text may not find it (40403)"
+                .to_owned(),
+            Obstacle::HiddenBySetting { setting, versions } => format!(
+                "the registry applies the setting {setting} to every lookup, so producers may not find {versions}, \
+                 which it stored earlier (40403)"
+            ),
+            Obstacle::HiddenByContract { versions, .. } => format!(
+                "a lookup uses only the newest metadata and rules, so producers that were built with {versions} fail \
+                 at their next start (40403)"
+            ),
+            Obstacle::JavaStringsDropped => "the previous version has avro.java.string and this text does not, so \
+                 classes that are generated with stringType=String do not find it (40403)"
+                .to_owned(),
+            Obstacle::CrlfInComment => "Java keeps the CRLF line ends inside an IDL doc comment, but the registered \
+                 text has LF, so generated classes do not find it (40403)"
+                .to_owned(),
+        }
+    }
+
+    pub fn remedy(&self) -> String {
+        match self {
+            Obstacle::ImportUnderOtherSubject { import, .. } | Obstacle::ImportWithoutReference { import } => {
+                format!("add a Schema with that file's text and the subject {import:?}, and reference that one")
+            }
+            Obstacle::SurplusReference { .. } => "remove it from spec.references".to_owned(),
+            Obstacle::ImportNotFound { .. } => "set spec.normalize: true on the import's Schema (or edit that, if it \
+                 is set), and follow: Always on the references that lead to it"
+                .to_owned(),
+            Obstacle::ImportAtOtherVersion { found, .. } => format!(
+                "that subject's next version takes version {found}, unless the reference is pinned; until then, {}",
+                skip_the_lookup(SchemaType::Protobuf)
+            ),
+            Obstacle::MessageWithoutSubject { .. } => {
+                "if it is sent, add a Schema with this text and that subject".to_owned()
+            }
+            Obstacle::NeedsNormalization | Obstacle::Respelled { normalizing_helps: true, .. } => {
+                "set spec.normalize: true, and then normalize.schemas=true in the producers".to_owned()
+            }
+            Obstacle::StoredUnnormalized(SchemaType::Avro) => {
+                "set that only in the builds of the next version".to_owned()
+            }
+            Obstacle::StoredUnnormalized(_) => {
+                "the next edit of this resource's spec registers a normalized version".to_owned()
+            }
+            Obstacle::StoredNormalized => {
+                "set normalize.schemas=true in the producers, and acknowledge this advice".to_owned()
+            }
+            Obstacle::Respelled { format, .. } => {
+                format!("restore the registered text, or {}", skip_the_lookup(*format))
+            }
+            Obstacle::HiddenBySetting { setting: NORMALIZE, .. } => "set normalize: false in that config, and \
+                 normalize only new versions with spec.normalize on the Schema"
+                .to_owned(),
+            Obstacle::HiddenBySetting { .. } => {
+                format!("restore its earlier value, or {}", skip_the_lookup(SchemaType::Avro))
+            }
+            Obstacle::HiddenByContract { format, .. } => {
+                format!("rebuild them, or {}", skip_the_lookup(*format))
+            }
+            Obstacle::JavaStringsDropped => {
+                "once it is registered, set avro.remove.java.properties=true in the producers that are built from it"
+                    .to_owned()
+            }
+            Obstacle::CrlfInComment => {
+                "save the IDL files with LF, and add \"*.avdl text eol=lf\" to .gitattributes".to_owned()
+            }
+        }
+    }
+}
+
+/// The latest version is safe only for Protobuf, which numbers its fields. There, an id would not cover the imports.
+fn skip_the_lookup(format: SchemaType) -> &'static str {
+    match format {
+        SchemaType::Protobuf => "set use.latest.version=true in those producers",
+        SchemaType::Avro | SchemaType::Json => "set use.schema.id in those producers to the id of their own version",
+    }
+}

@@ -1,0 +1,97 @@
+//! The reasons why a producer does not find its schema.
+
+use crate::api::SchemaType;
+
+/// The latest version is not normalized, but should be.
+pub const NOT_NORMALIZED: &str = "NotNormalized";
+/// Any other obstacle.
+pub const NOT_FINDABLE: &str = "NotFindable";
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Obstacle {
+    /// The reference of a Protobuf import leads to a subject other than the import's path.
+    ImportUnderOtherSubject {
+        import: String,
+        subject: String,
+    },
+    ImportWithoutReference {
+        import: String,
+    },
+    /// Serializers do not send this reference: it is not imported, or is built into the registry.
+    SurplusReference {
+        name: String,
+    },
+    /// The lookup of an import finds no version.
+    ImportNotFound {
+        import: String,
+    },
+    /// The lookup of an import returns another version than the one that `importer` references.
+    ImportAtOtherVersion {
+        import: String,
+        importer: String,
+        referenced: i64,
+        found: i64,
+    },
+    /// The subject is named after one message of a file, and this other message has no subject.
+    MessageWithoutSubject {
+        message: String,
+        subject: String,
+    },
+    /// A Protobuf text needs normalization, and does not ask for it.
+    NeedsNormalization,
+    /// Normalization was turned on after the version was registered.
+    StoredUnnormalized(SchemaType),
+    /// Only a producer that normalizes finds it.
+    StoredNormalized,
+    /// The registry has the schema in another order or spelling.
+    Respelled {
+        format: SchemaType,
+        normalizing_helps: bool,
+    },
+    /// A setting of the registry changes each lookup, which then misses these versions.
+    HiddenBySetting {
+        setting: &'static str,
+        versions: String,
+    },
+    /// These versions have another data contract than the newest one.
+    HiddenByContract {
+        format: SchemaType,
+        versions: String,
+    },
+    /// The latest version has `avro.java.string`, and the new text does not.
+    JavaStringsDropped,
+    /// An Avro IDL file has CRLF inside a doc comment.
+    CrlfInComment,
+}
+
+impl Obstacle {
+    pub fn code(&self) -> &'static str {
+        match self {
+            Obstacle::NeedsNormalization
+            | Obstacle::StoredUnnormalized(_)
+            | Obstacle::Respelled { format: SchemaType::Protobuf, normalizing_helps: true } => NOT_NORMALIZED,
+            _ => NOT_FINDABLE,
+        }
+    }
+
+    /// Tells the causes of one code apart, so that one of them can be acknowledged.
+    pub fn path(&self) -> Option<&str> {
+        match self {
+            Obstacle::ImportUnderOtherSubject { import, .. }
+            | Obstacle::ImportWithoutReference { import }
+            | Obstacle::ImportNotFound { import }
+            | Obstacle::ImportAtOtherVersion { import, .. } => Some(import),
+            Obstacle::SurplusReference { name } => Some(name),
+            Obstacle::MessageWithoutSubject { message, .. } => Some(message),
+            Obstacle::HiddenBySetting { setting, .. } => Some(setting),
+            Obstacle::HiddenByContract { .. } => Some("metadata"),
+            Obstacle::StoredNormalized => Some("normalize.schemas"),
+            _ => None,
+        }
+    }
+
+    /// Whether it concerns the step from the previous version, so that no lookup of the new one shows it.
+    pub fn is_of_change(&self) -> bool {
+        matches!(self, Obstacle::HiddenByContract { .. } | Obstacle::JavaStringsDropped)
+    }
+}
