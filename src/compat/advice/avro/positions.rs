@@ -51,7 +51,7 @@ mod tests {
     #[rstest]
     #[case::removed("RECORD", "id city", Some(MOVED))]
     #[case::swapped("RECORD", "id city phone", Some(MOVED))]
-    #[case::replaced_in_union("[RECORD]", "id phone weight", Some(r#""weight" has the position that "city" had"#))]
+    #[case::replaced_in_union("[RECORD]", "id phone weight", Some(r#"weight" has the position that "city" had"#))]
     #[case::nested(r#"{"type": "array", "items": RECORD}"#, "id city", Some(MOVED))]
     #[case::last_removed("RECORD", "id phone", None)]
     #[case::appended("RECORD", "id phone city note", None)]
