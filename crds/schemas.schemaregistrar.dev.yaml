@@ -950,6 +950,12 @@ spec:
                 description: The latest version of the subject when last read.
                 format: int64
                 type: integer
+              lookupVersion:
+                description: >-
+                  The older version that a lookup of this Protobuf text returns. That happens
+                  after a rollback, and new versions of its importers then reference it.
+                format: int64
+                type: integer
               missingVersions:
                 description: >-
                   The versions that this resource applied, and whose ids the registry has lost.

@@ -214,6 +214,11 @@ pub struct SchemaStatus {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub latest_version: Option<i64>,
 
+    /// The older version that a lookup of this Protobuf text returns. That happens after a rollback, and new versions of
+    /// its importers then reference it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub lookup_version: Option<i64>,
+
     /// The registry's id of the latest version. After a rollback, a producer that looks up its schema writes the id of the
     /// first version with that text instead.
     #[serde(default, skip_serializing_if = "Option::is_none")]

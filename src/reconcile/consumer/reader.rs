@@ -177,7 +177,13 @@ async fn declare(
             pinned_version(reference).map_or(Available::Unknown, Available::Pinned),
         ),
     };
-    let mut declared = Declared { name: reference.name.clone(), subject: target, follow: reference.follow, available };
+    let mut declared = Declared {
+        name: reference.name.clone(),
+        subject: target,
+        follow: reference.follow,
+        available,
+        lookup_version: None,
+    };
     if declared.available == Available::Unknown {
         let latest =
             fetch_referenced(&session.connection, (subject, consumer.spec.schema_type), &declared, None).await??;

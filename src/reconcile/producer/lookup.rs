@@ -12,12 +12,16 @@ use crate::registry::contract::Contract;
 use crate::registry::{Candidate, Lookup, Stored, Submission};
 use crate::schema::{Subject, Version};
 
-/// A request failed, so nothing is known.
-pub struct Unanswered;
+/// Why nothing is known.
+pub enum Unanswered {
+    Failed(RegistryFailure),
+    /// A version or a reference is missing or invalid.
+    NotAskable,
+}
 
 impl From<RegistryFailure> for Unanswered {
-    fn from(_: RegistryFailure) -> Unanswered {
-        Unanswered
+    fn from(failure: RegistryFailure) -> Unanswered {
+        Unanswered::Failed(failure)
     }
 }
 
@@ -36,9 +40,9 @@ pub async fn requests_for(session: &Session, stored: Stored) -> Asked<Requests> 
     let mut referenced = Vec::new();
     if stored.schema_type == SchemaType::Protobuf {
         let resolved = references::resolve(&stored.subject, &stored.references, &session.connection, None).await?;
-        referenced = resolved.map_err(|_| Unanswered)?;
+        referenced = resolved.map_err(|_| Unanswered::NotAskable)?;
     }
-    session.blocking(move || Requests::of(&stored, &referenced)).await.ok_or(Unanswered)
+    session.blocking(move || Requests::of(&stored, &referenced)).await.ok_or(Unanswered::NotAskable)
 }
 
 /// Sends the requests in order, and stops at the first that finds nothing.
@@ -48,7 +52,7 @@ pub async fn send(connection: &Connection, requests: &Requests, normalize: bool)
         let references = references_to_send(request, &found)?;
         if let Some(version) = look_up(connection, &request.expected, &references, None, normalize).await? {
             found.insert(&request.name, version);
-        } else if let Some(obstacle) = request.import_at_other_version(|import| found.get(import).copied()) {
+        } else if let Some(obstacle) = request.differing_reference(|import| found.get(import).copied()) {
             return Ok(Answer::StoppedAtImport(obstacle));
         } else if request.name != requests.own.name {
             return Ok(Answer::StoppedAtImport(Obstacle::ImportNotFound { import: request.name.clone() }));
@@ -62,7 +66,7 @@ fn references_to_send(request: &Request, found: &HashMap<&str, Version>) -> Aske
         return Ok(references_of(&request.expected));
     }
     let reference = |import: &String| {
-        let version = found.get(&**import).ok_or(Unanswered)?.number();
+        let version = found.get(&**import).ok_or(Unanswered::NotAskable)?.number();
         Ok(ReferenceStatus { name: import.clone(), subject: import.clone(), version, id: 0 })
     };
     request.imports.iter().map(reference).collect()
@@ -70,7 +74,7 @@ fn references_to_send(request: &Request, found: &HashMap<&str, Version>) -> Aske
 
 /// Whether a lookup finds a text if it is given the references and the contract of `stored`.
 pub async fn finds_with_own_contract(connection: &Connection, stored: &Stored, normalize: bool) -> Asked<bool> {
-    let subject = Subject::parse(&stored.subject).map_err(|_| Unanswered)?;
+    let subject = Subject::parse(&stored.subject).map_err(|_| Unanswered::NotAskable)?;
     let contract = connection.contract(&subject, stored.version).await?;
     Ok(look_up(connection, stored, &references_of(stored), Some(&contract), normalize).await?.is_some())
 }
@@ -82,11 +86,12 @@ async fn look_up(
     contract: Option<&Contract>,
     normalize: bool,
 ) -> Asked<Option<Version>> {
-    let subject = Subject::parse(&stored.subject).map_err(|_| Unanswered)?;
+    let subject = Subject::parse(&stored.subject).map_err(|_| Unanswered::NotAskable)?;
     let candidate = Candidate { schema_type: stored.schema_type, text: stored.text.clone(), normalize: None };
     match connection.lookup(&subject, Submission { candidate: &candidate, references, contract }, normalize).await {
         Ok(Lookup::Found(version)) => Ok(Some(version)),
         Ok(Lookup::Absent) => Ok(None),
-        Ok(Lookup::Invalid(_)) | Err(_) => Err(Unanswered),
+        Ok(Lookup::Invalid(_)) => Err(Unanswered::NotAskable),
+        Err(error) => Err(connection.describe(&error).into()),
     }
 }

@@ -41,6 +41,10 @@ impl Obstacle {
                 "producers find import {import:?} as version {found}, but subject {importer:?} references version \
                  {referenced}, so they fail (40403)"
             ),
+            Obstacle::ImportWithContext { import, importer } => format!(
+                "producers name the subject of import {import:?} without its context, but subject {importer:?} \
+                 references it with that, so they fail (40403)"
+            ),
             Obstacle::MessageWithoutSubject { message, subject } => {
                 format!("producers of message {message:?} look for subject {subject:?}, which no Schema has (40401)")
             }
@@ -86,6 +90,12 @@ impl Obstacle {
                 "that subject's next version takes version {found}, unless the reference is pinned; until then, {}",
                 skip_the_lookup(SchemaType::Protobuf)
             ),
+            Obstacle::ImportWithContext { .. } => {
+                format!(
+                    "that subject's next version corrects this; until then, {}",
+                    skip_the_lookup(SchemaType::Protobuf)
+                )
+            }
             Obstacle::MessageWithoutSubject { .. } => {
                 "if it is sent, add a Schema with this text and that subject".to_owned()
             }

@@ -32,6 +32,11 @@ pub enum Obstacle {
         referenced: i64,
         found: i64,
     },
+    /// `importer` spells out the context of an import's subject, which serializers leave out.
+    ImportWithContext {
+        import: String,
+        importer: String,
+    },
     /// The subject is named after one message of a file, and this other message has no subject.
     MessageWithoutSubject {
         message: String,
@@ -79,6 +84,7 @@ impl Obstacle {
         match self {
             Obstacle::ImportUnderOtherSubject { import, .. }
             | Obstacle::ImportWithoutReference { import }
+            | Obstacle::ImportWithContext { import, .. }
             | Obstacle::ImportNotFound { import }
             | Obstacle::ImportAtOtherVersion { import, .. } => Some(import),
             Obstacle::SurplusReference { name } => Some(name),

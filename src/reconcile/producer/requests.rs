@@ -136,13 +136,16 @@ impl Request {
         all
     }
 
-    /// The first import whose lookup returned another version than the referenced one.
-    pub fn import_at_other_version(&self, found: impl Fn(&str) -> Option<Version>) -> Option<Obstacle> {
+    /// The first reference that differs from the one that a serializer sends, after it has `found` the imports.
+    pub fn differing_reference(&self, found: impl Fn(&str) -> Option<Version>) -> Option<Obstacle> {
         self.expected.references.iter().find_map(|reference| {
             let referenced = reference.version?.number();
             let found = found(&reference.name)?.number();
             let import = reference.name.clone();
             let importer = self.expected.subject.clone();
+            if reference.subject != import {
+                return Some(Obstacle::ImportWithContext { import, importer });
+            }
             (found != referenced).then_some(Obstacle::ImportAtOtherVersion { import, importer, referenced, found })
         })
     }

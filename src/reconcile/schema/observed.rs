@@ -201,8 +201,8 @@ pub struct SettingsState {
 #[derive(Clone, Debug, Default)]
 pub struct Findability {
     pub(crate) obstacles: Vec<Obstacle>,
-    /// The version that their lookup returns, if it was sent.
-    pub(crate) version: Option<Version>,
+    /// The version that their lookup returns instead of the latest, if importers should reference that.
+    pub(crate) older_version: Option<Version>,
 }
 
 /// The declared levels of a subject.
@@ -440,7 +440,7 @@ impl Inputs {
     /// Whether a `follow: Always` reference has yet to move.
     pub(crate) fn is_following(&self) -> bool {
         self.declared.iter().zip(self.resolved.iter().flatten()).any(|(declared, used)| {
-            let is_behind = declared.current().is_ok_and(|current| current > used.version);
+            let is_behind = declared.newer_than(used.version).is_some();
             declared.is_awaited() || (declared.follow == Follow::Always && is_behind)
         })
     }

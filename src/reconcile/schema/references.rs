@@ -15,6 +15,8 @@ pub struct Declared {
     pub subject: String,
     pub follow: Follow,
     pub available: Available,
+    /// An older version with the text of the current one, if producers find that instead.
+    pub lookup_version: Option<i64>,
 }
 
 /// The version that a reference would use if the referring schema were registered now.
@@ -46,6 +48,11 @@ impl Declared {
                 Err(InputError::NotReady { reference, schema, reason: Some(reason) })
             }
         }
+    }
+
+    /// The current version, if a reference to the version `used` is behind it.
+    pub(crate) fn newer_than(&self, used: i64) -> Option<i64> {
+        self.current().ok().filter(|current| *current > used && self.lookup_version != Some(used))
     }
 
     pub fn is_pinned(&self) -> bool {
@@ -85,14 +92,25 @@ pub fn satisfies(subject: &Subject, declared: &[Declared], registered: &[Referen
 pub fn choose(declared: &[Declared], unchanged: Option<&[ReferenceStatus]>) -> Result<Vec<i64>, InputError> {
     // Followed references are updated together. Otherwise a diamond dependency would mix old and new versions.
     let may_follow = !declared.iter().any(Declared::is_awaited);
-    let version = |one: &Declared| match unchanged.into_iter().flatten().find(|it| it.name == one.name) {
+    let registered = |one: &Declared| unchanged.into_iter().flatten().find(|reference| reference.name == one.name);
+    let version = |one: &Declared| match registered(one) {
         None => one.current(),
         Some(registered) if one.follow == Follow::Always && may_follow => {
-            Ok(one.current().map_or(registered.version, |current| current.max(registered.version)))
+            Ok(one.newer_than(registered.version).unwrap_or(registered.version))
         }
         Some(registered) => Ok(registered.version),
     };
-    declared.iter().map(version).collect()
+    let chosen = declared.iter().map(version).collect::<Result<Vec<_>, _>>()?;
+    let stays = |(one, version): (&Declared, &i64)| registered(one).is_some_and(|used| used.version == *version);
+    if declared.iter().zip(&chosen).all(stays) {
+        return Ok(chosen);
+    }
+    // A version is registered anyway, so it takes the versions that producers send.
+    let as_producers_send = |(one, version): (&Declared, i64)| match one.lookup_version {
+        Some(older) if one.available == Available::Current(version) => older,
+        _ => version,
+    };
+    Ok(declared.iter().zip(chosen).map(as_producers_send).collect())
 }
 
 /// Fails if one name stands for two versions of a subject: registries silently use whichever they reach first.
@@ -152,7 +170,13 @@ mod tests {
     fn declared(all: &[(Follow, Available)]) -> Vec<Declared> {
         let named = all.iter().cloned().zip(["a", "b"]);
         named
-            .map(|((follow, available), name)| Declared { name: name.into(), subject: name.into(), follow, available })
+            .map(|((follow, available), name)| Declared {
+                name: name.into(),
+                subject: name.into(),
+                follow,
+                available,
+                lookup_version: None,
+            })
             .collect()
     }
 
@@ -184,6 +208,24 @@ mod tests {
     ) {
         let before = [registered("a", "a"), registered("b", "b")];
         assert_eq!(choose(&declared(all), (!changed).then_some(&before)).map_err(|error| error.reason()), expected);
+    }
+
+    /// Version 3 has the text of version 1, which a lookup returns.
+    #[rstest]
+    #[case::own_change(Current(3), None, 1)]
+    #[case::follows(Current(3), Some(2), 1)]
+    #[case::counts_as_the_latest(Current(3), Some(1), 1)]
+    #[case::registers_nothing_by_itself(Current(3), Some(3), 3)]
+    #[case::pinned(Pinned(3), None, 3)]
+    fn a_new_version_references_what_a_lookup_returns(
+        #[case] available: Available,
+        #[case] used: Option<i64>,
+        #[case] expected: i64,
+    ) {
+        let mut all = declared(&[(Always, available)]);
+        all[0].lookup_version = Some(1);
+        let unchanged = used.map(|version| vec![ReferenceStatus { version, ..registered("a", "a") }]);
+        assert_eq!(choose(&all, unchanged.as_deref()).ok(), Some(vec![expected]));
     }
 
     #[rstest]

@@ -131,6 +131,13 @@ impl Target {
             && (uses("2019-09") || uses("2020-12"))
     }
 
+    /// Whether an import is referenced as the version that its lookup returns. That may roll its importer back.
+    pub(crate) fn references_by_lookup(&self) -> bool {
+        self.candidate.schema_type == SchemaType::Protobuf
+            && self.session.quirks().normalizes_like_confluent
+            && self.session.connection.capabilities().make_latest
+    }
+
     /// Whether it references a version that a dry run only planned. The registry can neither look it up nor check it.
     pub fn has_planned_reference(&self) -> bool {
         self.references.iter().any(|it| it.id == PLANNED_ID.0)

@@ -28,7 +28,7 @@ pub async fn observe(
     }
     let mut hidden = Vec::new();
     for &version in recent {
-        let stored = connection.version(subject, version).await?.ok_or(Unanswered)?;
+        let stored = connection.version(subject, version).await?.ok_or(Unanswered::NotAskable)?;
         if !finds_with_own_contract(connection, &stored, true).await? {
             hidden.push(format!("version {version}"));
         }

@@ -77,7 +77,7 @@ impl OwnershipSearch<'_> {
         for InSync { placed, line, age, status } in self.newest_in_sync(schemas, lines).await? {
             let in_history = Returns::in_history(line, &line[age].snapshot);
             // If the registry has returned to this version more often than history has, a newer commit did that.
-            if Returns::in_registry(placed, &self.remote.session.connection).await?.are_within(in_history) {
+            if Returns::in_registry(placed, line, &self.remote.session.connection).await?.are_within(in_history) {
                 let current = placed.snapshot();
                 let is_current = |old: &Version| current.as_ref().is_some_and(|it| is_same_version(it, &old.snapshot));
                 let allows_rollback = line[age + 1..].iter().any(is_current);

@@ -13,9 +13,9 @@ use crate::schema::{CanonicalForm, Subject};
 /// How often a version was the first, or followed another one.
 #[derive(Clone, Copy)]
 pub struct Returns {
-    /// By its text alone. A followed reference has a new version each time, which would hide a return.
+    /// By its text alone.
     to_text: usize,
-    /// By its text, references and data contract.
+    /// By its text, pinned references and data contract.
     to_version: usize,
 }
 
@@ -31,13 +31,23 @@ impl Returns {
         }
     }
 
-    /// The returns to the latest version of a Schema's subject.
-    pub async fn in_registry(placed: &PlacedSchema, connection: &Connection) -> Result<Returns, CliError> {
+    /// The returns to the latest version of a Schema's subject. `line` is the Schema's history.
+    pub async fn in_registry(
+        placed: &PlacedSchema,
+        line: &[Version],
+        connection: &Connection,
+    ) -> Result<Returns, CliError> {
         let subject = Subject::parse(&placed.subject).map_err(|error| CliError::Usage(error.to_string()))?;
         let has_contract = placed.resource.schema().is_some_and(|schema| has_contract(&schema.spec));
+        let revisions = line.iter().map(|version| &version.placed).chain([placed]);
+        let declared =
+            revisions.filter_map(|placed| placed.resource.schema()).flat_map(|schema| &schema.spec.references);
+        let pinned: Vec<_> = declared.filter(|reference| pinned_version(reference).is_some()).collect();
         let mut versions = Vec::new();
         for version in connection.versions(&subject).await?.into_iter().rev().take(MAX_VERSIONS) {
-            let Some(stored) = connection.version(&subject, version).await? else { continue };
+            let Some(mut stored) = connection.version(&subject, version).await? else { continue };
+            // A followed import returns to an older version when its own file is reverted, which is no commit of this one.
+            stored.references.retain(|reference| pinned.iter().any(|pin| pin.name == reference.name));
             let contract =
                 if has_contract { connection.contract(&subject, version).await? } else { Default::default() };
             versions.push((CanonicalForm::read(stored.schema_type, &stored.text).ok(), (stored.references, contract)));

@@ -75,7 +75,9 @@ impl Producer<'_> {
         }
         match self.send(self.normalizes_lookups()).await? {
             Answer::Found(version) => {
-                found.version = Some(version);
+                if version < latest.version && self.target.references_by_lookup() {
+                    found.older_version = Some(version);
+                }
                 found.obstacles.extend(self.avro_without_normalization().await?);
             }
             _ if !found.obstacles.is_empty() => {}
@@ -153,7 +155,7 @@ impl Producer<'_> {
 
     async fn send(&self, normalize: bool) -> Asked<Answer> {
         if !self.target.may_send {
-            return Err(Unanswered);
+            return Err(Unanswered::NotAskable);
         }
         lookup::send(&self.target.session.connection, &self.requests, normalize).await
     }

@@ -66,7 +66,7 @@ async fn recent_versions(latest: &Latest, target: &Target, state: &mut SchemaSta
     }
     let mut versions = Vec::new();
     for &number in &numbers {
-        let stored = target.version(number).await?.ok_or(Unanswered)?;
+        let stored = target.version(number).await?.ok_or(Unanswered::NotAskable)?;
         versions.push(as_compared(stored, target.stored_contract(number).await?, target).await?);
     }
     state.recent_versions = Some(Box::new((latest.id, numbers, versions.clone())));
@@ -75,7 +75,7 @@ async fn recent_versions(latest: &Latest, target: &Target, state: &mut SchemaSta
 
 async fn as_compared(stored: Stored, contract: Contract, target: &Target) -> Asked<Registered> {
     let resolved = references::resolve(&stored.subject, &stored.references, &target.session.connection, None).await?;
-    let mut referenced = resolved.map_err(|_| Unanswered)?;
+    let mut referenced = resolved.map_err(|_| Unanswered::NotAskable)?;
     referenced.sort_by(|one, other| one.name.cmp(&other.name));
     let name = format!("version {} (id {})", stored.version, stored.id.0);
     let hash_texts = move || {
@@ -88,6 +88,6 @@ async fn as_compared(stored: Stored, contract: Contract, target: &Target) -> Ask
         }
         hasher.finish()
     };
-    let content = target.session.blocking(hash_texts).await.ok_or(Unanswered)?;
+    let content = target.session.blocking(hash_texts).await.ok_or(Unanswered::NotAskable)?;
     Ok(Registered { name, content, contract: normalized(&contract.into()) })
 }

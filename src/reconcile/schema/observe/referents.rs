@@ -21,9 +21,16 @@ pub fn declared(schema: &Schema, subject: &Subject, env: &Env) -> Result<Vec<Dec
                 pinned_version(reference).map_or_else(|| latest(schema, reference, env), Available::Pinned),
             ),
         };
-        Ok(Declared { name: reference.name.clone(), subject, follow: reference.follow, available })
+        let lookup_version = lookup_version(&key, reference, env);
+        Ok(Declared { name: reference.name.clone(), subject, follow: reference.follow, available, lookup_version })
     };
     schema.spec.references.iter().map(declare).collect()
+}
+
+/// `status.lookupVersion` of the Schema that a `schemaRef` names.
+fn lookup_version(from: &ObjectKey, reference: &SchemaReference, env: &Env) -> Option<i64> {
+    let key = from.sibling(&reference.schema_ref.as_ref()?.name);
+    env.with_schema(&key, |target| target.status.as_ref()?.lookup_version)?
 }
 
 /// The state of a `latest` reference. It waits for a Schema that is about to register a version of that subject, unless
@@ -149,7 +156,9 @@ fn lags_behind(schema: &Schema, env: &Env) -> bool {
         let key = reference.schema_ref.as_ref().map(|target| key_of(schema).sibling(&target.name));
         match key.and_then(|key| env.with_schema(&key, |target| reported(target, env))) {
             Some(Available::Current(version)) => {
-                used.clone().any(|it| it.name == reference.name && it.version < version)
+                let same_text = lookup_version(&key_of(schema), reference, env);
+                let is_behind = |used: i64| used < version && Some(used) != same_text;
+                used.clone().any(|used| used.name == reference.name && is_behind(used.version))
             }
             other => matches!(other, Some(Available::Pending { .. })),
         }

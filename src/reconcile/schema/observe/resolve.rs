@@ -6,6 +6,7 @@ use std::time::Duration;
 use super::equality::is_same_schema;
 use crate::api::{Follow, ReferenceStatus, SchemaType};
 use crate::reconcile::history::references::Named;
+use crate::reconcile::producer::lookup::{self, Answer, Unanswered};
 use crate::reconcile::schema::references::{Available, Declared, choose, find_path, reject_mixed_versions, satisfies};
 use crate::reconcile::schema::update::Resolution;
 use crate::reconcile::schema::{Observed, SchemaState, Target, form_in, references_of, with_references};
@@ -103,7 +104,9 @@ async fn choose_versions(
         return Err(Unresolved::Settling(left));
     }
     for reference in declared.iter_mut().filter(|reference| reference.available == Available::Unknown) {
-        reference.available = Available::Current(fetch(target, reference, None).await?.version.number());
+        let latest = fetch(target, reference, None).await?;
+        reference.available = Available::Current(latest.version.number());
+        reference.lookup_version = lookup_version(target, latest).await?;
     }
     let unchanged = if is_pending { adoptable(target, declared).await? } else { Some(applied.to_vec()) };
     // Adopt the registered version as it is; `follow: Always` applies from the next reconcile on.
@@ -119,6 +122,7 @@ async fn choose_versions(
         let Declared { name, subject, .. } = reference.clone();
         target.references.push(ReferenceStatus { name, subject, version, id });
     }
+    spell_imports(target, unchanged.as_deref().unwrap_or_default());
     let follows = declared.iter().any(|reference| reference.follow == Follow::Always && !reference.is_pinned());
     target.form = Arc::new(with_references((*target.form).clone(), &target.subject, &target.references));
     let (_, fingerprint) = resolved.insert((target.references.clone(), target.form.fingerprint()));
@@ -130,9 +134,72 @@ async fn choose_versions(
         reject_cycle(target, &referenced)?;
     }
     if adopted.is_none() {
-        reject_mixed_versions(&all_references(target, &referenced))?;
+        reject_mixed_texts(target, all_references(target, &referenced)).await?;
     }
     Ok(())
+}
+
+/// A serializer names an import's subject without its context, and the lookup compares that spelling. So a new version
+/// uses it, and one with the `registered` references keeps its own.
+fn spell_imports(target: &mut Target, registered: &[ReferenceStatus]) {
+    if !target.references_by_lookup() {
+        return;
+    }
+    let registered_as = |chosen: &ReferenceStatus| {
+        registered.iter().find(|other| other.name == chosen.name && other.version == chosen.version)
+    };
+    let is_new_version = target.references.iter().any(|chosen| registered_as(chosen).is_none());
+    for reference in &mut target.references {
+        if target.subject.qualify(&reference.subject) == target.subject.qualify(&reference.name) {
+            reference.subject = match registered_as(reference) {
+                Some(registered) if !is_new_version => registered.subject.clone(),
+                _ => reference.name.clone(),
+            };
+        }
+    }
+}
+
+/// The older version that a producer's lookup returns for the text of an import.
+async fn lookup_version(target: &Target, import: Stored) -> Result<Option<i64>> {
+    let version = import.version;
+    if version == Version::FIRST || !target.references_by_lookup() {
+        return Ok(None);
+    }
+    let ask = async {
+        let requests = lookup::requests_for(&target.session, import).await?;
+        lookup::send(&target.session.connection, &requests, target.candidate.normalize == Some(true)).await
+    };
+    match ask.await {
+        Ok(Answer::Found(found)) if found < version => Ok(Some(found.number())),
+        // Without the answer, a following reference would move although its text is the same.
+        Err(Unanswered::Failed(failure)) if failure.passes => Err(failure),
+        _ => Ok(None),
+    }
+}
+
+/// Two versions of one import do not conflict if a lookup takes one for the other.
+async fn reject_mixed_texts(target: &Target, mut used: Vec<(&str, ReferenceStatus)>) -> Result<(), Unresolved> {
+    for (user, reference) in &mut used {
+        if let Ok(user) = Subject::parse(user) {
+            reference.subject = user.qualify(&reference.subject);
+        }
+    }
+    let Err(conflict) = reject_mixed_versions(&used) else { return Ok(()) };
+    if !target.references_by_lookup() {
+        return Err(conflict.into());
+    }
+    for (_, reference) in &mut used {
+        if let Some(import) = referenced_version(target, reference).await? {
+            reference.version = lookup_version(target, import).await?.unwrap_or(reference.version);
+        }
+    }
+    reject_mixed_versions(&used).map_err(|_| conflict.into())
+}
+
+async fn referenced_version(target: &Target, reference: &ReferenceStatus) -> Result<Option<Stored>> {
+    let subject = Subject::parse(&target.subject.qualify(&reference.subject));
+    let (Ok(subject), Some(version)) = (subject, Version::new(reference.version)) else { return Ok(None) };
+    target.session.connection.version(&subject, version).await
 }
 
 /// The direct and indirect references that have a version number, each with the subject that declares it.

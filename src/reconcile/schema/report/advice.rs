@@ -150,8 +150,7 @@ fn reference_advice(observed: &Observed) -> impl Iterator<Item = AdviceStatus> {
 /// The advice for a reference that does not use the newest version.
 fn reference_behind(declared: &Declared, used: &ReferenceStatus) -> Option<AdviceStatus> {
     let ReferenceStatus { name, subject, version, .. } = used;
-    let newer =
-        declared.current().ok().filter(|current| current > version && declared.follow == Follow::OnOwnChange)?;
+    let newer = declared.newer_than(*version).filter(|_| declared.follow == Follow::OnOwnChange)?;
     let message = format!(
         "reference {name:?} uses version {version} of subject {subject:?}, but version {newer} exists; \
          {BEHIND_EFFECT}"

@@ -99,6 +99,10 @@ fn reported(observed: &Observed, plan: &Plan, before: &SchemaStatus) -> SchemaSt
         config_map_version: observed.inputs.config_map_version.clone(),
         subject: observed.spec.subject.as_ref().ok().map(ToString::to_string),
         latest_version,
+        lookup_version: match &observed.settings.findability {
+            Some(found) => found.older_version.map(Version::number),
+            None => before.lookup_version.filter(|_| before.last_applied == last_applied_status),
+        },
         id,
         last_override: override_record(observed, plan, last_applied.as_ref()),
         last_applied: last_applied_status,
