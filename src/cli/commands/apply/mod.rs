@@ -110,6 +110,7 @@ impl Apply<'_> {
         withheld.add_rejections(&manifests, &mut planned, remote).await?;
         outcome::reword_adoption_problems(&mut planned.predictions, |reason| self.earlier.remedy(reason));
         live::report_predictions(catalog, &mut checked, &planned.predictions);
+        unnamed::leave_out_inlined_records(&mut checked, &mut planned);
         if !self.arguments.adopt {
             old_levels::reject(&mut checked, &self.unit.head, self.earlier, remote).await?;
         }

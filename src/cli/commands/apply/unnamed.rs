@@ -9,6 +9,8 @@ use crate::cli::repository::project::names_a_subject;
 use crate::cli::repository::resources::resource::Resource;
 use crate::cli::verdict::preflight::CheckedResources;
 use crate::compat::diff::listed;
+use crate::reconcile::dry_run::one_shot::Planned;
+use crate::reconcile::key_of;
 
 /// The names under which each Schema is referenced, by the name of its resource.
 fn reference_names(selection: &Selection) -> HashMap<&String, Vec<&str>> {
@@ -20,6 +22,17 @@ fn reference_names(selection: &Selection) -> HashMap<&String, Vec<&str>> {
         }
     }
     names
+}
+
+/// Takes the IDL records that are only inlined out of a plan, unless the registry has a subject for them already.
+pub fn leave_out_inlined_records(checked: &mut CheckedResources, planned: &mut Planned) {
+    checked.retain(|(resource, entry)| {
+        let is_unneeded = resource.source.is_only_inlined && entry.action == Action::Create;
+        if is_unneeded {
+            planned.schemas.retain(|schema| key_of(schema) != resource.key);
+        }
+        !is_unneeded
+    });
 }
 
 /// A reason to refuse each such subject that no rule or template names.

@@ -1,6 +1,6 @@
 //! Turns the plain files of one project into Schema resources. No IO.
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 use std::path::PathBuf;
 use std::rc::Rc;
 
@@ -77,6 +77,8 @@ pub fn derive_resources(
     let names_by_subject: HashMap<_, _> =
         targets.iter().map(|target| (&*target.subject, name(target.member, &target.subject))).collect();
 
+    let inlined = inlined_types(&targets);
+
     let resource = |DerivedSubject { member, subject, level, lacks_record, is_default }: &DerivedSubject<'_>| {
         let (plain, body) = (&member.plain, &member.plain.body);
         let (references, problem) = index.resolve_references(plain);
@@ -109,6 +111,7 @@ pub fn derive_resources(
             project: Some(project.clone()),
             plain: Some(plain.clone()),
             has_default_subject: *is_default,
+            is_only_inlined: *is_default && plain.part.as_ref().is_some_and(|record| inlined.contains(record)),
             problem: problem.or_else(|| lacks_record.then(unnamed)),
             ..Source::new(&plain.path, if is_duplicate(member, subject) { Role::Incidental } else { member.role })
         };
@@ -116,6 +119,18 @@ pub fn derive_resources(
         Resource::new(Document::for_plain_file(value, file), source)
     };
     targets.iter().map(resource).collect()
+}
+
+/// The Avro types that a schema with a named subject defines, and that no schema references.
+fn inlined_types<'a>(all: &[DerivedSubject<'a>]) -> HashSet<&'a String> {
+    let named = all.iter().filter(|derived| !derived.is_default);
+    let mut types: HashSet<_> = named.flat_map(|derived| &derived.member.plain.body.defines).collect();
+    for body in all.iter().map(|derived| &derived.member.plain.body) {
+        for referenced in body.uses.difference(&body.defines) {
+            types.remove(referenced);
+        }
+    }
+    types
 }
 
 /// `found` has the references in a text, each with its Schema's name. `declared` renames them, or adds to them.

@@ -60,6 +60,8 @@ pub struct Source {
     pub unfilled_fields: Vec<String>,
     /// Whether it is a plain file whose subject is only its path, because no rule or template gives it one.
     pub has_default_subject: bool,
+    /// Whether it is such a record of an IDL file, and is only written as a part of a schema that has a subject.
+    pub is_only_inlined: bool,
     /// Whether it comes from elsewhere, and may not be deployed with the checked resources. It then loosens nothing.
     pub is_doubtful: bool,
 }
@@ -109,6 +111,7 @@ impl Source {
             has_unknown_level: false,
             unfilled_fields: Vec::new(),
             has_default_subject: false,
+            is_only_inlined: false,
             is_doubtful: false,
         }
     }
