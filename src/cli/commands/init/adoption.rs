@@ -3,20 +3,15 @@
 use std::collections::{BTreeSet, HashSet};
 use std::path::{Path, PathBuf};
 
-use super::matching::{Match, Placement, RegisteredSubject, SchemaFile, place};
+use super::matching::{Match, Normalization, Placement, RegisteredSubject, SchemaFile, place};
 use super::registered::{self, Registered};
 use super::rules::SubjectRule;
-use super::survey::{File, relative_path_text};
 use crate::api::{Level, SchemaType};
 use crate::cli::connect::{RegistryFlags, block_on};
 use crate::cli::error::CliError;
-use crate::cli::repository::formats::source::extension;
-use crate::cli::repository::inventory::Inventory;
-use crate::cli::repository::inventory::reader::FileClassifier;
 use crate::cli::repository::project::{RuleReference, names_a_subject};
-use crate::cli::repository::scope::Scope;
-use crate::cli::repository::tree::disk::Disk;
 use crate::registry::StoredReference;
+use crate::schema::protobuf::is_built_in_file;
 
 /// The most lines of one list in the report. A shared registry has thousands of other teams' subjects.
 const MAX_LISTED: usize = 50;
@@ -37,8 +32,7 @@ pub struct Adoption {
 }
 
 impl Adoption {
-    pub fn find(source: &RegistrySource<'_>, disk: &Disk, top: &Path, files: &[File]) -> Result<Adoption, CliError> {
-        let files = schemas_in(disk, top, files)?;
+    pub fn find(source: &RegistrySource<'_>, files: Vec<SchemaFile>) -> Result<Adoption, CliError> {
         let registered = block_on(async {
             registered::read(&source.flags.connect().await?.session, source.patterns, &files).await
         })?;
@@ -66,6 +60,28 @@ impl Adoption {
         let kept: HashSet<_> = kept.map(|(file, _)| file.path.as_path()).collect();
         let left_out = self.files.iter().map(|file| &file.path).filter(|path| !kept.contains(path.as_path())).collect();
         (kept, left_out)
+    }
+
+    /// Each match of a file with a subject whose source it is.
+    fn sources(&self) -> impl Iterator<Item = (&Match, &RegisteredSubject)> {
+        let matches = self.placements.iter().flat_map(|placement| match placement {
+            Placement::Source(own) => &own[..],
+            _ => &[],
+        });
+        matches.map(|found| (found, &self.registered.subjects[found.subject]))
+    }
+
+    /// Whether the project can normalize a format without a new version, and has a reason to.
+    pub fn normalizes(&self, format: SchemaType) -> bool {
+        let has = |setting| {
+            self.sources().any(|(_, subject)| (subject.schema_type, subject.normalization) == (format, setting))
+        };
+        !has(Normalization::Off) && (has(Normalization::On) || format == SchemaType::Protobuf)
+    }
+
+    /// Whether some file is registered only as the text of its generated class.
+    pub fn needs_new_versions(&self) -> bool {
+        self.sources().any(|(found, subject)| subject.generated_from.contains(&found.file))
     }
 
     /// The level that subjects inherit, unless `check` assumes it anyway.
@@ -151,6 +167,11 @@ impl Adoption {
             section("Files with their subjects", sources, usize::MAX),
             section("Files without a subject", without_subject, usize::MAX),
             section("Subjects without a file", without_file, MAX_LISTED),
+            section(
+                "Subjects left to Kafka Streams, which registers them itself",
+                self.registered.of_streams.clone(),
+                MAX_LISTED,
+            ),
         ]
         .concat()
     }
@@ -161,6 +182,9 @@ impl Adoption {
         let subject = &subjects[found.subject];
         let level = subject.level.map(|level| format!(", {level}")).unwrap_or_default();
         let mut parts = vec![format!("{}, version {version}{level}", subject.name)];
+        if subject.generated_from.contains(&found.file) {
+            parts.push("that is the text of its generated class, with avro.java.string or inlined types".to_owned());
+        }
         if subject.inherits_level {
             parts.push("it inherits that level, which apply will set on the subject".to_owned());
         }
@@ -172,7 +196,13 @@ impl Adoption {
         if version < subject.latest {
             parts.push(format!("version {} is newer, so update the file", subject.latest));
         }
-        for StoredReference { subject: target, version, .. } in &subject.references {
+        for StoredReference { name, subject: target, version } in &subject.references {
+            let is_under_its_path = target == name || target.ends_with(&format!(":{name}"));
+            if subject.schema_type == SchemaType::Protobuf && !is_under_its_path && !is_built_in_file(name) {
+                parts.push(format!(
+                    "producers look for its import under {name}, not {target}; check prints the rules to add"
+                ));
+            }
             let latest = subjects.iter().find(|other| other.name == *target).map(|other| other.latest);
             if !self.has_source(target) {
                 parts.push(format!(
@@ -198,25 +228,4 @@ fn section(title: &str, items: Vec<String>, limit: usize) -> Vec<String> {
         lines.push(format!("  and {} more; --subject selects a part", items.len() - limit));
     }
     lines
-}
-
-/// The readable files, with an Avro IDL file replaced by the schemas that it compiles to.
-fn schemas_in(disk: &Disk, top: &Path, files: &[File]) -> Result<Vec<SchemaFile>, CliError> {
-    let readable = files.iter().filter_map(|File { path, body }| {
-        Some(SchemaFile { path: path.clone(), name: relative_path_text(path, top), body: body.clone()? })
-    });
-    let mut all: Vec<_> = readable.collect();
-    if files.iter().any(|file| extension(&file.path) == "avdl") {
-        let scope = Scope { paths: vec![top.to_owned()], ..Scope::default() };
-        let inventory = Inventory::load(disk, &mut FileClassifier::default(), &scope)?;
-        all.extend(inventory.plain_files().filter(|plain| extension(&plain.path) == "avdl").map(|plain| {
-            let part = plain.part.as_ref().map(|part| format!("#{part}")).unwrap_or_default();
-            SchemaFile {
-                path: plain.path.clone(),
-                name: relative_path_text(&plain.path, top) + &part,
-                body: plain.body.clone(),
-            }
-        }));
-    }
-    Ok(all)
 }

@@ -6,8 +6,9 @@ use std::path::{Path, PathBuf};
 use super::adoption::{Adoption, RegistrySource};
 use super::openapi;
 use super::plugins::Declarations;
-use super::rules::{Member, SubjectRule, format_rules, subject_rules};
-use super::survey::{ExistingResources, File, relative_path_text, schema_files};
+use super::recipe::{Recipe, import_paths, is_built_in_copy};
+use super::rules::{Member, SubjectRule, format_rules, idl_rules, subject_rules};
+use super::survey::{ExistingResources, File, relative_path_text, schema_files, schemas_in};
 use super::unrelated;
 use crate::api::{Level, SchemaType};
 use crate::cli::error::CliError;
@@ -38,6 +39,7 @@ pub struct Layout {
     /// Directories and files that are not included, with the reason.
     pub left_out: BTreeMap<String, &'static str>,
     pub subjects: Vec<SubjectRule>,
+    pub recipe: Recipe,
     /// The globs of files without an extension, with their format.
     pub formats: BTreeMap<String, SchemaType>,
     /// The level of the subjects that have none of their own.
@@ -104,6 +106,7 @@ impl SourceCriteria<'_> {
                     ("it is part of an OpenAPI description", false)
                 }
                 _ if self.unrelated.contains_key(part) && !is_declared => (self.unrelated[part], false),
+                _ if is_built_in_copy(part) && !is_declared => ("registries and serializers have it built in", false),
                 _ if outside_module == Some(part) => ("buf excludes it", false),
                 _ if NON_SOURCE_FOLDERS.contains(&name) && is_sample() => {
                     ("it looks like tests, examples or foreign code", true)
@@ -134,7 +137,8 @@ impl Layout {
         let protobuf = files.iter().map(|file| &*file.path).filter(|path| extension(path) == "proto");
         let modules = Modules::read_above(&disk, protobuf);
         let existing = ExistingResources::find(&disk, top, &files);
-        let adoption = registry.map(|registry| Adoption::find(registry, &disk, top, &files)).transpose()?;
+        let mut schemas = schemas_in(&disk, top, &files)?;
+        let adoption = registry.map(|registry| Adoption::find(registry, schemas.clone())).transpose()?;
         // A build file says what should be registered, and the registry says what is.
         let declarations = match adoption {
             Some(_) => Declarations::default(),
@@ -180,11 +184,19 @@ impl Layout {
             layout.roots.push(Root { path: relative_path_text(root, top), description });
         }
 
+        // Resources that were generated before keep their subjects and their settings.
+        let is_new_project = existing.output.is_none();
+        let imports = if is_new_project {
+            import_paths(&files, |path| root_of(path).map_or(top, |root| root))
+        } else {
+            HashMap::new()
+        };
         let member = |File { path, body }: &File| {
             let generated = existing.subjects.get(path).map(|subject| vec![subject.clone()]);
             Member {
                 path: relative_path_text(path, top),
                 name: relative_path_text(path, root_of(path).map_or(top, |root| root)),
+                import_path: imports.get(path).cloned(),
                 schema_type: body.as_ref().map(|body| body.schema_type),
                 subjects: generated.or_else(|| declarations.subjects.get(path).cloned()).unwrap_or_default(),
             }
@@ -193,10 +205,17 @@ impl Layout {
         let sources: HashSet<_> = files.iter().map(|file| &file.path).collect();
         let others = listing.keys().filter(|path| !sources.contains(path)).map(|path| relative_path_text(path, top));
         layout.formats = format_rules(&members, &others.collect::<Vec<_>>());
+        schemas.retain(|schema| sources.contains(&schema.path));
         layout.subjects = match &adoption {
             Some(adoption) => adoption.rules(|path| sources.contains(&path.to_owned())),
-            None => subject_rules(&members, &declarations.levels),
+            None => subject_rules(&members, &declarations.levels).into_iter().chain(idl_rules(&schemas)).collect(),
         };
+        let normalizes = |format| match &adoption {
+            Some(adoption) => adoption.normalizes(format),
+            None => is_new_project && (declarations.normalizes || format == SchemaType::Protobuf),
+        };
+        layout.recipe = Recipe::new(&schemas, &layout.subjects, normalizes);
+        layout.recipe.needs_adoption = adoption.as_ref().is_some_and(Adoption::needs_new_versions);
         layout.unresolved_subjects = declarations.unresolved;
         layout.unplaced_levels = declarations.levels;
         layout.unplaced_levels.retain(|subject, _| layout.subjects.iter().all(|rule| rule.subject != *subject));

@@ -16,6 +16,7 @@ use crate::schema::Version;
 const SECONDARY_FOLDERS: [&str; 7] = ["test", "tests", "testdata", "fixtures", "target", "build", "vendor"];
 
 /// A schema file, or one record of an Avro IDL file.
+#[derive(Clone)]
 pub struct SchemaFile {
     pub path: PathBuf,
     /// Its name in a rule: the path below the project's directory, and the record after `#`.
@@ -35,6 +36,17 @@ pub struct RegisteredSubject {
     pub inherits_level: bool,
     /// Whether the account may not read the level that it inherits.
     pub has_hidden_level: bool,
+    /// The positions of the files that match the latest version only as a generated Java class.
+    pub generated_from: Vec<usize>,
+    pub normalization: Normalization,
+}
+
+/// The setting with which a subject's file finds its latest version.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Normalization {
+    On,
+    Off,
+    Either,
 }
 
 /// A file that has the content of a version. `file` and `subject` are positions.

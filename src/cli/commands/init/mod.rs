@@ -1,10 +1,12 @@
 //! `init`: writes a `registrar.yaml` for the schema files of a repository.
 
 mod adoption;
+mod generated_avro;
 mod layout;
 mod matching;
 mod openapi;
 mod plugins;
+mod recipe;
 mod registered;
 mod rules;
 mod survey;
@@ -76,12 +78,13 @@ pub fn run(arguments: &InitArguments) -> Result<u8, CliError> {
     }
     lines.extend(reminder_of_subjects(layout.subjects.iter().filter(|rule| rule.needs_review).count()));
     lines.extend(layout.adoption.iter().flat_map(Adoption::report));
+    lines.extend(layout.recipe.report());
     lines.extend([String::new(), if place == "." { "Next:".into() } else { format!("Next, in {place}:") }]);
     let apply = format!("kubectl apply --server-side -f {}", layout.output);
     let check = if layout.needs_rendering { "schema-registrar check --render" } else { "schema-registrar check" };
     let steps = [
         (&*format!("{check} --verbose"), "validate the files, and see which ones are read", true),
-        ("schema-registrar plan --registry URL", "see that nothing would change", layout.adoption.is_some()),
+        ("schema-registrar plan --registry URL", "see what would change", layout.adoption.is_some()),
         ("schema-registrar apply --registry URL", "register them without a cluster", !layout.roots.is_empty()),
         ("schema-registrar generate", "or write a Schema resource for each", !layout.roots.is_empty()),
         (&apply, "needs the operator, and a SchemaRegistry named default", !layout.roots.is_empty()),

@@ -19,6 +19,8 @@ pub struct Declarations {
     pub subjects: HashMap<PathBuf, Vec<String>>,
     pub levels: BTreeMap<String, Level>,
     pub global_level: Option<Level>,
+    /// Whether a plugin registers with normalization.
+    pub normalizes: bool,
     /// The subjects whose file was not found, each with the path as it is written.
     pub unresolved: BTreeMap<String, String>,
 }
@@ -33,6 +35,7 @@ impl Declarations {
                 "build.gradle" | "build.gradle.kts" => gradle_pairs(&text()),
                 _ => continue,
             };
+            all.normalizes |= turns_on_normalization(&text()) == Some(true);
             for (subject, value) in pairs.unwrap_or_default() {
                 if let Ok(level) = value.parse() {
                     all.levels.entry(subject).or_insert(level);
@@ -49,6 +52,16 @@ impl Declarations {
         all.global_level = all.levels.remove(GLOBAL_SUBJECT);
         all
     }
+}
+
+fn turns_on_normalization(build_file: &str) -> Option<bool> {
+    let code = Regex::new(r"(?ms)<!--.*?-->|^\s*/\*.*?\*/|^\s*//[^\n]*").ok()?.replace_all(build_file, "");
+    let setting = Regex::new(r"(?:<normalizeSchemas>|setNormalized\s*\()\s*(true|\$\{([\w.-]+)\})").ok()?;
+    let is_on = |found: regex::Captures<'_>| match found.get(2) {
+        Some(property) => code.contains(&format!("<{}>true<", property.as_str())),
+        None => true,
+    };
+    Some(setting.captures_iter(&code).any(is_on))
 }
 
 /// Each subject with its file or its level.

@@ -5,7 +5,8 @@ use std::sync::Arc;
 
 use futures::{StreamExt, TryStreamExt, stream};
 
-use super::matching::{Match, RegisteredSubject, SchemaFile};
+use super::generated_avro::AvroFiles;
+use super::matching::{Match, Normalization, RegisteredSubject, SchemaFile};
 use crate::api::{Level, SchemaType};
 use crate::cli::error::CliError;
 use crate::cli::output::progress_bar;
@@ -15,6 +16,7 @@ use crate::reconcile::schema::references_of;
 use crate::reconcile::{Connection, Result as RegistryResult, Session};
 use crate::registry::archive::model::matches_any;
 use crate::registry::{Candidate, Lookup, Stored, StoredReference, Submission};
+use crate::schema::spelling::depends_on_normalization;
 use crate::schema::{CanonicalForm, Subject, Version};
 
 const CONCURRENT_REQUESTS: usize = 16;
@@ -23,6 +25,8 @@ pub struct Registered {
     pub subjects: Vec<RegisteredSubject>,
     pub matches: Vec<Match>,
     pub global_level: Option<Level>,
+    /// The subjects that were left to Kafka Streams.
+    pub of_streams: Vec<String>,
 }
 
 /// Reads the subjects that match one of `patterns`, and compares them with `files`.
@@ -30,6 +34,11 @@ pub async fn read(session: &Session, patterns: &[String], files: &[SchemaFile]) 
     let connection = &session.connection;
     let mut names = connection.subjects().await?.ok_or_else(CliError::truncated_subject_list)?;
     names.retain(|name| matches_any(patterns, name));
+    let is_asked_for = |name: &String| {
+        patterns.contains(name) || files.iter().any(|file| file.path.file_stem().is_some_and(|stem| stem == &**name))
+    };
+    let (of_streams, names): (Vec<_>, Vec<_>) =
+        names.into_iter().partition(|name| is_internal_to_streams(name) && !is_asked_for(name));
     let (index, bar) = (FileIndex::new(files), progress_bar(names.len()));
     let read_one = async |name: &String| {
         let result = read_subject(session, name, &index).await;
@@ -37,7 +46,8 @@ pub async fn read(session: &Session, patterns: &[String], files: &[SchemaFile]) 
         result
     };
     let found: Vec<_> = stream::iter(&names).map(&read_one).buffered(CONCURRENT_REQUESTS).try_collect().await?;
-    let mut all = Registered { subjects: Vec::new(), matches: Vec::new(), global_level: session.server.global.level };
+    let mut all =
+        Registered { subjects: Vec::new(), matches: Vec::new(), global_level: session.server.global.level, of_streams };
     for (subject, versions) in found.into_iter().flatten() {
         let position = all.subjects.len();
         all.matches.extend(versions.into_iter().map(|(file, version)| Match { file, subject: position, version }));
@@ -46,21 +56,43 @@ pub async fn read(session: &Session, patterns: &[String], files: &[SchemaFile]) 
     Ok(all)
 }
 
+/// Whether a subject belongs to a topic that Kafka Streams creates for its state, its repartitioning or its joins.
+fn is_internal_to_streams(subject: &str) -> bool {
+    let Some((topic, "key" | "value")) = subject.rsplit_once('-') else { return false };
+    let topic = topic.to_lowercase();
+    let is_of_join = ["-subscription-registration-", "-subscription-response-"].iter().any(|part| topic.contains(part));
+    topic.ends_with("-changelog") || topic.ends_with("-repartition") || (is_of_join && topic.contains("-topic"))
+}
+
 /// The positions of the files, by the text of their canonical forms.
 struct FileIndex<'a> {
     files: &'a [SchemaFile],
     by_text: HashMap<(SchemaType, String), Vec<usize>>,
+    avro: AvroFiles,
 }
 
 impl<'a> FileIndex<'a> {
     fn new(files: &'a [SchemaFile]) -> FileIndex<'a> {
         let mut by_text = HashMap::<_, Vec<_>>::new();
+        let mut avro = AvroFiles::default();
         for (position, file) in files.iter().enumerate() {
+            if file.body.schema_type == SchemaType::Avro {
+                avro.add(position, &file.body.text);
+            }
             if let Some(text) = canonical_text(file.body.schema_type, &file.body.text) {
                 by_text.entry(text).or_default().push(position);
             }
         }
-        FileIndex { files, by_text }
+        FileIndex { files, by_text, avro }
+    }
+
+    /// The files with this version's text, and those whose generated classes have it.
+    fn sources_of(&self, stored: &Stored) -> Vec<usize> {
+        let mut all = self.with_text_of(stored).to_vec();
+        if stored.schema_type == SchemaType::Avro {
+            all.extend(self.avro.sources_of(&stored.text));
+        }
+        all
     }
 
     fn with_text_of(&self, stored: &Stored) -> &[usize] {
@@ -91,28 +123,37 @@ async fn read_subject(
             .map(|reference| StoredReference { subject: name.qualify(&reference.subject), ..reference.clone() })
             .collect(),
         level: None,
+        generated_from: index.sources_of(&latest),
+        normalization: Normalization::Either,
         inherits_level: false,
         has_hidden_level: false,
     };
-    let mut versions: HashMap<_, _> = index.with_text_of(&latest).iter().map(|file| (*file, latest.version)).collect();
+    let with_same_text = index.with_text_of(&latest);
+    let mut versions: HashMap<_, _> = subject.generated_from.iter().map(|file| (*file, latest.version)).collect();
+    subject.generated_from.retain(|file| !with_same_text.contains(file));
     let is_open = |file: &usize| !versions.contains_key(file) && subject.resembles(&index.files[*file]);
     let similar: Vec<_> = (0..index.files.len()).filter(is_open).collect();
     if !similar.is_empty() {
         let live = connection.versions(&name).await?;
         for version in live.into_iter().rev().filter(|version| *version < latest.version).take(MAX_VERSIONS) {
             let Some(stored) = connection.version(&name, version).await? else { continue };
-            index.with_text_of(&stored).iter().for_each(|file| _ = versions.entry(*file).or_insert(version));
+            index.sources_of(&stored).iter().for_each(|file| _ = versions.entry(*file).or_insert(version));
         }
     }
     // A registry may have respelled or normalized the text, and its lookup undoes that.
     for file in similar {
         if !versions.values().any(|version| *version == latest.version) {
-            let found = look_up(connection, &name, &latest, &index.files[file]).await?;
+            let [as_written, normalized] = look_up(connection, &name, &latest, &index.files[file]).await?;
+            let found = as_written.max(normalized);
             versions.extend(found.max(versions.get(&file).copied()).map(|version| (file, version)));
         }
     }
     if versions.is_empty() {
         return Ok(Some((subject, versions)));
+    }
+    let source = versions.iter().filter(|(_, version)| **version == latest.version).map(|(file, _)| *file).min();
+    if let Some(file) = source.filter(|_| session.quirks().normalizes_like_confluent) {
+        subject.normalization = normalization(connection, &name, &latest, &index.files[file]).await?;
     }
     match connection.level(&name, &session.server.global).await? {
         Some(in_force) => {
@@ -126,20 +167,53 @@ async fn read_subject(
     Ok(Some((subject, versions)))
 }
 
+async fn normalization(
+    connection: &Connection,
+    subject: &Subject,
+    latest: &Stored,
+    file: &SchemaFile,
+) -> RegistryResult<Normalization> {
+    let format = file.body.schema_type;
+    if format != SchemaType::Protobuf && !depends_on_normalization(format, &file.body.text) {
+        return Ok(Normalization::Either);
+    }
+    Ok(match look_up(connection, subject, latest, file).await? {
+        [_, None] => Normalization::Off,
+        [None, Some(_)] => Normalization::On,
+        [Some(_), Some(_)] => Normalization::Either,
+    })
+}
+
+/// The versions that the registry finds for a file, without normalization and with it.
 async fn look_up(
     connection: &Connection,
     subject: &Subject,
     latest: &Stored,
     file: &SchemaFile,
-) -> RegistryResult<Option<Version>> {
+) -> RegistryResult<[Option<Version>; 2]> {
     let (schema_type, text) = (file.body.schema_type, Arc::from(&*file.body.text));
     let (candidate, references) = (Candidate { schema_type, text, normalize: None }, references_of(latest));
-    for normalize in [false, true] {
+    let mut found = [None, None];
+    for (normalize, result) in [false, true].into_iter().zip(&mut found) {
         let submission = Submission { candidate: &candidate, references: &references, contract: None };
         let lookup = connection.lookup(subject, submission, normalize).await;
         if let Lookup::Found(version) = lookup.map_err(|error| connection.describe(&error))? {
-            return Ok(Some(version));
+            *result = Some(version);
         }
     }
-    Ok(None)
+    Ok(found)
+}
+
+#[cfg(test)]
+mod tests {
+    #[rstest::rstest]
+    #[case("app-totals-changelog-value", true)]
+    #[case("app-KSTREAM-KEY-SELECT-0000000001-repartition-key", true)]
+    #[case("app-KTABLE-FK-JOIN-SUBSCRIPTION-REGISTRATION-0000000006-topic-pk-key", true)]
+    #[case("app-join-subscription-response-topic-value", true)]
+    #[case("shop-subscription-response-value", false)]
+    #[case("changelog-entries-value", false)]
+    fn the_subjects_of_streams_are_known_by_their_names(#[case] subject: &str, #[case] expected: bool) {
+        assert_eq!(super::is_internal_to_streams(subject), expected);
+    }
 }

@@ -5,6 +5,7 @@ use std::path::Path;
 
 use wildmatch::WildMatch;
 
+use super::matching::SchemaFile;
 use crate::api::{Level, SchemaType};
 use crate::cli::repository::paths;
 use crate::cli::repository::project::{RuleReference, names_a_subject};
@@ -22,6 +23,8 @@ pub struct Member {
     pub schema_type: Option<SchemaType>,
     /// The subjects that it has already.
     pub subjects: Vec<String>,
+    /// The path under which Protobuf files import it.
+    pub import_path: Option<String>,
 }
 
 pub struct SubjectRule {
@@ -40,11 +43,18 @@ pub fn subject_rules(members: &[Member], levels: &BTreeMap<String, Level>) -> Ve
     for member in members.iter().filter(|member| member.schema_type.is_some()) {
         let stem = Path::new(&member.path).file_stem().unwrap_or_default().to_string_lossy();
         let default = if names_a_subject(&stem) { stem.to_string() } else { member.name.clone() };
-        // A Protobuf file's subject is its import path, by the convention of Confluent's serializers.
-        let is_conventional = names_a_subject(&stem) || member.schema_type == Some(SchemaType::Protobuf);
-        let needs_review = !is_conventional && members.len() <= MAX_FILES_WITH_RULES;
-        let subjects = if member.subjects.is_empty() { std::slice::from_ref(&default) } else { &member.subjects };
-        for wanted in subjects {
+        let needs_review =
+            !names_a_subject(&stem) && member.import_path.is_none() && members.len() <= MAX_FILES_WITH_RULES;
+        let mut subjects = member.subjects.clone();
+        if subjects.is_empty() && (member.import_path.is_none() || names_a_subject(&stem)) {
+            subjects.push(default.clone());
+        }
+        // Serializers look up an import under its path, and references lead to a file's first subject.
+        if let Some(import) = &member.import_path {
+            subjects.retain(|subject| subject != import);
+            subjects.insert(0, import.clone());
+        }
+        for wanted in &subjects {
             let subject = if taken.insert(wanted.clone()) { wanted } else { &member.path };
             let level = levels.get(subject).copied();
             if *subject != default || subjects.len() > 1 || level.is_some() || needs_review {
@@ -59,6 +69,24 @@ pub fn subject_rules(members: &[Member], levels: &BTreeMap<String, Level>) -> Ve
         }
     }
     rules
+}
+
+/// A rule to review for each record of an IDL file that is not a part of another schema.
+pub fn idl_rules(schemas: &[SchemaFile]) -> Vec<SubjectRule> {
+    let mut rules = Vec::new();
+    for schema in schemas {
+        let Some((_, record)) = schema.name.rsplit_once(".avdl#") else { continue };
+        if !schemas.iter().any(|other| other.name != schema.name && other.body.defines.contains(record)) {
+            rules.push(SubjectRule {
+                path: schema.name.clone(),
+                subject: record.to_owned(),
+                level: None,
+                references: Vec::new(),
+                needs_review: true,
+            });
+        }
+    }
+    if rules.len() > MAX_FILES_WITH_RULES { Vec::new() } else { rules }
 }
 
 /// For each file without an extension, the widest glob that matches only files of its format. `others` are the paths of

@@ -4,8 +4,11 @@ use std::collections::{HashMap, HashSet};
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
+use super::matching::SchemaFile;
+use crate::cli::error::CliError;
 use crate::cli::repository::formats::file_names::is_candidate;
 use crate::cli::repository::formats::plain::SchemaBody;
+use crate::cli::repository::formats::source::extension;
 use crate::cli::repository::inventory::FileState;
 use crate::cli::repository::inventory::Inventory;
 use crate::cli::repository::inventory::classify::{FileContent, Hint};
@@ -98,4 +101,25 @@ pub fn schema_files(disk: &Disk, listing: &Listing, top: &Path) -> Vec<File> {
         }
     }
     all
+}
+
+/// The readable files, with an Avro IDL file replaced by the schemas that it compiles to.
+pub fn schemas_in(disk: &Disk, top: &Path, files: &[File]) -> Result<Vec<SchemaFile>, CliError> {
+    let readable = files.iter().filter_map(|File { path, body }| {
+        Some(SchemaFile { path: path.clone(), name: relative_path_text(path, top), body: body.clone()? })
+    });
+    let mut all: Vec<_> = readable.collect();
+    if files.iter().any(|file| extension(&file.path) == "avdl") {
+        let scope = Scope { paths: vec![top.to_owned()], ..Scope::default() };
+        let inventory = Inventory::load(disk, &mut FileClassifier::default(), &scope)?;
+        all.extend(inventory.plain_files().filter(|plain| extension(&plain.path) == "avdl").map(|plain| {
+            let part = plain.part.as_ref().map(|part| format!("#{part}")).unwrap_or_default();
+            SchemaFile {
+                path: plain.path.clone(),
+                name: relative_path_text(&plain.path, top) + &part,
+                body: plain.body.clone(),
+            }
+        }));
+    }
+    Ok(all)
 }

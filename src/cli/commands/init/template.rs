@@ -51,6 +51,7 @@ pub fn render_project_file(layout: &Layout, directory: &Path) -> String {
         r#"{files: "*/Order.avsc", subject: orders-value, compatibility: FULL}"#,
     );
     let output = &layout.output;
+    let normalize = layout.recipe.normalize_line();
     let global_level = layout.adoption.as_ref().and_then(Adoption::global_level).map_or_else(String::new, |level| {
         format!("\n\n# The registry's global level. `check` assumes it, and `apply --global` sets it.\nglobalCompatibility: {level}")
     });
@@ -72,6 +73,9 @@ output: {output}
 
 # The level that each Schema sets on its subject. Unset: the registry keeps its levels, and `check` assumes BACKWARD.
 {level}{global_level}
+
+# The formats that are registered normalized. Their producers need normalize.schemas=true.
+{normalize}
 
 # The namespace and the registry resource of the generated Schemas.
 # namespace: kafka
