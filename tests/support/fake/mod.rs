@@ -216,6 +216,11 @@ impl Fake {
         self.inner().store.deployment = deployment;
     }
 
+    /// Makes the fake Confluent store a text as a real one was recorded to.
+    pub fn learn_spelling(&self, sent: String, stored: String, normalized: String) {
+        self.inner().store.spellings.extend([((sent.clone(), false), stored), ((sent, true), normalized)]);
+    }
+
     /// Stores a version exactly as a real registry was recorded to return it.
     pub fn store_verbatim(&self, subject: &str, schema_type: &str, text: &str) {
         let store = &mut self.inner().store;

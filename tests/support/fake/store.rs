@@ -74,6 +74,8 @@ pub struct Store {
     /// The subjects that Karapace's ACLs hide from the client.
     pub hidden: BTreeSet<String>,
     pub deployment: Deployment,
+    /// What a real Confluent stored for a text, by that text and whether it was normalized.
+    pub spellings: BTreeMap<(String, bool), String>,
 }
 
 impl Store {
@@ -83,6 +85,7 @@ impl Store {
             configs: BTreeMap::new(),
             modes: BTreeMap::new(),
             kept: Vec::new(),
+            spellings: BTreeMap::new(),
             next_id: 1,
             cluster_id: "fake-kafka".to_owned(),
             is_loading: false,

@@ -41,8 +41,16 @@ pub fn sent(store: &Store, request: &Request, subject: &str) -> Answered<(Sent, 
     let rejected = |cause: String| Answer::error(422, 42201, invalid(subject, &schema_type, &raw, &cause));
     let Linked { mut references, texts } =
         link_among(store, subject, &body["references"], body["id"].is_i64()).map_err(rejected)?;
-    let canonical = text::confluent(&schema_type, &raw, normalize, &texts).map_err(rejected)?;
+    let canonical = match store.spellings.get(&(raw.clone(), normalize)).cloned() {
+        Some(text) if schema_type == "AVRO" => {
+            let identity = text::confluent(&schema_type, &text, false, &texts).map_err(rejected)?.identity;
+            Canonical { text, identity }
+        }
+        Some(text) => Canonical { identity: text.clone(), text },
+        None => text::confluent(&schema_type, &raw, normalize, &texts).map_err(rejected)?,
+    };
     if normalize {
+        references.sort_by_key(|reference| reference["subject"].to_string());
         references.dedup();
     }
     let is_other_type = |it: &Value| {
