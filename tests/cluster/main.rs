@@ -14,6 +14,7 @@ mod cli;
 mod crds;
 mod examples;
 mod operator;
+mod producers;
 mod qualify;
 mod registry;
 mod serializers;

@@ -2,7 +2,7 @@
 //!
 //! The tests run in child processes, so that the clean-up also follows a failure or an interruption.
 
-mod cleanup;
+pub mod cleanup;
 pub mod proxy;
 mod restore;
 mod runner;
