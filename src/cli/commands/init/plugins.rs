@@ -56,9 +56,9 @@ impl Declarations {
 
 fn turns_on_normalization(build_file: &str) -> Option<bool> {
     let code = Regex::new(r"(?ms)<!--.*?-->|^\s*/\*.*?\*/|^\s*//[^\n]*").ok()?.replace_all(build_file, "");
-    let setting = Regex::new(r"(?:<normalizeSchemas>|setNormalized\s*\()\s*(true|\$\{([\w.-]+)\})").ok()?;
+    let setting = Regex::new(r"(?:<normalizeSchemas>|setNormalized\s*\()\s*((?i:true)|\$\{([\w.-]+)\})").ok()?;
     let is_on = |found: regex::Captures<'_>| match found.get(2) {
-        Some(property) => code.contains(&format!("<{}>true<", property.as_str())),
+        Some(property) => code.to_lowercase().contains(&format!("<{}>true<", property.as_str().to_lowercase())),
         None => true,
     };
     Some(setting.captures_iter(&code).any(is_on))
@@ -102,4 +102,17 @@ fn resolve_declared_path(build_file: &Path, written: &str, listing: &Listing) ->
     let candidates = build_file.ancestors().skip(1).map(|directory| paths::normalize(&directory.join(relative)));
     let mut existing = candidates.filter(|file| listing.contains_key(file));
     if written.starts_with("$root") || written.starts_with("${root") { existing.last() } else { existing.next() }
+}
+
+#[cfg(test)]
+mod tests {
+    #[rstest::rstest]
+    #[case("<normalizeSchemas>\r\n TRUE </normalizeSchemas>", true)]
+    #[case("<a.b>true</a.b><normalizeSchemas>${a.b}</normalizeSchemas>", true)]
+    #[case("<normalizeSchemas>false</normalizeSchemas>", false)]
+    #[case("<!-- <normalizeSchemas>true</normalizeSchemas> -->", false)]
+    #[case("subject('a', 'a.avsc').setNormalized(true)", true)]
+    fn a_plugins_normalization_is_read(#[case] build_file: &str, #[case] expected: bool) {
+        assert_eq!(super::turns_on_normalization(build_file), Some(expected));
+    }
 }
