@@ -8,6 +8,7 @@ mod documented;
 mod matrix;
 mod operator;
 mod project;
+mod python;
 mod recorder;
 mod recording;
 mod remedies;
