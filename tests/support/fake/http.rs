@@ -30,7 +30,8 @@ impl Request {
     }
 
     pub fn flag(&self, key: &str) -> bool {
-        self.param(key) == Some("true")
+        // The Python client sends `True`.
+        self.param(key).is_some_and(|value| value.eq_ignore_ascii_case("true"))
     }
 
     /// The body, if it is JSON.
