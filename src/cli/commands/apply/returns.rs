@@ -15,7 +15,7 @@ use crate::schema::{CanonicalForm, Subject};
 pub struct Returns {
     /// By its text alone.
     to_text: usize,
-    /// By its text, pinned references and data contract.
+    /// By its text, referenced subjects, pins and data contract.
     to_version: usize,
 }
 
@@ -47,7 +47,12 @@ impl Returns {
         for version in connection.versions(&subject).await?.into_iter().rev().take(MAX_VERSIONS) {
             let Some(mut stored) = connection.version(&subject, version).await? else { continue };
             // A followed import returns to an older version when its own file is reverted, which is no commit of this one.
-            stored.references.retain(|reference| pinned.iter().any(|pin| pin.name == reference.name));
+            for reference in &mut stored.references {
+                reference.subject = subject.qualify(&reference.subject);
+                if pinned.iter().all(|pin| pin.name != reference.name) {
+                    reference.version = None;
+                }
+            }
             let contract =
                 if has_contract { connection.contract(&subject, version).await? } else { Default::default() };
             versions.push((CanonicalForm::read(stored.schema_type, &stored.text).ok(), (stored.references, contract)));

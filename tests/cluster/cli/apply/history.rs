@@ -237,3 +237,32 @@ async fn unreadable_history_is_no_proof_of_a_current_checkout(
 
     setting.apply_without_writes(flag, 2, "git history cannot be read").await;
 }
+
+#[tokio::test]
+async fn a_checkout_from_before_a_reference_went_to_another_subject_and_back_writes_nothing() {
+    let setting = Setting::new().await;
+    let commit = |target: &str, fields: &str| {
+        let spec = format!(
+            "references: [{{name: Fee, schemaRef: {{name: {target}}}}}], schema: {:?}",
+            record("Order", fields)
+        );
+        setting.workspace.write("orders.yaml", super::resource("Schema", "orders-value", &spec));
+        setting.workspace.commit();
+    };
+    for (name, fields) in [("a", A), ("b", B)] {
+        let spec = format!("schema: {:?}", record("Fee", fields));
+        setting.workspace.write(&format!("{name}.yaml"), super::resource("Schema", name, &spec));
+    }
+    commit("a", "fee:Fee");
+    setting.apply("--new-registry", 0, "registered").await;
+    commit("a", "fee:Fee skipped:int=0");
+    for target in ["b", "a"] {
+        commit(target, "fee:Fee");
+        setting.apply("--adopt", 0, "registered").await;
+    }
+
+    setting.workspace.git("checkout --quiet HEAD~2");
+    setting.forget_later_commits();
+
+    setting.apply_without_writes("", 1, "NotAdopted").await;
+}
