@@ -248,8 +248,6 @@ impl<'s> RiskDetector<'s> {
     fn check_positions(&mut self, new: &Record, old: &Record, renames: &[Renamed], here: PathId) {
         // The producers of a union cannot look up their schema, so many of them use the latest version.
         let is_in_union = matches!(self.new.kind(self.new.root()), Kind::Union(_));
-        // Elsewhere, the advice on a suspected rename is enough.
-        let renames = if is_in_union { &[] } else { renames };
         let (at, replaced) = match first_shift(new, old, renames) {
             Some(Shift::Moved(at)) => (at, old.fields[at].name.to_string().into()),
             Some(Shift::Added(at)) if is_in_union => (at, Operand::None),

@@ -18,7 +18,8 @@ pub(super) fn first_shift(new: &Record, old: &Record, renames: &[Renamed]) -> Op
         Source::Missing => None,
     };
     let mut old_positions: Vec<_> = new.fields.iter().enumerate().map(old_position).collect();
-    for rename in renames {
+    // A new field in the place of an old one may mean something else, unless their names are alike.
+    for rename in renames.iter().filter(|rename| rename.by_name) {
         old_positions[rename.at] = Some(rename.was);
     }
     let first = (0..old_positions.len()).find(|at| old_positions[*at] != Some(*at))?;
@@ -51,7 +52,7 @@ mod tests {
     #[rstest]
     #[case::removed("RECORD", "id city", Some(MOVED))]
     #[case::swapped("RECORD", "id city phone", Some(MOVED))]
-    #[case::replaced_in_union("[RECORD]", "id phone weight", Some(r#"weight" has the position that "city" had"#))]
+    #[case::replaced("RECORD", "id phone weight", Some(r#"weight" has the position that "city" had"#))]
     #[case::nested(r#"{"type": "array", "items": RECORD}"#, "id city", Some(MOVED))]
     #[case::last_removed("RECORD", "id phone", None)]
     #[case::appended("RECORD", "id phone city note", None)]

@@ -38,14 +38,14 @@ async fn two_projects_may_have_the_same_subject() {
 
 #[tokio::test]
 async fn a_changed_file_outside_include_is_a_warning() {
-    let it = committed(&[("registrar.yaml", PROJECT), ("s/a.avsc", &avro(GOOD)), ("more/b.avsc", &avro(GOOD))]);
+    let it = committed(&[("registrar.yaml", PROJECT), ("s/a.avsc", &avro(GOOD)), ("more/b-value.avsc", &avro(GOOD))]);
     it.expect(&format!("{CHECK} --fail-on advice"), 0, "1 skipped").await;
-    it.write("more/b.avsc", avro(BROKEN));
-    it.expect(CHECK, 0, "more/b.avsc:1:1: warning[FileSkipped]").await;
+    it.write("more/b-value.avsc", avro(BROKEN));
+    it.expect(CHECK, 0, "more/b-value.avsc:1:1: warning[FileSkipped]").await;
     it.expect(&format!("{CHECK} --fail-on FileSkipped"), 1, "1 selected by --fail-on").await;
     it.write("registrar.yaml", "include: [s, more]");
-    it.expect(CHECK, 1, "more/b.avsc:2:16: error[TYPE_MISMATCH]").await;
-    it.write("more/b.avsc", avro(GOOD));
+    it.expect(CHECK, 1, "more/b-value.avsc:2:16: error[TYPE_MISMATCH]").await;
+    it.write("more/b-value.avsc", avro(GOOD));
     it.expect(&format!("{CHECK} --fail-on advice"), 0, "1 new, 1 unchanged").await;
 }
 
@@ -122,7 +122,7 @@ async fn printed_overrides_permit_one_break_and_are_copied_into_generated_resour
 #[tokio::test]
 async fn acknowledgement_silences_advice_and_is_copied_into_the_generated_resource() {
     let it = committed(&[("registrar.yaml", PROJECT), ("s/a-value.avsc", &avro(r#"id:string="""#))]);
-    it.write("s/a-value.avsc", avro(r#"key:string="""#));
+    it.write("s/a-value.avsc", avro(r#"ID:string="""#));
     it.expect(&format!("{CHECK} --fail-on advice"), 1, "RenameWithoutAlias").await;
     it.write(
         "registrar.yaml",
