@@ -81,8 +81,10 @@ pub fn build_override_offer(
                 paths::display(&project.file)
             };
             let verb = if has_one { "replace this subject's entry" } else { "add" };
+            let has_level = resource.schema()?.spec.compatibility.is_some();
+            let level = if has_level { "" } else { " (for apply, also declare the subject's compatibility there)" };
             (
-                format!("{verb} under \"overrides:\" in {file}"),
+                format!("{verb} under \"overrides:\" in {file}{level}"),
                 format!("- {{subject: {}, {fields}}}", serde_json::json!(subject)),
             )
         }
