@@ -136,7 +136,9 @@ impl Job<Schema, SchemaState> {
             };
             self.state.get_or_insert_default().own.confirm_reported(applied_from(&status).as_ref());
             self.object.status = Some(status);
-            store(&objects.schemas, self.object.clone().into());
+            if !outcome.is_provisional() {
+                store(&objects.schemas, self.object.clone().into());
+            }
         }
         if let Err(failure) = expect_no_version_between(&self.object, &outcome, env).await {
             self.record(Prediction::of(Verdict::of(&RegistryFailure { passes: false, ..failure }), None));

@@ -91,6 +91,8 @@ async fn plan_schemas(
     env: &Arc<Env>,
     progress: &(dyn Fn() + Sync),
 ) -> Predictions {
+    // The first pass replaces the statuses that show this.
+    let edited: &HashSet<_> = &schemas.iter().filter(|schema| may_be_edited(schema, env)).map(key_of).collect();
     let (mut waiting, mut predictions, mut idle): (Vec<&mut Schema>, _, _) =
         (schemas.iter_mut().collect(), HashMap::new(), 0);
     while idle < 2 {
@@ -98,14 +100,15 @@ async fn plan_schemas(
         let drive = |schema| async move {
             let schema: &mut Schema = schema;
             let mut state = ObjectState::<SchemaState>::default();
-            // Without a base revision or a status, any manifest may have been edited.
-            state.own.has_pending_edit = env.assumed_owners.contains(&(ManagedKind::Schema, key_of(schema)));
+            state.own.has_pending_edit = edited.contains(&key_of(schema));
             (schema::drive::drive(schema, env, &mut state).await, schema)
         };
         let mut pass = stream::iter(std::mem::take(&mut waiting)).map(drive).buffer_unordered(CONCURRENCY);
         while let Some((outcome, schema)) = pass.next().await {
             schema.status = schema::report::status::status(&outcome.observed, &outcome.plan, &outcome.before);
-            store(&objects.schemas, as_applied(schema.clone(), &outcome).into());
+            if !outcome.is_provisional() {
+                store(&objects.schemas, as_applied(schema.clone(), &outcome).into());
+            }
             predictions
                 .insert((ManagedKind::Schema, key_of(schema)), Prediction::of_schema(&outcome, schema.status.as_ref()));
             let inputs = &outcome.observed.inputs;
@@ -127,12 +130,22 @@ async fn plan_schemas(
     predictions
 }
 
+/// Without a base revision or a status, any manifest may have been edited.
+fn may_be_edited(schema: &Schema, env: &Env) -> bool {
+    let is_edited = schema.status.as_ref().is_some_and(|status| {
+        status.last_applied.is_some() && status.observed_generation != schema.metadata.generation
+    });
+    is_edited || env.assumed_owners.contains(&(ManagedKind::Schema, key_of(schema)))
+}
+
 /// A Schema as its dependents would see it once its plan is carried out.
 fn as_applied(mut schema: Schema, outcome: &Outcome) -> Schema {
     if let (Plan::Planned(_) | Plan::PlannedLevel(_), Some(status)) = (&outcome.plan, &mut schema.status) {
         status.conditions.retain(|it| it.type_ == condition::READY);
         status.conditions.iter_mut().for_each(|it| it.status = "True".into());
-        if let Some(fingerprint) = status.candidate.take() {
+        // A normalized version has the fingerprint of the one before it.
+        let applied = status.last_applied.as_ref().map(|applied| applied.fingerprint.clone());
+        if let (Plan::Planned(_), Some(fingerprint)) = (&outcome.plan, status.candidate.take().or(applied)) {
             let version = schema::drive::next_version(&outcome.observed).number();
             status.last_applied = Some(LastApplied { fingerprint, version, id: PLANNED_ID.0, stored: None });
             status.references = outcome.observed.inputs.resolved.clone().unwrap_or_default();

@@ -37,6 +37,14 @@ pub struct Outcome {
     pub check: Option<Arc<SharedCheck>>,
 }
 
+impl Outcome {
+    /// Whether it is in sync only until a followed reference has settled. A command keeps such a status from the
+    /// Schema's dependents, which would otherwise go ahead with a version that is about to be replaced.
+    pub(crate) fn is_provisional(&self) -> bool {
+        matches!(self.plan, Plan::InSync(_)) && self.registered.is_none() && self.observed.inputs.is_following()
+    }
+}
+
 /// Brings the subject in line with the resource. Releases the subject lock and the connection permit on return.
 pub async fn drive(schema: &Schema, env: &Arc<Env>, state: &mut ObjectState<SchemaState>) -> Outcome {
     let before =
@@ -107,7 +115,7 @@ async fn review(
 ) -> Vec<Update> {
     let mut updates = Vec::new();
     if let Plan::InSync(why) = plan {
-        state.has_pending_edit = false;
+        state.has_pending_edit &= observed.inputs.is_following();
         let applied = before.last_applied.as_ref().and_then(|applied| Version::new(applied.version));
         if observed.latest().is_some_and(|latest| latest.is_spec() && Some(latest.version) > applied) {
             state.applied_before = applied;

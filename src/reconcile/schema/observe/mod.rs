@@ -103,7 +103,9 @@ pub async fn observe(
             observed.update(levels::observe(schema, before, &observed, &target, state).await?);
             // Without a lasting status, nothing shows whether the spec was edited.
             let may_be_edited = state.has_pending_edit || target.session.env.has_volatile_statuses;
-            observed.update(normalize::observe(&observed, &target, may_be_edited).await?);
+            // A reference that is about to move brings a normalized version anyway.
+            let may_register = may_be_edited && !observed.inputs.is_following();
+            observed.update(normalize::observe(&observed, &target, may_register).await?);
             if let Some(review) = policies::observe(schema, &observed, &target, state).await? {
                 observed.update(review);
             }
