@@ -6,6 +6,8 @@ use super::report::{Action, Diagnostic, Entry, OverrideOffer, Report, Severity, 
 use super::root::RepositoryRoot;
 use super::{Terminal, machine, message_line};
 use crate::compat::advice::Code;
+use crate::reconcile::producer::obstacle::{NOT_FINDABLE, NOT_NORMALIZED};
+use crate::reconcile::schema::report::advice::is_about_lookups;
 
 #[derive(Clone, Copy, Debug, Default, clap::ValueEnum)]
 pub enum Format {
@@ -88,18 +90,25 @@ fn entry_heading(entry: &Entry) -> String {
     parts.into_iter().filter(|part| !part.is_empty()).cloned().collect::<Vec<_>>().join(": ")
 }
 
-/// Advice that gets one line for all Schemas. Many changes cause it, and few clients have the setting that it is about.
-const FOLDED: [(Code, &str); 2] = [
-    (Code::LatestClients, "clients with use.latest.version must be upgraded in order"),
-    (Code::FieldsShift, "Java producers with use.latest.version may write values into the wrong fields"),
+/// The advice that may get one line for all Schemas, with the start of that line.
+const FOLDED: [(&str, &str); 4] = [
+    ("LatestClients", "clients with use.latest.version must be upgraded in order"),
+    ("FieldsShift", "Java producers with use.latest.version may write values into the wrong fields"),
+    (NOT_NORMALIZED, OLD_OBSTACLE),
+    (NOT_FINDABLE, OLD_OBSTACLE),
 ];
+const OLD_OBSTACLE: &str = "the lookups of producers may still fail";
 
 fn is_folded(report: &Report, entry: &Entry, finding: &Diagnostic) -> bool {
     if report.is_verbose || report.has_failing_findings(finding) {
         return false;
     }
-    let is_shift_in_union = entry.is_union && finding.code == Code::FieldsShift.as_str();
-    FOLDED.iter().any(|(code, _)| finding.code == code.as_str()) && !is_shift_in_union
+    match finding.code.parse() {
+        // Many changes cause these two, and few clients have the setting that they are about.
+        Ok(Code::LatestClients) => true,
+        Ok(Code::FieldsShift) => !entry.is_union,
+        _ => is_about_lookups(&finding.code) && entry.applied.is_some_and(|applied| !applied.written),
+    }
 }
 
 /// For each resource: its file and verdict, the causes, the diff, and last the override.
@@ -149,7 +158,7 @@ fn human_lines(report: &Report, is_coloured: bool) -> Vec<String> {
     }));
     for (code, summary) in FOLDED {
         let has_code = |entry: &&Entry| {
-            entry.findings.iter().any(|finding| finding.code == code.as_str() && is_folded(report, entry, finding))
+            entry.findings.iter().any(|finding| finding.code == code && is_folded(report, entry, finding))
         };
         if let count @ 1.. = report.all_entries().filter(has_code).count() {
             let label = paint(AnsiColor::Yellow.on_default().bold(), &format!("warning[{code}]"));

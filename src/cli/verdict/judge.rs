@@ -204,11 +204,27 @@ impl<'a> Judge<'a> {
             checked
                 .iter_mut()
                 .for_each(|(resource, entry)| self.compare_unregistered_with_base(resource, entry, is_plan));
+            for (resource, entry) in &mut checked {
+                if entry.action == Action::Create
+                    && resource.source.is_only_inlined
+                    && !self.has_generated_file(resource)
+                {
+                    *entry = Entry { action: Action::Unchanged, ..preflight::empty_entry(&set.catalog, resource) };
+                }
+            }
             let own: HashSet<_> = set.own.iter().map(|resource| resource.id).collect();
             all.extend(checked.into_iter().filter(|(resource, _)| own.contains(&resource.id)));
         }
         notes.dedup();
         Ok((self.add_warnings_and_drop_unreported(all), notes))
+    }
+
+    /// The operator registers every generated Schema, whereas `apply` leaves out a record that is only inlined.
+    fn has_generated_file(&self, resource: &Resource) -> bool {
+        let output = resource.source.project.as_ref().and_then(|project| project.output.as_ref());
+        output.is_some_and(|output| {
+            self.head.inventory.state_of_file(&output.join(resource.generated_file_name())).is_some()
+        })
     }
 
     fn given_policies(&self, catalog: &Catalog) -> HashMap<ObjectKey, GivenPolicies> {
@@ -309,7 +325,10 @@ impl<'a> Judge<'a> {
         }
         all.sort_by(|a, b| a.0.source.path.cmp(&b.0.source.path));
         let mut producers = ProducerAdvice::new(self.assumptions.profile);
-        for (resource, entry) in &mut all {
+        // A shared cause is reported on the first Schema that has it, which should be a changed one.
+        let (unchanged, changed): (Vec<_>, Vec<_>) =
+            all.iter_mut().partition(|(_, entry)| entry.action == Action::Unchanged);
+        for (resource, entry) in changed.into_iter().chain(unchanged) {
             if let Some(at) = self.positions.get(&resource.id) {
                 producers.review(&self.head.schemas[*at], self.past_of(resource), entry);
             }

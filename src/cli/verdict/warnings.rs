@@ -5,6 +5,7 @@ use std::rc::Rc;
 
 use super::offline::{Assumptions, SchemaReview};
 use super::preflight::{self, CheckedResources};
+use super::producers::is_referenced;
 use super::{details, levels};
 use crate::api::{DeletionPolicy, Level};
 use crate::cli::codes;
@@ -15,6 +16,7 @@ use crate::cli::repository::past::revision::{PlacedSchema, Revision};
 use crate::cli::repository::past::schema_past::SchemaPast;
 use crate::cli::repository::resources::flux;
 use crate::cli::repository::resources::resource::{Object, Resource, Role};
+use crate::reconcile::producer::running_builds::is_import_path;
 
 pub fn add_schema_warnings(placed: &PlacedSchema, past: &SchemaPast, assumptions: Assumptions, entry: &mut Entry) {
     let (document, predecessor) = (&placed.resource.document, past.predecessors.first());
@@ -62,6 +64,8 @@ pub fn add_schema_warnings(placed: &PlacedSchema, past: &SchemaPast, assumptions
     let at_text = || details::location_in_text(&placed.catalog, &placed.resource, None);
     if let Some(old) =
         predecessor.filter(|_| past.versions().last().is_some_and(|latest| !placed.has_subject_of(&latest.snapshot)))
+        // The subject of an import has to follow its path.
+        && !(is_import_path(&placed.subject) && is_import_path(&old.subject) && is_referenced(placed))
     {
         let (from, to, file) = (&old.subject, &placed.subject, old.resource.document.file_name());
         let message = format!(

@@ -35,10 +35,10 @@ pub enum Answer {
     Absent,
 }
 
-/// Reads the imports of a version, and derives its requests.
+/// Reads the references of a version, and derives its requests.
 pub async fn requests_for(session: &Session, stored: Stored) -> Asked<Requests> {
     let mut referenced = Vec::new();
-    if stored.schema_type == SchemaType::Protobuf {
+    if stored.schema_type != SchemaType::Json {
         let resolved = references::resolve(&stored.subject, &stored.references, &session.connection, None).await?;
         referenced = resolved.map_err(|_| Unanswered::NotAskable)?;
     }

@@ -65,11 +65,28 @@ impl Obstacle {
                  which it stored earlier (40403)"
             ),
             Obstacle::HiddenByContract { versions, .. } => format!(
-                "a lookup uses only the newest metadata and rules, so producers that were built with {versions} fail \
-                 at their next start (40403)"
+                "a lookup uses only the newest metadata and rules, so producers that were built with {versions} may \
+                 fail at their next start (40403)"
             ),
+            Obstacle::NormalizationEnds => {
+                "the registry stops normalizing lookups, so producers may not find a version \
+                 that was registered while it did (40403)"
+                    .to_owned()
+            }
+            Obstacle::ImportRenumbered => "with other metadata or rules, producers find this import as a new version, \
+                 so they no longer find the versions that reference the old one (40403)"
+                .to_owned(),
+            Obstacle::JavaStringsAdded => "this text has avro.java.string and the previous version does not, so \
+                 producers with avro.remove.java.properties=true do not find it (40403)"
+                .to_owned(),
             Obstacle::JavaStringsDropped => "the previous version has avro.java.string and this text does not, so \
                  classes that are generated with stringType=String do not find it (40403)"
+                .to_owned(),
+            Obstacle::SomeJavaStrings => "only some strings have avro.java.string, so classes that are generated with \
+                 stringType=String do not find this schema (40403)"
+                .to_owned(),
+            Obstacle::UnnamedSubject => "nothing names the subject of this new file, so producers do not look for it \
+                 (40401), and apply refuses it"
                 .to_owned(),
             Obstacle::CrlfInComment => "Java keeps the CRLF line ends inside an IDL doc comment, but the registered \
                  text has LF, so generated classes do not find it (40403)"
@@ -114,11 +131,22 @@ impl Obstacle {
             Obstacle::Respelled { format, .. } => {
                 format!("restore the registered text, or {}", skip_the_lookup(*format))
             }
-            Obstacle::HiddenBySetting { setting: NORMALIZE, .. } => "set normalize: false in that config, and \
-                 normalize only new versions with spec.normalize on the Schema"
-                .to_owned(),
+            Obstacle::HiddenBySetting { setting: NORMALIZE, .. } => {
+                "set normalize: false in that config; if a version \
+                 was registered while it was on, first set normalize.schemas=true in that version's producers"
+                    .to_owned()
+            }
             Obstacle::HiddenBySetting { .. } => {
-                format!("restore its earlier value, or {}", skip_the_lookup(SchemaType::Avro))
+                "restore its earlier value, and declare the change in the Schema instead".to_owned()
+            }
+            Obstacle::NormalizationEnds => "if there is one, first set normalize.schemas=true in its producers, and \
+                 spec.normalize: true for their later builds"
+                .to_owned(),
+            Obstacle::ImportRenumbered => "set follow: Always on the references to it, and use.latest.version=true in \
+                 the producers that were built with an earlier text of an importer"
+                .to_owned(),
+            Obstacle::JavaStringsAdded => {
+                "remove that property, and generate the classes with stringType=String instead".to_owned()
             }
             Obstacle::HiddenByContract { format, .. } => {
                 format!("rebuild them, or {}", skip_the_lookup(*format))
@@ -126,6 +154,14 @@ impl Obstacle {
             Obstacle::JavaStringsDropped => {
                 "once it is registered, set avro.remove.java.properties=true in the producers that are built from it"
                     .to_owned()
+            }
+            Obstacle::SomeJavaStrings => {
+                "put it on the type of every string and map; or remove it everywhere, and set \
+                 avro.remove.java.properties=true in the new builds"
+                    .to_owned()
+            }
+            Obstacle::UnnamedSubject => {
+                "rename the file to TOPIC-value, or give it a subject in registrar.yaml".to_owned()
             }
             Obstacle::CrlfInComment => {
                 "save the IDL files with LF, and add \"*.avdl text eol=lf\" to .gitattributes".to_owned()

@@ -2,6 +2,7 @@
 //!
 //! Start with `requests`. Only `lookup` does IO; `check` uses the rest without a registry.
 
+pub mod java_strings;
 pub mod lookup;
 pub mod messages;
 pub mod obstacle;

@@ -63,8 +63,18 @@ pub enum Obstacle {
         format: SchemaType,
         versions: String,
     },
+    /// The registry's config stops normalizing lookups, which some versions may rely on.
+    NormalizationEnds,
+    /// An imported text gets another data contract, so its lookup returns a new version number.
+    ImportRenumbered,
+    /// The new text has `avro.java.string`, and the latest version does not.
+    JavaStringsAdded,
     /// The latest version has `avro.java.string`, and the new text does not.
     JavaStringsDropped,
+    /// Some strings have `avro.java.string`, and others do not.
+    SomeJavaStrings,
+    /// The subject of a plain file is only its path.
+    UnnamedSubject,
     /// An Avro IDL file has CRLF inside a doc comment.
     CrlfInComment,
 }
@@ -90,7 +100,7 @@ impl Obstacle {
             Obstacle::SurplusReference { name } => Some(name),
             Obstacle::MessageWithoutSubject { message, .. } => Some(message),
             Obstacle::HiddenBySetting { setting, .. } => Some(setting),
-            Obstacle::HiddenByContract { .. } => Some("metadata"),
+            Obstacle::HiddenByContract { .. } | Obstacle::ImportRenumbered => Some("metadata"),
             Obstacle::StoredNormalized => Some("normalize.schemas"),
             _ => None,
         }
@@ -98,6 +108,13 @@ impl Obstacle {
 
     /// Whether it concerns the step from the previous version, so that no lookup of the new one shows it.
     pub fn is_of_change(&self) -> bool {
-        matches!(self, Obstacle::HiddenByContract { .. } | Obstacle::JavaStringsDropped)
+        matches!(
+            self,
+            Obstacle::HiddenByContract { .. }
+                | Obstacle::ImportRenumbered
+                | Obstacle::NormalizationEnds
+                | Obstacle::JavaStringsAdded
+                | Obstacle::JavaStringsDropped
+        )
     }
 }

@@ -5,6 +5,7 @@
 
 use std::collections::HashSet;
 
+use super::java_strings::has_some_java_strings;
 use super::obstacle::Obstacle;
 use crate::api::SchemaType;
 use crate::reconcile::history::references::Named;
@@ -17,6 +18,7 @@ pub struct Requests {
     /// Each import comes before the files that import it.
     pub imports: Vec<Request>,
     pub own: Request,
+    has_some_java_strings: bool,
 }
 
 /// One lookup.
@@ -46,16 +48,17 @@ impl Requests {
             }
         }
         imports.reverse();
-        Requests { imports, own }
+        let texts = referenced.iter().map(|named| &*named.stored.text).chain([&*schema.text]);
+        Requests { imports, own, has_some_java_strings: has_some_java_strings(texts) }
     }
 
     pub fn in_order(&self) -> impl Iterator<Item = &Request> {
         self.imports.iter().chain([&self.own])
     }
 
-    /// Where the registered references differ from those that a serializer sends.
-    pub fn reference_obstacles(&self) -> Vec<Obstacle> {
-        let mut all = Vec::new();
+    /// Where the registered texts and references differ from what a serializer sends, on any registry.
+    pub fn obstacles(&self) -> Vec<Obstacle> {
+        let mut all = Vec::from_iter(self.has_some_java_strings.then_some(Obstacle::SomeJavaStrings));
         for obstacle in self.in_order().flat_map(Request::reference_obstacles) {
             if !all.contains(&obstacle) {
                 all.push(obstacle);

@@ -32,7 +32,7 @@ fn each_import_is_asked_once_and_before_its_importers() {
     let referenced = [named("c", ""), named("b", "import 'c';"), named("unused", ""), named("a", "import 'c';")];
     let requests = Requests::of(&file("s", "import 'a'; import 'b';", "a=a b=b"), &referenced);
     assert_eq!(Vec::from_iter(requests.in_order().map(|request| &*request.name)), ["c", "b", "a", ""]);
-    assert_eq!(requests.reference_obstacles(), [Obstacle::ImportWithoutReference { import: "c".into() }]);
+    assert_eq!(requests.obstacles(), [Obstacle::ImportWithoutReference { import: "c".into() }]);
 }
 
 #[rstest]
@@ -50,7 +50,7 @@ fn references_must_be_the_imports_under_their_paths(
     #[case] references: &str,
     #[case] expected: &[&str],
 ) {
-    assert_eq!(paths(&Requests::of(&file(subject, text, references), &[]).reference_obstacles()), expected);
+    assert_eq!(paths(&Requests::of(&file(subject, text, references), &[]).obstacles()), expected);
 }
 
 #[rstest]

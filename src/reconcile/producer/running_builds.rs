@@ -13,9 +13,6 @@ pub const NORMALIZE: &str = "normalize";
 /// The settings that add to the contract of each lookup.
 pub const CONTRACT_SETTINGS: [&str; 4] = ["overrideMetadata", "overrideRuleSet", "defaultMetadata", "defaultRuleSet"];
 
-/// The property that Avro's compiler adds to each string with `stringType=String`.
-pub const JAVA_STRING: &str = "avro.java.string";
-
 /// A version, as a lookup compares it.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Registered {
@@ -52,8 +49,16 @@ pub fn contract_setting(settings: &Settings) -> Option<&'static str> {
     CONTRACT_SETTINGS.into_iter().find(|name| settings.get(*name).is_some_and(Value::is_object))
 }
 
-pub fn has_java_strings(text: &str) -> bool {
-    text.contains(&format!("\"{JAVA_STRING}\""))
+/// Whether serializers look up a subject as a Protobuf import.
+pub fn is_import_path(subject: &str) -> bool {
+    subject.ends_with(".proto")
+}
+
+/// Whether the lookup of a text returns `next` instead of the version that it returns now.
+pub fn is_renumbered(versions: &[Registered], next: &Registered) -> bool {
+    let mut with_text = versions.iter().filter(|version| version.content == next.content);
+    let replaces_contract = |latest: &Registered| latest.content == next.content && latest.contract != next.contract;
+    versions.last().is_some_and(replaces_contract) && with_text.all(|version| !version.contract.is_null())
 }
 
 #[cfg(test)]

@@ -53,8 +53,8 @@ pub struct SchemaState {
     pub(crate) rejected_under: Option<(Fingerprint, Level)>,
     /// The registry's last rejection, reused until something changes.
     pub(crate) rejection: Option<Box<super::rejection::CachedRejection>>,
-    /// The latest id, and the numbers and contents of the newest versions. Only for a Schema with a data contract.
-    pub(crate) recent_versions: Option<Box<(SchemaId, Vec<Version>, Vec<Registered>)>>,
+    /// Only for a Schema with a data contract.
+    pub(crate) recent_versions: Option<Box<RecentVersions>>,
     /// The last search of the history for the spec.
     pub(crate) search: Option<Search>,
     /// The writes of the subject's settings.
@@ -88,6 +88,14 @@ pub struct SchemaState {
     pub(crate) timeouts: Failures<([u8; 32], i64)>,
     /// Reverts that may not be in status yet.
     pub reverts: Vec<Time>,
+}
+
+/// The newest versions of a subject as they were last read.
+#[derive(Debug)]
+pub(crate) struct RecentVersions {
+    pub latest_id: SchemaId,
+    pub numbers: Vec<Version>,
+    pub versions: Vec<Registered>,
 }
 
 /// What this process knows about the level that `status.override` records.

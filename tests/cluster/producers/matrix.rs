@@ -151,7 +151,7 @@ async fn new_metadata(row: &Row, project: &mut Project) {
     }
     project.expect_not_found(&first).await;
     let remedy = if row.client == Client::ProtobufClass { "use.latest.version=true" } else { OWN_ID };
-    assert!(output.contains(&format!("built with version 1 (id {}) fail", first.id)), "{output}");
+    assert!(output.contains(&format!("built with version 1 (id {}) may fail", first.id)), "{output}");
     assert!(output.contains(remedy.trim_end_matches("={id}")), "{output}");
     project.expect_right_values(&first.with(remedy)).await;
 }

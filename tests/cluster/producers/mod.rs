@@ -12,6 +12,7 @@ mod python;
 mod recorder;
 mod recording;
 mod remedies;
+mod running_builds;
 mod texts;
 
 use test_support::harness::{programs, tools};

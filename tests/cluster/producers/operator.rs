@@ -5,15 +5,19 @@ use test_support::fake::{Fake, Flavour};
 use test_support::harness::TIMEOUT;
 
 use super::texts::{self, IMPORT_FEE};
-use crate::fixture::judge::engine;
+use crate::cli::apply::registry;
 use crate::fixture::snapshot::Snapshot;
 use crate::fixture::stage::Stage;
+use crate::fixture::world::shared;
 
 const LOOKUP: &str = "POST /subjects/{}";
 
 async fn start(name: &str) -> (Stage<'static>, Fake) {
-    let (stage, fake) = Stage::with_fake(name, Flavour::Confluent).await;
-    fake.judge(engine(Flavour::Confluent));
+    let fake = registry(Flavour::Confluent).await;
+    // The tests have the same subjects, so the operator must see different registries.
+    fake.set_cluster_id(name);
+    let stage = Stage::bare(shared().await, name, &fake.url()).await;
+    stage.connect_and_wait(json!({})).await;
     (stage, fake)
 }
 
@@ -29,7 +33,6 @@ async fn until_advice_is(stage: &Stage<'_>, kind: &'static str, is_given: bool) 
 #[tokio::test]
 async fn a_plain_new_avro_schema_needs_no_lookup() {
     let (stage, fake) = start("no-lookup").await;
-    stage.connect_and_wait(json!({})).await;
     stage.register("parcels", &texts::avro_with_id(&["note"]), 1).await;
     assert_eq!(fake.count(LOOKUP), 0);
     stage.end_without_vetting().await;
@@ -110,7 +113,8 @@ async fn status_names_the_versions_that_new_metadata_hides() {
         let spec = json!({"metadata": {"properties": {"owner": owner}}});
         stage.apply_schema("parcels", &texts::avro_with_id(optional), spec).await;
         let parcels = stage.until_version("parcels", version).await;
-        let names_the_first = parcels.advice("NotFindable").map(|advice| advice.contains("with version 1 (id 1) fail"));
+        let names_the_first =
+            parcels.advice("NotFindable").map(|advice| advice.contains("with version 1 (id 1) may fail"));
         assert_eq!(names_the_first, is_hidden.then_some(true), "{parcels}");
     }
     stage.end_without_vetting().await;

@@ -168,7 +168,7 @@ async fn normalizing_subject_config_hides_a_stored_version() {
         project.expect_not_found(&build).await;
 
         project.workspace.write("config.yaml", config(false));
-        project.merge(&[NO_WARNINGS]).await;
+        project.apply(NO_WARNINGS).await;
         project.expect_right_values(&build).await;
     })
     .await;
@@ -259,6 +259,7 @@ async fn idl_record_that_is_only_inlined_needs_no_subject() {
         project.apply(NO_WARNINGS).await;
         project.workspace.commit();
         project.run("apply", NO_WARNINGS).await;
+        project.run("plan", NO_WARNINGS).await;
 
         assert_eq!(project.registry.get("/subjects").await, json!(["parcels-value"]));
         project.expect_right_values(&project.build(AvroClass, &[LOOK_UP]).await).await;

@@ -66,7 +66,8 @@ pub fn refusals(selection: &Selection, planned: &CheckedResources) -> Vec<String
 pub fn note(selection: &Selection, planned: &CheckedResources) -> Option<String> {
     let referenced = reference_names(selection);
     let quoted_subject = |(resource, entry): &(Rc<Resource>, Entry)| {
-        let path = &resource.source.plain.as_ref()?.name;
+        let plain = resource.source.plain.as_ref()?;
+        let path = plain.part.as_ref().unwrap_or(&plain.name);
         let is_new = entry.action == Action::Create && selection.writes(resource);
         let is_path = entry.subject.as_ref() == Some(path) && !names_a_subject(path);
         (is_new && is_path && !referenced.contains_key(&resource.key.name)).then(|| format!("{path:?}"))
@@ -74,8 +75,8 @@ pub fn note(selection: &Selection, planned: &CheckedResources) -> Option<String>
     let subjects: Vec<_> = planned.iter().filter_map(quoted_subject).collect();
     (!subjects.is_empty()).then(|| {
         format!(
-            "serializers do not look for the subject {}; if producers write such a schema, give it the subject \
-             TOPIC-value in registrar.yaml",
+            "serializers do not look for the subject {} by default; if producers write such a schema, give it the \
+             subject TOPIC-value in registrar.yaml",
             listed(&subjects)
         )
     })

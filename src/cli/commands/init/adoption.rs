@@ -38,9 +38,14 @@ impl Adoption {
         })?;
         let placements = place(&files, &registered.subjects, &registered.matches);
         if placements.iter().all(|placement| matches!(placement, Placement::Unregistered)) {
+            let of_streams = registered.of_streams.first().map_or_else(String::new, |subject| {
+                format!(
+                    "; {subject:?} looks like a subject of Kafka Streams, and counts only if --subject names it exactly"
+                )
+            });
             return Err(CliError::Usage(format!(
                 "none of the {} schema files has the content of a version in the registry's {} selected subjects; check \
-                 --registry and --subject, or run init without them",
+                 --registry and --subject, or run init without them{of_streams}",
                 files.len(),
                 registered.subjects.len()
             )));

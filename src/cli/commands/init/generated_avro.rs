@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, HashMap};
 use serde_json::{Map, Value};
 
 use crate::api::SchemaType;
-use crate::reconcile::producer::running_builds::JAVA_STRING;
+use crate::reconcile::producer::java_strings::JAVA_STRING;
 use crate::schema::CanonicalForm;
 
 const PRIMITIVES: [&str; 8] = ["null", "boolean", "int", "long", "float", "double", "bytes", "string"];

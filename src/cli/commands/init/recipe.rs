@@ -1,6 +1,6 @@
 //! How a project registers each format, and the producer settings that go with that. No IO.
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 use std::path::{Path, PathBuf};
 
 use super::matching::SchemaFile;
@@ -10,7 +10,7 @@ use crate::api::SchemaType;
 use crate::cli::repository::formats::plain::PlainFile;
 use crate::cli::repository::references::imports::ImportIndex;
 use crate::compat::diff::listed;
-use crate::reconcile::producer::running_builds::has_java_strings;
+use crate::reconcile::producer::java_strings::has_java_strings;
 use crate::schema::protobuf::is_built_in_file;
 
 const LOOK_UP: &str = "auto.register.schemas=false";
@@ -48,8 +48,10 @@ impl Recipe {
             has_unnormalized_protobuf: has(SchemaType::Protobuf) && !normalizes(SchemaType::Protobuf),
             ..Recipe::default()
         };
+        let with_java_strings = files_with_java_strings(schemas);
         for schema in schemas {
-            let (title, settings) = settings_for(schema, recipe.normalized.contains(&schema.body.schema_type));
+            let (title, settings) =
+                settings_for(schema, &with_java_strings, recipe.normalized.contains(&schema.body.schema_type));
             let settings: Vec<_> =
                 settings.into_iter().map(str::to_owned).chain(subject_strategy(schema, rules)).collect();
             match recipe.groups.iter_mut().find(|group| group.title == title && group.settings == settings) {
@@ -103,7 +105,25 @@ fn normalize_line(formats: &[SchemaType]) -> String {
     format!("normalize: [{}]", formats.iter().map(ToString::to_string).collect::<Vec<_>>().join(", "))
 }
 
-fn settings_for(schema: &SchemaFile, is_normalized: bool) -> (&'static str, Vec<&'static str>) {
+/// The names of the files that have `avro.java.string` themselves, or in a type that they use.
+fn files_with_java_strings(schemas: &[SchemaFile]) -> HashSet<&str> {
+    let mut found = HashSet::new();
+    let mut next: Vec<_> = schemas.iter().filter(|schema| has_java_strings(&schema.body.text)).collect();
+    while let Some(used) = next.pop() {
+        if found.insert(&*used.name) {
+            next.extend(schemas.iter().filter(|user| {
+                user.body.uses.difference(&user.body.defines).any(|name| used.body.defines.contains(name))
+            }));
+        }
+    }
+    found
+}
+
+fn settings_for(
+    schema: &SchemaFile,
+    with_java_strings: &HashSet<&str>,
+    is_normalized: bool,
+) -> (&'static str, Vec<&'static str>) {
     let text = schema.body.text.trim_start();
     match schema.body.schema_type {
         SchemaType::Protobuf => ("Protobuf", vec![LOOK_UP, NORMALIZE]),
@@ -116,7 +136,7 @@ fn settings_for(schema: &SchemaFile, is_normalized: bool) -> (&'static str, Vec<
         }
         SchemaType::Avro => {
             let mut settings = vec![LOOK_UP];
-            settings.extend((!has_java_strings(text)).then_some(REMOVE_JAVA_STRINGS));
+            settings.extend((!with_java_strings.contains(&*schema.name)).then_some(REMOVE_JAVA_STRINGS));
             settings.extend(is_normalized.then_some(NORMALIZE));
             ("Avro", settings)
         }

@@ -8,9 +8,10 @@ use crate::cli::repository::past::lineage::Version;
 use crate::cli::repository::past::revision::{PlacedSchema, is_new_version};
 use crate::cli::repository::past::schema_past::SchemaPast;
 use crate::cli::repository::resources::catalog::{Snapshot, is_same_stored_schema};
+use crate::reconcile::producer::java_strings::{change_of_java_strings, has_java_strings};
 use crate::reconcile::producer::obstacle::Obstacle;
 use crate::reconcile::producer::running_builds::{
-    CONTRACT_SETTINGS, NORMALIZE, contract_setting, has_java_strings, normalizes,
+    CONTRACT_SETTINGS, NORMALIZE, contract_setting, is_import_path, normalizes,
 };
 use crate::reconcile::schema::contract;
 use crate::reconcile::schema::references::pinned_version;
@@ -77,12 +78,12 @@ impl<'a> Change<'a> {
     }
 
     pub fn obstacles(&self) -> Vec<Obstacle> {
-        let drops_java_strings = self.old.texts().any(has_java_strings) && !self.new.texts().any(has_java_strings);
+        let [old_has_them, new_has_them] = [&self.old, &self.new].map(|side| side.texts().any(has_java_strings));
         let all = [
             self.respelled(),
             self.hidden_by_contract(),
             self.hidden_by_setting(),
-            drops_java_strings.then_some(Obstacle::JavaStringsDropped),
+            change_of_java_strings(old_has_them, new_has_them),
         ];
         all.into_iter().flatten().collect()
     }
@@ -105,22 +106,22 @@ impl<'a> Change<'a> {
         if old.contract().is_null() || old.contract() == normalized(&next.into()) {
             return None;
         }
-        let versions = if old.snapshot.has_same_text(new.snapshot) && old.snapshot.has_same_references(new.snapshot) {
-            format!("a text before the one in {label}, if that had metadata or rules,")
-        } else {
-            format!("the version in {label}")
-        };
+        let keeps_text = old.snapshot.has_same_text(new.snapshot) && old.snapshot.has_same_references(new.snapshot);
+        if keeps_text && is_import_path(&new.snapshot.stored.subject) {
+            return Some(Obstacle::ImportRenumbered);
+        }
+        let versions = if keeps_text { "an earlier text".to_owned() } else { format!("the version in {label}") };
         Some(Obstacle::HiddenByContract { format: new.spec.schema_type, versions })
     }
 
     fn hidden_by_setting(&self) -> Option<Obstacle> {
         let Change { old, new, label } = self;
         let hidden_by = |setting| Obstacle::HiddenBySetting { setting, versions: format!("the version in {label}") };
-        if normalizes(&new.settings) == Some(true)
-            && !old.is_normalized()
-            && old.texts().any(|text| depends_on_normalization(old.spec.schema_type, text))
-        {
-            return Some(hidden_by(NORMALIZE));
+        let matters = || old.texts().any(|text| depends_on_normalization(old.spec.schema_type, text));
+        match (normalizes(&old.settings), normalizes(&new.settings)) {
+            (_, Some(true)) if !old.is_normalized() && matters() => return Some(hidden_by(NORMALIZE)),
+            (Some(true), Some(false) | None) if matters() => return Some(Obstacle::NormalizationEnds),
+            _ => {}
         }
         // A version without a contract is found under any of these settings.
         if old.contract().is_null() && contract_setting(&old.settings).is_none() {

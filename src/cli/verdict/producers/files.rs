@@ -4,8 +4,10 @@ use crate::api::{Schema, SchemaType};
 use crate::cli::repository::past::revision::PlacedSchema;
 use crate::cli::repository::project::Normalize;
 use crate::cli::repository::resources::catalog::Snapshot;
+use crate::cli::repository::resources::resource::Role;
 use crate::cli::verdict::levels;
 use crate::reconcile::history::references::Named;
+use crate::reconcile::producer::java_strings::has_java_strings;
 use crate::reconcile::producer::obstacle::Obstacle;
 use crate::reconcile::producer::requests::Requests;
 use crate::reconcile::producer::running_builds::normalizes;
@@ -17,7 +19,9 @@ use crate::schema::spelling::depends_on_normalization;
 pub fn predicted_obstacles(placed: &PlacedSchema, snapshot: &Snapshot, is_on_confluent: bool) -> Vec<Obstacle> {
     let is_normalized = |schema: &Schema| schema.spec.normalize == Some(true);
     let own_is_normalized = placed.resource.schema().is_some_and(is_normalized);
-    if snapshot.stored.schema_type != SchemaType::Protobuf && !own_is_normalized {
+    // Most Avro and JSON texts can have no obstacle, and are not parsed again.
+    let is_alone = snapshot.stored.schema_type != SchemaType::Protobuf && snapshot.references.is_empty();
+    if is_alone && !own_is_normalized && !has_java_strings(&snapshot.stored.text) {
         return Vec::new();
     }
     let schema_of = |subject: &str| placed.catalog.of_subject("Schema", subject).find_map(|resource| resource.schema());
@@ -28,7 +32,7 @@ pub fn predicted_obstacles(placed: &PlacedSchema, snapshot: &Snapshot, is_on_con
     let referenced: Vec<_> = snapshot.references.iter().map(linked).collect();
     let requests = Requests::of(&with_references(&snapshot.stored, placed.resource.schema(), snapshot), &referenced);
 
-    let mut all = requests.reference_obstacles();
+    let mut all = requests.obstacles();
     if is_on_confluent && normalizes(&declared_settings(placed, None)) != Some(true) {
         all.extend(requests.normalization_obstacle(own_is_normalized));
         for import in requests.imports.iter().filter(|import| import.depends_on_normalization) {
@@ -62,7 +66,7 @@ pub fn declared_settings(placed: &PlacedSchema, predecessor: Option<&PlacedSchem
 }
 
 /// Adds what only a plain file and its registrar.yaml show, and removes what they show to be intended.
-pub fn adjust_for_plain_file(placed: &PlacedSchema, obstacles: &mut Vec<Obstacle>, is_on_confluent: bool) {
+pub fn adjust_for_plain_file(placed: &PlacedSchema, obstacles: &mut Vec<Obstacle>, is_new_on_confluent: bool) {
     let source = &placed.resource.source;
     let (Some(plain), Some(project)) = (&source.plain, &source.project) else { return };
     if plain.body.had_crlf_in_doc {
@@ -70,7 +74,7 @@ pub fn adjust_for_plain_file(placed: &PlacedSchema, obstacles: &mut Vec<Obstacle
     }
     match project.normalize {
         Some(Normalize::Formats(_)) => obstacles.retain(|obstacle| *obstacle != Obstacle::StoredNormalized),
-        Some(Normalize::All(true)) if is_on_confluent && plain.body.schema_type == SchemaType::Json => {
+        Some(Normalize::All(true)) if is_new_on_confluent && plain.body.schema_type == SchemaType::Json => {
             let mut schemas = placed.catalog.of_kind("Schema").filter_map(|resource| resource.schema());
             let may_be_meant_for_protobuf = schemas.any(|schema| schema.spec.schema_type == SchemaType::Protobuf);
             if may_be_meant_for_protobuf && depends_on_normalization(SchemaType::Json, &plain.body.text) {
@@ -79,4 +83,18 @@ pub fn adjust_for_plain_file(placed: &PlacedSchema, obstacles: &mut Vec<Obstacle
         }
         _ => {}
     }
+}
+
+/// Whether some Schema references this one, so that its subject need not be that of a topic.
+pub fn is_referenced(placed: &PlacedSchema) -> bool {
+    let schemas = placed.catalog.of_kind("Schema").filter_map(|resource| resource.schema());
+    let mut targets = schemas.flat_map(|schema| &schema.spec.references).flat_map(|reference| &reference.schema_ref);
+    targets.any(|target| target.name == placed.resource.key.name)
+}
+
+/// The obstacle of a project's file whose subject is only its path.
+pub fn unnamed_subject(placed: &PlacedSchema) -> Option<Obstacle> {
+    let source = &placed.resource.source;
+    let is_unnamed = source.role == Role::Included && source.has_default_subject && !source.is_only_inlined;
+    (is_unnamed && !is_referenced(placed)).then_some(Obstacle::UnnamedSubject)
 }

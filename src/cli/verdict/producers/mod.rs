@@ -7,6 +7,7 @@ mod remedies;
 use std::collections::HashMap;
 
 use self::change::Change;
+pub use self::files::is_referenced;
 use super::details::location_in_text;
 use super::levels;
 use super::preflight::CheckedResources;
@@ -15,6 +16,8 @@ use crate::cli::output::report::{Action, Diagnostic, Entry};
 use crate::cli::repository::past::revision::PlacedSchema;
 use crate::cli::repository::past::schema_past::SchemaPast;
 use crate::cli::repository::resources::resource::{ResourceId, Role};
+use crate::compat::advice::Code;
+use crate::compat::diff::listed;
 use crate::compat::model::profile::Profile;
 use crate::reconcile::producer::obstacle::Obstacle;
 use crate::reconcile::schema::report::advice::{REFERENCE_BEHIND, acknowledges, is_about_a_gap};
@@ -37,11 +40,15 @@ impl ProducerAdvice {
     pub fn review(&mut self, placed: &PlacedSchema, past: Option<&SchemaPast>, entry: &mut Entry) {
         let PlacedSchema { catalog, resource, .. } = placed;
         // Files outside a project may be meant for gRPC, or for another tool.
-        let may_not_be_registered = resource.is_outside_project() && entry.obstacles.is_none();
+        let is_for_a_registry = !resource.is_outside_project() || entry.obstacles.is_some();
         if matches!(entry.action, Action::Rejected | Action::Unknown) || resource.source.role == Role::Generated {
             return;
         }
         let (Some(schema), Some(snapshot)) = (resource.schema(), placed.snapshot()) else { return };
+        // The files of one commit always move together, so nobody has to confirm that.
+        if resource.source.plain.is_some() {
+            entry.findings.retain(|finding| finding.code != Code::ReferenceBump.as_str());
+        }
         let change = past.and_then(|past| Change::since(past, placed, &snapshot));
         if entry.action == Action::Unchanged && change.as_ref().is_some_and(Change::is_empty) {
             entry.findings.retain(|finding| !is_about_a_gap(&finding.code));
@@ -50,7 +57,7 @@ impl ProducerAdvice {
         let is_on_confluent = self.is_on_confluent(placed);
         let mut obstacles = entry.obstacles.take().unwrap_or_else(|| {
             let mut predicted = Vec::new();
-            if !may_not_be_registered {
+            if is_for_a_registry {
                 predicted.extend(files::predicted_obstacles(placed, &snapshot, is_on_confluent));
             }
             if let Some(change) = change.as_ref().filter(|_| is_on_confluent) {
@@ -58,8 +65,13 @@ impl ProducerAdvice {
             }
             predicted
         });
-        if !may_not_be_registered {
-            files::adjust_for_plain_file(placed, &mut obstacles, is_on_confluent);
+        if is_for_a_registry {
+            let is_new_on_confluent =
+                is_on_confluent && matches!(entry.action, Action::Create | Action::Update | Action::Valid);
+            files::adjust_for_plain_file(placed, &mut obstacles, is_new_on_confluent);
+        }
+        if entry.action == Action::Create {
+            obstacles.extend(files::unnamed_subject(placed));
         }
         self.record_for_configs(placed, &obstacles);
 
@@ -103,7 +115,7 @@ impl ProducerAdvice {
                 if let Some([_, others @ ..]) = self.subjects.get(&warning.message).map(Vec::as_slice)
                     && !others.is_empty()
                 {
-                    warning.message += &format!(" (also for {})", crate::compat::diff::listed(others));
+                    warning.message += &format!(" (also for {})", listed(others));
                 }
                 entry.findings.push(warning);
             }

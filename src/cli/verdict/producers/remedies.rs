@@ -45,6 +45,12 @@ fn remedy_in_project(obstacle: &Obstacle, placed: &PlacedSchema) -> Option<Strin
             "if normalize: true is meant only for Protobuf, write normalize: [PROTOBUF] in registrar.yaml before this \
              text is registered; otherwise add {format} to that list, and set normalize.schemas=true in the producers"
         ),
+        Obstacle::StoredUnnormalized(SchemaType::Json | SchemaType::Protobuf) | Obstacle::ImportNotFound { .. } => {
+            format!(
+                "with {format} under normalize in registrar.yaml, apply registers a normalized version; the operator does so \
+             at the next edit of that file"
+            )
+        }
         _ => return None,
     })
 }

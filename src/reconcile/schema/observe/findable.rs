@@ -3,10 +3,11 @@
 
 use super::hidden_versions;
 use crate::api::{ManagedKind, Schema, SchemaType};
+use crate::reconcile::producer::java_strings::{change_of_java_strings, has_java_strings};
 use crate::reconcile::producer::lookup::{self, Answer, Asked, Unanswered};
 use crate::reconcile::producer::obstacle::Obstacle;
 use crate::reconcile::producer::requests::Requests;
-use crate::reconcile::producer::running_builds::{NORMALIZE, contract_setting, has_java_strings, normalizes};
+use crate::reconcile::producer::running_builds::{NORMALIZE, contract_setting, normalizes};
 use crate::reconcile::schema::observed::{Findability, Latest};
 use crate::reconcile::schema::{Observed, SchemaState, Target};
 use crate::reconcile::{key_of, settings};
@@ -55,16 +56,31 @@ struct Producer<'a> {
 
 impl Producer<'_> {
     async fn of_candidate(&self, latest: Option<&Latest>) -> Asked<Findability> {
-        let mut obstacles = self.requests.reference_obstacles();
+        let mut obstacles = self.requests.obstacles();
         obstacles.extend(self.predicted_normalization().await?);
-        if latest.is_some_and(|latest| latest.has_java_strings) && !has_java_strings(&self.target.candidate.text) {
-            obstacles.push(Obstacle::JavaStringsDropped);
+        if obstacles.is_empty() {
+            obstacles.extend(self.of_registered_imports().await?);
+        }
+        if let Some(latest) = latest {
+            let has_them = has_java_strings(&self.target.candidate.text);
+            obstacles.extend(change_of_java_strings(latest.has_java_strings, has_them));
         }
         Ok(Findability { obstacles, ..Findability::default() })
     }
 
+    /// The imports of a new text can be looked up already, unless a dry run has only planned one.
+    async fn of_registered_imports(&self) -> Asked<Option<Obstacle>> {
+        if self.requests.imports.is_empty() || self.target.has_planned_reference() || !self.is_on_confluent() {
+            return Ok(None);
+        }
+        match self.send(self.normalizes_lookups()).await? {
+            Answer::StoppedAtImport(obstacle) => Ok(Some(obstacle)),
+            Answer::Found(_) | Answer::Absent => Ok(None),
+        }
+    }
+
     async fn of_registered(&self, latest: &Latest, was_just_registered: bool) -> Asked<Findability> {
-        let mut found = Findability { obstacles: self.requests.reference_obstacles(), ..Findability::default() };
+        let mut found = Findability { obstacles: self.requests.obstacles(), ..Findability::default() };
         let is_worth_asking = found.obstacles.is_empty() && self.may_miss(latest, was_just_registered);
         // Our lookup sends the file's own spelling, so it cannot show what a Protobuf serializer would get.
         if self.format() == SchemaType::Protobuf {
@@ -79,6 +95,7 @@ impl Producer<'_> {
                     found.older_version = Some(version);
                 }
                 found.obstacles.extend(self.avro_without_normalization().await?);
+                found.obstacles.extend(self.ending_normalization().await?);
             }
             _ if !found.obstacles.is_empty() => {}
             Answer::StoppedAtImport(obstacle) => found.obstacles.push(obstacle),
@@ -122,6 +139,14 @@ impl Producer<'_> {
         let is_normalized_avro = self.format() == SchemaType::Avro && self.spec_normalizes();
         let is_missed = is_normalized_avro && self.send(false).await? == Answer::Absent;
         Ok(is_missed.then_some(Obstacle::StoredNormalized))
+    }
+
+    /// A lookup that succeeds now may rely on a setting that is about to be turned off.
+    async fn ending_normalization(&self) -> Asked<Option<Obstacle>> {
+        let is_ending = normalizes(&self.declared) == Some(false)
+            && self.requests.own.depends_on_normalization
+            && normalizes(&self.effective_settings().await?) == Some(true);
+        Ok(is_ending.then_some(Obstacle::NormalizationEnds))
     }
 
     async fn explain_miss(&self, latest: &Latest) -> Asked<Option<Obstacle>> {

@@ -6,30 +6,38 @@ use crate::reconcile::RunMode;
 use crate::reconcile::history::references::{self, borrowed};
 use crate::reconcile::producer::lookup::{Asked, Unanswered};
 use crate::reconcile::producer::obstacle::Obstacle;
-use crate::reconcile::producer::running_builds::{RECENT_VERSIONS, Registered, hidden_versions, newly_hidden_versions};
+use crate::reconcile::producer::running_builds::{
+    RECENT_VERSIONS, Registered, hidden_versions, is_import_path, is_renumbered, newly_hidden_versions,
+};
 use crate::reconcile::schema::contract::Entry;
 use crate::reconcile::schema::observed::Latest;
+use crate::reconcile::schema::state::RecentVersions;
 use crate::reconcile::schema::{Observed, SchemaState, Target};
 use crate::registry::Stored;
 use crate::registry::contract::{Contract, normalized};
 use crate::registry::features::Contracts;
 use crate::schema::{CanonicalForm, Version};
 
-pub async fn observe(observed: &Observed, target: &Target, state: &mut SchemaState) -> Asked<Option<Obstacle>> {
-    let Some(latest) = observed.latest() else { return Ok(None) };
+pub async fn observe(observed: &Observed, target: &Target, state: &mut SchemaState) -> Asked<Vec<Obstacle>> {
+    let Some(latest) = observed.latest() else { return Ok(Vec::new()) };
     if target.contract.is_empty() || target.session.connection.contracts() != Contracts::All {
-        return Ok(None);
+        return Ok(Vec::new());
     }
-    let hidden = if !latest.is_spec() {
-        hidden_by_candidate(observed, latest, target, state).await?
-    } else if latest.version > Version::FIRST && target.session.env.mode == RunMode::Continuous {
-        // Only a status keeps the advice. A command reports it once, with the change.
-        hidden_versions(&recent_versions(latest, target, state).await?)
-    } else {
-        Vec::new()
-    };
-    let format = target.candidate.schema_type;
-    Ok((!hidden.is_empty()).then(|| Obstacle::HiddenByContract { format, versions: hidden.join(" or ") }))
+    if !latest.is_spec() {
+        return hidden_by_candidate(observed, latest, target, state).await;
+    }
+    // Only a status keeps the advice. A command reports it once, with the change.
+    if latest.version == Version::FIRST || target.session.env.mode != RunMode::Continuous {
+        return Ok(Vec::new());
+    }
+    Ok(as_obstacles(&hidden_versions(&recent_versions(latest, target, state).await?), target))
+}
+
+fn as_obstacles(hidden: &[String], target: &Target) -> Vec<Obstacle> {
+    if hidden.is_empty() {
+        return Vec::new();
+    }
+    vec![Obstacle::HiddenByContract { format: target.candidate.schema_type, versions: hidden.join(" or ") }]
 }
 
 async fn hidden_by_candidate(
@@ -37,7 +45,7 @@ async fn hidden_by_candidate(
     latest: &Latest,
     target: &Target,
     state: &mut SchemaState,
-) -> Asked<Vec<String>> {
+) -> Asked<Vec<Obstacle>> {
     let difference = &observed.contract.difference;
     if difference.is_empty() {
         return Ok(Vec::new());
@@ -52,24 +60,31 @@ async fn hidden_by_candidate(
     }
     contract.extend(target.contract_to_send(observed).await?);
     let next = as_compared(target.as_stored(), contract, target).await?;
-    Ok(newly_hidden_versions(&recent_versions(latest, target, state).await?, next))
+    let versions = recent_versions(latest, target, state).await?;
+    let mut all = as_obstacles(&newly_hidden_versions(&versions, next.clone()), target);
+    if is_import_path(target.subject.as_str()) && is_renumbered(&versions, &next) {
+        all.push(Obstacle::ImportRenumbered);
+    }
+    Ok(all)
 }
 
 /// The newest live versions, oldest first. They are read again only if the subject has changed.
 async fn recent_versions(latest: &Latest, target: &Target, state: &mut SchemaState) -> Asked<Vec<Registered>> {
     let live = target.versions().await?;
     let numbers = live[live.len().saturating_sub(RECENT_VERSIONS)..].to_vec();
-    if let Some((id, known, versions)) = state.recent_versions.as_deref()
-        && (*id, known) == (latest.id, &numbers)
+    if let Some(known) = &state.recent_versions
+        && known.latest_id == latest.id
+        && known.numbers == numbers
     {
-        return Ok(versions.clone());
+        return Ok(known.versions.clone());
     }
     let mut versions = Vec::new();
     for &number in &numbers {
         let stored = target.version(number).await?.ok_or(Unanswered::NotAskable)?;
         versions.push(as_compared(stored, target.stored_contract(number).await?, target).await?);
     }
-    state.recent_versions = Some(Box::new((latest.id, numbers, versions.clone())));
+    state.recent_versions =
+        Some(Box::new(RecentVersions { latest_id: latest.id, numbers, versions: versions.clone() }));
     Ok(versions)
 }
 

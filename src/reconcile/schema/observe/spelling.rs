@@ -15,6 +15,13 @@ pub fn is_exact(target: &Target) -> bool {
     target.session.quirks().normalizes_like_confluent && target.candidate.schema_type == SchemaType::Protobuf
 }
 
+/// Whether the registry may store a copy of a type that is nested in a reference. Its lookup still compares everything.
+pub fn may_inline_types(target: &Target) -> bool {
+    target.session.quirks().normalizes_like_confluent
+        && target.candidate.schema_type == SchemaType::Avro
+        && !target.references.is_empty()
+}
+
 /// Sets `Target::spelling`, if some version has the spec's schema. `looked_up` is the result of a lookup without a
 /// contract, and `undeclared` has the entries that the next version would keep.
 pub async fn learn(target: &Target, latest: &Stored, looked_up: Option<Version>, undeclared: &[Entry]) -> Result<()> {

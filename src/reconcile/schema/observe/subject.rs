@@ -7,7 +7,7 @@ use super::review::{Review, review};
 use super::{identify, migrate, spelling, type_clash};
 use crate::api::{Adoption, Level, Management, Mode, Reason, VerdictChoice};
 use crate::reconcile::connection::id_check::guard;
-use crate::reconcile::producer::running_builds::has_java_strings;
+use crate::reconcile::producer::java_strings::has_java_strings;
 use crate::reconcile::schema::observed::{Latest, Sameness, SubjectSnapshot};
 use crate::reconcile::schema::state::Found;
 use crate::reconcile::schema::update::SubjectRead;
@@ -191,6 +191,9 @@ async fn locate(
             spelling::learn(target, stored, looked_up, &contract.undeclared).await?;
         }
         has_schema |= was_registered || form.is_some_and(|form| target.spelling.get() == Some(form));
+    }
+    if spelling::may_inline_types(target) {
+        has_schema |= was_registered || (looked_up == Some(stored.version) && may_be_taken_for(target, stored));
     }
     let is_taken_for_schema = has_schema || (looked_up == Some(stored.version) && may_be_taken_for(target, stored));
     let sameness = match is_taken_for_schema && contract.holds() {

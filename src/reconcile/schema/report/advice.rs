@@ -53,8 +53,8 @@ const DERIVED: [&str; 10] = [
 pub const MORE: &str = "MoreAdvice";
 
 /// The end of each message of [`REFERENCE_BEHIND`].
-pub const BEHIND_EFFECT: &str = "producers that are built with a newer text of it do not find this schema (40403) until \
-     the reference moves, with the next change of this schema or now with follow: Always";
+pub const BEHIND_EFFECT: &str = "producers that use the newer one may not find this schema (40403) until the reference \
+     moves, with the next change of this schema or now with follow: Always";
 
 const MAX_ADVICE: usize = 12;
 const MAX_REFERENCE_ADVICE: usize = 4;

@@ -199,8 +199,8 @@ async fn version_that_serializers_would_miss_is_reported_and_normalize_cures_it(
     setting.workspace.write("schemas/orders-value.proto", text);
     setting.workspace.commit();
     setting.apply("--new-registry", 0, "warning[NotNormalized]").await;
-    setting.apply_without_writes("", 0, "warning[NotNormalized]").await;
-    setting.apply_without_writes("", 0, "set normalize: [PROTOBUF] in registrar.yaml").await;
+    setting.apply_without_writes("", 0, "warning[NotNormalized]: the lookups of producers may still fail").await;
+    setting.apply_without_writes("--verbose", 0, "set normalize: [PROTOBUF] in registrar.yaml").await;
 
     setting.workspace.write("registrar.yaml", format!("{PROJECT}normalize: [PROTOBUF]\n"));
     let output = setting.apply("", 0, "registered: version 2").await;

@@ -10,4 +10,5 @@ mod hidden_breaks;
 mod json_references;
 mod output;
 mod policies;
+mod producers;
 mod projects;
