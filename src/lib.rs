@@ -16,6 +16,7 @@
 //! - `backup`: backup files, their stores, and the restore.
 //! - [`telemetry`]: logs, metrics and health endpoints.
 //! - [`controller`]: watches, status writes and events.
+//! - `repository`: files, revisions, renderers and environments, read as resources.
 //! - [`cli`]: the command line.
 #![forbid(unsafe_code)]
 
@@ -31,6 +32,7 @@ mod policy;
 mod reconcile;
 pub mod registry;
 mod released;
+mod repository;
 pub mod schema;
 mod sync;
 pub mod telemetry;

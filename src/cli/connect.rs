@@ -1,4 +1,4 @@
-//! The flags that describe a registry connection.
+//! The flags that describe a connection to a registry or a cluster.
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -8,8 +8,7 @@ use std::time::{Duration, Instant};
 use clap::Args;
 use serde_json::json;
 
-use super::error::CliError;
-use super::repository::formats::source::read_text;
+use super::values;
 use crate::api::{DataKind, ImplementationChoice, Management, Reason, SchemaRegistry, SchemaRegistrySpec};
 use crate::reconcile::Writer;
 use crate::reconcile::connection::session::Session;
@@ -17,6 +16,9 @@ use crate::reconcile::dry_run::loaded;
 use crate::reconcile::dry_run::manifests::{MemoryStore, store};
 use crate::registry::credentials::{Object, Objects};
 use crate::registry::{Implementation, Priority};
+use crate::repository::cluster::ClusterReader;
+use crate::repository::error::CliError;
+use crate::repository::formats::source::read_text;
 
 const CONNECT_PAUSE: Duration = Duration::from_millis(500);
 
@@ -80,6 +82,23 @@ pub struct RegistryFlags {
     /// The maximum request rate.
     #[arg(long, value_name = "N", default_value_t = 100, value_parser = clap::value_parser!(u16).range(1..))]
     requests_per_second: u16,
+}
+
+#[derive(clap::Args, Debug)]
+#[command(next_help_heading = "Cluster")]
+pub struct ClusterFlags {
+    /// Also reads Schemas, settings, access rules and consumers from the current kubeconfig context. It never writes.
+    #[arg(long)]
+    pub cluster: bool,
+    /// The namespace of resources that name none. Default: the one that they have in the cluster, or else the context's.
+    #[arg(long, short, value_name = "NAME", requires = "cluster", value_parser = values::parse_object_name)]
+    namespace: Option<String>,
+}
+
+impl ClusterFlags {
+    pub fn reader(&self) -> ClusterReader {
+        ClusterReader { namespace: self.namespace.clone() }
+    }
 }
 
 /// An open connection, and the credentials for more of them.

@@ -1,13 +1,9 @@
 //! The command line.
 
-mod codes;
 mod commands;
 mod connect;
 mod counterexample;
-mod error;
 mod output;
-mod proxy;
-mod repository;
 mod signals;
 mod values;
 mod verdict;

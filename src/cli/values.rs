@@ -1,8 +1,8 @@
 //! Parses the values of flags.
 
-use super::repository::formats::validate::is_object_name;
 use crate::api::{Level, SchemaType};
 use crate::compat::model::profile::{Policy, Profile};
+use crate::repository::formats::validate::is_object_name;
 
 pub fn parse_schema_type(word: &str) -> Result<SchemaType, String> {
     word.to_ascii_uppercase().parse().map_err(|_| format!("unknown type {word:?}; expected AVRO, JSON or PROTOBUF"))

@@ -3,9 +3,9 @@
 use wildmatch::WildMatch;
 
 use crate::api::Level;
-use crate::cli::error::CliError;
 use crate::cli::output::message_line;
-use crate::cli::repository::formats::validate::did_you_mean;
+use crate::repository::error::CliError;
+use crate::repository::formats::validate::did_you_mean;
 
 const RULES: &str = include_str!("../../../docs/reference/compatibility-rules.md");
 const WARNINGS: [&str; 2] =
@@ -110,7 +110,7 @@ mod tests {
         for code in crate::compat::advice::Code::ALL
             .map(|code| code.as_str())
             .into_iter()
-            .chain(crate::cli::codes::COMMAND_LINE_WARNINGS)
+            .chain(crate::repository::codes::COMMAND_LINE_WARNINGS)
             .chain(crate::policy::FIRST_VERSION_CODES)
             .chain(crate::api::RULE_FIELDS.into_iter().filter(|field| *field != "require"))
             .chain(crate::api::Requirement::ALL.map(crate::api::Requirement::as_str))

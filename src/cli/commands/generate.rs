@@ -5,24 +5,24 @@ use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
 use crate::api::Level;
-use crate::cli::error::CliError;
 use crate::cli::output::report::{Action, Entry, Severity};
 use crate::cli::output::{self, files, message_line};
-use crate::cli::repository::formats::document;
-use crate::cli::repository::formats::source::extension;
-use crate::cli::repository::inventory::{FileState, Inventory};
-use crate::cli::repository::past::revision::Revision;
-use crate::cli::repository::paths;
-use crate::cli::repository::project::{GENERATED_FILE_HEADER, Project, is_generated};
-use crate::cli::repository::resources::resource::{Resource, Role};
-use crate::cli::repository::scope::Scope;
-use crate::cli::repository::tree::disk::Disk;
 use crate::cli::verdict::invalid::{self, SchemaErrorCause};
 use crate::cli::verdict::judge::Judge;
 use crate::cli::verdict::offline::Assumptions;
 use crate::cli::verdict::preflight::CheckedResources;
 use crate::cli::verdict::{details, file_outcomes};
 use crate::compat::model::profile::CONFLUENT_8_3;
+use crate::repository::error::CliError;
+use crate::repository::formats::document;
+use crate::repository::formats::source::extension;
+use crate::repository::inventory::{FileState, Inventory};
+use crate::repository::past::revision::Revision;
+use crate::repository::paths;
+use crate::repository::project::{GENERATED_FILE_HEADER, Project, is_generated};
+use crate::repository::resources::resource::{Resource, Role};
+use crate::repository::scope::Scope;
+use crate::repository::tree::disk::Disk;
 
 #[derive(clap::Args, Debug)]
 pub struct GenerateArguments {
@@ -94,7 +94,7 @@ fn generate_manifests(
     let remote = checked
         .iter()
         .flat_map(|(_, entry)| &entry.findings)
-        .filter(|finding| finding.code == crate::cli::codes::REMOTE_REFERENCE);
+        .filter(|finding| finding.code == crate::repository::codes::REMOTE_REFERENCE);
     remote
         .chain(&unused)
         .for_each(|finding| print_warning(&format!("{}: {}", finding.location, finding.message_with_hint())));

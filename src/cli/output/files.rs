@@ -5,8 +5,8 @@ use std::path::Path;
 use serde_json::Value;
 
 use super::escape_controls_in_json;
-use crate::cli::error::CliError;
-use crate::cli::repository::formats::source::read_text;
+use crate::repository::error::CliError;
+use crate::repository::formats::source::read_text;
 
 /// YAML that is read back as the same value; otherwise JSON, which is YAML too.
 pub fn to_lossless_yaml(resource: &Value) -> String {

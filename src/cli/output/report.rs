@@ -6,8 +6,8 @@ use serde::Serialize;
 
 use super::coverage::Coverage;
 use crate::api::BrokenConsumer;
-use crate::cli::repository::formats::pinpoint::Location;
 use crate::reconcile::producer::obstacle::Obstacle;
+use crate::repository::formats::pinpoint::Location;
 
 #[derive(Default)]
 pub struct Report {

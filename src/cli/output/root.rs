@@ -2,9 +2,9 @@
 
 use std::path::{Path, PathBuf};
 
-use crate::cli::repository::formats::source;
-use crate::cli::repository::paths;
-use crate::cli::repository::tree::git;
+use crate::repository::formats::source;
+use crate::repository::paths;
+use crate::repository::tree::git;
 
 /// The top directory of the current repository, if there is one.
 pub struct RepositoryRoot(Option<PathBuf>);

@@ -6,12 +6,12 @@ use std::rc::Rc;
 use super::judge::Judge;
 use super::offline::Assumptions;
 use super::preflight::CheckedResources;
-use crate::cli::codes;
 use crate::cli::output::report::{Action, Entry, Severity};
-use crate::cli::repository::past::merge::Counterparts;
-use crate::cli::repository::past::revision::Revision;
-use crate::cli::repository::resources::catalog::Catalog;
-use crate::cli::repository::resources::resource::{Resource, ResourceId};
+use crate::repository::codes;
+use crate::repository::past::merge::Counterparts;
+use crate::repository::past::revision::Revision;
+use crate::repository::resources::catalog::Catalog;
+use crate::repository::resources::resource::{Resource, ResourceId};
 
 /// Excuses each resource that fails validation in the base in the same way, with the same inputs.
 pub fn excuse_unchanged_failures(

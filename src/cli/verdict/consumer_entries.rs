@@ -6,16 +6,16 @@ use std::rc::Rc;
 use super::details::{location_in_text, location_of_reason};
 use super::preflight::CheckedResources;
 use crate::api::{AdviceStatus, Enforcement, Reason};
-use crate::cli::codes;
 use crate::cli::output::report::{Action, Entry, Severity};
-use crate::cli::repository::resources::catalog::{Catalog, Snapshot};
-use crate::cli::repository::resources::consumers::NoReader;
-use crate::cli::repository::resources::resource::Resource;
 use crate::reconcile::consumer::advice;
 use crate::reconcile::consumer::fault::Fault;
 use crate::reconcile::consumer::readability::{self, Writer, parse_reader};
 use crate::reconcile::consumer::source::Source;
 use crate::reconcile::consumer::status::block_not_allowed;
+use crate::repository::codes;
+use crate::repository::resources::catalog::{Catalog, Snapshot};
+use crate::repository::resources::consumers::NoReader;
+use crate::repository::resources::resource::Resource;
 use crate::schema::Version;
 
 /// The subject's latest version after the change, and its name in messages.

@@ -2,17 +2,17 @@
 
 use super::details::{EntryDetails, location_in_text};
 use crate::api::{Enforcement, Reason};
-use crate::cli::codes;
 use crate::cli::output::report::Action;
-use crate::cli::repository::past::revision::PlacedSchema;
-use crate::cli::repository::resources::catalog::Snapshot;
-use crate::cli::repository::resources::consumers::NoReader;
-use crate::cli::repository::resources::deployed;
 use crate::compat::consumer::problems;
 use crate::reconcile::consumer::impact::{self, Affected, Change, Consumer, Predecessors};
 use crate::reconcile::consumer::impact_messages::CONSUMER_NOT_CHECKED;
 use crate::reconcile::consumer::source::Source;
 use crate::reconcile::schema::report::advice::acknowledges;
+use crate::repository::codes;
+use crate::repository::past::revision::PlacedSchema;
+use crate::repository::resources::catalog::Snapshot;
+use crate::repository::resources::consumers::NoReader;
+use crate::repository::resources::deployed;
 use crate::schema::Reading;
 
 /// The limit on the findings about consumers of one Schema.

@@ -5,12 +5,12 @@ use std::rc::Rc;
 use super::levels;
 use super::offline::{Assumptions, SchemaReview};
 use super::preflight::CheckedResources;
-use crate::cli::codes;
 use crate::cli::output::report::{Action, Diagnostic, Entry};
-use crate::cli::repository::coverage::levels::UnreadLevel;
-use crate::cli::repository::past::revision::PlacedSchema;
-use crate::cli::repository::past::schema_past::SchemaPast;
-use crate::cli::repository::resources::resource::Resource;
+use crate::repository::codes;
+use crate::repository::coverage::levels::UnreadLevel;
+use crate::repository::past::revision::PlacedSchema;
+use crate::repository::past::schema_past::SchemaPast;
+use crate::repository::resources::resource::Resource;
 
 /// Warns of each new Schema of an environment that is a removed one under another subject.
 pub fn warn_of_moved_subjects(checked: &mut CheckedResources, removed: &CheckedResources) {

@@ -6,9 +6,6 @@ use super::diff;
 use crate::api::{AdviceStatus, Level, Reason, SchemaType};
 use crate::cli::counterexample::{DecodingSide, SearchBudget};
 use crate::cli::output::report::{Action, Diagnostic, Entry, Severity};
-use crate::cli::repository::formats::pinpoint::Location;
-use crate::cli::repository::resources::catalog::{Catalog, Snapshot};
-use crate::cli::repository::resources::resource::Resource;
 use crate::compat::advice::Code;
 use crate::compat::assess::Versions;
 use crate::compat::explain::locate::{Side, locate_all};
@@ -20,6 +17,9 @@ use crate::compat::source::path::offset_of_path;
 use crate::reconcile::history::references::borrowed;
 use crate::reconcile::schema::evaluate::Work;
 use crate::reconcile::schema::observed::Explained;
+use crate::repository::formats::pinpoint::Location;
+use crate::repository::resources::catalog::{Catalog, Snapshot};
+use crate::repository::resources::resource::Resource;
 use crate::schema::Version;
 
 /// The limit on violations of one resource.

@@ -5,15 +5,15 @@ use std::path::Path;
 
 use super::preflight::CheckedResources;
 use crate::api::Reason;
-use crate::cli::codes;
 use crate::cli::commands::explain;
 use crate::cli::output::report::{Action, Diagnostic, FileEntry, Severity, Status};
-use crate::cli::repository::formats::pinpoint::Location;
-use crate::cli::repository::inventory::{File, FileState, Inventory};
-use crate::cli::repository::past::revision::Revision;
-use crate::cli::repository::paths;
-use crate::cli::repository::project::{Project, ShadowedRule};
-use crate::cli::repository::resources::resource::Role;
+use crate::repository::codes;
+use crate::repository::formats::pinpoint::Location;
+use crate::repository::inventory::{File, FileState, Inventory};
+use crate::repository::past::revision::Revision;
+use crate::repository::paths;
+use crate::repository::project::{Project, ShadowedRule};
+use crate::repository::resources::resource::Role;
 
 /// The remedy for a template or a patch that is not checked.
 const RENDER_ADVICE: &str = "check its environment with --render";

@@ -1,19 +1,19 @@
 //! Compares a changed text that got no verdict with the text that was at its place. No IO.
 
 use crate::api::{Level, Reason};
-use crate::cli::codes;
 use crate::cli::output::report::{Diagnostic, Severity};
-use crate::cli::repository::coverage::texts::UnjudgedText;
-use crate::cli::repository::formats::embedded::{EmbeddedText, Owner};
-use crate::cli::repository::formats::outline::{OriginalText, SchemaFile};
-use crate::cli::repository::formats::pinpoint::Location;
-use crate::cli::repository::paths;
 use crate::compat::model::profile::Profile;
 use crate::compat::verdicts::Answer;
 use crate::reconcile::history::History;
 use crate::reconcile::schema::evaluate::Work;
 use crate::reconcile::schema::observed::Explained;
 use crate::registry::Stored;
+use crate::repository::codes;
+use crate::repository::coverage::texts::UnjudgedText;
+use crate::repository::formats::embedded::{EmbeddedText, Owner};
+use crate::repository::formats::outline::{OriginalText, SchemaFile};
+use crate::repository::formats::pinpoint::Location;
+use crate::repository::paths;
 use crate::schema::{Reading, SchemaId, Version};
 
 pub struct InPlaceComparison<'a> {

@@ -1,15 +1,15 @@
 //! Why a Schema's text is invalid, and where. No IO.
 
 use crate::api::SchemaType;
-use crate::cli::repository::formats::json_links::Links;
-use crate::cli::repository::formats::pinpoint;
-use crate::cli::repository::formats::position::{Lines, Position};
-use crate::cli::repository::resources::catalog::Snapshot;
 use crate::compat::formats::Unreadable;
 use crate::compat::model::profile::{CONFLUENT_8_3, Profile};
 use crate::compat::source::path::offset_of_path;
 use crate::reconcile::common::input_error::InputError;
 use crate::reconcile::history::references::borrowed;
+use crate::repository::formats::json_links::Links;
+use crate::repository::formats::pinpoint;
+use crate::repository::formats::position::{Lines, Position};
+use crate::repository::resources::catalog::Snapshot;
 use crate::schema::json::uri;
 use crate::schema::json_text::Json;
 use crate::schema::{CanonicalForm, Reading, avro, comment_hides_definitions, is_plainly_another_type, json, protobuf};

@@ -12,23 +12,23 @@ use super::preflight::{self, CheckedResources};
 use super::producers::ProducerAdvice;
 use super::{consumer_entries, live, policies, warnings};
 use crate::api::Reason;
-use crate::cli::codes;
 use crate::cli::connect::RegistryConnection;
 use crate::cli::counterexample::SearchBudget;
-use crate::cli::error::CliError;
 use crate::cli::output::progress_bar;
 use crate::cli::output::report::{Action, Entry};
-use crate::cli::repository::formats::validate::Validator;
-use crate::cli::repository::past::merge::Counterparts;
-use crate::cli::repository::past::revision::Revision;
-use crate::cli::repository::past::schema_past::SchemaPast;
-use crate::cli::repository::resources::catalog::Catalog;
-use crate::cli::repository::resources::deployed;
-use crate::cli::repository::resources::resource::{Resource, ResourceId, Role};
-use crate::cli::repository::resources::sets::DeploymentSet;
 use crate::policy::Scope;
 use crate::reconcile::ObjectKey;
 use crate::reconcile::env::GivenPolicies;
+use crate::repository::codes;
+use crate::repository::error::CliError;
+use crate::repository::formats::validate::Validator;
+use crate::repository::past::merge::Counterparts;
+use crate::repository::past::revision::Revision;
+use crate::repository::past::schema_past::SchemaPast;
+use crate::repository::resources::catalog::Catalog;
+use crate::repository::resources::deployed;
+use crate::repository::resources::resource::{Resource, ResourceId, Role};
+use crate::repository::resources::sets::DeploymentSet;
 
 pub struct Judge<'a> {
     head: &'a Revision,

@@ -3,11 +3,11 @@
 use std::rc::Rc;
 
 use crate::api::{ConfigDeletionPolicy, Level, SubjectConfigSpec};
-use crate::cli::repository::past::revision::PlacedSchema;
-use crate::cli::repository::resources::resource::{Resource, Role};
 use crate::reconcile::schema::evaluate::needs_own_comparison;
 use crate::reconcile::settings;
 use crate::registry::settings::Settings;
+use crate::repository::past::revision::PlacedSchema;
+use crate::repository::resources::resource::{Resource, Role};
 
 /// The SubjectConfigs for a Schema's subject and registry. An unknown registry counts if the subject has one Schema.
 pub fn config_resources(placed: &PlacedSchema) -> impl Iterator<Item = &Rc<Resource>> {

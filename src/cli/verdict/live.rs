@@ -15,11 +15,8 @@ use crate::api::{
 };
 use crate::cli::connect::RegistryConnection;
 use crate::cli::counterexample::SearchBudget;
-use crate::cli::error::CliError;
 use crate::cli::output::progress_bar;
 use crate::cli::output::report::{Action, Entry};
-use crate::cli::repository::resources::catalog::Catalog;
-use crate::cli::repository::resources::resource::{Object, Resource, Role};
 use crate::reconcile::common::conditions::Verdict;
 use crate::reconcile::common::object::{ObjectKey, key_of};
 use crate::reconcile::connection::registry_id::Address;
@@ -34,6 +31,9 @@ use crate::reconcile::schema::report::advice::{acknowledges, fetched_url, is_abo
 use crate::reconcile::schema::report::policies::is_own_code;
 use crate::reconcile::settings::global;
 use crate::reconcile::settings::tracker::Tracker;
+use crate::repository::error::CliError;
+use crate::repository::resources::catalog::Catalog;
+use crate::repository::resources::resource::{Object, Resource, Role};
 use crate::schema::Version;
 
 /// Checks resources against a registry, and returns the notes for the report. `base` has the earlier revision of each

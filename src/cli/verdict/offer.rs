@@ -2,13 +2,13 @@
 
 use crate::api::Override;
 use crate::cli::output::report::OverrideOffer;
-use crate::cli::repository::paths;
-use crate::cli::repository::resources::catalog::Snapshot;
-use crate::cli::repository::resources::resource::{Resource, Role};
 use crate::compat::assess::Versions;
 use crate::reconcile::history::references::{Named, borrowed};
 use crate::reconcile::schema::contract;
 use crate::reconcile::schema::evaluate::Work;
+use crate::repository::paths;
+use crate::repository::resources::catalog::Snapshot;
+use crate::repository::resources::resource::{Resource, Role};
 use crate::schema::{CanonicalForm, Fingerprint};
 
 /// The fingerprints of the new schema and of the one that it replaces.

@@ -4,13 +4,8 @@ use super::details::{EntryDetails, location_in_text, location_of_reason};
 use super::rules::{self, EarlierVersions, Facts, Obstacle, OverrideEffect, Verdict};
 use super::{consumer_impact, invalid, levels, offer, preflight};
 use crate::api::{Level, Reason, Schema};
-use crate::cli::codes;
 use crate::cli::counterexample::SearchBudget;
 use crate::cli::output::report::{Action, Entry};
-use crate::cli::repository::past::lineage::Version;
-use crate::cli::repository::past::revision::{PlacedSchema, is_new_version};
-use crate::cli::repository::past::schema_past::{Past, SchemaPast};
-use crate::cli::repository::resources::catalog::Snapshot;
 use crate::compat::model::profile::Profile;
 use crate::compat::verdicts::Answer;
 use crate::reconcile::common::messages::advice_status;
@@ -22,6 +17,11 @@ use crate::reconcile::schema::observed::Evaluation;
 use crate::reconcile::schema::overrides::FOREIGN_LEVEL;
 use crate::reconcile::schema::report::advice::acknowledges;
 use crate::registry::Comparison;
+use crate::repository::codes;
+use crate::repository::past::lineage::Version;
+use crate::repository::past::revision::{PlacedSchema, is_new_version};
+use crate::repository::past::schema_past::{Past, SchemaPast};
+use crate::repository::resources::catalog::Snapshot;
 use crate::schema::Reading;
 
 /// What the registry is assumed to do.

@@ -3,17 +3,17 @@
 use std::rc::Rc;
 
 use crate::api::Reason;
-use crate::cli::codes;
 use crate::cli::output::report::{Action, Entry};
-use crate::cli::repository::formats::plain::PlainFile;
-use crate::cli::repository::formats::validate::Validator;
-use crate::cli::repository::resources::catalog::Catalog;
-use crate::cli::repository::resources::resource::{Object, Resource, Role};
 use crate::reconcile::common::naming::context_of;
 use crate::reconcile::common::object::ObjectKey;
 use crate::reconcile::index::access::{self, Denied};
 use crate::reconcile::index::authorize::{Managed as _, denial};
 use crate::reconcile::schema::overrides::may_bypass;
+use crate::repository::codes;
+use crate::repository::formats::plain::PlainFile;
+use crate::repository::formats::validate::Validator;
+use crate::repository::resources::catalog::Catalog;
+use crate::repository::resources::resource::{Object, Resource, Role};
 use crate::schema::{CanonicalForm, Subject};
 
 /// Each of our resources with its result so far.

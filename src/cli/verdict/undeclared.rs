@@ -10,10 +10,10 @@ use std::rc::Rc;
 use super::judge::Judge;
 use super::preflight::CheckedResources;
 use crate::cli::output::report::{Action, Entry, Severity};
-use crate::cli::repository::inventory::Inventory;
-use crate::cli::repository::past::revision::Revision;
-use crate::cli::repository::resources::resource::{Resource, Role};
 use crate::compat::model::profile::CONFLUENT_8_3;
+use crate::repository::inventory::Inventory;
+use crate::repository::past::revision::Revision;
+use crate::repository::resources::resource::{Resource, Role};
 use crate::schema::Reading;
 
 /// Returns the reason for each file whose entry was removed because it is invalid.

@@ -8,15 +8,15 @@ use super::preflight::{self, CheckedResources};
 use super::producers::is_referenced;
 use super::{details, levels};
 use crate::api::{DeletionPolicy, Level};
-use crate::cli::codes;
 use crate::cli::output::report::{Action, Diagnostic, Entry, Report};
-use crate::cli::repository::inventory::FileState;
-use crate::cli::repository::past::merge::Counterparts;
-use crate::cli::repository::past::revision::{PlacedSchema, Revision};
-use crate::cli::repository::past::schema_past::SchemaPast;
-use crate::cli::repository::resources::flux;
-use crate::cli::repository::resources::resource::{Object, Resource, Role};
 use crate::reconcile::producer::running_builds::is_import_path;
+use crate::repository::codes;
+use crate::repository::inventory::FileState;
+use crate::repository::past::merge::Counterparts;
+use crate::repository::past::revision::{PlacedSchema, Revision};
+use crate::repository::past::schema_past::SchemaPast;
+use crate::repository::resources::flux;
+use crate::repository::resources::resource::{Object, Resource, Role};
 
 pub fn add_schema_warnings(placed: &PlacedSchema, past: &SchemaPast, assumptions: Assumptions, entry: &mut Entry) {
     let (document, predecessor) = (&placed.resource.document, past.predecessors.first());

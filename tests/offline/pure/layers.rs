@@ -9,10 +9,10 @@ use syn::visit::{self, Visit};
 /// A module may import only those before it.
 const LAYERS: &str = "sync backoff api matching schema compat::model compat::check compat::source compat::explain compat::formats \
     compat::verdicts compat::hint compat::diff compat::decoding compat::consumer compat::advice compat::assess \
-    compat::facade compat policy registry ids reconcile backup telemetry controller cli released";
+    compat::facade compat policy registry ids reconcile backup telemetry controller repository cli released";
 
-/// The same within `cli::repository`.
-const REPOSITORY_LAYERS: &str = "paths formats tree renderers project references resources scope inventory deployers \
+/// The same within `repository`.
+const REPOSITORY_LAYERS: &str = "codes paths formats tree renderers project references resources scope inventory deployers \
     environments cluster past coverage";
 
 /// Modules of one folder that import each other, directly or indirectly.
@@ -243,7 +243,9 @@ fn imports_point_down_the_layers() {
 #[test]
 fn imports_point_down_the_layers_of_the_repository() {
     let layer = |name: &str| {
-        let folder = name.strip_prefix("cli::repository::")?.split("::").next()?;
+        let folder = name.strip_prefix("repository::")?.split("::").next()?;
+        // The error wraps those of the formats, and some formats return it.
+        let folder = if folder == "error" { "formats" } else { folder };
         Some(REPOSITORY_LAYERS.split(' ').position(|layer| layer == folder).expect(name))
     };
     let edges = imports(modules()).into_iter().flat_map(|(from, all)| all.into_iter().map(move |to| (from, to)));
@@ -281,9 +283,10 @@ fn import_cycles_are_exactly_the_accepted_ones() {
 }
 
 #[test]
-fn only_the_controller_and_the_cli_use_a_kubernetes_client() {
-    for (name, module) in
-        modules().iter().filter(|(name, _)| !name.starts_with("controller") && !name.starts_with("cli"))
+fn only_the_controller_and_the_commands_use_a_kubernetes_client() {
+    for (name, module) in modules()
+        .iter()
+        .filter(|(name, _)| !["controller", "repository::cluster", "cli"].iter().any(|user| name.starts_with(user)))
     {
         let is_client = |path: &&String| {
             ["kube::Client", "kube::client", "kube::Api", "kube::runtime"].iter().any(|it| path.starts_with(it))
@@ -299,7 +302,8 @@ fn only_apply_steps_write_and_only_one_function_changes_the_observation() {
             let text = std::fs::read_to_string(&module.file).expect("a source file");
             needles.iter().any(|needle| text.split("#[cfg(test)]").next().is_some_and(|code| code.contains(needle)))
         };
-        let is_live = |name: &str| ["reconcile", "controller", "cli"].iter().any(|layer| name.starts_with(layer));
+        let is_live =
+            |name: &str| ["reconcile", "controller", "repository", "cli"].iter().any(|layer| name.starts_with(layer));
         modules().iter().filter(|(name, module)| is_live(name) && has(module)).map(|(name, _)| name.clone()).collect()
     };
     let client_writes = [

@@ -6,14 +6,14 @@ use std::path::{Path, PathBuf};
 
 use crate::api::Reason;
 use crate::cli::commands::check::units::ReviewUnit;
-use crate::cli::error::CliError;
-use crate::cli::repository::past::ancestry::Ancestry;
-use crate::cli::repository::past::lineage::{HistoryDepth, Version};
-use crate::cli::repository::past::revision::{PlacedSchema, Revision, RevisionPair};
-use crate::cli::repository::paths;
-use crate::cli::repository::resources::resource::Role;
-use crate::cli::repository::tree::git;
 use crate::reconcile::is_paused;
+use crate::repository::error::CliError;
+use crate::repository::past::ancestry::Ancestry;
+use crate::repository::past::lineage::{HistoryDepth, Version};
+use crate::repository::past::revision::{PlacedSchema, Revision, RevisionPair};
+use crate::repository::paths;
+use crate::repository::resources::resource::Role;
+use crate::repository::tree::git;
 
 /// The versions of each of some Schemas along one line of history, newest first.
 pub type Lines = Vec<Vec<Version>>;

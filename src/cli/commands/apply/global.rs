@@ -5,7 +5,6 @@ use std::collections::HashSet;
 use super::selection::Selection;
 use crate::api::SchemaRegistry;
 use crate::cli::connect::RegistryConnection;
-use crate::cli::error::CliError;
 use crate::cli::output::report::{Action, AppliedState};
 use crate::cli::verdict::live::{plan_resources, report_global_settings};
 use crate::cli::verdict::preflight::{CheckedResources, empty_entry};
@@ -13,6 +12,7 @@ use crate::reconcile::dry_run::manifests::Manifests;
 use crate::reconcile::dry_run::one_shot::Planned;
 use crate::reconcile::dry_run::prediction::Expected;
 use crate::reconcile::key_of;
+use crate::repository::error::CliError;
 
 /// The global settings that differ from the registry's, and are not written.
 #[derive(Default)]

@@ -26,15 +26,9 @@ use super::check::review::{Review, without_acknowledged};
 use super::check::unchecked_parts;
 use super::check::units::ReviewUnit;
 use crate::cli::connect::{RegistryConnection, block_on};
-use crate::cli::error::CliError;
 use crate::cli::output::render::render_report;
 use crate::cli::output::report::{Action, Report};
 use crate::cli::output::{self, progress_bar};
-use crate::cli::repository::formats::validate::Validator;
-use crate::cli::repository::past::policies::DeclaredPolicies;
-use crate::cli::repository::paths;
-use crate::cli::repository::scope::Scope;
-use crate::cli::repository::tree::disk::Disk;
 use crate::cli::signals;
 use crate::cli::verdict::judge::Judge;
 use crate::cli::verdict::offline::Assumptions;
@@ -45,6 +39,12 @@ use crate::reconcile::apply::{Applied, Run};
 use crate::reconcile::dry_run::manifests::Manifests;
 use crate::reconcile::dry_run::one_shot::Planned;
 use crate::reconcile::env::GivenPolicies;
+use crate::repository::error::CliError;
+use crate::repository::formats::validate::Validator;
+use crate::repository::past::policies::DeclaredPolicies;
+use crate::repository::paths;
+use crate::repository::scope::Scope;
+use crate::repository::tree::disk::Disk;
 
 const UNFINISHED: &str = "not everything was applied; correct the cause, and the same command continues";
 

@@ -5,9 +5,9 @@ use std::collections::BTreeMap;
 use super::earlier::{Earlier, EarlierSubjects};
 use crate::api::Reason;
 use crate::cli::connect::RegistryConnection;
-use crate::cli::error::CliError;
-use crate::cli::repository::past::revision::PlacedSchema;
 use crate::registry::archive::model::id_space;
+use crate::repository::error::CliError;
+use crate::repository::past::revision::PlacedSchema;
 use crate::schema::Subject;
 
 const IF_WIPED: &str =

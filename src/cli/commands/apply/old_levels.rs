@@ -5,10 +5,10 @@
 use super::earlier::Earlier;
 use crate::api::{Level, Reason};
 use crate::cli::connect::RegistryConnection;
-use crate::cli::error::CliError;
 use crate::cli::output::report::Action;
-use crate::cli::repository::past::revision::Revision;
 use crate::cli::verdict::preflight::CheckedResources;
+use crate::repository::error::CliError;
+use crate::repository::past::revision::Revision;
 use crate::schema::Subject;
 
 /// Rejects each change that would loosen a level which the default branch has declared after HEAD.

@@ -4,8 +4,6 @@ use std::collections::HashMap;
 
 use crate::api::{Level, ManagedKind, Reason, Schema};
 use crate::cli::output::report::{Action, AppliedState, Entry};
-use crate::cli::repository::formats::pinpoint::Location;
-use crate::cli::repository::resources::catalog::Catalog;
 use crate::cli::verdict::details::location_in_text;
 use crate::cli::verdict::live::{has_own_report, report_predictions};
 use crate::cli::verdict::preflight::{CheckedResources, empty_entry};
@@ -16,6 +14,8 @@ use crate::reconcile::producer::obstacle::Obstacle;
 use crate::reconcile::schema::report::advice::is_about_a_gap;
 use crate::reconcile::{ObjectKey, key_of};
 use crate::registry::LevelSource;
+use crate::repository::formats::pinpoint::Location;
+use crate::repository::resources::catalog::Catalog;
 
 /// What the plan saw of a Schema's subject.
 #[derive(Clone, Default)]

@@ -8,14 +8,14 @@ use super::earlier::{Earlier, Lines};
 use super::returns::{Returns, is_same_version};
 use crate::api::{Adoption, DriftPolicy, Follow, ManagedKind, Schema, SchemaReference, SchemaSpec, SchemaStatus};
 use crate::cli::connect::RegistryConnection;
-use crate::cli::error::CliError;
-use crate::cli::repository::past::lineage::Version;
-use crate::cli::repository::past::revision::PlacedSchema;
 use crate::cli::verdict::live::plan_resources;
 use crate::reconcile::dry_run::manifests::Manifests;
 use crate::reconcile::dry_run::prediction::Expected;
 use crate::reconcile::{ObjectKey, key_of};
 use crate::registry::StoredReference;
+use crate::repository::error::CliError;
+use crate::repository::past::lineage::Version;
+use crate::repository::past::revision::PlacedSchema;
 use crate::schema::Subject;
 
 /// How many earlier versions of a Schema are tried. Each costs a few requests.

@@ -8,14 +8,14 @@ use super::ownership::{Ownership, OwnershipSearch};
 use super::returns::has_contract;
 use crate::api::{Adoption, ManagedKind, Reason, Schema};
 use crate::cli::connect::RegistryConnection;
-use crate::cli::error::CliError;
-use crate::cli::repository::past::revision::PlacedSchema;
 use crate::cli::verdict::live::plan_resources;
 use crate::cli::verdict::policies;
 use crate::reconcile::dry_run::manifests::Manifests;
 use crate::reconcile::dry_run::one_shot::Planned;
 use crate::reconcile::dry_run::prediction::{Expected, Prediction};
 use crate::reconcile::{ObjectKey, key_of};
+use crate::repository::error::CliError;
+use crate::repository::past::revision::PlacedSchema;
 
 pub struct Planner<'a> {
     pub arguments: &'a ApplyArguments,

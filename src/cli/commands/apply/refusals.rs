@@ -6,20 +6,20 @@ use std::rc::Rc;
 
 use super::selection::Selection;
 use crate::api::{ManagedKind, Management, Role as RegistryRole, SchemaRegistry};
-use crate::cli::codes;
 use crate::cli::commands::check::units::ReviewUnit;
-use crate::cli::error::CliError;
 use crate::cli::output::report::{Action, Diagnostic, Entry};
-use crate::cli::repository::environments::discovery::Search;
-use crate::cli::repository::environments::unchecked::transforming_files;
-use crate::cli::repository::inventory::{FileState, Inventory};
-use crate::cli::repository::paths;
-use crate::cli::repository::renderers::cached_tree::CachedTree;
-use crate::cli::repository::renderers::selection::inputs_of;
-use crate::cli::repository::resources::resource::{Resource, Role};
-use crate::cli::repository::tree::disk::Disk;
 use crate::cli::verdict::preflight::CheckedResources;
 use crate::reconcile::is_paused;
+use crate::repository::codes;
+use crate::repository::environments::discovery::Search;
+use crate::repository::environments::unchecked::transforming_files;
+use crate::repository::error::CliError;
+use crate::repository::inventory::{FileState, Inventory};
+use crate::repository::paths;
+use crate::repository::renderers::cached_tree::CachedTree;
+use crate::repository::renderers::selection::inputs_of;
+use crate::repository::resources::resource::{Resource, Role};
+use crate::repository::tree::disk::Disk;
 
 /// The fields of a registry resource that `apply` uses. The flags replace the others.
 const REGISTRY_FIELDS: [&str; 8] =

@@ -1,13 +1,13 @@
 //! Counts how often a subject has returned to a version, in git history and in the registry.
 
 use crate::api::SchemaSpec;
-use crate::cli::error::CliError;
-use crate::cli::repository::past::lineage::Version;
-use crate::cli::repository::past::revision::PlacedSchema;
-use crate::cli::repository::resources::catalog::Snapshot;
 use crate::reconcile::Connection;
 use crate::reconcile::history::MAX_VERSIONS;
 use crate::reconcile::schema::references::pinned_version;
+use crate::repository::error::CliError;
+use crate::repository::past::lineage::Version;
+use crate::repository::past::revision::PlacedSchema;
+use crate::repository::resources::catalog::Snapshot;
 use crate::schema::{CanonicalForm, Subject};
 
 /// How often a version was the first, or followed another one.

@@ -7,14 +7,14 @@ use std::rc::Rc;
 use serde_json::{Value, json};
 
 use crate::api::SchemaRegistry;
-use crate::cli::repository::formats::document::Document;
-use crate::cli::repository::formats::validate::API_VERSION;
-use crate::cli::repository::inventory::FileState;
-use crate::cli::repository::past::revision::{PlacedSchema, Revision};
-use crate::cli::repository::paths;
-use crate::cli::repository::resources::catalog::Catalog;
-use crate::cli::repository::resources::resource::{Resource, ResourceId, Role, Source};
 use crate::reconcile::{ObjectKey, is_paused};
+use crate::repository::formats::document::Document;
+use crate::repository::formats::validate::API_VERSION;
+use crate::repository::inventory::FileState;
+use crate::repository::past::revision::{PlacedSchema, Revision};
+use crate::repository::paths;
+use crate::repository::resources::catalog::Catalog;
+use crate::repository::resources::resource::{Resource, ResourceId, Role, Source};
 
 pub struct Selection {
     /// The resources to write, with their references, levels, consumers and registries.

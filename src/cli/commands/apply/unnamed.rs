@@ -5,12 +5,12 @@ use std::rc::Rc;
 
 use super::selection::Selection;
 use crate::cli::output::report::{Action, Entry};
-use crate::cli::repository::project::names_a_subject;
-use crate::cli::repository::resources::resource::Resource;
 use crate::cli::verdict::preflight::CheckedResources;
 use crate::compat::diff::listed;
 use crate::reconcile::dry_run::one_shot::Planned;
 use crate::reconcile::key_of;
+use crate::repository::project::names_a_subject;
+use crate::repository::resources::resource::Resource;
 
 /// The names under which each Schema is referenced, by the name of its resource.
 fn reference_names(selection: &Selection) -> HashMap<&String, Vec<&str>> {

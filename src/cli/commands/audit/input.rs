@@ -5,19 +5,19 @@ use std::rc::Rc;
 
 use super::report::{Declaration, STARTER_POLICY};
 use crate::api::{Requirement, SchemaPolicy};
-use crate::cli::error::CliError;
-use crate::cli::repository::formats::validate::Validator;
-use crate::cli::repository::inventory::Inventory;
-use crate::cli::repository::inventory::reader::FileClassifier;
-use crate::cli::repository::past::policies::{DeclaredPolicies, project_set};
-use crate::cli::repository::past::revision::Revision;
-use crate::cli::repository::paths;
-use crate::cli::repository::project::{FILE_NAME, Project};
-use crate::cli::repository::resources::resource::Resource;
-use crate::cli::repository::scope::Scope;
-use crate::cli::repository::tree::disk::Disk;
 use crate::cli::verdict::policies::Policies;
 use crate::policy::{self, Origin, PolicySet};
+use crate::repository::error::CliError;
+use crate::repository::formats::validate::Validator;
+use crate::repository::inventory::Inventory;
+use crate::repository::inventory::reader::FileClassifier;
+use crate::repository::past::policies::{DeclaredPolicies, project_set};
+use crate::repository::past::revision::Revision;
+use crate::repository::paths;
+use crate::repository::project::{FILE_NAME, Project};
+use crate::repository::resources::resource::Resource;
+use crate::repository::scope::Scope;
+use crate::repository::tree::disk::Disk;
 
 pub struct Input<'a> {
     disk: &'a Disk,

@@ -10,9 +10,9 @@ use std::path::PathBuf;
 
 use self::input::Input;
 use crate::cli::connect::RegistryFlags;
-use crate::cli::error::CliError;
 use crate::cli::output::{self, files};
-use crate::cli::repository::tree::disk::Disk;
+use crate::repository::error::CliError;
+use crate::repository::tree::disk::Disk;
 
 #[derive(clap::Args, Debug)]
 pub struct AuditArguments {

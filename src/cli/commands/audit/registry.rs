@@ -7,7 +7,6 @@ use futures::{StreamExt, stream};
 use super::input::Input;
 use super::report::Audit;
 use crate::api::{Reason, Requirement, SchemaType};
-use crate::cli::error::CliError;
 use crate::cli::output::progress_bar;
 use crate::compat::advice::names_a_key;
 use crate::policy::{self, Rule, Scope, Violation};
@@ -15,6 +14,7 @@ use crate::reconcile::history::Texts;
 use crate::reconcile::history::for_policies::PastReader;
 use crate::reconcile::{Connection, Result as RegistryResult, Session};
 use crate::registry::archive::model::matches_any;
+use crate::repository::error::CliError;
 use crate::schema::Subject;
 
 const CONCURRENT_SUBJECTS: usize = 16;

@@ -6,8 +6,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::Serialize;
 
 use crate::api::{Enforcement, Requirement};
-use crate::cli::repository::formats::pinpoint::Location;
 use crate::policy::{Scope, Violation, rules_of};
+use crate::repository::formats::pinpoint::Location;
 
 /// The name of the policy that is audited if the input declares none.
 pub const STARTER_POLICY: &str = "basics";

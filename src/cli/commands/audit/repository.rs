@@ -2,18 +2,18 @@
 
 use super::input::Input;
 use super::report::Audit;
-use crate::cli::error::CliError;
-use crate::cli::repository::inventory::FileState;
-use crate::cli::repository::past::ancestry::Ancestry;
-use crate::cli::repository::past::lineage::{HistoryDepth, Version};
-use crate::cli::repository::past::loader::Loader;
-use crate::cli::repository::past::revision::{PlacedSchema, is_new_version};
-use crate::cli::repository::resources::resource::Role;
-use crate::cli::repository::scope::Scope;
 use crate::cli::verdict::details::location_in_text;
 use crate::cli::verdict::policies::{as_version, past_of};
 use crate::policy;
 use crate::registry::archive::model::matches_any;
+use crate::repository::error::CliError;
+use crate::repository::inventory::FileState;
+use crate::repository::past::ancestry::Ancestry;
+use crate::repository::past::lineage::{HistoryDepth, Version};
+use crate::repository::past::loader::Loader;
+use crate::repository::past::revision::{PlacedSchema, is_new_version};
+use crate::repository::resources::resource::Role;
+use crate::repository::scope::Scope;
 
 pub fn audit(input: &Input<'_>, patterns: &[String]) -> Result<Audit, CliError> {
     let (mut audit, scopes) = (Audit::default(), input.scopes()?);

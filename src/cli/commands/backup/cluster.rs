@@ -7,8 +7,6 @@ use serde::de::DeserializeOwned;
 
 use crate::api::{MissingVersion, Schema, SchemaRegistry};
 use crate::backup::contents::{Contents, Summary};
-use crate::cli::error::CliError;
-use crate::cli::repository::cluster::api::{ApiServer, Kind};
 use crate::ids::account::{Issued, Served};
 use crate::ids::known::{Annotations, Known, LastSeen, in_status};
 use crate::ids::loss::Loss;
@@ -20,6 +18,8 @@ use crate::reconcile::schema::{contract, with_references};
 use crate::reconcile::{Connection, ObjectKey, key_of, subject_of};
 use crate::registry::BaseUrl;
 use crate::registry::archive::model::{Archived, ArchivedReference, id_space};
+use crate::repository::cluster::api::{ApiServer, Kind};
+use crate::repository::error::CliError;
 use crate::schema::CanonicalForm;
 
 pub struct RecordedVersions {

@@ -17,10 +17,10 @@ use crate::backup::store::error::StoreError;
 use crate::backup::store::followed::Followed;
 use crate::backup::store::keys::Identity;
 use crate::backup::store::series::{MANUAL_WRITER, SUFFIX, Series};
-use crate::cli::error::CliError;
 use crate::cli::output::message_line;
 use crate::ids::set::IdSet;
 use crate::ids::timeline::Record;
+use crate::repository::error::CliError;
 
 #[derive(clap::Args, Debug)]
 #[command(next_help_heading = "Object store")]

@@ -7,13 +7,13 @@ use serde::Serialize;
 use super::shared::TextReport;
 use crate::backup::store::followed::Followed;
 use crate::backup::store::series::Series;
-use crate::cli::error::CliError;
 use crate::ids::account::{Issued, account};
 use crate::ids::set::IdSet;
 use crate::ids::timeline::{Fate, Record};
 use crate::reconcile::Connection;
 use crate::reconcile::connection::id_check::compare::observe_backups;
 use crate::registry::archive::model::matches_any;
+use crate::repository::error::CliError;
 
 /// The value of `--missing`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]

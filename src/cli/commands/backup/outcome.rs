@@ -8,8 +8,8 @@ use crate::backup::restore::lost::dropped_from;
 use crate::backup::restore::plan::{Options, Plan};
 use crate::backup::restore::send::RestoreError;
 use crate::backup::restore::target::{Method, Target};
-use crate::cli::error::CliError;
 use crate::reconcile::Connection;
+use crate::repository::error::CliError;
 
 pub const EXIT_DONE: u8 = 0;
 pub const EXIT_BLOCKED: u8 = 1;

@@ -20,12 +20,12 @@ use crate::backup::restore::send::RestoreError;
 use crate::backup::restore::target::Method;
 use crate::backup::restore::topic;
 use crate::cli::connect::RegistryFlags;
-use crate::cli::error::CliError;
 use crate::cli::output;
 use crate::reconcile::Connection;
 use crate::registry::archive::model::matches_any;
 use crate::registry::archive::versions::Scan;
 use crate::registry::products::{Dialect, ImportMethod};
+use crate::repository::error::CliError;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, clap::ValueEnum)]
 enum RestoreFormat {

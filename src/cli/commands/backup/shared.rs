@@ -6,11 +6,11 @@ use indicatif::{ProgressBar, ProgressStyle};
 use serde_json::Value;
 
 use crate::backup::contents::Summary;
-use crate::cli::error::CliError;
 use crate::cli::output::{self, escape_controls_in_json, message_line};
 use crate::reconcile::Connection;
 use crate::registry::RegistryError;
 use crate::registry::archive::versions::ReadError;
+use crate::repository::error::CliError;
 
 /// The number of concurrent requests.
 pub const CONCURRENT_REQUESTS: usize = 8;

@@ -9,7 +9,6 @@ use super::shared::{
 };
 use crate::backup::capture::{Captured, capture};
 use crate::cli::connect::RegistryFlags;
-use crate::cli::error::CliError;
 use crate::ids::account::{Issued, account};
 use crate::ids::danger::Danger;
 use crate::ids::set::IdSet;
@@ -18,6 +17,7 @@ use crate::reconcile::Connection;
 use crate::reconcile::connection::findings::Findings;
 use crate::reconcile::connection::id_check::compare::observe_backups;
 use crate::registry::archive::versions::Scan;
+use crate::repository::error::CliError;
 
 #[derive(clap::Args, Debug)]
 pub struct BackupArguments {

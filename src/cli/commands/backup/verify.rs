@@ -12,9 +12,9 @@ use crate::backup::restore::lost::{configured_scopes, lost_settings};
 use crate::backup::restore::read::read_target;
 use crate::backup::restore::target::Method;
 use crate::cli::connect::RegistryFlags;
-use crate::cli::error::CliError;
 use crate::ids::account::Issued;
 use crate::registry::archive::versions::Scan;
+use crate::repository::error::CliError;
 
 #[derive(clap::Args, Debug)]
 pub struct VerifyArguments {

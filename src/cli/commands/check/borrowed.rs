@@ -6,13 +6,13 @@ use super::doubt::{Concern, Doubt};
 use super::environments::{Purpose, RenderedEnvironment};
 use super::{possible, unrendered};
 use crate::api::Follow;
-use crate::cli::codes;
 use crate::cli::output::report::Diagnostic;
-use crate::cli::repository::inventory::Inventory;
-use crate::cli::repository::past::revision::Revision;
-use crate::cli::repository::renderers::cached_tree::CachedTree;
-use crate::cli::repository::resources::catalog::Catalog;
-use crate::cli::repository::resources::resource::Resource;
+use crate::repository::codes;
+use crate::repository::inventory::Inventory;
+use crate::repository::past::revision::Revision;
+use crate::repository::renderers::cached_tree::CachedTree;
+use crate::repository::resources::catalog::Catalog;
+use crate::repository::resources::resource::Resource;
 
 /// The Schemas of an environment whose text depends on a file that no environment has. `files` are such resources.
 pub fn texts_from_outside(own: &[Rc<Resource>], context: &[Rc<Resource>], files: &[Rc<Resource>]) -> Vec<Doubt> {

@@ -7,17 +7,17 @@ use super::doubt::{Concern, Doubt};
 use super::flags::CheckArguments;
 use super::selection::select_environments;
 use super::unrendered::{self, file_skipped};
-use crate::cli::error::CliError;
 use crate::cli::output::report::Diagnostic;
-use crate::cli::repository::environments::discovery::Found;
-use crate::cli::repository::environments::earlier::{Counterpart, counterpart_of, is_same_environment};
-use crate::cli::repository::environments::relevance::Change;
-use crate::cli::repository::environments::render::{EnvironmentReader, Rendering};
-use crate::cli::repository::inventory::Inventory;
-use crate::cli::repository::renderers::cached_tree::CachedTree;
-use crate::cli::repository::renderers::definition::Environment;
-use crate::cli::repository::renderers::inputs::Inputs;
-use crate::cli::repository::renderers::selection::inputs_of;
+use crate::repository::environments::discovery::Found;
+use crate::repository::environments::earlier::{Counterpart, counterpart_of, is_same_environment};
+use crate::repository::environments::relevance::Change;
+use crate::repository::environments::render::{EnvironmentReader, Rendering};
+use crate::repository::error::CliError;
+use crate::repository::inventory::Inventory;
+use crate::repository::renderers::cached_tree::CachedTree;
+use crate::repository::renderers::definition::Environment;
+use crate::repository::renderers::inputs::Inputs;
+use crate::repository::renderers::selection::inputs_of;
 
 /// The environments of a command.
 #[derive(Default)]

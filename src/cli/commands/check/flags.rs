@@ -3,9 +3,9 @@
 use std::path::PathBuf;
 
 use crate::api::Level;
+use crate::cli::connect::ClusterFlags;
 use crate::cli::connect::RegistryFlags;
 use crate::cli::output::render::Format;
-use crate::cli::repository::cluster::ClusterFlags;
 use crate::cli::values;
 use crate::compat::model::profile::Profile;
 

@@ -2,10 +2,10 @@
 
 use super::environments::{Earlier, EnvironmentSearch, Environments, FormerEnvironment};
 use super::unrendered::{self, file_skipped};
-use crate::cli::error::CliError;
-use crate::cli::repository::environments::discovery::Found;
-use crate::cli::repository::environments::earlier::{Counterpart, counterpart_of, is_removed, is_same_environment};
-use crate::cli::repository::renderers::definition::Environment;
+use crate::repository::environments::discovery::Found;
+use crate::repository::environments::earlier::{Counterpart, counterpart_of, is_removed, is_same_environment};
+use crate::repository::error::CliError;
+use crate::repository::renderers::definition::Environment;
 
 impl EnvironmentSearch<'_> {
     /// Renders the environments that the change removes or renames. Warns of those that the base has gained since.

@@ -9,24 +9,24 @@ use super::environments::{Environments, Purpose};
 use super::flags::CheckArguments;
 use super::unrendered::{all_text, file_skipped};
 use crate::api::Level;
-use crate::cli::codes;
 use crate::cli::output::report::{Diagnostic, Severity};
-use crate::cli::repository::coverage::judged::JudgedTexts;
-use crate::cli::repository::coverage::levels::{UnreadLevel, unread_levels};
-use crate::cli::repository::coverage::policies::declares_policies;
-use crate::cli::repository::coverage::revisions::changed_revisions;
-use crate::cli::repository::coverage::texts::{
+use crate::cli::verdict::in_place::{InPlaceComparison, finding_for_text};
+use crate::repository::codes;
+use crate::repository::coverage::judged::JudgedTexts;
+use crate::repository::coverage::levels::{UnreadLevel, unread_levels};
+use crate::repository::coverage::policies::declares_policies;
+use crate::repository::coverage::revisions::changed_revisions;
+use crate::repository::coverage::texts::{
     Unjudged, declared_kinds, declares_our_kinds, has_lost_a_text, may_be_deployed, unjudged_texts,
 };
-use crate::cli::repository::environments::relevance::Change;
-use crate::cli::repository::formats::file_names::{is_candidate, is_schema_name};
-use crate::cli::repository::inventory::{FileState, Inventory};
-use crate::cli::repository::paths;
-use crate::cli::repository::renderers::chart;
-use crate::cli::repository::renderers::inputs::Inputs;
-use crate::cli::repository::renderers::selection::inputs_of;
-use crate::cli::repository::renderers::values_files::keys_in_templates;
-use crate::cli::verdict::in_place::{InPlaceComparison, finding_for_text};
+use crate::repository::environments::relevance::Change;
+use crate::repository::formats::file_names::{is_candidate, is_schema_name};
+use crate::repository::inventory::{FileState, Inventory};
+use crate::repository::paths;
+use crate::repository::renderers::chart;
+use crate::repository::renderers::inputs::Inputs;
+use crate::repository::renderers::selection::inputs_of;
+use crate::repository::renderers::values_files::keys_in_templates;
 
 const RENDERING_ADVICE: &str =
     "list an environment in registrar.yaml that renders it, pass both renderings with --against, or exclude the file";

@@ -20,14 +20,14 @@ use std::collections::HashSet;
 
 use self::flags::CheckArguments;
 use self::review::Review;
-use crate::cli::error::CliError;
 use crate::cli::output;
 use crate::cli::output::render::render_report;
 use crate::cli::output::report::{Diagnostic, Report};
-use crate::cli::repository::paths;
-use crate::cli::repository::tree::disk::Disk;
 use crate::cli::verdict::{file_outcomes, warnings};
 use crate::compat::diff::listed;
+use crate::repository::error::CliError;
+use crate::repository::paths;
+use crate::repository::tree::disk::Disk;
 
 pub fn run(arguments: &CheckArguments, is_plan: bool) -> Result<u8, CliError> {
     let disk = Disk::excluding_path(arguments.against.as_deref().map(paths::absolute));

@@ -3,9 +3,9 @@
 use std::path::Path;
 
 use super::unrendered::file_skipped;
-use crate::cli::codes;
 use crate::cli::output::report::{Action, Diagnostic, Entry, Report};
-use crate::cli::repository::resources::resource::Resource;
+use crate::repository::codes;
+use crate::repository::resources::resource::Resource;
 
 /// The warnings that say that a change takes something away.
 const LOSSES: [&str; 3] = [codes::LEVEL_LOOSENED, codes::SUBJECT_DELETED, codes::SUBJECT_CHANGED];

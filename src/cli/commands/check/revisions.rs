@@ -4,14 +4,14 @@ use std::collections::HashMap;
 use std::path::PathBuf;
 
 use super::flags::CheckArguments;
-use crate::cli::error::CliError;
-use crate::cli::repository::inventory::Inventory;
-use crate::cli::repository::inventory::reader::FileClassifier;
-use crate::cli::repository::past::origin::Origin;
-use crate::cli::repository::scope::Scope;
-use crate::cli::repository::tree::changes::Changes;
-use crate::cli::repository::tree::disk::Disk;
-use crate::cli::repository::tree::git;
+use crate::repository::error::CliError;
+use crate::repository::inventory::Inventory;
+use crate::repository::inventory::reader::FileClassifier;
+use crate::repository::past::origin::Origin;
+use crate::repository::scope::Scope;
+use crate::repository::tree::changes::Changes;
+use crate::repository::tree::disk::Disk;
+use crate::repository::tree::git;
 
 pub struct Revisions {
     pub files: Inventory,

@@ -3,9 +3,9 @@
 use std::path::Path;
 
 use super::flags::CheckArguments;
-use crate::cli::error::CliError;
-use crate::cli::repository::paths;
-use crate::cli::repository::renderers::definition::Environment;
+use crate::repository::error::CliError;
+use crate::repository::paths;
+use crate::repository::renderers::definition::Environment;
 
 pub fn select_environments<'a>(
     arguments: &CheckArguments,

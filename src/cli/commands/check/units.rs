@@ -5,19 +5,19 @@ use std::rc::Rc;
 use super::environments::{Purpose, RenderedEnvironment};
 use super::flags::CheckArguments;
 use crate::cli::connect::block_on;
-use crate::cli::error::CliError;
-use crate::cli::repository::environments::render::Rendering;
-use crate::cli::repository::inventory::Inventory;
-use crate::cli::repository::past::base::Base;
-use crate::cli::repository::past::departures::Departure;
-use crate::cli::repository::past::loader::Loader;
-use crate::cli::repository::past::merge;
-use crate::cli::repository::past::origin::Origin;
-use crate::cli::repository::past::revision::Revision;
-use crate::cli::repository::paths;
-use crate::cli::repository::resources::context::{Group, related_resources};
-use crate::cli::repository::resources::place::Place;
-use crate::cli::repository::resources::resource::Resource;
+use crate::repository::environments::render::Rendering;
+use crate::repository::error::CliError;
+use crate::repository::inventory::Inventory;
+use crate::repository::past::base::Base;
+use crate::repository::past::departures::Departure;
+use crate::repository::past::loader::Loader;
+use crate::repository::past::merge;
+use crate::repository::past::origin::Origin;
+use crate::repository::past::revision::Revision;
+use crate::repository::paths;
+use crate::repository::resources::context::{Group, related_resources};
+use crate::repository::resources::place::Place;
+use crate::repository::resources::resource::Resource;
 
 /// One rendered environment, or the files outside all of them.
 pub struct ReviewUnit {
@@ -172,7 +172,7 @@ impl UnitBuilder<'_> {
         mut loader: Loader,
     ) -> Result<ReviewUnit, CliError> {
         if self.arguments.cluster.cluster {
-            let cluster = block_on(self.arguments.cluster.read(&head.resources, None))?;
+            let cluster = block_on(self.arguments.cluster.reader().read(&head.resources, None))?;
             head.resources = cluster.apply_cluster_state(&head.resources);
             loader.cluster = Some(Rc::new(cluster));
         }

@@ -4,20 +4,20 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use super::doubt::{Concern, Doubt};
-use crate::cli::codes;
-use crate::cli::error::CliError;
 use crate::cli::output::report::Diagnostic;
-use crate::cli::repository::environments::discovery::Found;
-use crate::cli::repository::environments::relevance::Change;
-use crate::cli::repository::environments::unchecked::{UncheckedChange, files_with_levels, find_unchecked_change};
-use crate::cli::repository::formats::level_words::find_levels;
-use crate::cli::repository::formats::pinpoint::Location;
-use crate::cli::repository::paths;
-use crate::cli::repository::renderers::cached_tree::CachedTree;
-use crate::cli::repository::renderers::definition::{Environment, Settings};
-use crate::cli::repository::renderers::inputs::Inputs;
-use crate::cli::repository::renderers::selection::inputs_of;
 use crate::compat::diff::listed;
+use crate::repository::codes;
+use crate::repository::environments::discovery::Found;
+use crate::repository::environments::relevance::Change;
+use crate::repository::environments::unchecked::{UncheckedChange, files_with_levels, find_unchecked_change};
+use crate::repository::error::CliError;
+use crate::repository::formats::level_words::find_levels;
+use crate::repository::formats::pinpoint::Location;
+use crate::repository::paths;
+use crate::repository::renderers::cached_tree::CachedTree;
+use crate::repository::renderers::definition::{Environment, Settings};
+use crate::repository::renderers::inputs::Inputs;
+use crate::repository::renderers::selection::inputs_of;
 
 pub const LISTING_ADVICE: &str = "list it under environments in registrar.yaml, and use --render";
 

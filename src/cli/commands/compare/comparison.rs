@@ -1,8 +1,6 @@
 //! Assesses two schemas and locates the findings in their files. No IO.
 
 use crate::api::{Level, SchemaType};
-use crate::cli::repository::formats::pinpoint::{self, Location};
-use crate::cli::repository::formats::source::Source;
 use crate::compat::advice::{self, Advice, Reply};
 use crate::compat::assess::{Assessed, Assessment, Detail, Request, Versions, assess};
 use crate::compat::explain::locate::{Located, Side, locate_all};
@@ -14,6 +12,8 @@ use crate::compat::model::finding::Finding;
 use crate::compat::model::levels::{Verdict, Violation};
 use crate::compat::model::profile::{Policy, Profile};
 use crate::compat::verdicts::{Answer, Past};
+use crate::repository::formats::pinpoint::{self, Location};
+use crate::repository::formats::source::Source;
 use crate::schema::{CanonicalForm, Reading, Reference, TextError, Version, is_plainly_another_type};
 
 /// The name of the older schema in messages.

@@ -6,10 +6,10 @@ use annotate_snippets::{Annotation, AnnotationKind, Group, Level, Renderer, Snip
 
 use super::comparison::ExplainedFinding;
 use crate::cli::output::{Terminal, message_line, replace_control_characters};
-use crate::cli::repository::formats::pinpoint::Location;
-use crate::cli::repository::formats::source::Source;
 use crate::compat::advice::Advice;
 use crate::compat::explain::locate::{Located, Side};
+use crate::repository::formats::pinpoint::Location;
+use crate::repository::formats::source::Source;
 
 /// The maximum length of an underline.
 const MAX_UNDERLINED: usize = 80;

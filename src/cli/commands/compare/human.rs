@@ -9,12 +9,12 @@ use super::comparison::{Comparison, ComparisonOptions, ExplainedFinding};
 use super::diagnostic::ExcerptRenderer;
 use crate::api::Level;
 use crate::cli::output::{Terminal, message_line};
-use crate::cli::repository::formats::source::Source;
 use crate::compat::advice::Code;
 use crate::compat::explain::locate::Side;
 use crate::compat::model::direction::{Direction, UpgradeOrder};
 use crate::compat::model::levels::directions;
 use crate::compat::verdicts::Answer;
+use crate::repository::formats::source::Source;
 
 /// The number of differences shown. `-o json` lists all.
 const MAX_SHOWN_LENGTH: usize = 50;

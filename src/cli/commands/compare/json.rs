@@ -8,12 +8,12 @@ use super::comparison::{Comparison, ComparisonOptions, ExplainedFinding};
 use super::verdict::{self, VerdictName};
 use crate::api::{Level, SchemaType};
 use crate::cli::output::{escape_controls_in_json, message_line};
-use crate::cli::repository::formats::pinpoint::Location;
-use crate::cli::repository::formats::position::Lines;
-use crate::cli::repository::formats::source::Source;
 use crate::compat::advice::{Advice, Code};
 use crate::compat::explain::locate::Side;
 use crate::compat::model::direction::UpgradeOrder;
+use crate::repository::formats::pinpoint::Location;
+use crate::repository::formats::position::Lines;
+use crate::repository::formats::source::Source;
 
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]

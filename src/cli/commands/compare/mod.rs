@@ -16,14 +16,14 @@ use clap::ValueEnum;
 
 use crate::cli::counterexample::{DecodingSide, SearchBudget};
 use crate::cli::output::{self, Terminal, message_line};
-use crate::cli::repository::formats::plain::{PlainFile, SchemaBody};
-use crate::cli::repository::formats::source::{self, ComparedFiles, NamedFile, Source};
-use crate::cli::repository::inventory::Inventory;
-use crate::cli::repository::paths;
-use crate::cli::repository::references::imports::ImportIndex;
-use crate::cli::repository::scope::Scope;
-use crate::cli::repository::tree::disk::Disk;
 use crate::cli::values;
+use crate::repository::formats::plain::{PlainFile, SchemaBody};
+use crate::repository::formats::source::{self, ComparedFiles, NamedFile, Source};
+use crate::repository::inventory::Inventory;
+use crate::repository::paths;
+use crate::repository::references::imports::ImportIndex;
+use crate::repository::scope::Scope;
+use crate::repository::tree::disk::Disk;
 
 use crate::api::{Level, SchemaType};
 use crate::compat::advice::Code;

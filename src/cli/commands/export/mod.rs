@@ -11,16 +11,16 @@ use wildmatch::WildMatch;
 
 use crate::api::{Reason, SubjectConfigSpec};
 use crate::cli::connect::RegistryFlags;
-use crate::cli::error::CliError;
 use crate::cli::output::{self, files, message_line};
-use crate::cli::repository::formats::validate::{API_VERSION, Validator, remove_null_fields};
-use crate::cli::repository::project::resource_name;
 use crate::reconcile::connection::session::Session;
 use crate::reconcile::failure::RegistryFailure;
 use crate::reconcile::settings::found;
 use crate::registry::admin::{Scope, Section};
 use crate::registry::settings::Settings;
 use crate::registry::{Stored, StoredReference};
+use crate::repository::error::CliError;
+use crate::repository::formats::validate::{API_VERSION, Validator, remove_null_fields};
+use crate::repository::project::resource_name;
 use crate::schema::{CanonicalForm, Subject, Version};
 
 #[derive(clap::Args, Debug)]

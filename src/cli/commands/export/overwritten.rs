@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use crate::cli::repository::formats::document::parse_values;
+use crate::repository::formats::document::parse_values;
 
 /// The fields that an export takes from the registry, so that replacing them is its purpose.
 const FROM_THE_REGISTRY: [&str; 2] = ["spec.schema", "spec.schemaType"];

@@ -7,23 +7,23 @@ use std::rc::Rc;
 
 use self::matrix::Matrix;
 use crate::cli::connect::RegistryFlags;
-use crate::cli::error::CliError;
 use crate::cli::output::{self, files};
-use crate::cli::repository::inventory::Inventory;
-use crate::cli::repository::inventory::reader::FileClassifier;
-use crate::cli::repository::past::lineage::{self, HistoryDepth, HistorySearch};
-use crate::cli::repository::past::loader::Loader;
-use crate::cli::repository::past::revision::{Revision, RevisionPair};
-use crate::cli::repository::past::search::SHALLOW_CLONE_ERROR;
-use crate::cli::repository::paths;
-use crate::cli::repository::scope::Scope;
-use crate::cli::repository::tree::commit::Commit;
-use crate::cli::repository::tree::disk::Disk;
-use crate::cli::repository::tree::git;
 use crate::cli::values;
 use crate::compat::assess::Versions;
 use crate::compat::model::profile::{CONFLUENT_8_3, Profile};
 use crate::reconcile::history::{self, History};
+use crate::repository::error::CliError;
+use crate::repository::inventory::Inventory;
+use crate::repository::inventory::reader::FileClassifier;
+use crate::repository::past::lineage::{self, HistoryDepth, HistorySearch};
+use crate::repository::past::loader::Loader;
+use crate::repository::past::revision::{Revision, RevisionPair};
+use crate::repository::past::search::SHALLOW_CLONE_ERROR;
+use crate::repository::paths;
+use crate::repository::scope::Scope;
+use crate::repository::tree::commit::Commit;
+use crate::repository::tree::disk::Disk;
+use crate::repository::tree::git;
 use crate::schema::{Reading, Subject};
 
 #[derive(clap::Args, Debug)]

@@ -8,9 +8,9 @@ use super::registered::{self, Registered};
 use super::rules::SubjectRule;
 use crate::api::{Level, SchemaType};
 use crate::cli::connect::{RegistryFlags, block_on};
-use crate::cli::error::CliError;
-use crate::cli::repository::project::{RuleReference, names_a_subject};
 use crate::registry::StoredReference;
+use crate::repository::error::CliError;
+use crate::repository::project::{RuleReference, names_a_subject};
 use crate::schema::protobuf::is_built_in_file;
 
 /// The most lines of one list in the report. A shared registry has thousands of other teams' subjects.

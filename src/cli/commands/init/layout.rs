@@ -11,15 +11,15 @@ use super::rules::{Member, SubjectRule, format_rules, idl_rules, subject_rules};
 use super::survey::{ExistingResources, File, relative_path_text, schema_files, schemas_in};
 use super::unrelated;
 use crate::api::{Level, SchemaType};
-use crate::cli::error::CliError;
-use crate::cli::repository::environments::suggestion::{self, Suggestion};
-use crate::cli::repository::formats::source::extension;
-use crate::cli::repository::paths;
-use crate::cli::repository::project::FILE_NAME;
-use crate::cli::repository::references::buf::Modules;
-use crate::cli::repository::renderers::definition::Environment;
-use crate::cli::repository::tree::Tree;
-use crate::cli::repository::tree::disk::{Disk, is_hidden};
+use crate::repository::environments::suggestion::{self, Suggestion};
+use crate::repository::error::CliError;
+use crate::repository::formats::source::extension;
+use crate::repository::paths;
+use crate::repository::project::FILE_NAME;
+use crate::repository::references::buf::Modules;
+use crate::repository::renderers::definition::Environment;
+use crate::repository::tree::Tree;
+use crate::repository::tree::disk::{Disk, is_hidden};
 
 /// Directories whose schemas are usually not meant for a registry.
 const NON_SOURCE_FOLDERS: [&str; 9] =

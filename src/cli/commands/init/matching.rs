@@ -6,10 +6,10 @@ use std::path::PathBuf;
 use std::rc::Rc;
 
 use crate::api::{Level, SchemaType};
-use crate::cli::repository::formats::plain::SchemaBody;
-use crate::cli::repository::paths;
-use crate::cli::repository::project::names_a_subject;
 use crate::registry::StoredReference;
+use crate::repository::formats::plain::SchemaBody;
+use crate::repository::paths;
+use crate::repository::project::names_a_subject;
 use crate::schema::Version;
 
 /// Directories whose schemas are usually copies, or not meant for a registry.

@@ -19,14 +19,14 @@ use std::path::{Path, PathBuf};
 use self::adoption::{Adoption, RegistrySource};
 use self::layout::Layout;
 use crate::cli::connect::RegistryFlags;
-use crate::cli::error::CliError;
 use crate::cli::output::{self, message_line};
-use crate::cli::repository::paths;
-use crate::cli::repository::project::FILE_NAME;
-use crate::cli::repository::scope::Scope;
-use crate::cli::repository::tree::Listing;
-use crate::cli::repository::tree::disk::Disk;
-use crate::cli::repository::tree::git;
+use crate::repository::error::CliError;
+use crate::repository::paths;
+use crate::repository::project::FILE_NAME;
+use crate::repository::scope::Scope;
+use crate::repository::tree::Listing;
+use crate::repository::tree::disk::Disk;
+use crate::repository::tree::git;
 
 #[derive(clap::Args, Debug)]
 // A variable that was set for other commands must not change what a plain `init` writes.

@@ -7,11 +7,11 @@ use regex::Regex;
 
 use super::survey::File;
 use crate::api::SchemaType;
-use crate::cli::repository::formats::source::extension;
-use crate::cli::repository::paths;
-use crate::cli::repository::project::names_a_subject;
-use crate::cli::repository::tree::disk::Disk;
-use crate::cli::repository::tree::{Listing, Tree};
+use crate::repository::formats::source::extension;
+use crate::repository::paths;
+use crate::repository::project::names_a_subject;
+use crate::repository::tree::disk::Disk;
+use crate::repository::tree::{Listing, Tree};
 
 /// The files that a description reaches by `$ref`, and the YAML in its folder. A file that names a draft of JSON Schema
 /// or a subject is not among them.

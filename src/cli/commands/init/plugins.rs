@@ -6,10 +6,10 @@ use std::path::{Path, PathBuf};
 use regex::Regex;
 
 use crate::api::Level;
-use crate::cli::repository::formats::file_names::is_candidate;
-use crate::cli::repository::paths;
-use crate::cli::repository::tree::disk::Disk;
-use crate::cli::repository::tree::{Listing, Tree};
+use crate::repository::formats::file_names::is_candidate;
+use crate::repository::paths;
+use crate::repository::tree::disk::Disk;
+use crate::repository::tree::{Listing, Tree};
 
 /// The name under which Maven's plugin sets the registry's global level.
 const GLOBAL_SUBJECT: &str = "__GLOBAL";

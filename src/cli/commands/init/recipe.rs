@@ -7,10 +7,10 @@ use super::matching::SchemaFile;
 use super::rules::SubjectRule;
 use super::survey::{File, relative_path_text};
 use crate::api::SchemaType;
-use crate::cli::repository::formats::plain::PlainFile;
-use crate::cli::repository::references::imports::ImportIndex;
 use crate::compat::diff::listed;
 use crate::reconcile::producer::java_strings::has_java_strings;
+use crate::repository::formats::plain::PlainFile;
+use crate::repository::references::imports::ImportIndex;
 use crate::schema::protobuf::is_built_in_file;
 
 const LOOK_UP: &str = "auto.register.schemas=false";

@@ -8,7 +8,6 @@ use futures::{StreamExt, TryStreamExt, stream};
 use super::generated_avro::AvroFiles;
 use super::matching::{Match, Normalization, RegisteredSubject, SchemaFile};
 use crate::api::{Level, SchemaType};
-use crate::cli::error::CliError;
 use crate::cli::output::progress_bar;
 use crate::reconcile::common::naming::record_name;
 use crate::reconcile::history::MAX_VERSIONS;
@@ -16,6 +15,7 @@ use crate::reconcile::schema::references_of;
 use crate::reconcile::{Connection, Result as RegistryResult, Session};
 use crate::registry::archive::model::matches_any;
 use crate::registry::{Candidate, Lookup, Stored, StoredReference, Submission};
+use crate::repository::error::CliError;
 use crate::schema::spelling::depends_on_normalization;
 use crate::schema::{CanonicalForm, Subject, Version};
 

@@ -7,8 +7,8 @@ use wildmatch::WildMatch;
 
 use super::matching::SchemaFile;
 use crate::api::{Level, SchemaType};
-use crate::cli::repository::paths;
-use crate::cli::repository::project::{RuleReference, names_a_subject};
+use crate::repository::paths;
+use crate::repository::project::{RuleReference, names_a_subject};
 
 /// The most files that get their own subject rule. More rules would make registrar.yaml hard to read.
 const MAX_FILES_WITH_RULES: usize = 50;

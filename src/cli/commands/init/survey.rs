@@ -5,20 +5,20 @@ use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
 use super::matching::SchemaFile;
-use crate::cli::error::CliError;
-use crate::cli::repository::formats::file_names::is_candidate;
-use crate::cli::repository::formats::plain::SchemaBody;
-use crate::cli::repository::formats::source::extension;
-use crate::cli::repository::inventory::FileState;
-use crate::cli::repository::inventory::Inventory;
-use crate::cli::repository::inventory::classify::{FileContent, Hint};
-use crate::cli::repository::inventory::reader::FileClassifier;
-use crate::cli::repository::paths;
-use crate::cli::repository::project::is_generated;
-use crate::cli::repository::resources::resource::Role;
-use crate::cli::repository::scope::Scope;
-use crate::cli::repository::tree::disk::Disk;
-use crate::cli::repository::tree::{Listing, Tree};
+use crate::repository::error::CliError;
+use crate::repository::formats::file_names::is_candidate;
+use crate::repository::formats::plain::SchemaBody;
+use crate::repository::formats::source::extension;
+use crate::repository::inventory::FileState;
+use crate::repository::inventory::Inventory;
+use crate::repository::inventory::classify::{FileContent, Hint};
+use crate::repository::inventory::reader::FileClassifier;
+use crate::repository::paths;
+use crate::repository::project::is_generated;
+use crate::repository::resources::resource::Role;
+use crate::repository::scope::Scope;
+use crate::repository::tree::disk::Disk;
+use crate::repository::tree::{Listing, Tree};
 
 /// A schema file.
 pub struct File {

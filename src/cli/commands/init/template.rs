@@ -7,7 +7,7 @@ use super::layout::Layout;
 use super::rules::SubjectRule;
 use super::survey::relative_path_text;
 use crate::cli::output::escape_controls_in_json;
-use crate::cli::repository::renderers::definition::Environment;
+use crate::repository::renderers::definition::Environment;
 
 /// Quotes text as a JSON string, which is valid YAML, so that no file name is read as syntax.
 fn quoted(text: &str) -> String {

@@ -5,9 +5,9 @@ use std::path::{Path, PathBuf};
 
 use super::survey::{ExistingResources, File};
 use crate::api::SchemaType;
-use crate::cli::repository::formats::plain::SchemaBody;
-use crate::cli::repository::paths;
-use crate::cli::repository::project::names_a_subject;
+use crate::repository::formats::plain::SchemaBody;
+use crate::repository::paths;
+use crate::repository::project::names_a_subject;
 
 const GRPC: &str = "it belongs to a gRPC service; remove it from exclude if it is also sent to Kafka";
 const NO_SUBJECT: &str = "nothing ties this JSON Schema to a subject; remove it from exclude if it has one";

@@ -8,22 +8,22 @@ use std::rc::Rc;
 
 use self::table::{Column, Table};
 use crate::api::{SchemaConsumer, condition, find_condition};
+use crate::cli::connect::ClusterFlags;
 use crate::cli::connect::RegistryFlags;
-use crate::cli::error::CliError;
 use crate::cli::output::{self, files};
-use crate::cli::repository::cluster::ClusterFlags;
-use crate::cli::repository::formats::document::KINDS;
-use crate::cli::repository::formats::validate::Validator;
-use crate::cli::repository::inventory::reader::FileClassifier;
-use crate::cli::repository::inventory::{FileState, Inventory};
-use crate::cli::repository::past::revision::{Revision, require_registry, select_registry};
-use crate::cli::repository::resources::catalog::{Catalog, Snapshot};
-use crate::cli::repository::resources::consumers::NoReader;
-use crate::cli::repository::resources::deployed;
-use crate::cli::repository::resources::resource::{Resource, Role};
-use crate::cli::repository::scope::Scope;
-use crate::cli::repository::tree::disk::Disk;
 use crate::reconcile::consumer::source::Source;
+use crate::repository::error::CliError;
+use crate::repository::formats::document::KINDS;
+use crate::repository::formats::validate::Validator;
+use crate::repository::inventory::reader::FileClassifier;
+use crate::repository::inventory::{FileState, Inventory};
+use crate::repository::past::revision::{Revision, require_registry, select_registry};
+use crate::repository::resources::catalog::{Catalog, Snapshot};
+use crate::repository::resources::consumers::NoReader;
+use crate::repository::resources::deployed;
+use crate::repository::resources::resource::{Resource, Role};
+use crate::repository::scope::Scope;
+use crate::repository::tree::disk::Disk;
 use crate::schema::Subject;
 
 #[derive(clap::Args, Debug)]
@@ -149,7 +149,7 @@ impl UsageArguments {
             ));
         }
         if self.cluster.cluster {
-            let cluster = self.cluster.read(&inventory.resources, Some(subject)).await?;
+            let cluster = self.cluster.reader().read(&inventory.resources, Some(subject)).await?;
             inventory.resources = cluster.apply_cluster_state(&inventory.resources);
             cluster.add_cluster_resources(&mut inventory.resources, &[]);
             notes.extend(cluster.notes);

@@ -2,14 +2,14 @@
 
 use std::rc::Rc;
 
-use crate::cli::error::CliError;
-use crate::cli::repository::resources::catalog::Catalog;
-use crate::cli::repository::resources::resource::Resource;
 use crate::reconcile::Session;
 use crate::reconcile::consumer::source::Source;
 use crate::reconcile::history::references;
 use crate::reconcile::schema::references::pinned_version;
 use crate::registry::{Stored, StoredReference};
+use crate::repository::error::CliError;
+use crate::repository::resources::catalog::Catalog;
+use crate::repository::resources::resource::Resource;
 use crate::schema::{CanonicalForm, Reading, Subject, Version};
 
 /// The subject's latest version, and its name.

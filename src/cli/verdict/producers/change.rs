@@ -4,10 +4,6 @@ use serde_json::Value;
 
 use super::files::declared_settings;
 use crate::api::{AdviceStatus, SchemaSpec, SchemaType};
-use crate::cli::repository::past::lineage::Version;
-use crate::cli::repository::past::revision::{PlacedSchema, is_new_version};
-use crate::cli::repository::past::schema_past::SchemaPast;
-use crate::cli::repository::resources::catalog::{Snapshot, is_same_stored_schema};
 use crate::reconcile::producer::java_strings::{change_of_java_strings, has_java_strings};
 use crate::reconcile::producer::obstacle::Obstacle;
 use crate::reconcile::producer::running_builds::{
@@ -18,6 +14,10 @@ use crate::reconcile::schema::references::pinned_version;
 use crate::reconcile::schema::report::advice::{BEHIND_EFFECT, REFERENCE_BEHIND, plain};
 use crate::registry::contract::normalized;
 use crate::registry::settings::Settings;
+use crate::repository::past::lineage::Version;
+use crate::repository::past::revision::{PlacedSchema, is_new_version};
+use crate::repository::past::schema_past::SchemaPast;
+use crate::repository::resources::catalog::{Snapshot, is_same_stored_schema};
 use crate::schema::spelling::{depends_on_normalization, is_spelled_alike};
 
 pub struct Change<'a> {

@@ -1,10 +1,6 @@
 //! The obstacles that the files of one revision show.
 
 use crate::api::{Schema, SchemaType};
-use crate::cli::repository::past::revision::PlacedSchema;
-use crate::cli::repository::project::Normalize;
-use crate::cli::repository::resources::catalog::Snapshot;
-use crate::cli::repository::resources::resource::Role;
 use crate::cli::verdict::levels;
 use crate::reconcile::history::references::Named;
 use crate::reconcile::producer::java_strings::has_java_strings;
@@ -14,6 +10,10 @@ use crate::reconcile::producer::running_builds::normalizes;
 use crate::reconcile::settings;
 use crate::registry::settings::Settings;
 use crate::registry::{Stored, StoredReference};
+use crate::repository::past::revision::PlacedSchema;
+use crate::repository::project::Normalize;
+use crate::repository::resources::catalog::Snapshot;
+use crate::repository::resources::resource::Role;
 use crate::schema::spelling::depends_on_normalization;
 
 pub fn predicted_obstacles(placed: &PlacedSchema, snapshot: &Snapshot, is_on_confluent: bool) -> Vec<Obstacle> {

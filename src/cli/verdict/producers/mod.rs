@@ -13,14 +13,14 @@ use super::levels;
 use super::preflight::CheckedResources;
 use crate::api::{AdviceStatus, ImplementationChoice};
 use crate::cli::output::report::{Action, Diagnostic, Entry};
-use crate::cli::repository::past::revision::PlacedSchema;
-use crate::cli::repository::past::schema_past::SchemaPast;
-use crate::cli::repository::resources::resource::{ResourceId, Role};
 use crate::compat::advice::Code;
 use crate::compat::diff::listed;
 use crate::compat::model::profile::Profile;
 use crate::reconcile::producer::obstacle::Obstacle;
 use crate::reconcile::schema::report::advice::{REFERENCE_BEHIND, acknowledges, is_about_a_gap};
+use crate::repository::past::revision::PlacedSchema;
+use crate::repository::past::schema_past::SchemaPast;
+use crate::repository::resources::resource::{ResourceId, Role};
 
 pub struct ProducerAdvice {
     profile: &'static Profile,

@@ -1,10 +1,10 @@
 //! A plain file has no spec, so its remedies name the lines of registrar.yaml.
 
 use crate::api::{AdviceStatus, SchemaType};
-use crate::cli::repository::formats::plain::PlainFile;
-use crate::cli::repository::past::revision::PlacedSchema;
-use crate::cli::repository::project::{Normalize, Project};
 use crate::reconcile::producer::obstacle::Obstacle;
+use crate::repository::formats::plain::PlainFile;
+use crate::repository::past::revision::PlacedSchema;
+use crate::repository::project::{Normalize, Project};
 
 pub fn advice(obstacle: &Obstacle, placed: &PlacedSchema) -> AdviceStatus {
     match remedy_in_project(obstacle, placed) {

@@ -1,0 +1,125 @@
+//! What Flux's Kustomization and HelmRelease apply.
+
+use std::path::PathBuf;
+
+use serde_json::{Map, Value};
+
+use super::surroundings::{Applied, Surroundings, items, name_in, scalar_text};
+use crate::repository::formats::variables::Variables;
+use crate::repository::renderers::chart;
+use crate::repository::renderers::definition::{Environment, Settings};
+use crate::repository::renderers::kustomization::may_patch_our_resources;
+
+pub fn kustomization(object: &Value, surroundings: &Surroundings<'_>) -> Option<Applied> {
+    let spec = &object["spec"];
+    let directory = source_directory(&spec["sourceRef"], spec["path"].as_str().unwrap_or_default(), surroundings)?;
+    let mut fields = Map::new();
+    for (field, key) in [("targetNamespace", "namespace"), ("namePrefix", "namePrefix"), ("nameSuffix", "nameSuffix")] {
+        fields.extend(name_in(&spec[field]).map(|name| (key.to_owned(), name.into())));
+    }
+    let exists = |component: &&Value| {
+        let path = surroundings.path_in_repository(&directory, component.as_str().unwrap_or_default());
+        spec["ignoreMissingComponents"] != true
+            || path.is_some_and(|path| surroundings.files.kustomization(&path).is_some())
+    };
+    let components: Vec<_> = items(&spec["components"]).filter(exists).cloned().collect();
+    for (key, list) in [("components", components), ("patches", items(&spec["patches"]).cloned().collect())] {
+        fields.extend((!list.is_empty()).then(|| (key.to_owned(), list.into())));
+    }
+    let variables = spec["postBuild"].is_object().then(|| variables_of(&spec["postBuild"], surroundings));
+    let generates_kustomization = surroundings.files.kustomization(&directory).is_none();
+    let settings = Settings { kustomization: fields, generates_kustomization, variables, ..Settings::default() };
+    let has_old_patches =
+        ["patchesStrategicMerge", "patchesJson6902"].iter().any(|key| may_patch_our_resources(&spec[key].to_string()));
+    Some(Applied {
+        source: name_in(&spec["sourceRef"]["name"]),
+        has_unapplied_patches: has_old_patches,
+        may_be_elsewhere: may_be_elsewhere(&spec["sourceRef"], surroundings),
+        ..Applied::new(Environment { kustomize: Some(directory), settings, ..Environment::default() })
+    })
+}
+
+/// Later sources win, and `substitute` wins over all of them.
+fn variables_of(post_build: &Value, surroundings: &Surroundings<'_>) -> Variables {
+    let mut variables = Variables { is_complete: true, ..Variables::default() };
+    for reference in items(&post_build["substituteFrom"]) {
+        let data = surroundings.data_of(reference);
+        variables.is_complete &= data.is_some();
+        // Flux removes the line breaks from a value.
+        variables.values.extend(data.into_iter().flatten().map(|(name, value)| (name, value.replace('\n', ""))));
+    }
+    let inline = post_build["substitute"].as_object().into_iter().flatten();
+    variables.values.extend(inline.map(|(name, value)| (name.clone(), scalar_text(value).replace('\n', ""))));
+    variables
+}
+
+pub fn helm_release(object: &Value, surroundings: &Surroundings<'_>) -> Option<Applied> {
+    let (spec, template) = (&object["spec"], &object["spec"]["chart"]["spec"]);
+    let chart = source_directory(&template["sourceRef"], template["chart"].as_str()?, surroundings)
+        .filter(|chart| surroundings.files.has_file(&chart.join(chart::FILE_NAME)))?;
+    let named = items(&template["valuesFiles"]).chain([&template["valuesFile"]]).filter_map(Value::as_str);
+    let mut values: Vec<_> =
+        named.filter_map(|file| surroundings.path_in_repository(&surroundings.repository.top, file)).collect();
+    values.retain(|file| template["ignoreMissingValuesFiles"] != true || surroundings.files.has_file(file));
+
+    let mut settings = Settings { replaces_default_values: !values.is_empty(), ..Settings::default() };
+    let mut missing_values = Vec::new();
+    for reference in items(&spec["valuesFrom"]) {
+        let key = reference["valuesKey"].as_str().unwrap_or("values.yaml");
+        let found = surroundings.data_of(reference).into_iter().flatten().find(|(name, _)| name == key);
+        match (found, reference["targetPath"].as_str()) {
+            (Some((_, text)), Some(path)) => settings.parameters.push(parameter_for_target(path, &text)),
+            (Some((_, text)), None) => settings.values.push(text),
+            (None, _) => missing_values.push(format!("{} {}", scalar_text(&reference["kind"]), reference["name"])),
+        }
+    }
+    settings.values.extend(spec["values"].is_object().then(|| spec["values"].to_string()));
+
+    let name = name_in(&object["metadata"]["name"])?;
+    let target = name_in(&spec["targetNamespace"]);
+    let default_release = target.as_ref().map_or(name.clone(), |target| format!("{target}-{name}"));
+    let environment = Environment {
+        chart: Some(chart),
+        values,
+        release: name_in(&spec["releaseName"]).or(Some(default_release)),
+        namespace: target.or_else(|| name_in(&object["metadata"]["namespace"])),
+        settings,
+        ..Environment::default()
+    };
+    Some(Applied {
+        environment,
+        source: name_in(&template["sourceRef"]["name"]),
+        missing_values,
+        may_be_elsewhere: may_be_elsewhere(&template["sourceRef"], surroundings),
+        has_unapplied_patches: may_patch_our_resources(&spec["postRenderers"].to_string()),
+    })
+}
+
+/// Flux reads the text like Helm's `--set`, and a quoted one like `--set-string`.
+fn parameter_for_target(path: &str, text: &str) -> String {
+    match ['"', '\''].into_iter().find_map(|quote| text.strip_prefix(quote)?.strip_suffix(quote)) {
+        Some(quoted) => format!("--set-string={path}={quoted}"),
+        None => format!("--set={path}={text}"),
+    }
+}
+
+fn source_directory(reference: &Value, path: &str, surroundings: &Surroundings<'_>) -> Option<PathBuf> {
+    let name = reference["name"].as_str().filter(|_| reference["kind"] != "HelmRepository")?;
+    // `flux bootstrap` gives that name to the repository that holds the cluster's own files.
+    if name == "flux-system"
+        && surroundings.path_in_repository(&surroundings.repository.top, path)? == surroundings.repository.top
+    {
+        return Some(surroundings.repository.top.clone());
+    }
+    surroundings.directory(source_url(reference, surroundings).as_deref(), path)
+}
+
+/// None for an artifact, which may be built from this repository under any name.
+fn source_url(reference: &Value, surroundings: &Surroundings<'_>) -> Option<String> {
+    let kind = reference["kind"].as_str().filter(|kind| *kind == "GitRepository")?;
+    (surroundings.find_object)(kind, reference["name"].as_str()?)?["spec"]["url"].as_str().map(str::to_owned)
+}
+
+fn may_be_elsewhere(reference: &Value, surroundings: &Surroundings<'_>) -> bool {
+    source_url(reference, surroundings).is_some_and(|url| surroundings.repository.has_another_name_than(&url))
+}

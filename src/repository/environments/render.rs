@@ -1,0 +1,127 @@
+//! Renders environments into inventories.
+
+use std::cell::RefCell;
+use std::rc::Rc;
+
+use super::discovery::{Found, Search};
+use super::earlier::{Counterpart, counterpart_of, most_similar};
+use super::sources::Sources;
+use crate::repository::error::CliError;
+use crate::repository::inventory::Inventory;
+use crate::repository::inventory::reader::FileClassifier;
+use crate::repository::renderers::cached_tree::CachedTree;
+use crate::repository::renderers::definition::Environment;
+use crate::repository::renderers::outputs::{Outcome, Outputs};
+use crate::repository::renderers::renderer::Request;
+use crate::repository::renderers::selection::inputs_of;
+use crate::repository::resources::resource::Resource;
+use crate::repository::scope::Projects;
+use crate::repository::tree::Tree;
+
+pub struct EnvironmentReader {
+    pub search: Search,
+    pub outputs: Outputs,
+    pub classifier: Rc<RefCell<FileClassifier>>,
+    pub projects: Rc<Projects>,
+    /// The Schemas that projects derive from plain files. A finding in a generated manifest points to these.
+    pub project_sources: Vec<Rc<Resource>>,
+}
+
+pub enum Rendering {
+    Complete(Inventory),
+    /// The revision does not have the environment.
+    DidNotExist,
+    Failed(CliError),
+}
+
+impl Rendering {
+    pub fn failure(&self) -> Option<&CliError> {
+        if let Rendering::Failed(error) = self { Some(error) } else { None }
+    }
+
+    pub fn inventory(&self) -> Option<&Inventory> {
+        if let Rendering::Complete(inventory) = self { Some(inventory) } else { None }
+    }
+}
+
+impl EnvironmentReader {
+    /// Renders environments of the revision that has `files`.
+    pub fn render(&self, environments: &[&Environment], files: &CachedTree<'_>, is_earlier: bool) -> Vec<Rendering> {
+        let requests: Vec<_> =
+            environments.iter().map(|environment| Request { environment, files, is_earlier }).collect();
+        let outcomes = self.outputs.render_all(&requests);
+        requests.iter().zip(outcomes).map(|(request, outcome)| self.read_outcome(request, outcome)).collect()
+    }
+
+    /// Renders environments of the working tree as an earlier revision defines them.
+    pub fn render_earlier(
+        &self,
+        environments: &[&Environment],
+        files: &CachedTree<'_>,
+        found: &Found,
+    ) -> Vec<Rendering> {
+        let counterparts: Vec<_> =
+            environments.iter().map(|environment| counterpart_of(environment, files, found)).collect();
+        let existing: Vec<_> = (counterparts.iter())
+            .filter_map(|counterpart| if let Counterpart::Exists(old) = counterpart { Some(&**old) } else { None })
+            .collect();
+        let mut rendered = self.render(&existing, files, true).into_iter();
+        let rendering = |(counterpart, environment): (&Counterpart, &&Environment)| match counterpart {
+            Counterpart::Exists(_) => rendered.next(),
+            Counterpart::DidNotExist => Some(Rendering::DidNotExist),
+            Counterpart::Unknown(why) => {
+                Some(Rendering::Failed(CliError::Render { environment: environment.name.clone(), why: why.clone() }))
+            }
+        };
+        counterparts.iter().zip(environments).filter_map(rendering).collect()
+    }
+
+    /// Renders one environment in a commit of the history. Its deployer is first sought in the files that have it now.
+    pub fn render_in_history(&self, environment: &Environment, tree: &dyn Tree, follows_renames: bool) -> Rendering {
+        let files = CachedTree::new(tree);
+        let found = environment.deployer.as_ref().map_or_else(Found::default, |deployer| {
+            let listing = deployer.sources.iter().filter(|file| files.has_file(file)).cloned().collect();
+            self.search.find_among(listing, &files, Some(&self.outputs), true)
+        });
+        match self.render_earlier(&[environment], &files, &found).remove(0) {
+            Rendering::DidNotExist if follows_renames && environment.deployer.is_some() => {
+                let found = self.search.find(&files, Some(&self.outputs), true);
+                let former = most_similar(environment, &found.selected);
+                former.map_or(Rendering::DidNotExist, |former| self.render(&[former], &files, true).remove(0))
+            }
+            rendering => rendering,
+        }
+    }
+
+    fn read_outcome(&self, request: &Request<'_>, outcome: Outcome) -> Rendering {
+        let Request { environment, files, .. } = *request;
+        let output = match outcome {
+            Ok(output) => output,
+            Err(why) => {
+                let why = format!("{why}{}", selection_advice(request));
+                return Rendering::Failed(CliError::Render { environment: environment.name.clone(), why });
+            }
+        };
+        let inputs = inputs_of(environment, files);
+        let sources =
+            Sources::new(environment, &inputs, files, &mut self.classifier.borrow_mut(), &self.project_sources);
+        let inventory = sources.inventory_of_output(&output.documents);
+        Rendering::Complete(Inventory { projects: self.projects.clone(), gaps: output.gaps.clone(), ..inventory })
+    }
+}
+
+fn selection_advice(Request { environment, files, is_earlier }: &Request<'_>) -> String {
+    match &environment.deployer {
+        _ if *is_earlier || environment.project_file.is_some() => String::new(),
+        Some(deployer) => {
+            let place = format!("{} {:?} in {}", deployer.kind, deployer.name, files.tree.name(&deployer.file));
+            match deployer.missing_values.first() {
+                Some(source) => format!(
+                    " ({place} needs {source}, which is not in this repository; list the chart with other values under environments in registrar.yaml)"
+                ),
+                None => format!(" (it is applied by {place}; exclude in registrar.yaml can leave that file out)"),
+            }
+        }
+        None => " (environments in registrar.yaml can leave it out, or give a chart its values)".to_owned(),
+    }
+}

@@ -1,0 +1,98 @@
+//! Finds the changes whose effect on an environment stays unknown because it is not rendered.
+
+use std::path::PathBuf;
+
+use super::relevance::Change;
+use crate::repository::formats::file_names::is_candidate;
+use crate::repository::formats::source::extension;
+use crate::repository::renderers::cached_tree::CachedTree;
+use crate::repository::renderers::definition::{Environment, Settings};
+use crate::repository::renderers::inputs::Inputs;
+use crate::repository::renderers::kustomization::may_patch_our_resources;
+use crate::repository::renderers::selection::inputs_of;
+
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+pub struct UncheckedChange {
+    pub changed: PathBuf,
+    /// The template, patch or deployer that has to be rendered.
+    pub transformation: PathBuf,
+}
+
+/// `foreign_level` is a file with a level that the environment does not have, but that unrendered manifests would get.
+pub fn find_unchecked_change(
+    environment: &Environment,
+    change: &Change<'_>,
+    foreign_level: Option<&PathBuf>,
+) -> Option<UncheckedChange> {
+    let inputs = inputs_of(environment, change.head);
+    let is_changed = |path: &&PathBuf| change.changes.has(path);
+    let itself = |changed: &PathBuf| UncheckedChange { changed: changed.clone(), transformation: changed.clone() };
+    let transformations = transforming_files(environment, &inputs, change.head);
+    if let Some(changed) = transformations.iter().find(is_changed) {
+        return Some(itself(changed));
+    }
+    let edited = inputs.kustomizations.iter().map(|read| &read.kustomization.file).find(is_changed);
+    if let Some(edited) =
+        edited.filter(|_| has_dropped_a_source(&inputs, &inputs_of(environment, change.before), change.head))
+    {
+        return Some(itself(edited));
+    }
+    let transformation = transformations.first().or(foreign_level)?.clone();
+    let is_values = |file: &&PathBuf| {
+        let text = change.head.text(file);
+        ["kind: ConfigMap", "kind: Secret"].iter().any(|kind| text.contains(kind)) || !text.contains("apiVersion")
+    };
+    let deployer = environment.deployer.iter().filter(|deployer| transformations.contains(&deployer.file));
+    let mut values = deployer.flat_map(|deployer| &deployer.sources).filter(is_changed).filter(is_values);
+    let changed =
+        schema_sources(environment, &inputs, change.head).iter().find(is_changed).or_else(|| values.next())?.clone();
+    Some(UncheckedChange { changed, transformation })
+}
+
+/// The templates, patches and deployers whose effect on our resources only rendering shows.
+pub fn transforming_files(environment: &Environment, inputs: &Inputs, files: &CachedTree<'_>) -> Vec<PathBuf> {
+    inputs.transforming.iter().cloned().chain(transforming_deployer(environment, inputs, files)).collect()
+}
+
+/// The files of an environment that set a level for resources in other files.
+pub fn files_with_levels(inputs: &Inputs, files: &CachedTree<'_>) -> Vec<PathBuf> {
+    let has_level = |file: &&PathBuf| {
+        let text = files.text(file);
+        text.contains("compatibility") && (text.contains("SubjectConfig") || text.contains("global:"))
+    };
+    inputs.with_our_resources.iter().filter(has_level).cloned().collect()
+}
+
+/// The file of a deployer that may give one of our resources another subject, text or level.
+fn transforming_deployer(environment: &Environment, inputs: &Inputs, files: &CachedTree<'_>) -> Option<PathBuf> {
+    let Settings { kustomization, variables, values, parameters, .. } = &environment.settings;
+    let has_variables =
+        variables.is_some() && inputs.with_our_resources.iter().any(|file| files.text(file).contains("${"));
+    let transforms = has_variables
+        || !values.is_empty()
+        || !parameters.is_empty()
+        || ["namePrefix", "nameSuffix"].iter().any(|key| kustomization.contains_key(*key))
+        || kustomization.get("patches").is_some_and(|patches| may_patch_our_resources(&patches.to_string()));
+    environment.deployer.as_ref().filter(|_| transforms).map(|deployer| deployer.file.clone())
+}
+
+/// Whether an overlay has lost a patch, or has switched from one manifest to another, as a promotion does.
+fn has_dropped_a_source(now: &Inputs, earlier: &Inputs, head: &CachedTree<'_>) -> bool {
+    earlier.transforming.iter().any(|path| !now.transforming.contains(path))
+        || earlier.with_our_resources.iter().any(|path| !now.files.contains(path) && head.has_file(path))
+}
+
+/// The files that may hold our resources or their texts.
+fn schema_sources(environment: &Environment, inputs: &Inputs, files: &CachedTree<'_>) -> Vec<PathBuf> {
+    if environment.chart.is_some() {
+        // A template can read any file of its chart. Packaged dependencies are rarely in git.
+        return inputs.files.iter().filter(|path| !matches!(&*extension(path), "tgz" | "md")).cloned().collect();
+    }
+    let mut sources = inputs.with_our_resources.clone();
+    if sources.iter().any(|path| files.text(path).contains("schemaFrom")) {
+        let keys = inputs.kustomizations.iter().flat_map(|read| read.kustomization.generated_keys());
+        sources.extend(keys.map(|key| key.path).filter(|path| is_candidate(path)));
+        sources.extend(inputs.files.iter().filter(|path| files.text(path).contains("kind: ConfigMap")).cloned());
+    }
+    sources
+}

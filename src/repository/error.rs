@@ -1,0 +1,70 @@
+//! The errors that end a command with exit code 2.
+
+use std::path::Path;
+
+use crate::api::Reason;
+use crate::reconcile::failure::RegistryFailure;
+use crate::repository::formats::source::InputError;
+
+#[derive(Debug, thiserror::Error)]
+pub enum CliError {
+    #[error(transparent)]
+    Input(#[from] InputError),
+    #[error("{file}: {why}")]
+    File { file: String, why: String },
+    #[error("{}: no such file or directory", crate::repository::paths::display(.0))]
+    Missing(std::path::PathBuf),
+    #[error("{}", describe_registry_error(.0))]
+    Registry(RegistryFailure),
+    /// Its message says whether the token endpoint rejected the client, or the registry rejected the token.
+    #[error("{}", .0.message)]
+    OAuth2(RegistryFailure),
+    /// The first request to the registry got no response.
+    #[error("{0}")]
+    Timeout(String),
+    #[error("git: {0}")]
+    Git(String),
+    #[error("cannot render environment {environment:?}: {why}")]
+    Render { environment: String, why: String },
+    #[error("--cluster: {0}")]
+    Cluster(String),
+    #[error("{0}")]
+    Usage(String),
+    #[error("cannot write the output: {0}")]
+    Output(#[from] std::io::Error),
+    #[error("{}", .0.iter().map(ToString::to_string).collect::<Vec<_>>().join("; "))]
+    Several(Vec<CliError>),
+}
+
+impl CliError {
+    /// One line for each error.
+    pub fn message_lines(&self) -> Vec<String> {
+        match self {
+            CliError::Several(all) => all.iter().flat_map(CliError::message_lines).collect(),
+            one => vec![one.to_string()],
+        }
+    }
+
+    pub fn truncated_subject_list() -> CliError {
+        CliError::Usage("the registry truncates its subject list; on Apicurio, expose /apis/registry or raise apicurio.ccompat.max-subjects".into())
+    }
+
+    pub fn for_file(path: impl AsRef<Path>, why: impl ToString) -> CliError {
+        CliError::File { file: path.as_ref().display().to_string(), why: why.to_string() }
+    }
+}
+
+impl From<RegistryFailure> for CliError {
+    fn from(failure: RegistryFailure) -> CliError {
+        CliError::Registry(failure)
+    }
+}
+
+/// The message for a registry error. It names command-line flags where the operator's names Secrets and spec fields.
+fn describe_registry_error(failure: &RegistryFailure) -> String {
+    match failure.reason {
+        Reason::RegistryUnauthorized if !failure.is_of_subject => "the registry rejected the credentials, or needs some; check --username and --password-file, --token-file or --oauth2-token-url".to_owned(),
+        Reason::RegistryUnavailable if !failure.passes => format!("{} (on the command line: --ca-file, --cert-file and --key-file)", failure.message),
+        _ => failure.message.clone(),
+    }
+}

@@ -1,0 +1,158 @@
+//! Turns the `consumers` of a project into SchemaConsumer resources.
+//!
+//! Each gets the files that it uses as `spec.imports`, so that it describes what the application compiles.
+
+use std::collections::{BTreeSet, HashMap, HashSet};
+use std::path::{Path, PathBuf};
+use std::rc::Rc;
+
+use serde_json::json;
+
+use super::classify::{FileContent, Hint};
+use super::scan::InventoryBuilder;
+use super::{File, FileState};
+use crate::repository::error::CliError;
+use crate::repository::formats::document::Document;
+use crate::repository::formats::file_names::is_candidate;
+use crate::repository::formats::outline::SchemaFile;
+use crate::repository::formats::plain::{PlainFile, SchemaBody};
+use crate::repository::formats::source::extension;
+use crate::repository::formats::validate::API_VERSION;
+use crate::repository::paths;
+use crate::repository::project::Project;
+use crate::repository::project::consumers::ProjectConsumer;
+use crate::repository::references::imports::ImportIndex;
+use crate::repository::resources::resource::{Resource, Role, Source};
+
+/// The schema files below each directory that has been searched.
+type Libraries = HashMap<PathBuf, Vec<PlainFile>>;
+
+impl InventoryBuilder<'_> {
+    /// Adds the consumers of a project. Returns their files, which are not a producer's unless a project includes them.
+    pub fn add_consumers(&mut self, project: &Rc<Project>) -> HashSet<PathBuf> {
+        let (mut libraries, mut files) = (Libraries::new(), HashSet::new());
+        for entry in &project.consumers {
+            match self.consumer(project, entry, &mut libraries) {
+                Ok(resource) => {
+                    files.extend(resource.source.inputs.iter().filter(|input| **input != project.file).cloned());
+                    self.result.resources.push(resource);
+                }
+                Err(error) => self.result.errors.push(error),
+            }
+        }
+        files
+    }
+
+    fn consumer(
+        &mut self,
+        project: &Rc<Project>,
+        entry: &ProjectConsumer,
+        libraries: &mut Libraries,
+    ) -> Result<Rc<Resource>, CliError> {
+        let directories = match &entry.import_paths[..] {
+            [] if entry.file.starts_with(project.directory()) => vec![project.directory().to_owned()],
+            [] => vec![paths::parent(&entry.file).to_owned()],
+            named => named.to_vec(),
+        };
+        let (body, mut inputs) = self.consumer_text(entry, &directories)?;
+        for directory in &directories {
+            if !libraries.contains_key(directory) {
+                libraries.insert(directory.clone(), self.schema_files_below(directory)?);
+            }
+        }
+        let own = plain_file(&entry.file, body);
+        let others =
+            directories.iter().flat_map(|directory| &libraries[directory]).filter(|file| file.path != own.path);
+        let files: Vec<_> = others.chain([&own]).collect();
+        let closure = ImportIndex::new(&files, &entry.import_paths).dependency_closure(&own, &mut BTreeSet::new());
+        let imports = closure.map_err(|why| {
+            CliError::for_file(self.tree.name(&entry.file), format!("{why}, or set importPaths of its consumer"))
+        })?;
+        inputs.extend(imports.iter().map(|(_, file)| file.path.clone()));
+        inputs.push(project.file.clone());
+
+        let imports: Vec<_> =
+            imports.iter().map(|(name, file)| json!({"name": name, "schema": *file.body.text})).collect();
+        let value = json!({
+            "apiVersion": API_VERSION,
+            "kind": "SchemaConsumer",
+            "metadata": {"name": entry.name(), "namespace": entry.namespace.as_ref().or(project.namespace.as_ref())},
+            "spec": {
+                "subject": entry.subject,
+                "schemaType": own.body.schema_type,
+                "schema": *own.body.text,
+                "imports": Some(imports).filter(|imports| !imports.is_empty()),
+                "registryRef": project.registry_ref,
+                "enforcement": entry.enforcement,
+                "whenUnsure": entry.when_unsure,
+                "contact": entry.contact,
+                "oldestVersion": entry.oldest_version,
+                "pods": entry.pods,
+            },
+        });
+        let (text, original) = (own.body.text.clone(), own.body.original.clone());
+        let document =
+            Document::for_plain_file(value, SchemaFile { name: self.tree.name(&entry.file), text, original });
+        let source = Source { inputs, project: Some(project.clone()), ..Source::new(&entry.file, Role::Included) };
+        Ok(Resource::new(document, source))
+    }
+
+    /// The schema in a consumer's file, and the files that were read for it.
+    fn consumer_text(
+        &mut self,
+        entry: &ProjectConsumer,
+        directories: &[PathBuf],
+    ) -> Result<(Rc<SchemaBody>, Vec<PathBuf>), CliError> {
+        let (path, name) = (&entry.file, self.tree.name(&entry.file));
+        let error = |why: String| CliError::for_file(&name, why);
+        let found =
+            self.tree.file(path).ok_or_else(|| error("no such file; correct its entry under consumers".into()))?;
+        let hint = Hint { is_named: true, schema_type: entry.schema_type };
+        let read = self.reader.read_and_classify(self.tree, path, &found, hint);
+        if !self.found.contains_key(path) {
+            let file = File { name: name.clone(), digest: read.digest, state: FileState::Used };
+            self.result.files.insert(path.clone(), file);
+        }
+        match &read.content {
+            FileContent::Schema(body) => Ok((body.clone(), vec![path.clone()])),
+            FileContent::Invalid(why) | FileContent::InvalidSchema(why) => Err(CliError::Usage(why.clone())),
+            _ if extension(path) == "avdl" => {
+                let compiled = self.reader.compile_idl_file(self.tree, path, directories);
+                let (records, inputs) = compiled.map_err(|located| CliError::Usage(located.to_string()))?;
+                let records: Vec<_> = records.into_iter().map(|(_, body)| body).collect();
+                Ok((select_record(&records, entry.record.as_ref()).map_err(error)?, inputs))
+            }
+            _ => Err(error("is not an Avro, Protobuf or JSON Schema file; set schemaType under consumers".into())),
+        }
+    }
+
+    /// A file that cannot be read is left out. If a consumer needs it, the parser reports the undefined name.
+    fn schema_files_below(&mut self, directory: &Path) -> Result<Vec<PlainFile>, CliError> {
+        let mut files = Vec::new();
+        for (path, entry) in self.tree.list(directory)? {
+            if entry.omission.is_none() && is_candidate(&path) {
+                let read = self.reader.read_and_classify(self.tree, &path, &entry, Hint::default());
+                if let FileContent::Schema(body) = &read.content {
+                    files.push(plain_file(&path, body.clone()));
+                }
+            }
+        }
+        Ok(files)
+    }
+}
+
+/// Its name matches no import, so that an import leads to the nearest file and not to one at the top of the project.
+fn plain_file(path: &Path, body: Rc<SchemaBody>) -> PlainFile {
+    PlainFile { path: path.to_owned(), name: paths::with_slashes(path), part: None, body }
+}
+
+fn select_record(records: &[Rc<SchemaBody>], wanted: Option<&String>) -> Result<Rc<SchemaBody>, String> {
+    let found = match (records, wanted) {
+        ([only], None) => Some(only),
+        _ => records.iter().find(|body| wanted.is_some() && body.record.as_ref() == wanted),
+    };
+    found.cloned().ok_or_else(|| {
+        let names: Vec<_> = records.iter().filter_map(|body| body.record.as_deref()).collect();
+        format!("set record under consumers to one of its records: {}", names.join(", "))
+    })
+}

@@ -1,0 +1,115 @@
+//! Everything that a command reads from one revision: each candidate file is used, or skipped with a reason.
+//!
+//! `scan` lists and classifies the files, and `assign` turns them into resources.
+
+mod assign;
+pub mod classify;
+mod consumers;
+mod derive;
+mod idl;
+mod kustomize;
+mod overlays;
+pub mod reader;
+mod retained;
+mod scan;
+
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+use std::rc::Rc;
+
+use super::formats::pinpoint::Located;
+use super::formats::plain::PlainFile;
+use super::paths;
+use super::resources::resource::Resource;
+use super::scope::Projects;
+use super::tree::Omission;
+use crate::repository::error::CliError;
+
+#[derive(Default)]
+pub struct Inventory {
+    pub files: BTreeMap<PathBuf, File>,
+    pub resources: Vec<Rc<Resource>>,
+    pub projects: Rc<Projects>,
+    /// Errors that are not about the content of one file. They fail a command, but in git history only leave a gap.
+    pub errors: Vec<CliError>,
+    /// The parts of an earlier revision that had to be left out. They may have further Schemas.
+    pub gaps: Vec<String>,
+}
+
+pub struct File {
+    /// Its name in messages.
+    pub name: String,
+    pub digest: u64,
+    pub state: FileState,
+}
+
+#[derive(Clone, PartialEq, Eq)]
+pub enum FileState {
+    Used,
+    /// It has the same content as this file, or is generated from it.
+    Covered(PathBuf),
+    /// It holds no schema and none of our resources.
+    Unrelated(String),
+    /// This file leaves it out.
+    Excluded(&'static str),
+    /// A template or a patch, which only `--render` can check.
+    Incomplete(&'static str),
+    /// It is checked as a part of an environment.
+    Rendered,
+    /// It holds a schema that is not checked, for this reason.
+    Skipped(String),
+    /// A schema file that cannot be read. That is an error if it is new or changed, and meant for a registry.
+    Invalid {
+        error: Located,
+        is_declared: bool,
+    },
+    Omitted(Omission),
+    /// A required file that cannot be read, with the error.
+    Failed(String),
+    /// Like `Failed`, but the base has the same content.
+    AlreadyFailed(String),
+}
+
+impl Inventory {
+    /// Fails with every file that could not be read.
+    pub fn require_complete(mut self) -> Result<Inventory, CliError> {
+        let errors = self.take_errors();
+        if errors.is_empty() { Ok(self) } else { Err(CliError::Several(errors)) }
+    }
+
+    pub fn take_errors(&mut self) -> Vec<CliError> {
+        let of_files = self.files.values().filter_map(|file| match &file.state {
+            FileState::Failed(why) => Some(CliError::Usage(why.clone())),
+            _ => None,
+        });
+        self.errors.drain(..).chain(of_files).collect()
+    }
+
+    pub fn has_failed(&self, path: &Path) -> bool {
+        matches!(self.state_of_file(path), Some(FileState::Failed(_) | FileState::AlreadyFailed(_)))
+    }
+
+    /// Stops counting the unreadable files that `is_excused` selects as errors.
+    pub fn excuse_failures(&mut self, is_excused: impl Fn(&Path, &File) -> bool) {
+        for (path, file) in &mut self.files {
+            if let FileState::Failed(why) = &file.state
+                && is_excused(path, file)
+            {
+                file.state = FileState::AlreadyFailed(why.clone());
+            }
+        }
+    }
+
+    pub fn plain_files(&self) -> impl Iterator<Item = &PlainFile> {
+        self.resources.iter().filter_map(|resource| resource.source.plain.as_deref())
+    }
+
+    pub fn record_omission(&mut self, path: &Path, why: Omission) {
+        self.files
+            .insert(path.to_owned(), File { name: paths::display(path), digest: 0, state: FileState::Omitted(why) });
+    }
+
+    pub fn state_of_file(&self, path: &Path) -> Option<&FileState> {
+        self.files.get(path).map(|file| &file.state)
+    }
+}

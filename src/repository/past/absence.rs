@@ -1,0 +1,107 @@
+//! Decides whether a base that has no version of a Schema proves that the Schema is new.
+
+use std::cell::{OnceCell, RefCell};
+use std::collections::HashMap;
+use std::path::PathBuf;
+
+use super::base::Base;
+use super::checkout;
+use super::loader::Reading;
+use super::origin::{Branch, Origin};
+use super::revision::PlacedSchema;
+use super::schema_past::Past;
+use crate::repository::inventory::FileState;
+use crate::repository::paths;
+use crate::repository::resources::resource::Role;
+use crate::repository::tree::{Omission, Tree, git};
+
+pub struct AbsenceCheck<'a> {
+    base: &'a Base,
+    /// The value of `--allow-empty-base`.
+    allows_empty: bool,
+    /// Why an environment that the change removes cannot be rendered. The Schema may have come from it.
+    unread_environment: Option<&'a str>,
+    has_templates: OnceCell<bool>,
+    ignored_files: RefCell<HashMap<PathBuf, bool>>,
+}
+
+impl<'a> AbsenceCheck<'a> {
+    pub fn new(base: &'a Base, allows_empty: bool, unread_environment: Option<&'a str>) -> AbsenceCheck<'a> {
+        let (has_templates, ignored_files) = Default::default();
+        AbsenceCheck { base, allows_empty, unread_environment, has_templates, ignored_files }
+    }
+
+    /// The past of a Schema whose predecessors, if it has any, declare no valid version.
+    pub fn past_without_versions(&self, placed: &PlacedSchema, predecessors: &[PlacedSchema]) -> Past {
+        let doubt = self
+            .unread_part()
+            .or_else(|| self.omitted_path(placed))
+            .or_else(|| self.rendered_file(placed, predecessors))
+            .or_else(|| self.missing_text(predecessors));
+        doubt.map_or(Past::Absent, Past::Unknown)
+    }
+
+    fn unread_part(&self) -> Option<String> {
+        let gap = self.base.tip.inventory.gaps.first().map(String::as_str).or(self.unread_environment)?;
+        Some(format!("{}: {gap}; check it with --registry, or add --allow-empty-base if it is new", self.base.label))
+            .filter(|_| !self.allows_empty)
+    }
+
+    fn omitted_path(&self, placed: &PlacedSchema) -> Option<String> {
+        let Base { label, tip, origin: Origin::Git(_), .. } = self.base else { return None };
+        placed.path().ancestors().find_map(|ancestor| {
+            let path = || paths::display(ancestor);
+            match tip.inventory.state_of_file(ancestor)? {
+                FileState::Omitted(Omission::Submodule) => Some(format!(
+                    "the commit of submodule {:?} in {label} is not available; run git fetch in it",
+                    path()
+                )),
+                FileState::Omitted(Omission::Outside) => Some(format!(
+                    "{:?} leads outside the repository, so {label} does not have it; use --against or --registry",
+                    path()
+                )),
+                _ => None,
+            }
+        })
+    }
+
+    /// A file that is not in git may be the output of a tool whose input is.
+    fn rendered_file(&self, placed: &PlacedSchema, predecessors: &[PlacedSchema]) -> Option<String> {
+        let Base { label, origin: Origin::Git(Branch { tip, hash: Some(hash), .. }), loader, .. } = self.base else {
+            return None;
+        };
+        if self.allows_empty || !matches!(loader.reading, Reading::Files) || !is_uncommitted(self.base, placed) {
+            return None;
+        }
+        let is_ignored = || {
+            let mut known = self.ignored_files.borrow_mut();
+            *known.entry(placed.path().to_owned()).or_insert_with(|| git::is_ignored(placed.path()))
+        };
+        let has_templates = || *self.has_templates.get_or_init(|| checkout::has_templates(tip, hash));
+        (!predecessors.is_empty() || has_templates() || is_ignored()).then(|| {
+            format!(
+                "this file is not in git, so {label} has no version of it; if it is rendered, render the base too and use --against; if it is new, run git add"
+            )
+        })
+    }
+
+    /// Helm renders a file that does not exist as an empty text.
+    fn missing_text(&self, predecessors: &[PlacedSchema]) -> Option<String> {
+        let has_no_text =
+            |placed: &PlacedSchema| placed.snapshot().is_some_and(|snapshot| snapshot.stored.text.trim().is_empty());
+        let is_rendered = matches!(self.base.loader.reading, Reading::Environment(..));
+        (is_rendered && predecessors.iter().any(has_no_text)).then(|| {
+            format!(
+                "its text is empty in {}, so it may come from a file that is not in git; commit that file, or use --registry",
+                self.base.label
+            )
+        })
+    }
+}
+
+pub fn is_uncommitted(base: &Base, placed: &PlacedSchema) -> bool {
+    let Origin::Git(Branch { tip: commit, index, .. }) = &base.origin else { return false };
+    placed.resource.source.role == Role::Manifest
+        && commit.file(placed.path()).is_none()
+        && !commit.resolve_into_repository(placed.path()).is_some_and(|path| index.tracks(&path))
+}

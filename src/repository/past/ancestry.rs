@@ -1,0 +1,120 @@
+//! The versions that Schemas had in HEAD and its ancestors.
+
+use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
+
+use super::lineage::{HistoryDepth, HistorySearch, Version, follow_git_history};
+use super::loader::Loader;
+use super::revision::{PlacedSchema, Revision, RevisionPair};
+use crate::repository::error::CliError;
+use crate::repository::scope::Scope;
+use crate::repository::tree::commit::Commit;
+use crate::repository::tree::git;
+
+/// How many merges are searched for a version that only their other parents have.
+const MAX_MERGES: usize = 10;
+
+/// The usual names of the default branch. A feature branch after HEAD is no sign that HEAD is outdated.
+const DEFAULT_BRANCHES: [&str; 5] = [
+    "refs/remotes/origin/HEAD",
+    "refs/remotes/origin/main",
+    "refs/remotes/origin/master",
+    "refs/heads/main",
+    "refs/heads/master",
+];
+
+/// The git history behind the working tree.
+pub struct Ancestry {
+    top: PathBuf,
+    /// The hash of HEAD.
+    pub head: String,
+    pub is_shallow: bool,
+    loader: Loader,
+}
+
+impl Ancestry {
+    /// None if `path` is in no repository, or that has no commit. Fails if it has a history that cannot be read.
+    pub fn open(path: &Path, loader: &Loader) -> Result<Option<Ancestry>, CliError> {
+        if !path.is_absolute() || !path.ancestors().any(|directory| directory.join(".git").exists()) {
+            return Ok(None);
+        }
+        let top = git::repository_root(path)?;
+        let Some(head) = git::resolve_revision(&top, "HEAD")? else { return Ok(None) };
+        let loader = Loader { cluster: None, follows_renamed_deployers: true, ..loader.clone() };
+        Ok(Some(Ancestry { is_shallow: git::is_shallow(&top), top, head, loader }))
+    }
+
+    /// The first parent of HEAD. None for the first commit, or if a shallow clone lacks it.
+    pub fn parent(&self) -> Option<String> {
+        git::run(&self.top, &["rev-parse", "--verify", "--quiet", "HEAD^"]).ok()
+    }
+
+    /// The newest commit that HEAD has in common with a revision.
+    pub fn merge_base(&self, revision: &str) -> Result<String, CliError> {
+        let hash = git::resolve_revision(&self.top, revision)?.unwrap_or_default();
+        git::run(&self.top, &["merge-base", "HEAD", &hash]).map_err(|_| {
+            CliError::Git(format!(
+                "HEAD has no commit in common with {revision:?}; check its name, or fetch the history"
+            ))
+        })
+    }
+
+    /// The name and the hash of the default branch, if it continues HEAD.
+    pub fn branch_ahead(&self) -> Result<Option<(String, String)>, CliError> {
+        let arguments = ["for-each-ref", "--contains", "HEAD", "--format=%(objectname) %(refname:lstrip=2)"];
+        let branches = git::run(&self.top, &[&arguments[..], &DEFAULT_BRANCHES].concat())?;
+        let ahead = branches.lines().filter_map(|line| line.split_once(' ')).rfind(|(hash, _)| *hash != self.head);
+        Ok(ahead.map(|(hash, name)| (name.to_owned(), hash.to_owned())))
+    }
+
+    pub fn revision(&self, hash: &str) -> Result<Revision, CliError> {
+        self.loader.load(&Commit::open(&self.top, Some(hash))?)
+    }
+
+    /// Like [`revision`](Self::revision), with everything in these directories and their projects.
+    pub fn revision_around(&self, hash: &str, directories: Vec<PathBuf>) -> Result<Revision, CliError> {
+        let loader = Loader { scope: Scope { paths: directories, ..self.loader.scope.clone() }, ..self.loader.clone() };
+        loader.load(&Commit::open(&self.top, Some(hash))?)
+    }
+
+    /// The other parents of the latest merges that concern these Schemas.
+    pub fn merged_commits(&self, schemas: &[&PlacedSchema]) -> Result<Vec<String>, CliError> {
+        let limit = format!("--max-count={MAX_MERGES}");
+        let mut arguments =
+            vec!["--literal-pathspecs", "rev-list", "--simplify-merges", "--merges", "--parents", &limit, "HEAD", "--"];
+        // A rendered resource has no file of its own, so then every merge counts.
+        let folders = schemas.iter().filter_map(|placed| placed.path().parent()).filter(|it| it.starts_with(&self.top));
+        let folders = folders.filter(|_| self.loader.reading.environment().is_none());
+        arguments.extend(folders.filter_map(Path::to_str).collect::<BTreeSet<_>>());
+        let merges = git::run(&self.top, &arguments)?;
+        Ok(merges.lines().flat_map(|line| line.split(' ').skip(2)).map(str::to_owned).collect())
+    }
+
+    /// The versions of each Schema in a commit and its first parents, newest first.
+    pub fn versions(
+        &self,
+        hash: &str,
+        working_tree: &Revision,
+        schemas: &[&PlacedSchema],
+        depth: HistoryDepth,
+    ) -> Result<Vec<Vec<Version>>, CliError> {
+        let commit = Commit::open(&self.top, Some(hash))?;
+        let tip = self.loader.load(&commit)?;
+        let pair = RevisionPair { earlier: &tip, later: working_tree, later_tree: None };
+        let relatives = pair.relatives(schemas, |_| depth == HistoryDepth::File);
+        let mut searches: Vec<_> = (schemas.iter().zip(&relatives))
+            .map(|(placed, found)| HistorySearch::new(placed, found.predecessors.first(), depth))
+            .collect();
+        follow_git_history(&mut searches, commit, hash, &tip, &self.loader)?;
+        Ok(searches.into_iter().map(|search| search.versions).collect())
+    }
+
+    /// Whether some Schema has a text that HEAD does not have.
+    pub fn has_uncommitted_schemas(&self, working_tree: &Revision) -> Result<bool, CliError> {
+        let committed = self.revision(&self.head)?;
+        let text = |placed: &PlacedSchema| placed.snapshot().map(|snapshot| snapshot.stored.text.replace('\r', ""));
+        let is_committed =
+            |placed: &PlacedSchema| committed.schemas_of_subject(&placed.subject).any(|old| text(old) == text(placed));
+        Ok(!working_tree.schemas.iter().all(is_committed))
+    }
+}

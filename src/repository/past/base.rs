@@ -1,0 +1,108 @@
+//! The revision that a change is compared with.
+
+use std::collections::BTreeSet;
+
+use super::loader::{Loader, Reading};
+use super::origin::Origin;
+use super::revision::Revision;
+use crate::repository::cluster::Cluster;
+use crate::repository::environments::render::Rendering;
+use crate::repository::error::CliError;
+use crate::repository::inventory::Inventory;
+use crate::repository::paths;
+use crate::repository::tree::Tree;
+
+pub struct Base {
+    /// Its name in messages.
+    pub(super) label: String,
+    /// The files that the paths select, or the rendered environment.
+    pub tip: Revision,
+    /// Why `tip` is empty, if its environment cannot be rendered.
+    pub(super) failure: Option<String>,
+    /// The same as `tip` at the merge base, if that is an earlier commit.
+    pub fork: Option<Inventory>,
+    /// Says that an earlier commit stands in for one that cannot be rendered.
+    pub note: Option<String>,
+    pub(super) loader: Loader,
+    pub(super) origin: Origin,
+}
+
+impl Base {
+    /// Reads the files that the loader's scope selects.
+    pub fn of_files(origin: Origin, mut loader: Loader) -> Result<Base, CliError> {
+        loader.reading = Reading::Files;
+        let tip = match &origin {
+            Origin::Directory(directory) => {
+                loader.scope.paths = directory.corresponding_paths(&loader.scope.paths);
+                loader.read(&directory.tree)?
+            }
+            Origin::Git(branch) => loader.read(&branch.tip)?,
+            Origin::Cluster => Rendering::DidNotExist,
+        };
+        let fork = origin.merge_base().map(|fork| loader.read(fork)).transpose()?;
+        Ok(Base::new(origin, loader, tip, fork))
+    }
+
+    /// Takes an environment's renderings. If that of the tip failed, it deployed nothing, so the last earlier state that
+    /// has the environment and renders stands in.
+    pub fn of_environment(
+        origin: Origin,
+        loader: Loader,
+        (tip, fork): (Rendering, Option<Rendering>),
+        head: &Inventory,
+    ) -> Result<Base, CliError> {
+        if let (Origin::Git(branch), Reading::Environment(environment, _), Rendering::Failed(error)) =
+            (&origin, &loader.reading, &tip)
+        {
+            let deployer = environment.deployer.iter().map(|deployer| &deployer.file);
+            let folders = head.files.keys().chain(&environment.values).chain(deployer).map(|file| paths::parent(file));
+            let folders: BTreeSet<_> = folders.chain([environment.root()]).collect();
+            for earlier in branch.earlier_states(&Vec::from_iter(folders)) {
+                if let state @ Rendering::Complete(_) = loader.read(&earlier.tip)? {
+                    let base = Base::new(Origin::Git(earlier), loader.clone(), state, None);
+                    let note = format!("{}: {error}; compared with {} instead", origin.label(), base.label);
+                    return Ok(Base { note: Some(note), ..base });
+                }
+            }
+        }
+        Ok(Base::new(origin, loader, tip, fork))
+    }
+
+    fn new(origin: Origin, loader: Loader, tip: Rendering, fork: Option<Rendering>) -> Base {
+        let failure = tip.failure().map(ToString::to_string);
+        let fork = fork.filter(|fork| fork.failure().is_none() && failure.is_none());
+        let fork = fork.map(|fork| loader.revision_of(fork).inventory);
+        Base { label: origin.label(), tip: loader.revision_of(tip), failure, fork, note: None, loader, origin }
+    }
+
+    /// The counterparts of `head` in the cluster.
+    pub fn of_cluster(cluster: &Cluster, head: &Inventory, loader: Loader) -> Base {
+        let resources = cluster.as_base(&head.resources);
+        let tip = Revision::new(Inventory { resources, projects: head.projects.clone(), ..Inventory::default() }, None);
+        let origin = Origin::Cluster;
+        Base { label: origin.label(), tip, failure: None, fork: None, note: None, loader, origin }
+    }
+
+    /// Fails if a base directory is empty, or has an unreadable file that the change does not have.
+    pub fn require_complete(&mut self, head: &Inventory, allows_empty: bool) -> Result<(), CliError> {
+        let (Origin::Directory(directory), Reading::Files) = (&self.origin, &self.loader.reading) else {
+            return Ok(());
+        };
+        self.tip.inventory.excuse_failures(|path, _| head.files.contains_key(path));
+        let errors = self.tip.inventory.take_errors();
+        if !errors.is_empty() {
+            return Err(CliError::Several(errors));
+        }
+        if allows_empty { Ok(()) } else { directory.require_content(&self.tip.inventory) }
+    }
+
+    /// The files of the base, if it has any.
+    pub fn tree(&self) -> Option<&dyn Tree> {
+        Some(self.origin.tree_and_root()?.0)
+    }
+
+    /// The files as they were before the change. A cluster has none.
+    pub fn inventory_before_change(&self) -> Option<&Inventory> {
+        (!matches!(self.origin, Origin::Cluster)).then(|| self.fork.as_ref().unwrap_or(&self.tip.inventory))
+    }
+}

@@ -1,0 +1,96 @@
+//! Loads earlier revisions in the same way as the change.
+
+use std::cell::RefCell;
+use std::path::Path;
+use std::rc::Rc;
+
+use super::revision::Revision;
+use crate::repository::cluster::Cluster;
+use crate::repository::environments::render::{EnvironmentReader, Rendering};
+use crate::repository::error::CliError;
+use crate::repository::inventory::Inventory;
+use crate::repository::inventory::reader::FileClassifier;
+use crate::repository::renderers::definition::Environment;
+use crate::repository::resources::resource::Resource;
+use crate::repository::scope::Scope;
+use crate::repository::tree::Tree;
+
+#[derive(Clone, Default)]
+pub struct Loader {
+    pub reader: Rc<RefCell<FileClassifier>>,
+    pub scope: Scope,
+    /// The value of `--registry-name`.
+    pub registry: Option<String>,
+    pub cluster: Option<Rc<Cluster>>,
+    /// The resources from outside the scope that the change depends on.
+    pub context: Vec<Rc<Resource>>,
+    pub reading: Reading,
+    /// Whether a commit without the environment's deployer may have had it under another name.
+    pub follows_renamed_deployers: bool,
+}
+
+/// How a tree becomes resources.
+#[derive(Clone, Default)]
+pub enum Reading {
+    /// The scope's files are read as they are.
+    #[default]
+    Files,
+    Environment(Box<Environment>, Rc<EnvironmentReader>),
+}
+
+impl Reading {
+    pub fn environment(&self) -> Option<&Environment> {
+        if let Reading::Environment(environment, _) = self { Some(environment) } else { None }
+    }
+}
+
+impl Loader {
+    pub fn read(&self, tree: &dyn Tree) -> Result<Rendering, CliError> {
+        Ok(match &self.reading {
+            Reading::Files => Rendering::Complete(Inventory::load(tree, &mut self.reader.borrow_mut(), &self.scope)?),
+            Reading::Environment(environment, reader) => {
+                reader.render_in_history(environment, tree, self.follows_renamed_deployers)
+            }
+        })
+    }
+
+    /// A commit of the history. If it cannot be rendered, it deployed nothing.
+    pub fn load(&self, tree: &dyn Tree) -> Result<Revision, CliError> {
+        Ok(self.revision_of(self.read(tree)?))
+    }
+
+    /// Only a complete rendering has resources of its own.
+    pub fn revision_of(&self, rendering: Rendering) -> Revision {
+        self.revision_of_inventory(match rendering {
+            Rendering::Complete(inventory) => inventory,
+            Rendering::DidNotExist | Rendering::Failed(_) => Inventory::default(),
+        })
+    }
+
+    /// All the files below `top`, whatever the scope is, and without rendering.
+    pub fn load_all(&self, tree: &dyn Tree, top: &Path) -> Result<Revision, CliError> {
+        let scope = Scope { paths: vec![top.to_owned()], ..self.scope.clone() };
+        let inventory = Inventory::load(tree, &mut self.reader.borrow_mut(), &scope)?;
+        Ok(self.revision_of_inventory(inventory))
+    }
+
+    pub fn revision_of_inventory(&self, mut inventory: Inventory) -> Revision {
+        let is_missing = |other: &&Rc<Resource>| {
+            !inventory.resources.iter().any(|own| own.kind == other.kind && own.key == other.key)
+        };
+        let context: Vec<_> = self.context.iter().filter(is_missing).cloned().collect();
+        inventory.resources.extend(context);
+        if let Some(cluster) = &self.cluster {
+            inventory.resources = cluster.apply_cluster_state(&inventory.resources);
+            cluster.add_cluster_resources(&mut inventory.resources, &[]);
+        }
+        Revision::new(inventory, self.registry.as_deref())
+    }
+
+    /// Whether [`load`](Self::load) reads everything at a path.
+    pub fn loads_everything_at(&self, path: &Path) -> bool {
+        let projects = self.scope.later.iter().flat_map(|projects| &projects.active);
+        let mut roots = self.scope.paths.iter().chain(projects.flat_map(|project| &project.include));
+        matches!(self.reading, Reading::Files) && roots.any(|root| path.starts_with(root))
+    }
+}

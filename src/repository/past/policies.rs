@@ -1,0 +1,105 @@
+//! Finds the policies that a revision declares for each of its Schemas.
+
+use std::cell::RefCell;
+use std::collections::HashMap;
+use std::path::{Path, PathBuf};
+use std::rc::Rc;
+
+use super::revision::Revision;
+use crate::api::SchemaRegistry;
+use crate::policy::{Origin, PolicySet};
+use crate::reconcile::connection::registry_id::{Address, RegistryId};
+use crate::reconcile::context_of;
+use crate::repository::error::CliError;
+use crate::repository::paths;
+use crate::repository::project::{FILE_NAME, Project};
+use crate::repository::resources::catalog::Catalog;
+use crate::repository::resources::resource::{Resource, ResourceId};
+use crate::repository::tree::Tree;
+
+pub struct DeclaredPolicies<'a> {
+    pub revision: &'a Revision,
+    tree: Option<&'a dyn Tree>,
+    /// The project files with policies in each directory and above it.
+    above: RefCell<HashMap<PathBuf, Vec<Rc<Project>>>>,
+    /// The sets of each registry resource.
+    sets: RefCell<HashMap<ResourceId, PolicySet>>,
+}
+
+impl<'a> DeclaredPolicies<'a> {
+    /// `tree` has the revision's files.
+    pub fn new(revision: &'a Revision, tree: Option<&'a dyn Tree>) -> DeclaredPolicies<'a> {
+        DeclaredPolicies { revision, tree, above: RefCell::default(), sets: RefCell::default() }
+    }
+
+    /// The policies of a Schema's project files, and of its registry in `catalog`.
+    pub fn of_schema(&self, schema: &Resource, catalog: &Catalog) -> Result<Vec<PolicySet>, CliError> {
+        let own = schema.source.project.as_ref().map(|project| &*project.file);
+        let context = catalog.registry_of(schema).and_then(|registry| context_of(&registry.spec));
+        let projects = self.projects_of([&*schema.source.path].into_iter().chain(own))?;
+        let of_projects = projects.iter().map(|project| project_set(project, context));
+        let of_registries = catalog.registries_of(schema).flat_map(|it| self.of_registry(it, catalog));
+        Ok(of_projects.chain(of_registries).collect())
+    }
+
+    /// The projects whose policies apply at these paths. A nearer project adds to the outer ones, and cannot lift them.
+    pub fn projects_of<'p>(&self, paths: impl Iterator<Item = &'p Path>) -> Result<Vec<Rc<Project>>, CliError> {
+        let mut all: Vec<Rc<Project>> = Vec::new();
+        for path in paths {
+            let nearest = self.revision.inventory.projects.nearest_project(path);
+            // The revision's own list comes last, because a rendered base borrows that of the working tree.
+            let found = [self.above(paths::parent(path))?, self.above(nearest.directory())?, vec![nearest.clone()]];
+            for project in found.into_iter().flatten().filter(|project| !project.policies.is_empty()) {
+                if all.iter().all(|known| known.file != project.file) {
+                    all.push(project);
+                }
+            }
+        }
+        Ok(all)
+    }
+
+    fn above(&self, directory: &Path) -> Result<Vec<Rc<Project>>, CliError> {
+        let Some(tree) = self.tree.filter(|_| directory.is_absolute()) else { return Ok(Vec::new()) };
+        if let Some(known) = self.above.borrow().get(directory) {
+            return Ok(known.clone());
+        }
+        let outer = directory.parent().filter(|_| !tree.is_top(directory));
+        let mut all = outer.map(|outer| self.above(outer)).transpose()?.unwrap_or_default();
+        let file = directory.join(FILE_NAME);
+        if let Some(text) = tree.text(&file, 1).transpose()?.filter(|text| text.contains("policies")) {
+            let loaded = self.revision.inventory.projects.all().iter().find(|it| it.file == file && it.has_text(&text));
+            all.push(loaded.cloned().map_or_else(|| Project::parse(&file, &text).map(Rc::new), Ok)?);
+        }
+        self.above.borrow_mut().insert(directory.to_owned(), all.clone());
+        Ok(all)
+    }
+
+    /// The policies of a registry resource, and of the ClusterSchemaRegistries for the same registry.
+    pub fn of_registry(&self, resource: &Resource, catalog: &Catalog) -> Vec<PolicySet> {
+        let Some(registry) = resource.registry() else { return Vec::new() };
+        let governs = |shared: &SchemaRegistry| {
+            let candidate = [(resource.key.clone(), Address::recorded(shared))];
+            RegistryId::new(Address::recorded(registry), registry.spec.role, candidate.into_iter()).is_governed()
+        };
+        let shared = catalog.of_kind("ClusterSchemaRegistry").filter(|shared| {
+            let has_policies = shared.registry().filter(|it| !it.spec.policies.is_empty());
+            !resource.key.is_cluster_scoped() && has_policies.is_some_and(governs)
+        });
+        let all = [(resource, Origin::Own)].into_iter().chain(shared.map(|shared| (&**shared, Origin::Shared)));
+        all.filter_map(|(resource, origin)| Some(PolicySet { origin, ..self.set_of(resource)? })).collect()
+    }
+
+    fn set_of(&self, resource: &Resource) -> Option<PolicySet> {
+        let spec = &resource.registry().filter(|registry| !registry.spec.policies.is_empty())?.spec;
+        let new = || PolicySet {
+            policies: spec.policies.as_slice().into(),
+            context: context_of(spec).map(str::to_owned),
+            origin: Origin::Own,
+        };
+        Some(self.sets.borrow_mut().entry(resource.id).or_insert_with(new).clone())
+    }
+}
+
+pub fn project_set(project: &Project, context: Option<&str>) -> PolicySet {
+    PolicySet { policies: project.policies.clone(), context: context.map(str::to_owned), origin: Origin::Own }
+}

@@ -1,0 +1,230 @@
+//! Selects the resources outside the checked input that its verdicts depend on. No IO.
+//!
+//! Doubt only tightens: a level that may belong to another cluster is added to the default, and does not replace it.
+
+use std::cmp::Reverse;
+use std::collections::HashSet;
+use std::path::PathBuf;
+use std::rc::Rc;
+
+use super::catalog::Catalog;
+use super::place::{Belonging, Place, Site, belonging};
+use super::resource::{Resource, Role, Source};
+use crate::reconcile::ObjectKey;
+use crate::repository::paths;
+
+/// The resources of one environment, or those outside all of them.
+pub struct Group {
+    catalog: Catalog,
+    /// None outside the environments, where each resource has the place of its own file.
+    place: Option<Place>,
+    /// The directory of the outermost deployer that leads to it.
+    cluster: Option<PathBuf>,
+}
+
+/// A resource of another group.
+#[derive(Clone, Copy)]
+struct Foreign<'a> {
+    resource: &'a Rc<Resource>,
+    group: &'a Group,
+}
+
+/// A resource to add to the input, and the resource of the input that needs it.
+struct Needed<'a> {
+    foreign: Foreign<'a>,
+    user: &'a Resource,
+    is_doubtful: bool,
+}
+
+impl Group {
+    pub fn new(resources: &[Rc<Resource>], place: Option<Place>) -> Group {
+        Group { catalog: Catalog::new(resources.to_vec()), place, cluster: None }
+    }
+
+    pub fn in_cluster(self, cluster: Option<PathBuf>) -> Group {
+        Group { cluster, ..self }
+    }
+
+    fn site_of<'a>(&self, resource: &'a Resource) -> Site<'a> {
+        let place = self.place.clone().unwrap_or_else(|| Place::of_paths([&*resource.source.path]));
+        Site { place, namespace: resource.document.text("/metadata/namespace") }
+    }
+
+    fn of_subject<'a>(&'a self, kind: &'a str, subject: &str) -> impl Iterator<Item = Foreign<'a>> + use<'a> {
+        let all = self
+            .catalog
+            .of_subject(kind, subject)
+            .filter(|resource| resource.is_reported() && !resource.is_outside_project());
+        all.map(|resource| Foreign { resource, group: self })
+    }
+}
+
+/// The consumers and settings of the input's subjects, the Schemas that its consumers read, and the resources that it
+/// names but lacks.
+pub fn related_resources(input: &Group, neighbours: &[&Group]) -> Vec<Rc<Resource>> {
+    let mut neighbours: Vec<_> =
+        neighbours.iter().copied().filter(|group| !group.catalog.resources.is_empty()).collect();
+    // The neighbour with the most similar path has the best claim to a name.
+    neighbours.sort_by_key(|group| {
+        Reverse(group.place.as_ref().zip(input.place.as_ref()).map(|(theirs, ours)| theirs.shared_words(ours)))
+    });
+    if neighbours.is_empty() {
+        return Vec::new();
+    }
+    let search = RelatedResourceSearch { input, neighbours };
+    let ours = || input.catalog.resources.iter();
+    let for_schemas =
+        ours().filter(|resource| resource.kind == "Schema").flat_map(|schema| search.settings_and_consumers_of(schema));
+    let needed: Vec<_> = for_schemas.chain(ours().flat_map(|user| search.named_by(user))).collect();
+
+    let mut context = Vec::new();
+    let (mut names, mut forms) = (HashSet::new(), HashSet::new());
+    // Environments may have several forms of one consumer or one setting, and each of them counts.
+    for Needed { foreign, user, is_doubtful } in &needed {
+        let resource = as_context(foreign.resource, user, *is_doubtful);
+        let is_new_name = names.insert((resource.kind.clone(), resource.key.clone()));
+        let has_forms = user.kind == "Schema" && resource.kind != "Schema" && resource.kind != "ConfigMap";
+        let form =
+            || (resource.kind.clone(), resource.key.clone(), resource.document.value["spec"].to_string(), *is_doubtful);
+        let is_new = if has_forms { forms.insert(form()) } else { is_new_name };
+        if is_new {
+            context.push(resource);
+        }
+    }
+    for Needed { foreign: Foreign { resource, group }, user, .. } in &needed {
+        for part in group.catalog.dependency_closure(resource).iter().skip(1) {
+            let copy = as_context(part, user, true);
+            if !is_declared(part, &input.catalog, &group.catalog) && names.insert((copy.kind.clone(), copy.key.clone()))
+            {
+                context.push(copy);
+            }
+        }
+    }
+    context.sort_by_key(|resource| resource.source.is_doubtful);
+    context
+}
+
+struct RelatedResourceSearch<'a> {
+    input: &'a Group,
+    neighbours: Vec<&'a Group>,
+}
+
+impl<'a> RelatedResourceSearch<'a> {
+    /// The SubjectConfigs, consumers and registry resources that a Schema of the input has to satisfy.
+    fn settings_and_consumers_of(&self, schema: &'a Rc<Resource>) -> Vec<Needed<'a>> {
+        let Some(Ok(subject)) = self.input.catalog.subject_of(schema) else { return Vec::new() };
+        let mut candidates = self.candidates_for(schema, &subject);
+        if candidates.is_empty() {
+            return Vec::new();
+        }
+        let copies = self.other_copies(schema, &subject);
+        candidates.retain(|candidate| !copies.iter().any(|copy| is_deployed_with(candidate, copy)));
+        // Deployers show that a resource goes to a cluster which has a copy of its own.
+        let is_in_another_cluster = |Foreign { group, .. }: &Foreign<'_>| {
+            let is_other =
+                group.cluster.as_ref().zip(self.input.cluster.as_ref()).is_some_and(|(theirs, ours)| theirs != ours);
+            is_other && copies.iter().any(|copy| copy.group.cluster == group.cluster)
+        };
+        candidates.retain(|candidate| !is_in_another_cluster(candidate));
+        let here = self.input.site_of(schema);
+        let sites: Vec<_> = copies.iter().map(|copy| copy.group.site_of(copy.resource)).collect();
+        let belongs = |candidate: &Foreign<'_>| match sites.is_empty() {
+            true => Belonging::Here,
+            false => belonging(&candidate.group.site_of(candidate.resource), &here, &sites),
+        };
+        let candidates: Vec<_> = candidates.into_iter().map(|candidate| (belongs(&candidate), candidate)).collect();
+        let has_a_match =
+            self.input.catalog.registry_of(schema).is_some() || candidates.iter().any(|(to, _)| *to == Belonging::Here);
+        let needed = |(to, foreign): (Belonging, Foreign<'a>)| {
+            let may_be_undeployed = (self.input.place.is_some() && foreign.group.place.is_none())
+                || (self.input.cluster.is_some() && foreign.group.cluster.is_none());
+            let is_doubtful = to != Belonging::Here || may_be_undeployed;
+            (to != Belonging::Elsewhere || !has_a_match).then_some(Needed { foreign, user: schema, is_doubtful })
+        };
+        candidates.into_iter().filter_map(needed).collect()
+    }
+
+    fn candidates_for(&self, schema: &Resource, subject: &str) -> Vec<Foreign<'a>> {
+        let mut candidates = Vec::new();
+        for group in &self.neighbours {
+            candidates.extend(
+                ["SubjectConfig", "SchemaConsumer"].into_iter().flat_map(|kind| group.of_subject(kind, subject)),
+            );
+            candidates.extend(self.registry_in(group, schema));
+        }
+        candidates.retain(|Foreign { resource, group }| !is_declared(resource, &self.input.catalog, &group.catalog));
+        candidates
+    }
+
+    /// The Schemas elsewhere with the same subject. A plain file and the manifest that is generated from it are one copy.
+    fn other_copies(&self, schema: &Resource, subject: &str) -> Vec<Foreign<'a>> {
+        let is_source_or_output = |copy: &Foreign<'_>| {
+            let [one, other] = [schema, copy.resource].map(|side| &side.source);
+            (one.role == Role::Manifest) != (other.role == Role::Manifest)
+                && one.project.is_some()
+                && other.project.is_some()
+        };
+        let all = self.neighbours.iter().flat_map(|group| group.of_subject("Schema", subject));
+        all.filter(|copy| !is_source_or_output(copy)).collect()
+    }
+
+    fn registry_in(&self, group: &'a Group, user: &Resource) -> Option<Foreign<'a>> {
+        // Naming a path is how a user selects a registry among plain manifests.
+        let key = user.registry_key().filter(|_| self.input.place.is_some() || group.place.is_some())?;
+        let kind = if key.is_cluster_scoped() { "ClusterSchemaRegistry" } else { "SchemaRegistry" };
+        let is_missing = self.input.catalog.registries_of(user).next().is_none();
+        Some(Foreign { resource: find_by_name(&group.catalog, kind, key).filter(|_| is_missing)?, group })
+    }
+
+    /// The resources that one of the input names or reads, and that the input lacks.
+    fn named_by(&self, user: &'a Rc<Resource>) -> Vec<Needed<'a>> {
+        let spec = user.text_and_references().map(|body| &body.spec);
+        let targets =
+            spec.into_iter().flat_map(|spec| &spec.references).filter_map(|reference| reference.schema_ref.as_ref());
+        let mut names: Vec<_> = targets.map(|target| ("Schema", user.key.sibling(&target.name))).collect();
+        let source = spec.and_then(|spec| spec.schema_from.as_ref());
+        names.extend(source.map(|source| ("ConfigMap", user.key.sibling(&source.config_map_key_ref.name))));
+        let read_subject = user.consumer().and_then(|_| self.input.catalog.subject_of(user)?.ok());
+        let mut found = Vec::new();
+        for group in &self.neighbours {
+            let named = names.iter().filter_map(|(kind, key)| find_by_name(&group.catalog, kind, key.clone()));
+            found.extend(named.map(|resource| Foreign { resource, group }));
+            found.extend(read_subject.iter().flat_map(|subject| group.of_subject("Schema", subject)));
+            found.extend((user.kind != "Schema").then(|| self.registry_in(group, user)).flatten());
+        }
+        found.retain(|Foreign { resource, group }| !is_declared(resource, &self.input.catalog, &group.catalog));
+        found.into_iter().map(|foreign| Needed { foreign, user, is_doubtful: true }).collect()
+    }
+}
+
+/// Whether a SubjectConfig or a consumer is in one environment, or one folder, with a copy of its Schema.
+fn is_deployed_with(candidate: &Foreign<'_>, copy: &Foreign<'_>) -> bool {
+    let [one, other] = [candidate, copy].map(|side| paths::parent(&side.resource.source.path));
+    candidate.resource.registry().is_none()
+        && std::ptr::eq(candidate.group, copy.group)
+        && (candidate.group.place.is_some() || one == other)
+}
+
+/// The resource with this name. One that names no namespace may be in any.
+fn find_by_name<'a>(catalog: &'a Catalog, kind: &str, key: ObjectKey) -> Option<&'a Rc<Resource>> {
+    let unplaced = ObjectKey { namespace: "default".to_owned(), name: key.name.clone() };
+    let mut unplaced = catalog
+        .resources_named(kind, unplaced)
+        .filter(|resource| resource.document.text("/metadata/namespace").is_empty() && !resource.is_outside_project());
+    catalog.resources_named(kind, key).find(|resource| !resource.is_outside_project()).or_else(|| unplaced.next())
+}
+
+/// Whether the input has a resource of this name, or one that owns its subject.
+fn is_declared(resource: &Resource, ours: &Catalog, theirs: &Catalog) -> bool {
+    let owned_subject = theirs.subject_of(resource).and_then(Result::ok).filter(|_| resource.consumer().is_none());
+    ours.resources_named(&resource.kind, resource.key.clone()).next().is_some()
+        || owned_subject.is_some_and(|subject| ours.of_subject(&resource.kind, &subject).next().is_some())
+}
+
+/// A resource without a namespace is taken to be in that of its user, where it has the most effect.
+fn as_context(resource: &Resource, user: &Resource, is_doubtful: bool) -> Rc<Resource> {
+    let namespace = user.document.text("/metadata/namespace");
+    let has_unknown_level = resource.source.has_unknown_level;
+    let source = Source { is_doubtful, has_unknown_level, ..Source::new(&resource.source.path, Role::Context) };
+    Resource::new(resource.document.in_namespace(namespace), source)
+}

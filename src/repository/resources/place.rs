@@ -1,0 +1,118 @@
+//! Decides which copy of a Schema a level, a registry resource or a consumer belongs to. No IO.
+
+use std::collections::BTreeSet;
+use std::path::Path;
+
+use crate::repository::paths;
+
+/// The words of the paths that say where something is deployed.
+#[derive(Clone, Default)]
+pub struct Place(BTreeSet<String>);
+
+/// A resource's place, and the namespace that it names.
+#[derive(Clone)]
+pub struct Site<'a> {
+    pub place: Place,
+    pub namespace: &'a str,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub enum Belonging {
+    /// This copy matches it at least as well as any, and better than some.
+    Here,
+    Elsewhere,
+    /// Nothing tells the copies apart.
+    Unclear,
+}
+
+impl Place {
+    pub fn of_paths<'a>(all: impl IntoIterator<Item = &'a Path>) -> Place {
+        let mut words = BTreeSet::new();
+        for path in all {
+            let shown = paths::display(path).to_lowercase();
+            for name in shown.trim_end_matches(".yaml").trim_end_matches(".yml").split('/') {
+                words.extend(
+                    name.split(['-', '_', '.'])
+                        .chain([name])
+                        .filter(|word| word.len() > 1 || *word == name)
+                        .map(str::to_owned),
+                );
+            }
+        }
+        Place(words)
+    }
+
+    /// Like [`shared_words`](Self::shared_words), but `prod` also matches `production`.
+    pub fn similar_words(&self, other: &Place) -> usize {
+        let is_short_for = |short: &str, long: &str| short == long || (short.len() > 2 && long.starts_with(short));
+        self.0
+            .iter()
+            .filter(|own| other.0.iter().any(|word| is_short_for(own, word) || is_short_for(word, own)))
+            .count()
+    }
+
+    pub fn shared_words(&self, other: &Place) -> usize {
+        self.0.intersection(&other.0).count()
+    }
+}
+
+/// Whether a candidate belongs to the copy `here`. The path and the namespace each have a vote.
+pub fn belonging(candidate: &Site<'_>, here: &Site<'_>, others: &[Site<'_>]) -> Belonging {
+    let vote = |score: &dyn Fn(&Site<'_>) -> usize| {
+        let (own, scores) = (score(here), others.iter().map(score));
+        match (scores.clone().min(), scores.max()) {
+            (_, Some(best)) if best > own => Belonging::Elsewhere,
+            (Some(worst), _) if worst < own => Belonging::Here,
+            _ => Belonging::Unclear,
+        }
+    };
+    let by_path = vote(&|copy| copy.place.shared_words(&candidate.place));
+    let by_namespace =
+        vote(&|copy| usize::from(!candidate.namespace.is_empty() && copy.namespace == candidate.namespace));
+    match (by_path, by_namespace) {
+        (Belonging::Unclear, vote) | (vote, Belonging::Unclear) => vote,
+        (one, other) if one == other => one,
+        // Another copy may have both the better path and the namespace.
+        _ if others.iter().any(|copy| is_better(copy, here, candidate)) => Belonging::Elsewhere,
+        _ => Belonging::Unclear,
+    }
+}
+
+fn is_better(copy: &Site<'_>, here: &Site<'_>, candidate: &Site<'_>) -> bool {
+    let words = |site: &Site<'_>| site.place.shared_words(&candidate.place);
+    copy.namespace == candidate.namespace
+        && words(copy) >= words(here)
+        && (words(copy) > words(here) || here.namespace != copy.namespace)
+}
+
+#[cfg(test)]
+mod tests {
+    use rstest::rstest;
+
+    use super::Belonging::*;
+    use super::*;
+
+    /// A path, and a namespace after a space.
+    fn site(text: &str) -> Site<'_> {
+        let (path, namespace) = text.split_once(' ').unwrap_or((text, ""));
+        Site { place: Place::of_paths([Path::new(path)]), namespace }
+    }
+
+    #[rstest]
+    #[case::cluster_first("clusters/a1/kafka", "clusters/a1/orders", "clusters/b2/orders", Here)]
+    #[case::other_cluster("clusters/b2/kafka", "clusters/a1/orders", "clusters/b2/orders", Elsewhere)]
+    #[case::application_first("billing/a1", "orders/a1", "orders/b2", Here)]
+    #[case::values_file("billing/values-a1.yaml", "orders/a1", "orders/b2", Here)]
+    #[case::shared("platform", "orders/a1", "orders/b2", Unclear)]
+    #[case::namespace("platform shop", "orders/a1 shop", "orders/b2 test", Here)]
+    #[case::same_namespace("kafka/b2 shop", "orders/a1 shop", "orders/b2 shop", Elsewhere)]
+    #[case::path_against_namespace("kafka/a1 test", "orders/a1 shop", "orders/b2 test", Unclear)]
+    fn the_best_match_wins(
+        #[case] candidate: &str,
+        #[case] here: &str,
+        #[case] other: &str,
+        #[case] expected: Belonging,
+    ) {
+        assert_eq!(belonging(&site(candidate), &site(here), &[site(other)]), expected);
+    }
+}

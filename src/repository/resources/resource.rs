@@ -1,0 +1,252 @@
+//! One resource, and where it comes from. No IO.
+
+use std::cell::OnceCell;
+use std::path::{Path, PathBuf};
+use std::rc::Rc;
+use std::sync::atomic::{AtomicUsize, Ordering};
+
+use k8s_openapi::api::core::v1::ConfigMap;
+use serde::Deserialize;
+
+use super::flux;
+use crate::api::{ManagedKind, RegistryRef, Schema, SchemaConsumer, SchemaRegistry, SubjectConfig};
+use crate::reconcile::common::object::ObjectKey;
+use crate::repository::formats::document::Document;
+use crate::repository::formats::plain::PlainFile;
+use crate::repository::formats::validate::{API_VERSION, remove_null_fields};
+use crate::repository::formats::variables;
+use crate::repository::project::Project;
+use crate::schema::CanonicalForm;
+
+/// Identifies one resource of one revision. Names do not: a repository may declare one name several times.
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+pub struct ResourceId(usize);
+
+impl ResourceId {
+    fn next() -> ResourceId {
+        static COUNT: AtomicUsize = AtomicUsize::new(0);
+        ResourceId(COUNT.fetch_add(1, Ordering::Relaxed))
+    }
+}
+
+pub struct Resource {
+    pub id: ResourceId,
+    /// The canonical form of `spec.schema`, once it has been needed.
+    pub inline_form: OnceCell<Option<Rc<CanonicalForm>>>,
+    pub document: Document,
+    pub key: ObjectKey,
+    pub kind: String,
+    pub object: Object,
+    pub source: Source,
+}
+
+/// Where a resource comes from.
+#[derive(Clone)]
+pub struct Source {
+    pub path: PathBuf,
+    pub role: Role,
+    /// The other files whose change may change the resource.
+    pub inputs: Vec<PathBuf>,
+    /// The directory of the kustomization or chart that has it, unless it has been rendered.
+    pub overlay: Option<PathBuf>,
+    /// The project that derives or generated it.
+    pub project: Option<Rc<Project>>,
+    pub plain: Option<Rc<PlainFile>>,
+    /// Why no reliable resource can be derived from the plain file.
+    pub problem: Option<String>,
+    /// Whether its level is a variable without a known value.
+    pub has_unknown_level: bool,
+    /// The JSON pointers of the fields that have such a variable.
+    pub unfilled_fields: Vec<String>,
+    /// Whether it is a plain file whose subject is only its path, because no rule or template gives it one.
+    pub has_default_subject: bool,
+    /// Whether it is such a record of an IDL file, and is only written as a part of a schema that has a subject.
+    pub is_only_inlined: bool,
+    /// Whether it comes from elsewhere, and may not be deployed with the checked resources. It then loosens nothing.
+    pub is_doubtful: bool,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Role {
+    Manifest,
+    /// A plain file below a project's `include`.
+    Included,
+    /// Like `Included`, but a nearer project owns it. It is used only for references and by `generate`.
+    Shadowed,
+    /// A resource that `--cluster` has read. It is context for the others, and is not reported.
+    Cluster,
+    /// Like `Cluster`, from a part of the repository that is not being checked.
+    Context,
+    /// A generated file that differs from what its sources generate.
+    Generated,
+    /// A plain file that no project includes.
+    Loose,
+    /// Like `Loose`, but next to resources. It may not be meant for a registry, so only a breaking change is an error.
+    Incidental,
+}
+
+pub enum Object {
+    Schema(Box<Schema>),
+    Config(Box<SubjectConfig>),
+    /// A consumer, with its text and references copied into a Schema so that they are resolved in the same way.
+    Consumer(Box<SchemaConsumer>, Box<Schema>),
+    Registry(Box<SchemaRegistry>),
+    ConfigMap(Box<ConfigMap>),
+    Namespace,
+    /// A Flux Kustomization that enables force or patches our kinds. Other Kustomizations are not kept.
+    FluxKustomization,
+    Invalid(String),
+}
+
+impl Source {
+    pub fn new(path: &Path, role: Role) -> Source {
+        Source {
+            path: path.to_owned(),
+            role,
+            inputs: Vec::new(),
+            overlay: None,
+            project: None,
+            plain: None,
+            problem: None,
+            has_unknown_level: false,
+            unfilled_fields: Vec::new(),
+            has_default_subject: false,
+            is_only_inlined: false,
+            is_doubtful: false,
+        }
+    }
+}
+
+impl Resource {
+    /// The resource for a manifest. None for a kind that does not affect schemas.
+    pub fn of_manifest(mut document: Document, path: &Path) -> Option<Rc<Resource>> {
+        let is_context = matches!(document.text("/kind"), "ConfigMap" | "Namespace");
+        if !(document.is_ours() || is_context || flux::forces_all(&document) || flux::patches_our_resources(&document))
+        {
+            return None;
+        }
+        let unfilled_fields = match document.is_ours() || is_context {
+            true => variables::remove_unfilled(&mut document.value),
+            false => Vec::new(),
+        };
+        let has_unknown_level = unfilled_fields.iter().any(|pointer| variables::LEVELS.contains(&&**pointer));
+        Some(Resource::new(
+            document,
+            Source { has_unknown_level, unfilled_fields, ..Source::new(path, Role::Manifest) },
+        ))
+    }
+
+    pub fn new(mut document: Document, source: Source) -> Rc<Resource> {
+        let kind = document.text("/kind").to_owned();
+        let namespace = match (&*kind, document.text("/metadata/namespace")) {
+            ("ClusterSchemaRegistry" | "Namespace", _) => "",
+            (_, "") => "default",
+            (_, namespace) => namespace,
+        };
+        let key = ObjectKey { namespace: namespace.to_owned(), name: document.text("/metadata/name").to_owned() };
+        remove_null_fields(&mut document.value);
+        let value = &document.value;
+        let object = match (&*kind, document.is_ours()) {
+            ("ConfigMap", false) => Deserialize::deserialize(value).map(Object::ConfigMap),
+            ("Kustomization", false) => Ok(Object::FluxKustomization),
+            (_, false) => Ok(Object::Namespace),
+            _ if document.text("/apiVersion") != API_VERSION => {
+                Ok(Object::Invalid(format!("apiVersion must be {API_VERSION}")))
+            }
+            ("Schema", _) => Deserialize::deserialize(value).map(Object::Schema),
+            ("SchemaConsumer", _) => Deserialize::deserialize(value).and_then(|consumer| {
+                let reader = Deserialize::deserialize(serde_json::json!({"metadata": {}, "spec": value["spec"]}))?;
+                Ok(Object::Consumer(consumer, reader))
+            }),
+            ("SubjectConfig", _) => Deserialize::deserialize(value).map(Object::Config),
+            _ => Deserialize::deserialize(value).map(Object::Registry),
+        };
+        Rc::new(Resource {
+            id: ResourceId::next(),
+            inline_form: OnceCell::new(),
+            object: object.unwrap_or_else(|error| Object::Invalid(error.to_string())),
+            document,
+            key,
+            kind,
+            source,
+        })
+    }
+
+    /// Whether it is a plain file that no project includes.
+    pub fn is_outside_project(&self) -> bool {
+        matches!(self.source.role, Role::Loose | Role::Incidental)
+    }
+
+    /// Resources of one group are deployed together, so their names and subjects must differ.
+    pub fn deployment_group(&self) -> (Role, &Path) {
+        let project = self.source.project.as_ref().map_or(Path::new(""), |project| &project.file);
+        match self.source.role {
+            Role::Included | Role::Shadowed => (Role::Included, project),
+            Role::Generated => (Role::Generated, crate::repository::paths::parent(&self.source.path)),
+            Role::Loose | Role::Incidental => (Role::Loose, project),
+            Role::Manifest | Role::Cluster | Role::Context => {
+                (Role::Manifest, self.source.overlay.as_deref().unwrap_or(Path::new("")))
+            }
+        }
+    }
+
+    /// The name of the file that `generate` writes for it. No object's name has an underscore, so two never collide.
+    pub fn generated_file_name(&self) -> String {
+        match (self.consumer(), self.document.text("/metadata/namespace")) {
+            (None, _) => format!("{}.yaml", self.key.name),
+            (Some(_), "") => format!("consumer_{}.yaml", self.key.name),
+            (Some(_), namespace) => format!("consumer_{namespace}_{}.yaml", self.key.name),
+        }
+    }
+
+    /// The names that its generated file may have. A consumer's namespace may be a default that `generate` did not have.
+    pub fn generated_file_names(&self) -> impl Iterator<Item = String> {
+        let without_namespace = self.consumer().map(|_| format!("consumer_{}.yaml", self.key.name));
+        [self.generated_file_name()].into_iter().chain(without_namespace)
+    }
+
+    /// Whether it gets an entry in the report.
+    pub fn is_reported(&self) -> bool {
+        self.document.is_ours() && !matches!(self.source.role, Role::Shadowed | Role::Cluster | Role::Context)
+    }
+
+    /// Its kind, if it is one that names a subject.
+    pub fn managed_kind(&self) -> Option<ManagedKind> {
+        match self.object {
+            Object::Schema(_) => Some(ManagedKind::Schema),
+            Object::Config(_) => Some(ManagedKind::SubjectConfig),
+            Object::Consumer(..) => Some(ManagedKind::SchemaConsumer),
+            _ => None,
+        }
+    }
+
+    pub fn schema(&self) -> Option<&Schema> {
+        if let Object::Schema(schema) = &self.object { Some(schema) } else { None }
+    }
+
+    pub fn config(&self) -> Option<&SubjectConfig> {
+        if let Object::Config(config) = &self.object { Some(config) } else { None }
+    }
+
+    pub fn registry(&self) -> Option<&SchemaRegistry> {
+        if let Object::Registry(registry) = &self.object { Some(registry) } else { None }
+    }
+
+    pub fn consumer(&self) -> Option<&SchemaConsumer> {
+        if let Object::Consumer(consumer, _) = &self.object { Some(consumer) } else { None }
+    }
+
+    /// The text and the references of a Schema or a SchemaConsumer.
+    pub fn text_and_references(&self) -> Option<&Schema> {
+        if let Object::Schema(body) | Object::Consumer(_, body) = &self.object { Some(body) } else { None }
+    }
+
+    /// The key of the registry resource of a Schema, SubjectConfig or SchemaConsumer.
+    pub fn registry_key(&self) -> Option<ObjectKey> {
+        let reference: &RegistryRef = self
+            .text_and_references()
+            .map(|body| &body.spec.registry_ref)
+            .or(self.config().map(|config| &config.spec.registry_ref))?;
+        Some(self.key.registry(reference))
+    }
+}

@@ -1,0 +1,203 @@
+//! The files of a git commit, with symbolic links and submodules followed.
+
+use std::cell::RefCell;
+use std::collections::{BTreeMap, HashMap};
+use std::io;
+use std::path::{Path, PathBuf};
+use std::rc::Rc;
+
+use super::git::{self, BlobReader, ChangedPath};
+use super::{Entry, Listing, Omission, Tree};
+use crate::repository::error::CliError;
+use crate::repository::formats::source::InputError;
+use crate::repository::paths;
+
+const LINK_MODE: &str = "120000";
+pub const SUBMODULE_MODE: &str = "160000";
+
+/// The limit on symbolic links in one path, as on Linux.
+const MAX_LINKS: usize = 40;
+
+#[derive(Clone)]
+enum Node {
+    File(Rc<str>),
+    Link(Rc<str>),
+    /// A submodule whose commit cannot be read here.
+    Unavailable,
+}
+
+#[derive(Clone)]
+pub struct Commit {
+    pub top: PathBuf,
+    nodes: BTreeMap<PathBuf, Node>,
+    /// The commit of each submodule.
+    pub submodules: BTreeMap<PathBuf, String>,
+    /// The object readers of the repository and its submodules.
+    readers: Rc<RefCell<HashMap<PathBuf, BlobReader>>>,
+}
+
+impl Commit {
+    /// Opens a commit. Without a hash, the result has no files.
+    pub fn open(top: &Path, hash: Option<&str>) -> Result<Commit, CliError> {
+        let (nodes, submodules, readers) = Default::default();
+        let mut commit = Commit { top: top.to_owned(), nodes, submodules, readers };
+        hash.map_or(Ok(()), |hash| commit.add_repository(top, hash))?;
+        Ok(commit)
+    }
+
+    fn add_repository(&mut self, top: &Path, hash: &str) -> Result<(), CliError> {
+        for (entry, name) in
+            git::run(top, &["ls-tree", "-r", "-z", hash])?.split('\0').filter_map(|line| line.split_once('\t'))
+        {
+            if let [mode, _, id] = entry.split(' ').collect::<Vec<_>>()[..] {
+                self.add_entry(top.join(name), mode, id);
+            }
+        }
+        Ok(())
+    }
+
+    fn add_entry(&mut self, path: PathBuf, mode: &str, id: &str) {
+        if mode != SUBMODULE_MODE {
+            self.nodes.insert(path, if mode == LINK_MODE { Node::Link(id.into()) } else { Node::File(id.into()) });
+            return;
+        }
+        if !path.join(".git").exists() || self.add_repository(&path, id).is_err() {
+            self.nodes.insert(path.clone(), Node::Unavailable);
+        }
+        self.submodules.insert(path, id.to_owned());
+    }
+
+    /// Turns the commit into its parent.
+    pub fn revert_to_parent(&mut self, changes: &[ChangedPath]) {
+        for ChangedPath { path, .. } in changes {
+            self.nodes.remove(path);
+            if self.submodules.remove(path).is_some() {
+                self.nodes.retain(|known, _| !known.starts_with(path));
+            }
+        }
+        for change in changes {
+            if let Some((mode, id)) = &change.before {
+                self.add_entry(change.path.clone(), mode, id);
+            }
+        }
+    }
+
+    fn read_blob(&self, path: &Path, id: &str, limit: u64) -> io::Result<Vec<u8>> {
+        self.with_blob_reader(self.repository_of(path), |blobs| blobs.read(id, limit))?
+    }
+
+    /// The top of the submodule that holds a path, or else of this repository.
+    fn repository_of<'a>(&'a self, path: &'a Path) -> &'a Path {
+        path.ancestors().skip(1).find(|directory| self.submodules.contains_key(*directory)).unwrap_or(&self.top)
+    }
+
+    fn with_blob_reader<T>(&self, top: &Path, action: impl FnOnce(&mut BlobReader) -> T) -> io::Result<T> {
+        let mut readers = self.readers.borrow_mut();
+        if !readers.contains_key(top) {
+            readers.insert(top.to_owned(), BlobReader::open(top)?);
+        }
+        readers.get_mut(top).map(action).ok_or(io::ErrorKind::NotFound.into())
+    }
+
+    /// Maps a working tree path into the repository, following a symbolic link that leads into it from outside.
+    pub fn resolve_into_repository(&self, path: &Path) -> Option<PathBuf> {
+        if path.starts_with(&self.top) {
+            return Some(path.to_owned());
+        }
+        let entered = |ancestor: &Path| {
+            let real = dunce::canonicalize(ancestor).ok().filter(|real| real.starts_with(&self.top))?;
+            Some(paths::normalize(&real.join(path.strip_prefix(ancestor).ok()?)))
+        };
+        path.ancestors().filter_map(entered).last()
+    }
+
+    fn resolve_links(&self, path: &Path) -> Result<PathBuf, Omission> {
+        let mut path = path.to_owned();
+        for _ in 0..MAX_LINKS {
+            path = self.resolve_into_repository(&path).ok_or(Omission::Outside)?;
+            match path.ancestors().find_map(|ancestor| self.nodes.get_key_value(ancestor)) {
+                Some((link, Node::Link(id))) => {
+                    let target = self.read_blob(link, id, 4096).map_err(|_| Omission::BrokenLink)?;
+                    let target = paths::parent(link).join(&*String::from_utf8_lossy(&target));
+                    path = paths::normalize(&target.join(path.strip_prefix(link).unwrap_or(&path)));
+                }
+                Some((_, Node::Unavailable)) => return Err(Omission::Submodule),
+                _ => return Ok(path),
+            }
+        }
+        Err(Omission::BrokenLink)
+    }
+
+    /// `links` are the real paths of the links that were followed to get here.
+    fn add_to_listing(&self, listing: &mut Listing, path: &Path, links: &mut Vec<PathBuf>, followed: &mut usize) {
+        let real = match self.resolve_links(path) {
+            Ok(real) if links.iter().any(|link| link.starts_with(&real)) => Err(Omission::BrokenLink),
+            other => other,
+        };
+        let real = match real {
+            Ok(real) => real,
+            Err(why) => return drop(listing.insert(path.to_owned(), Entry::omitted(path, why))),
+        };
+        for (found, node) in self.nodes.range(real.clone()..).take_while(|(node_path, _)| node_path.starts_with(&real))
+        {
+            let rest = found.strip_prefix(&real).unwrap_or(found);
+            let below = paths::normalize(&path.join(rest));
+            match node {
+                _ if rest.iter().any(|part| part == "node_modules") => {}
+                Node::File(id) => {
+                    let is_link = *found == real && real != path;
+                    listing.insert(below, Entry { real: found.clone(), is_link, id: Some(id.clone()), omission: None });
+                }
+                _ if *followed > super::MAX_FOLLOWED_LINKS => return,
+                _ => {
+                    *followed += 1;
+                    links.push(found.clone());
+                    self.add_to_listing(listing, &below, links, followed);
+                    links.pop();
+                }
+            }
+        }
+    }
+}
+
+impl Tree for Commit {
+    fn list(&self, path: &Path) -> Result<Listing, InputError> {
+        let (mut listing, mut followed) = (Listing::new(), 0);
+        self.add_to_listing(&mut listing, path, &mut Vec::new(), &mut followed);
+        super::within_limit(followed, path).map(|()| listing)
+    }
+
+    fn file(&self, path: &Path) -> Option<Entry> {
+        // No link or submodule has entries below it, so a path that is there leads through none.
+        if let Some(Node::File(id)) = self.nodes.get(path) {
+            return Some(Entry { real: path.to_owned(), is_link: false, id: Some(id.clone()), omission: None });
+        }
+        let real = self.resolve_links(path).ok()?;
+        let Node::File(id) = self.nodes.get(&real)? else { return None };
+        Some(Entry { is_link: real != path, id: Some(id.clone()), real, omission: None })
+    }
+
+    fn read(&self, entry: &Entry, limit: u64) -> io::Result<Vec<u8>> {
+        self.read_blob(&entry.real, entry.id.as_deref().unwrap_or_default(), limit)
+    }
+
+    fn walk_files(&self, directory: &Path) -> Vec<PathBuf> {
+        let below = self.nodes.range(directory.to_owned()..).map(|(path, _)| path);
+        below.take_while(|path| path.starts_with(directory)).cloned().collect()
+    }
+
+    fn read_ahead(&self, entries: &[&Entry]) {
+        let own = entries.iter().filter(|entry| self.repository_of(&entry.real) == self.top);
+        let ids = own.filter_map(|entry| entry.id.clone()).collect();
+        // The reads themselves report a failure.
+        let _ = self.with_blob_reader(&self.top, |blobs| blobs.set_upcoming_objects(ids));
+    }
+
+    fn name(&self, path: &Path) -> String {
+        paths::display(path)
+    }
+
+    fn is_top(&self, directory: &Path) -> bool {
+        directory == self.top || self.submodules.contains_key(directory)
+    }
+}

@@ -1,0 +1,223 @@
+//! Runs git: single commands, a reader of objects, and the log as a stream.
+
+use std::collections::VecDeque;
+use std::io::{self, BufRead, BufReader, Read, Split, Write};
+use std::path::{Path, PathBuf};
+use std::process::{Child, ChildStdin, ChildStdout, Command, Stdio};
+use std::rc::Rc;
+
+use crate::repository::error::CliError;
+use crate::repository::paths;
+
+fn git_command(directory: &Path) -> Command {
+    let mut git = Command::new("git");
+    // Git sets this in hooks, where it would make any directory look like the top level.
+    git.env_remove("GIT_DIR");
+    git.arg("-C").arg(directory).args(["-c", "log.showSignature=false", "-c", "log.follow=false"]);
+    git
+}
+
+fn git_error(error: io::Error) -> CliError {
+    CliError::Git(format!("{error}; check that git is installed"))
+}
+
+pub fn run(directory: &Path, arguments: &[&str]) -> Result<String, CliError> {
+    let output = git_command(directory).args(arguments).output().map_err(git_error)?;
+    if !output.status.success() {
+        return Err(CliError::Git(
+            String::from_utf8_lossy(&output.stderr).lines().next().unwrap_or("failed").to_owned(),
+        ));
+    }
+    Ok(String::from_utf8_lossy(&output.stdout).trim_end_matches('\n').to_owned())
+}
+
+/// The top directory of the repository that holds a path. A submodule of the current repository counts as part of it.
+pub fn repository_root(path: &Path) -> Result<PathBuf, CliError> {
+    let of = |directory: &Path| run(directory, &["rev-parse", "--show-toplevel"]).map(PathBuf::from);
+    let top = of(path.ancestors().find(|directory| directory.is_dir()).unwrap_or(path))?;
+    let outer = run(&top, &["rev-parse", "--show-superproject-working-tree"]).unwrap_or_default();
+    let is_entered = paths::current_directory().starts_with(&top);
+    if outer.is_empty() || is_entered { Ok(top) } else { self::repository_root(Path::new(&outer)) }
+}
+
+/// The hash of a revision. None for HEAD before the first commit.
+pub fn resolve_revision(top: &Path, revision: &str) -> Result<Option<String>, CliError> {
+    match run(top, &["rev-parse", "--verify", "--end-of-options", &format!("{revision}^{{commit}}")]) {
+        Ok(hash) => Ok(Some(hash)),
+        Err(_) if revision == "HEAD" && run(top, &["symbolic-ref", "HEAD"]).is_ok() => Ok(None),
+        Err(_) if is_shallow(top) => Err(CliError::Git(format!(
+            "this shallow clone has no revision {revision:?}; run git fetch --unshallow, or check out with depth 0"
+        ))),
+        Err(_) => Err(CliError::Git(format!("unknown revision {revision:?}; check its name, or fetch it"))),
+    }
+}
+
+/// A three-way merge of our text, the common ancestor and theirs. None if there is a conflict.
+pub fn merge_text(texts: [&str; 3]) -> Option<String> {
+    let (directory, names) = (tempfile::tempdir().ok()?, ["ours", "common", "theirs"]);
+    names.iter().zip(texts).try_for_each(|(name, text)| std::fs::write(directory.path().join(name), text)).ok()?;
+    let output = git_command(directory.path()).args(["merge-file", "--stdout"]).args(names).output().ok()?;
+    String::from_utf8(output.stdout).ok().filter(|_| output.status.success())
+}
+
+/// The paths that differ between the working tree and a commit. `hash` is None before the first commit.
+pub fn changed_paths(top: &Path, hash: Option<&str>) -> Result<Vec<PathBuf>, CliError> {
+    let edited = match hash {
+        Some(hash) => run(top, &["diff", "--name-only", "--no-renames", "--ignore-submodules=none", "-z", hash, "--"])?,
+        None => run(top, &["ls-files", "-z"])?,
+    };
+    let added = run(top, &["ls-files", "--others", "--exclude-standard", "-z"])?;
+    Ok(edited.split_terminator('\0').chain(added.split_terminator('\0')).map(|name| top.join(name)).collect())
+}
+
+pub fn is_ignored(path: &Path) -> bool {
+    run(paths::parent(path), &["check-ignore", "--", paths::file_name(path)]).is_ok()
+}
+
+/// The URLs that the repository is fetched from.
+pub fn remote_urls(top: &Path) -> Vec<String> {
+    let settings = run(top, &["config", "--get-regexp", r"^remote\..*\.url$"]).unwrap_or_default();
+    settings.lines().filter_map(|line| Some(line.split_once(' ')?.1.to_owned())).collect()
+}
+
+pub fn is_shallow(top: &Path) -> bool {
+    run(top, &["rev-parse", "--is-shallow-repository"]).is_ok_and(|answer| answer == "true")
+}
+
+/// A git process that is ended on drop.
+struct GitProcess(Child);
+
+impl GitProcess {
+    fn start(directory: &Path, arguments: &[&str]) -> io::Result<(GitProcess, ChildStdin, BufReader<ChildStdout>)> {
+        let mut command = git_command(directory);
+        let mut child =
+            command.args(arguments).stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::null()).spawn()?;
+        let (input, output) = child.stdin.take().zip(child.stdout.take()).ok_or(io::ErrorKind::BrokenPipe)?;
+        Ok((GitProcess(child), input, BufReader::new(output)))
+    }
+}
+
+impl Drop for GitProcess {
+    fn drop(&mut self) {
+        let _ = self.0.kill().and_then(|()| self.0.wait());
+    }
+}
+
+/// The most requests that wait for an answer. They fit into a pipe's buffer, so sending them never blocks.
+const MAX_PENDING_REQUESTS: usize = 128;
+
+/// Reads any number of blobs with one process.
+pub struct BlobReader {
+    input: ChildStdin,
+    output: BufReader<ChildStdout>,
+    /// The ids that will probably be read next, in that order. Git unpacks them while earlier ones are parsed.
+    expected: VecDeque<Rc<str>>,
+    /// The ids whose answers have not been read yet.
+    requested: VecDeque<Rc<str>>,
+    _process: GitProcess,
+}
+
+impl BlobReader {
+    pub fn open(top: &Path) -> io::Result<BlobReader> {
+        let (_process, input, output) = GitProcess::start(top, &["cat-file", "--batch"])?;
+        Ok(BlobReader { input, output, expected: VecDeque::new(), requested: VecDeque::new(), _process })
+    }
+
+    pub fn set_upcoming_objects(&mut self, ids: VecDeque<Rc<str>>) {
+        self.expected = ids;
+    }
+
+    /// Returns at most `limit` bytes.
+    pub fn read(&mut self, id: &str, limit: u64) -> io::Result<Vec<u8>> {
+        if self.requested.len() < MAX_PENDING_REQUESTS / 2 {
+            let batch: Vec<_> = self.expected.drain(..self.expected.len().min(MAX_PENDING_REQUESTS / 2)).collect();
+            self.send_requests(batch)?;
+        }
+        if !self.requested.iter().any(|requested| **requested == *id) {
+            self.send_requests(vec![id.into()])?;
+        }
+        while self.requested.pop_front().is_some_and(|next| *next != *id) {
+            self.read_next_object(0)?;
+        }
+        self.read_next_object(limit)?.ok_or(io::ErrorKind::NotFound.into())
+    }
+
+    fn send_requests(&mut self, ids: Vec<Rc<str>>) -> io::Result<()> {
+        let lines: String = ids.iter().flat_map(|id| [id, "\n"]).collect();
+        self.requested.extend(ids);
+        self.input.write_all(lines.as_bytes())
+    }
+
+    /// The next answer. None if git does not have the object.
+    fn read_next_object(&mut self, limit: u64) -> io::Result<Option<Vec<u8>>> {
+        let mut header = String::new();
+        self.output.read_line(&mut header)?;
+        let Some(size) = header.split_whitespace().nth(2).and_then(|size| size.parse::<u64>().ok()) else {
+            return Ok(None);
+        };
+        let mut bytes = vec![0; size.min(limit) as usize];
+        self.output.read_exact(&mut bytes)?;
+        io::copy(&mut (&mut self.output).take(size.saturating_sub(limit) + 1), &mut io::sink())?;
+        Ok(Some(bytes))
+    }
+}
+
+/// A commit, with what it changed against its first parent.
+pub struct LogEntry {
+    /// The abbreviated hash.
+    pub commit: String,
+    /// The date and the subject line.
+    pub description: String,
+    pub changes: Vec<ChangedPath>,
+}
+
+pub struct ChangedPath {
+    pub path: PathBuf,
+    /// The file mode and the object id in the parent. None if the commit added the file.
+    pub before: Option<(String, String)>,
+    pub is_deleted: bool,
+}
+
+/// The first-parent history of a commit, newest first.
+pub struct Log {
+    top: PathBuf,
+    fields: std::iter::Peekable<Split<BufReader<ChildStdout>>>,
+    process: GitProcess,
+}
+
+impl Log {
+    pub fn open(top: &Path, commit: &str) -> Result<Log, CliError> {
+        let flags = "log --first-parent -m --root --raw --no-abbrev --no-renames --ignore-submodules=none -z";
+        let arguments: Vec<_> = flags.split(' ').chain(["--format=%x01%H %as %s", commit, "--"]).collect();
+        let (process, _, output) = GitProcess::start(top, &arguments).map_err(git_error)?;
+        Ok(Log { top: top.to_owned(), fields: output.split(0).peekable(), process })
+    }
+
+    /// The next older commit. None after the root commit.
+    pub fn next_commit(&mut self) -> Result<Option<LogEntry>, CliError> {
+        let text = |field: io::Result<Vec<u8>>| {
+            field.map(|bytes| String::from_utf8_lossy(&bytes).into_owned()).map_err(git_error)
+        };
+        let Some(header) = self.fields.next().map(text).transpose()? else {
+            let is_complete = self.process.0.wait().map_err(git_error)?.success();
+            return is_complete
+                .then_some(None)
+                .ok_or_else(|| CliError::Git("cannot read the history; run git fsck".into()));
+        };
+        let (hash, description) = header.trim_start_matches(['\n', '\u{1}']).split_once(' ').unwrap_or_default();
+        let is_change =
+            |field: &io::Result<Vec<u8>>| field.as_ref().is_ok_and(|bytes| bytes.trim_ascii_start().starts_with(b":"));
+        let mut changes = Vec::new();
+        while let Some((status, name)) =
+            self.fields.next_if(is_change).and_then(|status| Some((status, self.fields.next()?)))
+        {
+            if let [mode, _, id, _, letter] =
+                text(status)?.trim_start_matches(['\n', ':']).split(' ').collect::<Vec<_>>()[..]
+            {
+                let before = (letter != "A").then(|| (mode.to_owned(), id.to_owned()));
+                changes.push(ChangedPath { path: self.top.join(text(name)?), before, is_deleted: letter == "D" });
+            }
+        }
+        Ok(Some(LogEntry { commit: hash.chars().take(8).collect(), description: description.to_owned(), changes }))
+    }
+}
