@@ -10,6 +10,7 @@ use serde_json::json;
 
 use super::values;
 use crate::api::{DataKind, ImplementationChoice, Management, Reason, SchemaRegistry, SchemaRegistrySpec};
+use crate::cli::remote::RegistryConnection;
 use crate::reconcile::Writer;
 use crate::reconcile::connection::session::Session;
 use crate::reconcile::dry_run::loaded;
@@ -99,16 +100,6 @@ impl ClusterFlags {
     pub fn reader(&self) -> ClusterReader {
         ClusterReader { namespace: self.namespace.clone() }
     }
-}
-
-/// An open connection, and the credentials for more of them.
-pub struct RegistryConnection {
-    pub session: Session,
-    pub secrets: Objects,
-}
-
-pub fn block_on<T>(work: impl Future<Output = Result<T, CliError>>) -> Result<T, CliError> {
-    tokio::runtime::Builder::new_current_thread().enable_all().build()?.block_on(work)
 }
 
 impl RegistryFlags {

@@ -3,7 +3,10 @@
 mod commands;
 mod connect;
 mod counterexample;
+mod manual;
 mod output;
+mod progress;
+mod remote;
 mod signals;
 mod values;
 mod verdict;
@@ -15,6 +18,7 @@ use clap::{Parser, Subcommand};
 pub use self::commands::operator::RunArguments;
 use self::commands::{apply, audit, backup, check, compare, explain, export, generate, history, init, operator, usage};
 use crate::api::{crds, to_yaml};
+use crate::cli::remote::block_on;
 
 /// Manages a Kafka schema registry from Kubernetes resources.
 #[derive(Debug, Parser)]
@@ -140,17 +144,17 @@ pub fn main(arguments: Arguments) -> ExitCode {
         Command::Compare(arguments) => return compare::run(&arguments),
         Command::Crd => return print_crds(),
         Command::Init(arguments) => init::run(&arguments),
-        Command::Check(arguments) => check::run(&arguments, false),
-        Command::Plan(arguments) => check::run(&arguments, true),
-        Command::Apply(arguments) => apply::run(arguments),
+        Command::Check(arguments) => check::flags::run(&arguments, false),
+        Command::Plan(arguments) => check::flags::run(&arguments, true),
+        Command::Apply(arguments) => apply::flags::run(&arguments),
         Command::Generate(arguments) => generate::run(&arguments),
-        Command::Export(arguments) => connect::block_on(export::run(&arguments)),
-        Command::Backup(arguments) => connect::block_on(backup::take::run(&arguments)),
-        Command::Verify(arguments) => connect::block_on(backup::verify::run(&arguments)),
-        Command::Restore(arguments) => connect::block_on(backup::restore::run(&arguments)),
-        Command::History(arguments) => connect::block_on(history::run(&arguments)),
-        Command::Usage(arguments) => connect::block_on(usage::run(&arguments)),
-        Command::Audit(arguments) => connect::block_on(audit::run(&arguments)),
+        Command::Export(arguments) => block_on(export::run(&arguments)),
+        Command::Backup(arguments) => block_on(backup::take::run(&arguments)),
+        Command::Verify(arguments) => block_on(backup::verify::run(&arguments)),
+        Command::Restore(arguments) => block_on(backup::restore::run(&arguments)),
+        Command::History(arguments) => block_on(history::run(&arguments)),
+        Command::Usage(arguments) => block_on(usage::run(&arguments)),
+        Command::Audit(arguments) => block_on(audit::run(&arguments)),
         Command::Explain { code } => explain::explain_code(&code).and_then(print),
         Command::Completions { shell } => print(completion_script(shell)),
         Command::Counterexample => print(counterexample::run()),

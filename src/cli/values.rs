@@ -27,7 +27,7 @@ pub fn parse_fail_on(word: &str) -> Result<String, String> {
     if matches!(word, "error" | "advice") {
         Ok(word.to_owned())
     } else {
-        super::commands::explain::canonical_warning_code(word).map(str::to_owned)
+        crate::cli::manual::canonical_warning_code(word).map(str::to_owned)
     }
 }
 

@@ -3,54 +3,15 @@
 use wildmatch::WildMatch;
 
 use crate::api::Level;
+use crate::cli::manual::{Row, WARNINGS, documentation_rows};
 use crate::cli::output::message_line;
 use crate::repository::error::CliError;
 use crate::repository::formats::validate::did_you_mean;
 
 const RULES: &str = include_str!("../../../docs/reference/compatibility-rules.md");
-const WARNINGS: [&str; 2] =
-    [include_str!("../../../docs/reference/advice.md"), include_str!("../../../docs/reference/check.md")];
 const POLICIES: &str = include_str!("../../../docs/reference/policies.md");
 const PAGES: [&str; 5] =
     [WARNINGS[0], WARNINGS[1], include_str!("../../../docs/reference/reasons.md"), RULES, POLICIES];
-
-/// A table row whose first cell names codes, with the table's header.
-struct Row {
-    header: Vec<&'static str>,
-    cells: Vec<&'static str>,
-}
-
-impl Row {
-    fn codes(&self) -> impl Iterator<Item = &'static str> {
-        self.cells[0].split('`').skip(1).step_by(2).filter(|word| {
-            self.header[0] == "Policy rule" || word.starts_with(|c: char| c.is_ascii_uppercase() || c == '*')
-        })
-    }
-}
-
-fn documentation_rows(pages: &[&'static str]) -> Vec<Row> {
-    let cells = |line: &'static str| line.trim_matches('|').split(" |").map(str::trim).collect();
-    let tables = pages
-        .iter()
-        .flat_map(|page| page.split("\n\n"))
-        .filter(|paragraph| paragraph.starts_with('|'))
-        .filter_map(|table| table.split_once('\n'));
-    tables
-        .flat_map(|(header, rest)| rest.lines().map(move |line| Row { header: cells(header), cells: cells(line) }))
-        .collect()
-}
-
-/// The spelling of a warning's code.
-pub fn canonical_warning_code(word: &str) -> Result<&'static str, String> {
-    let all: Vec<_> = documentation_rows(&WARNINGS).iter().flat_map(Row::codes).collect();
-    let found = all.iter().find(|known| known.eq_ignore_ascii_case(word)).copied();
-    found.ok_or_else(|| {
-        format!(
-            "expected error, advice, or the code of a warning{}",
-            did_you_mean(word, all.iter().chain(&["error", "advice"]))
-        )
-    })
-}
 
 pub fn explain_code(code: &str) -> Result<String, CliError> {
     if code.eq_ignore_ascii_case("levels") || code.parse::<Level>().is_ok() {

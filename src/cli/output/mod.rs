@@ -88,11 +88,6 @@ pub fn escape_controls_in_json(json: &str) -> String {
     text
 }
 
-/// A progress bar on standard error. Hidden unless that is a terminal.
-pub fn progress_bar(steps: usize) -> indicatif::ProgressBar {
-    indicatif::ProgressBar::new(steps as u64).with_finish(indicatif::ProgressFinish::AndClear)
-}
-
 fn is_c1_control(character: char) -> bool {
     matches!(character, '\u{80}'..='\u{9f}')
 }

@@ -5,7 +5,7 @@ use std::path::Path;
 
 use super::preflight::CheckedResources;
 use crate::api::Reason;
-use crate::cli::commands::explain;
+use crate::cli::manual;
 use crate::cli::output::report::{Action, Diagnostic, FileEntry, Severity, Status};
 use crate::repository::codes;
 use crate::repository::formats::pinpoint::Location;
@@ -246,7 +246,7 @@ pub fn unused_entries(project: &Project, head: &Revision, other_subjects: &[Stri
     for subject in project.unused_subjects(&subjects) {
         all.push(unused(subject, format!("no Schema has the subject {subject:?}")));
     }
-    for code in project.acknowledged_codes().filter(|code| explain::canonical_warning_code(code).ok() != Some(code)) {
+    for code in project.acknowledged_codes().filter(|code| manual::canonical_warning_code(code).ok() != Some(code)) {
         all.push(unused(code, format!("{code:?} is not an advice code")));
     }
     all

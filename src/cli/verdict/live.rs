@@ -13,10 +13,10 @@ use crate::api::{
     AdviceStatus, DriftPolicy, ImplementationChoice, ManagedKind, Reason, Schema, SchemaConsumer, SchemaRegistry,
     SchemaRegistrySpec, SubjectConfig, ViolationStatus,
 };
-use crate::cli::connect::RegistryConnection;
 use crate::cli::counterexample::SearchBudget;
-use crate::cli::output::progress_bar;
 use crate::cli::output::report::{Action, Entry};
+use crate::cli::progress::progress_bar;
+use crate::cli::remote::RegistryConnection;
 use crate::reconcile::common::conditions::Verdict;
 use crate::reconcile::common::object::{ObjectKey, key_of};
 use crate::reconcile::connection::registry_id::Address;

@@ -1,6 +1,14 @@
-//! The flags of `apply`.
+//! The flags and the output of `apply`.
 
+use std::time::Duration;
+
+use crate::cli::commands::apply;
+use crate::cli::commands::apply::permissions::Permissions;
 use crate::cli::commands::check::flags::CheckArguments;
+use crate::cli::output;
+use crate::cli::output::render::render_report;
+use crate::cli::output::report::{Action, Report};
+use crate::repository::error::CliError;
 
 #[derive(clap::Args, Debug)]
 #[command(
@@ -27,4 +35,19 @@ pub struct ApplyArguments {
     pub wait: u32,
     #[command(flatten)]
     pub input: CheckArguments,
+}
+
+pub fn run(arguments: &ApplyArguments) -> Result<u8, CliError> {
+    let ApplyArguments { new_registry, adopt, global, wait, ref input } = *arguments;
+    let permissions = Permissions { new_registry, adopt, global };
+    let wait = Duration::from_secs(wait.into());
+    let report = apply::run(input.options(), permissions, &async || input.connection.connect_within(wait).await)?;
+    output::print(&render_report(&report, input.output)?)?;
+    Ok(exit_code(&report))
+}
+
+/// A resource that was left unwritten is an error only if no rejection explains that.
+fn exit_code(report: &Report) -> u8 {
+    let has_error = report.entries.iter().any(|entry| entry.action == Action::Unknown && entry.has_error());
+    if !has_error && report.count_with_action(Action::Rejected) > 0 { 1 } else { report.exit_code(false) }
 }

@@ -4,8 +4,8 @@ use std::collections::HashSet;
 
 use super::selection::Selection;
 use crate::api::SchemaRegistry;
-use crate::cli::connect::RegistryConnection;
 use crate::cli::output::report::{Action, AppliedState};
+use crate::cli::remote::RegistryConnection;
 use crate::cli::verdict::live::{plan_resources, report_global_settings};
 use crate::cli::verdict::preflight::{CheckedResources, empty_entry};
 use crate::reconcile::dry_run::manifests::Manifests;

@@ -7,6 +7,7 @@ mod new_registry;
 mod old_levels;
 mod outcome;
 mod ownership;
+pub mod permissions;
 mod planning;
 mod refusals;
 mod returns;
@@ -14,21 +15,20 @@ mod selection;
 mod unnamed;
 
 use std::collections::HashSet;
-use std::time::Duration;
 
 use self::earlier::{Earlier, Source};
-use self::flags::ApplyArguments;
+use self::permissions::Permissions;
 use self::planning::Planner;
 use self::refusals::refuse;
 use self::selection::Selection;
 use super::check::input::read_input;
+use super::check::options::Options;
 use super::check::review::{Review, without_acknowledged};
 use super::check::unchecked_parts;
 use super::check::units::ReviewUnit;
-use crate::cli::connect::{RegistryConnection, block_on};
-use crate::cli::output::render::render_report;
 use crate::cli::output::report::{Action, Report};
-use crate::cli::output::{self, progress_bar};
+use crate::cli::progress::progress_bar;
+use crate::cli::remote::{Connect, RegistryConnection, block_on};
 use crate::cli::signals;
 use crate::cli::verdict::judge::Judge;
 use crate::cli::verdict::offline::Assumptions;
@@ -48,13 +48,12 @@ use crate::repository::tree::disk::Disk;
 
 const UNFINISHED: &str = "not everything was applied; correct the cause, and the same command continues";
 
-pub fn run(mut arguments: ApplyArguments) -> Result<u8, CliError> {
+pub fn run(mut options: Options, permissions: Permissions, connect: &dyn Connect) -> Result<Report, CliError> {
     // Without this revision as a base, the input is the working tree, and not its merge with another branch.
-    let applied_revision = arguments.input.against_git.take();
-    let (arguments, flags) = (&arguments, &arguments.input);
-    let disk = Disk::excluding_path(flags.against.as_deref().map(paths::absolute));
-    let input = read_input(flags, &disk, true)?;
-    let (unit, named) = (refusals::only_unit(&input.units)?, Scope::new(&flags.paths, None)?.paths);
+    let applied_revision = options.against_git.take();
+    let disk = Disk::excluding_path(options.against.as_deref().map(paths::absolute));
+    let input = read_input(&options, &disk, true)?;
+    let (unit, named) = (refusals::only_unit(&input.units)?, Scope::new(&options.paths, None)?.paths);
     let selection = Selection::of(&unit.head, unit.environment.is_none().then_some(&named));
     let mut reasons = refusals::of_resources(&selection);
     if unit.environment.is_none() {
@@ -62,28 +61,20 @@ pub fn run(mut arguments: ApplyArguments) -> Result<u8, CliError> {
     }
     refuse(reasons)?;
 
-    let source = if flags.against.is_some() { Source::Directory } else { Source::Git(applied_revision) };
+    let source = if options.against.is_some() { Source::Directory } else { Source::Git(applied_revision) };
     let earlier = Earlier::new(unit, named.first().cloned().unwrap_or_default(), source);
     earlier.require_named_revision()?;
-    let review = Review { arguments: flags, is_plan: true, disk: &disk, input: &input };
-    let report = block_on(async {
-        let remote = flags.connection.connect_within(Duration::from_secs(arguments.wait.into())).await?;
-        Apply { arguments, review: &review, unit, selection: &selection, earlier: &earlier, remote: &remote }
+    let review = Review { options: &options, is_plan: true, connect, disk: &disk, input: &input };
+    block_on(async {
+        let remote = connect.open().await?;
+        Apply { permissions, review: &review, unit, selection: &selection, earlier: &earlier, remote: &remote }
             .run()
             .await
-    })?;
-    output::print(&render_report(&report, flags.output)?)?;
-    Ok(exit_code(&report))
-}
-
-/// A resource that was left unwritten is an error only if no rejection explains that.
-fn exit_code(report: &Report) -> u8 {
-    let has_error = report.entries.iter().any(|entry| entry.action == Action::Unknown && entry.has_error());
-    if !has_error && report.count_with_action(Action::Rejected) > 0 { 1 } else { report.exit_code(false) }
+    })
 }
 
 struct Apply<'a> {
-    arguments: &'a ApplyArguments,
+    permissions: Permissions,
     review: &'a Review<'a>,
     unit: &'a ReviewUnit,
     selection: &'a Selection,
@@ -96,22 +87,27 @@ impl Apply<'_> {
         let (catalog, remote) = (&self.selection.catalog, self.remote);
         let mut checked = check_resources(&mut Validator::new(), catalog, &catalog.resources);
         let mut manifests = live::valid_manifests(catalog, &checked, remote);
-        let withheld =
-            global::withhold_unless_asked(self.arguments.global, self.selection, &mut checked, &mut manifests, remote)
-                .await?;
+        let withheld = global::withhold_unless_asked(
+            self.permissions.global,
+            self.selection,
+            &mut checked,
+            &mut manifests,
+            remote,
+        )
+        .await?;
         let schemas = self.selection.schemas(&self.unit.head);
         let policies = Policies::new(DeclaredPolicies::new(&self.unit.head, Some(self.review.disk)), None);
         for placed in &schemas {
             let given = GivenPolicies { scope: policies.scope_of(placed, None)?, stand_in: None };
             manifests.policies.insert(placed.resource.key.clone(), given);
         }
-        let planner = Planner { arguments: self.arguments, schemas: &schemas, earlier: self.earlier, remote };
+        let planner = Planner { permissions: self.permissions, schemas: &schemas, earlier: self.earlier, remote };
         let mut planned = planner.plan(&mut manifests).await?;
         withheld.add_rejections(&manifests, &mut planned, remote).await?;
         outcome::reword_adoption_problems(&mut planned.predictions, |reason| self.earlier.remedy(reason));
         live::report_predictions(catalog, &mut checked, &planned.predictions);
         unnamed::leave_out_inlined_records(&mut checked, &mut planned);
-        if !self.arguments.adopt {
+        if !self.permissions.adopt {
             old_levels::reject(&mut checked, &self.unit.head, self.earlier, remote).await?;
         }
         // These come first, because they may be the cause of a rejection.
@@ -125,7 +121,7 @@ impl Apply<'_> {
             return Ok(plan);
         }
         let mut reasons = refusals::of_unchecked_parts(&unchecked_parts(self.review, &plan)?);
-        if !self.arguments.new_registry {
+        if !self.permissions.new_registry {
             reasons.extend(self.doubt_of_registry(&checked).await?);
         }
         refuse(reasons)?;
@@ -156,7 +152,7 @@ impl Apply<'_> {
     async fn write(&self, manifests: Manifests, planned: Planned, changes: usize) -> Result<Vec<Applied>, CliError> {
         let run = Run::prepare(manifests, planned, self.remote.secrets.clone()).await;
         let run = run.map_err(|error| CliError::Usage(error.to_string()))?;
-        if self.arguments.global {
+        if self.permissions.global {
             run.write_global_settings().await?;
         }
         let bar = progress_bar(changes);
@@ -164,12 +160,13 @@ impl Apply<'_> {
     }
 
     fn report(&self, checked: &CheckedResources, notes: &[String]) -> Report {
-        let (head, flags) = (&self.unit.head, &self.arguments.input);
+        let head = &self.unit.head;
+        let options = self.review.options;
         let mut own: CheckedResources =
             checked.iter().filter(|(resource, _)| self.selection.writes(resource)).cloned().collect();
         // A consumer causes no write, so only its hold on a Schema stops one.
         consumer_entries::downgrade_expected_errors(&mut own, |_| true);
-        let judge = Judge::new(head, None, Assumptions { level: None, profile: flags.profile });
+        let judge = Judge::new(head, None, Assumptions { level: None, profile: options.profile });
         let own = judge.add_warnings_and_drop_unreported(own);
         let mut files = file_outcomes::file_entries(head, None, &own, &Vec::new(), &self.selection.skipped);
         if self.unit.environment.is_none() {
@@ -179,8 +176,8 @@ impl Apply<'_> {
             entries: own.into_iter().map(|(resource, entry)| without_acknowledged(head, &resource, entry)).collect(),
             files,
             notes: [&self.unit.notes[..], &self.review.input.notes, notes].concat(),
-            fail_on: flags.fail_on.clone(),
-            is_verbose: flags.verbose,
+            fail_on: options.fail_on.clone(),
+            is_verbose: options.verbose,
             ..Report::default()
         }
     }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use super::earlier::{Earlier, EarlierSubjects};
 use crate::api::Reason;
-use crate::cli::connect::RegistryConnection;
+use crate::cli::remote::RegistryConnection;
 use crate::registry::archive::model::id_space;
 use crate::repository::error::CliError;
 use crate::repository::past::revision::PlacedSchema;

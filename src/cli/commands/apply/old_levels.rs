@@ -4,8 +4,8 @@
 
 use super::earlier::Earlier;
 use crate::api::{Level, Reason};
-use crate::cli::connect::RegistryConnection;
 use crate::cli::output::report::Action;
+use crate::cli::remote::RegistryConnection;
 use crate::cli::verdict::preflight::CheckedResources;
 use crate::repository::error::CliError;
 use crate::repository::past::revision::Revision;

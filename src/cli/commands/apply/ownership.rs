@@ -7,7 +7,7 @@ use std::collections::{HashMap, HashSet};
 use super::earlier::{Earlier, Lines};
 use super::returns::{Returns, is_same_version};
 use crate::api::{Adoption, DriftPolicy, Follow, ManagedKind, Schema, SchemaReference, SchemaSpec, SchemaStatus};
-use crate::cli::connect::RegistryConnection;
+use crate::cli::remote::RegistryConnection;
 use crate::cli::verdict::live::plan_resources;
 use crate::reconcile::dry_run::manifests::Manifests;
 use crate::reconcile::dry_run::prediction::Expected;

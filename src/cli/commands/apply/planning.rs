@@ -3,11 +3,11 @@
 use std::collections::HashSet;
 
 use super::earlier::Earlier;
-use super::flags::ApplyArguments;
 use super::ownership::{Ownership, OwnershipSearch};
+use super::permissions::Permissions;
 use super::returns::has_contract;
 use crate::api::{Adoption, ManagedKind, Reason, Schema};
-use crate::cli::connect::RegistryConnection;
+use crate::cli::remote::RegistryConnection;
 use crate::cli::verdict::live::plan_resources;
 use crate::cli::verdict::policies;
 use crate::reconcile::dry_run::manifests::Manifests;
@@ -18,7 +18,7 @@ use crate::repository::error::CliError;
 use crate::repository::past::revision::PlacedSchema;
 
 pub struct Planner<'a> {
-    pub arguments: &'a ApplyArguments,
+    pub permissions: Permissions,
     /// The Schemas to write.
     pub schemas: &'a [&'a PlacedSchema],
     pub earlier: &'a Earlier<'a>,
@@ -37,7 +37,7 @@ impl Planner<'_> {
         for schema in manifests.schemas.iter_mut().filter(|schema| written.contains(&key_of(*schema))) {
             // A status may be newer than this checkout, which would then look like an edit.
             schema.status = None;
-            if self.arguments.adopt {
+            if self.permissions.adopt {
                 schema.spec.adoption = Adoption::Update;
             }
         }

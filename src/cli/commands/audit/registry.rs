@@ -7,7 +7,7 @@ use futures::{StreamExt, stream};
 use super::input::Input;
 use super::report::Audit;
 use crate::api::{Reason, Requirement, SchemaType};
-use crate::cli::output::progress_bar;
+use crate::cli::progress::progress_bar;
 use crate::compat::advice::names_a_key;
 use crate::policy::{self, Rule, Scope, Violation};
 use crate::reconcile::history::Texts;

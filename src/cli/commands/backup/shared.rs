@@ -7,6 +7,7 @@ use serde_json::Value;
 
 use crate::backup::contents::Summary;
 use crate::cli::output::{self, escape_controls_in_json, message_line};
+use crate::cli::progress::progress_bar;
 use crate::reconcile::Connection;
 use crate::registry::RegistryError;
 use crate::registry::archive::versions::ReadError;
@@ -86,7 +87,7 @@ pub struct ProgressCounter(ProgressBar);
 impl ProgressCounter {
     pub fn new() -> ProgressCounter {
         let style = ProgressStyle::with_template("{spinner} {prefix}: {msg}");
-        ProgressCounter(output::progress_bar(0).with_style(style.unwrap_or_else(|_| ProgressStyle::default_spinner())))
+        ProgressCounter(progress_bar(0).with_style(style.unwrap_or_else(|_| ProgressStyle::default_spinner())))
     }
 
     pub fn begin(&self, activity: &'static str) {

@@ -4,7 +4,7 @@ use std::collections::HashSet;
 use std::path::{Path, PathBuf};
 
 use super::doubt::{Concern, Doubt};
-use super::flags::CheckArguments;
+use super::options::Options;
 use super::selection::select_environments;
 use super::unrendered::{self, file_skipped};
 use crate::cli::output::report::Diagnostic;
@@ -60,7 +60,7 @@ pub struct FormerEnvironment {
 }
 
 pub struct EnvironmentSearch<'a> {
-    pub arguments: &'a CheckArguments,
+    pub options: &'a Options,
     pub reader: &'a EnvironmentReader,
     pub head: &'a CachedTree<'a>,
     pub tip: Option<&'a CachedTree<'a>>,
@@ -81,7 +81,7 @@ impl<'a> EnvironmentSearch<'a> {
     /// `files` is the inventory of the working tree.
     pub fn find_and_render(&self, files: &Inventory) -> Result<Environments, CliError> {
         let search = &self.reader.search;
-        if !self.arguments.render {
+        if !self.options.render {
             let has_directories =
                 search.has_copies() || files.projects.all().iter().any(|project| !project.environments.is_empty());
             let is_needed = self.change.is_some() || has_directories;
@@ -91,7 +91,7 @@ impl<'a> EnvironmentSearch<'a> {
                 Found::default()
             });
         }
-        let has_filter = self.arguments.environment.is_some() || self.arguments.registry_name.is_some();
+        let has_filter = self.options.environment.is_some() || self.options.registry_name.is_some();
         if let Some(change) = self.change.filter(|_| !self.is_live && !has_filter) {
             let found = search.find(self.head, None, false);
             if !change.may_affect_any(&found, files) {
@@ -113,7 +113,7 @@ impl<'a> EnvironmentSearch<'a> {
         if let Some(tip) = &tip {
             self.render_former(&found, tip, fork.as_ref(), &mut all)?;
         }
-        if let Some(change) = self.change.filter(|_| self.is_live && self.arguments.environment.is_none()) {
+        if let Some(change) = self.change.filter(|_| self.is_live && self.options.environment.is_none()) {
             all.warnings.extend(unrendered::unlisted_warnings(&found.possible, change));
         }
         all.doubts.extend(unrendered::deployer_doubts(&found, self.head));
@@ -141,7 +141,7 @@ impl<'a> EnvironmentSearch<'a> {
 
     /// The environments that have to be rendered.
     fn with_purposes<'f>(&self, found: &'f Found) -> Result<Vec<(&'f Environment, Purpose)>, CliError> {
-        let judged = select_environments(self.arguments, &found.selected)?;
+        let judged = select_environments(self.options, &found.selected)?;
         let mut all: Vec<_> = judged.iter().map(|environment| (*environment, Purpose::Judged)).collect();
         let has_settings =
             |environment: &Environment| unrendered::has_settings(&inputs_of(environment, self.head), self.head);
@@ -156,7 +156,7 @@ impl<'a> EnvironmentSearch<'a> {
         if others.clone().any(has_settings) {
             all.extend(others.map(|environment| (environment, Purpose::Context)));
         }
-        if let Some(change) = self.change.filter(|_| self.arguments.environment.is_none()) {
+        if let Some(change) = self.change.filter(|_| self.options.environment.is_none()) {
             let matters = |one: &&Environment| change.touches(&inputs_of(one, self.head), &[]) || has_settings(one);
             all.extend(found.possible.iter().filter(matters).map(|environment| (environment, Purpose::Possible)));
         }
@@ -248,7 +248,7 @@ impl<'a> EnvironmentSearch<'a> {
 
     /// Whether the change may be why an environment does not render. Without a base, everything counts as changed.
     fn is_touched(&self, environment: &Environment, all: &[&Environment], before: Option<&Earlier<'_>>) -> bool {
-        let is_only_a_comparison = !self.is_live && self.arguments.environment.is_none();
+        let is_only_a_comparison = !self.is_live && self.options.environment.is_none();
         let Some((change, before)) = self.change.zip(before).filter(|_| is_only_a_comparison) else { return true };
         let Counterpart::Exists(earlier) = counterpart_of(environment, before.files, &before.found) else {
             return true;

@@ -1,13 +1,16 @@
-//! The flags of `check` and `plan`.
+//! The flags and the output of `check` and `plan`.
 
 use std::path::PathBuf;
 
 use crate::api::Level;
-use crate::cli::connect::ClusterFlags;
-use crate::cli::connect::RegistryFlags;
-use crate::cli::output::render::Format;
+use crate::cli::commands::check;
+use crate::cli::commands::check::options::Options;
+use crate::cli::connect::{ClusterFlags, RegistryFlags};
+use crate::cli::output;
+use crate::cli::output::render::{Format, render_report};
 use crate::cli::values;
 use crate::compat::model::profile::Profile;
+use crate::repository::error::CliError;
 
 #[derive(clap::Args, Debug)]
 pub struct CheckArguments {
@@ -60,12 +63,29 @@ pub struct CheckArguments {
 }
 
 impl CheckArguments {
-    pub fn asks_a_registry(&self, is_plan: bool) -> bool {
-        self.connection.registry.is_some() || (is_plan && !self.cluster.cluster)
+    pub fn options(&self) -> Options {
+        Options {
+            paths: self.paths.clone(),
+            config: self.config.clone(),
+            against: self.against.clone(),
+            against_git: self.against_git.clone(),
+            allow_empty_base: self.allow_empty_base,
+            render: self.render,
+            render_timeout: self.render_timeout,
+            environment: self.environment.clone(),
+            registry_name: self.registry_name.clone(),
+            level: self.level,
+            profile: self.profile,
+            fail_on: self.fail_on.clone(),
+            verbose: self.verbose,
+            has_registry: self.connection.registry.is_some(),
+            cluster: self.cluster.cluster.then(|| self.cluster.reader()),
+        }
     }
+}
 
-    /// Whether the input is compared with one registry or one cluster.
-    pub fn has_one_target(&self) -> bool {
-        self.connection.registry.is_some() || self.cluster.cluster
-    }
+pub fn run(arguments: &CheckArguments, is_plan: bool) -> Result<u8, CliError> {
+    let report = check::run(&arguments.options(), is_plan, &async || arguments.connection.connect().await)?;
+    output::print(&render_report(&report, arguments.output)?)?;
+    Ok(report.exit_code(is_plan))
 }

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 
 use super::doubt::{Concern, Doubt};
 use super::environments::{Environments, Purpose};
-use super::flags::CheckArguments;
+use super::options::Options;
 use super::unrendered::{all_text, file_skipped};
 use crate::api::Level;
 use crate::cli::output::report::{Diagnostic, Severity};
@@ -46,7 +46,7 @@ pub struct Gaps {
 }
 
 pub struct CoveragePass<'a> {
-    pub arguments: &'a CheckArguments,
+    pub options: &'a Options,
     pub change: &'a Change<'a>,
     /// The checked paths.
     pub paths: &'a [PathBuf],
@@ -75,7 +75,7 @@ impl CoveragePass<'_> {
         let revisions = changed_revisions(&changed, self.change, &Vec::from_iter(&found.selected));
         gaps.findings
             .extend(revisions.into_iter().map(|location| Diagnostic::warning(codes::FILE_SKIPPED, message, location)));
-        if self.arguments.environment.is_some() {
+        if self.options.environment.is_some() {
             return gaps;
         }
         for environment in found.selected.iter().chain(&found.possible).chain(&found.deployed.holders) {
@@ -120,7 +120,7 @@ impl CoveragePass<'_> {
 
     /// A cluster has the policies that count, so there are none with `--cluster`.
     fn unread_policies(&self, read: &HashSet<PathBuf>) -> Vec<String> {
-        let listing = self.environments.found.listing.iter().filter(|_| !self.arguments.cluster.cluster);
+        let listing = self.environments.found.listing.iter().filter(|_| self.options.cluster.is_none());
         let unread = listing.filter(|file| !read.contains(*file) && !self.files.files.contains_key(*file));
         unread.filter(|file| declares_policies(file, self.change.head)).map(|file| paths::display(file)).collect()
     }
@@ -153,7 +153,7 @@ impl CoveragePass<'_> {
     }
 
     fn is_in_scope(&self, file: &Path) -> bool {
-        if self.arguments.environment.is_some() {
+        if self.options.environment.is_some() {
             let mut rendered = self.environments.rendered.iter();
             return rendered.any(|one| one.purpose == Purpose::Judged && one.head.files.contains_key(file));
         }
@@ -176,14 +176,14 @@ impl CoveragePass<'_> {
             let project = self.files.projects.nearest_project(&text.file);
             let advice = match self.files.state_of_file(&text.file) {
                 Some(FileState::Skipped(why)) => why,
-                _ if self.arguments.render => RENDERING_ADVICE,
+                _ if self.options.render => RENDERING_ADVICE,
                 _ => "add --render, or exclude the file in registrar.yaml if no Schema resource has this text",
             };
             let comparison = InPlaceComparison {
                 advice,
-                default_level: self.arguments.level.or(project.compatibility).unwrap_or(Level::Backward),
-                profile: self.arguments.profile,
-                renders: self.arguments.render,
+                default_level: self.options.level.or(project.compatibility).unwrap_or(Level::Backward),
+                profile: self.options.profile,
+                renders: self.options.render,
             };
             let finding = finding_for_text(text, &self.change.head.text(&text.file), &comparison);
             match finding.severity {
@@ -204,7 +204,7 @@ impl CoveragePass<'_> {
         let is_template = chart::chart_of_template(self.change.head.tree, file).is_some();
         let is_in_environment =
             self.environments.rendered.iter().any(|rendered| rendered.head.files.contains_key(file));
-        let message = if is_template && self.arguments.render && !paths::file_name(file).starts_with('_') {
+        let message = if is_template && self.options.render && !paths::file_name(file).starts_with('_') {
             "this template changed, but yields no resource in any environment; list an environment in registrar.yaml whose values or apiVersions enable it"
         } else if !is_template && !is_in_environment && !is_candidate(file) && may_be_deployed(file) {
             "this file changed, but only another tool can read its resources; render both revisions, and pass them with --against"

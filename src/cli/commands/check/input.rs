@@ -8,8 +8,8 @@ use std::time::Duration;
 
 use super::doubt::Doubt;
 use super::environments::{EnvironmentSearch, Environments, Purpose};
-use super::flags::CheckArguments;
 use super::gaps::{CoveragePass, Gaps};
+use super::options::Options;
 use super::revisions::{Revisions, open_revisions};
 use super::units::{Neighbours, ReviewUnit, UnitBuilder};
 use super::{borrowed, unrendered};
@@ -58,11 +58,11 @@ pub struct CheckInput {
 }
 
 /// `is_live` says whether the input is compared with a registry.
-pub fn read_input(arguments: &CheckArguments, disk: &Disk, is_live: bool) -> Result<CheckInput, CliError> {
-    let mut scope = Scope::new(&arguments.paths, arguments.config.as_deref())?;
+pub fn read_input(options: &Options, disk: &Disk, is_live: bool) -> Result<CheckInput, CliError> {
+    let mut scope = Scope::new(&options.paths, options.config.as_deref())?;
     let classifier = Rc::new(RefCell::new(FileClassifier::default()));
     let Revisions { mut files, only_ours, origin, changes } =
-        open_revisions(arguments, disk, &scope, &mut classifier.borrow_mut())?;
+        open_revisions(options, disk, &scope, &mut classifier.borrow_mut())?;
     let head = CachedTree::new(disk).knowing(only_ours);
     let tip = origin.as_ref().and_then(Origin::tree_and_root).map(|(tree, _)| CachedTree::new(tree));
     let fork = origin.as_ref().and_then(Origin::merge_base).map(CachedTree::new);
@@ -72,10 +72,10 @@ pub fn read_input(arguments: &CheckArguments, disk: &Disk, is_live: bool) -> Res
         before,
     });
 
-    let reader = Rc::new(environment_reader(arguments, disk, &scope, &files, classifier.clone()));
+    let reader = Rc::new(environment_reader(options, disk, &scope, &files, classifier.clone()));
     let (tip, fork, change) = (tip.as_ref(), fork.as_ref(), change.as_ref());
-    let is_live = is_live || arguments.cluster.cluster;
-    let mut environments = EnvironmentSearch { arguments, reader: &reader, head: &head, tip, fork, change, is_live }
+    let is_live = is_live || options.cluster.is_some();
+    let mut environments = EnvironmentSearch { options, reader: &reader, head: &head, tip, fork, change, is_live }
         .find_and_render(&files)?;
     let mut flux_kustomizations = flux_kustomizations_in(&files);
     let judged = || environments.rendered.iter().filter(|one| one.purpose == Purpose::Judged);
@@ -91,9 +91,9 @@ pub fn read_input(arguments: &CheckArguments, disk: &Disk, is_live: bool) -> Res
     origin.iter().try_for_each(|origin| origin.report_missing_submodules(&scope.paths, &mut files))?;
     let all: Vec<_> = judged().flat_map(|one| &one.head.resources).chain(&files.resources).cloned().collect();
     if expects_schemas {
-        require_a_purpose(arguments, &files, &scope, origin.as_ref(), &classifier)?;
+        require_a_purpose(options, &files, &scope, origin.as_ref(), &classifier)?;
     }
-    require_registry(&all, arguments.registry_name.as_deref())?;
+    require_registry(&all, options.registry_name.as_deref())?;
 
     let outside = rest_of_projects(disk, &mut classifier.borrow_mut(), &scope, &files);
     let neighbours = Neighbours::new(&environments.rendered, &files.resources, &outside);
@@ -107,17 +107,17 @@ pub fn read_input(arguments: &CheckArguments, disk: &Disk, is_live: bool) -> Res
             }
         }
         let plain_files = files.plain_files().map(|plain| &*plain.path).collect();
-        CoveragePass { arguments, change, plain_files, paths: &scope.paths, files: &files, environments: &environments }
+        CoveragePass { options, change, plain_files, paths: &scope.paths, files: &files, environments: &environments }
             .find_gaps(&texts)
     });
     let setting_doubts = borrowed::settings_of_possible_environments(&environments.rendered, &all, &head);
     environments.doubts.extend(setting_doubts.into_iter().chain(text_doubts));
 
     let scope = Scope { later: Some(files.projects.clone()), ..scope };
-    let loader = Loader { reader: classifier, scope, registry: arguments.registry_name.clone(), ..Loader::default() };
-    let builder = UnitBuilder { arguments, origin: origin.as_ref(), neighbours: &neighbours };
-    let mut input = CheckInput::of_environments(arguments, &mut environments, &loader, flux_kustomizations, gaps);
-    if arguments.environment.is_none() {
+    let loader = Loader { reader: classifier, scope, registry: options.registry_name.clone(), ..Loader::default() };
+    let builder = UnitBuilder { options, origin: origin.as_ref(), neighbours: &neighbours };
+    let mut input = CheckInput::of_environments(options, &mut environments, &loader, flux_kustomizations, gaps);
+    if options.environment.is_none() {
         input.units.push(builder.unit_of_files(files, loader.clone())?);
     }
     for (position, rendered) in
@@ -137,7 +137,7 @@ pub fn read_input(arguments: &CheckArguments, disk: &Disk, is_live: bool) -> Res
 }
 
 fn environment_reader(
-    arguments: &CheckArguments,
+    options: &Options,
     disk: &Disk,
     scope: &Scope,
     files: &Inventory,
@@ -149,7 +149,7 @@ fn environment_reader(
     let project_files = projects.all().iter().map(|project| project.file.clone()).collect();
     EnvironmentReader {
         search: Search::new(disk, &paths, project_files, repeated_resources(files)),
-        outputs: Outputs::new(Duration::from_secs(arguments.render_timeout.into())),
+        outputs: Outputs::new(Duration::from_secs(options.render_timeout.into())),
         classifier,
         projects,
         project_sources: files
@@ -194,7 +194,7 @@ fn has_schemas(files: &Inventory) -> bool {
 /// Paths without any schema are usually wrong. They are right for a project, for a whole repository that is compared
 /// with its history, and after the last schema was removed.
 fn require_a_purpose(
-    arguments: &CheckArguments,
+    options: &Options,
     files: &Inventory,
     scope: &Scope,
     origin: Option<&Origin>,
@@ -211,7 +211,7 @@ fn require_a_purpose(
     {
         return Ok(());
     }
-    let names: Vec<_> = arguments.paths.iter().map(|path| display_name(path)).collect();
+    let names: Vec<_> = options.paths.iter().map(|path| display_name(path)).collect();
     let skipped = files.files.values().find_map(|file| match &file.state {
         FileState::Skipped(why) => Some(format!("; skipped {}: {why}", file.name)),
         _ => None,
@@ -239,7 +239,7 @@ fn rest_of_projects(disk: &Disk, reader: &mut FileClassifier, scope: &Scope, che
 impl CheckInput {
     /// An input that has no units yet.
     fn of_environments(
-        arguments: &CheckArguments,
+        options: &Options,
         environments: &mut Environments,
         loader: &Loader,
         flux_kustomizations: Vec<Rc<Resource>>,
@@ -261,7 +261,7 @@ impl CheckInput {
             departures.schemas.extend(revision.schemas.iter().map(departure));
             former_files.extend(revision.inventory.files.keys().cloned());
             removed_environments.extend(
-                (former.is_removed && arguments.environment.is_none()).then_some((former.environment.name, revision)),
+                (former.is_removed && options.environment.is_none()).then_some((former.environment.name, revision)),
             );
         }
         let found = &environments.found;
@@ -273,8 +273,8 @@ impl CheckInput {
             departures,
             former_files,
             flux_kustomizations,
-            applied_deployers: found.deployed.resolved_names.iter().filter(|_| arguments.render).cloned().collect(),
-            has_only_known_deployers: arguments.render
+            applied_deployers: found.deployed.resolved_names.iter().filter(|_| options.render).cloned().collect(),
+            has_only_known_deployers: options.render
                 && !found.selected.is_empty()
                 && is_all_deployed
                 && !found.other_tools.deploys_anything(),

@@ -9,6 +9,7 @@ pub mod flags;
 mod former;
 mod gaps;
 pub mod input;
+pub mod options;
 mod possible;
 pub mod review;
 mod revisions;
@@ -18,23 +19,22 @@ mod unrendered;
 
 use std::collections::HashSet;
 
-use self::flags::CheckArguments;
+use self::options::Options;
 use self::review::Review;
-use crate::cli::output;
-use crate::cli::output::render::render_report;
 use crate::cli::output::report::{Diagnostic, Report};
+use crate::cli::remote::Connect;
 use crate::cli::verdict::{file_outcomes, warnings};
 use crate::compat::diff::listed;
 use crate::repository::error::CliError;
 use crate::repository::paths;
 use crate::repository::tree::disk::Disk;
 
-pub fn run(arguments: &CheckArguments, is_plan: bool) -> Result<u8, CliError> {
-    let disk = Disk::excluding_path(arguments.against.as_deref().map(paths::absolute));
-    let input = input::read_input(arguments, &disk, arguments.asks_a_registry(is_plan))?;
-    let review = Review { arguments, is_plan, disk: &disk, input: &input };
+pub fn run(options: &Options, is_plan: bool, connect: &dyn Connect) -> Result<Report, CliError> {
+    let disk = Disk::excluding_path(options.against.as_deref().map(paths::absolute));
+    let input = input::read_input(options, &disk, options.asks_a_registry(is_plan))?;
+    let review = Review { options, is_plan, connect, disk: &disk, input: &input };
     let mut report =
-        Report { fail_on: arguments.fail_on.clone(), is_verbose: arguments.verbose, ..review.report_on_all()? };
+        Report { fail_on: options.fail_on.clone(), is_verbose: options.verbose, ..review.report_on_all()? };
     let unchecked = unchecked_parts(&review, &report)?;
     file_outcomes::attach_findings(&mut report.files, unchecked);
     report.notes.extend(input.notes.iter().cloned());
@@ -44,16 +44,15 @@ pub fn run(arguments: &CheckArguments, is_plan: bool) -> Result<u8, CliError> {
             .notes
             .push(format!("the policies in {files} were not applied; if they cover these subjects, add those paths"));
     }
-    if arguments.against.is_some() || arguments.against_git.is_some() {
+    if options.against.is_some() || options.against_git.is_some() {
         let mut coverage = report.coverage_of_entries();
         coverage.compared += input.gaps.as_ref().map_or(0, |gaps| gaps.rejected_texts);
         coverage.not_checked += input.gaps.as_ref().map_or(0, |gaps| gaps.unchecked_texts);
         report.coverage = Some(coverage);
     }
-    output::print(&render_report(&report, arguments.output)?)?;
     // The process is about to end, and freeing a large repository piece by piece takes a tenth of the command's time.
     std::mem::forget(input);
-    Ok(report.exit_code(is_plan))
+    Ok(report)
 }
 
 /// The findings about everything that the verdicts in `report` do not cover, the most exact ones last.

@@ -4,12 +4,12 @@ use std::collections::{HashMap, HashSet};
 use std::path::Path;
 use std::rc::Rc;
 
-use super::flags::CheckArguments;
 use super::input::CheckInput;
+use super::options::Options;
 use super::units::ReviewUnit;
-use crate::cli::connect::block_on;
 use crate::cli::output::combine;
 use crate::cli::output::report::{Action, Diagnostic, Entry, Report};
+use crate::cli::remote::{Connect, block_on};
 use crate::cli::verdict::judge::Judge;
 use crate::cli::verdict::offline::{Assumptions, SchemaReview};
 use crate::cli::verdict::policies::{self, Policies};
@@ -34,8 +34,9 @@ const POLICIES_ONLY_WARN: &str =
     "policies only warn here, because a violation blocks only if it is new; add --registry, --against or --against-git";
 
 pub struct Review<'a> {
-    pub arguments: &'a CheckArguments,
+    pub options: &'a Options,
     pub is_plan: bool,
+    pub connect: &'a dyn Connect,
     pub disk: &'a Disk,
     pub input: &'a CheckInput,
 }
@@ -78,9 +79,7 @@ impl Review<'_> {
         let mut judge =
             Judge::new(head, base.map(|base| (&base.tip, &pasts[..])), self.assumptions()).with_policies(&scopes);
         let (mut checked, of_verdicts) = match self.is_live() {
-            true => block_on(async {
-                judge.check_against_registry(&self.arguments.connection.connect().await?, self.is_plan).await
-            })?,
+            true => block_on(async { judge.check_against_registry(&self.connect.open().await?, self.is_plan).await })?,
             false => judge.check_offline(),
         };
         let before = base.and_then(Base::inventory_before_change);
@@ -167,11 +166,11 @@ impl Review<'_> {
     }
 
     fn assumptions(&self) -> Assumptions {
-        Assumptions { level: self.arguments.level, profile: self.arguments.profile }
+        Assumptions { level: self.options.level, profile: self.options.profile }
     }
 
     fn is_live(&self) -> bool {
-        self.arguments.asks_a_registry(self.is_plan)
+        self.options.asks_a_registry(self.is_plan)
     }
 
     /// What the base knows about each Schema, which is nothing without a base, and the policies of each.
@@ -182,7 +181,7 @@ impl Review<'_> {
     ) -> Result<(Vec<SchemaPast>, Vec<Scope>), CliError> {
         let (head, base) = (&unit.head, unit.base.as_ref());
         let read =
-            |base: &Base| base.schema_pasts(head, self.disk, &self.input.departures, self.arguments.allow_empty_base);
+            |base: &Base| base.schema_pasts(head, self.disk, &self.input.departures, self.options.allow_empty_base);
         let mut pasts = base.map(read).transpose()?.unwrap_or_default();
         let former = base.map(|base| DeclaredPolicies::new(&base.tip, base.tree()));
         let declared = Policies::new(DeclaredPolicies::new(head, Some(self.disk)), former);
@@ -208,7 +207,7 @@ impl Review<'_> {
 
     /// Says which level applies where `--level` and registrar.yaml differ.
     fn level_note(&self, project: &Rc<Project>) -> Option<String> {
-        let (flag, level) = self.arguments.level.zip(project.compatibility).filter(|(flag, level)| flag != level)?;
+        let (flag, level) = self.options.level.zip(project.compatibility).filter(|(flag, level)| flag != level)?;
         Some(format!(
             "{} sets {level} for its plain files; --level {flag} applies only to resources that declare no level",
             paths::display(&project.file)

@@ -3,7 +3,7 @@
 use std::collections::HashMap;
 use std::path::PathBuf;
 
-use super::flags::CheckArguments;
+use super::options::Options;
 use crate::repository::error::CliError;
 use crate::repository::inventory::Inventory;
 use crate::repository::inventory::reader::FileClassifier;
@@ -23,12 +23,12 @@ pub struct Revisions {
 }
 
 pub fn open_revisions(
-    arguments: &CheckArguments,
+    options: &Options,
     disk: &Disk,
     scope: &Scope,
     classifier: &mut FileClassifier,
 ) -> Result<Revisions, CliError> {
-    let of_git = arguments.against_git.as_ref().map(|revision| Origin::from_git_revision(revision, &scope.paths));
+    let of_git = options.against_git.as_ref().map(|revision| Origin::from_git_revision(revision, &scope.paths));
     let start = match &of_git {
         Some(Ok(Origin::Git(branch))) => Some((&branch.tip.top, branch.start.as_deref())),
         _ => None,
@@ -41,7 +41,7 @@ pub fn open_revisions(
     });
     let mut files = files?;
     let only_ours = classifier.files_with_only_our_resources();
-    let of_directory = || Some(Origin::from_directory(arguments.against.as_ref()?, &files, &scope.paths));
+    let of_directory = || Some(Origin::from_directory(options.against.as_ref()?, &files, &scope.paths));
     let origin = of_git.or_else(of_directory).transpose();
     require_named_paths(&mut files, origin.as_ref().ok().and_then(Option::as_ref))?;
     let origin = origin?;

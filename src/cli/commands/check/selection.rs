@@ -2,18 +2,15 @@
 
 use std::path::Path;
 
-use super::flags::CheckArguments;
+use super::options::Options;
 use crate::repository::error::CliError;
 use crate::repository::paths;
 use crate::repository::renderers::definition::Environment;
 
-pub fn select_environments<'a>(
-    arguments: &CheckArguments,
-    all: &'a [Environment],
-) -> Result<Vec<&'a Environment>, CliError> {
+pub fn select_environments<'a>(options: &Options, all: &'a [Environment]) -> Result<Vec<&'a Environment>, CliError> {
     let names = || all.iter().map(|environment| format!("{:?}", environment.name)).collect::<Vec<_>>().join(", ");
-    let Some(name) = &arguments.environment else {
-        if all.len() < 2 || !arguments.has_one_target() {
+    let Some(name) = &options.environment else {
+        if all.len() < 2 || !options.has_one_target() {
             return Ok(all.iter().collect());
         }
         let why =
@@ -37,7 +34,7 @@ pub fn select_environments<'a>(
             format!("found no environment at these paths; list {name:?} under environments in registrar.yaml")
         }
         0 => format!("there is no environment {name:?} at these paths; use one of {}", names()),
-        _ if are_deployers_of_one && !arguments.has_one_target() => return Ok(matching),
+        _ if are_deployers_of_one && !options.has_one_target() => return Ok(matching),
         _ => match only_one(matching) {
             Some(one) => return Ok(one),
             None => {

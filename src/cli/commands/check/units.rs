@@ -3,8 +3,8 @@
 use std::rc::Rc;
 
 use super::environments::{Purpose, RenderedEnvironment};
-use super::flags::CheckArguments;
-use crate::cli::connect::block_on;
+use super::options::Options;
+use crate::cli::remote::block_on;
 use crate::repository::environments::render::Rendering;
 use crate::repository::error::CliError;
 use crate::repository::inventory::Inventory;
@@ -135,7 +135,7 @@ impl Neighbour {
 }
 
 pub struct UnitBuilder<'a> {
-    pub arguments: &'a CheckArguments,
+    pub options: &'a Options,
     pub origin: Option<&'a Origin>,
     pub neighbours: &'a Neighbours,
 }
@@ -171,8 +171,8 @@ impl UnitBuilder<'_> {
         rendered_base: Option<(Rendering, Option<Rendering>)>,
         mut loader: Loader,
     ) -> Result<ReviewUnit, CliError> {
-        if self.arguments.cluster.cluster {
-            let cluster = block_on(self.arguments.cluster.reader().read(&head.resources, None))?;
+        if let Some(reader) = &self.options.cluster {
+            let cluster = block_on(reader.read(&head.resources, None))?;
             head.resources = cluster.apply_cluster_state(&head.resources);
             loader.cluster = Some(Rc::new(cluster));
         }
@@ -188,7 +188,7 @@ impl UnitBuilder<'_> {
             });
         }
         let mut head = head.require_complete()?;
-        base.iter_mut().try_for_each(|base| base.require_complete(&head, self.arguments.allow_empty_base))?;
+        base.iter_mut().try_for_each(|base| base.require_complete(&head, self.options.allow_empty_base))?;
         if let Some(Base { fork: Some(fork), tip, .. }) = &base {
             head.resources = merge::merge_three_way(&head.resources, &fork.resources, &tip.inventory.resources);
         }

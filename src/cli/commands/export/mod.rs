@@ -12,6 +12,7 @@ use wildmatch::WildMatch;
 use crate::api::{Reason, SubjectConfigSpec};
 use crate::cli::connect::RegistryFlags;
 use crate::cli::output::{self, files, message_line};
+use crate::cli::progress::progress_bar;
 use crate::reconcile::connection::session::Session;
 use crate::reconcile::failure::RegistryFailure;
 use crate::reconcile::settings::found;
@@ -108,7 +109,7 @@ async fn read_all_subjects(
         let apart = if arguments.exclude.is_empty() { "" } else { ", apart from those of --exclude" };
         return Err(CliError::Usage(format!("none of the registry's {total} subjects matches --subject{apart}")));
     }
-    let (bar, mut all, mut skipped) = (output::progress_bar(names.len()), Vec::new(), Vec::new());
+    let (bar, mut all, mut skipped) = (progress_bar(names.len()), Vec::new(), Vec::new());
     let mut results = stream::iter(&names).map(async |name| (name, read_subject(session, name).await)).buffered(16);
     while let Some((name, result)) = results.next().await {
         match result {

@@ -1,0 +1,11 @@
+//! What the user permits one run of `apply` to do.
+
+#[derive(Clone, Copy)]
+pub struct Permissions {
+    /// To write into a registry that is empty, or lacks an old subject.
+    pub new_registry: bool,
+    /// To add a version after one that is not in git history.
+    pub adopt: bool,
+    /// To write the global settings.
+    pub global: bool,
+}

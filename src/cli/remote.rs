@@ -1,0 +1,28 @@
+//! The registry that a command asks or writes to.
+
+use futures::future::LocalBoxFuture;
+
+use crate::reconcile::Session;
+use crate::registry::credentials::Objects;
+use crate::repository::error::CliError;
+
+/// Opens a connection. It is called only once the input has been read, so that errors in files come first.
+pub trait Connect {
+    fn open(&self) -> LocalBoxFuture<'_, Result<RegistryConnection, CliError>>;
+}
+
+impl<F: AsyncFn() -> Result<RegistryConnection, CliError>> Connect for F {
+    fn open(&self) -> LocalBoxFuture<'_, Result<RegistryConnection, CliError>> {
+        Box::pin(self())
+    }
+}
+
+/// An open connection, and the credentials for more of them.
+pub struct RegistryConnection {
+    pub session: Session,
+    pub secrets: Objects,
+}
+
+pub fn block_on<T>(work: impl Future<Output = Result<T, CliError>>) -> Result<T, CliError> {
+    tokio::runtime::Builder::new_current_thread().enable_all().build()?.block_on(work)
+}
