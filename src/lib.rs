@@ -17,6 +17,7 @@
 //! - [`telemetry`]: logs, metrics and health endpoints.
 //! - [`controller`]: watches, status writes and events.
 //! - `repository`: files, revisions, renderers and environments, read as resources.
+//! - `gate`: the verdicts of `check`, `plan` and `apply`.
 //! - [`cli`]: the command line.
 #![forbid(unsafe_code)]
 
@@ -26,6 +27,7 @@ mod backup;
 pub mod cli;
 pub mod compat;
 pub mod controller;
+mod gate;
 mod ids;
 mod matching;
 mod policy;
@@ -34,6 +36,7 @@ pub mod registry;
 mod released;
 mod repository;
 pub mod schema;
+mod signals;
 mod sync;
 pub mod telemetry;
 

@@ -10,7 +10,7 @@ use serde_json::json;
 
 use super::values;
 use crate::api::{DataKind, ImplementationChoice, Management, Reason, SchemaRegistry, SchemaRegistrySpec};
-use crate::cli::remote::RegistryConnection;
+use crate::gate::remote::RegistryConnection;
 use crate::reconcile::Writer;
 use crate::reconcile::connection::session::Session;
 use crate::reconcile::dry_run::loaded;

@@ -2,14 +2,8 @@
 
 mod commands;
 mod connect;
-mod counterexample;
-mod manual;
 mod output;
-mod progress;
-mod remote;
-mod signals;
 mod values;
-mod verdict;
 
 use std::process::ExitCode;
 
@@ -18,7 +12,8 @@ use clap::{Parser, Subcommand};
 pub use self::commands::operator::RunArguments;
 use self::commands::{apply, audit, backup, check, compare, explain, export, generate, history, init, operator, usage};
 use crate::api::{crds, to_yaml};
-use crate::cli::remote::block_on;
+use crate::gate::counterexample;
+use crate::gate::remote::block_on;
 
 /// Manages a Kafka schema registry from Kubernetes resources.
 #[derive(Debug, Parser)]
@@ -50,14 +45,14 @@ enum Command {
   schema-registrar check --render --environment production --registry https://registry.example.com
 
 Exit codes: 0 clean, 1 findings, 2 error or no verdict.")]
-    Check(check::flags::CheckArguments),
+    Check(check::CheckArguments),
     /// Shows what the operator would do in a registry. Never writes.
     #[command(after_help = "Examples:
   schema-registrar plan manifests --registry https://registry.example.com
   schema-registrar plan --registry https://registry.example.com --against-git origin/main -o markdown
 
 Exit codes: 0 no changes, 1 rejected, 2 error, 3 changes.")]
-    Plan(check::flags::CheckArguments),
+    Plan(check::CheckArguments),
     /// Registers schemas and sets their levels as the operator would, without a cluster. Never deletes.
     #[command(after_help = "Examples:
   schema-registrar apply --registry http://localhost:8081 --new-registry --wait 60
@@ -65,7 +60,7 @@ Exit codes: 0 no changes, 1 rejected, 2 error, 3 changes.")]
   schema-registrar apply --render --environment production --registry https://registry.example.com
 
 Exit codes: 0 all in sync, 1 rejected, 2 error.")]
-    Apply(apply::flags::ApplyArguments),
+    Apply(apply::ApplyArguments),
     /// Turns Avro, Protobuf and JSON Schema files into Schema resources.
     #[command(after_help = "Examples:
   schema-registrar generate
@@ -144,9 +139,9 @@ pub fn main(arguments: Arguments) -> ExitCode {
         Command::Compare(arguments) => return compare::run(&arguments),
         Command::Crd => return print_crds(),
         Command::Init(arguments) => init::run(&arguments),
-        Command::Check(arguments) => check::flags::run(&arguments, false),
-        Command::Plan(arguments) => check::flags::run(&arguments, true),
-        Command::Apply(arguments) => apply::flags::run(&arguments),
+        Command::Check(arguments) => check::run(&arguments, false),
+        Command::Plan(arguments) => check::run(&arguments, true),
+        Command::Apply(arguments) => apply::run(&arguments),
         Command::Generate(arguments) => generate::run(&arguments),
         Command::Export(arguments) => block_on(export::run(&arguments)),
         Command::Backup(arguments) => block_on(backup::take::run(&arguments)),

@@ -27,7 +27,7 @@ pub fn parse_fail_on(word: &str) -> Result<String, String> {
     if matches!(word, "error" | "advice") {
         Ok(word.to_owned())
     } else {
-        crate::cli::manual::canonical_warning_code(word).map(str::to_owned)
+        crate::gate::manual::canonical_warning_code(word).map(str::to_owned)
     }
 }
 

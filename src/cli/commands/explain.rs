@@ -3,8 +3,8 @@
 use wildmatch::WildMatch;
 
 use crate::api::Level;
-use crate::cli::manual::{Row, WARNINGS, documentation_rows};
 use crate::cli::output::message_line;
+use crate::gate::manual::{Row, WARNINGS, documentation_rows};
 use crate::repository::error::CliError;
 use crate::repository::formats::validate::did_you_mean;
 

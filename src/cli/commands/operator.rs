@@ -11,11 +11,12 @@ use kube::Client;
 use tokio::net::TcpListener;
 use tokio::sync::watch;
 
-use crate::cli::{signals, values};
+use crate::cli::values;
 use crate::controller::webhook::server::{RunningWebhook, Webhook, tls_config};
 use crate::controller::{self, Options, Readiness, Scope, Settings};
 use crate::reconcile::installation::Installation;
 use crate::repository::cluster::proxy::api_server_proxy;
+use crate::signals;
 use crate::telemetry::{self, DEFAULT_FILTER, LogFormat, Metrics};
 
 /// The time that running reconciles get to finish at shutdown.

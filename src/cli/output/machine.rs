@@ -6,10 +6,10 @@ use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use quick_junit::{NonSuccessKind, TestCase, TestCaseStatus, TestSuite};
 use serde_json::{Value, json};
 
-use super::report::{Action, Diagnostic, Entry, FileEntry, Report, Severity, finding_with_resource_name};
 use super::root::RepositoryRoot;
 use super::{escape_controls_in_json, message_line};
 use crate::cli::commands::explain::Explanation;
+use crate::gate::report::{Action, Diagnostic, Entry, FileEntry, Report, Severity, finding_with_resource_name};
 
 const TOOL: &str = "schema-registrar";
 const SARIF_SCHEMA: &str = "https://schemastore.azurewebsites.net/schemas/json/sarif-2.1.0.json";

@@ -1,12 +1,9 @@
 //! Terminal output: colour, width, closed pipes, and sanitizing of control characters.
 
 pub mod columns;
-pub mod combine;
-pub mod coverage;
 pub mod files;
 mod machine;
 pub mod render;
-pub mod report;
 mod root;
 
 use std::io::{self, IsTerminal, Write};

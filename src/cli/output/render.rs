@@ -2,10 +2,12 @@
 
 use annotate_snippets::renderer::{AnsiColor, Style};
 
-use super::report::{Action, Diagnostic, Entry, OverrideOffer, Report, Severity, Status, finding_with_resource_name};
 use super::root::RepositoryRoot;
 use super::{Terminal, machine, message_line};
 use crate::compat::advice::Code;
+use crate::gate::report::{
+    Action, Diagnostic, Entry, OverrideOffer, Report, Severity, Status, finding_with_resource_name,
+};
 use crate::reconcile::producer::obstacle::{NOT_FINDABLE, NOT_NORMALIZED};
 use crate::reconcile::schema::report::advice::is_about_lookups;
 

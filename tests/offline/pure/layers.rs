@@ -7,9 +7,9 @@ use std::sync::LazyLock;
 use syn::visit::{self, Visit};
 
 /// A module may import only those before it.
-const LAYERS: &str = "sync backoff api matching schema compat::model compat::check compat::source compat::explain compat::formats \
+const LAYERS: &str = "sync signals backoff api matching schema compat::model compat::check compat::source compat::explain compat::formats \
     compat::verdicts compat::hint compat::diff compat::decoding compat::consumer compat::advice compat::assess \
-    compat::facade compat policy registry ids reconcile backup telemetry controller repository cli released";
+    compat::facade compat policy registry ids reconcile backup telemetry controller repository gate cli released";
 
 /// The same within `repository`.
 const REPOSITORY_LAYERS: &str = "codes paths formats tree renderers project references resources scope inventory deployers \
@@ -302,8 +302,9 @@ fn only_apply_steps_write_and_only_one_function_changes_the_observation() {
             let text = std::fs::read_to_string(&module.file).expect("a source file");
             needles.iter().any(|needle| text.split("#[cfg(test)]").next().is_some_and(|code| code.contains(needle)))
         };
-        let is_live =
-            |name: &str| ["reconcile", "controller", "repository", "cli"].iter().any(|layer| name.starts_with(layer));
+        let is_live = |name: &str| {
+            ["reconcile", "controller", "repository", "gate", "cli"].iter().any(|layer| name.starts_with(layer))
+        };
         modules().iter().filter(|(name, module)| is_live(name) && has(module)).map(|(name, _)| name.clone()).collect()
     };
     let client_writes = [

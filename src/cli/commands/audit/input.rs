@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use super::report::{Declaration, STARTER_POLICY};
 use crate::api::{Requirement, SchemaPolicy};
-use crate::cli::verdict::policies::Policies;
+use crate::gate::verdict::policies::Policies;
 use crate::policy::{self, Origin, PolicySet};
 use crate::repository::error::CliError;
 use crate::repository::formats::validate::Validator;

@@ -2,8 +2,8 @@
 
 use super::input::Input;
 use super::report::Audit;
-use crate::cli::verdict::details::location_in_text;
-use crate::cli::verdict::policies::{as_version, past_of};
+use crate::gate::verdict::details::location_in_text;
+use crate::gate::verdict::policies::{as_version, past_of};
 use crate::policy;
 use crate::registry::archive::model::matches_any;
 use crate::repository::error::CliError;

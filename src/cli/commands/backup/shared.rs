@@ -7,7 +7,7 @@ use serde_json::Value;
 
 use crate::backup::contents::Summary;
 use crate::cli::output::{self, escape_controls_in_json, message_line};
-use crate::cli::progress::progress_bar;
+use crate::gate::progress::progress_bar;
 use crate::reconcile::Connection;
 use crate::registry::RegistryError;
 use crate::registry::archive::versions::ReadError;

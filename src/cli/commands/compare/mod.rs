@@ -14,9 +14,9 @@ use std::process::ExitCode;
 
 use clap::ValueEnum;
 
-use crate::cli::counterexample::{DecodingSide, SearchBudget};
 use crate::cli::output::{self, Terminal, message_line};
 use crate::cli::values;
+use crate::gate::counterexample::{DecodingSide, SearchBudget};
 use crate::repository::formats::plain::{PlainFile, SchemaBody};
 use crate::repository::formats::source::{self, ComparedFiles, NamedFile, Source};
 use crate::repository::inventory::Inventory;

@@ -12,7 +12,7 @@ use wildmatch::WildMatch;
 use crate::api::{Reason, SubjectConfigSpec};
 use crate::cli::connect::RegistryFlags;
 use crate::cli::output::{self, files, message_line};
-use crate::cli::progress::progress_bar;
+use crate::gate::progress::progress_bar;
 use crate::reconcile::connection::session::Session;
 use crate::reconcile::failure::RegistryFailure;
 use crate::reconcile::settings::found;

@@ -4,7 +4,6 @@ use serde::Serialize;
 
 use crate::api::Level;
 use crate::cli::output::message_line;
-use crate::cli::verdict::diff;
 use crate::compat::assess::Versions;
 use crate::compat::formats;
 use crate::compat::model::direction::Direction;
@@ -13,6 +12,7 @@ use crate::compat::model::impact::Coverage;
 use crate::compat::model::levels::directions;
 use crate::compat::model::profile::Profile;
 use crate::compat::verdicts::Past;
+use crate::gate::verdict::diff;
 use crate::reconcile::history::History;
 
 /// The limit on differences in one cell.

@@ -8,7 +8,7 @@ use super::registered::{self, Registered};
 use super::rules::SubjectRule;
 use crate::api::{Level, SchemaType};
 use crate::cli::connect::RegistryFlags;
-use crate::cli::remote::block_on;
+use crate::gate::remote::block_on;
 use crate::registry::StoredReference;
 use crate::repository::error::CliError;
 use crate::repository::project::{RuleReference, names_a_subject};

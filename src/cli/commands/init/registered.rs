@@ -8,7 +8,7 @@ use futures::{StreamExt, TryStreamExt, stream};
 use super::generated_avro::AvroFiles;
 use super::matching::{Match, Normalization, RegisteredSubject, SchemaFile};
 use crate::api::{Level, SchemaType};
-use crate::cli::progress::progress_bar;
+use crate::gate::progress::progress_bar;
 use crate::reconcile::common::naming::record_name;
 use crate::reconcile::history::MAX_VERSIONS;
 use crate::reconcile::schema::references_of;

@@ -1,0 +1,53 @@
+//! The flags and the output of `apply`.
+
+use std::time::Duration;
+
+use super::check::CheckArguments;
+use crate::cli::output;
+use crate::cli::output::render::render_report;
+use crate::gate::apply;
+use crate::gate::apply::permissions::Permissions;
+use crate::gate::report::{Action, Report};
+use crate::repository::error::CliError;
+
+#[derive(clap::Args, Debug)]
+#[command(
+    // A variable that was set for `plan` may name production.
+    mut_arg("registry", |flag| flag.env(None).required(true).help("The base URL of the registry to write to. No variable sets it")),
+    mut_arg("against", |flag| flag.help("A directory or file with the manifests that were last applied. It stands in for git history")),
+    mut_arg("against_git", |flag| flag.help("The git revision that was last applied. Subjects that were added since count as new")),
+    mut_arg("allow_empty_base", |flag| flag.help("Accepts an --against that is empty")),
+    mut_arg("level", |flag| flag.hide(true)),
+    mut_arg("profile", |flag| flag.hide(true)),
+)]
+pub struct ApplyArguments {
+    /// Confirms that no message carries an id that this registry has lost. Needed if it is empty, or lacks an old subject.
+    #[arg(long)]
+    pub new_registry: bool,
+    /// Adds a version to a subject whose latest version is not in git history. Use it only on the newest commit.
+    #[arg(long)]
+    pub adopt: bool,
+    /// Also writes a registry resource's spec.global, or registrar.yaml's globalCompatibility.
+    #[arg(long)]
+    pub global: bool,
+    /// How long to wait for a registry that is starting.
+    #[arg(long, value_name = "SECONDS", default_value_t = 0, value_parser = clap::value_parser!(u32).range(..=86_400))]
+    pub wait: u32,
+    #[command(flatten)]
+    pub input: CheckArguments,
+}
+
+pub fn run(arguments: &ApplyArguments) -> Result<u8, CliError> {
+    let ApplyArguments { new_registry, adopt, global, wait, ref input } = *arguments;
+    let permissions = Permissions { new_registry, adopt, global };
+    let wait = Duration::from_secs(wait.into());
+    let report = apply::run(input.options(), permissions, &async || input.connection.connect_within(wait).await)?;
+    output::print(&render_report(&report, input.output)?)?;
+    Ok(exit_code(&report))
+}
+
+/// A resource that was left unwritten is an error only if no rejection explains that.
+fn exit_code(report: &Report) -> u8 {
+    let has_error = report.entries.iter().any(|entry| entry.action == Action::Unknown && entry.has_error());
+    if !has_error && report.count_with_action(Action::Rejected) > 0 { 1 } else { report.exit_code(false) }
+}

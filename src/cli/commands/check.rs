@@ -1,0 +1,91 @@
+//! The flags and the output of `check` and `plan`.
+
+use std::path::PathBuf;
+
+use crate::api::Level;
+use crate::cli::connect::{ClusterFlags, RegistryFlags};
+use crate::cli::output;
+use crate::cli::output::render::{Format, render_report};
+use crate::cli::values;
+use crate::compat::model::profile::Profile;
+use crate::gate::check;
+use crate::gate::check::options::Options;
+use crate::repository::error::CliError;
+
+#[derive(clap::Args, Debug)]
+pub struct CheckArguments {
+    /// Files, directories, or - for standard input. Other kinds of resource are ignored.
+    #[arg(value_name = "PATH", default_value = ".")]
+    pub paths: Vec<PathBuf>,
+    /// A directory or file with the previous manifests.
+    #[arg(long, value_name = "DIR")]
+    pub against: Option<PathBuf>,
+    /// The git revision that the change will be merged into. Only changes since the merge base are judged.
+    #[arg(long, value_name = "REV", conflicts_with = "against")]
+    pub against_git: Option<String>,
+    /// Accepts a base that is empty, or that lacks a rendered file. Their Schemas count as new.
+    #[arg(long)]
+    pub allow_empty_base: bool,
+    /// Renders each overlay and chart as Flux or Argo CD would, with your kustomize, kubectl or helm, and judges each separately.
+    #[arg(long)]
+    pub render: bool,
+    /// With --render: only this environment. --registry and --cluster need it if there are several.
+    #[arg(long, value_name = "NAME", requires = "render")]
+    pub environment: Option<String>,
+    /// With --render: the time limit of each rendering.
+    #[arg(long, value_name = "SECONDS", default_value_t = 60, value_parser = clap::value_parser!(u32).range(1..))]
+    pub render_timeout: u32,
+    /// Without --registry: the level of subjects that declare none. Default: registrar.yaml's, or BACKWARD.
+    #[arg(long, value_parser = values::parse_level, conflicts_with = "registry")]
+    pub level: Option<Level>,
+    /// Without --registry: the registry rules to apply.
+    #[arg(long, default_value = "confluent-8.3", value_parser = values::parse_profile, conflicts_with = "registry")]
+    pub profile: &'static Profile,
+    /// Only the resources whose registryRef has this name.
+    #[arg(long, value_name = "NAME")]
+    pub registry_name: Option<String>,
+    /// The project file. Default: the nearest registrar.yaml of each file.
+    #[arg(long, value_name = "FILE")]
+    pub config: Option<PathBuf>,
+    /// The output format.
+    #[arg(long, short, value_enum, default_value_t, value_name = "FORMAT")]
+    pub output: Format,
+    /// The findings that cause exit code 1: error, advice for all warnings too, or the codes of some warnings.
+    #[arg(long, value_name = "WHAT", value_delimiter = ',', value_parser = values::parse_fail_on, default_value = "error")]
+    pub fail_on: Vec<String>,
+    /// Lists every candidate file with its outcome.
+    #[arg(long, short)]
+    pub verbose: bool,
+    #[command(flatten)]
+    pub connection: RegistryFlags,
+    #[command(flatten)]
+    pub cluster: ClusterFlags,
+}
+
+impl CheckArguments {
+    pub fn options(&self) -> Options {
+        Options {
+            paths: self.paths.clone(),
+            config: self.config.clone(),
+            against: self.against.clone(),
+            against_git: self.against_git.clone(),
+            allow_empty_base: self.allow_empty_base,
+            render: self.render,
+            render_timeout: self.render_timeout,
+            environment: self.environment.clone(),
+            registry_name: self.registry_name.clone(),
+            level: self.level,
+            profile: self.profile,
+            fail_on: self.fail_on.clone(),
+            verbose: self.verbose,
+            has_registry: self.connection.registry.is_some(),
+            cluster: self.cluster.cluster.then(|| self.cluster.reader()),
+        }
+    }
+}
+
+pub fn run(arguments: &CheckArguments, is_plan: bool) -> Result<u8, CliError> {
+    let report = check::run(&arguments.options(), is_plan, &async || arguments.connection.connect().await)?;
+    output::print(&render_report(&report, arguments.output)?)?;
+    Ok(report.exit_code(is_plan))
+}

@@ -1,0 +1,228 @@
+//! What was applied before: git history, or the manifests of `--against`.
+
+use std::cell::OnceCell;
+use std::collections::{BTreeMap, BTreeSet, HashSet};
+use std::path::{Path, PathBuf};
+
+use crate::api::Reason;
+use crate::gate::check::units::ReviewUnit;
+use crate::reconcile::is_paused;
+use crate::repository::error::CliError;
+use crate::repository::past::ancestry::Ancestry;
+use crate::repository::past::lineage::{HistoryDepth, Version};
+use crate::repository::past::revision::{PlacedSchema, Revision, RevisionPair};
+use crate::repository::paths;
+use crate::repository::resources::resource::Role;
+use crate::repository::tree::git;
+
+/// The versions of each of some Schemas along one line of history, newest first.
+pub type Lines = Vec<Vec<Version>>;
+
+pub struct Earlier<'a> {
+    unit: &'a ReviewUnit,
+    /// The first path of the command.
+    path: PathBuf,
+    source: Source,
+    /// Opened on first use, so that a run without changes needs no git.
+    ancestry: OnceCell<Result<Option<Ancestry>, String>>,
+}
+
+pub enum Source {
+    /// With the value of `--against-git`.
+    Git(Option<String>),
+    /// The unit's base.
+    Directory,
+}
+
+/// The subjects that were declared before. It has no default, because "new" needs proof.
+pub enum EarlierSubjects {
+    /// Each subject with the revision that had it.
+    Known(BTreeMap<String, String>),
+    /// The reason, and what to do.
+    Unknown(String),
+}
+
+const NO_HISTORY: &str = "these files have no git history; name the last applied ones with --against";
+const SHALLOW: &str = "this shallow clone lacks the earlier commits";
+
+impl<'a> Earlier<'a> {
+    pub fn new(unit: &'a ReviewUnit, path: PathBuf, source: Source) -> Earlier<'a> {
+        Earlier { unit, path, source, ancestry: OnceCell::new() }
+    }
+
+    fn ancestry(&self) -> Result<Option<&Ancestry>, &str> {
+        let open = || Ancestry::open(&self.path, &self.unit.loader).map_err(|error| error.to_string());
+        self.ancestry.get_or_init(open).as_ref().map(Option::as_ref).map_err(String::as_str)
+    }
+
+    fn git_history(&self) -> Option<&Ancestry> {
+        self.ancestry().ok().flatten().filter(|_| matches!(self.source, Source::Git(_)))
+    }
+
+    /// Why a subject's latest version does not count as ours, and what to do. `reason` is NotAdopted or NotLatest.
+    pub fn remedy(&self, reason: Reason) -> String {
+        let cause = match (&self.source, self.ancestry()) {
+            (Source::Directory, _) => "--against does not have that version; name what was last applied".into(),
+            (_, Err(why)) => format!("git history cannot be read ({why}); correct that"),
+            (_, Ok(None)) => NO_HISTORY.into(),
+            (_, Ok(Some(ancestry))) if ancestry.is_shallow => format!("{SHALLOW}; run git fetch --unshallow"),
+            (_, Ok(Some(ancestry))) => match ancestry.branch_ahead() {
+                Ok(Some((branch, _))) => return format!("this checkout is behind {branch}; apply the newest commit"),
+                _ => "git history does not lead to that version; if this checkout is behind, update it".into(),
+            },
+        };
+        match reason {
+            Reason::NotAdopted => format!("{cause}, or else add --adopt to register this schema after it"),
+            _ => format!("{cause}, or else commit the registry's text, apply that, and revert the commit"),
+        }
+    }
+
+    /// The name and the hash of the default branch, if this checkout is behind it. Fails if git cannot tell.
+    fn branch_ahead(&self) -> Result<Option<(String, String)>, CliError> {
+        let found = match (&self.source, self.ancestry()) {
+            (Source::Directory, _) | (_, Ok(None)) => return Ok(None),
+            (_, Ok(Some(ancestry))) => ancestry.branch_ahead().map_err(|error| error.to_string()),
+            (_, Err(why)) => Err(why.to_owned()),
+        };
+        found.map_err(|why| unreadable_history(&why))
+    }
+
+    /// The default branch and its files, if this checkout is behind it.
+    pub fn later_revision(&self) -> Result<Option<(String, Revision)>, CliError> {
+        let Some(((name, hash), ancestry)) = self.branch_ahead()?.zip(self.git_history()) else { return Ok(None) };
+        Ok(Some((name, ancestry.revision(&hash)?)))
+    }
+
+    /// The versions that the default branch has after those in `main_lines`.
+    pub fn later_lines(&self, schemas: &[&PlacedSchema], main_lines: &Lines) -> Result<Lines, CliError> {
+        let Some((_, hash)) = self.branch_ahead()? else { return Ok(Vec::new()) };
+        let mut lines = self.lines_from(&hash, schemas)?;
+        lines.iter_mut().zip(main_lines).for_each(|(line, own)| line.truncate(line.len().saturating_sub(own.len())));
+        Ok(lines)
+    }
+
+    /// The main line of history.
+    pub fn main_lines(&self, schemas: &[&PlacedSchema]) -> Result<Option<Lines>, CliError> {
+        match (&self.source, self.ancestry()) {
+            (Source::Directory, _) => Ok(Some(self.in_base(schemas))),
+            (_, Ok(Some(ancestry))) => {
+                ancestry.versions(&ancestry.head, &self.unit.head, schemas, HistoryDepth::File).map(Some)
+            }
+            (_, Ok(None)) => Ok(None),
+            (_, Err(why)) => Err(unreadable_history(why)),
+        }
+    }
+
+    /// The commits that start further lines of history, because they were merged.
+    pub fn merged_commits(&self, schemas: &[&PlacedSchema]) -> Result<Vec<String>, CliError> {
+        let ancestry = self.git_history().filter(|_| !schemas.is_empty());
+        ancestry.map_or(Ok(Vec::new()), |ancestry| ancestry.merged_commits(schemas))
+    }
+
+    pub fn lines_from(&self, commit: &str, schemas: &[&PlacedSchema]) -> Result<Lines, CliError> {
+        let ancestry = self.git_history();
+        ancestry
+            .map_or(Ok(Vec::new()), |ancestry| ancestry.versions(commit, &self.unit.head, schemas, HistoryDepth::File))
+    }
+
+    fn in_base(&self, schemas: &[&PlacedSchema]) -> Lines {
+        let Some(base) = &self.unit.base else { return Vec::new() };
+        let pair = RevisionPair { earlier: &base.tip, later: &self.unit.head, later_tree: None };
+        let found = schemas.iter().zip(pair.relatives(schemas, |_| false));
+        let versions = |placed, old: &[PlacedSchema]| {
+            old.iter().take(1).filter_map(|old| Version::declared_by(old, placed, "--against")).collect()
+        };
+        found.map(|(placed, relatives)| versions(placed, &relatives.predecessors)).collect()
+    }
+
+    /// Those subjects of `missing` that an earlier revision had, and that revision's subjects beside them.
+    pub fn subjects(&self, missing: &[&PlacedSchema]) -> Result<EarlierSubjects, CliError> {
+        let unknown = |why: String| Ok(EarlierSubjects::Unknown(why));
+        let (ancestry, applied) = match (&self.source, self.ancestry()) {
+            (Source::Directory, _) => return Ok(EarlierSubjects::Known(subjects_in(missing, &self.in_base(missing)))),
+            (_, Err(why)) => return unknown(format!("git history cannot be read ({why}); correct that")),
+            (_, Ok(None)) => return unknown(NO_HISTORY.to_owned()),
+            (Source::Git(applied), Ok(Some(ancestry))) => (ancestry, applied),
+        };
+        let directories: BTreeSet<_> = missing.iter().map(|placed| paths::parent(placed.path())).collect();
+        if self.unit.environment.is_none() && directories.iter().any(|directory| git::is_ignored(directory)) {
+            return unknown(NO_HISTORY.to_owned());
+        }
+        let Some(commit) = self.applied_commit(ancestry, applied.as_deref())? else {
+            return match ancestry.is_shallow {
+                true => unknown(format!("{SHALLOW}; run git fetch --unshallow")),
+                false => Ok(EarlierSubjects::Known(BTreeMap::new())),
+            };
+        };
+        let mut subjects =
+            subjects_in(missing, &ancestry.versions(&commit, &self.unit.head, missing, HistoryDepth::Latest)?);
+        if self.unit.environment.is_none() {
+            // A command that names only the new files must notice a wipe too.
+            let around = ancestry.revision_around(&commit, directories.into_iter().map(Path::to_owned).collect())?;
+            let registries: HashSet<_> = missing.iter().map(|placed| placed.resource.registry_key()).collect();
+            let beside = around
+                .schemas
+                .iter()
+                .filter(|old| registries.contains(&old.resource.registry_key()) && is_still_declared(old));
+            subjects.extend(beside.map(|old| (old.subject.clone(), format!("commit {commit:.8}"))));
+        }
+        Ok(EarlierSubjects::Known(subjects))
+    }
+
+    /// The commit that was last applied, if there is an earlier one. `named` is the value of `--against-git`.
+    fn applied_commit(&self, ancestry: &Ancestry, named: Option<&str>) -> Result<Option<String>, CliError> {
+        Ok(match named {
+            Some(revision) => Some(ancestry.merge_base(revision)?),
+            None if ancestry.has_uncommitted_schemas(&self.unit.head)? => Some(ancestry.head.clone()),
+            None => ancestry.parent(),
+        })
+    }
+
+    /// Whether a flag names what was last applied.
+    pub fn is_named(&self) -> bool {
+        !matches!(self.source, Source::Git(None))
+    }
+
+    /// The version of each Schema in the revision that was last applied. Empty if that is not known.
+    pub fn last_applied(&self, schemas: &[&PlacedSchema]) -> Result<Lines, CliError> {
+        let (Source::Git(named), Some(ancestry)) = (&self.source, self.git_history()) else {
+            return Ok(self.in_base(schemas));
+        };
+        let commit = self.applied_commit(ancestry, named.as_deref())?;
+        commit.map_or(Ok(Lines::new()), |it| ancestry.versions(&it, &self.unit.head, schemas, HistoryDepth::Latest))
+    }
+
+    /// Fails if `--against-git` names no revision that shares history with HEAD.
+    pub fn require_named_revision(&self) -> Result<(), CliError> {
+        let Source::Git(Some(revision)) = &self.source else { return Ok(()) };
+        match self.ancestry() {
+            Err(why) => Err(CliError::Usage(why.to_owned())),
+            Ok(None) => Err(CliError::Usage("these paths have no git history; remove --against-git".into())),
+            Ok(Some(ancestry)) => ancestry.merge_base(revision).map(drop),
+        }
+    }
+}
+
+fn unreadable_history(why: &str) -> CliError {
+    CliError::Usage(format!(
+        "this checkout may be behind, and git history cannot be read ({why}); correct that, or name the last applied \
+         files with --against"
+    ))
+}
+
+/// The subjects of those Schemas that have an earlier version, each with its revision.
+fn subjects_in(schemas: &[&PlacedSchema], lines: &Lines) -> BTreeMap<String, String> {
+    let declared = schemas.iter().zip(lines).filter_map(|(placed, versions)| {
+        let version = versions.iter().find(|version| version.placed.subject == placed.subject)?;
+        Some((placed.subject.clone(), version.label.clone()))
+    });
+    declared.collect()
+}
+
+/// Whether `apply` would have registered a Schema of an earlier revision, and its file still exists.
+fn is_still_declared(old: &PlacedSchema) -> bool {
+    let source = &old.resource.source;
+    let is_paused = old.resource.schema().is_some_and(is_paused);
+    let is_applied = !(source.has_default_subject || source.role == Role::Incidental || is_paused);
+    is_applied && source.path.exists() && Version::declared_by(old, old, "").is_some()
+}

@@ -1,0 +1,89 @@
+//! `spec.global` concerns subjects that the input does not have, so it is written only when asked.
+
+use std::collections::HashSet;
+
+use super::selection::Selection;
+use crate::api::SchemaRegistry;
+use crate::gate::remote::RegistryConnection;
+use crate::gate::report::{Action, AppliedState};
+use crate::gate::verdict::live::{plan_resources, report_global_settings};
+use crate::gate::verdict::preflight::{CheckedResources, empty_entry};
+use crate::reconcile::dry_run::manifests::Manifests;
+use crate::reconcile::dry_run::one_shot::Planned;
+use crate::reconcile::dry_run::prediction::Expected;
+use crate::reconcile::key_of;
+use crate::repository::error::CliError;
+
+/// The global settings that differ from the registry's, and are not written.
+#[derive(Default)]
+pub struct Withheld {
+    /// The registry resources as they are declared. Empty if nothing differs.
+    declared: Vec<SchemaRegistry>,
+    changes: Vec<String>,
+}
+
+/// Plans the global settings. Unless they are to be written, removes them from `manifests`.
+pub async fn withhold_unless_asked(
+    is_asked: bool,
+    selection: &Selection,
+    checked: &mut CheckedResources,
+    manifests: &mut Manifests,
+    remote: &RegistryConnection,
+) -> Result<Withheld, CliError> {
+    let (declared, mut changes) = (manifests.registries.clone(), Vec::new());
+    let (used, mut written): (HashSet<_>, _) = (declared.iter().map(key_of).collect(), HashSet::new());
+    for (resource, entry) in checked.iter_mut().filter(|(resource, entry)| {
+        resource.registry().is_some() && entry.action == Action::Valid && used.contains(&resource.key)
+    }) {
+        if is_asked && selection.writes(resource) {
+            report_global_settings(&selection.catalog, resource, entry, remote).await?;
+            written.insert(resource.key.clone());
+        } else {
+            let mut unwritten = empty_entry(&selection.catalog, resource);
+            report_global_settings(&selection.catalog, resource, &mut unwritten, remote).await?;
+            changes.extend(unwritten.changes.iter().map(|change| change.trim_start_matches("~ ").to_owned()));
+        }
+    }
+    for registry in manifests.registries.iter_mut().filter(|registry| !written.contains(&key_of(*registry))) {
+        registry.spec.global = None;
+    }
+    Ok(if changes.is_empty() { Withheld::default() } else { Withheld { declared, changes } })
+}
+
+impl Withheld {
+    /// A change has to pass the declared global level too, because the operator would set that first.
+    pub async fn add_rejections(
+        &self,
+        manifests: &Manifests,
+        planned: &mut Planned,
+        remote: &RegistryConnection,
+    ) -> Result<(), CliError> {
+        if self.declared.is_empty() {
+            return Ok(());
+        }
+        let as_declared = Manifests { registries: self.declared.clone(), ..manifests.clone() };
+        for (key, prediction) in plan_resources(as_declared, remote, false).await?.predictions {
+            let is_change = planned.predictions.get(&key).is_some_and(|own| own.expected == Expected::Update);
+            if is_change && matches!(prediction.expected, Expected::Incompatible | Expected::Unknown) {
+                planned.predictions.insert(key, prediction);
+            }
+        }
+        Ok(())
+    }
+
+    pub fn note(&self) -> Option<String> {
+        let changes = self.changes.join(", ");
+        (!changes.is_empty())
+            .then(|| format!("the registry lacks the declared global settings ({changes}); only --global writes them"))
+    }
+}
+
+/// Updates the entries of the registry resources whose global settings were written.
+pub fn mark_applied(checked: &mut CheckedResources) {
+    for (_, entry) in
+        checked.iter_mut().filter(|(resource, entry)| resource.registry().is_some() && entry.action == Action::Update)
+    {
+        entry.summary = "applied the global settings".to_owned();
+        entry.applied = Some(AppliedState { written: true, version: None, id: None });
+    }
+}

@@ -1,0 +1,183 @@
+//! `apply`: plans the input against a registry, and carries the plan out unless any part of it is rejected.
+
+mod earlier;
+mod global;
+mod new_registry;
+mod old_levels;
+mod outcome;
+mod ownership;
+pub mod permissions;
+mod planning;
+mod refusals;
+mod returns;
+mod selection;
+mod unnamed;
+
+use std::collections::HashSet;
+
+use self::earlier::{Earlier, Source};
+use self::permissions::Permissions;
+use self::planning::Planner;
+use self::refusals::refuse;
+use self::selection::Selection;
+use super::check::input::read_input;
+use super::check::options::Options;
+use super::check::review::{Review, without_acknowledged};
+use super::check::unchecked_parts;
+use super::check::units::ReviewUnit;
+use crate::gate::progress::progress_bar;
+use crate::gate::remote::{Connect, RegistryConnection, block_on};
+use crate::gate::report::{Action, Report};
+use crate::gate::verdict::judge::Judge;
+use crate::gate::verdict::offline::Assumptions;
+use crate::gate::verdict::policies::Policies;
+use crate::gate::verdict::preflight::{CheckedResources, check_resources};
+use crate::gate::verdict::{consumer_entries, file_outcomes, live};
+use crate::reconcile::apply::{Applied, Run};
+use crate::reconcile::dry_run::manifests::Manifests;
+use crate::reconcile::dry_run::one_shot::Planned;
+use crate::reconcile::env::GivenPolicies;
+use crate::repository::error::CliError;
+use crate::repository::formats::validate::Validator;
+use crate::repository::past::policies::DeclaredPolicies;
+use crate::repository::paths;
+use crate::repository::scope::Scope;
+use crate::repository::tree::disk::Disk;
+use crate::signals;
+
+const UNFINISHED: &str = "not everything was applied; correct the cause, and the same command continues";
+
+pub fn run(mut options: Options, permissions: Permissions, connect: &dyn Connect) -> Result<Report, CliError> {
+    // Without this revision as a base, the input is the working tree, and not its merge with another branch.
+    let applied_revision = options.against_git.take();
+    let disk = Disk::excluding_path(options.against.as_deref().map(paths::absolute));
+    let input = read_input(&options, &disk, true)?;
+    let (unit, named) = (refusals::only_unit(&input.units)?, Scope::new(&options.paths, None)?.paths);
+    let selection = Selection::of(&unit.head, unit.environment.is_none().then_some(&named));
+    let mut reasons = refusals::of_resources(&selection);
+    if unit.environment.is_none() {
+        reasons.extend(refusals::of_unrendered_files(&unit.head.inventory, &selection, &named, &disk));
+    }
+    refuse(reasons)?;
+
+    let source = if options.against.is_some() { Source::Directory } else { Source::Git(applied_revision) };
+    let earlier = Earlier::new(unit, named.first().cloned().unwrap_or_default(), source);
+    earlier.require_named_revision()?;
+    let review = Review { options: &options, is_plan: true, connect, disk: &disk, input: &input };
+    block_on(async {
+        let remote = connect.open().await?;
+        Apply { permissions, review: &review, unit, selection: &selection, earlier: &earlier, remote: &remote }
+            .run()
+            .await
+    })
+}
+
+struct Apply<'a> {
+    permissions: Permissions,
+    review: &'a Review<'a>,
+    unit: &'a ReviewUnit,
+    selection: &'a Selection,
+    earlier: &'a Earlier<'a>,
+    remote: &'a RegistryConnection,
+}
+
+impl Apply<'_> {
+    async fn run(&self) -> Result<Report, CliError> {
+        let (catalog, remote) = (&self.selection.catalog, self.remote);
+        let mut checked = check_resources(&mut Validator::new(), catalog, &catalog.resources);
+        let mut manifests = live::valid_manifests(catalog, &checked, remote);
+        let withheld = global::withhold_unless_asked(
+            self.permissions.global,
+            self.selection,
+            &mut checked,
+            &mut manifests,
+            remote,
+        )
+        .await?;
+        let schemas = self.selection.schemas(&self.unit.head);
+        let policies = Policies::new(DeclaredPolicies::new(&self.unit.head, Some(self.review.disk)), None);
+        for placed in &schemas {
+            let given = GivenPolicies { scope: policies.scope_of(placed, None)?, stand_in: None };
+            manifests.policies.insert(placed.resource.key.clone(), given);
+        }
+        let planner = Planner { permissions: self.permissions, schemas: &schemas, earlier: self.earlier, remote };
+        let mut planned = planner.plan(&mut manifests).await?;
+        withheld.add_rejections(&manifests, &mut planned, remote).await?;
+        outcome::reword_adoption_problems(&mut planned.predictions, |reason| self.earlier.remedy(reason));
+        live::report_predictions(catalog, &mut checked, &planned.predictions);
+        unnamed::leave_out_inlined_records(&mut checked, &mut planned);
+        if !self.permissions.adopt {
+            old_levels::reject(&mut checked, &self.unit.head, self.earlier, remote).await?;
+        }
+        // These come first, because they may be the cause of a rejection.
+        refuse([refusals::of_unwritten, unnamed::refusals].map(|of| of(self.selection, &checked)).concat())?;
+
+        let mut notes = Vec::from_iter(withheld.note());
+        notes.extend(unnamed::note(self.selection, &checked));
+        let mut plan = self.report(&checked, &notes);
+        if plan.exit_code(false) != 0 {
+            plan.notes.push("nothing was written".to_owned());
+            return Ok(plan);
+        }
+        let mut reasons = refusals::of_unchecked_parts(&unchecked_parts(self.review, &plan)?);
+        if !self.permissions.new_registry {
+            reasons.extend(self.doubt_of_registry(&checked).await?);
+        }
+        refuse(reasons)?;
+
+        let changes = plan.count_with_action(Action::Create) + plan.count_with_action(Action::Update);
+        let before = outcome::seen_by_plan(&planned.schemas);
+        let applied = if changes == 0 { Vec::new() } else { self.write(manifests, planned, changes).await? };
+        global::mark_applied(&mut checked);
+        outcome::report_outcome(catalog, &mut checked, &before, applied);
+        let is_unfinished = checked.iter().any(|(resource, entry)| {
+            resource.consumer().is_none() && matches!(entry.action, Action::Rejected | Action::Unknown)
+        });
+        notes.extend(is_unfinished.then(|| UNFINISHED.to_owned()));
+        Ok(self.report(&checked, &notes))
+    }
+
+    async fn doubt_of_registry(&self, checked: &CheckedResources) -> Result<Option<String>, CliError> {
+        let (created, found): (Vec<_>, Vec<_>) = (checked.iter())
+            .filter(|(resource, _)| resource.schema().is_some())
+            .partition(|(_, entry)| entry.action == Action::Create);
+        let created: HashSet<_> = created.iter().map(|(resource, _)| resource.id).collect();
+        let missing: Vec<_> =
+            self.unit.head.schemas.iter().filter(|placed| created.contains(&placed.resource.id)).collect();
+        let present: Vec<_> = found.iter().filter_map(|(_, entry)| entry.subject.as_deref()).collect();
+        new_registry::doubt(&missing, &present, self.earlier, self.remote).await
+    }
+
+    async fn write(&self, manifests: Manifests, planned: Planned, changes: usize) -> Result<Vec<Applied>, CliError> {
+        let run = Run::prepare(manifests, planned, self.remote.secrets.clone()).await;
+        let run = run.map_err(|error| CliError::Usage(error.to_string()))?;
+        if self.permissions.global {
+            run.write_global_settings().await?;
+        }
+        let bar = progress_bar(changes);
+        Ok(run.converge(&|| bar.inc(1), signals::stop_requested()?).await)
+    }
+
+    fn report(&self, checked: &CheckedResources, notes: &[String]) -> Report {
+        let head = &self.unit.head;
+        let options = self.review.options;
+        let mut own: CheckedResources =
+            checked.iter().filter(|(resource, _)| self.selection.writes(resource)).cloned().collect();
+        // A consumer causes no write, so only its hold on a Schema stops one.
+        consumer_entries::downgrade_expected_errors(&mut own, |_| true);
+        let judge = Judge::new(head, None, Assumptions { level: None, profile: options.profile });
+        let own = judge.add_warnings_and_drop_unreported(own);
+        let mut files = file_outcomes::file_entries(head, None, &own, &Vec::new(), &self.selection.skipped);
+        if self.unit.environment.is_none() {
+            file_outcomes::attach_findings(&mut files, file_outcomes::project_warnings(head, &[]));
+        }
+        Report {
+            entries: own.into_iter().map(|(resource, entry)| without_acknowledged(head, &resource, entry)).collect(),
+            files,
+            notes: [&self.unit.notes[..], &self.review.input.notes, notes].concat(),
+            fail_on: options.fail_on.clone(),
+            is_verbose: options.verbose,
+            ..Report::default()
+        }
+    }
+}

@@ -1,0 +1,48 @@
+//! Keeps a checkout that is behind from putting a looser level back.
+//!
+//! Ancestors cannot show that, because a level often returns to an earlier value. Only the later commits can.
+
+use super::earlier::Earlier;
+use crate::api::{Level, Reason};
+use crate::gate::remote::RegistryConnection;
+use crate::gate::report::Action;
+use crate::gate::verdict::preflight::CheckedResources;
+use crate::repository::error::CliError;
+use crate::repository::past::revision::Revision;
+use crate::schema::Subject;
+
+/// Rejects each change that would loosen a level which the default branch has declared after HEAD.
+pub async fn reject(
+    planned: &mut CheckedResources,
+    head: &Revision,
+    earlier: &Earlier<'_>,
+    remote: &RegistryConnection,
+) -> Result<(), CliError> {
+    if planned.iter().all(|(_, entry)| entry.action != Action::Update) {
+        return Ok(());
+    }
+    let Some((branch, later)) = earlier.later_revision()? else { return Ok(()) };
+    for (resource, entry) in planned.iter_mut().filter(|(_, entry)| entry.action == Action::Update) {
+        let Some(subject) = entry.subject.as_deref().and_then(|name| Subject::parse(name).ok()) else { continue };
+        let levels = declared_level(head, subject.as_str()).zip(declared_level(&later, subject.as_str()));
+        let Some((own, newer)) = levels.filter(|(own, newer)| !own.implies(*newer)) else { continue };
+        let in_force = remote.session.connection.level(&subject, &remote.session.server.global).await?;
+        if in_force.is_some_and(|in_force| in_force.level == newer) {
+            let message = format!(
+                "this checkout is behind {branch}, and would loosen the level from {newer}, which {branch} declares, to \
+                 {own}; apply the newest commit, or add --adopt to loosen it all the same"
+            );
+            entry.summary.clear();
+            entry.reject(Reason::NotLatest, message, resource.document.locate_field("/spec/compatibility"));
+        }
+    }
+    Ok(())
+}
+
+/// A SubjectConfig's level outranks the Schema's.
+fn declared_level(revision: &Revision, subject: &str) -> Option<Level> {
+    let mut configs = revision.sets.iter().flat_map(|set| set.catalog.of_subject("SubjectConfig", subject));
+    let of_schemas =
+        || revision.schemas_of_subject(subject).find_map(|placed| placed.resource.schema()?.spec.compatibility);
+    configs.find_map(|config| config.config()?.spec.compatibility).or_else(of_schemas)
+}

@@ -1,0 +1,139 @@
+//! Turns the entries of the plan into those of what was done. No IO.
+
+use std::collections::HashMap;
+
+use crate::api::{Level, ManagedKind, Reason, Schema};
+use crate::gate::report::{Action, AppliedState, Entry};
+use crate::gate::verdict::details::location_in_text;
+use crate::gate::verdict::live::{has_own_report, report_predictions};
+use crate::gate::verdict::preflight::{CheckedResources, empty_entry};
+use crate::reconcile::apply::{Applied, Ending, Registration};
+use crate::reconcile::dry_run::one_shot::Predictions;
+use crate::reconcile::dry_run::prediction::Prediction;
+use crate::reconcile::producer::obstacle::Obstacle;
+use crate::reconcile::schema::report::advice::is_about_a_gap;
+use crate::reconcile::{ObjectKey, key_of};
+use crate::registry::LevelSource;
+use crate::repository::formats::pinpoint::Location;
+use crate::repository::resources::catalog::Catalog;
+
+/// What the plan saw of a Schema's subject.
+#[derive(Clone, Default)]
+pub struct Before {
+    version_and_id: Option<(i64, i64)>,
+    /// The level in force, if the plan was only to set another one.
+    replaced_level: Option<Level>,
+    /// The level that was to be set before a new version.
+    planned_level: Option<Level>,
+}
+
+impl Before {
+    fn of(schema: &Schema) -> Option<Before> {
+        let status = schema.status.as_ref()?;
+        let compatibility = status.compatibility.as_ref();
+        let level = compatibility.and_then(|compatibility| compatibility.level);
+        let source = compatibility.and_then(|compatibility| compatibility.level_source.clone());
+        let is_planned = status.latest_version.is_some() && source == Some(LevelSource::Planned.to_string());
+        Some(Before {
+            version_and_id: status.last_applied.as_ref().map(|applied| (applied.version, applied.id)),
+            replaced_level: level.filter(|_| status.candidate.is_none()),
+            planned_level: level.filter(|_| is_planned),
+        })
+    }
+}
+
+/// `planned` has the Schemas with the statuses of the dry run.
+pub fn seen_by_plan(planned: &[Schema]) -> HashMap<ObjectKey, Before> {
+    planned.iter().filter_map(|schema| Some((key_of(schema), Before::of(schema)?))).collect()
+}
+
+pub fn report_outcome(
+    catalog: &Catalog,
+    checked: &mut CheckedResources,
+    before: &HashMap<ObjectKey, Before>,
+    applied: Vec<Applied>,
+) {
+    let mut endings: HashMap<_, _> =
+        applied.into_iter().map(|result| ((result.kind, result.key), result.ending)).collect();
+    let mut failures = Predictions::new();
+    for (resource, entry) in checked.iter_mut() {
+        let Some(kind) = resource.managed_kind().filter(|kind| *kind != ManagedKind::SchemaConsumer) else { continue };
+        let key = (kind, resource.key.clone());
+        let before = before.get(&resource.key).filter(|_| kind == ManagedKind::Schema).cloned().unwrap_or_default();
+        let level = resource
+            .schema()
+            .map_or(resource.config().and_then(|it| it.spec.compatibility), |it| it.spec.compatibility);
+        // A resource that the plan would not change has no ending.
+        let Some(ending) = endings.remove(&key) else {
+            mark_in_sync(entry, &before, before.version_and_id, level);
+            continue;
+        };
+        match ending {
+            Ending::InSync(after) => {
+                mark_in_sync(entry, &before, after.version_and_id, level);
+                let is_new_version = after.version_and_id != before.version_and_id;
+                add_later_advice(entry, after, is_new_version, || location_in_text(catalog, resource, None));
+            }
+            Ending::Failed(prediction) => {
+                *entry = empty_entry(catalog, resource);
+                failures.insert(key, *prediction);
+            }
+            Ending::Left(why) => {
+                entry.action = Action::Unknown;
+                entry.summary = format!("not finished: {}", why.unwrap_or_else(|| entry.summary.clone()));
+            }
+        }
+    }
+    report_predictions(catalog, checked, &failures);
+}
+
+/// Adds the advice that only the write has shown. Without a new version, most advice is about an earlier change.
+fn add_later_advice(entry: &mut Entry, after: Registration, is_new_version: bool, location: impl Fn() -> Location) {
+    entry.findings.retain(|finding| !is_about_a_gap(&finding.code));
+    let planned: Vec<_> = entry.findings.iter().map(|finding| finding.code.clone()).collect();
+    for advice in after.advice {
+        let is_current = is_new_version || is_about_a_gap(&advice.code);
+        if is_current && !planned.contains(&advice.code) && !has_own_report(&advice.code) {
+            entry.warn(&advice.code, advice.message, location());
+        }
+    }
+    if let Some(found) = after.obstacles {
+        let obstacles = entry.obstacles.get_or_insert_default();
+        obstacles.retain(Obstacle::is_of_change);
+        obstacles.extend(found);
+    }
+}
+
+/// `after` is a Schema's version and id, and `level` the declared level.
+fn mark_in_sync(entry: &mut Entry, before: &Before, after: Option<(i64, i64)>, level: Option<Level>) {
+    let done = match (after, before.replaced_level.zip(level)) {
+        _ if entry.action == Action::Unchanged => None,
+        (None, _) => Some(level.map_or("applied".to_owned(), |level| format!("applied, with the level {level}"))),
+        _ if after != before.version_and_id => Some(
+            before
+                .planned_level
+                .map_or("registered".to_owned(), |level| format!("changed the level to {level}, and registered")),
+        ),
+        (_, Some((old, new))) if old != new => Some(format!("changed the level from {old} to {new}")),
+        (_, Some((_, new))) => Some(format!("set the level {new}")),
+        // The registry took the text for the version that it has already.
+        (_, None) => None,
+    };
+    let written = done.is_some();
+    if !written {
+        (entry.action, entry.changes) = (Action::Unchanged, Vec::new());
+    }
+    let place = after.map(|(version, id)| format!(": version {version}, id {id}")).unwrap_or_default();
+    entry.summary = done.unwrap_or_else(|| "unchanged".to_owned()) + &place;
+    let (version, id) = after.unzip();
+    entry.applied = Some(AppliedState { written, version, id });
+}
+
+/// The operator's remedies name `spec.adoption` and new resources. This replaces them with those of the command line.
+pub fn reword_adoption_problems(predictions: &mut Predictions, remedy: impl Fn(Reason) -> String) {
+    for Prediction { verdict, adoption_problem, .. } in predictions.values_mut() {
+        if let Some(problem) = adoption_problem {
+            verdict.message = format!("{problem}; {}", remedy(verdict.reason));
+        }
+    }
+}

@@ -1,0 +1,199 @@
+//! Refuses an input that does not say exactly what belongs into this registry.
+
+use std::collections::{BTreeSet, HashSet};
+use std::path::PathBuf;
+use std::rc::Rc;
+
+use super::selection::Selection;
+use crate::api::{ManagedKind, Management, Role as RegistryRole, SchemaRegistry};
+use crate::gate::check::units::ReviewUnit;
+use crate::gate::report::{Action, Diagnostic, Entry};
+use crate::gate::verdict::preflight::CheckedResources;
+use crate::reconcile::is_paused;
+use crate::repository::codes;
+use crate::repository::environments::discovery::Search;
+use crate::repository::environments::unchecked::transforming_files;
+use crate::repository::error::CliError;
+use crate::repository::inventory::{FileState, Inventory};
+use crate::repository::paths;
+use crate::repository::renderers::cached_tree::CachedTree;
+use crate::repository::renderers::selection::inputs_of;
+use crate::repository::resources::resource::{Resource, Role};
+use crate::repository::tree::disk::Disk;
+
+/// The fields of a registry resource that `apply` uses. The flags replace the others.
+const REGISTRY_FIELDS: [&str; 8] =
+    ["policies", "context", "global", "management", "role", "headers", "verdict", "implementation"];
+
+/// The most refusals that are printed.
+const MAX_LISTED: usize = 10;
+
+const RENDER: &str = "add --render, or pipe the rendered manifests into apply -";
+
+/// Fails with one line for each reason.
+pub fn refuse(reasons: impl IntoIterator<Item = String>) -> Result<(), CliError> {
+    let mut seen = HashSet::new();
+    let mut lines: Vec<_> = reasons.into_iter().filter(|reason| seen.insert(reason.clone())).collect();
+    if lines.is_empty() {
+        return Ok(());
+    }
+    let more = lines.len().saturating_sub(MAX_LISTED);
+    lines.truncate(MAX_LISTED);
+    lines.push(if more == 0 { "nothing was written".into() } else { format!("and {more} more; nothing was written") });
+    Err(CliError::Several(lines.into_iter().map(CliError::Usage).collect()))
+}
+
+/// The one unit that has resources.
+pub fn only_unit(units: &[ReviewUnit]) -> Result<&ReviewUnit, CliError> {
+    let is_declared = |resource: &Resource| resource.is_reported() && resource.source.role != Role::Incidental;
+    let filled: Vec<_> =
+        units.iter().filter(|unit| unit.head.inventory.resources.iter().any(|one| is_declared(one))).collect();
+    match filled[..] {
+        [] => units.first().ok_or_else(|| CliError::Usage("found nothing to apply; check the paths".into())),
+        [unit] => Ok(unit),
+        _ => {
+            let name = filled.iter().find_map(|unit| unit.environment.as_deref()).unwrap_or_default();
+            Err(CliError::Usage(format!(
+                "the paths have environment {name:?} and resources outside it; add --environment, or name only their paths"
+            )))
+        }
+    }
+}
+
+/// The reasons that the resources themselves show.
+pub fn of_resources(selection: &Selection) -> Vec<String> {
+    let catalog = &selection.catalog;
+    let mut reasons = Vec::from_iter(several_registries(selection).into_iter().chain(several_global_levels(selection)));
+    reasons.extend(nothing_selected(selection));
+    let registries = selection.written().flat_map(|resource| catalog.registries_of(resource));
+    for resource in selection.written().chain(registries) {
+        let file = resource.document.file_name();
+        if resource.source.role == Role::Generated {
+            reasons.push(format!("{file} differs from what its sources generate; run schema-registrar generate"));
+        }
+        if let Some(pointer) = resource.source.unfilled_fields.iter().find(|pointer| decides_a_write(resource, pointer))
+        {
+            let field = pointer[1..].replace('/', ".");
+            reasons.push(format!(
+                "{file}: {field} has a variable without a value; fill it in, or add --render if Flux does"
+            ));
+        }
+    }
+    for resource in selection.written().flat_map(|resource| catalog.registries_of(resource)) {
+        let Some(why) = resource.registry().and_then(why_not_written) else { continue };
+        let (file, kind, name) = (resource.document.file_name(), &resource.kind, &resource.key.name);
+        reasons.push(format!("{file}: {kind} {name:?} {why}, so its registry is not written to; use plan instead"));
+    }
+    reasons
+}
+
+/// A pipeline would take a run without resources for a success.
+fn nothing_selected(selection: &Selection) -> Option<String> {
+    if selection.written().next().is_some() {
+        return None;
+    }
+    Some(match selection.skipped.iter().min() {
+        Some((path, why)) => format!("found nothing to apply; {} is skipped, because {why}", paths::display(path)),
+        None => "found nothing to apply; check the paths".to_owned(),
+    })
+}
+
+fn several_registries(selection: &Selection) -> Option<String> {
+    let users: Vec<_> =
+        selection.written().filter(|resource| resource.schema().is_some() || resource.config().is_some()).collect();
+    let name = |resource: &Resource| resource.registry_key().map(|key| key.name).unwrap_or_default();
+    let first = users.first()?;
+    let is_same =
+        |other: &Resource| selection.catalog.share_registry(first, other).unwrap_or(name(first) == name(other));
+    if users.iter().all(|other| is_same(other)) {
+        return None;
+    }
+    let names: BTreeSet<_> = users.iter().map(|resource| format!("{:?}", name(resource))).collect();
+    let names = Vec::from_iter(names).join(", ");
+    Some(format!(
+        "the resources use several registries (registryRef {names}); select one with --registry-name or by path"
+    ))
+}
+
+fn several_global_levels(selection: &Selection) -> Option<String> {
+    let projects = selection.written().filter_map(|resource| resource.source.project.as_ref());
+    let mut declared =
+        projects.filter_map(|project| Some((paths::display(&project.file), project.global_compatibility?)));
+    let (file, level) = declared.next()?;
+    let (other_file, other) = declared.find(|(_, other)| *other != level)?;
+    Some(format!("{file} has the global level {level}, and {other_file} has {other}; a registry has only one"))
+}
+
+fn why_not_written(registry: &SchemaRegistry) -> Option<&'static str> {
+    if registry.spec.role == Some(RegistryRole::Replica) {
+        Some("has role: Replica")
+    } else if registry.spec.management == Management::Observe {
+        Some("has management: Observe")
+    } else {
+        is_paused(registry).then_some("is paused")
+    }
+}
+
+/// Whether the field at this JSON pointer affects what is written.
+fn decides_a_write(resource: &Resource, pointer: &str) -> bool {
+    let spec = &resource.document.value["spec"];
+    match pointer.split('/').collect::<Vec<_>>()[..] {
+        ["", "spec", field, ..] if resource.registry().is_some() => REGISTRY_FIELDS.contains(&field),
+        ["", "spec", field, ..] => !["registryRef", "pods", "contact"].contains(&field),
+        // The name is the default subject.
+        ["", "metadata", "name"] => {
+            resource.managed_kind().is_some() && spec["subject"].is_null() && spec["subjectNaming"].is_null()
+        }
+        _ => false,
+    }
+}
+
+/// The templates and patches among the files, and those that change the named manifests.
+pub fn of_unrendered_files(
+    inventory: &Inventory,
+    selection: &Selection,
+    named: &[PathBuf],
+    disk: &Disk,
+) -> Vec<String> {
+    let incomplete = inventory.files.values().filter_map(|file| match file.state {
+        FileState::Incomplete(why) => Some(format!("{}: {why}; {RENDER}", file.name)),
+        _ => None,
+    });
+    let mut reasons: Vec<_> = incomplete.collect();
+    if reasons.is_empty() && selection.written().any(|resource| resource.source.overlay.is_some()) {
+        let files = CachedTree::new(disk);
+        let found = Search::new(disk, named, Vec::new(), Vec::new()).find(&files, None, false);
+        for environment in found.selected.iter().chain(&found.possible) {
+            let is_named = named.iter().any(|path| paths::one_contains_the_other(path, environment.root()));
+            let transforming = transforming_files(environment, &inputs_of(environment, &files), &files);
+            let file = transforming.first().filter(|_| is_named).map(|file| paths::display(file));
+            reasons.extend(file.map(|file| format!("{file} changes the resources when they are deployed; {RENDER}")));
+        }
+    }
+    reasons
+}
+
+/// The parts of an environment that could not be rendered as its deployer would.
+pub fn of_unchecked_parts(findings: &[Diagnostic]) -> Vec<String> {
+    let skipped = findings.iter().filter(|finding| finding.code == codes::FILE_SKIPPED);
+    skipped.map(|finding| format!("{}: {}", finding.location.file, finding.message)).collect()
+}
+
+/// The resources that are needed to judge the written ones, and that are invalid or not in the registry.
+pub fn of_unwritten(selection: &Selection, planned: &CheckedResources) -> Vec<String> {
+    let reason = |(resource, entry): &(Rc<Resource>, Entry)| {
+        let (file, title) = (&entry.file, entry.title());
+        let why = selection.skipped.get(&resource.source.path).map_or("it is outside the named paths", |why| why);
+        match resource.managed_kind() {
+            Some(ManagedKind::Schema | ManagedKind::SubjectConfig) => (entry.action != Action::Unchanged)
+                .then(|| format!("{file}: {title} is needed and differs from the registry, but {why}; apply it too")),
+            // A Schema that is needed makes its users fail. Any other resource may hold a level or a consumer.
+            _ if resource.kind == "Schema" || entry.is_unready => None,
+            _ => (entry.action == Action::Rejected).then(|| {
+                let problem = entry.findings.first().map_or("", |finding| &finding.message);
+                format!("{file}: {title} may concern the applied subjects, but is invalid: {problem}")
+            }),
+        }
+    };
+    planned.iter().filter(|(resource, _)| !selection.writes(resource)).filter_map(reason).collect()
+}

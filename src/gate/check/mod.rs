@@ -1,0 +1,70 @@
+//! `check` and `plan`: validates resources, and compares them with a registry or an earlier revision.
+//!
+//! The input is read as *units*, which are judged separately: each rendered environment, and the remaining files.
+
+mod borrowed;
+mod doubt;
+mod environments;
+mod former;
+mod gaps;
+pub mod input;
+pub mod options;
+mod possible;
+pub mod review;
+mod revisions;
+mod selection;
+pub mod units;
+mod unrendered;
+
+use std::collections::HashSet;
+
+use self::options::Options;
+use self::review::Review;
+use crate::compat::diff::listed;
+use crate::gate::remote::Connect;
+use crate::gate::report::{Diagnostic, Report};
+use crate::gate::verdict::{file_outcomes, warnings};
+use crate::repository::error::CliError;
+use crate::repository::paths;
+use crate::repository::tree::disk::Disk;
+
+pub fn run(options: &Options, is_plan: bool, connect: &dyn Connect) -> Result<Report, CliError> {
+    let disk = Disk::excluding_path(options.against.as_deref().map(paths::absolute));
+    let input = input::read_input(options, &disk, options.asks_a_registry(is_plan))?;
+    let review = Review { options, is_plan, connect, disk: &disk, input: &input };
+    let mut report =
+        Report { fail_on: options.fail_on.clone(), is_verbose: options.verbose, ..review.report_on_all()? };
+    let unchecked = unchecked_parts(&review, &report)?;
+    file_outcomes::attach_findings(&mut report.files, unchecked);
+    report.notes.extend(input.notes.iter().cloned());
+    if let Some(gaps) = input.gaps.as_ref().filter(|gaps| !gaps.unread_policies.is_empty()) {
+        let files = listed(&gaps.unread_policies);
+        report
+            .notes
+            .push(format!("the policies in {files} were not applied; if they cover these subjects, add those paths"));
+    }
+    if options.against.is_some() || options.against_git.is_some() {
+        let mut coverage = report.coverage_of_entries();
+        coverage.compared += input.gaps.as_ref().map_or(0, |gaps| gaps.rejected_texts);
+        coverage.not_checked += input.gaps.as_ref().map_or(0, |gaps| gaps.unchecked_texts);
+        report.coverage = Some(coverage);
+    }
+    // The process is about to end, and freeing a large repository piece by piece takes a tenth of the command's time.
+    std::mem::forget(input);
+    Ok(report)
+}
+
+/// The findings about everything that the verdicts in `report` do not cover, the most exact ones last.
+pub fn unchecked_parts(review: &Review<'_>, report: &Report) -> Result<Vec<Diagnostic>, CliError> {
+    let input = review.input;
+    let mut all = doubt::relevant_findings(&input.doubts, report);
+    all.extend(input.gaps.iter().flat_map(|gaps| doubt::relevant_findings(&gaps.doubts, report)));
+    all.extend(input.warnings.iter().cloned());
+    all.extend(warnings::flux_patch_warnings(&input.flux_kustomizations, &input.applied_deployers, report));
+    for (unit, file) in &input.possible_units {
+        let own = review.report_on(unit, &mut HashSet::new())?;
+        all.extend(possible::unreported_problem(unit.environment.as_deref().unwrap_or_default(), file, &own, report));
+    }
+    all.extend(input.gaps.iter().flat_map(|gaps| gaps.findings.iter().cloned()));
+    Ok(all)
+}

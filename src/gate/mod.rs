@@ -1,0 +1,12 @@
+//! Judges a change to a repository, and carries it out for `apply`. The result is a `report`, which `cli` prints.
+//!
+//! Start with `check` or `apply`. It may use `repository` and `reconcile`, but parses no flags.
+
+pub mod apply;
+pub mod check;
+pub mod counterexample;
+pub mod manual;
+pub mod progress;
+pub mod remote;
+pub mod report;
+pub mod verdict;

@@ -1,0 +1,318 @@
+//! The report as data. Its JSON form is stable: keys may be added.
+
+pub mod combine;
+pub mod coverage;
+
+use std::collections::HashSet;
+
+use serde::Serialize;
+
+use self::coverage::Coverage;
+use crate::api::BrokenConsumer;
+use crate::reconcile::producer::obstacle::Obstacle;
+use crate::repository::formats::pinpoint::Location;
+
+#[derive(Default)]
+pub struct Report {
+    pub entries: Vec<Entry>,
+    /// The resources that only the base has.
+    pub removed: Vec<Entry>,
+    pub files: Vec<FileEntry>,
+    /// Assumptions behind the result.
+    pub notes: Vec<String>,
+    /// None without a base.
+    pub coverage: Option<Coverage>,
+    /// The values of `--fail-on`: `error`, `advice`, or codes.
+    pub fail_on: Vec<String>,
+    pub is_verbose: bool,
+}
+
+/// The outcome of one candidate file.
+#[derive(Serialize)]
+pub struct FileEntry {
+    pub file: String,
+    pub status: Status,
+    /// Why it was skipped, or the file that stands for it.
+    pub reason: Option<String>,
+    /// The findings that concern the file as a whole.
+    pub findings: Vec<Diagnostic>,
+    /// Whether it has nothing to do with schemas.
+    #[serde(skip)]
+    pub is_unrelated: bool,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Status {
+    Checked,
+    Unchanged,
+    New,
+    Removed,
+    Skipped,
+}
+
+/// The override that would permit a rejected change.
+#[derive(Clone, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct OverrideOffer {
+    pub fingerprint: String,
+    pub replaces_fingerprint: String,
+    /// Where the block belongs.
+    pub instruction: String,
+    /// One line of YAML.
+    pub block: String,
+}
+
+/// What the registry holds for a resource after `apply`.
+#[derive(Clone, Copy, Serialize)]
+pub struct AppliedState {
+    /// Whether the resource differed from the registry before.
+    pub written: bool,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub version: Option<i64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub id: Option<i64>,
+}
+
+/// The result for one resource.
+#[derive(Clone, Default, Serialize)]
+pub struct Entry {
+    pub kind: String,
+    pub namespace: String,
+    pub name: String,
+    pub file: String,
+    pub subject: Option<String>,
+    /// The environments in which it has this result.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub environments: Vec<String>,
+    pub action: Action,
+    /// What the operator would do, or why it would not.
+    pub summary: String,
+    /// The structural diff; each line starts with +, - or ~.
+    pub changes: Vec<String>,
+    pub findings: Vec<Diagnostic>,
+    pub counterexamples: Vec<String>,
+    #[serde(rename = "override")]
+    pub offer: Option<OverrideOffer>,
+    #[serde(rename = "brokenConsumers", skip_serializing_if = "Vec::is_empty")]
+    pub broken_consumers: Vec<BrokenConsumer>,
+    /// Set by `apply` for a resource that is in sync at its end.
+    #[serde(flatten)]
+    pub applied: Option<AppliedState>,
+    /// Whether it stands for a plain file, whose subject says more than its derived name.
+    #[serde(skip)]
+    pub is_plain: bool,
+    /// Whether a comparison rejected it, as opposed to validation.
+    #[serde(skip)]
+    pub is_incompatible: bool,
+    /// Whether it is a valid consumer that would not be Ready.
+    #[serde(skip)]
+    pub is_unready: bool,
+    /// Whether its schema is an Avro union, whose producers often use the latest version.
+    #[serde(skip)]
+    pub is_union: bool,
+    /// Why producers may not find their version, if a registry has shown that. Each becomes a finding at the end.
+    #[serde(skip)]
+    pub obstacles: Option<Vec<Obstacle>>,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Action {
+    Create,
+    Update,
+    Unchanged,
+    /// Validated, but not compared with anything.
+    #[default]
+    Valid,
+    Rejected,
+    /// No verdict could be determined.
+    Unknown,
+    /// Only in the list of removed resources.
+    Remove,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Severity {
+    Error,
+    Warning,
+}
+
+#[derive(Clone, Serialize)]
+pub struct Diagnostic {
+    pub severity: Severity,
+    /// A rule, an advice code or a reason.
+    pub code: String,
+    pub message: String,
+    pub hint: Option<String>,
+    pub location: Location,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub environments: Vec<String>,
+}
+
+impl Severity {
+    pub fn as_str(self) -> &'static str {
+        if self == Severity::Error { "error" } else { "warning" }
+    }
+}
+
+impl Status {
+    pub const ALL: [(Status, &str); 5] = [
+        (Status::Checked, "checked"),
+        (Status::Unchanged, "unchanged"),
+        (Status::New, "new"),
+        (Status::Removed, "removed"),
+        (Status::Skipped, "skipped"),
+    ];
+}
+
+impl FileEntry {
+    pub fn new(file: &str, status: Status) -> FileEntry {
+        FileEntry { file: file.to_owned(), status, reason: None, findings: Vec::new(), is_unrelated: false }
+    }
+
+    /// The status with its reason.
+    pub fn status_with_reason(&self) -> String {
+        let word = Status::ALL.iter().find(|known| known.0 == self.status).map_or("", |known| known.1);
+        self.reason.as_ref().map_or_else(|| word.to_owned(), |why| format!("{word} ({why})"))
+    }
+}
+
+impl Diagnostic {
+    pub fn warning(code: impl ToString, message: impl ToString, location: Location) -> Diagnostic {
+        Diagnostic {
+            severity: Severity::Warning,
+            code: code.to_string(),
+            message: message.to_string(),
+            hint: None,
+            location,
+            environments: Vec::new(),
+        }
+    }
+
+    /// A suffix that names its environments, unless they are those of its resource.
+    pub fn own_environments(&self, entry: &Entry) -> String {
+        if self.environments == entry.environments { String::new() } else { environments_suffix(&self.environments) }
+    }
+
+    /// The message with its hint.
+    pub fn message_with_hint(&self) -> String {
+        self.hint.as_ref().map_or_else(|| self.message.clone(), |hint| format!("{}; {hint}", self.message))
+    }
+}
+
+impl Entry {
+    pub fn title(&self) -> String {
+        self.title_with_environments(&self.environments)
+    }
+
+    fn title_with_environments(&self, environments: &[String]) -> String {
+        let namespace =
+            if matches!(&*self.namespace, "" | "default") { String::new() } else { format!("{}/", self.namespace) };
+        let name = self.subject.as_ref().filter(|_| self.is_plain).unwrap_or(&self.name);
+        format!("{} {namespace}{name}{}", self.kind, environments_suffix(environments))
+    }
+
+    pub fn reject(&mut self, code: impl ToString, message: impl ToString, location: Location) {
+        self.action = Action::Rejected;
+        self.findings.push(Diagnostic { severity: Severity::Error, ..Diagnostic::warning(code, message, location) });
+    }
+
+    pub fn has_error(&self) -> bool {
+        self.findings.iter().any(|finding| finding.severity == Severity::Error)
+    }
+
+    pub fn warn(&mut self, code: &str, message: String, location: Location) {
+        self.findings.push(Diagnostic::warning(code, message, location));
+    }
+}
+
+impl Report {
+    /// The entries, and then the removed resources.
+    pub fn all_entries(&self) -> impl Iterator<Item = &Entry> {
+        self.entries.iter().chain(&self.removed)
+    }
+
+    pub fn count_with_action(&self, action: Action) -> usize {
+        self.all_entries().filter(|entry| entry.action == action).count()
+    }
+
+    pub fn action_totals(&self) -> [(&'static str, usize); 7] {
+        use Action::{Create, Rejected, Remove, Unchanged, Unknown, Update, Valid};
+        [
+            ("new", Create),
+            ("changed", Update),
+            ("removed", Remove),
+            ("unchanged", Unchanged),
+            ("valid", Valid),
+            ("rejected", Rejected),
+            ("unknown", Unknown),
+        ]
+        .map(|(word, action)| (word, self.count_with_action(action)))
+    }
+
+    /// A change counts once, even if environments give it different verdicts.
+    pub fn coverage_of_entries(&self) -> Coverage {
+        let count = |actions: &[Action]| {
+            let schemas = self.entries.iter().filter(|entry| entry.kind == "Schema" && actions.contains(&entry.action));
+            schemas.map(|entry| (&entry.file, &entry.subject, &entry.changes)).collect::<HashSet<_>>().len()
+        };
+        Coverage {
+            compared: count(&[Action::Update, Action::Rejected]),
+            new: count(&[Action::Create]),
+            not_checked: count(&[Action::Unknown]),
+        }
+    }
+
+    pub fn file_totals(&self) -> [(&'static str, usize); 5] {
+        Status::ALL.map(|(status, word)| (word, self.files.iter().filter(|file| file.status == status).count()))
+    }
+
+    /// The files for a format that programs read. A large repository has thousands of unrelated ones.
+    pub fn related_files(&self) -> impl Iterator<Item = &FileEntry> {
+        self.files.iter().filter(|file| self.is_verbose || !file.is_unrelated)
+    }
+
+    /// Each finding, with the resource that it concerns.
+    pub fn findings(&self) -> impl Iterator<Item = (Option<&Entry>, &Diagnostic)> {
+        let of_resources =
+            self.all_entries().flat_map(|entry| entry.findings.iter().map(move |finding| (Some(entry), finding)));
+        of_resources.chain(self.files.iter().flat_map(|file| &file.findings).map(|finding| (None, finding)))
+    }
+
+    pub fn has_failing_findings(&self, finding: &Diagnostic) -> bool {
+        finding.severity == Severity::Error
+            || self.fail_on.iter().any(|selected| selected == "advice" || *selected == finding.code)
+    }
+
+    pub fn exit_code(&self, is_plan: bool) -> u8 {
+        let deletes = self.removed.iter().any(|entry| !entry.findings.is_empty());
+        if self.count_with_action(Action::Unknown) > 0 {
+            2
+        } else if self.count_with_action(Action::Rejected) > 0
+            || self.findings().any(|(_, finding)| self.has_failing_findings(finding))
+        {
+            1
+        } else if is_plan
+            && (deletes || self.count_with_action(Action::Create) + self.count_with_action(Action::Update) > 0)
+        {
+            3
+        } else {
+            0
+        }
+    }
+}
+
+/// A finding's text for a format that shows it away from its resource.
+pub fn finding_with_resource_name(entry: Option<&Entry>, finding: &Diagnostic) -> String {
+    entry.map_or_else(
+        || finding.message_with_hint(),
+        |entry| format!("{}: {}", entry.title_with_environments(&finding.environments), finding.message_with_hint()),
+    )
+}
+
+/// A suffix that names environments. Empty without any.
+fn environments_suffix(names: &[String]) -> String {
+    if names.is_empty() { String::new() } else { format!(" (in {})", names.join(", ")) }
+}

@@ -1,0 +1,102 @@
+//! Compares a changed text that got no verdict with the text that was at its place. No IO.
+
+use crate::api::{Level, Reason};
+use crate::compat::model::profile::Profile;
+use crate::compat::verdicts::Answer;
+use crate::gate::report::{Diagnostic, Severity};
+use crate::reconcile::history::History;
+use crate::reconcile::schema::evaluate::Work;
+use crate::reconcile::schema::observed::Explained;
+use crate::registry::Stored;
+use crate::repository::codes;
+use crate::repository::coverage::texts::UnjudgedText;
+use crate::repository::formats::embedded::{EmbeddedText, Owner};
+use crate::repository::formats::outline::{OriginalText, SchemaFile};
+use crate::repository::formats::pinpoint::Location;
+use crate::repository::paths;
+use crate::schema::{Reading, SchemaId, Version};
+
+pub struct InPlaceComparison<'a> {
+    /// The way to get a verdict.
+    pub advice: &'a str,
+    pub default_level: Level,
+    pub profile: &'static Profile,
+    /// Whether the command has `--render`. Without it, a template is never an error.
+    pub renders: bool,
+}
+
+enum Outcome {
+    New,
+    Compatible,
+    Incompatible(Explained),
+    NotComparable,
+}
+
+/// An error for a break in one of our resources, and otherwise a warning with the result. `file` is the file's text.
+pub fn finding_for_text(text: &UnjudgedText, file: &str, comparison: &InPlaceComparison<'_>) -> Diagnostic {
+    let (declared, is_ours) = match text.current.owner {
+        Owner::NestedSchema(level) => (level, true),
+        Owner::TemplatedSchema(level) => (level, comparison.renders),
+        Owner::Unknown => (None, false),
+    };
+    let level = declared.unwrap_or(comparison.default_level);
+    let name = paths::display(&text.file);
+    let original = Some(OriginalText::Rendered(file.into()));
+    let position =
+        SchemaFile { name: name.clone(), text: text.current.text.as_str().into(), original }.start_position();
+    let location = Location { file: name, position };
+    let advice = comparison.advice;
+    let result = match compare(text, level, comparison.profile) {
+        Outcome::Incompatible(violation) if is_ours => {
+            let message = format!(
+                "this Schema is in no rendering, and its text is not {level} compatible: {}",
+                violation.message
+            );
+            let finding = Diagnostic::warning(
+                violation.rule.unwrap_or_else(|| Reason::Incompatible.to_string()),
+                message,
+                location,
+            );
+            return Diagnostic { severity: Severity::Error, hint: violation.hint, ..finding };
+        }
+        Outcome::Incompatible(violation) => format!("it is not {level} compatible: {}", violation.message),
+        Outcome::Compatible => format!("it is {level} compatible, but its real level and its consumers are not known"),
+        Outcome::New => "the base has no text at this place".to_owned(),
+        Outcome::NotComparable => "it cannot be compared as it is written".to_owned(),
+    };
+    Diagnostic::warning(
+        codes::FILE_SKIPPED,
+        format!("this schema text changed, but got no verdict; {result}; {advice}"),
+        location,
+    )
+}
+
+fn compare(text: &UnjudgedText, level: Level, profile: &'static Profile) -> Outcome {
+    let Some(earlier) = &text.earlier else { return Outcome::New };
+    let EmbeddedText { schema_type, text, .. } = &text.current;
+    let stored = Stored {
+        subject: String::new(),
+        version: Version::FIRST,
+        id: SchemaId(0),
+        schema_type: earlier.schema_type,
+        text: earlier.text.as_str().into(),
+        references: Vec::new(),
+        properties: Default::default(),
+    };
+    let work = Work {
+        schema_type: *schema_type,
+        text: text.as_str().into(),
+        references: Vec::new(),
+        reading: Reading::New,
+        history: History::from_versions([("the text in the base".to_owned(), stored, Vec::new())].into_iter()),
+        level,
+        profile,
+        is_key: false,
+    };
+    let evaluation = work.evaluate();
+    match (evaluation.answer, evaluation.violations.into_iter().next()) {
+        (Answer::Compatible, _) => Outcome::Compatible,
+        (Answer::Incompatible, Some(violation)) => Outcome::Incompatible(violation),
+        _ => Outcome::NotComparable,
+    }
+}

@@ -1,0 +1,343 @@
+//! Runs the operator's reconcile as a dry run against a registry, and turns each status into a report entry.
+
+use std::collections::{BTreeMap, HashMap};
+use std::rc::Rc;
+
+use k8s_openapi::api::core::v1::ConfigMap;
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
+
+use super::details::{EntryDetails, location_of_reason};
+use super::preflight::CheckedResources;
+use super::{consumer_entries, offer};
+use crate::api::{
+    AdviceStatus, DriftPolicy, ImplementationChoice, ManagedKind, Reason, Schema, SchemaConsumer, SchemaRegistry,
+    SchemaRegistrySpec, SubjectConfig, ViolationStatus,
+};
+use crate::gate::counterexample::SearchBudget;
+use crate::gate::progress::progress_bar;
+use crate::gate::remote::RegistryConnection;
+use crate::gate::report::{Action, Entry};
+use crate::reconcile::common::conditions::Verdict;
+use crate::reconcile::common::object::{ObjectKey, key_of};
+use crate::reconcile::connection::registry_id::Address;
+use crate::reconcile::consumer::impact_messages;
+use crate::reconcile::consumer::status::SUBJECT_NOT_MANAGED;
+use crate::reconcile::dry_run::one_shot::{self, Manifests, Planned, Predictions};
+use crate::reconcile::dry_run::prediction::{Expected, Prediction};
+use crate::reconcile::env::GivenPolicies;
+use crate::reconcile::history::references::borrowed;
+use crate::reconcile::schema::observed::Explained;
+use crate::reconcile::schema::report::advice::{acknowledges, fetched_url, is_about_lookups, remote_reference};
+use crate::reconcile::schema::report::policies::is_own_code;
+use crate::reconcile::settings::global;
+use crate::reconcile::settings::tracker::Tracker;
+use crate::repository::error::CliError;
+use crate::repository::resources::catalog::Catalog;
+use crate::repository::resources::resource::{Object, Resource, Role};
+use crate::schema::Version;
+
+/// Checks resources against a registry, and returns the notes for the report. `base` has the earlier revision of each
+/// resource.
+pub async fn review_against_registry(
+    catalog: &Catalog,
+    checked: &mut CheckedResources,
+    base: Option<(&Catalog, &CheckedResources)>,
+    policies: HashMap<ObjectKey, GivenPolicies>,
+    remote: &RegistryConnection,
+) -> Result<Vec<String>, CliError> {
+    let used = used_registry(catalog, checked)?;
+    let mut input = Manifests { policies, ..valid_manifests(catalog, checked, remote) };
+    if let Some(base) = base {
+        take_statuses(&mut input, base, remote).await?;
+    }
+    let has_status = input.schemas.iter().all(|schema| schema.status.is_some());
+    let Planned { predictions, .. } = plan_resources(input, remote, base.is_none()).await?;
+    report_predictions(catalog, checked, &predictions);
+    for (resource, entry) in checked.iter_mut().filter(|(_, entry)| entry.action == Action::Valid) {
+        let is_used = |registry: &&SchemaRegistry| {
+            used.as_ref().is_none_or(|used| used.is_same_tenant(&Address::unprobed(&registry.spec)))
+        };
+        if resource.registry().filter(is_used).is_some() {
+            report_global_settings(catalog, resource, entry, remote).await?;
+        }
+    }
+    let is_assumed =
+        base.is_none() && !has_status && predictions.values().any(|prediction| prediction.compared.is_some());
+    let note = "assumed that each Schema registered its subject's latest version; add --against-git to detect drift and unadopted subjects";
+    Ok(Vec::from_iter(is_assumed.then(|| note.to_owned())))
+}
+
+/// The address of the resources' registry, if a registry resource declares it. Fails if they use several.
+pub fn used_registry(catalog: &Catalog, checked: &CheckedResources) -> Result<Option<Address>, CliError> {
+    let mut used: Vec<Address> = Vec::new();
+    // Ignore a consumer that has a producer, because it may reach the same registry through another URL.
+    let selects_registry = |resource: &&Rc<Resource>| {
+        !matches!(resource.source.role, Role::Cluster | Role::Context)
+            && (resource.consumer().is_none() || producer_schema(catalog, resource).is_none())
+    };
+    for address in checked
+        .iter()
+        .map(|(resource, _)| resource)
+        .filter(selects_registry)
+        .filter_map(|resource| catalog.registry_of(resource))
+        .map(|registry| Address::unprobed(&registry.spec))
+    {
+        if !used.iter().any(|known| known.is_same_tenant(&address)) {
+            used.push(address);
+        }
+    }
+    if used.len() > 1 {
+        return Err(CliError::Usage(format!(
+            "the resources use {} registries; select one with --registry-name or by path",
+            used.len()
+        )));
+    }
+    Ok(used.pop())
+}
+
+/// Fills in the entry of each valid resource that has a prediction.
+pub fn report_predictions(catalog: &Catalog, checked: &mut CheckedResources, predictions: &Predictions) {
+    let mut searches = SearchBudget::default();
+    for (resource, entry) in checked.iter_mut().filter(|(_, entry)| entry.action == Action::Valid) {
+        let Some(kind) = resource.managed_kind() else { continue };
+        let Some(prediction) = predictions.get(&(kind, resource.key.clone())) else { continue };
+        if kind == ManagedKind::SchemaConsumer {
+            report_consumer(prediction, catalog, resource, entry);
+        } else {
+            let work = prediction.compared.as_deref();
+            report_planned_outcome(
+                prediction.clone(),
+                &mut EntryDetails { catalog, resource, work, entry, searches: &mut searches },
+            );
+        }
+    }
+}
+
+/// Fills in the entry of a registry resource, if its `spec.global` differs from the registry's settings.
+pub async fn report_global_settings(
+    catalog: &Catalog,
+    resource: &Rc<Resource>,
+    entry: &mut Entry,
+    remote: &RegistryConnection,
+) -> Result<(), CliError> {
+    let Some(registry) = resource.registry() else { return Ok(()) };
+    if let Some(prediction) = predict_global(&registry.spec, entry, remote).await? {
+        let searches = &mut SearchBudget::default();
+        report_planned_outcome(prediction, &mut EntryDetails { catalog, resource, work: None, entry, searches });
+    }
+    Ok(())
+}
+
+pub async fn plan_resources(
+    input: Manifests,
+    remote: &RegistryConnection,
+    assumes_ownership: bool,
+) -> Result<Planned, CliError> {
+    let bar = progress_bar(input.schemas.len() + input.configs.len() + input.consumers.len());
+    one_shot::plan_with(input, remote.secrets.clone(), assumes_ownership, &|| bar.inc(1))
+        .await
+        .map_err(|error| CliError::Usage(error.to_string()))
+}
+
+/// The valid resources. Every registry resource keeps its behaviour, but gets the connection from the flags.
+pub fn valid_manifests(catalog: &Catalog, checked: &CheckedResources, remote: &RegistryConnection) -> Manifests {
+    let (mut all, mut registries) = (Manifests::default(), BTreeMap::new());
+    let valid = checked.iter().filter(|(_, entry)| entry.action == Action::Valid).map(|(resource, _)| resource);
+    // Skip a plain copy of a declared subject, because it would only conflict with the resource.
+    let is_copy = |resource: &Resource| {
+        resource.source.role == Role::Incidental
+            && catalog.of_subject("Schema", resource.document.text("/spec/subject")).count() > 1
+    };
+    for resource in valid
+        .filter(|resource| !is_copy(resource))
+        .chain(catalog.resources.iter().filter(|resource| !resource.document.is_ours()))
+    {
+        // Drop the annotations, so that a paused resource is checked as if it were resumed.
+        let metadata = object_metadata(&resource.key);
+        match &resource.object {
+            Object::Schema(schema) => all.schemas.push(Schema { metadata, ..*schema.clone() }),
+            Object::Config(config) => all.configs.push(SubjectConfig { metadata, ..*config.clone() }),
+            Object::Consumer(declared, _) => {
+                let (producer, mut consumer) =
+                    (producer_schema(catalog, resource), SchemaConsumer { metadata, ..*declared.clone() });
+                let subject = catalog.subject_of(resource).and_then(Result::ok).unwrap_or_default();
+                let seen = catalog.with_effective_enforcement(resource, producer.map(|schema| &**schema), &subject);
+                consumer.spec.enforcement = seen.map(|consumer| consumer.enforcement).unwrap_or_default();
+                all.consumers.extend((producer.is_some() || resource.is_reported()).then_some(consumer));
+            }
+            Object::ConfigMap(config_map) => all.config_maps.push(ConfigMap { metadata, ..*config_map.clone() }),
+            _ => {}
+        }
+        registries.extend(resource.registry_key().map(|key| (key, catalog.registry_of(resource))));
+    }
+    let flags = &remote.session.connection.resource.spec;
+    for (key, declared) in registries {
+        let SchemaRegistrySpec { global, context, role, verdict, implementation, mut headers, .. } =
+            declared.map_or(flags, |registry| &registry.spec).clone();
+        headers.retain(|header| {
+            header.value.is_some() && !flags.headers.iter().any(|own| own.name.eq_ignore_ascii_case(&header.name))
+        });
+        headers.extend(flags.headers.clone());
+        let implementation =
+            if flags.implementation == ImplementationChoice::Auto { implementation } else { flags.implementation };
+        let spec = SchemaRegistrySpec { global, context, role, verdict, implementation, headers, ..flags.clone() };
+        all.registries.push(SchemaRegistry { metadata: object_metadata(&key), spec, status: None });
+    }
+    all
+}
+
+/// The Schema of a consumer's subject.
+fn producer_schema<'a>(catalog: &'a Catalog, consumer: &Rc<Resource>) -> Option<&'a Rc<Resource>> {
+    let subject = catalog.subject_of(consumer)?.ok()?;
+    catalog.of_subject("Schema", &subject).find(|schema| catalog.is_consumer_of(consumer, schema, &subject))
+}
+
+fn object_metadata(key: &ObjectKey) -> ObjectMeta {
+    ObjectMeta { namespace: Some(key.namespace.clone()), name: Some(key.name.clone()), ..ObjectMeta::default() }
+}
+
+/// Gives each Schema the `lastApplied` that its base revision has in the cluster, and each consumer its referenced versions.
+async fn take_statuses(
+    input: &mut Manifests,
+    (base, checked): (&Catalog, &CheckedResources),
+    remote: &RegistryConnection,
+) -> Result<(), CliError> {
+    let mut before = valid_manifests(base, checked, remote);
+    before.configs.clear();
+    before.consumers.retain(|consumer| !consumer.spec.references.is_empty());
+    before.consumers.iter_mut().for_each(|consumer| consumer.spec.enforcement = Default::default());
+    let specs: HashMap<_, _> = before.schemas.iter().map(|schema| (key_of(schema), &schema.spec)).collect();
+    input.unedited =
+        input.schemas.iter().filter(|schema| specs.get(&key_of(*schema)) == Some(&&schema.spec)).map(key_of).collect();
+    // With this policy, the dry run also finds the text among older versions.
+    before.schemas.iter_mut().for_each(|schema| schema.spec.drift_policy = DriftPolicy::Ignore);
+    let Planned { schemas, consumers, .. } = plan_resources(before, remote, true).await?;
+    let mut of_consumers: HashMap<_, _> =
+        consumers.into_iter().map(|consumer| (key_of(&consumer), consumer.status)).collect();
+    for consumer in input.consumers.iter_mut().filter(|consumer| consumer.status.is_none()) {
+        consumer.status = of_consumers.remove(&key_of(consumer)).flatten();
+    }
+    let mut statuses: HashMap<_, _> = schemas.into_iter().map(|schema| (key_of(&schema), schema.status)).collect();
+    for schema in input.schemas.iter_mut().filter(|schema| schema.status.is_none()) {
+        schema.status = statuses.remove(&key_of(schema)).flatten();
+    }
+    Ok(())
+}
+
+fn report_planned_outcome(prediction: Prediction, details: &mut EntryDetails<'_>) {
+    let Verdict { reason, message, .. } = &prediction.verdict;
+    let action = match prediction.expected {
+        Expected::Unchanged => Action::Unchanged,
+        Expected::Create => Action::Create,
+        Expected::Update => Action::Update,
+        Expected::Incompatible | Expected::Invalid | Expected::Blocked => Action::Rejected,
+        Expected::Unknown => Action::Unknown,
+    };
+    let is_held = action == Action::Rejected && matches!(reason, Reason::BreaksConsumers | Reason::WaitingForConsumers);
+    if !prediction.violations.is_empty() || is_held {
+        let message = prediction.compatibility();
+        let offered = prediction.offer.as_ref().and_then(|(pair, text)| Some((pair, message.strip_suffix(text)?)));
+        details.entry.summary = offered.map_or(message, |(_, rest)| rest).to_owned();
+        details.entry.offer = offered.and_then(|(pair, _)| {
+            let pair = details.work.and_then(offer::fingerprints_with_references).unwrap_or_else(|| pair.clone());
+            offer::build_override_offer(details.resource, details.entry.subject.as_deref()?, pair)
+        });
+        let explained = |violation: ViolationStatus| Explained {
+            rule: violation.rule,
+            path: violation.path,
+            version: violation.version.and_then(Version::new),
+            message: violation.message,
+            hint: violation.hint,
+        };
+        details.add_violations(prediction.violations.into_iter().map(explained).collect());
+    } else if matches!(action, Action::Rejected | Action::Unknown) && *reason != Reason::PolicyViolation {
+        details.entry.reject(reason, message, location_of_reason(details.catalog, details.resource, reason.as_str()));
+    } else if action != Action::Unchanged {
+        details.entry.summary = prediction.plan.unwrap_or_else(|| message.clone());
+    }
+    details.entry.action = action;
+    if action != Action::Unknown {
+        details.add_consumers(&prediction.consumers, action != Action::Rejected);
+    }
+    // Where something else stops the change, the registry's latest version may not be its predecessor.
+    if matches!(action, Action::Create | Action::Update) || *reason == Reason::PolicyViolation {
+        details.add_policy_review(&prediction.policies, false);
+    }
+    details.entry.obstacles = prediction.obstacles;
+    details.add_advice(prediction.gaps);
+    if let Some(mut advice) = prediction.advice {
+        advice.retain(|advice| !has_own_report(&advice.code));
+        // The operator evaluates a first version only once it is registered.
+        advice.extend((action == Action::Create).then(|| remote_advice(details.catalog, details.resource)).flatten());
+        details.add_changes();
+        details.add_advice(advice);
+    }
+    let is_overridden = details.resource.schema().is_some_and(|schema| schema.spec.breaking_change.is_some());
+    if let Some(work) = prediction.compared.filter(|_| prediction.is_unverified && !is_overridden) {
+        report_estimate(&work, details);
+    }
+}
+
+/// Whether an advice code is about consumers, policies or producers. Status lists only the first few of those, so the
+/// command line reports them from the complete findings.
+pub fn has_own_report(code: &str) -> bool {
+    impact_messages::CODES.contains(&code) || is_own_code(code) || is_about_lookups(code)
+}
+
+fn remote_advice(catalog: &Catalog, resource: &Rc<Resource>) -> Option<AdviceStatus> {
+    let schema = resource.schema()?;
+    let snapshot =
+        catalog.snapshot(resource, schema).ok().filter(|snapshot| catalog.external_reference(snapshot).is_none())?;
+    let url = fetched_url(snapshot.stored.schema_type, &snapshot.stored.text, &borrowed(&snapshot.references))?;
+    Some(remote_reference(&url))
+        .filter(|advice| !schema.spec.acknowledge.iter().any(|known| acknowledges(known, advice)))
+}
+
+fn report_consumer(prediction: &Prediction, catalog: &Catalog, resource: &Rc<Resource>, entry: &mut Entry) {
+    if prediction.expected != Expected::Unchanged {
+        consumer_entries::report_not_ready(
+            catalog,
+            resource,
+            (prediction.verdict.reason, &prediction.verdict.message),
+            entry,
+        );
+    }
+    if prediction.expected == Expected::Unknown {
+        entry.action = Action::Unknown;
+    }
+    // Drop SubjectNotManaged, because the subject's Schema may be in another repository.
+    let advice = prediction.advice.iter().flatten().filter(|advice| advice.code != SUBJECT_NOT_MANAGED);
+    consumer_entries::add_advice(catalog, resource, advice.cloned().collect(), entry);
+}
+
+/// A change that the registry cannot check in advance must not pass if Confluent's rules reject it.
+fn report_estimate(work: &crate::reconcile::schema::evaluate::Work, details: &mut EntryDetails<'_>) {
+    let violations = work.evaluate().violations;
+    if !violations.is_empty() {
+        details.entry.summary = format!(
+            "not {} compatible by the closest known rules; this registry cannot check the change in advance",
+            work.level
+        );
+        details.add_violations(violations);
+    }
+}
+
+async fn predict_global(
+    spec: &SchemaRegistrySpec,
+    entry: &mut Entry,
+    remote: &RegistryConnection,
+) -> Result<Option<Prediction>, CliError> {
+    if spec.global.is_none() {
+        return Ok(None);
+    }
+    let obstacle = match global::task(&remote.session, spec) {
+        Ok(task) => {
+            let assessment = task.assess(&mut Tracker::default()).await?;
+            entry.changes =
+                assessment.changes.requested.iter().map(|(name, value)| format!("~ {name}: {value}")).collect();
+            task.obstacle(&assessment)
+        }
+        Err(failure) => Some(failure),
+    };
+    Ok(obstacle.map(|failure| Prediction::of(Verdict::of(&failure), Some("would apply spec.global".into()))))
+}

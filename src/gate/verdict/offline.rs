@@ -1,0 +1,334 @@
+//! Evaluates a Schema against earlier manifests with the operator's functions, and reports the verdict of the rules.
+
+use super::details::{EntryDetails, location_in_text, location_of_reason};
+use super::rules::{self, EarlierVersions, Facts, Obstacle, OverrideEffect, Verdict};
+use super::{consumer_impact, invalid, levels, offer, preflight};
+use crate::api::{Level, Reason, Schema};
+use crate::compat::model::profile::Profile;
+use crate::compat::verdicts::Answer;
+use crate::gate::counterexample::SearchBudget;
+use crate::gate::report::{Action, Entry};
+use crate::reconcile::common::messages::advice_status;
+use crate::reconcile::common::naming::is_key;
+use crate::reconcile::history::{History, next_group};
+use crate::reconcile::schema::contract;
+use crate::reconcile::schema::evaluate::Work;
+use crate::reconcile::schema::observed::Evaluation;
+use crate::reconcile::schema::overrides::FOREIGN_LEVEL;
+use crate::reconcile::schema::report::advice::acknowledges;
+use crate::registry::Comparison;
+use crate::repository::codes;
+use crate::repository::past::lineage::Version;
+use crate::repository::past::revision::{PlacedSchema, is_new_version};
+use crate::repository::past::schema_past::{Past, SchemaPast};
+use crate::repository::resources::catalog::Snapshot;
+use crate::schema::Reading;
+
+/// What the registry is assumed to do.
+#[derive(Clone, Copy)]
+pub struct Assumptions {
+    /// The value of `--level`.
+    pub level: Option<Level>,
+    pub profile: &'static Profile,
+}
+
+/// One Schema to evaluate. Without a base it has no earlier versions, and is only validated.
+pub struct SchemaReview<'a> {
+    placed: &'a PlacedSchema,
+    schema: &'a Schema,
+    snapshot: Snapshot,
+    past: Option<&'a SchemaPast>,
+    assumptions: Assumptions,
+}
+
+/// One run of the engine.
+struct EngineResult<'a> {
+    latest: Option<&'a Version>,
+    work: Work,
+    evaluation: Evaluation,
+}
+
+pub fn review_schema(
+    placed: &PlacedSchema,
+    past: Option<&SchemaPast>,
+    assumptions: Assumptions,
+    entry: &mut Entry,
+    searches: &mut SearchBudget,
+) {
+    let PlacedSchema { catalog, resource, .. } = placed;
+    let Some(schema) = resource.schema() else { return };
+    match catalog.snapshot(resource, schema) {
+        Ok(snapshot) => SchemaReview { placed, schema, snapshot, past, assumptions }.decide_and_record(entry, searches),
+        Err(error) => {
+            entry.reject(error.reason(), &error, location_of_reason(catalog, resource, error.reason().as_str()))
+        }
+    }
+}
+
+impl<'a> SchemaReview<'a> {
+    pub fn new(placed: &'a PlacedSchema, past: &'a SchemaPast, assumptions: Assumptions) -> Option<SchemaReview<'a>> {
+        Some(SchemaReview {
+            placed,
+            schema: placed.resource.schema()?,
+            snapshot: placed.snapshot()?,
+            past: Some(past),
+            assumptions,
+        })
+    }
+
+    fn earlier_versions(&self) -> &'a [Version] {
+        self.past.map_or(&[], SchemaPast::versions)
+    }
+
+    fn predecessor(&self) -> Option<&'a PlacedSchema> {
+        self.past?.predecessors.first()
+    }
+
+    fn levels_to_pass(&self) -> Vec<Level> {
+        levels::levels_to_pass(self.placed, self.predecessor(), self.assumptions.level)
+    }
+
+    pub fn is_unchanged(&self) -> bool {
+        self.earlier_versions().last().is_some_and(|latest| !is_new_version(&latest.snapshot, &self.snapshot))
+    }
+
+    /// Whether its level, the one that it had, or a policy compares the change with all versions.
+    pub fn needs_history(&self, for_policies: impl FnOnce() -> bool) -> bool {
+        let former =
+            levels::loosened_level(self.placed, self.predecessor(), self.assumptions.level).map(|(old, _)| old);
+        let is_transitive = self.levels_to_pass().into_iter().chain(former).any(Level::is_transitive);
+        (is_transitive || for_policies()) && !self.is_unchanged()
+    }
+
+    /// The first violation against these versions, at the given level or else its own. None if there is no verdict.
+    pub fn first_violation(&self, versions: &[Version], level: Option<Level>) -> Option<Option<String>> {
+        let evaluation =
+            self.evaluate_levels(versions, level.map_or_else(|| self.levels_to_pass(), |level| vec![level])).evaluation;
+        matches!(evaluation.answer, Answer::Compatible | Answer::Incompatible)
+            .then(|| evaluation.violations.into_iter().next().map(|violation| violation.message))
+    }
+
+    /// Whether the base declares the Schema under this subject, which implies that the registry has it.
+    fn is_registered(&self) -> bool {
+        let is_declared = self
+            .predecessor()
+            .is_some_and(|old| !old.resource.is_outside_project() || self.placed.resource.is_outside_project());
+        is_declared && self.earlier_versions().last().is_some_and(|latest| self.placed.has_subject_of(&latest.snapshot))
+    }
+
+    fn decide_and_record(&self, entry: &mut Entry, searches: &mut SearchBudget) {
+        let PlacedSchema { catalog, resource, .. } = self.placed;
+        if self.is_unchanged() {
+            (entry.action, entry.summary) = match self.is_registered() {
+                true => (Action::Unchanged, String::new()),
+                false => self.passing_action_and_summary("the same text"),
+            };
+            return;
+        }
+        let external = catalog.external_reference(&self.snapshot);
+        if let Some(invalid) = invalid::find_first_error(&self.snapshot, self.assumptions.profile, external.is_none()) {
+            let location = location_in_text(catalog, resource, invalid.offset);
+            if invalid.cause != invalid::SchemaErrorCause::RemoteReference {
+                return entry.reject(Reason::InvalidSchema, invalid.message, location);
+            }
+            entry.warn(codes::REMOTE_REFERENCE, invalid.message, location);
+        }
+        let EngineResult { latest, work, evaluation } = self.evaluate_each_candidate();
+        let permission = self.override_effect(latest, &work);
+        let verdict = rules::decide(&Facts {
+            earlier: self.earlier_version_facts(),
+            level: work.level,
+            answer: evaluation.answer,
+            external_reference: external.as_deref(),
+            permission,
+        });
+
+        let mut details = EntryDetails { catalog, resource, work: Some(&work), entry, searches };
+        latest.into_iter().for_each(|old| details.add_changes_between(&old.snapshot, &self.snapshot));
+        self.record_verdict(verdict, &work, details.entry);
+        match verdict {
+            Verdict::OverrideDenied => return,
+            Verdict::Incompatible => {
+                latest.into_iter().for_each(|old| self.offer_override(old, &work, details.entry));
+                details.add_violations(evaluation.violations);
+            }
+            _ => {}
+        }
+        self.review_consumers(latest, permission, &work, &mut details);
+        let mut advice: Vec<_> = evaluation.advice.iter().map(advice_status).collect();
+        advice.retain(|advice| !self.schema.spec.acknowledge.iter().any(|known| acknowledges(known, advice)));
+        details.add_advice(advice);
+    }
+
+    fn earlier_version_facts(&self) -> EarlierVersions<'a> {
+        let Some(SchemaPast { past, predecessors, .. }) = self.past else { return EarlierVersions::NoBase };
+        match past {
+            Past::Versions(_) => EarlierVersions::Version,
+            Past::Unknown(why) => EarlierVersions::Unknown(why),
+            Past::Absent if predecessors.is_empty() => EarlierVersions::Nothing,
+            Past::Absent => EarlierVersions::InvalidText,
+        }
+    }
+
+    fn override_effect(&self, latest: Option<&Version>, work: &Work) -> OverrideEffect {
+        let PlacedSchema { catalog, resource, subject, .. } = self.placed;
+        let Some((request, old)) = self.schema.spec.breaking_change.as_ref().zip(latest) else {
+            return OverrideEffect::Absent;
+        };
+        match offer::override_names_change(request, &self.snapshot, &old.snapshot, work) {
+            None => OverrideEffect::Unknown,
+            Some(false) => OverrideEffect::Absent,
+            Some(true) if preflight::overrides_foreign_level(catalog, resource, subject) => OverrideEffect::Denied,
+            Some(true) => OverrideEffect::Granted,
+        }
+    }
+
+    /// Sets an entry's action and summary, and adds the error of a verdict that has no violations.
+    fn record_verdict(&self, verdict: Verdict<'_>, work: &Work, entry: &mut Entry) {
+        let PlacedSchema { catalog, resource, .. } = self.placed;
+        let level = work.level;
+        (entry.action, entry.summary) = match verdict {
+            Verdict::OnlyValidated => (Action::Valid, String::new()),
+            Verdict::New => (Action::Create, "new".to_owned()),
+            Verdict::Repaired => (Action::Create, "new; its text in the base is not valid".to_owned()),
+            Verdict::AcceptedAtNone => self.passing_action_and_summary("changed; the level is NONE"),
+            Verdict::Compatible => self.passing_action_and_summary(&format!("{level} compatible")),
+            Verdict::Overridden => {
+                self.passing_action_and_summary(&format!("not {level} compatible, but permitted by spec.override"))
+            }
+            Verdict::Incompatible => (Action::Rejected, format!("not {level} compatible")),
+            Verdict::OverrideDenied => {
+                return entry.reject(
+                    Reason::AccessDenied,
+                    FOREIGN_LEVEL,
+                    resource.document.locate_field("/spec/override"),
+                );
+            }
+            Verdict::NotChecked(obstacle) => {
+                entry.reject(
+                    codes::NOT_CHECKED,
+                    describe_obstacle(obstacle, work.profile),
+                    location_in_text(catalog, resource, None),
+                );
+                (Action::Unknown, format!("not checked at {level}"))
+            }
+        };
+    }
+
+    /// The action and summary of a Schema that passed a comparison.
+    fn passing_action_and_summary(&self, verdict: &str) -> (Action, String) {
+        if self.is_registered() {
+            return (Action::Update, verdict.to_owned());
+        }
+        let label = self.earlier_versions().last().map_or("", |latest| &latest.label);
+        let summary = match self.predecessor() {
+            Some(old) => format!("new; compared with {}: {verdict}", old.resource.document.file_name()),
+            None => format!("added again; compared with {label}: {verdict}"),
+        };
+        (Action::Create, summary)
+    }
+
+    fn offer_override(&self, old: &Version, work: &Work, entry: &mut Entry) {
+        let fingerprints = offer::fingerprints_of_change(&self.snapshot, &old.snapshot, work);
+        entry.offer = fingerprints
+            .and_then(|pair| offer::build_override_offer(&self.placed.resource, &self.placed.subject, pair));
+    }
+
+    fn review_consumers(
+        &self,
+        latest: Option<&Version>,
+        permission: OverrideEffect,
+        work: &Work,
+        details: &mut EntryDetails<'_>,
+    ) {
+        let latest = latest.filter(|old| self.placed.has_subject_of(&old.snapshot));
+        if let Some(old) = latest.filter(|_| details.entry.action != Action::Unknown) {
+            let verdicts = consumer_impact::judge_change_for_consumers(
+                self.placed,
+                self.predecessor(),
+                (&old.snapshot, &self.snapshot),
+            );
+            // An override that only passes consumers lowers no level, so a foreign level does not deny it.
+            let is_overridden = matches!(permission, OverrideEffect::Granted | OverrideEffect::Denied);
+            if details.add_consumers(&verdicts.affected, is_overridden) {
+                self.offer_override(old, work, details.entry);
+            }
+            details.add_unknown_consumers(&verdicts, is_overridden);
+        }
+        if matches!(details.entry.action, Action::Create | Action::Update)
+            && let Some(verdicts) = consumer_impact::judge_without_latest(self.placed, latest.is_some(), &self.snapshot)
+        {
+            details.add_unknown_consumers(&verdicts, false);
+        }
+    }
+
+    /// Evaluates against each possible latest version, and stops at the first that the change does not pass.
+    fn evaluate_each_candidate(&self) -> EngineResult<'a> {
+        let mut compared = self.evaluate_levels(self.earlier_versions(), self.levels_to_pass());
+        for rival in self.past.into_iter().flat_map(|past| &past.rivals) {
+            if compared.evaluation.answer == Answer::Compatible {
+                compared = self.evaluate_levels(std::slice::from_ref(rival), self.levels_to_pass());
+            }
+        }
+        compared
+    }
+
+    /// Evaluates at each level, and stops at the first that the change does not pass.
+    fn evaluate_levels<'v>(&self, versions: &'v [Version], levels: Vec<Level>) -> EngineResult<'v> {
+        let Snapshot { stored, references, .. } = self.snapshot.clone();
+        let mut work = Work {
+            is_key: is_key(self.schema, &stored.subject),
+            schema_type: stored.schema_type,
+            text: stored.text,
+            references,
+            reading: Reading::New,
+            history: self.registry_history(versions),
+            level: Level::None,
+            profile: self.assumptions.profile,
+        };
+        let mut levels = levels.into_iter().filter(|level| *level != Level::None).peekable();
+        loop {
+            work.level = levels.next().unwrap_or(Level::None);
+            let evaluation = work.evaluate();
+            if levels.peek().is_none() || evaluation.answer != Answer::Compatible {
+                return EngineResult { latest: versions.last(), work, evaluation };
+            }
+        }
+    }
+
+    /// The versions that the registry would compare this Schema with.
+    fn registry_history(&self, versions: &[Version]) -> History {
+        let settings = levels::subject_settings(self.placed, self.predecessor());
+        let property = Comparison::of(&settings).group;
+        let mut group = None;
+        let registered = versions.iter().map(|version| {
+            let Snapshot { mut stored, references, .. } = version.snapshot.clone();
+            // A version has the group that the settings of its own revision gave it.
+            if let Some(property) = &property {
+                let settings = levels::subject_settings(&version.placed, None);
+                let metadata = version.placed.resource.schema().and_then(declared_metadata);
+                group = next_group(&settings, property, metadata.as_ref(), group.take());
+                stored.properties.remove(property);
+                stored.properties.extend(group.clone().map(|group| (property.clone(), group)));
+            }
+            (format!("the version in {}", version.label), stored, references)
+        });
+        History::from_versions(registered).compared_under(&settings, declared_metadata(self.schema).as_ref())
+    }
+}
+
+fn declared_metadata(schema: &Schema) -> Option<serde_json::Value> {
+    contract::declared(&schema.spec).remove("metadata")
+}
+
+fn describe_obstacle(obstacle: Obstacle<'_>, profile: &Profile) -> String {
+    let cause = match obstacle {
+        Obstacle::IncompleteBase(why) => return why.to_owned(),
+        Obstacle::ExternalReference(name) => format!("only the registry has the text of reference {name:?}"),
+        Obstacle::OverrideFingerprints => {
+            "the fingerprints in spec.override depend on referenced version numbers".to_owned()
+        }
+        Obstacle::UnknownRules => format!("the rules of {} give no verdict for this change", profile.name),
+    };
+    format!("{cause}; check it with --registry")
+}

@@ -1,0 +1,263 @@
+//! Collects the input of the policies for each Schema, and adds their violations to its entry.
+
+use std::cell::RefCell;
+use std::collections::HashMap;
+use std::sync::Arc;
+
+use super::details::{EntryDetails, location_in_text};
+use super::levels;
+use super::offline::Assumptions;
+use crate::api::{AdviceStatus, Enforcement, Level, Reason, SchemaPolicy, SchemaType};
+use crate::gate::report::{Action, Diagnostic, Entry, Severity};
+use crate::policy::{self, Import, Namespace, Past, PolicyReview, PolicySet, Scope, next_tags};
+use crate::reconcile::common::naming::is_key;
+use crate::reconcile::history::for_policies::policy_version;
+use crate::reconcile::schema::contract;
+use crate::reconcile::schema::report::advice::acknowledges;
+use crate::reconcile::schema::report::policies::{trap_advice, violation_advice};
+use crate::registry::Comparison;
+use crate::repository::codes;
+use crate::repository::error::CliError;
+use crate::repository::past::lineage::Version;
+use crate::repository::past::policies::DeclaredPolicies;
+use crate::repository::past::revision::PlacedSchema;
+use crate::repository::past::schema_past::{self, SchemaPast};
+use crate::repository::resources::catalog::{Catalog, Snapshot};
+use crate::repository::resources::resource::{Resource, Role};
+use crate::schema::Subject;
+
+/// The limit on violations of one resource.
+const MAX_LISTED: usize = 50;
+
+/// The policies of a change and of its base.
+pub struct Policies<'a> {
+    head: DeclaredPolicies<'a>,
+    base: Option<DeclaredPolicies<'a>>,
+    /// Whether two lists of policies are equal, by their addresses. Thousands of Schemas share one pair.
+    equal: RefCell<HashMap<[*const SchemaPolicy; 2], bool>>,
+}
+
+impl<'a> Policies<'a> {
+    pub fn new(head: DeclaredPolicies<'a>, base: Option<DeclaredPolicies<'a>>) -> Policies<'a> {
+        Policies { head, base, equal: RefCell::default() }
+    }
+
+    /// The policies that may apply to a Schema. A plain file beside its resource is not deployed, and has none.
+    pub fn scope_of(&self, placed: &PlacedSchema, past: Option<&SchemaPast>) -> Result<Scope, CliError> {
+        self.scope_with(placed, past, None)
+    }
+
+    /// Like [`scope_of`](Self::scope_of), with a further set that no file declares.
+    pub fn scope_with(
+        &self,
+        placed: &PlacedSchema,
+        past: Option<&SchemaPast>,
+        further: Option<PolicySet>,
+    ) -> Result<Scope, CliError> {
+        let PlacedSchema { resource, catalog, subject, .. } = placed;
+        let Some(schema) = resource.schema().filter(|_| resource.source.role != Role::Incidental) else {
+            return Ok(Scope::default());
+        };
+        let sets: Vec<_> = self.head.of_schema(resource, catalog)?.into_iter().chain(further.clone()).collect();
+        let predecessor = past.and_then(|past| past.predecessors.first());
+        let former_sets = self.former_sets(placed, predecessor);
+        let mut scope = Scope { sets, former_sets, is_key: is_key(schema, subject), ..Scope::default() };
+        if scope.has_policies() {
+            (scope.subjects, scope.namespace) = (vec![subject.clone()], namespace_of(catalog, resource));
+            let former = self.base_catalog(predecessor).map(|base| namespace_of(base, resource));
+            scope.former_namespace = former.filter(|it| it.labels.is_some() && it.labels != scope.namespace.labels);
+            if scope.former_namespace.is_none() {
+                scope.former_sets.retain(|former| !scope.sets.iter().any(|set| self.is_same(set, former)));
+            }
+            if !schema.spec.references.is_empty() {
+                scope.sets_of_imports = self.sets_of_imports(placed, further)?;
+            }
+            let settings = levels::subject_settings(placed, predecessor);
+            Subject::parse(subject).iter().for_each(|subject| scope.follow_alias(subject, &settings));
+        }
+        Ok(scope)
+    }
+
+    /// The policies of the Schemas that a Schema imports.
+    fn sets_of_imports(
+        &self,
+        importer: &PlacedSchema,
+        further: Option<PolicySet>,
+    ) -> Result<HashMap<String, Vec<PolicySet>>, CliError> {
+        let (catalog, mut all) = (&importer.catalog, HashMap::new());
+        for resource in catalog.dependency_closure(&importer.resource).iter().skip(1) {
+            let Some(Ok(subject)) = catalog.subject_of(resource) else { continue };
+            let sets = self.head.of_schema(resource, catalog)?;
+            all.insert(subject, sets.into_iter().chain(further.clone()).collect());
+        }
+        Ok(all)
+    }
+
+    fn base_catalog<'c>(&'c self, predecessor: Option<&'c PlacedSchema>) -> Option<&'c Catalog> {
+        let main = self.base.as_ref()?.revision.sets.first();
+        predecessor.map(|old| &*old.catalog).or(main.map(|main| &*main.catalog))
+    }
+
+    /// The base's policies at the Schema's place, and at its earlier one. Those that are invalid there never applied.
+    fn former_sets(&self, placed: &PlacedSchema, predecessor: Option<&PlacedSchema>) -> Vec<PolicySet> {
+        let Some((base, catalog)) = self.base.as_ref().zip(self.base_catalog(predecessor)) else { return Vec::new() };
+        let moved = predecessor.filter(|old| old.path() != placed.path() && old.subject == placed.subject);
+        let places = [placed].into_iter().chain(moved);
+        places.filter_map(|place| base.of_schema(&place.resource, catalog).ok()).flatten().collect()
+    }
+
+    fn is_same(&self, one: &PolicySet, other: &PolicySet) -> bool {
+        let addresses = [one, other].map(|set| Arc::as_ptr(&set.policies).cast());
+        (one.origin, &one.context) == (other.origin, &other.context)
+            && *self.equal.borrow_mut().entry(addresses).or_insert_with(|| one.policies == other.policies)
+    }
+}
+
+fn namespace_of(catalog: &Catalog, resource: &Resource) -> Namespace {
+    // A deployer may set the namespace of a resource that names none.
+    let name = Some(resource.document.text("/metadata/namespace")).filter(|name| !name.is_empty());
+    Namespace { name: name.map(str::to_owned), labels: name.and_then(|name| catalog.namespace_labels(name)) }
+}
+
+/// The messages with which the operator rejects a Schema of the cluster because of policies.
+pub fn rejections(deployed: &Resource) -> Vec<String> {
+    let code = Reason::PolicyViolation.as_str();
+    let status = deployed.schema().and_then(|schema| schema.status.as_ref());
+    let rejected = status.filter(|status| status.conditions.iter().any(|condition| condition.reason == code));
+    let advice = rejected.into_iter().flat_map(|status| &status.advice);
+    advice.filter(|advice| advice.code == code).map(|advice| advice.message.clone()).collect()
+}
+
+/// The version that stands in for a Schema's previous one in a registry that has none.
+pub fn stand_in(placed: &PlacedSchema, latest: Option<&Version>) -> Option<policy::Version> {
+    latest.filter(|old| placed.has_subject_of(&old.snapshot)).map(|old| earlier_version(old, None))
+}
+
+/// A Schema's text as policies judge it. `previous` passes its tags on.
+pub fn as_version(placed: &PlacedSchema, snapshot: &Snapshot, previous: Option<&policy::Version>) -> policy::Version {
+    let mut version = policy_version(&snapshot.stored, &snapshot.references);
+    for reference in placed.catalog.external_references(snapshot) {
+        let known = version.imports.iter().position(|import| import.name == reference.name);
+        let subject = known
+            .map(|at| version.imports.remove(at).subject)
+            .or_else(|| Some(Subject::parse(&placed.subject).ok()?.qualify(reference.subject.as_ref()?)));
+        version.imports.push(Import { name: reference.name.clone(), subject: subject.unwrap_or_default(), text: None });
+    }
+    let declared = snapshot.resource.schema().map(|schema| contract::declared(&schema.spec)).unwrap_or_default();
+    let settings = levels::subject_settings(placed, None);
+    policy::Version {
+        is_from_idl: snapshot.resource.document.is_from_idl(),
+        tags: next_tags(declared.get("metadata"), previous.map(|it| &it.tags), &settings),
+        ..version
+    }
+}
+
+fn earlier_version(old: &Version, before: Option<&policy::Version>) -> policy::Version {
+    policy::Version { name: format!("the version in {}", old.label), ..as_version(&old.placed, &old.snapshot, before) }
+}
+
+/// The past of a Schema's subject, from its versions in a base, oldest first.
+pub fn past_of(placed: &PlacedSchema, versions: &[Version], rivals: &[Version]) -> Past {
+    let own = |old: &&Version| placed.has_subject_of(&old.snapshot);
+    let mut all = Vec::new();
+    for old in versions.iter().filter(own) {
+        all.push(earlier_version(old, all.last()));
+    }
+    let rivals = rivals.iter().filter(own).map(|rival| earlier_version(rival, None)).collect();
+    Past { previous: all.pop(), rivals, older: all.into_iter().rev().collect(), gap: None }
+}
+
+/// Whether the policies need all versions of a Schema. Declared tags replace those that earlier versions passed on.
+pub fn needs_history(placed: &PlacedSchema, scope: &Scope) -> bool {
+    let has_metadata = placed.resource.schema().is_some_and(|schema| schema.spec.metadata.is_some());
+    (has_metadata && scope.has_tags_rule()) || scope.needs_all_versions()
+}
+
+/// Everything that judging one Schema without a registry needs. It can be sent to another thread.
+pub struct OfflineReview<'a> {
+    scope: &'a Scope,
+    candidate: policy::Version,
+    /// None without a base. Any violation may then be an old one, and so is only a warning.
+    past: Option<Past>,
+    /// The levels under which a first version gets advice.
+    first_levels: Vec<Level>,
+}
+
+impl<'a> OfflineReview<'a> {
+    /// None if there is nothing to judge. `entry` has the verdict of the level.
+    pub fn new(
+        placed: &PlacedSchema,
+        past: Option<&SchemaPast>,
+        scope: &'a Scope,
+        assumptions: Assumptions,
+        entry: &Entry,
+    ) -> Option<OfflineReview<'a>> {
+        let is_first =
+            past.is_some_and(|it| matches!(it.past, schema_past::Past::Absent) && it.predecessors.is_empty());
+        let is_valid = matches!(entry.action, Action::Create | Action::Update | Action::Valid) || entry.is_incompatible;
+        let snapshot = (is_valid && (is_first || scope.has_policies())).then(|| placed.snapshot())??;
+        let past = past.map(|past| past_of(placed, past.versions(), &past.rivals));
+        let candidate = as_version(placed, &snapshot, past.as_ref().and_then(|past| past.previous.as_ref()));
+        let first_levels = match is_first && gets_advice(placed, candidate.schema_type, scope, assumptions) {
+            true => levels::levels_to_pass(placed, None, assumptions.level).into_iter().chain(scope.levels()).collect(),
+            false => Vec::new(),
+        };
+        Some(OfflineReview { scope, candidate, past, first_levels })
+    }
+
+    /// Also returns whether some reference's text is only in the registry.
+    pub fn run(self) -> (PolicyReview, bool) {
+        let (has_base, past) = (self.past.is_some(), self.past.unwrap_or_default());
+        let mut violations = policy::judge(self.scope, &self.candidate, &past);
+        if !has_base {
+            violations.iter_mut().for_each(|violation| violation.enforcement = Enforcement::Warn);
+        }
+        let trap = policy::trap(&self.candidate, &self.first_levels);
+        let mut versions = past.previous.iter().chain(&past.rivals).chain(&past.older).chain([&self.candidate]);
+        (PolicyReview::new(violations, trap), versions.any(policy::Version::has_unread_import))
+    }
+}
+
+fn gets_advice(placed: &PlacedSchema, schema_type: SchemaType, scope: &Scope, assumptions: Assumptions) -> bool {
+    let is_strict = || {
+        assumptions.profile.judges(schema_type) && !Comparison::of(&levels::subject_settings(placed, None)).is_lenient
+    };
+    !scope.is_key && placed.resource.source.role != Role::Incidental && (schema_type != SchemaType::Json || is_strict())
+}
+
+impl EntryDetails<'_> {
+    /// Adds the violations and the advice. `needs_registry` says that a registry has what an unchecked rule lacks.
+    pub fn add_policy_review(&mut self, PolicyReview { violations, trap }: &PolicyReview, needs_registry: bool) {
+        let known = self.resource.schema().map_or(&[][..], |schema| &schema.spec.acknowledge);
+        let is_new = |advice: &AdviceStatus| !known.iter().any(|known| acknowledges(known, advice));
+        let locate = |offset| location_in_text(self.catalog, self.resource, offset);
+        let shown = violations.iter().filter(|violation| violation.blocks() || is_new(&violation_advice(violation)));
+        for violation in shown.take(MAX_LISTED) {
+            let is_open = violation.blocks() && violation.problem.is_unchecked && needs_registry;
+            let (code, fix) = match is_open {
+                true => (codes::NOT_CHECKED, "check it with --registry".to_owned()),
+                false => (Reason::PolicyViolation.as_str(), violation.fix()),
+            };
+            let severity = if violation.blocks() { Severity::Error } else { Severity::Warning };
+            let finding = Diagnostic::warning(code, violation.message(), locate(violation.problem.offset));
+            self.entry.findings.push(Diagnostic { severity, hint: Some(fix), ..finding });
+        }
+        if let Some((advice, trap)) = trap.as_ref().map(|trap| (trap_advice(trap), trap)).filter(|it| is_new(&it.0)) {
+            self.entry.warn(&advice.code, advice.message, locate(trap.problem.offset));
+        }
+        let blocking: Vec<_> = violations.iter().filter(|violation| violation.blocks()).collect();
+        let Some(first) = blocking.first() else { return };
+        let is_open = needs_registry && blocking.iter().all(|violation| violation.problem.is_unchecked);
+        let (action, verb) =
+            if is_open { (Action::Unknown, "not checked by") } else { (Action::Rejected, "rejected by") };
+        let listed = match blocking.len() {
+            count if count > MAX_LISTED => format!(" (the first {MAX_LISTED} of {count} violations)"),
+            _ => String::new(),
+        };
+        let level = if self.entry.is_incompatible { format!("{}, and ", self.entry.summary) } else { String::new() };
+        self.entry.summary = format!("{level}{verb} policy {:?}{listed}", first.policy);
+        self.entry.action = if self.entry.is_incompatible { Action::Rejected } else { action };
+        // No override passes a policy.
+        self.entry.offer = None;
+    }
+}
