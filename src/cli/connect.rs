@@ -18,7 +18,7 @@ use crate::reconcile::dry_run::manifests::{MemoryStore, store};
 use crate::registry::credentials::{Object, Objects};
 use crate::registry::{Implementation, Priority};
 use crate::repository::cluster::ClusterReader;
-use crate::repository::error::CliError;
+use crate::repository::error::CommandError;
 use crate::repository::formats::source::read_text;
 
 const CONNECT_PAUSE: Duration = Duration::from_millis(500);
@@ -103,12 +103,12 @@ impl ClusterFlags {
 }
 
 impl RegistryFlags {
-    pub async fn connect(&self) -> Result<RegistryConnection, CliError> {
+    pub async fn connect(&self) -> Result<RegistryConnection, CommandError> {
         Ok(self.connect_as(Management::Observe).await?.0)
     }
 
     /// Like [`connect`](Self::connect), but tries again for up to `wait` while the registry is unavailable.
-    pub async fn connect_within(&self, wait: Duration) -> Result<RegistryConnection, CliError> {
+    pub async fn connect_within(&self, wait: Duration) -> Result<RegistryConnection, CommandError> {
         let deadline = Instant::now() + wait;
         loop {
             let error = match self.connect().await {
@@ -116,8 +116,8 @@ impl RegistryFlags {
                 Err(error) => error,
             };
             let may_pass = match &error {
-                CliError::Registry(failure) => failure.passes && failure.reason != Reason::RegistryUnauthorized,
-                error => matches!(error, CliError::Timeout(_)),
+                CommandError::Registry(failure) => failure.passes && failure.reason != Reason::RegistryUnauthorized,
+                error => matches!(error, CommandError::Timeout(_)),
             };
             if !may_pass || Instant::now() >= deadline {
                 return Err(error);
@@ -127,7 +127,7 @@ impl RegistryFlags {
     }
 
     /// The writer refuses every write, except those of a restore under `Management::Full`.
-    pub async fn connect_as(&self, management: Management) -> Result<(RegistryConnection, Writer), CliError> {
+    pub async fn connect_as(&self, management: Management) -> Result<(RegistryConnection, Writer), CommandError> {
         let (spec, secrets) = self.registry_spec_and_secrets()?;
         let spec = SchemaRegistrySpec { management, implementation: self.implementation.unwrap_or_default(), ..spec };
         let mut resource = SchemaRegistry::new("--registry", spec);
@@ -143,7 +143,7 @@ impl RegistryFlags {
                 true => ("the token endpoint or the registry", "--oauth2-token-url and --registry"),
                 false => ("the registry", "--registry"),
             };
-            CliError::Timeout(format!(
+            CommandError::Timeout(format!(
                 "{server} did not respond within {} s; check {flags}, or raise --timeout",
                 self.timeout
             ))
@@ -151,16 +151,17 @@ impl RegistryFlags {
         match opened.map_err(late)? {
             Ok((session, writer)) => Ok((RegistryConnection { session, secrets }, writer)),
             Err(failure) if uses_oauth2 && failure.reason == Reason::RegistryUnauthorized => {
-                Err(CliError::OAuth2(failure))
+                Err(CommandError::OAuth2(failure))
             }
             Err(failure) => Err(failure.into()),
         }
     }
 
     /// The flags as a spec and its Secrets, so that the operator's code validates and uses them.
-    fn registry_spec_and_secrets(&self) -> Result<(SchemaRegistrySpec, Objects), CliError> {
-        let url = self.registry.as_ref().ok_or_else(|| CliError::Usage("this command needs --registry URL".into()))?;
-        crate::registry::BaseUrl::parse(url).map_err(|error| CliError::Usage(format!("--registry: {error}")))?;
+    fn registry_spec_and_secrets(&self) -> Result<(SchemaRegistrySpec, Objects), CommandError> {
+        let url =
+            self.registry.as_ref().ok_or_else(|| CommandError::Usage("this command needs --registry URL".into()))?;
+        crate::registry::BaseUrl::parse(url).map_err(|error| CommandError::Usage(format!("--registry: {error}")))?;
         let headers = split_name_value_pairs("--header", &self.header)?;
         let mut spec = json!({
             "urls": [url],
@@ -180,7 +181,7 @@ impl RegistryFlags {
         if let Some(user) = self.username.as_ref().filter(|name| !name.is_empty()) {
             let password = read(&self.password_file)?.or(variable("SCHEMA_REGISTRAR_PASSWORD"));
             let password = password.ok_or_else(|| {
-                CliError::Usage("--username needs --password-file or SCHEMA_REGISTRAR_PASSWORD".into())
+                CommandError::Usage("--username needs --password-file or SCHEMA_REGISTRAR_PASSWORD".into())
             })?;
             let both = secret("--username or --password-file", &[("username", user), ("password", &password)]);
             let key = |key| json!({"name": both["name"], "key": key});
@@ -206,14 +207,14 @@ impl RegistryFlags {
             spec["tls"]["clientCertificateRef"] =
                 secret("--cert-file or --key-file", &[("tls.crt", &chain), ("tls.key", &key)]);
         }
-        Ok((serde_json::from_value(spec).map_err(|error| CliError::Usage(error.to_string()))?, secrets))
+        Ok((serde_json::from_value(spec).map_err(|error| CommandError::Usage(error.to_string()))?, secrets))
     }
 }
 
 /// Splits the values of a repeated NAME=VALUE flag.
-fn split_name_value_pairs<'a>(flag: &str, values: &'a [String]) -> Result<Vec<(&'a str, &'a str)>, CliError> {
+fn split_name_value_pairs<'a>(flag: &str, values: &'a [String]) -> Result<Vec<(&'a str, &'a str)>, CommandError> {
     let all: Option<_> = values.iter().map(|value| value.split_once('=')).collect();
-    all.ok_or_else(|| CliError::Usage(format!("write {flag} as NAME=VALUE")))
+    all.ok_or_else(|| CommandError::Usage(format!("write {flag} as NAME=VALUE")))
 }
 
 /// Accepts the values of `spec.implementation` in any case. CI services turn a variable that is not set into an empty one.

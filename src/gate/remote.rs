@@ -4,15 +4,15 @@ use futures::future::LocalBoxFuture;
 
 use crate::reconcile::Session;
 use crate::registry::credentials::Objects;
-use crate::repository::error::CliError;
+use crate::repository::error::CommandError;
 
 /// Opens a connection. It is called only once the input has been read, so that errors in files come first.
 pub trait Connect {
-    fn open(&self) -> LocalBoxFuture<'_, Result<RegistryConnection, CliError>>;
+    fn open(&self) -> LocalBoxFuture<'_, Result<RegistryConnection, CommandError>>;
 }
 
-impl<F: AsyncFn() -> Result<RegistryConnection, CliError>> Connect for F {
-    fn open(&self) -> LocalBoxFuture<'_, Result<RegistryConnection, CliError>> {
+impl<F: AsyncFn() -> Result<RegistryConnection, CommandError>> Connect for F {
+    fn open(&self) -> LocalBoxFuture<'_, Result<RegistryConnection, CommandError>> {
         Box::pin(self())
     }
 }
@@ -23,6 +23,6 @@ pub struct RegistryConnection {
     pub secrets: Objects,
 }
 
-pub fn block_on<T>(work: impl Future<Output = Result<T, CliError>>) -> Result<T, CliError> {
+pub fn block_on<T>(work: impl Future<Output = Result<T, CommandError>>) -> Result<T, CommandError> {
     tokio::runtime::Builder::new_current_thread().enable_all().build()?.block_on(work)
 }

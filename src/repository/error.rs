@@ -7,7 +7,7 @@ use crate::reconcile::failure::RegistryFailure;
 use crate::repository::formats::source::InputError;
 
 #[derive(Debug, thiserror::Error)]
-pub enum CliError {
+pub enum CommandError {
     #[error(transparent)]
     Input(#[from] InputError),
     #[error("{file}: {why}")]
@@ -33,30 +33,30 @@ pub enum CliError {
     #[error("cannot write the output: {0}")]
     Output(#[from] std::io::Error),
     #[error("{}", .0.iter().map(ToString::to_string).collect::<Vec<_>>().join("; "))]
-    Several(Vec<CliError>),
+    Several(Vec<CommandError>),
 }
 
-impl CliError {
+impl CommandError {
     /// One line for each error.
     pub fn message_lines(&self) -> Vec<String> {
         match self {
-            CliError::Several(all) => all.iter().flat_map(CliError::message_lines).collect(),
+            CommandError::Several(all) => all.iter().flat_map(CommandError::message_lines).collect(),
             one => vec![one.to_string()],
         }
     }
 
-    pub fn truncated_subject_list() -> CliError {
-        CliError::Usage("the registry truncates its subject list; on Apicurio, expose /apis/registry or raise apicurio.ccompat.max-subjects".into())
+    pub fn truncated_subject_list() -> CommandError {
+        CommandError::Usage("the registry truncates its subject list; on Apicurio, expose /apis/registry or raise apicurio.ccompat.max-subjects".into())
     }
 
-    pub fn for_file(path: impl AsRef<Path>, why: impl ToString) -> CliError {
-        CliError::File { file: path.as_ref().display().to_string(), why: why.to_string() }
+    pub fn for_file(path: impl AsRef<Path>, why: impl ToString) -> CommandError {
+        CommandError::File { file: path.as_ref().display().to_string(), why: why.to_string() }
     }
 }
 
-impl From<RegistryFailure> for CliError {
-    fn from(failure: RegistryFailure) -> CliError {
-        CliError::Registry(failure)
+impl From<RegistryFailure> for CommandError {
+    fn from(failure: RegistryFailure) -> CommandError {
+        CommandError::Registry(failure)
     }
 }
 

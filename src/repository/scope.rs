@@ -9,7 +9,7 @@ use super::paths;
 use super::project::{FILE_NAME, Project, is_generated};
 use super::tree::disk::is_hidden;
 use super::tree::{Listing, Tree};
-use crate::repository::error::CliError;
+use crate::repository::error::CommandError;
 
 const MISNAMED_FILE: &str = "registrar.yml";
 
@@ -26,7 +26,7 @@ pub struct Scope {
 }
 
 impl Scope {
-    pub fn new(named: &[PathBuf], config: Option<&Path>) -> Result<Scope, CliError> {
+    pub fn new(named: &[PathBuf], config: Option<&Path>) -> Result<Scope, CommandError> {
         let paths = named
             .iter()
             .map(|path| if is_standard_input(path) { path.clone() } else { paths::absolute(path) })
@@ -36,7 +36,7 @@ impl Scope {
     }
 
     /// The project of `generate`: the nearest one above the first path or the current directory.
-    pub fn single_project(&self, tree: &dyn Tree) -> Result<Rc<Project>, CliError> {
+    pub fn single_project(&self, tree: &dyn Tree) -> Result<Rc<Project>, CommandError> {
         self.refuse_misnamed_file(tree, &Listing::new())?;
         let mut starts = self.paths.first().map(|first| &**first).into_iter().chain([paths::current_directory()]);
         let nearest = || starts.find_map(|start| file_above(tree, start)).map(|file| load_project(tree, &file));
@@ -44,7 +44,7 @@ impl Scope {
     }
 
     /// Fails if a project file has the other usual extension, so that its settings are not ignored.
-    pub fn refuse_misnamed_file(&self, tree: &dyn Tree, listing: &Listing) -> Result<(), CliError> {
+    pub fn refuse_misnamed_file(&self, tree: &dyn Tree, listing: &Listing) -> Result<(), CommandError> {
         if self.config.is_some() || self.later.is_some() {
             return Ok(());
         }
@@ -72,7 +72,10 @@ impl Scope {
                 .any(has_key)
         };
         let why = format!("the project file must be named {FILE_NAME}; rename it, or name it with --config");
-        candidates.into_iter().find(is_project).map_or(Ok(()), |file| Err(CliError::for_file(tree.name(&file), why)))
+        candidates
+            .into_iter()
+            .find(is_project)
+            .map_or(Ok(()), |file| Err(CommandError::for_file(tree.name(&file), why)))
     }
 }
 
@@ -95,14 +98,14 @@ fn file_above(tree: &dyn Tree, path: &Path) -> Option<PathBuf> {
     has_file(directory).then(|| directory.join(FILE_NAME))
 }
 
-fn load_project(tree: &dyn Tree, file: &Path) -> Result<Rc<Project>, CliError> {
-    let text = tree.text(file, 1).ok_or_else(|| CliError::for_file(tree.name(file), "no such file"))??;
+fn load_project(tree: &dyn Tree, file: &Path) -> Result<Rc<Project>, CommandError> {
+    let text = tree.text(file, 1).ok_or_else(|| CommandError::for_file(tree.name(file), "no such file"))??;
     Project::parse(file, &text).map(Rc::new)
 }
 
 impl Projects {
     /// Finds the projects for a scope. `listing` has the files below the scope's paths.
-    pub fn find(tree: &dyn Tree, scope: &Scope, listing: &Listing) -> Result<Projects, CliError> {
+    pub fn find(tree: &dyn Tree, scope: &Scope, listing: &Listing) -> Result<Projects, CommandError> {
         scope.refuse_misnamed_file(tree, listing)?;
         let is_nested = |file: &Path| {
             let is_below = |path: &PathBuf| {

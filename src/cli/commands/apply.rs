@@ -8,7 +8,7 @@ use crate::cli::output::render::render_report;
 use crate::gate::apply;
 use crate::gate::apply::permissions::Permissions;
 use crate::gate::report::{Action, Report};
-use crate::repository::error::CliError;
+use crate::repository::error::CommandError;
 
 #[derive(clap::Args, Debug)]
 #[command(
@@ -37,7 +37,7 @@ pub struct ApplyArguments {
     pub input: CheckArguments,
 }
 
-pub fn run(arguments: &ApplyArguments) -> Result<u8, CliError> {
+pub fn run(arguments: &ApplyArguments) -> Result<u8, CommandError> {
     let ApplyArguments { new_registry, adopt, global, wait, ref input } = *arguments;
     let permissions = Permissions { new_registry, adopt, global };
     let wait = Duration::from_secs(wait.into());

@@ -5,7 +5,7 @@ use wildmatch::WildMatch;
 use crate::api::Level;
 use crate::cli::output::message_line;
 use crate::gate::manual::{Row, WARNINGS, documentation_rows};
-use crate::repository::error::CliError;
+use crate::repository::error::CommandError;
 use crate::repository::formats::validate::did_you_mean;
 
 const RULES: &str = include_str!("../../../docs/reference/compatibility-rules.md");
@@ -13,7 +13,7 @@ const POLICIES: &str = include_str!("../../../docs/reference/policies.md");
 const PAGES: [&str; 5] =
     [WARNINGS[0], WARNINGS[1], include_str!("../../../docs/reference/reasons.md"), RULES, POLICIES];
 
-pub fn explain_code(code: &str) -> Result<String, CliError> {
+pub fn explain_code(code: &str) -> Result<String, CommandError> {
     if code.eq_ignore_ascii_case("levels") || code.parse::<Level>().is_ok() {
         let section = RULES.split("\n## ").find_map(|part| part.strip_prefix("Levels\n\n"));
         return Ok(plain_text(section.unwrap_or_default()).replace('*', ""));
@@ -23,7 +23,7 @@ pub fn explain_code(code: &str) -> Result<String, CliError> {
             + "\nEach rule has its own entry, such as: schema-registrar explain fieldNames\n");
     }
     let Some(Explanation(parts)) = Explanation::for_code(code) else {
-        return Err(CliError::Usage(format!(
+        return Err(CommandError::Usage(format!(
             "{code:?} is not a rule, an advice code, a reason, \"levels\" or \"policies\"{}",
             did_you_mean(code, documentation_rows(&PAGES).iter().flat_map(Row::codes))
         )));

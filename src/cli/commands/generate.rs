@@ -13,7 +13,7 @@ use crate::gate::verdict::judge::Judge;
 use crate::gate::verdict::offline::Assumptions;
 use crate::gate::verdict::preflight::CheckedResources;
 use crate::gate::verdict::{details, file_outcomes};
-use crate::repository::error::CliError;
+use crate::repository::error::CommandError;
 use crate::repository::formats::document;
 use crate::repository::formats::source::extension;
 use crate::repository::inventory::{FileState, Inventory};
@@ -40,7 +40,7 @@ pub struct GenerateArguments {
     config: Option<PathBuf>,
 }
 
-pub fn run(arguments: &GenerateArguments) -> Result<u8, CliError> {
+pub fn run(arguments: &GenerateArguments) -> Result<u8, CommandError> {
     let mut scope = Scope::new(&arguments.paths, arguments.config.as_deref())?;
     let mut project = scope.single_project(&Disk::default())?;
     if let Some(directory) = &arguments.dir {
@@ -54,7 +54,7 @@ pub fn run(arguments: &GenerateArguments) -> Result<u8, CliError> {
     let resources = generate_manifests(&scope, &project, is_whole)?;
     match &project.output {
         Some(directory) => synchronize_output_directory(directory, resources, is_whole, arguments.check),
-        None if arguments.check => Err(CliError::Usage("--check needs --dir, or output in registrar.yaml".into())),
+        None if arguments.check => Err(CommandError::Usage("--check needs --dir, or output in registrar.yaml".into())),
         None => Ok(output::print(&resources.into_values().collect::<Vec<_>>().join("---\n")).map(|()| 0)?),
     }
 }
@@ -64,7 +64,7 @@ fn generate_manifests(
     scope: &Scope,
     project: &Rc<Project>,
     is_whole: bool,
-) -> Result<BTreeMap<String, String>, CliError> {
+) -> Result<BTreeMap<String, String>, CommandError> {
     let mut inventory = Inventory::of_plain_files(&Disk::default(), scope, project.clone())?;
     let mut errors = inventory.take_errors();
 
@@ -76,7 +76,7 @@ fn generate_manifests(
     inventory.resources.retain(|resource| resource.source.role != Role::Incidental);
     let revision = Revision::new(inventory, None);
     if revision.schemas.is_empty() && project.consumers.is_empty() && errors.is_empty() {
-        return Err(CliError::Usage(
+        return Err(CommandError::Usage(
             "found no Avro, Protobuf or JSON Schema file; name a directory, or run schema-registrar init".into(),
         ));
     }
@@ -85,10 +85,11 @@ fn generate_manifests(
     skip_own_file_references(&mut checked, &revision, project);
     let findings =
         checked.iter().flat_map(|(_, entry)| &entry.findings).filter(|finding| finding.severity == Severity::Error);
-    errors
-        .extend(findings.map(|finding| CliError::for_file(finding.location.to_string(), finding.message_with_hint())));
+    errors.extend(
+        findings.map(|finding| CommandError::for_file(finding.location.to_string(), finding.message_with_hint())),
+    );
     if !errors.is_empty() {
-        return Err(CliError::Several(errors));
+        return Err(CommandError::Several(errors));
     }
     let unused = if is_whole { file_outcomes::unused_entries(project, &revision, &[]) } else { Vec::new() };
     let remote = checked
@@ -151,7 +152,7 @@ fn synchronize_output_directory(
     resources: BTreeMap<String, String>,
     prunes: bool,
     only_checks: bool,
-) -> Result<u8, CliError> {
+) -> Result<u8, CommandError> {
     let count = resources.len();
     let is_ours = |path: &Path| files::read_existing_file(path).is_none_or(|text| is_generated(&text));
     let present = std::fs::read_dir(directory).into_iter().flatten().flatten().map(|entry| entry.path());
@@ -168,7 +169,7 @@ fn synchronize_output_directory(
         !files::read_existing_file(path).zip(text.as_ref()).is_some_and(|(old, new)| is_current(&old, new))
     });
     if let Some(path) = due.keys().find(|path| !is_ours(path)) {
-        return Err(CliError::for_file(
+        return Err(CommandError::for_file(
             paths::display(path),
             "exists and was not generated; move it, or use another directory",
         ));
@@ -186,7 +187,7 @@ fn synchronize_output_directory(
             Some(text) => files::write_atomically(path, text).map(|()| "written")?,
             None => std::fs::remove_file(path)
                 .map(|()| "removed")
-                .map_err(|error| CliError::for_file(paths::display(path), error))?,
+                .map_err(|error| CommandError::for_file(paths::display(path), error))?,
         };
         output::print(&format!("{}: {done}\n", message_line(&paths::display(path))))?;
     }

@@ -5,7 +5,7 @@ use std::path::Path;
 use serde_json::Value;
 
 use super::escape_controls_in_json;
-use crate::repository::error::CliError;
+use crate::repository::error::CommandError;
 use crate::repository::formats::source::read_text;
 
 /// YAML that is read back as the same value; otherwise JSON, which is YAML too.
@@ -26,18 +26,18 @@ pub fn read_existing_file(path: &Path) -> Option<String> {
 }
 
 /// Renders an HTML template into a file. Refuses to overwrite a file that is not such a page.
-pub fn write_page(path: &Path, template: &str, data: &impl serde::Serialize) -> Result<(), CliError> {
+pub fn write_page(path: &Path, template: &str, data: &impl serde::Serialize) -> Result<(), CommandError> {
     if read_existing_file(path).is_some_and(|existing| !existing.is_empty() && !existing.starts_with("<!doctype html>"))
     {
-        return Err(CliError::for_file(path, "exists and is not a page of this program; name another file"));
+        return Err(CommandError::for_file(path, "exists and is not a page of this program; name another file"));
     }
     // The template's `.html` extension turns on escaping.
     let page = minijinja::Environment::new().render_named_str("page.html", template, data);
-    write_atomically(path, &page.map_err(|error| CliError::for_file(path, error))?)
+    write_atomically(path, &page.map_err(|error| CommandError::for_file(path, error))?)
 }
 
 /// Replaces a file atomically.
-pub fn write_atomically(path: &Path, text: &str) -> Result<(), CliError> {
+pub fn write_atomically(path: &Path, text: &str) -> Result<(), CommandError> {
     let temporary = path.with_extension(format!("tmp{}", std::process::id()));
     let written = path
         .parent()
@@ -46,6 +46,6 @@ pub fn write_atomically(path: &Path, text: &str) -> Result<(), CliError> {
         .and_then(|()| std::fs::rename(&temporary, path));
     written.map_err(|error| {
         let _ = std::fs::remove_file(&temporary);
-        CliError::for_file(path, format!("cannot write it: {error}"))
+        CommandError::for_file(path, format!("cannot write it: {error}"))
     })
 }

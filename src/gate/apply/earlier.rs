@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use crate::api::Reason;
 use crate::gate::check::units::ReviewUnit;
 use crate::reconcile::is_paused;
-use crate::repository::error::CliError;
+use crate::repository::error::CommandError;
 use crate::repository::past::ancestry::Ancestry;
 use crate::repository::past::lineage::{HistoryDepth, Version};
 use crate::repository::past::revision::{PlacedSchema, Revision, RevisionPair};
@@ -78,7 +78,7 @@ impl<'a> Earlier<'a> {
     }
 
     /// The name and the hash of the default branch, if this checkout is behind it. Fails if git cannot tell.
-    fn branch_ahead(&self) -> Result<Option<(String, String)>, CliError> {
+    fn branch_ahead(&self) -> Result<Option<(String, String)>, CommandError> {
         let found = match (&self.source, self.ancestry()) {
             (Source::Directory, _) | (_, Ok(None)) => return Ok(None),
             (_, Ok(Some(ancestry))) => ancestry.branch_ahead().map_err(|error| error.to_string()),
@@ -88,13 +88,13 @@ impl<'a> Earlier<'a> {
     }
 
     /// The default branch and its files, if this checkout is behind it.
-    pub fn later_revision(&self) -> Result<Option<(String, Revision)>, CliError> {
+    pub fn later_revision(&self) -> Result<Option<(String, Revision)>, CommandError> {
         let Some(((name, hash), ancestry)) = self.branch_ahead()?.zip(self.git_history()) else { return Ok(None) };
         Ok(Some((name, ancestry.revision(&hash)?)))
     }
 
     /// The versions that the default branch has after those in `main_lines`.
-    pub fn later_lines(&self, schemas: &[&PlacedSchema], main_lines: &Lines) -> Result<Lines, CliError> {
+    pub fn later_lines(&self, schemas: &[&PlacedSchema], main_lines: &Lines) -> Result<Lines, CommandError> {
         let Some((_, hash)) = self.branch_ahead()? else { return Ok(Vec::new()) };
         let mut lines = self.lines_from(&hash, schemas)?;
         lines.iter_mut().zip(main_lines).for_each(|(line, own)| line.truncate(line.len().saturating_sub(own.len())));
@@ -102,7 +102,7 @@ impl<'a> Earlier<'a> {
     }
 
     /// The main line of history.
-    pub fn main_lines(&self, schemas: &[&PlacedSchema]) -> Result<Option<Lines>, CliError> {
+    pub fn main_lines(&self, schemas: &[&PlacedSchema]) -> Result<Option<Lines>, CommandError> {
         match (&self.source, self.ancestry()) {
             (Source::Directory, _) => Ok(Some(self.in_base(schemas))),
             (_, Ok(Some(ancestry))) => {
@@ -114,12 +114,12 @@ impl<'a> Earlier<'a> {
     }
 
     /// The commits that start further lines of history, because they were merged.
-    pub fn merged_commits(&self, schemas: &[&PlacedSchema]) -> Result<Vec<String>, CliError> {
+    pub fn merged_commits(&self, schemas: &[&PlacedSchema]) -> Result<Vec<String>, CommandError> {
         let ancestry = self.git_history().filter(|_| !schemas.is_empty());
         ancestry.map_or(Ok(Vec::new()), |ancestry| ancestry.merged_commits(schemas))
     }
 
-    pub fn lines_from(&self, commit: &str, schemas: &[&PlacedSchema]) -> Result<Lines, CliError> {
+    pub fn lines_from(&self, commit: &str, schemas: &[&PlacedSchema]) -> Result<Lines, CommandError> {
         let ancestry = self.git_history();
         ancestry
             .map_or(Ok(Vec::new()), |ancestry| ancestry.versions(commit, &self.unit.head, schemas, HistoryDepth::File))
@@ -136,7 +136,7 @@ impl<'a> Earlier<'a> {
     }
 
     /// Those subjects of `missing` that an earlier revision had, and that revision's subjects beside them.
-    pub fn subjects(&self, missing: &[&PlacedSchema]) -> Result<EarlierSubjects, CliError> {
+    pub fn subjects(&self, missing: &[&PlacedSchema]) -> Result<EarlierSubjects, CommandError> {
         let unknown = |why: String| Ok(EarlierSubjects::Unknown(why));
         let (ancestry, applied) = match (&self.source, self.ancestry()) {
             (Source::Directory, _) => return Ok(EarlierSubjects::Known(subjects_in(missing, &self.in_base(missing)))),
@@ -170,7 +170,7 @@ impl<'a> Earlier<'a> {
     }
 
     /// The commit that was last applied, if there is an earlier one. `named` is the value of `--against-git`.
-    fn applied_commit(&self, ancestry: &Ancestry, named: Option<&str>) -> Result<Option<String>, CliError> {
+    fn applied_commit(&self, ancestry: &Ancestry, named: Option<&str>) -> Result<Option<String>, CommandError> {
         Ok(match named {
             Some(revision) => Some(ancestry.merge_base(revision)?),
             None if ancestry.has_uncommitted_schemas(&self.unit.head)? => Some(ancestry.head.clone()),
@@ -184,7 +184,7 @@ impl<'a> Earlier<'a> {
     }
 
     /// The version of each Schema in the revision that was last applied. Empty if that is not known.
-    pub fn last_applied(&self, schemas: &[&PlacedSchema]) -> Result<Lines, CliError> {
+    pub fn last_applied(&self, schemas: &[&PlacedSchema]) -> Result<Lines, CommandError> {
         let (Source::Git(named), Some(ancestry)) = (&self.source, self.git_history()) else {
             return Ok(self.in_base(schemas));
         };
@@ -193,18 +193,18 @@ impl<'a> Earlier<'a> {
     }
 
     /// Fails if `--against-git` names no revision that shares history with HEAD.
-    pub fn require_named_revision(&self) -> Result<(), CliError> {
+    pub fn require_named_revision(&self) -> Result<(), CommandError> {
         let Source::Git(Some(revision)) = &self.source else { return Ok(()) };
         match self.ancestry() {
-            Err(why) => Err(CliError::Usage(why.to_owned())),
-            Ok(None) => Err(CliError::Usage("these paths have no git history; remove --against-git".into())),
+            Err(why) => Err(CommandError::Usage(why.to_owned())),
+            Ok(None) => Err(CommandError::Usage("these paths have no git history; remove --against-git".into())),
             Ok(Some(ancestry)) => ancestry.merge_base(revision).map(drop),
         }
     }
 }
 
-fn unreadable_history(why: &str) -> CliError {
-    CliError::Usage(format!(
+fn unreadable_history(why: &str) -> CommandError {
+    CommandError::Usage(format!(
         "this checkout may be behind, and git history cannot be read ({why}); correct that, or name the last applied \
          files with --against"
     ))

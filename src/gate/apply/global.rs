@@ -12,7 +12,7 @@ use crate::reconcile::dry_run::manifests::Manifests;
 use crate::reconcile::dry_run::one_shot::Planned;
 use crate::reconcile::dry_run::prediction::Expected;
 use crate::reconcile::key_of;
-use crate::repository::error::CliError;
+use crate::repository::error::CommandError;
 
 /// The global settings that differ from the registry's, and are not written.
 #[derive(Default)]
@@ -29,7 +29,7 @@ pub async fn withhold_unless_asked(
     checked: &mut CheckedResources,
     manifests: &mut Manifests,
     remote: &RegistryConnection,
-) -> Result<Withheld, CliError> {
+) -> Result<Withheld, CommandError> {
     let (declared, mut changes) = (manifests.registries.clone(), Vec::new());
     let (used, mut written): (HashSet<_>, _) = (declared.iter().map(key_of).collect(), HashSet::new());
     for (resource, entry) in checked.iter_mut().filter(|(resource, entry)| {
@@ -57,7 +57,7 @@ impl Withheld {
         manifests: &Manifests,
         planned: &mut Planned,
         remote: &RegistryConnection,
-    ) -> Result<(), CliError> {
+    ) -> Result<(), CommandError> {
         if self.declared.is_empty() {
             return Ok(());
         }

@@ -37,7 +37,7 @@ use crate::reconcile::apply::{Applied, Run};
 use crate::reconcile::dry_run::manifests::Manifests;
 use crate::reconcile::dry_run::one_shot::Planned;
 use crate::reconcile::env::GivenPolicies;
-use crate::repository::error::CliError;
+use crate::repository::error::CommandError;
 use crate::repository::formats::validate::Validator;
 use crate::repository::past::policies::DeclaredPolicies;
 use crate::repository::paths;
@@ -47,7 +47,7 @@ use crate::signals;
 
 const UNFINISHED: &str = "not everything was applied; correct the cause, and the same command continues";
 
-pub fn run(mut options: Options, permissions: Permissions, connect: &dyn Connect) -> Result<Report, CliError> {
+pub fn run(mut options: Options, permissions: Permissions, connect: &dyn Connect) -> Result<Report, CommandError> {
     // Without this revision as a base, the input is the working tree, and not its merge with another branch.
     let applied_revision = options.against_git.take();
     let disk = Disk::excluding_path(options.against.as_deref().map(paths::absolute));
@@ -82,7 +82,7 @@ struct Apply<'a> {
 }
 
 impl Apply<'_> {
-    async fn run(&self) -> Result<Report, CliError> {
+    async fn run(&self) -> Result<Report, CommandError> {
         let (catalog, remote) = (&self.selection.catalog, self.remote);
         let mut checked = check_resources(&mut Validator::new(), catalog, &catalog.resources);
         let mut manifests = live::valid_manifests(catalog, &checked, remote);
@@ -137,7 +137,7 @@ impl Apply<'_> {
         Ok(self.report(&checked, &notes))
     }
 
-    async fn doubt_of_registry(&self, checked: &CheckedResources) -> Result<Option<String>, CliError> {
+    async fn doubt_of_registry(&self, checked: &CheckedResources) -> Result<Option<String>, CommandError> {
         let (created, found): (Vec<_>, Vec<_>) = (checked.iter())
             .filter(|(resource, _)| resource.schema().is_some())
             .partition(|(_, entry)| entry.action == Action::Create);
@@ -148,9 +148,14 @@ impl Apply<'_> {
         new_registry::doubt(&missing, &present, self.earlier, self.remote).await
     }
 
-    async fn write(&self, manifests: Manifests, planned: Planned, changes: usize) -> Result<Vec<Applied>, CliError> {
+    async fn write(
+        &self,
+        manifests: Manifests,
+        planned: Planned,
+        changes: usize,
+    ) -> Result<Vec<Applied>, CommandError> {
         let run = Run::prepare(manifests, planned, self.remote.secrets.clone()).await;
-        let run = run.map_err(|error| CliError::Usage(error.to_string()))?;
+        let run = run.map_err(|error| CommandError::Usage(error.to_string()))?;
         if self.permissions.global {
             run.write_global_settings().await?;
         }

@@ -6,7 +6,7 @@ use super::earlier::{Earlier, EarlierSubjects};
 use crate::api::Reason;
 use crate::gate::remote::RegistryConnection;
 use crate::registry::archive::model::id_space;
-use crate::repository::error::CliError;
+use crate::repository::error::CommandError;
 use crate::repository::past::revision::PlacedSchema;
 use crate::schema::Subject;
 
@@ -19,7 +19,7 @@ pub async fn doubt(
     present: &[&str],
     earlier: &Earlier<'_>,
     remote: &RegistryConnection,
-) -> Result<Option<String>, CliError> {
+) -> Result<Option<String>, CommandError> {
     let Some(first) = missing.first() else { return Ok(None) };
     if let Some(emptiness) = emptiness(missing, present, remote).await? {
         return Ok(Some(format!("{emptiness}; {IF_WIPED}; if it is new, add --new-registry")));
@@ -54,7 +54,7 @@ fn lacks(subject: &str, revision: &str) -> String {
 async fn first_absent(
     subjects: BTreeMap<String, String>,
     remote: &RegistryConnection,
-) -> Result<Option<String>, CliError> {
+) -> Result<Option<String>, CommandError> {
     for (name, revision) in subjects {
         let Ok(subject) = Subject::parse(&name) else { continue };
         if remote.session.connection.latest(&subject).await?.is_none() {
@@ -69,7 +69,7 @@ async fn emptiness(
     missing: &[&PlacedSchema],
     present: &[&str],
     remote: &RegistryConnection,
-) -> Result<Option<String>, CliError> {
+) -> Result<Option<String>, CommandError> {
     let connection = &remote.session.connection;
     let space = |subject| id_space(subject, connection.has_contexts());
     let mut unproven: Vec<_> = missing.iter().map(|placed| space(&placed.subject)).collect();

@@ -7,7 +7,7 @@ use crate::api::{Level, Reason};
 use crate::gate::remote::RegistryConnection;
 use crate::gate::report::Action;
 use crate::gate::verdict::preflight::CheckedResources;
-use crate::repository::error::CliError;
+use crate::repository::error::CommandError;
 use crate::repository::past::revision::Revision;
 use crate::schema::Subject;
 
@@ -17,7 +17,7 @@ pub async fn reject(
     head: &Revision,
     earlier: &Earlier<'_>,
     remote: &RegistryConnection,
-) -> Result<(), CliError> {
+) -> Result<(), CommandError> {
     if planned.iter().all(|(_, entry)| entry.action != Action::Update) {
         return Ok(());
     }

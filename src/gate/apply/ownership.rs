@@ -13,7 +13,7 @@ use crate::reconcile::dry_run::manifests::Manifests;
 use crate::reconcile::dry_run::prediction::Expected;
 use crate::reconcile::{ObjectKey, key_of};
 use crate::registry::StoredReference;
-use crate::repository::error::CliError;
+use crate::repository::error::CommandError;
 use crate::repository::past::lineage::Version;
 use crate::repository::past::revision::PlacedSchema;
 use crate::schema::Subject;
@@ -54,7 +54,7 @@ struct InSync<'a> {
 }
 
 impl OwnershipSearch<'_> {
-    pub async fn find(&self, schemas: &[&PlacedSchema]) -> Result<Ownership, CliError> {
+    pub async fn find(&self, schemas: &[&PlacedSchema]) -> Result<Ownership, CommandError> {
         let Some(lines) = self.earlier.main_lines(schemas)? else { return Ok(Ownership::default()) };
         let mut records = self.records(schemas, &lines).await?;
         let unresolved = |records: &HashMap<_, _>| -> Vec<_> {
@@ -72,7 +72,11 @@ impl OwnershipSearch<'_> {
         Ok(Ownership { records, outdated })
     }
 
-    async fn records(&self, schemas: &[&PlacedSchema], lines: &Lines) -> Result<HashMap<ObjectKey, Record>, CliError> {
+    async fn records(
+        &self,
+        schemas: &[&PlacedSchema],
+        lines: &Lines,
+    ) -> Result<HashMap<ObjectKey, Record>, CommandError> {
         let mut records = HashMap::new();
         for InSync { placed, line, age, status } in self.newest_in_sync(schemas, lines).await? {
             let in_history = Returns::in_history(line, &line[age].snapshot);
@@ -92,7 +96,7 @@ impl OwnershipSearch<'_> {
         &self,
         schemas: &[&'a PlacedSchema],
         lines: &'a Lines,
-    ) -> Result<Vec<InSync<'a>>, CliError> {
+    ) -> Result<Vec<InSync<'a>>, CommandError> {
         let (mut open, mut found) = (Vec::new(), Vec::new());
         for (placed, line) in schemas.iter().zip(lines).filter(|(_, line)| !line.is_empty()) {
             open.push((*placed, line, self.registered_references(placed, line).await?));
@@ -116,7 +120,7 @@ impl OwnershipSearch<'_> {
         &self,
         placed: &PlacedSchema,
         line: &[Version],
-    ) -> Result<Vec<StoredReference>, CliError> {
+    ) -> Result<Vec<StoredReference>, CommandError> {
         let has_references = line.iter().any(|version| !version.snapshot.references.is_empty());
         let Some(subject) = Subject::parse(&placed.subject).ok().filter(|_| has_references) else {
             return Ok(Vec::new());
@@ -124,7 +128,10 @@ impl OwnershipSearch<'_> {
         Ok(self.remote.session.connection.latest(&subject).await?.map(|latest| latest.references).unwrap_or_default())
     }
 
-    async fn statuses_if_in_sync(&self, schemas: Vec<Schema>) -> Result<HashMap<ObjectKey, SchemaStatus>, CliError> {
+    async fn statuses_if_in_sync(
+        &self,
+        schemas: Vec<Schema>,
+    ) -> Result<HashMap<ObjectKey, SchemaStatus>, CommandError> {
         if schemas.is_empty() {
             return Ok(HashMap::new());
         }
@@ -136,7 +143,7 @@ impl OwnershipSearch<'_> {
             let Some(prediction) = planned.predictions.get(&(ManagedKind::Schema, key.clone())) else { continue };
             match prediction.expected {
                 Expected::Unchanged => statuses.extend(schema.status.map(|status| (key, status))),
-                Expected::Unknown => return Err(CliError::Usage(prediction.verdict.message.clone())),
+                Expected::Unknown => return Err(CommandError::Usage(prediction.verdict.message.clone())),
                 _ => {}
             }
         }

@@ -14,7 +14,7 @@ use crate::reconcile::dry_run::manifests::Manifests;
 use crate::reconcile::dry_run::one_shot::Planned;
 use crate::reconcile::dry_run::prediction::{Expected, Prediction};
 use crate::reconcile::{ObjectKey, key_of};
-use crate::repository::error::CliError;
+use crate::repository::error::CommandError;
 use crate::repository::past::revision::PlacedSchema;
 
 pub struct Planner<'a> {
@@ -31,7 +31,7 @@ fn prediction_of<'a>(planned: &'a Planned, key: &ObjectKey) -> Option<&'a Predic
 
 impl Planner<'_> {
     /// Plans `manifests`, and leaves them as they were planned.
-    pub async fn plan(&self, manifests: &mut Manifests) -> Result<Planned, CliError> {
+    pub async fn plan(&self, manifests: &mut Manifests) -> Result<Planned, CommandError> {
         let written: HashSet<_> = self.schemas.iter().map(|placed| &placed.resource.key).collect();
         manifests.is_for_apply = true;
         for schema in manifests.schemas.iter_mut().filter(|schema| written.contains(&key_of(*schema))) {
@@ -81,7 +81,7 @@ impl Planner<'_> {
 
     /// Where the registry lacks a subject, the text that was last applied shows which violations of a policy are old.
     /// Returns whether there is such a text.
-    async fn add_stand_ins(&self, manifests: &mut Manifests, planned: &Planned) -> Result<bool, CliError> {
+    async fn add_stand_ins(&self, manifests: &mut Manifests, planned: &Planned) -> Result<bool, CommandError> {
         let is_absent = |schema: &&Schema| schema.status.as_ref().is_some_and(|status| status.latest_version.is_none());
         let absent: HashSet<_> = planned.schemas.iter().filter(is_absent).map(key_of).collect();
         let needs_one = |placed: &&PlacedSchema| {
@@ -105,7 +105,7 @@ impl Planner<'_> {
         Ok(lines.iter().any(|line| !line.is_empty()))
     }
 
-    async fn dry_run(&self, manifests: &Manifests) -> Result<Planned, CliError> {
+    async fn dry_run(&self, manifests: &Manifests) -> Result<Planned, CommandError> {
         plan_resources(manifests.clone(), self.remote, false).await
     }
 }

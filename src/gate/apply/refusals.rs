@@ -13,7 +13,7 @@ use crate::reconcile::is_paused;
 use crate::repository::codes;
 use crate::repository::environments::discovery::Search;
 use crate::repository::environments::unchecked::transforming_files;
-use crate::repository::error::CliError;
+use crate::repository::error::CommandError;
 use crate::repository::inventory::{FileState, Inventory};
 use crate::repository::paths;
 use crate::repository::renderers::cached_tree::CachedTree;
@@ -31,7 +31,7 @@ const MAX_LISTED: usize = 10;
 const RENDER: &str = "add --render, or pipe the rendered manifests into apply -";
 
 /// Fails with one line for each reason.
-pub fn refuse(reasons: impl IntoIterator<Item = String>) -> Result<(), CliError> {
+pub fn refuse(reasons: impl IntoIterator<Item = String>) -> Result<(), CommandError> {
     let mut seen = HashSet::new();
     let mut lines: Vec<_> = reasons.into_iter().filter(|reason| seen.insert(reason.clone())).collect();
     if lines.is_empty() {
@@ -40,20 +40,20 @@ pub fn refuse(reasons: impl IntoIterator<Item = String>) -> Result<(), CliError>
     let more = lines.len().saturating_sub(MAX_LISTED);
     lines.truncate(MAX_LISTED);
     lines.push(if more == 0 { "nothing was written".into() } else { format!("and {more} more; nothing was written") });
-    Err(CliError::Several(lines.into_iter().map(CliError::Usage).collect()))
+    Err(CommandError::Several(lines.into_iter().map(CommandError::Usage).collect()))
 }
 
 /// The one unit that has resources.
-pub fn only_unit(units: &[ReviewUnit]) -> Result<&ReviewUnit, CliError> {
+pub fn only_unit(units: &[ReviewUnit]) -> Result<&ReviewUnit, CommandError> {
     let is_declared = |resource: &Resource| resource.is_reported() && resource.source.role != Role::Incidental;
     let filled: Vec<_> =
         units.iter().filter(|unit| unit.head.inventory.resources.iter().any(|one| is_declared(one))).collect();
     match filled[..] {
-        [] => units.first().ok_or_else(|| CliError::Usage("found nothing to apply; check the paths".into())),
+        [] => units.first().ok_or_else(|| CommandError::Usage("found nothing to apply; check the paths".into())),
         [unit] => Ok(unit),
         _ => {
             let name = filled.iter().find_map(|unit| unit.environment.as_deref()).unwrap_or_default();
-            Err(CliError::Usage(format!(
+            Err(CommandError::Usage(format!(
                 "the paths have environment {name:?} and resources outside it; add --environment, or name only their paths"
             )))
         }

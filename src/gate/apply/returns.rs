@@ -4,7 +4,7 @@ use crate::api::SchemaSpec;
 use crate::reconcile::Connection;
 use crate::reconcile::history::MAX_VERSIONS;
 use crate::reconcile::schema::references::pinned_version;
-use crate::repository::error::CliError;
+use crate::repository::error::CommandError;
 use crate::repository::past::lineage::Version;
 use crate::repository::past::revision::PlacedSchema;
 use crate::repository::resources::catalog::Snapshot;
@@ -36,8 +36,8 @@ impl Returns {
         placed: &PlacedSchema,
         line: &[Version],
         connection: &Connection,
-    ) -> Result<Returns, CliError> {
-        let subject = Subject::parse(&placed.subject).map_err(|error| CliError::Usage(error.to_string()))?;
+    ) -> Result<Returns, CommandError> {
+        let subject = Subject::parse(&placed.subject).map_err(|error| CommandError::Usage(error.to_string()))?;
         let has_contract = placed.resource.schema().is_some_and(|schema| has_contract(&schema.spec));
         let revisions = line.iter().map(|version| &version.placed).chain([placed]);
         let declared =

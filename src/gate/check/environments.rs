@@ -12,7 +12,7 @@ use crate::repository::environments::discovery::Found;
 use crate::repository::environments::earlier::{Counterpart, counterpart_of, is_same_environment};
 use crate::repository::environments::relevance::Change;
 use crate::repository::environments::render::{EnvironmentReader, Rendering};
-use crate::repository::error::CliError;
+use crate::repository::error::CommandError;
 use crate::repository::inventory::Inventory;
 use crate::repository::renderers::cached_tree::CachedTree;
 use crate::repository::renderers::definition::Environment;
@@ -79,7 +79,7 @@ pub(super) struct Earlier<'a> {
 
 impl<'a> EnvironmentSearch<'a> {
     /// `files` is the inventory of the working tree.
-    pub fn find_and_render(&self, files: &Inventory) -> Result<Environments, CliError> {
+    pub fn find_and_render(&self, files: &Inventory) -> Result<Environments, CommandError> {
         let search = &self.reader.search;
         if !self.options.render {
             let has_directories =
@@ -121,7 +121,7 @@ impl<'a> EnvironmentSearch<'a> {
     }
 
     /// Without `--render`, only directories of manifests are environments.
-    fn read_without_programs(&self, found: Found) -> Result<Environments, CliError> {
+    fn read_without_programs(&self, found: Found) -> Result<Environments, CommandError> {
         let mut all = Environments::default();
         let directories = found.directories.iter().filter(|_| !self.is_live);
         let directories: Vec<_> = directories.map(|environment| (environment, Purpose::Judged)).collect();
@@ -140,7 +140,7 @@ impl<'a> EnvironmentSearch<'a> {
     }
 
     /// The environments that have to be rendered.
-    fn with_purposes<'f>(&self, found: &'f Found) -> Result<Vec<(&'f Environment, Purpose)>, CliError> {
+    fn with_purposes<'f>(&self, found: &'f Found) -> Result<Vec<(&'f Environment, Purpose)>, CommandError> {
         let judged = select_environments(self.options, &found.selected)?;
         let mut all: Vec<_> = judged.iter().map(|environment| (*environment, Purpose::Judged)).collect();
         let has_settings =
@@ -204,7 +204,7 @@ impl<'a> EnvironmentSearch<'a> {
         tip: Option<&Earlier<'_>>,
         fork: Option<&Earlier<'_>>,
         all: &mut Environments,
-    ) -> Result<(), CliError> {
+    ) -> Result<(), CommandError> {
         let environments: Vec<_> = wanted.iter().map(|(environment, _)| *environment).collect();
         let mut errors = Vec::new();
         for (&(environment, purpose), head) in wanted.iter().zip(self.reader.render(&environments, self.head, false)) {
@@ -233,7 +233,7 @@ impl<'a> EnvironmentSearch<'a> {
             }
         }
         if !errors.is_empty() {
-            return Err(CliError::Several(errors));
+            return Err(CommandError::Several(errors));
         }
         let complete: Vec<_> = all.rendered.iter().map(|rendered| &rendered.environment).collect();
         let render =
@@ -262,7 +262,13 @@ impl<'a> EnvironmentSearch<'a> {
     }
 
     /// Records an environment that does not render, and that cannot fail the check.
-    fn record_failure(&self, environment: &Environment, purpose: Purpose, error: &CliError, all: &mut Environments) {
+    fn record_failure(
+        &self,
+        environment: &Environment,
+        purpose: Purpose,
+        error: &CommandError,
+        all: &mut Environments,
+    ) {
         let inputs = inputs_of(environment, self.head);
         if purpose == Purpose::Possible {
             // A chart that does not render with its default values, or with a file that only resembles values, is not
@@ -281,7 +287,7 @@ impl<'a> EnvironmentSearch<'a> {
         all.doubts.extend(self.unknown_settings(&inputs, error));
     }
 
-    fn unknown_settings(&self, inputs: &Inputs, error: &CliError) -> Option<Doubt> {
+    fn unknown_settings(&self, inputs: &Inputs, error: &CommandError) -> Option<Doubt> {
         let file = unrendered::files_with_settings(inputs, self.head).next()?;
         let message = format!("the levels and consumers in this file are not checked; {error}");
         let is_for_all =

@@ -4,7 +4,7 @@ use super::environments::{Earlier, EnvironmentSearch, Environments, FormerEnviro
 use super::unrendered::{self, file_skipped};
 use crate::repository::environments::discovery::Found;
 use crate::repository::environments::earlier::{Counterpart, counterpart_of, is_removed, is_same_environment};
-use crate::repository::error::CliError;
+use crate::repository::error::CommandError;
 use crate::repository::renderers::definition::Environment;
 
 impl EnvironmentSearch<'_> {
@@ -15,7 +15,7 @@ impl EnvironmentSearch<'_> {
         tip: &Earlier<'_>,
         fork: Option<&Earlier<'_>>,
         all: &mut Environments,
-    ) -> Result<(), CliError> {
+    ) -> Result<(), CommandError> {
         let continued: Vec<_> = (found.selected.iter())
             .map(|current| counterpart_of(current, tip.files, &tip.found))
             .filter_map(|counterpart| if let Counterpart::Exists(old) = counterpart { Some(old) } else { None })
@@ -38,7 +38,7 @@ impl EnvironmentSearch<'_> {
             if let Some(failure) =
                 found.deployed.failures.iter().find(|failure| is_removed && failure.leads_to(environment))
             {
-                return Err(CliError::Render { environment: environment.name.clone(), why: failure.why.clone() });
+                return Err(CommandError::Render { environment: environment.name.clone(), why: failure.why.clone() });
             }
             all.warnings.extend(self.change.and_then(|change| unrendered::missing_directory(environment, change)));
             let description = environment.description();

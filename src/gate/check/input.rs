@@ -18,7 +18,7 @@ use crate::repository::coverage::judged::JudgedTexts;
 use crate::repository::environments::discovery::Search;
 use crate::repository::environments::relevance::Change;
 use crate::repository::environments::render::EnvironmentReader;
-use crate::repository::error::CliError;
+use crate::repository::error::CommandError;
 use crate::repository::formats::source::display_name;
 use crate::repository::inventory::reader::FileClassifier;
 use crate::repository::inventory::{FileState, Inventory};
@@ -58,7 +58,7 @@ pub struct CheckInput {
 }
 
 /// `is_live` says whether the input is compared with a registry.
-pub fn read_input(options: &Options, disk: &Disk, is_live: bool) -> Result<CheckInput, CliError> {
+pub fn read_input(options: &Options, disk: &Disk, is_live: bool) -> Result<CheckInput, CommandError> {
     let mut scope = Scope::new(&options.paths, options.config.as_deref())?;
     let classifier = Rc::new(RefCell::new(FileClassifier::default()));
     let Revisions { mut files, only_ours, origin, changes } =
@@ -86,7 +86,7 @@ pub fn read_input(options: &Options, disk: &Disk, is_live: bool) -> Result<Check
     let expects_schemas = !has_environments && !has_schemas(&files);
     if has_environments {
         files = Inventory::load(disk, &mut classifier.borrow_mut(), &scope)?;
-        files.errors.retain(|error| !matches!(error, CliError::Missing(_)));
+        files.errors.retain(|error| !matches!(error, CommandError::Missing(_)));
     }
     origin.iter().try_for_each(|origin| origin.report_missing_submodules(&scope.paths, &mut files))?;
     let all: Vec<_> = judged().flat_map(|one| &one.head.resources).chain(&files.resources).cloned().collect();
@@ -199,7 +199,7 @@ fn require_a_purpose(
     scope: &Scope,
     origin: Option<&Origin>,
     classifier: &RefCell<FileClassifier>,
-) -> Result<(), CliError> {
+) -> Result<(), CommandError> {
     let is_project = |path: &PathBuf| files.projects.all().iter().any(|project| project.directory() == path);
     let is_repository = |path: &PathBuf| matches!(origin, Some(Origin::Git(branch)) if branch.tip.top == *path);
     let had_schemas = |tree: &dyn Tree| {
@@ -217,7 +217,7 @@ fn require_a_purpose(
         _ => None,
     });
     let why = "found no schemaregistrar.dev resource and no Avro, Protobuf or JSON Schema file";
-    Err(CliError::for_file(names.join(", "), format!("{why}{}", skipped.unwrap_or_default())))
+    Err(CommandError::for_file(names.join(", "), format!("{why}{}", skipped.unwrap_or_default())))
 }
 
 /// The resources of the projects around the checked paths that those paths leave out.

@@ -24,11 +24,11 @@ use crate::compat::diff::listed;
 use crate::gate::remote::Connect;
 use crate::gate::report::{Diagnostic, Report};
 use crate::gate::verdict::{file_outcomes, warnings};
-use crate::repository::error::CliError;
+use crate::repository::error::CommandError;
 use crate::repository::paths;
 use crate::repository::tree::disk::Disk;
 
-pub fn run(options: &Options, is_plan: bool, connect: &dyn Connect) -> Result<Report, CliError> {
+pub fn run(options: &Options, is_plan: bool, connect: &dyn Connect) -> Result<Report, CommandError> {
     let disk = Disk::excluding_path(options.against.as_deref().map(paths::absolute));
     let input = input::read_input(options, &disk, options.asks_a_registry(is_plan))?;
     let review = Review { options, is_plan, connect, disk: &disk, input: &input };
@@ -55,7 +55,7 @@ pub fn run(options: &Options, is_plan: bool, connect: &dyn Connect) -> Result<Re
 }
 
 /// The findings about everything that the verdicts in `report` do not cover, the most exact ones last.
-pub fn unchecked_parts(review: &Review<'_>, report: &Report) -> Result<Vec<Diagnostic>, CliError> {
+pub fn unchecked_parts(review: &Review<'_>, report: &Report) -> Result<Vec<Diagnostic>, CommandError> {
     let input = review.input;
     let mut all = doubt::relevant_findings(&input.doubts, report);
     all.extend(input.gaps.iter().flat_map(|gaps| doubt::relevant_findings(&gaps.doubts, report)));

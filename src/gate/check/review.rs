@@ -17,7 +17,7 @@ use crate::gate::verdict::preflight::CheckedResources;
 use crate::gate::verdict::{already_invalid, deployment, file_outcomes, undeclared, warnings};
 use crate::policy::Scope;
 use crate::repository::codes;
-use crate::repository::error::CliError;
+use crate::repository::error::CommandError;
 use crate::repository::inventory::Inventory;
 use crate::repository::past::base::Base;
 use crate::repository::past::policies::DeclaredPolicies;
@@ -43,7 +43,7 @@ pub struct Review<'a> {
 
 impl Review<'_> {
     /// The report on all units that are judged.
-    pub fn report_on_all(&self) -> Result<Report, CliError> {
+    pub fn report_on_all(&self) -> Result<Report, CommandError> {
         let mut continued = HashSet::new();
         let mut reports = Vec::new();
         for unit in &self.input.units {
@@ -71,7 +71,7 @@ impl Review<'_> {
     }
 
     /// Adds the Schemas of the base that the unit continues to `continued`.
-    pub fn report_on(&self, unit: &ReviewUnit, continued: &mut HashSet<ResourceId>) -> Result<Report, CliError> {
+    pub fn report_on(&self, unit: &ReviewUnit, continued: &mut HashSet<ResourceId>) -> Result<Report, CommandError> {
         let (head, base) = (&unit.head, unit.base.as_ref());
         let mut notes = unit.notes.clone();
         let (pasts, scopes) = self.pasts_and_policies(unit, &mut notes)?;
@@ -178,7 +178,7 @@ impl Review<'_> {
         &self,
         unit: &ReviewUnit,
         notes: &mut Vec<String>,
-    ) -> Result<(Vec<SchemaPast>, Vec<Scope>), CliError> {
+    ) -> Result<(Vec<SchemaPast>, Vec<Scope>), CommandError> {
         let (head, base) = (&unit.head, unit.base.as_ref());
         let read =
             |base: &Base| base.schema_pasts(head, self.disk, &self.input.departures, self.options.allow_empty_base);

@@ -4,7 +4,7 @@ use std::collections::HashMap;
 use std::path::PathBuf;
 
 use super::options::Options;
-use crate::repository::error::CliError;
+use crate::repository::error::CommandError;
 use crate::repository::inventory::Inventory;
 use crate::repository::inventory::reader::FileClassifier;
 use crate::repository::past::origin::Origin;
@@ -27,7 +27,7 @@ pub fn open_revisions(
     disk: &Disk,
     scope: &Scope,
     classifier: &mut FileClassifier,
-) -> Result<Revisions, CliError> {
+) -> Result<Revisions, CommandError> {
     let of_git = options.against_git.as_ref().map(|revision| Origin::from_git_revision(revision, &scope.paths));
     let start = match &of_git {
         Some(Ok(Origin::Git(branch))) => Some((&branch.tip.top, branch.start.as_deref())),
@@ -62,13 +62,13 @@ pub fn open_revisions(
 }
 
 /// Fails with the errors of the working tree. A missing path is none if the change has deleted it.
-fn require_named_paths(files: &mut Inventory, origin: Option<&Origin>) -> Result<(), CliError> {
-    let was_deleted = |error: &CliError| match (error, origin.and_then(Origin::files_before)) {
-        (CliError::Missing(path), Some(before)) => {
+fn require_named_paths(files: &mut Inventory, origin: Option<&Origin>) -> Result<(), CommandError> {
+    let was_deleted = |error: &CommandError| match (error, origin.and_then(Origin::files_before)) {
+        (CommandError::Missing(path), Some(before)) => {
             before.list(path).is_ok_and(|all| all.values().any(|entry| entry.omission.is_none()))
         }
         _ => false,
     };
     files.errors.retain(|error| !was_deleted(error));
-    if files.errors.is_empty() { Ok(()) } else { Err(CliError::Several(files.take_errors())) }
+    if files.errors.is_empty() { Ok(()) } else { Err(CommandError::Several(files.take_errors())) }
 }

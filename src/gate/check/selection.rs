@@ -3,11 +3,14 @@
 use std::path::Path;
 
 use super::options::Options;
-use crate::repository::error::CliError;
+use crate::repository::error::CommandError;
 use crate::repository::paths;
 use crate::repository::renderers::definition::Environment;
 
-pub fn select_environments<'a>(options: &Options, all: &'a [Environment]) -> Result<Vec<&'a Environment>, CliError> {
+pub fn select_environments<'a>(
+    options: &Options,
+    all: &'a [Environment],
+) -> Result<Vec<&'a Environment>, CommandError> {
     let names = || all.iter().map(|environment| format!("{:?}", environment.name)).collect::<Vec<_>>().join(", ");
     let Some(name) = &options.environment else {
         if all.len() < 2 || !options.has_one_target() {
@@ -15,7 +18,7 @@ pub fn select_environments<'a>(options: &Options, all: &'a [Environment]) -> Res
         }
         let why =
             format!("a registry or cluster belongs to one environment; add --environment with one of {}", names());
-        return only_one(all.iter().collect()).ok_or(CliError::Usage(why));
+        return only_one(all.iter().collect()).ok_or(CommandError::Usage(why));
     };
     let directory = paths::absolute(Path::new(name));
     let mut matching: Vec<_> = all.iter().filter(|environment| environment.name == *name).collect();
@@ -29,7 +32,7 @@ pub fn select_environments<'a>(options: &Options, all: &'a [Environment]) -> Res
         );
     }
     let are_deployers_of_one = matching.iter().all(|one| one.deployer.is_some() && one.root() == matching[0].root());
-    Err(CliError::Usage(match matching.len() {
+    Err(CommandError::Usage(match matching.len() {
         0 if all.is_empty() => {
             format!("found no environment at these paths; list {name:?} under environments in registrar.yaml")
         }

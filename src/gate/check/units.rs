@@ -6,7 +6,7 @@ use super::environments::{Purpose, RenderedEnvironment};
 use super::options::Options;
 use crate::gate::remote::block_on;
 use crate::repository::environments::render::Rendering;
-use crate::repository::error::CliError;
+use crate::repository::error::CommandError;
 use crate::repository::inventory::Inventory;
 use crate::repository::past::base::Base;
 use crate::repository::past::departures::Departure;
@@ -141,7 +141,7 @@ pub struct UnitBuilder<'a> {
 }
 
 impl UnitBuilder<'_> {
-    pub fn unit_of_files(&self, mut head: Inventory, mut loader: Loader) -> Result<ReviewUnit, CliError> {
+    pub fn unit_of_files(&self, mut head: Inventory, mut loader: Loader) -> Result<ReviewUnit, CommandError> {
         loader.context = self.neighbours.former_context_of_files.clone();
         head.resources.extend(self.neighbours.context_of_files.iter().cloned());
         self.build_unit(None, head, None, loader)
@@ -153,7 +153,7 @@ impl UnitBuilder<'_> {
         position: usize,
         rendered: RenderedEnvironment,
         mut loader: Loader,
-    ) -> Result<ReviewUnit, CliError> {
+    ) -> Result<ReviewUnit, CommandError> {
         let RenderedEnvironment { environment, mut head, base, .. } = rendered;
         let context = self.neighbours.context_of(position);
         loader.context = self.neighbours.former_context_of(position, &context);
@@ -170,7 +170,7 @@ impl UnitBuilder<'_> {
         mut head: Inventory,
         rendered_base: Option<(Rendering, Option<Rendering>)>,
         mut loader: Loader,
-    ) -> Result<ReviewUnit, CliError> {
+    ) -> Result<ReviewUnit, CommandError> {
         if let Some(reader) = &self.options.cluster {
             let cluster = block_on(reader.read(&head.resources, None))?;
             head.resources = cluster.apply_cluster_state(&head.resources);

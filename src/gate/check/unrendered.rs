@@ -10,7 +10,7 @@ use crate::repository::codes;
 use crate::repository::environments::discovery::Found;
 use crate::repository::environments::relevance::Change;
 use crate::repository::environments::unchecked::{UncheckedChange, files_with_levels, find_unchecked_change};
-use crate::repository::error::CliError;
+use crate::repository::error::CommandError;
 use crate::repository::formats::level_words::find_levels;
 use crate::repository::formats::pinpoint::Location;
 use crate::repository::paths;
@@ -113,7 +113,7 @@ fn warning(names: &[&str], UncheckedChange { changed, transformation }: Unchecke
 }
 
 /// The warning about a deployer that sets a level, and whose chart was only rendered with other values.
-pub fn unapplied_level(environment: &Environment, error: &CliError) -> Option<Doubt> {
+pub fn unapplied_level(environment: &Environment, error: &CommandError) -> Option<Doubt> {
     let deployer = environment.deployer.as_ref()?;
     let Settings { values, parameters, .. } = &environment.settings;
     let message = format!("the level in its values is not checked; {error}");

@@ -20,7 +20,7 @@ use crate::policy::Scope;
 use crate::reconcile::ObjectKey;
 use crate::reconcile::env::GivenPolicies;
 use crate::repository::codes;
-use crate::repository::error::CliError;
+use crate::repository::error::CommandError;
 use crate::repository::formats::validate::Validator;
 use crate::repository::past::merge::Counterparts;
 use crate::repository::past::revision::Revision;
@@ -169,7 +169,7 @@ impl<'a> Judge<'a> {
         &mut self,
         remote: &RegistryConnection,
         is_plan: bool,
-    ) -> Result<(CheckedResources, Vec<String>), CliError> {
+    ) -> Result<(CheckedResources, Vec<String>), CommandError> {
         let (mut all, mut notes) = (CheckedResources::new(), Vec::new());
         for set in self.head.sets.iter().filter(|set| set.own.iter().any(|resource| resource.is_reported())) {
             // These files are not deployed, so compare them with the base. The registry can only add rejections.

@@ -31,7 +31,7 @@ use crate::reconcile::schema::report::advice::{acknowledges, fetched_url, is_abo
 use crate::reconcile::schema::report::policies::is_own_code;
 use crate::reconcile::settings::global;
 use crate::reconcile::settings::tracker::Tracker;
-use crate::repository::error::CliError;
+use crate::repository::error::CommandError;
 use crate::repository::resources::catalog::Catalog;
 use crate::repository::resources::resource::{Object, Resource, Role};
 use crate::schema::Version;
@@ -44,7 +44,7 @@ pub async fn review_against_registry(
     base: Option<(&Catalog, &CheckedResources)>,
     policies: HashMap<ObjectKey, GivenPolicies>,
     remote: &RegistryConnection,
-) -> Result<Vec<String>, CliError> {
+) -> Result<Vec<String>, CommandError> {
     let used = used_registry(catalog, checked)?;
     let mut input = Manifests { policies, ..valid_manifests(catalog, checked, remote) };
     if let Some(base) = base {
@@ -68,7 +68,7 @@ pub async fn review_against_registry(
 }
 
 /// The address of the resources' registry, if a registry resource declares it. Fails if they use several.
-pub fn used_registry(catalog: &Catalog, checked: &CheckedResources) -> Result<Option<Address>, CliError> {
+pub fn used_registry(catalog: &Catalog, checked: &CheckedResources) -> Result<Option<Address>, CommandError> {
     let mut used: Vec<Address> = Vec::new();
     // Ignore a consumer that has a producer, because it may reach the same registry through another URL.
     let selects_registry = |resource: &&Rc<Resource>| {
@@ -87,7 +87,7 @@ pub fn used_registry(catalog: &Catalog, checked: &CheckedResources) -> Result<Op
         }
     }
     if used.len() > 1 {
-        return Err(CliError::Usage(format!(
+        return Err(CommandError::Usage(format!(
             "the resources use {} registries; select one with --registry-name or by path",
             used.len()
         )));
@@ -119,7 +119,7 @@ pub async fn report_global_settings(
     resource: &Rc<Resource>,
     entry: &mut Entry,
     remote: &RegistryConnection,
-) -> Result<(), CliError> {
+) -> Result<(), CommandError> {
     let Some(registry) = resource.registry() else { return Ok(()) };
     if let Some(prediction) = predict_global(&registry.spec, entry, remote).await? {
         let searches = &mut SearchBudget::default();
@@ -132,11 +132,11 @@ pub async fn plan_resources(
     input: Manifests,
     remote: &RegistryConnection,
     assumes_ownership: bool,
-) -> Result<Planned, CliError> {
+) -> Result<Planned, CommandError> {
     let bar = progress_bar(input.schemas.len() + input.configs.len() + input.consumers.len());
     one_shot::plan_with(input, remote.secrets.clone(), assumes_ownership, &|| bar.inc(1))
         .await
-        .map_err(|error| CliError::Usage(error.to_string()))
+        .map_err(|error| CommandError::Usage(error.to_string()))
 }
 
 /// The valid resources. Every registry resource keeps its behaviour, but gets the connection from the flags.
@@ -201,7 +201,7 @@ async fn take_statuses(
     input: &mut Manifests,
     (base, checked): (&Catalog, &CheckedResources),
     remote: &RegistryConnection,
-) -> Result<(), CliError> {
+) -> Result<(), CommandError> {
     let mut before = valid_manifests(base, checked, remote);
     before.configs.clear();
     before.consumers.retain(|consumer| !consumer.spec.references.is_empty());
@@ -326,7 +326,7 @@ async fn predict_global(
     spec: &SchemaRegistrySpec,
     entry: &mut Entry,
     remote: &RegistryConnection,
-) -> Result<Option<Prediction>, CliError> {
+) -> Result<Option<Prediction>, CommandError> {
     if spec.global.is_none() {
         return Ok(None);
     }

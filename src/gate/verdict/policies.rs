@@ -17,7 +17,7 @@ use crate::reconcile::schema::report::advice::acknowledges;
 use crate::reconcile::schema::report::policies::{trap_advice, violation_advice};
 use crate::registry::Comparison;
 use crate::repository::codes;
-use crate::repository::error::CliError;
+use crate::repository::error::CommandError;
 use crate::repository::past::lineage::Version;
 use crate::repository::past::policies::DeclaredPolicies;
 use crate::repository::past::revision::PlacedSchema;
@@ -43,7 +43,7 @@ impl<'a> Policies<'a> {
     }
 
     /// The policies that may apply to a Schema. A plain file beside its resource is not deployed, and has none.
-    pub fn scope_of(&self, placed: &PlacedSchema, past: Option<&SchemaPast>) -> Result<Scope, CliError> {
+    pub fn scope_of(&self, placed: &PlacedSchema, past: Option<&SchemaPast>) -> Result<Scope, CommandError> {
         self.scope_with(placed, past, None)
     }
 
@@ -53,7 +53,7 @@ impl<'a> Policies<'a> {
         placed: &PlacedSchema,
         past: Option<&SchemaPast>,
         further: Option<PolicySet>,
-    ) -> Result<Scope, CliError> {
+    ) -> Result<Scope, CommandError> {
         let PlacedSchema { resource, catalog, subject, .. } = placed;
         let Some(schema) = resource.schema().filter(|_| resource.source.role != Role::Incidental) else {
             return Ok(Scope::default());
@@ -83,7 +83,7 @@ impl<'a> Policies<'a> {
         &self,
         importer: &PlacedSchema,
         further: Option<PolicySet>,
-    ) -> Result<HashMap<String, Vec<PolicySet>>, CliError> {
+    ) -> Result<HashMap<String, Vec<PolicySet>>, CommandError> {
         let (catalog, mut all) = (&importer.catalog, HashMap::new());
         for resource in catalog.dependency_closure(&importer.resource).iter().skip(1) {
             let Some(Ok(subject)) = catalog.subject_of(resource) else { continue };

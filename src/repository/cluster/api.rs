@@ -11,7 +11,7 @@ use crate::api::GROUP;
 use crate::api::{ACCEPT_IDENTITY_ANNOTATION, DELETED_IDS_ANNOTATION};
 use crate::reconcile::ObjectKey;
 use crate::repository::cluster::proxy::api_server_proxy;
-use crate::repository::error::CliError;
+use crate::repository::error::CommandError;
 
 const TIMEOUT: Duration = Duration::from_secs(30);
 const PAGE: u32 = 200;
@@ -29,9 +29,9 @@ pub struct ApiServer {
 }
 
 impl ApiServer {
-    pub async fn connect() -> Result<ApiServer, CliError> {
+    pub async fn connect() -> Result<ApiServer, CommandError> {
         let mut config = Config::infer().await.map_err(|_| {
-            CliError::Cluster(
+            CommandError::Cluster(
                 "found no kubeconfig with a current context; set KUBECONFIG, or run kubectl config use-context".into(),
             )
         })?;
@@ -44,12 +44,12 @@ impl ApiServer {
             config.default_namespace.clone(),
         );
         let client = Client::try_from(config)
-            .map_err(|error| CliError::Cluster(format!("cannot use the current kubeconfig context: {error}")))?;
+            .map_err(|error| CommandError::Cluster(format!("cannot use the current kubeconfig context: {error}")))?;
         Ok(ApiServer { client, url: url.unwrap_or_default(), namespace })
     }
 
     /// All objects of a kind, in all namespaces. None if the kind is not installed.
-    pub async fn list_objects(&self, kind: Kind) -> Result<Option<Vec<Value>>, CliError> {
+    pub async fn list_objects(&self, kind: Kind) -> Result<Option<Vec<Value>>, CommandError> {
         let api = Api::<DynamicObject>::all_with(self.client.clone(), &api_resource(kind));
         let (mut all, mut params) = (Vec::new(), ListParams::default().limit(PAGE));
         loop {
@@ -69,7 +69,7 @@ impl ApiServer {
         }
     }
 
-    pub async fn config_map(&self, key: &ObjectKey) -> Result<Result<Option<Value>, Forbidden>, CliError> {
+    pub async fn config_map(&self, key: &ObjectKey) -> Result<Result<Option<Value>, Forbidden>, CommandError> {
         const KIND: Kind = ("ConfigMap", "configmaps");
         let api = Api::<DynamicObject>::namespaced_with(self.client.clone(), &key.namespace, &api_resource(KIND));
         match tokio::time::timeout(TIMEOUT, api.get_opt(&key.name)).await.map_err(|_| self.timed_out())? {
@@ -79,16 +79,16 @@ impl ApiServer {
         }
     }
 
-    fn timed_out(&self) -> CliError {
-        CliError::Cluster(format!(
+    fn timed_out(&self) -> CommandError {
+        CommandError::Cluster(format!(
             "the API server at {} did not respond within {} s; check the current kubeconfig context",
             self.url,
             TIMEOUT.as_secs()
         ))
     }
 
-    fn request_error(&self, action: &str, error: &kube::Error) -> CliError {
-        CliError::Cluster(match error {
+    fn request_error(&self, action: &str, error: &kube::Error) -> CommandError {
+        CommandError::Cluster(match error {
             kube::Error::Api(status) if status.code == 403 => {
                 format!(
                     "this account may not {action}, so some could be missed; grant it that right (docs/guides/pull-requests.md has a ClusterRole)"

@@ -16,7 +16,7 @@ use super::resources::catalog::Catalog;
 use super::resources::deployed::{CLUSTER_PATH, blocks_in_cluster, is_from_cluster};
 use super::resources::resource::{Object, Resource, Role, Source};
 use crate::reconcile::ObjectKey;
-use crate::repository::error::CliError;
+use crate::repository::error::CommandError;
 
 /// The kinds that name a subject.
 const KINDS_WITH_SUBJECT: [Kind; 3] =
@@ -53,13 +53,13 @@ fn resource_from_object(value: Value) -> Rc<Resource> {
 
 impl ClusterReader {
     /// Reads the cluster's resources that are related to `input`, or to the subject `also` in any registry.
-    pub async fn read(&self, input: &[Rc<Resource>], also: Option<&str>) -> Result<Cluster, CliError> {
+    pub async fn read(&self, input: &[Rc<Resource>], also: Option<&str>) -> Result<Cluster, CommandError> {
         let (server, mut all, mut notes) = (ApiServer::connect().await?, Vec::new(), Vec::new());
         for kind in KINDS_WITH_SUBJECT.into_iter().chain(REGISTRIES) {
             match server.list_objects(kind).await? {
                 Some(listed) => all.extend(listed.into_iter().map(resource_from_object)),
                 None if kind.0 == "Schema" => {
-                    return Err(CliError::Cluster(format!(
+                    return Err(CommandError::Cluster(format!(
                         "Schema Registrar is not installed in the cluster at {}; check the current kubeconfig context",
                         server.url
                     )));
@@ -73,7 +73,7 @@ impl ClusterReader {
         if let Some(unknown) =
             all.iter().find(|resource| resource.kind == "SchemaConsumer" && resource.consumer().is_none())
         {
-            return Err(CliError::Cluster(format!(
+            return Err(CommandError::Cluster(format!(
                 "cannot decode {}; use the release of schema-registrar that the cluster runs",
                 unknown.document.file_name()
             )));
@@ -114,7 +114,7 @@ fn lacks_namespace(resource: &Resource) -> bool {
 }
 
 /// GitOps tools set the namespace outside the manifests, so it is taken from the resources that are already deployed.
-fn deployed_namespace(input: &[Rc<Resource>], all: &[Rc<Resource>], of_context: &str) -> Result<String, CliError> {
+fn deployed_namespace(input: &[Rc<Resource>], all: &[Rc<Resource>], of_context: &str) -> Result<String, CommandError> {
     let names = |resource: &Resource| (resource.kind.clone(), resource.key.name.clone());
     let wanted: HashSet<_> = input
         .iter()
@@ -136,7 +136,7 @@ fn deployed_namespace(input: &[Rc<Resource>], all: &[Rc<Resource>], of_context: 
     }
     match found.first() {
         Some(only) if found.len() == 1 => Ok((*only).to_owned()),
-        Some(_) if !found.contains(of_context) => Err(CliError::Cluster(format!(
+        Some(_) if !found.contains(of_context) => Err(CommandError::Cluster(format!(
             "some resources name no namespace, and could belong to {}; select one with --namespace, or render the manifests first",
             found.into_iter().take(5).collect::<Vec<_>>().join(" or ")
         ))),
@@ -147,7 +147,7 @@ fn deployed_namespace(input: &[Rc<Resource>], all: &[Rc<Resource>], of_context: 
 impl Cluster {
     /// Reads the ConfigMaps that hold schema texts. A denied read for a non-blocking consumer is only a note, so that
     /// it does not fail another team's check.
-    async fn add_config_maps(&mut self, input: &[Rc<Resource>], server: &ApiServer) -> Result<(), CliError> {
+    async fn add_config_maps(&mut self, input: &[Rc<Resource>], server: &ApiServer) -> Result<(), CommandError> {
         let given: HashSet<_> =
             input.iter().filter(|resource| resource.kind == "ConfigMap").map(|config_map| &config_map.key).collect();
         let replaced: HashSet<_> = input.iter().map(|resource| identity_of(resource)).collect();
@@ -166,7 +166,7 @@ impl Cluster {
             match server.config_map(&key).await? {
                 Ok(found) => self.resources.extend(found.map(resource_from_object)),
                 Err(Forbidden) if is_required => {
-                    return Err(CliError::Cluster(format!(
+                    return Err(CommandError::Cluster(format!(
                         "{}, which holds a schema that the check needs; grant it that right",
                         missing()
                     )));

@@ -6,7 +6,7 @@ use std::rc::Rc;
 use super::discovery::{Found, Search};
 use super::earlier::{Counterpart, counterpart_of, most_similar};
 use super::sources::Sources;
-use crate::repository::error::CliError;
+use crate::repository::error::CommandError;
 use crate::repository::inventory::Inventory;
 use crate::repository::inventory::reader::FileClassifier;
 use crate::repository::renderers::cached_tree::CachedTree;
@@ -31,11 +31,11 @@ pub enum Rendering {
     Complete(Inventory),
     /// The revision does not have the environment.
     DidNotExist,
-    Failed(CliError),
+    Failed(CommandError),
 }
 
 impl Rendering {
-    pub fn failure(&self) -> Option<&CliError> {
+    pub fn failure(&self) -> Option<&CommandError> {
         if let Rendering::Failed(error) = self { Some(error) } else { None }
     }
 
@@ -69,9 +69,10 @@ impl EnvironmentReader {
         let rendering = |(counterpart, environment): (&Counterpart, &&Environment)| match counterpart {
             Counterpart::Exists(_) => rendered.next(),
             Counterpart::DidNotExist => Some(Rendering::DidNotExist),
-            Counterpart::Unknown(why) => {
-                Some(Rendering::Failed(CliError::Render { environment: environment.name.clone(), why: why.clone() }))
-            }
+            Counterpart::Unknown(why) => Some(Rendering::Failed(CommandError::Render {
+                environment: environment.name.clone(),
+                why: why.clone(),
+            })),
         };
         counterparts.iter().zip(environments).filter_map(rendering).collect()
     }
@@ -99,7 +100,7 @@ impl EnvironmentReader {
             Ok(output) => output,
             Err(why) => {
                 let why = format!("{why}{}", selection_advice(request));
-                return Rendering::Failed(CliError::Render { environment: environment.name.clone(), why });
+                return Rendering::Failed(CommandError::Render { environment: environment.name.clone(), why });
             }
         };
         let inputs = inputs_of(environment, files);

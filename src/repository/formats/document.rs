@@ -12,7 +12,7 @@ use super::outline::OriginalText;
 use super::outline::{Outline, SchemaFile};
 use super::pinpoint::Location;
 use super::position::{Lines, Position};
-use crate::repository::error::CliError;
+use crate::repository::error::CommandError;
 
 const GROUP: &str = "schemaregistrar.dev";
 
@@ -52,7 +52,7 @@ struct Origin {
 }
 
 /// Parses a file. An object of another kind may repeat a key, because Helm and Flux accept that.
-pub fn parse(file: &str, text: &str) -> Result<Vec<Document>, CliError> {
+pub fn parse(file: &str, text: &str) -> Result<Vec<Document>, CommandError> {
     parse_each_document(file, text, |part| {
         parse_values(part).or_else(|why| {
             let is_ours = |value: &Value| Document::without_file(value.clone(), String::new()).is_ours();
@@ -64,7 +64,7 @@ pub fn parse(file: &str, text: &str) -> Result<Vec<Document>, CliError> {
 }
 
 /// Parses the documents of a rendering that contain one of these words. Only one with our resources has to be valid.
-pub fn parse_selected(file: &str, text: &str, words: &[&str]) -> Result<Vec<Document>, CliError> {
+pub fn parse_selected(file: &str, text: &str, words: &[&str]) -> Result<Vec<Document>, CommandError> {
     parse_each_document(file, text, |part| match part.contains(API_GROUP_PREFIX) {
         true => parse_values_leniently(part),
         false if words.iter().any(|word| part.contains(word)) => Ok(parse_values_leniently(part).unwrap_or_default()),
@@ -84,16 +84,16 @@ fn parse_each_document(
     file: &str,
     text: &str,
     parse_part: impl Fn(&str) -> Result<Vec<Value>, String>,
-) -> Result<Vec<Document>, CliError> {
+) -> Result<Vec<Document>, CommandError> {
     let (mut all, mut lines_before, mut size) = (Vec::new(), 0, (0, 0));
     for part in split_documents(text) {
         // On failure, parse again with blank lines in front, so that the error has the line number in the file.
         let values = parse_part(part)
             .or_else(|_| parse_part(&("\n".repeat(lines_before) + part)))
-            .map_err(|why| CliError::for_file(file, why))?;
+            .map_err(|why| CommandError::for_file(file, why))?;
         size.0 += usize::from(values.is_empty());
         values.iter().for_each(|value| count_values(value, &mut size));
-        within_limits(size).map_err(|why| CliError::for_file(file, why))?;
+        within_limits(size).map_err(|why| CommandError::for_file(file, why))?;
         let origin = Rc::new(Origin { file: file.to_owned(), text: part.into(), lines_before, ..Origin::default() });
         let document = |value, prefix| Document { value, prefix, origin: origin.clone(), schema_file: None };
         for mut value in values {

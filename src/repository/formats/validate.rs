@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 
 use super::document::Document;
 use crate::api::{crd_of, kind_names};
-use crate::repository::error::CliError;
+use crate::repository::error::CommandError;
 
 pub const API_VERSION: &str = "schemaregistrar.dev/v1alpha1";
 
@@ -50,10 +50,10 @@ impl Validator {
     }
 
     /// Fails with the first problem of a resource.
-    pub fn require_valid(&mut self, document: &Document) -> Result<(), CliError> {
+    pub fn require_valid(&mut self, document: &Document) -> Result<(), CommandError> {
         let Some((pointer, why)) = self.validate(&document.value).into_iter().next() else { return Ok(()) };
         let field = pointer[1..].replace('/', ".");
-        Err(CliError::for_file(document.locate_field(&pointer).to_string(), format!("{field}: {why}")))
+        Err(CommandError::for_file(document.locate_field(&pointer).to_string(), format!("{field}: {why}")))
     }
 
     pub fn validate(&mut self, resource: &Value) -> Vec<Problem> {

@@ -10,7 +10,7 @@ use super::overlays::Overlays;
 use super::reader::FileClassifier;
 use super::scan::{InventoryBuilder, is_listed};
 use super::{FileState, Inventory, kustomize};
-use crate::repository::error::CliError;
+use crate::repository::error::CommandError;
 use crate::repository::formats::pinpoint::{Located, Location};
 use crate::repository::formats::plain::PlainFile;
 use crate::repository::formats::source;
@@ -30,7 +30,7 @@ pub struct OwningProject {
 
 impl Inventory {
     /// The resources and plain files below the scope's paths, and those of each project that the paths touch.
-    pub fn load(tree: &dyn Tree, reader: &mut FileClassifier, scope: &Scope) -> Result<Inventory, CliError> {
+    pub fn load(tree: &dyn Tree, reader: &mut FileClassifier, scope: &Scope) -> Result<Inventory, CommandError> {
         let mut builder = InventoryBuilder {
             tree,
             reader,
@@ -78,7 +78,7 @@ impl Inventory {
     }
 
     /// Only the plain files below the scope's paths, with the settings of one project.
-    pub fn of_plain_files(tree: &dyn Tree, scope: &Scope, project: Rc<Project>) -> Result<Inventory, CliError> {
+    pub fn of_plain_files(tree: &dyn Tree, scope: &Scope, project: Rc<Project>) -> Result<Inventory, CommandError> {
         let (reader, mut listing) = (&mut FileClassifier::default(), Listing::new());
         let mut builder = InventoryBuilder {
             tree,

@@ -6,7 +6,7 @@ use std::rc::Rc;
 use serde_json::Value;
 
 use crate::api::SchemaType;
-use crate::repository::error::CliError;
+use crate::repository::error::CommandError;
 use crate::repository::formats::document::{self, API_GROUP_PREFIX};
 use crate::repository::formats::outline::OriginalText;
 use crate::repository::formats::plain::SchemaBody;
@@ -180,7 +180,7 @@ fn yaml_schema(name: &str, text: &str, is_certain: bool) -> FileContent {
             if is_certain
                 || text.lines().any(|line| line.starts_with("$schema:") && line.contains("//json-schema.org/")) =>
         {
-            return FileContent::InvalidSchema(CliError::for_file(name, why).to_string());
+            return FileContent::InvalidSchema(CommandError::for_file(name, why).to_string());
         }
         _ => return FileContent::Other(NOT_A_SCHEMA.into()),
     };

@@ -11,7 +11,7 @@ use serde_json::json;
 use super::classify::{FileContent, Hint};
 use super::scan::InventoryBuilder;
 use super::{File, FileState};
-use crate::repository::error::CliError;
+use crate::repository::error::CommandError;
 use crate::repository::formats::document::Document;
 use crate::repository::formats::file_names::is_candidate;
 use crate::repository::formats::outline::SchemaFile;
@@ -48,7 +48,7 @@ impl InventoryBuilder<'_> {
         project: &Rc<Project>,
         entry: &ProjectConsumer,
         libraries: &mut Libraries,
-    ) -> Result<Rc<Resource>, CliError> {
+    ) -> Result<Rc<Resource>, CommandError> {
         let directories = match &entry.import_paths[..] {
             [] if entry.file.starts_with(project.directory()) => vec![project.directory().to_owned()],
             [] => vec![paths::parent(&entry.file).to_owned()],
@@ -66,7 +66,7 @@ impl InventoryBuilder<'_> {
         let files: Vec<_> = others.chain([&own]).collect();
         let closure = ImportIndex::new(&files, &entry.import_paths).dependency_closure(&own, &mut BTreeSet::new());
         let imports = closure.map_err(|why| {
-            CliError::for_file(self.tree.name(&entry.file), format!("{why}, or set importPaths of its consumer"))
+            CommandError::for_file(self.tree.name(&entry.file), format!("{why}, or set importPaths of its consumer"))
         })?;
         inputs.extend(imports.iter().map(|(_, file)| file.path.clone()));
         inputs.push(project.file.clone());
@@ -102,9 +102,9 @@ impl InventoryBuilder<'_> {
         &mut self,
         entry: &ProjectConsumer,
         directories: &[PathBuf],
-    ) -> Result<(Rc<SchemaBody>, Vec<PathBuf>), CliError> {
+    ) -> Result<(Rc<SchemaBody>, Vec<PathBuf>), CommandError> {
         let (path, name) = (&entry.file, self.tree.name(&entry.file));
-        let error = |why: String| CliError::for_file(&name, why);
+        let error = |why: String| CommandError::for_file(&name, why);
         let found =
             self.tree.file(path).ok_or_else(|| error("no such file; correct its entry under consumers".into()))?;
         let hint = Hint { is_named: true, schema_type: entry.schema_type };
@@ -115,10 +115,10 @@ impl InventoryBuilder<'_> {
         }
         match &read.content {
             FileContent::Schema(body) => Ok((body.clone(), vec![path.clone()])),
-            FileContent::Invalid(why) | FileContent::InvalidSchema(why) => Err(CliError::Usage(why.clone())),
+            FileContent::Invalid(why) | FileContent::InvalidSchema(why) => Err(CommandError::Usage(why.clone())),
             _ if extension(path) == "avdl" => {
                 let compiled = self.reader.compile_idl_file(self.tree, path, directories);
-                let (records, inputs) = compiled.map_err(|located| CliError::Usage(located.to_string()))?;
+                let (records, inputs) = compiled.map_err(|located| CommandError::Usage(located.to_string()))?;
                 let records: Vec<_> = records.into_iter().map(|(_, body)| body).collect();
                 Ok((select_record(&records, entry.record.as_ref()).map_err(error)?, inputs))
             }
@@ -127,7 +127,7 @@ impl InventoryBuilder<'_> {
     }
 
     /// A file that cannot be read is left out. If a consumer needs it, the parser reports the undefined name.
-    fn schema_files_below(&mut self, directory: &Path) -> Result<Vec<PlainFile>, CliError> {
+    fn schema_files_below(&mut self, directory: &Path) -> Result<Vec<PlainFile>, CommandError> {
         let mut files = Vec::new();
         for (path, entry) in self.tree.list(directory)? {
             if entry.omission.is_none() && is_candidate(&path) {

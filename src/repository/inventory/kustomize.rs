@@ -4,7 +4,7 @@ use std::collections::{BTreeSet, HashMap, HashSet};
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
-use crate::repository::error::CliError;
+use crate::repository::error::CommandError;
 use crate::repository::formats::outline::SchemaFile;
 use crate::repository::formats::source;
 use crate::repository::paths;
@@ -19,7 +19,7 @@ type GeneratorFiles = HashMap<(String, String), Vec<(PathBuf, PathBuf)>>;
 fn read_config_map_generators<'a>(
     tree: &dyn Tree,
     directories: impl Iterator<Item = &'a Path>,
-) -> (GeneratorFiles, Vec<CliError>) {
+) -> (GeneratorFiles, Vec<CommandError>) {
     let (mut all, mut invalid) = (GeneratorFiles::new(), Vec::new());
     let directories: BTreeSet<_> = directories.collect();
     for directory in directories {
@@ -38,7 +38,7 @@ pub fn attach_files<'a>(
     tree: &dyn Tree,
     listed: impl Iterator<Item = &'a PathBuf>,
     resources: &mut [Rc<Resource>],
-) -> (HashSet<PathBuf>, Vec<CliError>) {
+) -> (HashSet<PathBuf>, Vec<CommandError>) {
     let config_maps: HashSet<_> = resources
         .iter()
         .filter(|resource| resource.kind == "ConfigMap")
@@ -86,7 +86,7 @@ pub fn attach_files<'a>(
                 used.insert(path.clone());
             }
             Some(Err(error)) => errors.push(error.into()),
-            None => errors.push(CliError::for_file(
+            None => errors.push(CommandError::for_file(
                 tree.name(kustomization),
                 format!("configMapGenerator lists {:?}, which does not exist; correct the path", tree.name(path)),
             )),

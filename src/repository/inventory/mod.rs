@@ -23,7 +23,7 @@ use super::paths;
 use super::resources::resource::Resource;
 use super::scope::Projects;
 use super::tree::Omission;
-use crate::repository::error::CliError;
+use crate::repository::error::CommandError;
 
 #[derive(Default)]
 pub struct Inventory {
@@ -31,7 +31,7 @@ pub struct Inventory {
     pub resources: Vec<Rc<Resource>>,
     pub projects: Rc<Projects>,
     /// Errors that are not about the content of one file. They fail a command, but in git history only leave a gap.
-    pub errors: Vec<CliError>,
+    pub errors: Vec<CommandError>,
     /// The parts of an earlier revision that had to be left out. They may have further Schemas.
     pub gaps: Vec<String>,
 }
@@ -72,14 +72,14 @@ pub enum FileState {
 
 impl Inventory {
     /// Fails with every file that could not be read.
-    pub fn require_complete(mut self) -> Result<Inventory, CliError> {
+    pub fn require_complete(mut self) -> Result<Inventory, CommandError> {
         let errors = self.take_errors();
-        if errors.is_empty() { Ok(self) } else { Err(CliError::Several(errors)) }
+        if errors.is_empty() { Ok(self) } else { Err(CommandError::Several(errors)) }
     }
 
-    pub fn take_errors(&mut self) -> Vec<CliError> {
+    pub fn take_errors(&mut self) -> Vec<CommandError> {
         let of_files = self.files.values().filter_map(|file| match &file.state {
-            FileState::Failed(why) => Some(CliError::Usage(why.clone())),
+            FileState::Failed(why) => Some(CommandError::Usage(why.clone())),
             _ => None,
         });
         self.errors.drain(..).chain(of_files).collect()

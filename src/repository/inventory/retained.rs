@@ -9,7 +9,7 @@ use super::FileState;
 use super::classify::{FileContent, Hint};
 use super::scan::{FoundFile, InventoryBuilder};
 use crate::api::SchemaType;
-use crate::repository::error::CliError;
+use crate::repository::error::CommandError;
 use crate::repository::formats::file_names::is_candidate;
 use crate::repository::formats::plain::PlainFile;
 use crate::repository::formats::source::extension;
@@ -19,7 +19,7 @@ use crate::repository::tree::disk::is_hidden;
 use crate::repository::tree::{Listing, Omission};
 
 impl InventoryBuilder<'_> {
-    pub fn retain_sources(&mut self, project: &Project, output: &Path, listing: &Listing) -> Result<(), CliError> {
+    pub fn retain_sources(&mut self, project: &Project, output: &Path, listing: &Listing) -> Result<(), CommandError> {
         let resource = |path: &Path, content: &FileContent| {
             let (FileContent::Schema(body), root) = (content, project.include_directory_of(path)?) else { return None };
             let below_root = path.strip_prefix(root).ok();

@@ -9,7 +9,7 @@ use super::overlays::Overlays;
 use super::reader::{ClassifiedFile, FileClassifier};
 use super::{File, FileState, Inventory};
 use crate::api::SchemaType;
-use crate::repository::error::CliError;
+use crate::repository::error::CommandError;
 use crate::repository::formats::file_names::{is_candidate, is_schema_name};
 use crate::repository::formats::source;
 use crate::repository::paths;
@@ -43,7 +43,7 @@ pub fn is_listed(path: &Path, listing: &Listing) -> bool {
 }
 
 impl InventoryBuilder<'_> {
-    pub fn list_files(&mut self, roots: &[PathBuf], listing: &mut Listing) -> Result<(), CliError> {
+    pub fn list_files(&mut self, roots: &[PathBuf], listing: &mut Listing) -> Result<(), CommandError> {
         let (mut roots, mut walked) =
             (Vec::from_iter(roots), Vec::from_iter(if listing.is_empty() { &[] } else { &self.scope.paths[..] }));
         roots.sort();
@@ -53,7 +53,7 @@ impl InventoryBuilder<'_> {
             }
             let found = self.tree.list(root)?;
             if found.is_empty() && self.scope.later.is_none() && !root.exists() {
-                self.result.errors.push(CliError::Missing(root.clone()));
+                self.result.errors.push(CommandError::Missing(root.clone()));
             }
             listing.remove(root);
             listing.extend(found);

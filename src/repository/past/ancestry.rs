@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use super::lineage::{HistoryDepth, HistorySearch, Version, follow_git_history};
 use super::loader::Loader;
 use super::revision::{PlacedSchema, Revision, RevisionPair};
-use crate::repository::error::CliError;
+use crate::repository::error::CommandError;
 use crate::repository::scope::Scope;
 use crate::repository::tree::commit::Commit;
 use crate::repository::tree::git;
@@ -34,7 +34,7 @@ pub struct Ancestry {
 
 impl Ancestry {
     /// None if `path` is in no repository, or that has no commit. Fails if it has a history that cannot be read.
-    pub fn open(path: &Path, loader: &Loader) -> Result<Option<Ancestry>, CliError> {
+    pub fn open(path: &Path, loader: &Loader) -> Result<Option<Ancestry>, CommandError> {
         if !path.is_absolute() || !path.ancestors().any(|directory| directory.join(".git").exists()) {
             return Ok(None);
         }
@@ -50,35 +50,35 @@ impl Ancestry {
     }
 
     /// The newest commit that HEAD has in common with a revision.
-    pub fn merge_base(&self, revision: &str) -> Result<String, CliError> {
+    pub fn merge_base(&self, revision: &str) -> Result<String, CommandError> {
         let hash = git::resolve_revision(&self.top, revision)?.unwrap_or_default();
         git::run(&self.top, &["merge-base", "HEAD", &hash]).map_err(|_| {
-            CliError::Git(format!(
+            CommandError::Git(format!(
                 "HEAD has no commit in common with {revision:?}; check its name, or fetch the history"
             ))
         })
     }
 
     /// The name and the hash of the default branch, if it continues HEAD.
-    pub fn branch_ahead(&self) -> Result<Option<(String, String)>, CliError> {
+    pub fn branch_ahead(&self) -> Result<Option<(String, String)>, CommandError> {
         let arguments = ["for-each-ref", "--contains", "HEAD", "--format=%(objectname) %(refname:lstrip=2)"];
         let branches = git::run(&self.top, &[&arguments[..], &DEFAULT_BRANCHES].concat())?;
         let ahead = branches.lines().filter_map(|line| line.split_once(' ')).rfind(|(hash, _)| *hash != self.head);
         Ok(ahead.map(|(hash, name)| (name.to_owned(), hash.to_owned())))
     }
 
-    pub fn revision(&self, hash: &str) -> Result<Revision, CliError> {
+    pub fn revision(&self, hash: &str) -> Result<Revision, CommandError> {
         self.loader.load(&Commit::open(&self.top, Some(hash))?)
     }
 
     /// Like [`revision`](Self::revision), with everything in these directories and their projects.
-    pub fn revision_around(&self, hash: &str, directories: Vec<PathBuf>) -> Result<Revision, CliError> {
+    pub fn revision_around(&self, hash: &str, directories: Vec<PathBuf>) -> Result<Revision, CommandError> {
         let loader = Loader { scope: Scope { paths: directories, ..self.loader.scope.clone() }, ..self.loader.clone() };
         loader.load(&Commit::open(&self.top, Some(hash))?)
     }
 
     /// The other parents of the latest merges that concern these Schemas.
-    pub fn merged_commits(&self, schemas: &[&PlacedSchema]) -> Result<Vec<String>, CliError> {
+    pub fn merged_commits(&self, schemas: &[&PlacedSchema]) -> Result<Vec<String>, CommandError> {
         let limit = format!("--max-count={MAX_MERGES}");
         let mut arguments =
             vec!["--literal-pathspecs", "rev-list", "--simplify-merges", "--merges", "--parents", &limit, "HEAD", "--"];
@@ -97,7 +97,7 @@ impl Ancestry {
         working_tree: &Revision,
         schemas: &[&PlacedSchema],
         depth: HistoryDepth,
-    ) -> Result<Vec<Vec<Version>>, CliError> {
+    ) -> Result<Vec<Vec<Version>>, CommandError> {
         let commit = Commit::open(&self.top, Some(hash))?;
         let tip = self.loader.load(&commit)?;
         let pair = RevisionPair { earlier: &tip, later: working_tree, later_tree: None };
@@ -110,7 +110,7 @@ impl Ancestry {
     }
 
     /// Whether some Schema has a text that HEAD does not have.
-    pub fn has_uncommitted_schemas(&self, working_tree: &Revision) -> Result<bool, CliError> {
+    pub fn has_uncommitted_schemas(&self, working_tree: &Revision) -> Result<bool, CommandError> {
         let committed = self.revision(&self.head)?;
         let text = |placed: &PlacedSchema| placed.snapshot().map(|snapshot| snapshot.stored.text.replace('\r', ""));
         let is_committed =

@@ -7,7 +7,7 @@ use super::origin::Origin;
 use super::revision::Revision;
 use crate::repository::cluster::Cluster;
 use crate::repository::environments::render::Rendering;
-use crate::repository::error::CliError;
+use crate::repository::error::CommandError;
 use crate::repository::inventory::Inventory;
 use crate::repository::paths;
 use crate::repository::tree::Tree;
@@ -29,7 +29,7 @@ pub struct Base {
 
 impl Base {
     /// Reads the files that the loader's scope selects.
-    pub fn of_files(origin: Origin, mut loader: Loader) -> Result<Base, CliError> {
+    pub fn of_files(origin: Origin, mut loader: Loader) -> Result<Base, CommandError> {
         loader.reading = Reading::Files;
         let tip = match &origin {
             Origin::Directory(directory) => {
@@ -50,7 +50,7 @@ impl Base {
         loader: Loader,
         (tip, fork): (Rendering, Option<Rendering>),
         head: &Inventory,
-    ) -> Result<Base, CliError> {
+    ) -> Result<Base, CommandError> {
         if let (Origin::Git(branch), Reading::Environment(environment, _), Rendering::Failed(error)) =
             (&origin, &loader.reading, &tip)
         {
@@ -84,14 +84,14 @@ impl Base {
     }
 
     /// Fails if a base directory is empty, or has an unreadable file that the change does not have.
-    pub fn require_complete(&mut self, head: &Inventory, allows_empty: bool) -> Result<(), CliError> {
+    pub fn require_complete(&mut self, head: &Inventory, allows_empty: bool) -> Result<(), CommandError> {
         let (Origin::Directory(directory), Reading::Files) = (&self.origin, &self.loader.reading) else {
             return Ok(());
         };
         self.tip.inventory.excuse_failures(|path, _| head.files.contains_key(path));
         let errors = self.tip.inventory.take_errors();
         if !errors.is_empty() {
-            return Err(CliError::Several(errors));
+            return Err(CommandError::Several(errors));
         }
         if allows_empty { Ok(()) } else { directory.require_content(&self.tip.inventory) }
     }

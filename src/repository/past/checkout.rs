@@ -3,7 +3,7 @@
 use std::collections::HashSet;
 use std::path::{Path, PathBuf};
 
-use crate::repository::error::CliError;
+use crate::repository::error::CommandError;
 use crate::repository::formats::document::{self, API_GROUP_PREFIX};
 use crate::repository::inventory::Inventory;
 use crate::repository::paths;
@@ -22,7 +22,7 @@ impl GitIndex {
         path.ancestors().any(|ancestor| self.files.contains(ancestor))
     }
 
-    pub fn read(top: &Path) -> Result<GitIndex, CliError> {
+    pub fn read(top: &Path) -> Result<GitIndex, CommandError> {
         let mut index = GitIndex { files: HashSet::new(), submodules: Vec::new() };
         for (entry, name) in
             git::run(top, &["ls-files", "--stage", "-z"])?.split('\0').filter_map(|line| line.split_once('\t'))
@@ -41,14 +41,14 @@ impl GitIndex {
         base: &Commit,
         named: &[PathBuf],
         head: &mut Inventory,
-    ) -> Result<(), CliError> {
+    ) -> Result<(), CommandError> {
         let projects = head.projects.clone();
         let roots: Vec<_> = named.iter().chain(projects.active.iter().flat_map(|project| &project.include)).collect();
         for (path, id) in self.submodules.iter().filter(|(path, _)| !path.join(".git").exists()) {
             let Some(root) = roots.iter().find(|root| paths::one_contains_the_other(path, root)) else { continue };
             if base.submodules.get(path) != Some(id) && !projects.nearest_project(path).excludes(path, root) {
                 let why = "this submodule changed, but is not checked out; run git submodule update --init, or list it under exclude in registrar.yaml";
-                return Err(CliError::for_file(paths::display(path), why));
+                return Err(CommandError::for_file(paths::display(path), why));
             }
             head.record_omission(path, Omission::Submodule);
         }

@@ -11,7 +11,7 @@ use super::revision::{PlacedSchema, Revision, RevisionPair, is_new_version};
 use crate::api::{DeletionPolicy, SchemaType};
 use crate::compat::formats::Unreadable;
 use crate::compat::model::profile::CONFLUENT_8_3;
-use crate::repository::error::CliError;
+use crate::repository::error::CommandError;
 use crate::repository::formats::document::API_GROUP_PREFIX;
 use crate::repository::formats::file_names::is_candidate;
 use crate::repository::paths;
@@ -242,7 +242,7 @@ pub fn follow_git_history(
     hash: &str,
     tip: &Revision,
     loader: &Loader,
-) -> Result<(), CliError> {
+) -> Result<(), CommandError> {
     let mut tip_if_later = Some(tip);
     let (mut log, mut index, top) =
         (Log::open(&commit.top, hash)?, SearchIndex::of_searches(searches), commit.top.clone());

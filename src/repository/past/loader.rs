@@ -7,7 +7,7 @@ use std::rc::Rc;
 use super::revision::Revision;
 use crate::repository::cluster::Cluster;
 use crate::repository::environments::render::{EnvironmentReader, Rendering};
-use crate::repository::error::CliError;
+use crate::repository::error::CommandError;
 use crate::repository::inventory::Inventory;
 use crate::repository::inventory::reader::FileClassifier;
 use crate::repository::renderers::definition::Environment;
@@ -45,7 +45,7 @@ impl Reading {
 }
 
 impl Loader {
-    pub fn read(&self, tree: &dyn Tree) -> Result<Rendering, CliError> {
+    pub fn read(&self, tree: &dyn Tree) -> Result<Rendering, CommandError> {
         Ok(match &self.reading {
             Reading::Files => Rendering::Complete(Inventory::load(tree, &mut self.reader.borrow_mut(), &self.scope)?),
             Reading::Environment(environment, reader) => {
@@ -55,7 +55,7 @@ impl Loader {
     }
 
     /// A commit of the history. If it cannot be rendered, it deployed nothing.
-    pub fn load(&self, tree: &dyn Tree) -> Result<Revision, CliError> {
+    pub fn load(&self, tree: &dyn Tree) -> Result<Revision, CommandError> {
         Ok(self.revision_of(self.read(tree)?))
     }
 
@@ -68,7 +68,7 @@ impl Loader {
     }
 
     /// All the files below `top`, whatever the scope is, and without rendering.
-    pub fn load_all(&self, tree: &dyn Tree, top: &Path) -> Result<Revision, CliError> {
+    pub fn load_all(&self, tree: &dyn Tree, top: &Path) -> Result<Revision, CommandError> {
         let scope = Scope { paths: vec![top.to_owned()], ..self.scope.clone() };
         let inventory = Inventory::load(tree, &mut self.reader.borrow_mut(), &scope)?;
         Ok(self.revision_of_inventory(inventory))

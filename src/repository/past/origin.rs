@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
 use super::checkout::GitIndex;
-use crate::repository::error::CliError;
+use crate::repository::error::CommandError;
 use crate::repository::formats::source::{display_name, is_standard_input};
 use crate::repository::inventory::classify::OTHER_KINDS;
 use crate::repository::inventory::{FileState, Inventory};
@@ -49,15 +49,15 @@ pub struct Branch {
 }
 
 impl Origin {
-    pub fn from_directory(named: &Path, head: &Inventory, checked: &[PathBuf]) -> Result<Origin, CliError> {
+    pub fn from_directory(named: &Path, head: &Inventory, checked: &[PathBuf]) -> Result<Origin, CommandError> {
         let path = if is_standard_input(named) { named.to_owned() } else { paths::absolute(named) };
         let has_only_plain_files =
             !head.resources.is_empty() && head.resources.iter().all(|resource| resource.is_outside_project());
         let has_templates = head.files.values().any(|file| matches!(file.state, FileState::Incomplete(_)));
         if !path.exists() && !is_standard_input(named) {
-            return Err(CliError::for_file(named, "no such file or directory"));
+            return Err(CommandError::for_file(named, "no such file or directory"));
         } else if !path.is_dir() && has_only_plain_files && !has_templates {
-            return Err(CliError::Usage(
+            return Err(CommandError::Usage(
                 "plain files are matched by name, so --against needs a directory; use compare for two files".into(),
             ));
         }
@@ -66,9 +66,9 @@ impl Origin {
         Ok(Origin::Directory(Directory { named: named.to_owned(), path, original, tree }))
     }
 
-    pub fn from_git_revision(revision: &str, checked: &[PathBuf]) -> Result<Origin, CliError> {
+    pub fn from_git_revision(revision: &str, checked: &[PathBuf]) -> Result<Origin, CommandError> {
         if checked.iter().any(|path| is_standard_input(path)) {
-            return Err(CliError::Usage(
+            return Err(CommandError::Usage(
                 "standard input has no git history; render the base revision too, and use --against".into(),
             ));
         }
@@ -115,7 +115,7 @@ impl Origin {
         self.merge_base().or(self.tree_and_root().map(|(tree, _)| tree))
     }
 
-    pub fn report_missing_submodules(&self, checked: &[PathBuf], head: &mut Inventory) -> Result<(), CliError> {
+    pub fn report_missing_submodules(&self, checked: &[PathBuf], head: &mut Inventory) -> Result<(), CommandError> {
         let Origin::Git(Branch { tip, fork, index, .. }) = self else { return Ok(()) };
         index.report_missing_submodules(fork.as_ref().unwrap_or(tip), checked, head)
     }
@@ -153,7 +153,7 @@ impl Directory {
     }
 
     /// Fails if it holds nothing at all, as after a failed render. One that only lacks Schemas is not empty.
-    pub fn require_content(&self, inventory: &Inventory) -> Result<(), CliError> {
+    pub fn require_content(&self, inventory: &Inventory) -> Result<(), CommandError> {
         let is_empty = match self.path.is_dir() {
             _ if !inventory.resources.is_empty() => false,
             true => {
@@ -163,7 +163,7 @@ impl Directory {
         };
         let why =
             "the base is empty, so every Schema would pass as new; check how it was made, or add --allow-empty-base";
-        if is_empty { Err(CliError::for_file(&self.named, why)) } else { Ok(()) }
+        if is_empty { Err(CommandError::for_file(&self.named, why)) } else { Ok(()) }
     }
 }
 

@@ -10,7 +10,7 @@ use crate::api::SchemaRegistry;
 use crate::policy::{Origin, PolicySet};
 use crate::reconcile::connection::registry_id::{Address, RegistryId};
 use crate::reconcile::context_of;
-use crate::repository::error::CliError;
+use crate::repository::error::CommandError;
 use crate::repository::paths;
 use crate::repository::project::{FILE_NAME, Project};
 use crate::repository::resources::catalog::Catalog;
@@ -33,7 +33,7 @@ impl<'a> DeclaredPolicies<'a> {
     }
 
     /// The policies of a Schema's project files, and of its registry in `catalog`.
-    pub fn of_schema(&self, schema: &Resource, catalog: &Catalog) -> Result<Vec<PolicySet>, CliError> {
+    pub fn of_schema(&self, schema: &Resource, catalog: &Catalog) -> Result<Vec<PolicySet>, CommandError> {
         let own = schema.source.project.as_ref().map(|project| &*project.file);
         let context = catalog.registry_of(schema).and_then(|registry| context_of(&registry.spec));
         let projects = self.projects_of([&*schema.source.path].into_iter().chain(own))?;
@@ -43,7 +43,7 @@ impl<'a> DeclaredPolicies<'a> {
     }
 
     /// The projects whose policies apply at these paths. A nearer project adds to the outer ones, and cannot lift them.
-    pub fn projects_of<'p>(&self, paths: impl Iterator<Item = &'p Path>) -> Result<Vec<Rc<Project>>, CliError> {
+    pub fn projects_of<'p>(&self, paths: impl Iterator<Item = &'p Path>) -> Result<Vec<Rc<Project>>, CommandError> {
         let mut all: Vec<Rc<Project>> = Vec::new();
         for path in paths {
             let nearest = self.revision.inventory.projects.nearest_project(path);
@@ -58,7 +58,7 @@ impl<'a> DeclaredPolicies<'a> {
         Ok(all)
     }
 
-    fn above(&self, directory: &Path) -> Result<Vec<Rc<Project>>, CliError> {
+    fn above(&self, directory: &Path) -> Result<Vec<Rc<Project>>, CommandError> {
         let Some(tree) = self.tree.filter(|_| directory.is_absolute()) else { return Ok(Vec::new()) };
         if let Some(known) = self.above.borrow().get(directory) {
             return Ok(known.clone());

@@ -6,7 +6,7 @@ use std::path::Path;
 use std::rc::Rc;
 
 use crate::api::{Follow, Level};
-use crate::repository::error::CliError;
+use crate::repository::error::CommandError;
 use crate::repository::formats::document;
 use crate::repository::formats::plain::PlainFile;
 use crate::repository::inventory::{FileState, Inventory};
@@ -144,12 +144,12 @@ impl Revision {
 }
 
 /// Fails if `--registry-name` selects no resource.
-pub fn require_registry(resources: &[Rc<Resource>], name: Option<&str>) -> Result<(), CliError> {
+pub fn require_registry(resources: &[Rc<Resource>], name: Option<&str>) -> Result<(), CommandError> {
     match name
         .filter(|name| !resources.iter().any(|resource| resource.registry_key().is_some_and(|key| key.name == *name)))
     {
         Some(name) => {
-            Err(CliError::Usage(format!("no resource has the registryRef {name:?}; correct --registry-name")))
+            Err(CommandError::Usage(format!("no resource has the registryRef {name:?}; correct --registry-name")))
         }
         None => Ok(()),
     }

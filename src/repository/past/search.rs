@@ -10,7 +10,7 @@ use super::loader::Loader;
 use super::origin::{Branch, Origin};
 use super::revision::{PlacedSchema, Relatives, Revision, RevisionPair};
 use super::schema_past::{Past, SchemaPast};
-use crate::repository::error::CliError;
+use crate::repository::error::CommandError;
 use crate::repository::paths;
 use crate::repository::resources::deployed;
 use crate::repository::resources::resource::Role;
@@ -29,7 +29,7 @@ impl Base {
         disk: &Disk,
         departures: &Departures,
         allows_empty: bool,
-    ) -> Result<Vec<SchemaPast>, CliError> {
+    ) -> Result<Vec<SchemaPast>, CommandError> {
         let wanted: Vec<_> = head.schemas.iter().collect();
         if let Some(error) = &self.failure {
             let why = format!("{}: {error}; check it with --registry", self.label);
@@ -54,7 +54,12 @@ impl Base {
     }
 
     /// Fills in `pasts` from this base for the Schemas that the main base lacks.
-    pub fn fill_missing_pasts(&self, head: &Revision, disk: &Disk, pasts: &mut [SchemaPast]) -> Result<(), CliError> {
+    pub fn fill_missing_pasts(
+        &self,
+        head: &Revision,
+        disk: &Disk,
+        pasts: &mut [SchemaPast],
+    ) -> Result<(), CommandError> {
         for (past, own) in pasts.iter_mut().zip(self.schema_pasts(head, disk, &Departures::default(), false)?) {
             if past.versions().is_empty() && !own.predecessors.is_empty() {
                 *past = own;
@@ -104,7 +109,7 @@ impl Base {
         head: &Revision,
         pasts: &mut [SchemaPast],
         is_transitive: impl Fn(&PlacedSchema, &SchemaPast) -> bool,
-    ) -> Result<Option<String>, CliError> {
+    ) -> Result<Option<String>, CommandError> {
         if matches!(self.origin, Origin::Cluster)
             && head
                 .schemas
@@ -138,7 +143,7 @@ impl Base {
         let is_known =
             |at: &usize| !pasts[*at].predecessors.is_empty() || self.tip.inventory.has_failed(head.schemas[*at].path());
         if *is_shallow && owners.iter().any(is_known) {
-            return Err(CliError::Git(SHALLOW_CLONE_ERROR.into()));
+            return Err(CommandError::Git(SHALLOW_CLONE_ERROR.into()));
         }
         let is_deployed_before = pasts.iter().any(|past| !past.predecessors.is_empty());
         let loader = Loader { follows_renamed_deployers: is_deployed_before, ..self.loader.clone() };

@@ -21,7 +21,7 @@ use super::formats::position::Lines;
 use super::paths;
 use super::renderers::definition::Environment;
 use crate::api::{Acknowledgement, Level, Override, RegistryRef, SchemaPolicy, SchemaType};
-use crate::repository::error::CliError;
+use crate::repository::error::CommandError;
 
 pub const FILE_NAME: &str = super::formats::file_names::PROJECT_FILE;
 
@@ -188,8 +188,8 @@ fn bracket_nesting_depth(text: &str) -> usize {
 
 impl Project {
     /// Parses a project file. The paths in the text are relative to `file`.
-    pub fn parse(file: &Path, text: &str) -> Result<Project, CliError> {
-        let invalid = |why: String| CliError::for_file(paths::display(file), why);
+    pub fn parse(file: &Path, text: &str) -> Result<Project, CommandError> {
+        let invalid = |why: String| CommandError::for_file(paths::display(file), why);
         // Brackets in strings can mislead `depth`, so a text with many brackets also goes through a depth-limited
         // parser.
         let is_large = text.matches(['[', '{']).count() > 10 * MAX_DEPTH;

@@ -7,7 +7,7 @@ use std::rc::Rc;
 
 use serde_json::{Map, Value, json};
 
-use crate::repository::error::CliError;
+use crate::repository::error::CommandError;
 use crate::repository::formats::document;
 use crate::repository::paths;
 use crate::repository::tree::Tree;
@@ -40,10 +40,10 @@ impl Kustomization {
     }
 
     /// None if the directory has no kustomization.
-    pub fn read(tree: &dyn Tree, directory: &Path) -> Result<Option<Kustomization>, CliError> {
+    pub fn read(tree: &dyn Tree, directory: &Path) -> Result<Option<Kustomization>, CommandError> {
         let Some(file) = Self::file_in(tree, directory) else { return Ok(None) };
         let text = tree.text(&file, 1).transpose()?.unwrap_or_default();
-        let settings = parse_once(&text).map_err(|why| CliError::for_file(tree.name(&file), why))?;
+        let settings = parse_once(&text).map_err(|why| CommandError::for_file(tree.name(&file), why))?;
         Ok(Some(Kustomization { file, settings }))
     }
 

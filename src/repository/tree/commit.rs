@@ -8,7 +8,7 @@ use std::rc::Rc;
 
 use super::git::{self, BlobReader, ChangedPath};
 use super::{Entry, Listing, Omission, Tree};
-use crate::repository::error::CliError;
+use crate::repository::error::CommandError;
 use crate::repository::formats::source::InputError;
 use crate::repository::paths;
 
@@ -38,14 +38,14 @@ pub struct Commit {
 
 impl Commit {
     /// Opens a commit. Without a hash, the result has no files.
-    pub fn open(top: &Path, hash: Option<&str>) -> Result<Commit, CliError> {
+    pub fn open(top: &Path, hash: Option<&str>) -> Result<Commit, CommandError> {
         let (nodes, submodules, readers) = Default::default();
         let mut commit = Commit { top: top.to_owned(), nodes, submodules, readers };
         hash.map_or(Ok(()), |hash| commit.add_repository(top, hash))?;
         Ok(commit)
     }
 
-    fn add_repository(&mut self, top: &Path, hash: &str) -> Result<(), CliError> {
+    fn add_repository(&mut self, top: &Path, hash: &str) -> Result<(), CommandError> {
         for (entry, name) in
             git::run(top, &["ls-tree", "-r", "-z", hash])?.split('\0').filter_map(|line| line.split_once('\t'))
         {

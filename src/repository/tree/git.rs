@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Child, ChildStdin, ChildStdout, Command, Stdio};
 use std::rc::Rc;
 
-use crate::repository::error::CliError;
+use crate::repository::error::CommandError;
 use crate::repository::paths;
 
 fn git_command(directory: &Path) -> Command {
@@ -17,14 +17,14 @@ fn git_command(directory: &Path) -> Command {
     git
 }
 
-fn git_error(error: io::Error) -> CliError {
-    CliError::Git(format!("{error}; check that git is installed"))
+fn git_error(error: io::Error) -> CommandError {
+    CommandError::Git(format!("{error}; check that git is installed"))
 }
 
-pub fn run(directory: &Path, arguments: &[&str]) -> Result<String, CliError> {
+pub fn run(directory: &Path, arguments: &[&str]) -> Result<String, CommandError> {
     let output = git_command(directory).args(arguments).output().map_err(git_error)?;
     if !output.status.success() {
-        return Err(CliError::Git(
+        return Err(CommandError::Git(
             String::from_utf8_lossy(&output.stderr).lines().next().unwrap_or("failed").to_owned(),
         ));
     }
@@ -32,7 +32,7 @@ pub fn run(directory: &Path, arguments: &[&str]) -> Result<String, CliError> {
 }
 
 /// The top directory of the repository that holds a path. A submodule of the current repository counts as part of it.
-pub fn repository_root(path: &Path) -> Result<PathBuf, CliError> {
+pub fn repository_root(path: &Path) -> Result<PathBuf, CommandError> {
     let of = |directory: &Path| run(directory, &["rev-parse", "--show-toplevel"]).map(PathBuf::from);
     let top = of(path.ancestors().find(|directory| directory.is_dir()).unwrap_or(path))?;
     let outer = run(&top, &["rev-parse", "--show-superproject-working-tree"]).unwrap_or_default();
@@ -41,14 +41,14 @@ pub fn repository_root(path: &Path) -> Result<PathBuf, CliError> {
 }
 
 /// The hash of a revision. None for HEAD before the first commit.
-pub fn resolve_revision(top: &Path, revision: &str) -> Result<Option<String>, CliError> {
+pub fn resolve_revision(top: &Path, revision: &str) -> Result<Option<String>, CommandError> {
     match run(top, &["rev-parse", "--verify", "--end-of-options", &format!("{revision}^{{commit}}")]) {
         Ok(hash) => Ok(Some(hash)),
         Err(_) if revision == "HEAD" && run(top, &["symbolic-ref", "HEAD"]).is_ok() => Ok(None),
-        Err(_) if is_shallow(top) => Err(CliError::Git(format!(
+        Err(_) if is_shallow(top) => Err(CommandError::Git(format!(
             "this shallow clone has no revision {revision:?}; run git fetch --unshallow, or check out with depth 0"
         ))),
-        Err(_) => Err(CliError::Git(format!("unknown revision {revision:?}; check its name, or fetch it"))),
+        Err(_) => Err(CommandError::Git(format!("unknown revision {revision:?}; check its name, or fetch it"))),
     }
 }
 
@@ -61,7 +61,7 @@ pub fn merge_text(texts: [&str; 3]) -> Option<String> {
 }
 
 /// The paths that differ between the working tree and a commit. `hash` is None before the first commit.
-pub fn changed_paths(top: &Path, hash: Option<&str>) -> Result<Vec<PathBuf>, CliError> {
+pub fn changed_paths(top: &Path, hash: Option<&str>) -> Result<Vec<PathBuf>, CommandError> {
     let edited = match hash {
         Some(hash) => run(top, &["diff", "--name-only", "--no-renames", "--ignore-submodules=none", "-z", hash, "--"])?,
         None => run(top, &["ls-files", "-z"])?,
@@ -186,7 +186,7 @@ pub struct Log {
 }
 
 impl Log {
-    pub fn open(top: &Path, commit: &str) -> Result<Log, CliError> {
+    pub fn open(top: &Path, commit: &str) -> Result<Log, CommandError> {
         let flags = "log --first-parent -m --root --raw --no-abbrev --no-renames --ignore-submodules=none -z";
         let arguments: Vec<_> = flags.split(' ').chain(["--format=%x01%H %as %s", commit, "--"]).collect();
         let (process, _, output) = GitProcess::start(top, &arguments).map_err(git_error)?;
@@ -194,7 +194,7 @@ impl Log {
     }
 
     /// The next older commit. None after the root commit.
-    pub fn next_commit(&mut self) -> Result<Option<LogEntry>, CliError> {
+    pub fn next_commit(&mut self) -> Result<Option<LogEntry>, CommandError> {
         let text = |field: io::Result<Vec<u8>>| {
             field.map(|bytes| String::from_utf8_lossy(&bytes).into_owned()).map_err(git_error)
         };
@@ -202,7 +202,7 @@ impl Log {
             let is_complete = self.process.0.wait().map_err(git_error)?.success();
             return is_complete
                 .then_some(None)
-                .ok_or_else(|| CliError::Git("cannot read the history; run git fsck".into()));
+                .ok_or_else(|| CommandError::Git("cannot read the history; run git fsck".into()));
         };
         let (hash, description) = header.trim_start_matches(['\n', '\u{1}']).split_once(' ').unwrap_or_default();
         let is_change =

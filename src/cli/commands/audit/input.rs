@@ -7,7 +7,7 @@ use super::report::{Declaration, STARTER_POLICY};
 use crate::api::{Requirement, SchemaPolicy};
 use crate::gate::verdict::policies::Policies;
 use crate::policy::{self, Origin, PolicySet};
-use crate::repository::error::CliError;
+use crate::repository::error::CommandError;
 use crate::repository::formats::validate::Validator;
 use crate::repository::inventory::Inventory;
 use crate::repository::inventory::reader::FileClassifier;
@@ -35,7 +35,7 @@ impl<'a> Input<'a> {
         paths: &[PathBuf],
         config: Option<&Path>,
         registry_name: Option<String>,
-    ) -> Result<Input<'a>, CliError> {
+    ) -> Result<Input<'a>, CommandError> {
         let scope = Scope::new(paths, config)?;
         let inventory = Inventory::load(disk, &mut FileClassifier::default(), &scope)?.require_complete()?;
         validate_registries(&inventory.resources)?;
@@ -82,14 +82,14 @@ impl<'a> Input<'a> {
     }
 
     /// The policies of each Schema of the revision.
-    pub fn scopes(&self) -> Result<Vec<policy::Scope>, CliError> {
+    pub fn scopes(&self) -> Result<Vec<policy::Scope>, CommandError> {
         let policies = Policies::new(DeclaredPolicies::new(&self.revision, Some(self.disk)), None);
         let starter = self.starter_set();
         self.revision.schemas.iter().map(|placed| policies.scope_with(placed, None, starter.clone())).collect()
     }
 
     /// The policies of a subject that has no Schema in the input.
-    pub fn sets_of_other_subjects(&self) -> Result<Vec<PolicySet>, CliError> {
+    pub fn sets_of_other_subjects(&self) -> Result<Vec<PolicySet>, CommandError> {
         let declared = DeclaredPolicies::new(&self.revision, None);
         let of_registry = |resource: &Rc<Resource>| {
             let sets = declared.of_registry(resource, &self.revision.sets.first()?.catalog);
@@ -98,7 +98,7 @@ impl<'a> Input<'a> {
         let mut registries = self.registries().filter_map(of_registry);
         let first = registries.next();
         if let Some(((one, _), (other, _))) = first.as_ref().zip(registries.next()) {
-            return Err(CliError::Usage(format!(
+            return Err(CommandError::Usage(format!(
                 "several registry resources have policies ({one} and {other}); select one with --registry-name or by path"
             )));
         }
@@ -111,7 +111,7 @@ impl<'a> Input<'a> {
 }
 
 /// Rejects invalid registry resources, because a misspelt rule would look like one without violations.
-fn validate_registries(resources: &[Rc<Resource>]) -> Result<(), CliError> {
+fn validate_registries(resources: &[Rc<Resource>]) -> Result<(), CommandError> {
     let mut validator = Validator::new();
     resources
         .iter()

@@ -11,7 +11,7 @@ use std::path::PathBuf;
 use self::input::Input;
 use crate::cli::connect::RegistryFlags;
 use crate::cli::output::{self, files};
-use crate::repository::error::CliError;
+use crate::repository::error::CommandError;
 use crate::repository::tree::disk::Disk;
 
 #[derive(clap::Args, Debug)]
@@ -48,7 +48,7 @@ enum Format {
     Json,
 }
 
-pub async fn run(arguments: &AuditArguments) -> Result<u8, CliError> {
+pub async fn run(arguments: &AuditArguments) -> Result<u8, CommandError> {
     let disk = Disk::default();
     let input = Input::read(&disk, &arguments.paths, arguments.config.as_deref(), arguments.registry_name.clone())?;
     let audit = match arguments.connection.registry {
@@ -57,7 +57,7 @@ pub async fn run(arguments: &AuditArguments) -> Result<u8, CliError> {
     };
     if audit.is_empty() {
         let place = if arguments.connection.registry.is_some() { "the registry" } else { "these paths" };
-        return Err(CliError::Usage(format!("found no schema to audit in {place}; check that, and --subject")));
+        return Err(CommandError::Usage(format!("found no schema to audit in {place}; check that, and --subject")));
     }
     let report = audit.into_report(&input.declarations());
     if let Some(file) = &arguments.html {

@@ -14,7 +14,7 @@ use crate::reconcile::history::Texts;
 use crate::reconcile::history::for_policies::PastReader;
 use crate::reconcile::{Connection, Result as RegistryResult, Session};
 use crate::registry::archive::model::matches_any;
-use crate::repository::error::CliError;
+use crate::repository::error::CommandError;
 use crate::schema::Subject;
 
 const CONCURRENT_SUBJECTS: usize = 16;
@@ -22,8 +22,8 @@ const CONCURRENT_SUBJECTS: usize = 16;
 const COMMENTS_NOT_STORED: &str =
     "Documentation is not checked in Protobuf, because registries may drop comments; audit the repository for that";
 
-pub async fn audit(input: &Input<'_>, patterns: &[String], session: &Session) -> Result<Audit, CliError> {
-    let mut names = session.connection.subjects().await?.ok_or_else(CliError::truncated_subject_list)?;
+pub async fn audit(input: &Input<'_>, patterns: &[String], session: &Session) -> Result<Audit, CommandError> {
+    let mut names = session.connection.subjects().await?.ok_or_else(CommandError::truncated_subject_list)?;
     names.retain(|name| matches_any(patterns, name));
     let (scopes, other_sets) = (input.scopes()?, input.sets_of_other_subjects()?);
     let declared = input.revision.schemas.iter().zip(&scopes).filter(|(_, scope)| scope.has_policies());

@@ -6,7 +6,7 @@ use crate::gate::verdict::details::location_in_text;
 use crate::gate::verdict::policies::{as_version, past_of};
 use crate::policy;
 use crate::registry::archive::model::matches_any;
-use crate::repository::error::CliError;
+use crate::repository::error::CommandError;
 use crate::repository::inventory::FileState;
 use crate::repository::past::ancestry::Ancestry;
 use crate::repository::past::lineage::{HistoryDepth, Version};
@@ -15,7 +15,7 @@ use crate::repository::past::revision::{PlacedSchema, is_new_version};
 use crate::repository::resources::resource::Role;
 use crate::repository::scope::Scope;
 
-pub fn audit(input: &Input<'_>, patterns: &[String]) -> Result<Audit, CliError> {
+pub fn audit(input: &Input<'_>, patterns: &[String]) -> Result<Audit, CommandError> {
     let (mut audit, scopes) = (Audit::default(), input.scopes()?);
     let is_audited = |(placed, _): &(&PlacedSchema, &policy::Scope)| {
         !matches!(placed.resource.source.role, Role::Incidental | Role::Generated)
@@ -64,7 +64,7 @@ fn audit_schema(placed: &PlacedSchema, scope: &policy::Scope, mut history: Vec<V
 fn histories(
     input: &Input<'_>,
     schemas: &[&PlacedSchema],
-) -> Result<Result<Vec<Vec<Version>>, &'static str>, CliError> {
+) -> Result<Result<Vec<Vec<Version>>, &'static str>, CommandError> {
     let Some(path) = input.scope.paths.first().filter(|_| !schemas.is_empty()) else { return Ok(Ok(Vec::new())) };
     let scope = Scope { later: Some(input.revision.inventory.projects.clone()), ..input.scope.clone() };
     let loader = Loader { scope, registry: input.registry_name.clone(), ..Loader::default() };

@@ -19,7 +19,7 @@ use crate::reconcile::{Connection, ObjectKey, key_of, subject_of};
 use crate::registry::BaseUrl;
 use crate::registry::archive::model::{Archived, ArchivedReference, id_space};
 use crate::repository::cluster::api::{ApiServer, Kind};
-use crate::repository::error::CliError;
+use crate::repository::error::CommandError;
 use crate::schema::CanonicalForm;
 
 pub struct RecordedVersions {
@@ -42,12 +42,12 @@ pub async fn read_recorded_versions(
     url: &str,
     name: Option<&str>,
     connection: &Connection,
-) -> Result<RecordedVersions, CliError> {
+) -> Result<RecordedVersions, CommandError> {
     let has_contexts = connection.reader().has_contexts();
     let server = ApiServer::connect().await?;
     let mut registries: Vec<SchemaRegistry> = list_resources(&server, ("SchemaRegistry", "schemaregistries")).await?;
     registries.extend(list_resources(&server, ("ClusterSchemaRegistry", "clusterschemaregistries")).await?);
-    let selected = registries_for_url(&registries, url, name).map_err(CliError::Cluster)?;
+    let selected = registries_for_url(&registries, url, name).map_err(CommandError::Cluster)?;
     registries.retain(|registry| selected.contains(&key_of(registry)));
     let annotations: BTreeMap<_, _> =
         registries.iter().map(|registry| (key_of(registry), Annotations::of(registry))).collect();
@@ -76,7 +76,7 @@ pub async fn read_recorded_versions(
         }
     }
     if issued.0.is_empty() {
-        return Err(CliError::Cluster(
+        return Err(CommandError::Cluster(
             "no Schema of this registry has an id in its status; restore from a backup".into(),
         ));
     }
@@ -123,13 +123,13 @@ fn raise_to_ids_of(issued: &mut Issued, schema: &Schema, records: &[Known<'_>], 
     }
 }
 
-async fn list_resources<K: DeserializeOwned>(server: &ApiServer, kind: Kind) -> Result<Vec<K>, CliError> {
+async fn list_resources<K: DeserializeOwned>(server: &ApiServer, kind: Kind) -> Result<Vec<K>, CommandError> {
     let decode = |value: serde_json::Value| {
         let name = value["metadata"]["name"].clone();
         // Leaving it out would let its id be issued again.
         let undecodable =
             |_| format!("cannot decode {} {name}; use the release of schema-registrar that the cluster runs", kind.0);
-        serde_json::from_value(value).map_err(undecodable).map_err(CliError::Cluster)
+        serde_json::from_value(value).map_err(undecodable).map_err(CommandError::Cluster)
     };
     server.list_objects(kind).await?.into_iter().flatten().map(decode).collect()
 }
@@ -175,12 +175,13 @@ fn namespaced_name(registry: &ObjectKey) -> String {
 }
 
 /// The text in a Schema's spec. The inner error says why it has none.
-async fn declared_text(server: &ApiServer, schema: &Schema) -> Result<Result<String, String>, CliError> {
+async fn declared_text(server: &ApiServer, schema: &Schema) -> Result<Result<String, String>, CommandError> {
     let (Some(source), Some(key)) = (&schema.spec.schema_from, config_map_of(schema)) else {
         return Ok(Ok(schema.spec.schema.clone()));
     };
-    let forbidden =
-        |_| CliError::Cluster(format!("this account may not get configmap {:?}; grant it that right", key.qualified()));
+    let forbidden = |_| {
+        CommandError::Cluster(format!("this account may not get configmap {:?}; grant it that right", key.qualified()))
+    };
     let config_map = server.config_map(&key).await?.map_err(forbidden)?;
     let config_map = config_map.and_then(|value| serde_json::from_value(value).ok());
     Ok(schema_text(config_map, &source.config_map_key_ref).map(|(text, _)| text).map_err(|error| error.to_string()))

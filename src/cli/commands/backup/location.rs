@@ -20,7 +20,7 @@ use crate::backup::store::series::{MANUAL_WRITER, SUFFIX, Series};
 use crate::cli::output::message_line;
 use crate::ids::set::IdSet;
 use crate::ids::timeline::Record;
-use crate::repository::error::CliError;
+use crate::repository::error::CommandError;
 
 #[derive(clap::Args, Debug)]
 #[command(next_help_heading = "Object store")]
@@ -41,28 +41,28 @@ pub enum Location {
     Prefix(Series),
 }
 
-impl From<StoreError> for CliError {
+impl From<StoreError> for CommandError {
     fn from(error: StoreError) -> Self {
-        CliError::Usage(error.to_string())
+        CommandError::Usage(error.to_string())
     }
 }
 
 impl StoreFlags {
-    pub fn resolve_location(&self, name: &str) -> Result<Location, CliError> {
+    pub fn resolve_location(&self, name: &str) -> Result<Location, CommandError> {
         if name.contains("://") {
             let address = Address { url: name, endpoint: self.endpoint.as_deref(), region: self.region.as_deref() };
             // The URL is not repeated, because it may be refused for holding a password.
             let opened = connect(&address, &Identity::Own, false);
-            let series = Series(opened.map_err(|error| CliError::Usage(format!("cannot use the store: {error}")))?);
+            let series = Series(opened.map_err(|error| CommandError::Usage(format!("cannot use the store: {error}")))?);
             return Ok(if name.ends_with(SUFFIX) { Location::Object(series) } else { Location::Prefix(series) });
         }
         if !Path::new(name).is_dir() {
             return match name.ends_with('/') {
-                true => Err(CliError::for_file(name, "no such directory; create it, or name a file")),
+                true => Err(CommandError::for_file(name, "no such directory; create it, or name a file")),
                 false => Ok(Location::File(name.to_owned())),
             };
         }
-        let store = LocalFileSystem::new_with_prefix(name).map_err(|error| CliError::for_file(name, error))?;
+        let store = LocalFileSystem::new_with_prefix(name).map_err(|error| CommandError::for_file(name, error))?;
         let root = name.trim_end_matches('/').to_owned();
         Ok(Location::Prefix(Series(Opened::new(Arc::new(store.with_fsync(true)), root, Default::default()))))
     }
@@ -81,11 +81,11 @@ pub struct Loaded {
 
 impl Location {
     /// Prints what the user should know about the other backups of a prefix.
-    pub async fn load(&self, selection: Selection<'_>) -> Result<Loaded, CliError> {
+    pub async fn load(&self, selection: Selection<'_>) -> Result<Loaded, CommandError> {
         let (bytes, location) = match self {
             Location::File(name) => {
                 let bytes =
-                    read_backup_file(name)?.ok_or_else(|| CliError::for_file(name, "no such file or directory"))?;
+                    read_backup_file(name)?.ok_or_else(|| CommandError::for_file(name, "no such file or directory"))?;
                 (bytes, name.clone())
             }
             Location::Object(series) => (series.read(&series.0.path).await?, series.prefix()),
@@ -104,7 +104,7 @@ impl Location {
                 });
             }
         };
-        let contents = file::decode(&bytes).map_err(|error| CliError::Usage(format!("{location} {error}")))?;
+        let contents = file::decode(&bytes).map_err(|error| CommandError::Usage(format!("{location} {error}")))?;
         Ok(Loaded {
             contents: contents.with_unrecorded_gaps(),
             location,
@@ -115,10 +115,10 @@ impl Location {
     }
 
     /// The backups that a new one would follow. Fails early if it could not be stored here.
-    pub async fn earlier_backups(&self) -> Result<Followed, CliError> {
+    pub async fn earlier_backups(&self) -> Result<Followed, CommandError> {
         match self {
             Location::File(_) => Ok(Followed::new(None, Arc::default())),
-            Location::Object(series) => Err(CliError::Usage(format!(
+            Location::Object(series) => Err(CommandError::Usage(format!(
                 "--to {} names one object; name a prefix, under which each backup gets its own name",
                 series.prefix()
             ))),
@@ -127,7 +127,7 @@ impl Location {
     }
 
     /// Stores a backup whole or not at all. Returns its location, and false if a prefix had the same content already.
-    pub async fn store_backup(&self, backup: &Backup, earlier: &Followed) -> Result<(String, bool), CliError> {
+    pub async fn store_backup(&self, backup: &Backup, earlier: &Followed) -> Result<(String, bool), CommandError> {
         match self {
             Location::File(name) => replace_backup_file(name, &backup.bytes, earlier).map(|()| (name.clone(), true)),
             Location::Object(series) | Location::Prefix(series) => {
@@ -139,19 +139,19 @@ impl Location {
 }
 
 /// At most one byte more than a backup may have. None if the file does not exist.
-fn read_backup_file(name: &str) -> Result<Option<Vec<u8>>, CliError> {
+fn read_backup_file(name: &str) -> Result<Option<Vec<u8>>, CommandError> {
     let mut bytes = Vec::new();
     match File::open(name).and_then(|file| file.take(MAX_FILE_BYTES as u64 + 1).read_to_end(&mut bytes)) {
         Ok(_) => Ok(Some(bytes)),
         Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
-        Err(error) => Err(CliError::for_file(name, format!("cannot read it: {error}"))),
+        Err(error) => Err(CommandError::for_file(name, format!("cannot read it: {error}"))),
     }
 }
 
 /// Replaces a file only if it is a backup whose ids the new one also has, or declares as deleted.
-fn replace_backup_file(name: &str, bytes: &[u8], followed: &Followed) -> Result<(), CliError> {
+fn replace_backup_file(name: &str, bytes: &[u8], followed: &Followed) -> Result<(), CommandError> {
     let refuse = |why: String| {
-        CliError::for_file(name, format!("{why}, so it is not replaced; name another file, or a directory"))
+        CommandError::for_file(name, format!("{why}, so it is not replaced; name another file, or a directory"))
     };
     // A link is followed, so that its target is replaced.
     let path = &Path::new(name).canonicalize().unwrap_or_else(|_| name.into());
@@ -177,5 +177,5 @@ fn replace_backup_file(name: &str, bytes: &[u8], followed: &Followed) -> Result<
         temporary.persist(path)?;
         File::open(directory)?.sync_all()
     };
-    write().map_err(|error| CliError::for_file(name, format!("cannot write it: {error}")))
+    write().map_err(|error| CommandError::for_file(name, format!("cannot write it: {error}")))
 }

@@ -13,7 +13,7 @@ use crate::ids::timeline::{Fate, Record};
 use crate::reconcile::Connection;
 use crate::reconcile::connection::id_check::compare::observe_backups;
 use crate::registry::archive::model::matches_any;
-use crate::repository::error::CliError;
+use crate::repository::error::CommandError;
 
 /// The value of `--missing`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
@@ -89,7 +89,7 @@ impl Undecided {
     }
 
     /// Keeps the ids that the registry does not account for.
-    pub async fn unaccounted_in(mut self, connection: &Connection) -> Result<Undecided, CliError> {
+    pub async fn unaccounted_in(mut self, connection: &Connection) -> Result<Undecided, CommandError> {
         let records = self.0.iter().map(|missing| &*missing.record);
         let open = unaccounted_ids(connection, records, &Issued::default()).await?;
         self.0.retain(|missing| open.contains(missing.record.held.id()));
@@ -123,7 +123,7 @@ pub async fn unaccounted_ids(
     connection: &Connection,
     records: impl Iterator<Item = &Record>,
     issued: &Issued,
-) -> Result<IdSet, CliError> {
+) -> Result<IdSet, CommandError> {
     let known = records.map(Record::known).collect();
     let entries = account(&observe_backups(connection, known, None).await?, issued);
     Ok(entries.iter().filter(|entry| !entry.state.is_accounted_for()).map(|entry| entry.known.id).collect())

@@ -9,7 +9,7 @@ use crate::backup::restore::plan::{Options, Plan};
 use crate::backup::restore::send::RestoreError;
 use crate::backup::restore::target::{Method, Target};
 use crate::reconcile::Connection;
-use crate::repository::error::CliError;
+use crate::repository::error::CommandError;
 
 pub const EXIT_DONE: u8 = 0;
 pub const EXIT_BLOCKED: u8 = 1;
@@ -60,12 +60,12 @@ fn advice_after_interruption(method: Method) -> &'static str {
     }
 }
 
-pub fn interruption_error(connection: &Connection, error: RestoreError, method: Method) -> CliError {
+pub fn interruption_error(connection: &Connection, error: RestoreError, method: Method) -> CommandError {
     let advice = if matches!(error, RestoreError::Undone(_)) { UNDONE } else { advice_after_interruption(method) };
     let cause = match error {
         RestoreError::Read(error) => read_error(connection, error),
         RestoreError::Failed { failure, .. } if failure.reason == Reason::RegistryUnauthorized => failure.into(),
-        error => CliError::Usage(error.to_string()),
+        error => CommandError::Usage(error.to_string()),
     };
-    CliError::Several(vec![cause, CliError::Usage(format!("the restore is not finished. {advice}"))])
+    CommandError::Several(vec![cause, CommandError::Usage(format!("the restore is not finished. {advice}"))])
 }

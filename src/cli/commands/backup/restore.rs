@@ -25,7 +25,7 @@ use crate::reconcile::Connection;
 use crate::registry::archive::model::matches_any;
 use crate::registry::archive::versions::Scan;
 use crate::registry::products::{Dialect, ImportMethod};
-use crate::repository::error::CliError;
+use crate::repository::error::CommandError;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, clap::ValueEnum)]
 enum RestoreFormat {
@@ -83,9 +83,9 @@ impl RestoreArguments {
     }
 }
 
-pub async fn run(arguments: &RestoreArguments) -> Result<u8, CliError> {
+pub async fn run(arguments: &RestoreArguments) -> Result<u8, CommandError> {
     if arguments.apply && arguments.output == RestoreFormat::Topic {
-        return Err(CliError::Usage("-o topic prints records for you to produce; remove --apply".into()));
+        return Err(CommandError::Usage("-o topic prints records for you to produce; remove --apply".into()));
     }
     let selection = Selection { decision: arguments.missing, ids: &arguments.id, patterns: &arguments.subject };
     let backup = match &arguments.backup {
@@ -133,7 +133,7 @@ pub async fn run(arguments: &RestoreArguments) -> Result<u8, CliError> {
     let doubt =
         target.dialect.import.doubt.filter(|_| !connection.is_product_certain() && target.has_deleted_versions());
     if let Some(doubt) = doubt.filter(|_| arguments.apply) {
-        return Err(CliError::Usage(doubt.to_owned()));
+        return Err(CommandError::Usage(doubt.to_owned()));
     }
     if arguments.apply && undecided.is_empty() {
         protect_and_read(&writer, scan, &wanted, &mut target, options).await.map_err(|error| match error {
@@ -211,7 +211,7 @@ pub async fn run(arguments: &RestoreArguments) -> Result<u8, CliError> {
 }
 
 /// Refuses a registry that would store the schemas under other ids.
-fn choose_method(dialect: Dialect, format: RestoreFormat) -> Result<Method, CliError> {
+fn choose_method(dialect: Dialect, format: RestoreFormat) -> Result<Method, CommandError> {
     let method = match (format, dialect.import.method) {
         (RestoreFormat::Topic, _) if dialect.import.accepts_topic_records => Ok(Method::Topic),
         (RestoreFormat::Topic, _) => Err("-o topic prints records for Karapace only; remove it"),
@@ -219,13 +219,13 @@ fn choose_method(dialect: Dialect, format: RestoreFormat) -> Result<Method, CliE
         (_, Ok(ImportMethod::Native)) => Ok(Method::Native),
         (_, Err(why)) => Err(why),
     };
-    method.map_err(|why| CliError::Usage(why.to_owned()))
+    method.map_err(|why| CommandError::Usage(why.to_owned()))
 }
 
 /// A restore could neither read back nor put back a mode that the registry hides.
-async fn expect_visible_modes(connection: &Connection) -> Result<(), CliError> {
+async fn expect_visible_modes(connection: &Connection) -> Result<(), CommandError> {
     match connection.reader().hides_modes().await.map_err(|error| connection.describe(&error))? {
-        true => Err(CliError::Usage(
+        true => Err(CommandError::Usage(
             "this registry hides the modes of its subjects while its global mode is READONLY_OVERRIDE; set that to READONLY, and run this again".into(),
         )),
         false => Ok(()),
@@ -237,7 +237,7 @@ fn select_versions(
     mut all: RecordedVersions,
     undecided: &Undecided,
     arguments: &RestoreArguments,
-) -> Result<RecordedVersions, CliError> {
+) -> Result<RecordedVersions, CommandError> {
     let (ids, patterns) = (&arguments.id, &arguments.subject);
     if !arguments.selects_part_of_backup() {
         return Ok(all);
@@ -248,11 +248,11 @@ fn select_versions(
     let known: Vec<_> = restorable.chain(skipped).chain(in_older_backups).collect();
     if let Some(id) = ids.iter().find(|id| known.iter().all(|(known, _)| known != *id)) {
         let advice = if arguments.cluster { "restore it from a backup" } else { "try an older backup" };
-        return Err(CliError::Usage(format!("there is no version with id {id} to restore; {advice}")));
+        return Err(CommandError::Usage(format!("there is no version with id {id} to restore; {advice}")));
     }
     let is_matched = |pattern: &[String]| known.iter().any(|(_, subject)| matches_any(pattern, subject));
     if let Some(pattern) = patterns.chunks(1).find(|pattern| !is_matched(pattern)) {
-        return Err(CliError::Usage(format!("there is no subject to restore that matches {:?}", pattern.concat())));
+        return Err(CommandError::Usage(format!("there is no subject to restore that matches {:?}", pattern.concat())));
     }
     all.skipped.retain(|skipped| ids.contains(&skipped.id) || matches_any(patterns, &skipped.subject));
     Ok(RecordedVersions { contents: all.contents.select(ids, patterns), ..all })

@@ -11,7 +11,7 @@ use crate::gate::progress::progress_bar;
 use crate::reconcile::Connection;
 use crate::registry::RegistryError;
 use crate::registry::archive::versions::ReadError;
-use crate::repository::error::CliError;
+use crate::repository::error::CommandError;
 
 /// The number of concurrent requests.
 pub const CONCURRENT_REQUESTS: usize = 8;
@@ -57,7 +57,7 @@ impl TextReport {
     }
 }
 
-pub fn print(format: Format, text: &TextReport, json: &Value) -> Result<(), CliError> {
+pub fn print(format: Format, text: &TextReport, json: &Value) -> Result<(), CommandError> {
     match format {
         Format::Text => Ok(output::print(text.as_str())?),
         Format::Json => Ok(output::print(&escape_controls_in_json(&format!("{json:#}\n")))?),
@@ -103,16 +103,16 @@ impl ProgressCounter {
     }
 }
 
-pub fn read_error(connection: &Connection, error: ReadError) -> CliError {
+pub fn read_error(connection: &Connection, error: ReadError) -> CommandError {
     match error {
-        ReadError::Registry(RegistryError::SubjectRefused { host, subject, why }) => CliError::Usage(format!(
+        ReadError::Registry(RegistryError::SubjectRefused { host, subject, why }) => CommandError::Usage(format!(
             "{host} rejects the subject name {subject} ({why}); use a URL without a gateway that rejects such paths"
         )),
-        ReadError::Registry(RegistryError::Forbidden { host, status, message }) => CliError::Usage(format!(
+        ReadError::Registry(RegistryError::Forbidden { host, status, message }) => CommandError::Usage(format!(
             "{host} denied access ({status}) {message}; the account must be able to list subjects and contexts, and to read \
              every version, config and mode"
         )),
         ReadError::Registry(error) => connection.describe(&error).into(),
-        error => CliError::Usage(error.to_string()),
+        error => CommandError::Usage(error.to_string()),
     }
 }

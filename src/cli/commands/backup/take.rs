@@ -17,7 +17,7 @@ use crate::reconcile::Connection;
 use crate::reconcile::connection::findings::Findings;
 use crate::reconcile::connection::id_check::compare::observe_backups;
 use crate::registry::archive::versions::Scan;
-use crate::repository::error::CliError;
+use crate::repository::error::CommandError;
 
 #[derive(clap::Args, Debug)]
 pub struct BackupArguments {
@@ -39,7 +39,7 @@ pub struct BackupArguments {
     connection: RegistryFlags,
 }
 
-pub async fn run(arguments: &BackupArguments) -> Result<u8, CliError> {
+pub async fn run(arguments: &BackupArguments) -> Result<u8, CommandError> {
     let destination = arguments.store.resolve_location(&arguments.to)?;
     let session = arguments.connection.connect().await?.session;
     let earlier = destination.earlier_backups().await?;
@@ -53,7 +53,7 @@ pub async fn run(arguments: &BackupArguments) -> Result<u8, CliError> {
     counter.clear();
     let mut captured = captured.map_err(|error| read_error(&session.connection, error))?;
     if only.is_some() && captured.summary.versions == 0 {
-        return Err(CliError::Usage("no subject of the registry matches --subject".into()));
+        return Err(CommandError::Usage("no subject of the registry matches --subject".into()));
     }
     let given_up = arguments.deleted_ids.clone().unwrap_or_default();
     let findings = match only {
@@ -97,7 +97,7 @@ async fn account_for_earlier_ids(
     earlier: &Timeline,
     captured: &Captured,
     given_up: &IdSet,
-) -> Result<Findings, CliError> {
+) -> Result<Findings, CommandError> {
     let is_after_loss = earlier.was_restored_since(&captured.snapshot);
     let known = earlier.known().filter(|known| !given_up.contains(known.id));
     let known = known.map(|known| if is_after_loss { known.after_loss() } else { known }).collect();

@@ -14,7 +14,7 @@ use crate::backup::restore::target::Method;
 use crate::cli::connect::RegistryFlags;
 use crate::ids::account::Issued;
 use crate::registry::archive::versions::Scan;
-use crate::repository::error::CliError;
+use crate::repository::error::CommandError;
 
 #[derive(clap::Args, Debug)]
 pub struct VerifyArguments {
@@ -32,7 +32,7 @@ pub struct VerifyArguments {
     connection: RegistryFlags,
 }
 
-pub async fn run(arguments: &VerifyArguments) -> Result<u8, CliError> {
+pub async fn run(arguments: &VerifyArguments) -> Result<u8, CommandError> {
     let selection = Selection { decision: arguments.missing, ..Selection::default() };
     let source = arguments.store.resolve_location(&arguments.backup)?;
     let Loaded { contents, location, undecided, is_newest_damaged, unlisted } = source.load(selection).await?;

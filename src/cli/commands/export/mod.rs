@@ -19,7 +19,7 @@ use crate::reconcile::settings::found;
 use crate::registry::admin::{Scope, Section};
 use crate::registry::settings::Settings;
 use crate::registry::{Stored, StoredReference};
-use crate::repository::error::CliError;
+use crate::repository::error::CommandError;
 use crate::repository::formats::validate::{API_VERSION, Validator, remove_null_fields};
 use crate::repository::project::resource_name;
 use crate::schema::{CanonicalForm, Subject, Version};
@@ -57,7 +57,7 @@ struct ExportedSubject {
     settings: Settings,
 }
 
-pub async fn run(arguments: &ExportArguments) -> Result<u8, CliError> {
+pub async fn run(arguments: &ExportArguments) -> Result<u8, CommandError> {
     let (all, mut skipped) = read_all_subjects(&arguments.connection.connect().await?.session, arguments).await?;
     let versions: HashMap<_, _> =
         all.iter().map(|exported| (exported.subject.as_str(), exported.latest.version)).collect();
@@ -82,9 +82,9 @@ pub async fn run(arguments: &ExportArguments) -> Result<u8, CliError> {
         let refuse = |(path, loss): (&PathBuf, Option<String>)| {
             let loss = loss.map(|loss| format!(", which would discard {loss}")).unwrap_or_default();
             let why = format!("exists with other content, so nothing was written; add --force to overwrite it{loss}");
-            CliError::for_file(path, why)
+            CommandError::for_file(path, why)
         };
-        return Err(CliError::Several(changed.into_iter().map(refuse).collect()));
+        return Err(CommandError::Several(changed.into_iter().map(refuse).collect()));
     }
     texts.iter().try_for_each(|(path, text)| files::write_atomically(path, text))?;
     for (path, loss) in changed.iter().filter_map(|(path, loss)| Some((path.display(), loss.as_ref()?))) {
@@ -99,15 +99,15 @@ pub async fn run(arguments: &ExportArguments) -> Result<u8, CliError> {
 async fn read_all_subjects(
     session: &Session,
     arguments: &ExportArguments,
-) -> Result<(Vec<ExportedSubject>, Vec<String>), CliError> {
-    let mut names = session.connection.subjects().await?.ok_or_else(CliError::truncated_subject_list)?;
+) -> Result<(Vec<ExportedSubject>, Vec<String>), CommandError> {
+    let mut names = session.connection.subjects().await?.ok_or_else(CommandError::truncated_subject_list)?;
     let total = names.len();
     let matches =
         |patterns: &[String], name: &str| patterns.iter().any(|pattern| WildMatch::new(pattern).matches(name));
     names.retain(|name| matches(&arguments.subject, name) && !matches(&arguments.exclude, name));
     if names.is_empty() && total > 0 {
         let apart = if arguments.exclude.is_empty() { "" } else { ", apart from those of --exclude" };
-        return Err(CliError::Usage(format!("none of the registry's {total} subjects matches --subject{apart}")));
+        return Err(CommandError::Usage(format!("none of the registry's {total} subjects matches --subject{apart}")));
     }
     let (bar, mut all, mut skipped) = (progress_bar(names.len()), Vec::new(), Vec::new());
     let mut results = stream::iter(&names).map(async |name| (name, read_subject(session, name).await)).buffered(16);

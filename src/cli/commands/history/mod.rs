@@ -12,7 +12,7 @@ use crate::cli::values;
 use crate::compat::assess::Versions;
 use crate::compat::model::profile::{CONFLUENT_8_3, Profile};
 use crate::reconcile::history::{self, History};
-use crate::repository::error::CliError;
+use crate::repository::error::CommandError;
 use crate::repository::inventory::Inventory;
 use crate::repository::inventory::reader::FileClassifier;
 use crate::repository::past::lineage::{self, HistoryDepth, HistorySearch};
@@ -53,11 +53,11 @@ pub struct HistoryArguments {
     connection: RegistryFlags,
 }
 
-pub async fn run(arguments: &HistoryArguments) -> Result<u8, CliError> {
+pub async fn run(arguments: &HistoryArguments) -> Result<u8, CommandError> {
     let SubjectHistory { history, descriptions, total, detected } =
         if arguments.connection.registry.is_some() { from_registry(arguments).await? } else { from_git(arguments)? };
     let Some(newest) = history.numbers().pop() else {
-        return Err(CliError::Usage(format!("{:?} has no versions", arguments.target)));
+        return Err(CommandError::Usage(format!("{:?} has no versions", arguments.target)));
     };
     let known = Some(detected)
         .filter(|profile| history.stored(newest).is_some_and(|stored| profile.judges(stored.schema_type)));
@@ -85,8 +85,8 @@ struct SubjectHistory {
     detected: &'static Profile,
 }
 
-async fn from_registry(arguments: &HistoryArguments) -> Result<SubjectHistory, CliError> {
-    let subject = Subject::parse(&arguments.target).map_err(|error| CliError::Usage(error.to_string()))?;
+async fn from_registry(arguments: &HistoryArguments) -> Result<SubjectHistory, CommandError> {
+    let subject = Subject::parse(&arguments.target).map_err(|error| CommandError::Usage(error.to_string()))?;
     let session = arguments.connection.connect().await?.session;
     let all = session.connection.versions(&subject).await?;
     let history = history::read_listed(
@@ -101,10 +101,10 @@ async fn from_registry(arguments: &HistoryArguments) -> Result<SubjectHistory, C
     Ok(SubjectHistory { history, descriptions: Vec::new(), total: all.len(), detected })
 }
 
-fn from_git(arguments: &HistoryArguments) -> Result<SubjectHistory, CliError> {
+fn from_git(arguments: &HistoryArguments) -> Result<SubjectHistory, CommandError> {
     let file = Path::new(&arguments.target);
     if !file.is_file() {
-        return Err(CliError::for_file(file, "no such file; for a subject, add --registry URL"));
+        return Err(CommandError::for_file(file, "no such file; for a subject, add --registry URL"));
     }
     let (disk, mut reader) = (Disk::default(), FileClassifier::default());
     let scope = Scope::new(&[&arguments.include[..], &[file.to_owned()]].concat(), None)?;
@@ -121,16 +121,16 @@ fn from_git(arguments: &HistoryArguments) -> Result<SubjectHistory, CliError> {
                 format!("has {} matching Schemas; select one with --subject: {}", found.len(), subjects.join(", "))
             }
         };
-        return Err(CliError::for_file(file, why));
+        return Err(CommandError::for_file(file, why));
     };
     let incomplete =
-        |why: String| CliError::for_file(file, format!("{why} (-I DIR adds the files that it references)"));
+        |why: String| CommandError::for_file(file, format!("{why} (-I DIR adds the files that it references)"));
     let snapshot = placed.catalog.snapshot(&placed.resource, schema).map_err(|error| incomplete(error.to_string()))?;
     snapshot.parse(Reading::New, &CONFLUENT_8_3).map_err(|error| incomplete(error.to_string()))?;
 
     let top = git::repository_root(placed.path())?;
     if git::is_shallow(&top) {
-        return Err(CliError::Git(SHALLOW_CLONE_ERROR.into()));
+        return Err(CommandError::Git(SHALLOW_CLONE_ERROR.into()));
     }
     let hash = git::resolve_revision(&top, &arguments.rev)?;
     let commit = Commit::open(&top, hash.as_deref())?;

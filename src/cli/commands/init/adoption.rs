@@ -10,7 +10,7 @@ use crate::api::{Level, SchemaType};
 use crate::cli::connect::RegistryFlags;
 use crate::gate::remote::block_on;
 use crate::registry::StoredReference;
-use crate::repository::error::CliError;
+use crate::repository::error::CommandError;
 use crate::repository::project::{RuleReference, names_a_subject};
 use crate::schema::protobuf::is_built_in_file;
 
@@ -33,7 +33,7 @@ pub struct Adoption {
 }
 
 impl Adoption {
-    pub fn find(source: &RegistrySource<'_>, files: Vec<SchemaFile>) -> Result<Adoption, CliError> {
+    pub fn find(source: &RegistrySource<'_>, files: Vec<SchemaFile>) -> Result<Adoption, CommandError> {
         let registered = block_on(async {
             registered::read(&source.flags.connect().await?.session, source.patterns, &files).await
         })?;
@@ -44,7 +44,7 @@ impl Adoption {
                     "; {subject:?} looks like a subject of Kafka Streams, and counts only if --subject names it exactly"
                 )
             });
-            return Err(CliError::Usage(format!(
+            return Err(CommandError::Usage(format!(
                 "none of the {} schema files has the content of a version in the registry's {} selected subjects; check \
                  --registry and --subject, or run init without them{of_streams}",
                 files.len(),

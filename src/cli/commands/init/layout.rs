@@ -12,7 +12,7 @@ use super::survey::{ExistingResources, File, relative_path_text, schema_files, s
 use super::unrelated;
 use crate::api::{Level, SchemaType};
 use crate::repository::environments::suggestion::{self, Suggestion};
-use crate::repository::error::CliError;
+use crate::repository::error::CommandError;
 use crate::repository::formats::source::extension;
 use crate::repository::paths;
 use crate::repository::project::FILE_NAME;
@@ -129,7 +129,7 @@ impl SourceCriteria<'_> {
 }
 
 impl Layout {
-    pub fn inspect(top: &Path, registry: Option<&RegistrySource<'_>>) -> Result<Layout, CliError> {
+    pub fn inspect(top: &Path, registry: Option<&RegistrySource<'_>>) -> Result<Layout, CommandError> {
         let disk = Disk::default();
         let mut listing = disk.list(top)?;
         listing.retain(|path, entry| entry.omission.is_none() && !is_hidden(path, top));

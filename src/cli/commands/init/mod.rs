@@ -20,7 +20,7 @@ use self::adoption::{Adoption, RegistrySource};
 use self::layout::Layout;
 use crate::cli::connect::RegistryFlags;
 use crate::cli::output::{self, message_line};
-use crate::repository::error::CliError;
+use crate::repository::error::CommandError;
 use crate::repository::paths;
 use crate::repository::project::FILE_NAME;
 use crate::repository::scope::Scope;
@@ -42,14 +42,14 @@ pub struct InitArguments {
     connection: RegistryFlags,
 }
 
-pub fn run(arguments: &InitArguments) -> Result<u8, CliError> {
+pub fn run(arguments: &InitArguments) -> Result<u8, CommandError> {
     let directory = paths::absolute(&arguments.directory);
     let (file, place) = (directory.join(FILE_NAME), paths::display(&directory));
     let name = paths::display(&file);
     if !directory.is_dir() {
-        return Err(CliError::for_file(&arguments.directory, "is not a directory"));
+        return Err(CommandError::for_file(&arguments.directory, "is not a directory"));
     } else if file.symlink_metadata().is_ok() {
-        return Err(CliError::for_file(&name, "exists already; edit it, or move it away to start again"));
+        return Err(CommandError::for_file(&name, "exists already; edit it, or move it away to start again"));
     }
     Scope { paths: vec![directory.clone()], ..Scope::default() }
         .refuse_misnamed_file(&Disk::default(), &Listing::new())?;
@@ -57,7 +57,7 @@ pub fn run(arguments: &InitArguments) -> Result<u8, CliError> {
     let layout = Layout::inspect(&directory, arguments.connection.registry.as_ref().map(|_| &registry))?;
     let created = std::fs::File::create_new(&file)
         .and_then(|mut created| created.write_all(template::render_project_file(&layout, &directory).as_bytes()));
-    created.map_err(|error| CliError::for_file(&name, format!("cannot write it: {error}")))?;
+    created.map_err(|error| CommandError::for_file(&name, format!("cannot write it: {error}")))?;
 
     let mut lines = vec![format!("Wrote {name}.")];
     lines.extend(layout.roots.iter().map(|root| format!("  {}: {}", root.path, root.description)));

@@ -15,7 +15,7 @@ use crate::reconcile::schema::references_of;
 use crate::reconcile::{Connection, Result as RegistryResult, Session};
 use crate::registry::archive::model::matches_any;
 use crate::registry::{Candidate, Lookup, Stored, StoredReference, Submission};
-use crate::repository::error::CliError;
+use crate::repository::error::CommandError;
 use crate::schema::spelling::depends_on_normalization;
 use crate::schema::{CanonicalForm, Subject, Version};
 
@@ -30,9 +30,9 @@ pub struct Registered {
 }
 
 /// Reads the subjects that match one of `patterns`, and compares them with `files`.
-pub async fn read(session: &Session, patterns: &[String], files: &[SchemaFile]) -> Result<Registered, CliError> {
+pub async fn read(session: &Session, patterns: &[String], files: &[SchemaFile]) -> Result<Registered, CommandError> {
     let connection = &session.connection;
-    let mut names = connection.subjects().await?.ok_or_else(CliError::truncated_subject_list)?;
+    let mut names = connection.subjects().await?.ok_or_else(CommandError::truncated_subject_list)?;
     names.retain(|name| matches_any(patterns, name));
     let is_asked_for = |name: &String| {
         patterns.contains(name) || files.iter().any(|file| file.path.file_stem().is_some_and(|stem| stem == &**name))
@@ -109,10 +109,10 @@ async fn read_subject(
     session: &Session,
     name: &str,
     index: &FileIndex<'_>,
-) -> Result<Option<(RegisteredSubject, HashMap<usize, Version>)>, CliError> {
+) -> Result<Option<(RegisteredSubject, HashMap<usize, Version>)>, CommandError> {
     let connection = &session.connection;
     let name =
-        Subject::parse(name).map_err(|error| CliError::Usage(format!("{error}; leave it out with --subject")))?;
+        Subject::parse(name).map_err(|error| CommandError::Usage(format!("{error}; leave it out with --subject")))?;
     let Some(latest) = connection.latest(&name).await? else { return Ok(None) };
     let mut subject = RegisteredSubject {
         name: name.to_string(),

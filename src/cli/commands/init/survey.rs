@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
 use super::matching::SchemaFile;
-use crate::repository::error::CliError;
+use crate::repository::error::CommandError;
 use crate::repository::formats::file_names::is_candidate;
 use crate::repository::formats::plain::SchemaBody;
 use crate::repository::formats::source::extension;
@@ -104,7 +104,7 @@ pub fn schema_files(disk: &Disk, listing: &Listing, top: &Path) -> Vec<File> {
 }
 
 /// The readable files, with an Avro IDL file replaced by the schemas that it compiles to.
-pub fn schemas_in(disk: &Disk, top: &Path, files: &[File]) -> Result<Vec<SchemaFile>, CliError> {
+pub fn schemas_in(disk: &Disk, top: &Path, files: &[File]) -> Result<Vec<SchemaFile>, CommandError> {
     let readable = files.iter().filter_map(|File { path, body }| {
         Some(SchemaFile { path: path.clone(), name: relative_path_text(path, top), body: body.clone()? })
     });

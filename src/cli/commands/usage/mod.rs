@@ -12,7 +12,7 @@ use crate::cli::connect::ClusterFlags;
 use crate::cli::connect::RegistryFlags;
 use crate::cli::output::{self, files};
 use crate::reconcile::consumer::source::Source;
-use crate::repository::error::CliError;
+use crate::repository::error::CommandError;
 use crate::repository::formats::document::KINDS;
 use crate::repository::formats::validate::Validator;
 use crate::repository::inventory::reader::FileClassifier;
@@ -55,8 +55,8 @@ enum Format {
     Json,
 }
 
-pub async fn run(arguments: &UsageArguments) -> Result<u8, CliError> {
-    let subject = Subject::parse(&arguments.subject).map_err(|error| CliError::Usage(error.to_string()))?;
+pub async fn run(arguments: &UsageArguments) -> Result<u8, CommandError> {
+    let subject = Subject::parse(&arguments.subject).map_err(|error| CommandError::Usage(error.to_string()))?;
     let name = subject.without_default_context();
     let (revision, mut notes) = arguments.read_input(name).await?;
     let catalog = &*revision.sets[0].catalog;
@@ -77,9 +77,11 @@ pub async fn run(arguments: &UsageArguments) -> Result<u8, CliError> {
             }));
             (Source::stored(&snapshot.stored, snapshot.references.clone()), schema.document.file_name().to_owned())
         }
-        (None, Some((_, schema)), Some(Err(why))) => return Err(CliError::for_file(schema.document.file_name(), why)),
+        (None, Some((_, schema)), Some(Err(why))) => {
+            return Err(CommandError::for_file(schema.document.file_name(), why));
+        }
         _ => {
-            return Err(CliError::Usage(format!(
+            return Err(CommandError::Usage(format!(
                 "found no Schema for subject {name:?}; check the name, which includes its context, or add {}",
                 if arguments.cluster.cluster { "--registry" } else { "its path, --cluster or --registry" }
             )));
@@ -121,7 +123,7 @@ pub async fn run(arguments: &UsageArguments) -> Result<u8, CliError> {
         );
     }
     let table = Table::new(name, (&writer, origin), &columns, notes)
-        .map_err(|why| CliError::Usage(format!("cannot read the schema of subject {name:?}: {why}")))?;
+        .map_err(|why| CommandError::Usage(format!("cannot read the schema of subject {name:?}: {why}")))?;
     if let Some(file) = &arguments.html {
         files::write_page(file, include_str!("page.html"), &table)?;
     }
@@ -133,7 +135,7 @@ pub async fn run(arguments: &UsageArguments) -> Result<u8, CliError> {
 }
 
 impl UsageArguments {
-    async fn read_input(&self, subject: &str) -> Result<(Revision, Vec<String>), CliError> {
+    async fn read_input(&self, subject: &str) -> Result<(Revision, Vec<String>), CommandError> {
         let (here, mut notes) = ([PathBuf::from(".")], Vec::new());
         let paths = if self.paths.is_empty() && !self.cluster.cluster { &here[..] } else { &self.paths };
         let mut inventory = match paths.is_empty() {
@@ -161,7 +163,7 @@ impl UsageArguments {
 }
 
 /// Rejects invalid consumers, because a typo, even in the kind, would make their fields look unread.
-fn validate_consumers(resources: &[Rc<Resource>]) -> Result<(), CliError> {
+fn validate_consumers(resources: &[Rc<Resource>]) -> Result<(), CommandError> {
     let mut validator = Validator::new();
     let may_be_consumer =
         |resource: &&Rc<Resource>| resource.kind == "SchemaConsumer" || !KINDS.contains(&&*resource.kind);
@@ -173,7 +175,7 @@ fn validate_consumers(resources: &[Rc<Resource>]) -> Result<(), CliError> {
 fn producer_schema<'a>(
     revision: &'a Revision,
     subject: &str,
-) -> Result<Option<(&'a Catalog, &'a Rc<Resource>)>, CliError> {
+) -> Result<Option<(&'a Catalog, &'a Rc<Resource>)>, CommandError> {
     let main = &*revision.sets[0].catalog;
     let mut all: Vec<_> =
         revision.schemas_of_subject(subject).map(|placed| (&*placed.catalog, &placed.resource)).collect();
@@ -188,7 +190,7 @@ fn producer_schema<'a>(
         (schema.source.role == Role::Cluster) == (first.source.role == Role::Cluster) && !schema.is_outside_project()
     };
     match all.iter().find(|(_, schema)| is_rival(schema) && catalog.reach_same_registry(first, schema) != Some(true)) {
-        Some((_, other)) => Err(CliError::Usage(format!(
+        Some((_, other)) => Err(CommandError::Usage(format!(
             "subject {subject:?} is in several registries ({} and {}); select one with --registry-name, or name the path of its Schema",
             first.document.file_name(),
             other.document.file_name()

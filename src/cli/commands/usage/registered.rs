@@ -7,17 +7,17 @@ use crate::reconcile::consumer::source::Source;
 use crate::reconcile::history::references;
 use crate::reconcile::schema::references::pinned_version;
 use crate::registry::{Stored, StoredReference};
-use crate::repository::error::CliError;
+use crate::repository::error::CommandError;
 use crate::repository::resources::catalog::Catalog;
 use crate::repository::resources::resource::Resource;
 use crate::schema::{CanonicalForm, Reading, Subject, Version};
 
 /// The subject's latest version, and its name.
-pub async fn fetch_latest_version(subject: &Subject, session: &Session) -> Result<(Source, String), CliError> {
-    let missing = || CliError::Usage(format!("the registry has no subject {:?}", subject.as_str()));
+pub async fn fetch_latest_version(subject: &Subject, session: &Session) -> Result<(Source, String), CommandError> {
+    let missing = || CommandError::Usage(format!("the registry has no subject {:?}", subject.as_str()));
     let stored = session.connection.latest(subject).await?.ok_or_else(missing)?;
     Ok((
-        source_with_registered_references(&stored, session).await?.map_err(CliError::Usage)?,
+        source_with_registered_references(&stored, session).await?.map_err(CommandError::Usage)?,
         format!("version {}", stored.version),
     ))
 }
@@ -28,7 +28,7 @@ pub async fn fetch_reader_schema(
     resource: &Rc<Resource>,
     subject: &Subject,
     session: &Session,
-) -> Result<Result<Source, String>, CliError> {
+) -> Result<Result<Source, String>, CommandError> {
     if let Some(number) = resource.consumer().and_then(|consumer| consumer.spec.version) {
         return match session.connection.version(subject, Version::new(number.into()).unwrap_or(Version::FIRST)).await? {
             Some(stored) => source_with_registered_references(&stored, session).await,
@@ -77,7 +77,7 @@ fn consumer_with_references(catalog: &Catalog, resource: &Rc<Resource>) -> Resul
 async fn source_with_registered_references(
     stored: &Stored,
     session: &Session,
-) -> Result<Result<Source, String>, CliError> {
+) -> Result<Result<Source, String>, CommandError> {
     let all = references::resolve(&stored.subject, &stored.references, &session.connection, None).await?;
     Ok(all.map(|references| Source::stored(stored, references)).map_err(|why| why.to_string()))
 }
