@@ -3,6 +3,7 @@
 use std::cell::OnceCell;
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::path::{Path, PathBuf};
+use std::rc::Rc;
 
 use crate::api::Reason;
 use crate::gate::check::units::ReviewUnit;
@@ -12,6 +13,7 @@ use crate::repository::past::ancestry::Ancestry;
 use crate::repository::past::lineage::{HistoryDepth, Version};
 use crate::repository::past::revision::{PlacedSchema, Revision, RevisionPair};
 use crate::repository::paths;
+use crate::repository::project::Project;
 use crate::repository::resources::resource::Role;
 use crate::repository::tree::git;
 
@@ -154,8 +156,17 @@ impl<'a> Earlier<'a> {
                 false => Ok(EarlierSubjects::Known(BTreeMap::new())),
             };
         };
-        let mut subjects =
-            subjects_in(missing, &ancestry.versions(&commit, &self.unit.head, missing, HistoryDepth::Latest)?);
+        let mut lines = ancestry.versions(&commit, &self.unit.head, missing, HistoryDepth::Latest)?;
+        for (placed, line) in missing.iter().zip(&mut lines) {
+            // Commits from before the project file are read with today's rules, so they seem to have today's subjects.
+            if let Some(project) = &placed.resource.source.project
+                && line.iter().any(|version| is_named_by(project, version))
+                && ancestry.has_file(&commit, &project.file)?
+            {
+                line.retain(|version| !is_named_by(project, version));
+            }
+        }
+        let mut subjects = subjects_in(missing, &lines);
         if self.unit.environment.is_none() {
             // A command that names only the new files must notice a wipe too.
             let around = ancestry.revision_around(&commit, directories.into_iter().map(Path::to_owned).collect())?;
@@ -208,6 +219,14 @@ fn unreadable_history(why: &str) -> CommandError {
         "this checkout may be behind, and git history cannot be read ({why}); correct that, or name the last applied \
          files with --against"
     ))
+}
+
+/// Whether an earlier version has its subject only from a rule of the working tree's `project`.
+fn is_named_by(project: &Rc<Project>, version: &Version) -> bool {
+    let source = &version.placed.resource.source;
+    let has_own_name =
+        source.has_default_subject || source.path.file_stem().is_some_and(|stem| *stem == *version.placed.subject);
+    !has_own_name && source.project.as_ref().is_some_and(|used| Rc::ptr_eq(used, project))
 }
 
 /// The subjects of those Schemas that have an earlier version, each with its revision.

@@ -8,6 +8,7 @@ use super::loader::Loader;
 use super::revision::{PlacedSchema, Revision, RevisionPair};
 use crate::repository::error::CommandError;
 use crate::repository::scope::Scope;
+use crate::repository::tree::Tree;
 use crate::repository::tree::commit::Commit;
 use crate::repository::tree::git;
 
@@ -69,6 +70,10 @@ impl Ancestry {
 
     pub fn revision(&self, hash: &str) -> Result<Revision, CommandError> {
         self.loader.load(&Commit::open(&self.top, Some(hash))?)
+    }
+
+    pub fn has_file(&self, hash: &str, file: &Path) -> Result<bool, CommandError> {
+        Ok(Commit::open(&self.top, Some(hash))?.has_file(file))
     }
 
     /// Like [`revision`](Self::revision), with everything in these directories and their projects.

@@ -90,3 +90,28 @@ async fn wipe_is_not_passed_for_a_part_of_the_repository(#[case] path: &str, #[c
 
     assert!(output.code == 2 && output.stderr.contains(message), "{}{}", output.stdout, output.stderr);
 }
+
+#[tokio::test]
+async fn a_rule_for_a_file_that_is_older_than_the_project_names_a_subject_only_from_its_commit_on() {
+    let setting = Setting::new().await;
+    for fields in [A, B] {
+        setting.workspace.write("schemas/Order.avsc", record("Order", fields));
+        setting.workspace.commit();
+    }
+    let commit_rules = |subjects: &[&str]| {
+        let rules: Vec<_> =
+            subjects.iter().map(|subject| format!("{{files: Order.avsc, subject: {subject}}}")).collect();
+        setting.workspace.write("registrar.yaml", format!("include: [schemas]\nrules: [{}]", rules.join(", ")));
+        setting.workspace.commit();
+    };
+    commit_rules(&["orders-value"]);
+    setting.apply("--new-registry", 0, "registered").await;
+    let before = setting.fake.backup();
+
+    commit_rules(&["orders-value", "retries-value"]);
+    setting.apply("", 0, "1 new").await;
+
+    setting.workspace.commit();
+    setting.fake.restore(before);
+    setting.apply_without_writes("", 2, r#"lacks subject "retries-value""#).await;
+}
