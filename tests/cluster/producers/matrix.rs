@@ -171,12 +171,14 @@ async fn adoption(row: &Row, project: &mut Project) {
         registering.with(LOOK_UP)
     };
 
+    project.workspace.commit();
     let printed = project.run("init", "parcels-value, version 1").await;
+    assert!(printed.contains("must keep the settings that registered it"), "{printed}");
     let settings = project.workspace.read("registrar.yaml");
     assert!(!settings.contains("changelog"), "{settings}");
     project.workspace.commit();
-    if printed.contains("apply --adopt") {
-        project.run("apply --adopt", "registered: version 2").await;
+    if let Some((_, rest)) = printed.split_once("Run schema-registrar ") {
+        project.run(rest.split(" --registry").next().expect("a command"), "registered: version 2").await;
     } else {
         assert!(!project.run("apply", "unchanged").await.contains("registered:"));
     }

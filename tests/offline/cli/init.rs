@@ -104,3 +104,12 @@ async fn init_suggests_the_default_branch_of_the_remote() {
     workspace.git("symbolic-ref refs/remotes/origin/HEAD refs/remotes/origin/master");
     workspace.expect("init", 0, "--against-git origin/master ").await;
 }
+
+#[tokio::test]
+async fn files_that_are_too_many_for_a_rule_each_are_counted() {
+    let repository = committed(&[("schemas/orders-value.avsc", &avro(GOOD))]);
+    for number in 0..60 {
+        repository.write(&format!("schemas/m{number}.proto"), format!("syntax = \"proto3\"; message M{number} {{}}"));
+    }
+    repository.expect("init", 0, "Files without a subject: 60. apply refuses").await;
+}

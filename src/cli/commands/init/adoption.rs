@@ -85,9 +85,21 @@ impl Adoption {
         !has(Normalization::Off) && (has(Normalization::On) || format == SchemaType::Protobuf)
     }
 
-    /// Whether some file is registered only as the text of its generated class.
-    pub fn needs_new_versions(&self) -> bool {
-        self.sources().any(|(found, subject)| subject.generated_from.contains(&found.file))
+    /// The step for files that are registered only as the text of their generated classes.
+    pub fn first_apply(&self) -> Option<String> {
+        if !self.sources().any(|(found, subject)| subject.generated_from.contains(&found.file)) {
+            return None;
+        }
+        let has_inlined_files = self.placements.iter().any(|placement| matches!(placement, Placement::Used));
+        let (flag, reason) = if has_inlined_files {
+            (" --new-registry", " The second flag confirms that the inlined types never had subjects.")
+        } else {
+            ("", "")
+        };
+        Some(format!(
+            "Run schema-registrar apply --adopt{flag} --registry URL once, to register the files' own texts, also if \
+             you use the operator.{reason}"
+        ))
     }
 
     /// The level that subjects inherit, unless `check` assumes it anyway.
@@ -162,7 +174,7 @@ impl Adoption {
                 Placement::Misnamed(subject) => format!("left out; {}, and include it", resemblance(subject)),
                 Placement::Used => "another file uses it, so apply would register it".to_owned(),
                 Placement::Unregistered => {
-                    "left out; to register it, include it with a rule for its subject".to_owned()
+                    "left out; to use it, remove it from exclude or add its directory to include".to_owned()
                 }
             };
             without_subject.push(format!("{name}: {why}"));

@@ -39,6 +39,8 @@ pub struct Layout {
     /// Directories and files that are not included, with the reason.
     pub left_out: BTreeMap<String, &'static str>,
     pub subjects: Vec<SubjectRule>,
+    /// The number of files that need a subject, but are too many to get a rule each.
+    pub files_without_rule: usize,
     pub recipe: Recipe,
     /// The globs of files without an extension, with their format.
     pub formats: BTreeMap<String, SchemaType>,
@@ -215,7 +217,11 @@ impl Layout {
             None => is_new_project && (declarations.normalizes || format == SchemaType::Protobuf),
         };
         layout.recipe = Recipe::new(&schemas, &layout.subjects, normalizes);
-        layout.recipe.needs_adoption = adoption.as_ref().is_some_and(Adoption::needs_new_versions);
+        if adoption.is_none() {
+            let has_rule = |member: &&Member| layout.subjects.iter().any(|rule| rule.path == member.path);
+            layout.files_without_rule =
+                members.iter().filter(|member| member.lacks_subject() && !has_rule(member)).count();
+        }
         layout.unresolved_subjects = declarations.unresolved;
         layout.unplaced_levels = declarations.levels;
         layout.unplaced_levels.retain(|subject, _| layout.subjects.iter().all(|rule| rule.subject != *subject));

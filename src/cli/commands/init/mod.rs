@@ -77,8 +77,15 @@ pub fn run(arguments: &InitArguments) -> Result<u8, CommandError> {
         );
     }
     lines.extend(reminder_of_subjects(layout.subjects.iter().filter(|rule| rule.needs_review).count()));
+    if layout.files_without_rule > 0 {
+        lines.push(format!(
+            "Files without a subject: {}. apply refuses those that no other file uses, so add rules, a subject template \
+             or exclude to {FILE_NAME}.",
+            layout.files_without_rule
+        ));
+    }
     lines.extend(layout.adoption.iter().flat_map(Adoption::report));
-    lines.extend(layout.recipe.report());
+    lines.extend(layout.recipe.report(layout.adoption.as_ref()));
     lines.extend([String::new(), if place == "." { "Next:".into() } else { format!("Next, in {place}:") }]);
     let apply = format!("kubectl apply --server-side -f {}", layout.output);
     let check = if layout.needs_rendering { "schema-registrar check --render" } else { "schema-registrar check" };

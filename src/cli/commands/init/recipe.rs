@@ -3,6 +3,7 @@
 use std::collections::{HashMap, HashSet};
 use std::path::{Path, PathBuf};
 
+use super::adoption::Adoption;
 use super::matching::SchemaFile;
 use super::rules::SubjectRule;
 use super::survey::{File, relative_path_text};
@@ -22,8 +23,6 @@ const STRATEGY: &str = "value.subject.name.strategy=io.confluent.kafka.serialize
 pub struct Recipe {
     /// The formats that `normalize` lists.
     normalized: Vec<SchemaType>,
-    /// Whether the registry has some file only as the text of its generated class.
-    pub needs_adoption: bool,
     has_unnormalized_protobuf: bool,
     groups: Vec<Group>,
 }
@@ -67,7 +66,7 @@ impl Recipe {
         if self.normalized.is_empty() { "# normalize: [PROTOBUF]".to_owned() } else { normalize_line(&self.normalized) }
     }
 
-    pub fn report(&self) -> Vec<String> {
+    pub fn report(&self, adoption: Option<&Adoption>) -> Vec<String> {
         let mut lines = Vec::new();
         if !self.groups.is_empty() {
             lines.push(String::new());
@@ -79,16 +78,17 @@ impl Recipe {
             lines.push(format!("  # {title}: {}", listed(files)));
             lines.extend(settings.iter().map(|setting| format!("  {setting}")));
         }
+        if adoption.is_some() {
+            lines.push(format!(
+                "A build of an earlier text must keep the settings that registered it; add only {LOOK_UP}."
+            ));
+        }
         let mut steps = Vec::new();
         if self.has_unnormalized_protobuf {
             let formats = [&self.normalized[..], &[SchemaType::Protobuf]].concat();
             steps.push(format!("Set {} in registrar.yaml, and register again.", normalize_line(&formats)));
         }
-        if self.needs_adoption {
-            steps.push(
-                "Run schema-registrar apply --adopt --registry URL once, to register the files' own texts.".into(),
-            );
-        }
+        steps.extend(adoption.and_then(Adoption::first_apply));
         if !steps.is_empty() {
             steps.push(
                 "Then give the producers these settings, at the latest with the next edit of their schema.".into(),

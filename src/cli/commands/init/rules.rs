@@ -27,6 +27,14 @@ pub struct Member {
     pub import_path: Option<String>,
 }
 
+impl Member {
+    /// Whether neither its name, a build file nor an import gives it a subject.
+    pub fn lacks_subject(&self) -> bool {
+        let stem = Path::new(&self.path).file_stem().unwrap_or_default().to_string_lossy();
+        self.schema_type.is_some() && self.subjects.is_empty() && self.import_path.is_none() && !names_a_subject(&stem)
+    }
+}
+
 pub struct SubjectRule {
     pub path: String,
     pub subject: String,
