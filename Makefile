@@ -8,7 +8,7 @@ DENY := $(DENY_ROOT)/bin/cargo-deny
 TARGET := $(or $(CARGO_TARGET_DIR),target)
 
 .PHONY: demo sandbox test servers check lint fmt clippy deny unit docs address image dist release-binary bench bench-scale fuzz
-.PHONY: test-extra extra-binary test-stress test-fakes test-harness test-operations test-oauth test-release test-pod test-generated
+.PHONY: test-all test-rest test-extra extra-binary test-stress test-fakes test-harness test-operations test-oauth test-release test-pod test-generated
 .PHONY: test-registry test-restore test-long test-soak test-random
 
 ## demo: a guided run of the operator on real servers; `make demo KEEP=1` leaves them running
@@ -21,10 +21,20 @@ sandbox:
 	@scripts/prerequisites.sh demo
 	@cargo test --locked --test demo -- --sandbox
 
-## test: the main suites; installs the servers and tools that they need
+## test: the unit and offline tests, the demo, and the main scenarios; installs the servers and tools that they need
 test:
 	@scripts/prerequisites.sh test
-	@scripts/run-tests.sh
+	@scripts/run-tests.sh first
+
+## test-all: every test that CI runs
+test-all: test
+	@$(MAKE) --no-print-directory test-rest
+	@$(MAKE) --no-print-directory test-extra
+
+## test-rest: the scenarios on real servers that `make test` leaves out
+test-rest:
+	@scripts/prerequisites.sh test
+	@scripts/run-tests.sh rest
 
 ## test-registry: the behaviour suite on the empty registry at REGISTRY_URL; ONLY selects tests, RECORD names a file
 test-registry:

@@ -1,7 +1,12 @@
 #!/usr/bin/env bash
-# Runs the suites of `make test`, and prints one line for each. Their full output goes to target/test-logs.
+# Runs the suites of one tier, and prints one line for each. Their full output goes to target/test-logs.
+# Usage: run-tests.sh first|rest
 set -uo pipefail
 cd "$(dirname "$0")/.." || exit
+
+tier=${1:?usage: run-tests.sh first|rest}
+# One tier selects these and the other skips them, so no test can be in neither.
+mapfile -t first_tier < <(grep '^[a-z]' tests/cluster/first-tier.txt)
 
 target=${CARGO_TARGET_DIR:-target}
 logs=$target/test-logs
@@ -51,7 +56,7 @@ explain() {
 
 finish() {
     local name status=0
-    for name in build unit offline doc install demo cluster; do
+    for name in "${steps[@]}"; do
         [[ -e $logs/$name.passed ]] && continue
         status=1
         [[ -e $logs/$name.log ]] && explain "$logs/$name.log"
@@ -80,17 +85,25 @@ without_servers() {
 
 with_servers() {
     step install "servers and tools, on first use" --test cluster -- --ignored --exact setup::install || return
-    step demo "the demo and the tutorial" --test demo &
-    step cluster "the operator, CRDs and chart on real servers" --test cluster -- --skip stress::
+    if [[ $tier == first ]]; then
+        step demo "the demo and the tutorial" --test demo &
+        step cluster "the CRDs and main scenarios on real servers" --test cluster -- --skip stress:: "${first_tier[@]}"
+    else
+        step cluster "the other scenarios on real servers" --test cluster -- --skip stress:: "${first_tier[@]/#/--skip=}"
+    fi
     wait
 }
 
 # Background jobs ignore Ctrl-C, so it is passed on to the whole process group.
 trap 'trap - INT; kill -TERM 0' INT
 
+steps=(build install cluster)
 echo "Compiling, which takes minutes the first time. To follow a step, read its log in $logs."
 if step build "the product and its tests" --no-run; then
-    without_servers &
+    if [[ $tier == first ]]; then
+        steps+=(unit offline doc demo)
+        without_servers &
+    fi
     with_servers
     wait
 fi
