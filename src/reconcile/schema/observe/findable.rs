@@ -7,7 +7,7 @@ use crate::reconcile::producer::java_strings::{change_of_java_strings, has_java_
 use crate::reconcile::producer::lookup::{self, Answer, Asked, Unanswered};
 use crate::reconcile::producer::obstacle::Obstacle;
 use crate::reconcile::producer::requests::Requests;
-use crate::reconcile::producer::running_builds::{NORMALIZE, contract_setting, normalizes};
+use crate::reconcile::producer::running_builds::{NORMALIZE, contract_setting, is_import_path, normalizes};
 use crate::reconcile::schema::observed::{Findability, Latest};
 use crate::reconcile::schema::{Observed, SchemaState, Target};
 use crate::reconcile::{key_of, settings};
@@ -91,7 +91,8 @@ impl Producer<'_> {
         }
         match self.send(self.normalizes_lookups()).await? {
             Answer::Found(version) => {
-                if version < latest.version && self.target.references_by_lookup() {
+                let is_import = self.target.references_by_lookup() && is_import_path(self.target.subject.as_str());
+                if is_import && version < latest.version {
                     found.older_version = Some(version);
                 }
                 found.obstacles.extend(self.avro_without_normalization().await?);

@@ -7,6 +7,7 @@ use super::equality::is_same_schema;
 use crate::api::{Follow, ReferenceStatus, SchemaType};
 use crate::reconcile::history::references::Named;
 use crate::reconcile::producer::lookup::{self, Answer, Unanswered};
+use crate::reconcile::producer::running_builds::is_import_path;
 use crate::reconcile::schema::references::{Available, Declared, choose, find_path, reject_mixed_versions, satisfies};
 use crate::reconcile::schema::update::Resolution;
 use crate::reconcile::schema::{Observed, SchemaState, Target, form_in, references_of, with_references};
@@ -162,7 +163,7 @@ fn spell_imports(target: &mut Target, registered: &[ReferenceStatus]) {
 /// The older version that a producer's lookup returns for the text of an import.
 async fn lookup_version(target: &Target, import: Stored) -> Result<Option<i64>> {
     let version = import.version;
-    if version == Version::FIRST || !target.references_by_lookup() {
+    if version == Version::FIRST || !target.references_by_lookup() || !is_import_path(&import.subject) {
         return Ok(None);
     }
     let ask = async {
