@@ -9,8 +9,7 @@ use serde_json::{Map, Value};
 use crate::api::SchemaType;
 use crate::reconcile::producer::java_strings::JAVA_STRING;
 use crate::schema::CanonicalForm;
-
-const PRIMITIVES: [&str; 8] = ["null", "boolean", "int", "long", "float", "double", "bytes", "string"];
+use crate::schema::avro::{Name, Primitive};
 
 /// The files by their top-level type, and every definition that they have for each name.
 #[derive(Default)]
@@ -53,7 +52,9 @@ fn flatten(text: &str) -> Option<(Value, Definitions)> {
 
 fn flatten_type(node: Value, namespace: &str, definitions: &mut Definitions) -> Value {
     let mut members = match node {
-        Value::String(name) if !PRIMITIVES.contains(&&*name) => return full_name(namespace, &name).into(),
+        Value::String(name) if Primitive::from_word(&name).is_none() => {
+            return Name::resolve(&name, namespace).full().into();
+        }
         Value::Array(union) => {
             return union.into_iter().map(|branch| flatten_type(branch, namespace, definitions)).collect();
         }
@@ -80,25 +81,20 @@ fn flatten_type(node: Value, namespace: &str, definitions: &mut Definitions) -> 
 /// Adds a named type to `definitions`, and returns its full name.
 fn define(mut members: Map<String, Value>, outer_namespace: &str, definitions: &mut Definitions) -> String {
     let namespace = text_of(&members, "namespace").unwrap_or(outer_namespace);
-    let name = full_name(namespace, text_of(&members, "name").unwrap_or_default());
-    let namespace = name.rsplit_once('.').map_or("", |(namespace, _)| namespace);
+    let name = Name::resolve(text_of(&members, "name").unwrap_or_default(), namespace);
     members.remove("name");
     members.remove("namespace");
     for field in members.get_mut("fields").and_then(Value::as_array_mut).into_iter().flatten() {
         if let Some(field_type) = field.get_mut("type") {
-            *field_type = flatten_type(field_type.take(), namespace, definitions);
+            *field_type = flatten_type(field_type.take(), name.namespace(), definitions);
         }
     }
-    definitions.insert(name.clone(), members.into());
-    name
+    definitions.insert(name.to_string(), members.into());
+    name.to_string()
 }
 
 fn text_of<'a>(members: &'a Map<String, Value>, key: &str) -> Option<&'a str> {
     members.get(key)?.as_str()
-}
-
-fn full_name(namespace: &str, name: &str) -> String {
-    if namespace.is_empty() || name.contains('.') { name.to_owned() } else { format!("{namespace}.{name}") }
 }
 
 #[cfg(test)]
