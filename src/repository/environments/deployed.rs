@@ -4,7 +4,7 @@ use std::collections::HashSet;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
-use super::holder::{Holder, HolderReader};
+use super::parent::{Holder, HolderReader};
 use crate::repository::deployers::object::may_have_deployer;
 use crate::repository::deployers::surroundings::{Applied, Repository};
 use crate::repository::formats::document::{self, Document};

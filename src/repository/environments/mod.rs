@@ -3,9 +3,9 @@
 pub mod deployed;
 pub mod discovery;
 pub mod earlier;
-mod holder;
 mod names;
 mod other_tools;
+mod parent;
 pub mod relevance;
 pub mod render;
 mod sources;
