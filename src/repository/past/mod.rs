@@ -11,6 +11,7 @@ pub mod loader;
 pub mod merge;
 pub mod origin;
 pub mod policies;
+mod relatives;
 pub mod revision;
 pub mod schema_past;
 pub mod search;
