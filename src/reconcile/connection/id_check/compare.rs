@@ -1,4 +1,7 @@
 //! Compares every known id with the registry, and suspends or resumes the connection.
+//!
+//! A comparison reads what the registry serves for each id. If ids are gone, it also reads the id counters, which show
+//! whether the registry would issue those ids again. The result is stored in the connection's ledger.
 
 use std::cmp::Reverse;
 use std::collections::HashMap;
@@ -10,8 +13,9 @@ use tokio::time::Instant;
 use super::evidence::{self, Evidence, IdToCheck};
 use super::read;
 use crate::api::{Management, Mode, Reason};
-use crate::ids::account::{Issued, Observation, Served, account};
+use crate::ids::account::{Entry, Issued, Observation, Served, account};
 use crate::ids::known::{Known, Source};
+use crate::ids::loss::Loss;
 use crate::ids::set::{Id, IdSet};
 use crate::ids::snapshot::{Snapshot, SnapshotBuilder};
 use crate::reconcile::connection::findings::{self, Findings};
@@ -22,10 +26,11 @@ use crate::registry::products::IdWithoutVersion;
 
 /// Up to this number of ids, reading each is cheaper than listing a registry that may mostly have other subjects.
 const MAX_SINGLE_READS: usize = 200;
-/// A listing may hide subjects, so what it lacks is read by id. After this many agreements in a row, it is believed.
+/// A listing may hide subjects, so an id that it lacks is read individually. Once this many reads in a row have
+/// confirmed the listing, it is trusted.
 const ENOUGH_CONFIRMATIONS: usize = 32;
 
-/// All that a registry has, as the caller has just read it.
+/// A listing of the whole registry that the caller has just read, for a backup.
 #[derive(Clone, Copy)]
 pub struct Listing<'a> {
     pub snapshot: &'a Snapshot,
@@ -41,102 +46,137 @@ impl Listing<'_> {
     }
 }
 
+/// Runs a comparison, after any that is in progress. A `listing` saves most of the requests.
 pub async fn compare(connection: &Connection, env: &Env, listing: Option<Listing<'_>>) -> Result<Arc<Findings>> {
-    compare_in_turn(connection.ledger.comparison_turn.lock().await, connection, env, listing).await
+    compare_locked(connection.ledger.comparison_turn.lock().await, connection, env, listing).await
 }
 
-/// Like [`compare`], for reconciles, of which many may find the same loss at once.
+/// Like [`compare`], but does nothing once the connection is suspended. Many reconciles may find the same loss at once.
 pub async fn compare_unless_suspended(connection: &Connection, env: &Env) -> Result<()> {
     let turn = connection.ledger.comparison_turn.lock().await;
     if connection.ledger.suspension().is_none() {
-        compare_in_turn(turn, connection, env, None).await?;
+        compare_locked(turn, connection, env, None).await?;
     }
     Ok(())
 }
 
-/// Like [`compare`], for a caller that has waited for its turn.
-pub(super) async fn compare_in_turn(
+/// Like [`compare`], for a caller that already holds the ledger's `comparison_turn` lock.
+pub(super) async fn compare_locked(
     _turn: MutexGuard<'_, ()>,
     connection: &Connection,
     env: &Env,
     listing: Option<Listing<'_>>,
 ) -> Result<Arc<Findings>> {
     connection.ledger.state().wants_comparison = false;
-    let result = assess(connection, env, listing).await;
-    connection.ledger.state().wants_comparison |= result.is_err();
+    let result = compare_and_store(connection, env, listing).await;
+    if result.is_err() {
+        connection.ledger.state().wants_comparison = true;
+    }
     result
 }
 
-async fn assess(connection: &Connection, env: &Env, listing: Option<Listing<'_>>) -> Result<Arc<Findings>> {
+async fn compare_and_store(connection: &Connection, env: &Env, listing: Option<Listing<'_>>) -> Result<Arc<Findings>> {
     let evidence = Evidence::collect(connection, env);
-    let suspension = connection.ledger.suspension();
-    // A person may declare the registry disposable during a loss.
-    let binding = suspension.as_ref().filter(|_| !evidence::is_disposable(connection, env));
-    let loss = binding.and_then(Suspension::loss);
+    let annotations = &evidence.annotations;
+    let initial_suspension = connection.ledger.suspension();
+    let active_suspension = match &initial_suspension {
+        // A user may declare the registry disposable during a loss.
+        Some(_) if evidence::is_disposable(connection, env) => None,
+        suspension => suspension.as_ref(),
+    };
+    let loss = active_suspension.and_then(Suspension::loss);
+
     let mut records = evidence.records();
-    // To end a loss, every id needs an answer.
-    if let Some(listing) = listing.filter(|_| suspension.is_none()) {
+    // No id is skipped during a suspension: to end it, every id needs an answer.
+    if let Some(listing) = listing
+        && initial_suspension.is_none()
+    {
         records.retain(|record| !listing.predates(&record.known));
     }
-    expect_loaded(connection).await?;
-    let own_listing = match listing.is_none() && is_worth_listing(connection, &records) {
-        true => list(connection).await.ok(),
-        false => None,
-    };
-    let listing = listing.map(|listing| listing.snapshot).or(own_listing.as_ref());
-    let earlier = connection.ledger.findings();
-    let is_after_loss = suspension.is_some() || listing.is_some_and(|listing| evidence.was_restored_since(listing));
-    for IdToCheck { known, .. } in &mut records {
-        if is_after_loss || earlier.as_ref().is_some_and(|earlier| earlier.lacks(known.id)) {
-            *known = known.after_loss();
-        }
-    }
-    let observations = observe(connection, records, listing).await?;
-    // Read last, so that a wipe during the other reads is not taken for missing ids.
+
+    suspend_if_loading(connection).await?;
+    let needs_listing = listing.is_none() && is_worth_listing(connection, &records);
+    let own_snapshot = if needs_listing { try_list(connection).await } else { None };
+    let snapshot = listing.map(|listing| listing.snapshot).or(own_snapshot.as_ref());
+
+    let previous_findings = connection.ledger.findings();
+    let is_after_loss =
+        initial_suspension.is_some() || snapshot.is_some_and(|snapshot| evidence.was_restored_since(snapshot));
+    rule_out_purges(&mut records, previous_findings.as_deref(), is_after_loss);
+
+    let observations = observe(connection, records, snapshot).await?;
+    // The counters are read last, so that a wipe during the other reads is not mistaken for a few missing ids.
     let lost_before = loss.map(|loss| loss.highest_ids.clone()).unwrap_or_default();
-    let counters = read_counters(connection, &observations, &lost_before, listing).await?;
-    expect_loaded(connection).await?;
+    let counters = read_counters(connection, &observations, &lost_before, snapshot).await?;
+    suspend_if_loading(connection).await?;
 
     let entries = account(&observations, &counters.issued);
-    let mut findings = Findings::of(&entries, &counters.issued);
-    findings.exempt_in_use = findings::exempt_in_use(&entries, &evidence.annotations.deleted_ids);
-    if let Some(loss) = loss {
-        let outstanding = loss.outstanding(&entries, &counters.issued, &evidence.annotations.deleted_ids);
-        findings.blocking = findings.blocking.union(&outstanding);
+    let mut findings = summarize(&entries, &counters.issued, loss, &annotations.deleted_ids);
+    if active_suspension.is_some() && findings.blocking.is_empty() {
+        findings.is_restoring = is_restore_unfinished(connection).await?;
     }
-    findings.is_restoring = binding.is_some() && findings.blocking.is_empty() && is_importing(connection).await?;
-    let comparison =
-        IdComparison { entries: &entries, findings: &findings, epoch: evidence.annotations.epoch.as_deref() };
-    let next = Suspension::next(binding, &comparison, Instant::now(), &connection.timings);
+    let comparison = IdComparison { entries: &entries, findings: &findings, epoch: annotations.epoch.as_deref() };
+    let next_suspension = Suspension::next(active_suspension, &comparison, Instant::now(), &connection.timings);
 
+    // During the reads, a user may have accepted the loss, or another task may have suspended the connection.
     env.follow_ledger(connection);
     let mut state = connection.ledger.state();
-    let is_outdated = state.suspension != suspension || !state.has_epoch(&evidence.annotations.epoch);
-    if is_outdated {
-        return Err(retry(connection, "changed while its ids were compared"));
+    if state.suspension != initial_suspension || !state.has_epoch(&annotations.epoch) {
+        return Err(transient_error(connection, "changed while its ids were compared"));
     }
+
+    // After a loss the backup fails, which the condition BackedUp then reports.
+    let is_new_loss = loss.is_none() && matches!(next_suspension, Some(Suspension::Lost(_)));
+    if is_new_loss || previous_findings.is_some_and(|previous| changes_next_backup(&previous, &findings)) {
+        state.wants_backup = true;
+    }
+
     let findings = Arc::new(findings);
-    let earlier = earlier.unwrap_or_else(|| findings.clone());
-    let is_new_loss = loss.is_none() && matches!(next, Some(Suspension::Lost(_)));
-    // After a loss the attempt fails, which the condition BackedUp then says.
-    state.wants_backup |= is_new_loss
-        || earlier.in_backups != findings.in_backups
-        || earlier.deleted != findings.deleted
-        || earlier.unlisted != findings.unlisted;
     state.witnesses = counters.witnesses;
     state.findings = Some(findings.clone());
-    if std::mem::replace(&mut state.suspension, next) != state.suspension {
+    if state.suspension != next_suspension {
+        state.suspension = next_suspension;
         connection.status_changed.notify_one();
     }
     Ok(findings)
 }
 
-/// A registry that is loading its storage lacks ids that it has.
-async fn expect_loaded(connection: &Connection) -> Result<()> {
+/// Keeps lost ids from counting as deleted on purpose.
+///
+/// A soft-deleted id that disappears normally counts as purged. It does not after a loss, or if the previous comparison
+/// already reported it.
+fn rule_out_purges(records: &mut [IdToCheck<'_>], previous: Option<&Findings>, is_after_loss: bool) {
+    for record in records {
+        if is_after_loss || previous.is_some_and(|previous| previous.lacks(record.known.id)) {
+            record.known = record.known.after_loss();
+        }
+    }
+}
+
+/// Builds the findings. The ids that a recorded loss still waits for also block writes.
+fn summarize(entries: &[Entry<'_>], issued: &Issued, loss: Option<&Loss>, deleted_ids: &IdSet) -> Findings {
+    let mut findings = Findings::of(entries, issued);
+    findings.exempt_in_use = findings::exempt_in_use(entries, deleted_ids);
+    if let Some(loss) = loss {
+        let outstanding = loss.outstanding(entries, issued, deleted_ids);
+        findings.blocking = findings.blocking.union(&outstanding);
+    }
+    findings
+}
+
+/// Whether the findings differ in anything that a backup records.
+fn changes_next_backup(previous: &Findings, current: &Findings) -> bool {
+    previous.in_backups != current.in_backups
+        || previous.deleted != current.deleted
+        || previous.unlisted != current.unlisted
+}
+
+/// Fails, and suspends the connection, while the registry loads its storage. Its ids would look lost.
+async fn suspend_if_loading(connection: &Connection) -> Result<()> {
     if connection.is_loading().await? { Err(connection.suspend(Suspension::Loading)) } else { Ok(()) }
 }
 
-fn retry(connection: &Connection, problem: &str) -> RegistryFailure {
+fn transient_error(connection: &Connection, problem: &str) -> RegistryFailure {
     RegistryFailure::transient(Reason::RegistryError, format!("registry {:?} {problem}", connection.registry.name))
 }
 
@@ -152,126 +192,177 @@ async fn list(connection: &Connection) -> Result<Snapshot, ReadError> {
     Ok(builder.finish(reader.has_contexts()))
 }
 
-/// The registry's answer for each of these ids from backups. For the command line.
+/// Lists the registry to save requests. An error is dropped, because the caller then reads each id individually.
+async fn try_list(connection: &Connection) -> Option<Snapshot> {
+    list(connection).await.ok()
+}
+
+/// Reads what the registry serves for each of these ids from backups. For the command line.
 pub async fn observe_backups<'a>(
     connection: &'a Connection,
     known: Vec<Known<'a>>,
     listing: Option<&Snapshot>,
 ) -> Result<Vec<Observation<'a>>> {
-    let own_listing = match listing.is_none() && known.len() > MAX_SINGLE_READS {
-        true => list(connection).await.ok(),
-        false => None,
-    };
+    let needs_listing = listing.is_none() && known.len() > MAX_SINGLE_READS;
+    let own_listing = if needs_listing { try_list(connection).await } else { None };
     let records = known.into_iter().map(|known| IdToCheck { known, via: connection, is_given_up: false }).collect();
     observe(connection, records, listing.or(own_listing.as_ref())).await
 }
 
-/// The registry's answer for each record, the highest id first. An id that another account cannot read is left out.
+/// Finds out what the registry serves for each record, the highest id first.
+///
+/// A peer's id is left out if the peer cannot read it, so that another account's error does not block this connection.
 async fn observe<'a>(
     connection: &Connection,
     mut records: Vec<IdToCheck<'a>>,
     listing: Option<&Snapshot>,
 ) -> Result<Vec<Observation<'a>>> {
     records.sort_by_key(|record| Reverse(record.known.id.number));
-    let without_version = match connection.reader().dialect().listing.id_without_version {
-        // So the id has a version that the listing has hidden.
-        IdWithoutVersion::Forgotten => Served::Same,
-        IdWithoutVersion::Orphaned => Served::Orphaned,
-        IdWithoutVersion::Served => Served::SameWithoutVersion,
-    };
+    let served_but_unlisted = meaning_of_unlisted_id(connection);
     let mut observations = Vec::with_capacity(records.len());
     let mut failed_peers = Vec::new();
     let mut confirmations = 0;
-    for IdToCheck { known, via, is_given_up } in records {
-        let listed = listing.filter(|listing| !listing.is_ambiguous(known.id)).map(|listing| listing.serves(&known));
-        let served = match listed {
-            Some(Served::Same) => Served::Same,
-            Some(Served::OtherSchema) if known.is_from_backup() => Served::OtherSchema,
-            Some(listed) if is_given_up => listed,
-            Some(Served::Nothing) if confirmations >= ENOUGH_CONFIRMATIONS => Served::Nothing,
+
+    for record in records {
+        let IdToCheck { known, via, is_given_up } = record;
+        let is_from_peer = matches!(known.source, Source::OtherStatus);
+        let listed = listing.and_then(|listing| look_up(listing, &known));
+
+        let mut served = match listed {
+            Some(listed) if is_conclusive(listed, &record, confirmations) => listed,
             _ if failed_peers.contains(&&via.registry) => continue,
-            _ => match (read::served(via, &known).await, known.source) {
-                (Ok(Served::Unreadable), Source::OtherStatus) => continue,
-                (Err(_), Source::OtherStatus) => {
+            _ => match read::served(via, &known).await {
+                Ok(Served::Unreadable) if is_from_peer => continue,
+                Err(_) if is_from_peer => {
                     failed_peers.push(&via.registry);
                     continue;
                 }
-                (result, _) => result?,
+                result => result?,
             },
         };
+
         let is_unlisted = listed == Some(Served::Nothing);
         if is_unlisted && !is_given_up {
             confirmations = if served == Served::Nothing { confirmations + 1 } else { 0 };
         }
-        let has_no_version = is_unlisted && served == Served::Same && known.is_from_backup();
-        let served = if has_no_version { without_version } else { served };
+        if is_unlisted && served == Served::Same && known.is_from_backup() {
+            served = served_but_unlisted;
+        }
         observations.push(Observation { known, served, is_given_up });
     }
     Ok(observations)
 }
 
+/// Returns the listing's answer for an id, or None if it has several schemas under that id.
+fn look_up(listing: &Snapshot, known: &Known<'_>) -> Option<Served> {
+    if listing.is_ambiguous(known.id) { None } else { Some(listing.serves(known)) }
+}
+
+/// Whether the listing's answer stands without a read of the id.
+fn is_conclusive(listed: Served, record: &IdToCheck<'_>, confirmations: usize) -> bool {
+    if record.is_given_up {
+        return true;
+    }
+    match listed {
+        Served::Same => true,
+        // The fingerprint in a status may differ only because an earlier algorithm made it.
+        Served::OtherSchema => record.known.is_from_backup(),
+        Served::Nothing => confirmations >= ENOUGH_CONFIRMATIONS,
+        _ => false,
+    }
+}
+
+/// Says what it means when this product serves an id that its listing lacks.
+fn meaning_of_unlisted_id(connection: &Connection) -> Served {
+    match connection.reader().dialect().listing.id_without_version {
+        // It serves no id without a version, so the listing has hidden the version.
+        IdWithoutVersion::Forgotten => Served::Same,
+        IdWithoutVersion::Orphaned => Served::Orphaned,
+        IdWithoutVersion::Served => Served::SameWithoutVersion,
+    }
+}
+
 #[derive(Default)]
 struct Counters {
     issued: Issued,
+    /// For each context, the existing id that was read to learn its counter.
     witnesses: HashMap<String, i64>,
 }
 
-/// Finds out how far the counters have come, in the contexts that lack ids.
+/// Reads the counter of each context that lacks ids. `lost_before` has the highest ids of a recorded loss.
 async fn read_counters(
     connection: &Connection,
     observations: &[Observation<'_>],
     lost_before: &IdSet,
     listing: Option<&Snapshot>,
 ) -> Result<Counters> {
-    let highest = |select: fn(&Observation<'_>) -> bool| {
-        let ids = observations.iter().filter(|observation| select(observation)).map(|observation| observation.known.id);
-        ids.collect::<IdSet>().highest_of_each_context()
-    };
-    let lacking = highest(|found| matches!(found.served, Served::Nothing | Served::Unreadable) && !found.is_given_up);
-    let lacking = lacking.union(lost_before).highest_of_each_context();
-    let served = highest(|found| !matches!(found.served, Served::Nothing | Served::Unreadable));
+    let lacking_now = highest_ids(observations, |observation| !exists(observation) && !observation.is_given_up);
+    let lacking = lacking_now.union(lost_before).highest_of_each_context();
 
     let mut counters = Counters::default();
-    counters.ask(connection, &served, &lacking).await?;
+    let highest_existing = highest_ids(observations, exists);
+    counters.read_witnesses(connection, &highest_existing, &lacking).await?;
     if lacking.iter().all(|id| counters.issued.covers(id)) {
         return Ok(counters);
     }
-    let listed = match listing {
+
+    // The known ids are not proof enough, but other clients may have registered higher ones.
+    let highest_listed = match listing {
         Some(listing) => listing.highest_ids(),
-        None => match list(connection).await {
-            Ok(listing) => listing.highest_ids(),
-            Err(ReadError::Registry(error)) if error.is_transient() => return Err(connection.describe(&error)),
-            Err(ReadError::Loading | ReadError::Unstable) => return Err(retry(connection, "is changing")),
-            // An account that may not list the registry gets no proof.
-            Err(_) => IdSet::default(),
-        },
+        None => list_highest_ids(connection).await?,
     };
-    counters.ask(connection, &listed, &lacking).await?;
+    counters.read_witnesses(connection, &highest_listed, &lacking).await?;
     Ok(counters)
 }
 
+/// Whether the registry returned any schema for the id.
+fn exists(observation: &Observation<'_>) -> bool {
+    !matches!(observation.served, Served::Nothing | Served::Unreadable)
+}
+
+/// Returns the highest id of each context, among the selected observations.
+fn highest_ids(observations: &[Observation<'_>], select: fn(&Observation<'_>) -> bool) -> IdSet {
+    let selected = observations.iter().filter(|observation| select(observation));
+    let ids: IdSet = selected.map(|observation| observation.known.id).collect();
+    ids.highest_of_each_context()
+}
+
+async fn list_highest_ids(connection: &Connection) -> Result<IdSet> {
+    match list(connection).await {
+        Ok(listing) => Ok(listing.highest_ids()),
+        Err(ReadError::Registry(error)) if error.is_transient() => Err(connection.describe(&error)),
+        Err(ReadError::Loading | ReadError::Unstable) => Err(transient_error(connection, "is changing")),
+        // An account that may not list the registry gets no proof.
+        Err(_) => Ok(IdSet::default()),
+    }
+}
+
 impl Counters {
-    /// Reads the witness of each context in which a lacking id is not covered yet.
-    async fn ask(&mut self, connection: &Connection, witnesses: &IdSet, lacking: &IdSet) -> Result<()> {
-        let is_needed =
-            |witness: &Id<'_>| lacking.iter().any(|id| id.context == witness.context && !self.issued.covers(id));
-        let needed: Vec<_> = witnesses.iter().filter(is_needed).collect();
+    /// Reads the witness of each context whose counter is not yet known to have reached its `lacking` id.
+    async fn read_witnesses(&mut self, connection: &Connection, witnesses: &IdSet, lacking: &IdSet) -> Result<()> {
+        let needed: Vec<_> = witnesses.iter().filter(|witness| self.needs_proof(witness.context, lacking)).collect();
         for witness in needed {
-            let highest = match read::highest_issued(connection, witness).await {
-                Err(failure) if failure.is_of_subject && !failure.passes => None,
-                result => result?,
-            };
-            if let Some(number) = highest {
-                self.issued.raise(Id { number, ..witness });
-                self.witnesses.insert(witness.context.to_owned(), witness.number);
+            match read::highest_issued(connection, witness).await {
+                Ok(Some(number)) => {
+                    self.issued.raise(Id { number, ..witness });
+                    self.witnesses.insert(witness.context.to_owned(), witness.number);
+                }
+                // A witness that is gone, or that this account may not read, proves nothing.
+                Ok(None) => {}
+                Err(failure) if failure.is_of_subject && !failure.passes => {}
+                Err(failure) => return Err(failure),
             }
         }
         Ok(())
     }
+
+    fn needs_proof(&self, context: &str, lacking: &IdSet) -> bool {
+        lacking.iter().any(|id| id.context == context && !self.issued.covers(id))
+    }
 }
 
-/// A restore has not ended until the registry has left IMPORT mode, unless that mode is meant to stay.
-async fn is_importing(connection: &Connection) -> Result<bool> {
+/// Whether the registry is still in the IMPORT mode that a restore sets, and that mode is not meant to stay.
+async fn is_restore_unfinished(connection: &Connection) -> Result<bool> {
     let declared = connection.resource.spec.global.as_ref().and_then(|global| global.mode);
     let may_write = connection.management == Management::Full && declared != Some(Mode::Import);
     Ok(may_write && connection.global().await?.mode == Mode::Import)

@@ -1,9 +1,13 @@
 //! Collects the ids that a connection knows: those of its backups, and those in the statuses of Schemas.
+//!
+//! The Schemas of *peers* count too. A peer is another connection to the same storage, as when two namespaces each have
+//! a SchemaRegistry with the same URL. A write through one of them could reissue an id that only the other has
+//! recorded.
 
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 
-use crate::api::{DeletionPolicy, RegistryKind, Schema};
+use crate::api::{DeletionPolicy, RegistryKind, Schema, SchemaRegistry};
 use crate::ids::known::{Annotations, Known, Source, in_status};
 use crate::ids::set::IdSet;
 use crate::ids::snapshot::Snapshot;
@@ -16,28 +20,39 @@ use crate::reconcile::{CachedSchema, Connection, Env, Guarded, is_paused};
 pub struct IdToCheck<'a> {
     pub known: Known<'a>,
     pub via: &'a Connection,
+    /// Whether a user or a deletion policy has declared the id deleted on purpose.
     pub is_given_up: bool,
 }
 
+/// The sources of a connection's known ids, at one moment.
 pub struct Evidence<'a> {
     connection: &'a Connection,
     pub annotations: Annotations,
-    /// The other connections to the same storage.
-    peers: Vec<(Arc<Connection>, Annotations)>,
+    peers: Vec<Peer>,
+    /// The Schemas of all registries.
     schemas: Vec<Arc<Guarded<CachedSchema>>>,
     timeline: Option<Arc<Timeline>>,
     purged_subjects: HashSet<String>,
 }
 
-/// Whether the registry's data does not matter. A tenant cannot say that of a shared registry.
-pub fn is_disposable(connection: &Connection, env: &Env) -> bool {
-    let id = env.registry_id(&connection.resource);
-    match id.is_governed() {
-        true => id.governing().all(|key| env.with_registry(key, |shared| shared.spec.disposable) == Some(Some(true))),
-        false => connection.resource.spec.disposable == Some(true),
-    }
+struct Peer {
+    connection: Arc<Connection>,
+    annotations: Annotations,
 }
 
+/// Whether `spec.disposable` says that the registry's data does not matter. If ClusterSchemaRegistries govern the
+/// registry, all of them have to say so, and a tenant's own setting is ignored.
+pub fn is_disposable(connection: &Connection, env: &Env) -> bool {
+    let says_disposable = |registry: &SchemaRegistry| registry.spec.disposable == Some(true);
+    let registry_id = env.registry_id(&connection.resource);
+    if !registry_id.is_governed() {
+        return says_disposable(&connection.resource);
+    }
+    registry_id.governing().all(|key| env.with_registry(key, says_disposable) == Some(true))
+}
+
+/// Returns the current annotations of the registry resource, or those that the connection was opened with if it is
+/// gone.
 pub fn annotations(connection: &Connection, env: &Env) -> Annotations {
     env.with_registry(&connection.registry, Annotations::of).unwrap_or_else(|| Annotations::of(&connection.resource))
 }
@@ -50,7 +65,21 @@ pub fn peers(connection: &Connection, env: &Env) -> Vec<Arc<Connection>> {
     all
 }
 
+/// Returns the peers whose ids can be checked: those that are not paused, unavailable or disposable.
+fn usable_peers(connection: &Connection, env: &Env) -> Vec<Peer> {
+    let mut usable = Vec::new();
+    for peer in peers(connection, env) {
+        let is_active = env.resources.registry(&peer.registry).is_some_and(|registry| !is_paused(&*registry));
+        let is_breaker_open = peer.is_open();
+        if is_active && !is_breaker_open && !is_disposable(&peer, env) {
+            usable.push(Peer { annotations: annotations(&peer, env), connection: peer });
+        }
+    }
+    usable
+}
+
 impl<'a> Evidence<'a> {
+    /// Collects the evidence from memory, without a request. A disposable registry has none.
     pub fn collect(connection: &'a Connection, env: &Env) -> Evidence<'a> {
         env.follow_ledger(connection);
         let annotations = annotations(connection, env);
@@ -65,30 +94,23 @@ impl<'a> Evidence<'a> {
         if is_disposable(connection, env) {
             return evidence;
         }
+
         evidence.schemas = env.resources.schemas();
         evidence.timeline = evidence.current_timeline();
         // The statuses of other connections do not say whether they are from before this one's accepted loss.
         if evidence.annotations.epoch.is_none() {
-            let is_usable = |peer: &Arc<Connection>| {
-                let is_active = env.resources.registry(&peer.registry).is_some_and(|registry| !is_paused(&*registry));
-                is_active && !peer.is_open() && !is_disposable(peer, env)
-            };
-            let with_annotations = |peer: Arc<Connection>| {
-                let annotations = self::annotations(&peer, env);
-                (peer, annotations)
-            };
-            evidence.peers = peers(connection, env).into_iter().filter(is_usable).map(with_annotations).collect();
+            evidence.peers = usable_peers(connection, env);
         }
         evidence
     }
 
-    /// The backups, unless a person has accepted their loss since.
+    /// Returns the timeline of the backups, unless it is unread or a user has accepted a loss since the last backup.
     fn current_timeline(&self) -> Option<Arc<Timeline>> {
         let Backups::Read(timeline) = self.connection.ledger.backups.borrow().clone() else { return None };
-        let epoch = &self.annotations.epoch;
-        let was_set_now = self.connection.ledger.state().newly_accepted == *epoch;
-        Some(timeline)
-            .filter(|timeline| !epoch.as_ref().is_some_and(|name| timeline.is_superseded_by(name, was_set_now)))
+        let Some(epoch) = &self.annotations.epoch else { return Some(timeline) };
+
+        let was_set_now = self.connection.ledger.state().newly_accepted.as_ref() == Some(epoch);
+        if timeline.is_superseded_by(epoch, was_set_now) { None } else { Some(timeline) }
     }
 
     /// Whether somebody has restored the registry since its last backup.
@@ -96,14 +118,16 @@ impl<'a> Evidence<'a> {
         self.timeline.as_ref().is_some_and(|timeline| timeline.was_restored_since(listing))
     }
 
+    /// Returns the records of statuses and backups. One id may have several.
     pub fn records(&self) -> Vec<IdToCheck<'_>> {
         let mut records = self.in_statuses();
-        records.extend(self.timeline.iter().flat_map(|timeline| timeline.known()).map(|known| IdToCheck {
-            known,
-            via: self.connection,
-            is_given_up: self.annotations.deleted_ids.contains(known.id)
-                || self.purged_subjects.contains(known.subject),
-        }));
+        if let Some(timeline) = &self.timeline {
+            for known in timeline.known() {
+                let is_given_up =
+                    self.annotations.deleted_ids.contains(known.id) || self.purged_subjects.contains(known.subject);
+                records.push(IdToCheck { known, via: self.connection, is_given_up });
+            }
+        }
         records
     }
 
@@ -112,26 +136,40 @@ impl<'a> Evidence<'a> {
     }
 
     fn in_statuses(&self) -> Vec<IdToCheck<'_>> {
-        let peers = self.peers.iter().map(|(peer, annotations)| (&**peer, annotations));
-        let connections: HashMap<_, _> = (peers.chain([(self.connection, &self.annotations)]))
-            .map(|(via, annotations)| ((&*via.registry.namespace, &*via.registry.name), (via, annotations)))
-            .collect();
+        let mut connections = HashMap::new();
+        for peer in &self.peers {
+            connections.insert(namespace_and_name(&peer.connection), (&*peer.connection, &peer.annotations));
+        }
+        connections.insert(namespace_and_name(self.connection), (self.connection, &self.annotations));
+
         let has_contexts = self.connection.reader().has_contexts();
         let mut records = Vec::new();
-        for schema in self.schemas.iter().flat_map(|schema| &schema.0) {
-            let Some((via, annotations)) = connections.get(&registry_of(schema)).copied() else { continue };
-            let Some(status) = schema.status.as_ref().filter(|status| annotations.counts(status)) else { continue };
-            let is_own = via.registry == self.connection.registry;
-            records.extend(in_status(schema, status, has_contexts).map(|known| IdToCheck {
-                known: if is_own { known } else { Known { source: Source::OtherStatus, ..known } },
-                via,
-                is_given_up: is_being_purged(schema)
+        for schema in &self.schemas {
+            // A Schema that cannot be decoded contributes no ids.
+            let Ok(schema) = &schema.0 else { continue };
+            let Some(&(via, annotations)) = connections.get(&registry_of(schema)) else { continue };
+            let Some(status) = &schema.status else { continue };
+            if !annotations.counts(status) {
+                continue;
+            }
+
+            let is_of_peer = via.registry != self.connection.registry;
+            for mut known in in_status(schema, status, has_contexts) {
+                if is_of_peer {
+                    known.source = Source::OtherStatus;
+                }
+                let is_given_up = is_being_purged(schema)
                     || annotations.deleted_ids.contains(known.id)
-                    || self.annotations.deleted_ids.contains(known.id),
-            }));
+                    || self.annotations.deleted_ids.contains(known.id);
+                records.push(IdToCheck { known, via, is_given_up });
+            }
         }
         records
     }
+}
+
+fn namespace_and_name(connection: &Connection) -> (&str, &str) {
+    (&connection.registry.namespace, &connection.registry.name)
 }
 
 /// The namespace and name of a Schema's registry resource, without allocating.

@@ -1,21 +1,21 @@
 //! Proves before a write that the registry will not give a known id to another schema.
 //!
-//! A loss that can make it do so takes the highest known id, so reading that one is enough. All ids are compared only if
-//! the answer is a surprise.
+//! A registry issues ids in ascending order. If the highest known id is 40, and the registry still serves the same
+//! schema under 40, its next id is above every known one. So one read is usually enough. All ids are compared only if
+//! the answer differs from what the last comparison found.
 
-use std::cmp::Reverse;
 use std::sync::Arc;
 use std::time::Duration;
 
 use tokio::time::Instant;
 
-use super::compare::{compare, compare_in_turn};
+use super::compare::{compare, compare_locked};
 use super::evidence::{self, Evidence, IdToCheck};
 use super::read;
-use crate::api::{Reason, SchemaRegistry, condition, find_condition};
+use crate::api::{Reason, condition, find_condition};
 use crate::ids::account::Served;
 use crate::ids::danger::Danger;
-use crate::ids::known::{LastSeen, Source};
+use crate::ids::known::{Known, LastSeen, Source};
 use crate::ids::set::Id;
 use crate::reconcile::connection::findings::Findings;
 use crate::reconcile::connection::id_messages;
@@ -25,8 +25,8 @@ use crate::reconcile::{Connection, Env, RegistryFailure, Result, is_paused, key_
 
 /// How long writes wait for the first reading of the backups, before they count as unreadable.
 const BACKUP_WAIT: Duration = Duration::from_secs(30);
-/// A node that lags by less than this causes no comparison.
-const LAG: Duration = Duration::from_millis(200);
+/// The pause before an unexpected answer is read again. A registry node that lags by less causes no full comparison.
+const NODE_LAG: Duration = Duration::from_millis(200);
 
 /// Fails, and suspends the connection, if the registry is loading. Also fails while the connection is suspended.
 pub async fn expect_ready(connection: &Connection) -> Result<()> {
@@ -37,83 +37,119 @@ pub async fn expect_ready(connection: &Connection) -> Result<()> {
 }
 
 fn expect_not_suspended(connection: &Connection) -> Result<()> {
-    connection.ledger.suspension().map_or(Ok(()), |suspension| Err(suspension.error(&connection.resource)))
+    match connection.ledger.suspension() {
+        Some(suspension) => Err(suspension.error(&connection.resource)),
+        None => Ok(()),
+    }
 }
 
-/// The check before a write to a subject of this context.
+/// Fails unless it is safe to write to a subject of this context.
 pub async fn before_write(connection: &Connection, env: &Env, context: &str) -> Result<()> {
-    let mut unread = why_backups_are_unread(connection).await.map(|why| (connection, why));
-    let others = with_evidence_for(connection, env);
-    for other in &others {
-        let why = check_backups_of(other, env, context).await?;
-        unread = unread.or(why.map(|why| (&**other, why)));
+    let mut first_unread = wait_for_backups(connection).await;
+    let peers = peers_that_can_block(connection, env);
+    for peer in &peers {
+        let unread = check_peer(peer, env, context).await?;
+        first_unread = first_unread.or(unread);
     }
-    match (check_highest(connection, env, context).await?, unread) {
-        (Proof::NothingIsKnown, Some((owner, why))) => {
-            let message = id_messages::unread_backups(&owner.resource, &why);
-            Err(RegistryFailure::transient(Reason::WaitingForBackups, message))
-        }
-        _ => others.iter().map(Arc::as_ref).chain([connection]).try_for_each(expect_newest_backup_read),
+
+    // In a cluster that was rebuilt from git, no status has an id, so only the backups could reveal a loss.
+    let proof = check_highest(connection, env, context).await?;
+    if proof == Proof::NothingIsKnown
+        && let Some(unread) = first_unread
+    {
+        let message = id_messages::unread_backups(&unread.owner.resource, &unread.why);
+        return Err(RegistryFailure::transient(Reason::WaitingForBackups, message));
     }
+
+    for peer in &peers {
+        expect_newest_backup_read(peer)?;
+    }
+    expect_newest_backup_read(connection)
 }
 
-/// No known id proves anything about the higher ones that an unreadable backup may hold.
+/// A connection whose backups have not been read, and the reason.
+struct UnreadBackups<'a> {
+    owner: &'a Connection,
+    why: String,
+}
+
+/// Fails if the newest backup is unreadable, because it may hold higher ids than the known ones.
 fn expect_newest_backup_read(connection: &Connection) -> Result<()> {
     let Some(why) = connection.ledger.state().unread_backup.clone() else { return Ok(()) };
     let message = id_messages::unread_newest_backup(&connection.resource, &why);
     Err(RegistryFailure::transient(Reason::WaitingForBackups, message))
 }
 
-/// The other connections whose backups and losses bind this one: the ClusterSchemaRegistries that govern it, or else
-/// those that back its registry up. So a tenant's backups never stop a shared registry.
-fn with_evidence_for(connection: &Connection, env: &Env) -> Vec<Arc<Connection>> {
-    let id = env.registry_id(&connection.resource);
-    let follows_peers = !connection.registry.is_cluster_scoped()
+/// Returns the connections whose backups and losses can block this one's writes: the ClusterSchemaRegistries that
+/// govern it, or else the peers that back its registry up. So a tenant's backups never stop a shared registry.
+fn peers_that_can_block(connection: &Connection, env: &Env) -> Vec<Arc<Connection>> {
+    let registry_id = env.registry_id(&connection.resource);
+    let uses_peer_backups = !connection.registry.is_cluster_scoped()
         && evidence::annotations(connection, env).epoch.is_none()
         && !evidence::is_disposable(connection, env);
-    let is_binding = |other: &&SchemaRegistry| {
-        let is_candidate = match id.is_governed() {
-            true => other.metadata.namespace.is_none() && id.governing().any(|key| *key == key_of(*other)),
-            false => follows_peers && other.spec.backup.is_some() && key_of(*other) != connection.registry,
+
+    let mut peers = Vec::new();
+    for other in env.resources.registries() {
+        // A resource that cannot be decoded blocks nothing.
+        let Ok(other) = &other.0 else { continue };
+        let can_block = if registry_id.is_governed() {
+            other.metadata.namespace.is_none() && registry_id.governing().any(|key| *key == key_of(other))
+        } else {
+            uses_peer_backups && other.spec.backup.is_some() && key_of(other) != connection.registry
         };
-        is_candidate && env.registry_id(other).shares_storage(&id)
-    };
-    let all = env.resources.registries();
-    all.iter().flat_map(|other| &other.0).filter(is_binding).flat_map(|other| env.connect(other)).collect()
+        if !can_block || !env.registry_id(other).shares_storage(&registry_id) {
+            continue;
+        }
+
+        // Nor does one without a connection, for example because of an invalid URL.
+        if let Ok(peer) = env.connect(other) {
+            peers.push(peer);
+        }
+    }
+    peers
 }
 
-/// Fails if another connection knows of a loss. Returns why its backups say nothing, if they do not.
-async fn check_backups_of(other: &Connection, env: &Env, context: &str) -> Result<Option<String>> {
-    expect_not_suspended(other)?;
-    if other.resource.spec.backup.is_none() {
+/// Fails if a peer is suspended, or its ids show a loss. Returns Some if it has backups that have not been read.
+async fn check_peer<'a>(peer: &'a Connection, env: &Env, context: &str) -> Result<Option<UnreadBackups<'a>>> {
+    expect_not_suspended(peer)?;
+    if peer.resource.spec.backup.is_none() {
         return Ok(None);
     }
-    if env.resources.registry(&other.registry).is_some_and(|registry| is_paused(&*registry)) {
-        return Ok(Some("that registry resource is paused".to_owned()));
+    if env.resources.registry(&peer.registry).is_some_and(|registry| is_paused(&*registry)) {
+        return Ok(Some(UnreadBackups { owner: peer, why: "that registry resource is paused".to_owned() }));
     }
-    if other.server().await.is_err() {
-        return Ok(Some("that registry resource is not Ready".to_owned()));
+    if peer.server().await.is_err() {
+        return Ok(Some(UnreadBackups { owner: peer, why: "that registry resource is not Ready".to_owned() }));
     }
-    let unread = why_backups_are_unread(other).await;
-    check_highest(other, env, context).await?;
+
+    let unread = wait_for_backups(peer).await;
+    check_highest(peer, env, context).await?;
     Ok(unread)
 }
 
-async fn why_backups_are_unread(connection: &Connection) -> Option<String> {
+/// Waits for the first attempt to read the backups. Returns None if they were read, or are not configured.
+async fn wait_for_backups(connection: &Connection) -> Option<UnreadBackups<'_>> {
     let deadline = *connection.ledger.backup_deadline.get_or_init(|| Instant::now() + BACKUP_WAIT);
-    let mut backups = connection.ledger.backups.subscribe();
-    let attempt = backups.wait_for(|backups| !matches!(backups, Backups::Unread));
-    match tokio::time::timeout_at(deadline, attempt).await.ok().and_then(Result::ok).as_deref() {
-        Some(Backups::Unreadable(why)) => Some(why.clone()),
-        Some(_) => None,
-        None => Some(format!("they are still being read after {} s", BACKUP_WAIT.as_secs())),
+    let mut receiver = connection.ledger.backups.subscribe();
+    let first_attempt = receiver.wait_for(|backups| !matches!(backups, Backups::Unread));
+
+    // The ledger owns the sender, so the timeout is the only possible error.
+    let Ok(Ok(backups)) = tokio::time::timeout_at(deadline, first_attempt).await else {
+        let why = format!("they are still being read after {} s", BACKUP_WAIT.as_secs());
+        return Some(UnreadBackups { owner: connection, why });
+    };
+    match &*backups {
+        Backups::Unreadable(why) => Some(UnreadBackups { owner: connection, why: why.clone() }),
+        _ => None,
     }
 }
 
+/// Why a context counts as safe to write to.
 #[derive(Clone, Copy, PartialEq)]
 pub enum Proof {
     /// The registry has the highest known id, or is past it.
     Counter,
+    /// There was no id to check.
     NothingIsKnown,
 }
 
@@ -122,85 +158,108 @@ pub async fn check_highest(connection: &Connection, env: &Env, context: &str) ->
     if let Some(proof) = confirm_findings(connection, env, context).await? {
         return Ok(proof);
     }
-    tokio::time::sleep(LAG).await;
+
+    tokio::time::sleep(NODE_LAG).await;
     // Another write may have caused a comparison meanwhile.
     let turn = connection.ledger.comparison_turn.lock().await;
     expect_not_suspended(connection)?;
     if let Some(proof) = confirm_findings(connection, env, context).await? {
         return Ok(proof);
     }
-    let findings = compare_in_turn(turn, connection, env, None).await?;
+
+    let findings = compare_locked(turn, connection, env, None).await?;
     expect_not_suspended(connection)?;
-    if findings.danger == Danger::Unknown { Err(unreadable(connection, &findings)) } else { Ok(Proof::Counter) }
+    if findings.danger == Danger::Unknown {
+        Err(unreadable_ids_error(connection, &findings))
+    } else {
+        Ok(Proof::Counter)
+    }
 }
 
-fn unreadable(connection: &Connection, findings: &Findings) -> RegistryFailure {
+fn unreadable_ids_error(connection: &Connection, findings: &Findings) -> RegistryFailure {
     RegistryFailure::transient(Reason::RegistryError, id_messages::unreadable(&connection.resource, &findings.blocking))
 }
 
-/// Reads the highest ids of a context. None if they are not as the last comparison found them.
+/// Reads the highest ids of a context. Returns None if they are not as the last comparison found them.
+///
+/// It reads the highest id that should exist. If a higher one was lacking, it also reads that one and the counter.
 async fn confirm_findings(connection: &Connection, env: &Env, context: &str) -> Result<Option<Proof>> {
     let evidence = Evidence::collect(connection, env);
     let findings = connection.ledger.findings().unwrap_or_else(|| Arc::new(Findings::intact()));
-    let mut records = deciding_records(evidence.records(), context, &findings);
+    let mut records = records_to_confirm(evidence.records(), context, &findings);
+
     let mut proof = Proof::NothingIsKnown;
     let mut highest_lacking = None;
     while let Some(IdToCheck { known, via, .. }) = take_highest(&mut records) {
-        let is_lacking = findings.lacks(known.id);
-        match (read::served(via, &known).await, is_lacking) {
+        let served = match read::served(via, &known).await {
             // Another account's error must neither block this connection nor replace its check.
-            (Ok(Served::Unreadable) | Err(_), _) if matches!(known.source, Source::OtherStatus) => {
-                records.retain(|other| other.via.registry != via.registry);
+            Ok(Served::Unreadable) | Err(_) if matches!(known.source, Source::OtherStatus) => {
+                records.retain(|record| record.via.registry != via.registry);
                 continue;
             }
-            (Err(failure), _) => return Err(failure),
-            (Ok(Served::Same), false) if known.has_schema() => records.clear(),
-            (Ok(Served::Same), false) => records.retain(|other| other.known.has_schema()),
-            (Ok(Served::Nothing | Served::Unreadable), true) => {
-                highest_lacking = Some(known.id);
-                records.retain(|other| !findings.lacks(other.known.id));
-            }
-            _ => return Ok(None),
+            result => result?,
+        };
+
+        let was_lacking = findings.lacks(known.id);
+        let is_unchanged =
+            if was_lacking { matches!(served, Served::Nothing | Served::Unreadable) } else { served == Served::Same };
+        if !is_unchanged {
+            return Ok(None);
         }
         proof = Proof::Counter;
-    }
-    match highest_lacking {
-        None => Ok(Some(proof)),
-        Some(id) if is_covered(connection, id).await? => Ok(Some(proof)),
-        // Another comparison would find the same. The monitor repeats it with each drift check.
-        Some(id) if findings.danger == Danger::Unknown && findings.blocking.contains(id) => {
-            Err(unreadable(connection, &findings))
+
+        if was_lacking {
+            highest_lacking = Some(known.id);
+            records.retain(|record| !findings.lacks(record.known.id));
+        } else if known.has_schema() {
+            break;
+        } else {
+            // The id exists, but only a record with a schema can show that the registry was not wiped and refilled.
+            records.retain(|record| record.known.has_schema());
         }
-        Some(_) => Ok(None),
     }
+
+    let Some(lacking) = highest_lacking else { return Ok(Some(proof)) };
+    if has_counter_reached(connection, lacking).await? {
+        return Ok(Some(proof));
+    }
+    // Another comparison would find the same. The monitor repeats it with each drift check.
+    if findings.danger == Danger::Unknown && findings.blocking.contains(lacking) {
+        return Err(unreadable_ids_error(connection, &findings));
+    }
+    Ok(None)
 }
 
-/// The records of a context. For a context without any, those of another one show a wipe as well.
-fn deciding_records<'a>(mut records: Vec<IdToCheck<'a>>, context: &str, findings: &Findings) -> Vec<IdToCheck<'a>> {
+/// Keeps the records of `context` that can block a write. If it has none, it keeps those of the context with the
+/// highest id, which reveal a wipe just as well.
+fn records_to_confirm<'a>(mut records: Vec<IdToCheck<'a>>, context: &str, findings: &Findings) -> Vec<IdToCheck<'a>> {
     records.retain(|record| {
         let is_deleted = record.known.is_from_backup() && findings.deleted.contains(record.known.id);
         !(record.is_given_up || record.known.only_warns() || is_deleted)
     });
-    let by_preference = |record: &&IdToCheck<'_>| (record.known.id.context == context, record.known.id.number);
-    let chosen = records.iter().max_by_key(by_preference).map(|record| record.known.id.context);
-    records.retain(|record| Some(record.known.id.context) == chosen);
+
+    let ids = records.iter().map(|record| record.known.id);
+    if let Some(highest) = ids.max_by_key(|id| (id.context == context, id.number)) {
+        records.retain(|record| record.known.id.context == highest.context);
+    }
     records
 }
 
-/// Among records of one id, it prefers one that has the schema, and then one from a status.
+/// Removes the record with the highest id. Among records of one id, it prefers one that has the schema, and then one
+/// from a status.
 fn take_highest<'a>(records: &mut Vec<IdToCheck<'a>>) -> Option<IdToCheck<'a>> {
-    let rank = |IdToCheck { known, .. }: &IdToCheck<'_>| {
-        (known.id.number, known.has_schema(), Reverse(known.is_from_backup()))
-    };
-    let position = (0..records.len()).max_by_key(|position| rank(&records[*position]))?;
+    let rank = |known: &Known<'_>| (known.id.number, known.has_schema(), !known.is_from_backup());
+    let (position, _) = records.iter().enumerate().max_by_key(|(_, record)| rank(&record.known))?;
     Some(records.swap_remove(position))
 }
 
-/// The counter is read again each time, because it falls when the registry's topic is compacted.
-async fn is_covered(connection: &Connection, id: Id<'_>) -> Result<bool> {
+/// Whether the registry will not issue this id again. The counter is read each time, because it can fall when the
+/// registry's topic is compacted.
+async fn has_counter_reached(connection: &Connection, id: Id<'_>) -> Result<bool> {
     let witness = connection.ledger.state().witnesses.get(id.context).copied();
     let Some(number) = witness else { return Ok(false) };
-    Ok(read::highest_issued(connection, Id { number, ..id }).await? >= Some(id.number))
+    let highest = read::highest_issued(connection, Id { number, ..id }).await?;
+    Ok(highest.is_some_and(|highest| highest >= id.number))
 }
 
 /// Checks the highest id of every context, or all ids if some were missing when they were last checked.
@@ -211,8 +270,10 @@ pub async fn check_all_contexts(connection: &Connection, env: &Env) -> Result<()
         || reports_missing_ids(connection)
         || !evidence.annotations.deleted_ids.is_empty();
     if was_missing && connection.ledger.findings().is_none() {
-        return compare(connection, env, None).await.map(drop);
+        compare(connection, env, None).await?;
+        return Ok(());
     }
+
     let mut contexts: Vec<_> = records.into_iter().map(|record| record.known.id.context).collect();
     contexts.sort_unstable();
     contexts.dedup();
@@ -224,6 +285,6 @@ pub async fn check_all_contexts(connection: &Connection, env: &Env) -> Result<()
 }
 
 fn reports_missing_ids(connection: &Connection) -> bool {
-    let conditions = connection.resource.status.as_ref().map_or(&[][..], |status| &status.conditions);
-    find_condition(conditions, condition::IDS_INTACT).is_some_and(|found| found.status == "False")
+    let Some(status) = &connection.resource.status else { return false };
+    find_condition(&status.conditions, condition::IDS_INTACT).is_some_and(|found| found.status == "False")
 }

@@ -1,7 +1,11 @@
-//! Compares the known ids with a connection's registry, and suspends the connection after a loss.
+//! Checks that a registry still has the known schema ids, and suspends its connection after a loss.
 //!
-//! `evidence` collects the ids, `read` asks the registry for one, `compare` for all, and `guard` for the few that a
-//! write depends on. The decisions are those of `crate::ids`.
+//! [`crate::ids`] explains the terms and makes the decisions. This module makes the requests:
+//!
+//! - [`evidence`] collects the known ids from statuses and backups.
+//! - [`read`] reads one id from the registry.
+//! - [`guard`] is the cheap check before a write. It reads only the highest ids.
+//! - [`compare`] is the full comparison of all known ids.
 
 pub mod compare;
 pub mod evidence;

@@ -1,4 +1,4 @@
-//! Asks a registry what one known id stands for, and how far its counter has come.
+//! Asks a registry which schema it has under one known id, and which is the highest id that it has issued.
 
 use std::sync::Arc;
 
@@ -11,7 +11,9 @@ use crate::registry::Stored;
 use crate::registry::archive::model::{Archived, ArchivedReference};
 use crate::schema::{Subject, Version};
 
-/// An error that concerns only the id's subject is the answer [`Served::Unreadable`].
+/// Reads a known id, and compares the registry's schema with the recorded one.
+///
+/// An error that concerns only the id's subject becomes [`Served::Unreadable`].
 pub async fn served(connection: &Connection, known: &Known<'_>) -> Result<Served> {
     match served_or_error(connection, known).await {
         Err(failure) if failure.is_of_subject => Ok(Served::Unreadable),
@@ -21,7 +23,7 @@ pub async fn served(connection: &Connection, known: &Known<'_>) -> Result<Served
 
 /// Like [`served`], but returns every error.
 pub async fn served_or_error(connection: &Connection, known: &Known<'_>) -> Result<Served> {
-    let like = Archived {
+    let wanted = Archived {
         subject: known.subject.to_owned(),
         version: known.version,
         id: known.id.number,
@@ -29,65 +31,87 @@ pub async fn served_or_error(connection: &Connection, known: &Known<'_>) -> Resu
         ..Archived::default()
     };
     let found = match known.recorded {
-        Recorded::Meaning(_) => by_id(connection, like).await?,
-        _ => as_a_schema_sees_it(connection, like).await?,
+        Recorded::Meaning(_) => by_id(connection, wanted).await?,
+        Recorded::Fingerprint { .. } | Recorded::Nothing => by_version_or_id(connection, wanted).await?,
     };
     let Some(mut found) = found else { return Ok(Served::Nothing) };
+
+    // A record that has only the id accepts any schema.
     let Some(expected) = known.expected().map(Arc::new) else { return Ok(Served::Same) };
-    if is_met(&expected, &found).await {
+    if is_expected_schema(&expected, &found).await {
         return Ok(Served::Same);
     }
-    for position in 0..found.references.len() {
-        let key = found.target_of(&found.references[position]);
-        found.references[position].id = connection.id_of_version(&key).await?;
+    if found.references.is_empty() {
+        return Ok(Served::OtherSchema);
     }
-    let is_same = !found.references.is_empty() && is_met(&expected, &found).await;
-    Ok(if is_same { Served::Same } else { Served::OtherSchema })
+
+    // A restore may have given a referenced version another number, so compare the references by id as well.
+    read_reference_ids(connection, &mut found).await?;
+    if is_expected_schema(&expected, &found).await { Ok(Served::Same) } else { Ok(Served::OtherSchema) }
 }
 
-async fn is_met(expected: &Arc<Expected>, found: &Archived) -> bool {
-    let (expected, found) = (expected.clone(), found.clone());
+async fn read_reference_ids(connection: &Connection, version: &mut Archived) -> Result<()> {
+    for position in 0..version.references.len() {
+        let target = version.target_of(&version.references[position]);
+        version.references[position].id = connection.id_of_version(&target).await?;
+    }
+    Ok(())
+}
+
+/// Parses and compares the schema on a blocking thread. A panic there counts as a mismatch.
+async fn is_expected_schema(expected: &Arc<Expected>, found: &Archived) -> bool {
+    let expected = expected.clone();
+    let found = found.clone();
     tokio::task::spawn_blocking(move || expected.is_met_by(&found)).await.unwrap_or(false)
 }
 
-/// Reads the id as a backup does.
-async fn by_id(connection: &Connection, like: Archived) -> Result<Option<Archived>> {
-    match connection.reader().dialect().has_native_api() {
-        true => connection.content_by_id(like).await,
-        false => connection.schema_by_id(&like).await,
+/// Reads an id that a backup recorded, through the same API as the backup.
+async fn by_id(connection: &Connection, wanted: Archived) -> Result<Option<Archived>> {
+    if connection.reader().dialect().has_native_api() {
+        connection.content_by_id(wanted).await
+    } else {
+        connection.schema_by_id(&wanted).await
     }
 }
 
-/// Reads the version first, because an account may be allowed to read its subjects and nothing else.
-async fn as_a_schema_sees_it(connection: &Connection, like: Archived) -> Result<Option<Archived>> {
-    let subject_error = match version(connection, &like).await {
-        Ok(Some(stored)) if stored.id.0 == like.id => return Ok(Some(archived(stored, like))),
+/// Reads an id that a status recorded. Tries its subject and version first, because an account may be allowed to read
+/// its subjects and nothing else.
+async fn by_version_or_id(connection: &Connection, wanted: Archived) -> Result<Option<Archived>> {
+    let subject_error = match by_version(connection, &wanted).await {
+        Ok(Some(stored)) if stored.id.0 == wanted.id => return Ok(Some(to_archived(stored, wanted))),
         Ok(_) => None,
         Err(failure) if failure.is_of_subject => Some(failure),
         Err(failure) => return Err(failure),
     };
-    let mut found = connection.schema_by_id(&like).await?;
-    if found.is_none() && connection.reader().dialect().has_native_api() {
-        // Only the native API serves the schema of a deleted version, and a gateway may hide that API.
-        found = connection
-            .content_by_id(like)
-            .await
-            .or_else(|failure| if failure.passes { Err(failure) } else { Ok(None) })?;
-    }
-    match (found, subject_error) {
-        (None, Some(failure)) => Err(failure),
-        (found, _) => Ok(found),
-    }
-}
 
-async fn version(connection: &Connection, like: &Archived) -> Result<Option<Stored>> {
-    match Subject::parse(&like.subject).ok().zip(Version::new(like.version)) {
-        Some((subject, version)) => connection.version(&subject, version).await,
+    if let Some(found) = connection.schema_by_id(&wanted).await? {
+        return Ok(Some(found));
+    }
+
+    // Apicurio serves the schema of a deleted version only through its native API.
+    if connection.reader().dialect().has_native_api() {
+        match connection.content_by_id(wanted).await {
+            Ok(Some(found)) => return Ok(Some(found)),
+            Err(failure) if failure.passes => return Err(failure),
+            // A gateway may hide that API, so a permanent error counts as not found.
+            Ok(None) | Err(_) => {}
+        }
+    }
+
+    match subject_error {
+        Some(failure) => Err(failure),
         None => Ok(None),
     }
 }
 
-fn archived(stored: Stored, like: Archived) -> Archived {
+/// Reads the recorded version. An invalid subject or version number counts as not found.
+async fn by_version(connection: &Connection, wanted: &Archived) -> Result<Option<Stored>> {
+    let Ok(subject) = Subject::parse(&wanted.subject) else { return Ok(None) };
+    let Some(version) = Version::new(wanted.version) else { return Ok(None) };
+    connection.version(&subject, version).await
+}
+
+fn to_archived(stored: Stored, wanted: Archived) -> Archived {
     let references = stored.references.into_iter().map(|reference| ArchivedReference {
         name: reference.name,
         subject: reference.subject,
@@ -98,17 +122,23 @@ fn archived(stored: Stored, like: Archived) -> Archived {
         schema_type: stored.schema_type,
         schema: stored.text.to_string(),
         references: references.collect(),
-        ..like
+        ..wanted
     }
 }
 
-/// The highest id that the witness's context has issued. None if the registry does not have the witness.
+/// Returns the highest id that the context of `witness` has provably issued, or None if the registry lacks `witness`.
+///
+/// A witness is an id that is believed to exist. Some registries report their highest id when an existing id is read.
+/// With the others, the witness itself is the only proof.
 pub async fn highest_issued(connection: &Connection, witness: Id<'_>) -> Result<Option<i64>> {
     if let Some(reported) = connection.reported_highest_id(witness).await? {
         return Ok(Some(reported.max(witness.number)));
     }
-    let like = Archived { subject: witness.context.to_owned(), id: witness.number, ..Archived::default() };
-    let exists = connection.schema_by_id(&like).await?.is_some()
-        || (connection.reader().dialect().has_native_api() && connection.content_by_id(like).await?.is_some());
-    Ok(exists.then_some(witness.number))
+
+    let wanted = Archived { subject: witness.context.to_owned(), id: witness.number, ..Archived::default() };
+    let mut found = connection.schema_by_id(&wanted).await?;
+    if found.is_none() && connection.reader().dialect().has_native_api() {
+        found = connection.content_by_id(wanted).await?;
+    }
+    if found.is_some() { Ok(Some(witness.number)) } else { Ok(None) }
 }
