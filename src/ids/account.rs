@@ -1,4 +1,6 @@
-//! Decides what became of each known id.
+//! Decides what became of each known id, given what the registry serves for it.
+//!
+//! An id that is gone counts as deleted on purpose only if something explains it. Otherwise it is missing.
 
 use std::collections::BTreeMap;
 
@@ -8,16 +10,20 @@ use super::set::Id;
 /// What a registry answers for a known id.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Served {
+    /// The recorded schema.
     Same,
     /// Karapace serves the schema of a permanently deleted version. It forgets the id when its topic is compacted.
     SameWithoutVersion,
     /// Apicurio keeps such a schema for a time in its native API. Its counter does not fall afterwards.
     Orphaned,
     OtherSchema,
+    /// The id is not found.
     Nothing,
+    /// There is no answer, for example because the account may not read the subject.
     Unreadable,
 }
 
+/// What became of a known id.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum State {
     /// It stands for the same schema.
@@ -30,7 +36,7 @@ pub enum State {
     Unlisted,
     /// It is gone, and nothing says why.
     Missing,
-    /// The registry would not say.
+    /// It could not be read.
     Unknown,
 }
 
@@ -44,14 +50,16 @@ impl State {
     }
 }
 
+/// A known id and the registry's answer for it: the input of [`account`].
 #[derive(Clone, Copy, Debug)]
 pub struct Observation<'a> {
     pub known: Known<'a>,
     pub served: Served,
-    /// Whether a person or a deletion policy has given the id up.
+    /// Whether a user or a deletion policy has declared the id deleted on purpose.
     pub is_given_up: bool,
 }
 
+/// A known id and its state: the output of [`account`].
 #[derive(Clone, Copy, Debug)]
 pub struct Entry<'a> {
     pub known: Known<'a>,
@@ -63,6 +71,7 @@ pub struct Entry<'a> {
 pub struct Issued(pub BTreeMap<String, i64>);
 
 impl Issued {
+    /// Records that this id has been issued.
     pub fn raise(&mut self, id: Id<'_>) {
         let highest = self.0.entry(id.context.to_owned()).or_default();
         *highest = id.number.max(*highest);
@@ -79,31 +88,42 @@ impl Issued {
     }
 }
 
-/// The state of each id, in the order of the observations.
+/// Returns the state of each id, in the order of the observations.
 pub fn account<'a>(observations: &[Observation<'a>], issued: &Issued) -> Vec<Entry<'a>> {
-    let is_unexplained = |observation: &Observation<'_>| {
-        matches!(observation.served, Served::Nothing | Served::OtherSchema) && !observation.is_given_up
-    };
-    let has_live_id_gone = observations
+    let has_live_id_gone = observations.iter().any(is_live_id_gone);
+    observations
         .iter()
-        .any(|observation| is_unexplained(observation) && observation.known.last_seen == LastSeen::Live);
-    // A purge follows a soft delete, takes no live id, and does not lower the counter.
-    let is_purged = |known: &Known<'_>| match known.last_seen {
-        LastSeen::SoftDeleted => !has_live_id_gone && !issued.fell_below(known.id),
-        LastSeen::Unlisted => issued.covers(known.id),
-        LastSeen::Live | LastSeen::Gone => false,
-    };
-    let state = |Observation { known, served, is_given_up }: &Observation<'_>| match served {
+        .map(|observation| Entry { known: observation.known, state: state_of(observation, issued, has_live_id_gone) })
+        .collect()
+}
+
+/// Whether an id that was live is gone or reissued, although nobody gave it up.
+fn is_live_id_gone(observation: &Observation<'_>) -> bool {
+    let is_gone = matches!(observation.served, Served::Nothing | Served::OtherSchema);
+    is_gone && !observation.is_given_up && observation.known.last_seen == LastSeen::Live
+}
+
+fn state_of(observation: &Observation<'_>, issued: &Issued, has_live_id_gone: bool) -> State {
+    match observation.served {
         Served::Same => State::Present,
-        _ if *is_given_up => State::Deleted,
+        _ if observation.is_given_up => State::Deleted,
         Served::SameWithoutVersion => State::Unlisted,
         Served::Orphaned => State::Deleted,
         Served::OtherSchema => State::Reissued,
-        Served::Nothing if is_purged(known) => State::Deleted,
+        Served::Nothing if is_purged(&observation.known, issued, has_live_id_gone) => State::Deleted,
         Served::Nothing => State::Missing,
         Served::Unreadable => State::Unknown,
-    };
-    observations.iter().map(|observation| Entry { known: observation.known, state: state(observation) }).collect()
+    }
+}
+
+/// Whether a permanent delete explains why an id is gone. Unlike a loss, it follows a soft delete, removes no live id,
+/// and does not lower the counter.
+fn is_purged(known: &Known<'_>, issued: &Issued, has_live_id_gone: bool) -> bool {
+    match known.last_seen {
+        LastSeen::SoftDeleted => !has_live_id_gone && !issued.fell_below(known.id),
+        LastSeen::Unlisted => issued.covers(known.id),
+        LastSeen::Live | LastSeen::Gone => false,
+    }
 }
 
 #[cfg(test)]

@@ -1,8 +1,8 @@
-//! Decides whether a registry with this account of its ids is safe to write to.
+//! Decides from the states of the known ids whether a registry is safe to write to.
 
 use super::account::{Entry, Issued, State};
 
-/// In ascending order of severity. It has no default, because safety needs proof.
+/// The risk of a write, in ascending order of severity. It has no default, because safety needs proof.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Danger {
     Safe,
@@ -14,6 +14,7 @@ pub enum Danger {
     Loss,
 }
 
+/// Returns the worst danger of any id.
 pub fn danger(entries: &[Entry<'_>], issued: &Issued) -> Danger {
     entries.iter().map(|entry| danger_of(entry, issued)).max().unwrap_or(Danger::Safe)
 }

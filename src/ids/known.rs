@@ -1,4 +1,4 @@
-//! The ids that a Schema's status or a backup records.
+//! The known ids, which a Schema's status or a backup records, and the annotations with which a user gives them up.
 
 use super::meaning::{Expected, Meaning};
 use super::set::{Id, IdSet, IdSetError};
@@ -16,7 +16,7 @@ const MAX_EPOCH: usize = 128;
 #[derive(Clone, Copy, Debug)]
 pub struct Known<'a> {
     pub id: Id<'a>,
-    /// A version that had the id.
+    /// The subject and number of one version that had the id.
     pub subject: &'a str,
     pub version: i64,
     pub schema_type: SchemaType,
@@ -28,27 +28,27 @@ pub struct Known<'a> {
 /// What the record says about the id's schema.
 #[derive(Clone, Copy, Debug)]
 pub enum Recorded<'a> {
+    /// The digests of a schema in a backup.
     Meaning(Meaning),
-    Fingerprint {
-        sent: &'a str,
-        stored: Option<&'a str>,
-        references: &'a [ReferenceStatus],
-    },
+    /// The fingerprints in a status: of the text that was sent, and of the text that the registry stored.
+    Fingerprint { sent: &'a str, stored: Option<&'a str>, references: &'a [ReferenceStatus] },
     /// Another client's version, of which a status has only the id.
     Nothing,
 }
 
+/// Where a record comes from.
 #[derive(Clone, Copy, Debug)]
 pub enum Source<'a> {
     Status(&'a Schema),
     /// The status of a Schema that uses the registry through another connection.
     OtherStatus,
     Backup,
-    /// A backup from before a loss that no operator recorded. The registry has been used on since, so stopping it now
+    /// A backup from before a loss that no operator recorded. The registry has stayed in use since, so stopping it now
     /// would save nothing.
     OutlivedBackup,
 }
 
+/// The state of an id when it was last recorded.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum LastSeen {
     Live,
@@ -60,7 +60,7 @@ pub enum LastSeen {
 }
 
 impl Known<'_> {
-    /// None if any schema will do.
+    /// Returns the schema that the id has to stand for, or None if the record has only the id.
     pub fn expected(&self) -> Option<Expected> {
         match self.recorded {
             Recorded::Meaning(meaning) => Some(Expected::InBackup(meaning)),
@@ -68,7 +68,7 @@ impl Known<'_> {
         }
     }
 
-    /// The record in the form in which a status keeps it once the id is gone.
+    /// Converts a record with a fingerprint to an entry of `status.missingVersions`.
     pub fn status_record(&self) -> Option<MissingVersion> {
         let Recorded::Fingerprint { sent, stored, references } = self.recorded else { return None };
         Some(MissingVersion {
@@ -80,7 +80,7 @@ impl Known<'_> {
         })
     }
 
-    /// The record as it counts once a loss is evident. A soft-deleted id that is gone then was not purged.
+    /// Adjusts the record once a loss is evident: a soft-deleted id that is gone then counts as missing, not as purged.
     pub fn after_loss(self) -> Self {
         let last_seen = if self.last_seen == LastSeen::SoftDeleted { LastSeen::Gone } else { self.last_seen };
         Known { last_seen, ..self }
@@ -94,21 +94,22 @@ impl Known<'_> {
         matches!(self.source, Source::Backup | Source::OutlivedBackup)
     }
 
+    /// Whether losing this id is only reported, and blocks no write.
     pub fn only_warns(&self) -> bool {
         matches!(self.source, Source::OutlivedBackup)
     }
 }
 
-/// The ids in a status: the missing versions, the last applied one, and the latest version of the subject.
+/// Returns the ids in a status: the missing versions, the last applied one, and the latest version of the subject.
 pub fn in_status<'a>(
     schema: &'a Schema,
     status: &'a SchemaStatus,
     has_contexts: bool,
 ) -> impl Iterator<Item = Known<'a>> {
-    let subject = status.subject.as_ref().or(schema.spec.subject.as_ref()).or(schema.metadata.name.as_ref());
-    let subject = subject.map_or("", |name| name.strip_prefix(":.:").unwrap_or(name));
-    let known = move |number, version, recorded, last_seen| Known {
-        id: Id { context: id_space(subject, has_contexts), number },
+    let subject = subject_of(schema, status);
+    let context = id_space(subject, has_contexts);
+    let known = |number, version, recorded, last_seen| Known {
+        id: Id { context, number },
         subject,
         version,
         schema_type: schema.spec.schema_type,
@@ -116,28 +117,46 @@ pub fn in_status<'a>(
         source: Source::Status(schema),
         last_seen,
     };
-    let missing = status.missing_versions.iter().map(move |missing| {
-        let MissingVersion { id, version, fingerprint, stored, references } = missing;
+
+    let mut missing = Vec::new();
+    for MissingVersion { id, version, fingerprint, stored, references } in &status.missing_versions {
         let recorded = Recorded::Fingerprint { sent: fingerprint, stored: stored.as_deref(), references };
-        known(*id, *version, recorded, LastSeen::Gone)
-    });
-    let is_listed = |id: i64, fingerprint: &str| {
-        status.missing_versions.iter().any(|missing| missing.id == id && missing.fingerprint == fingerprint)
+        missing.push(known(*id, *version, recorded, LastSeen::Gone));
+    }
+
+    let applied = match &status.last_applied {
+        Some(applied) if !is_listed_as_missing(status, applied.id, &applied.fingerprint) => {
+            let stored = applied.stored.as_deref();
+            let recorded = Recorded::Fingerprint { sent: &applied.fingerprint, stored, references: &status.references };
+            Some(known(applied.id, applied.version, recorded, LastSeen::Live))
+        }
+        _ => None,
     };
-    let applied = status.last_applied.as_ref().filter(|applied| !is_listed(applied.id, &applied.fingerprint));
-    let applied = applied.map(|applied| {
-        let stored = applied.stored.as_deref();
-        let recorded = Recorded::Fingerprint { sent: &applied.fingerprint, stored, references: &status.references };
-        known(applied.id, applied.version, recorded, LastSeen::Live)
-    });
+
     let applied_id = status.last_applied.as_ref().map(|applied| applied.id);
-    let latest = status.id.filter(|id| Some(*id) != applied_id).zip(status.latest_version);
-    let latest = latest.map(|(id, version)| known(id, version, Recorded::Nothing, LastSeen::Live));
+    let latest = match (status.id, status.latest_version) {
+        (Some(id), Some(version)) if Some(id) != applied_id => {
+            Some(known(id, version, Recorded::Nothing, LastSeen::Live))
+        }
+        _ => None,
+    };
+
     // A dry run invents ids that are negative.
-    missing.chain(applied).chain(latest).filter(|known| known.id.number >= 0)
+    missing.into_iter().chain(applied).chain(latest).filter(|known| known.id.number >= 0)
 }
 
-/// What a person has said about a registry's ids, in the annotations of its resource.
+/// Returns the Schema's subject, without the prefix of the default context.
+fn subject_of<'a>(schema: &'a Schema, status: &'a SchemaStatus) -> &'a str {
+    let subject = status.subject.as_ref().or(schema.spec.subject.as_ref()).or(schema.metadata.name.as_ref());
+    let Some(subject) = subject else { return "" };
+    subject.strip_prefix(":.:").unwrap_or(subject)
+}
+
+fn is_listed_as_missing(status: &SchemaStatus, id: i64, fingerprint: &str) -> bool {
+    status.missing_versions.iter().any(|missing| missing.id == id && missing.fingerprint == fingerprint)
+}
+
+/// The annotations of a registry resource with which a user accepts a loss, or declares ids deleted.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Annotations {
     /// The value of the accept-identity annotation.
@@ -151,13 +170,15 @@ impl Annotations {
     pub fn of(registry: &SchemaRegistry) -> Annotations {
         let value = |name| registry.metadata.annotations.as_ref()?.get(name);
         let epoch = value(ACCEPT_IDENTITY_ANNOTATION).map(|epoch| one_line(epoch, Limit::Bytes(MAX_EPOCH)));
-        match value(DELETED_IDS_ANNOTATION).map(|ids| ids.parse()).transpose() {
-            Ok(deleted_ids) => Annotations { epoch, deleted_ids: deleted_ids.unwrap_or_default(), error: None },
-            Err(error) => Annotations { epoch, deleted_ids: IdSet::default(), error: Some(error) },
+        match value(DELETED_IDS_ANNOTATION).map(|ids| ids.parse()) {
+            None => Annotations { epoch, ..Annotations::default() },
+            Some(Ok(deleted_ids)) => Annotations { epoch, deleted_ids, error: None },
+            Some(Err(error)) => Annotations { epoch, deleted_ids: IdSet::default(), error: Some(error) },
         }
     }
 
-    /// Whether the ids in a status count. Removing the annotation accepts nothing, so then all do.
+    /// Whether the ids in a status count, which they do unless a loss was accepted after it was written. Removing the
+    /// annotation accepts nothing, so then every status counts.
     pub fn counts(&self, status: &SchemaStatus) -> bool {
         self.epoch.is_none() || self.epoch == status.registry_epoch
     }

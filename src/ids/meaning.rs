@@ -1,4 +1,7 @@
 //! Decides whether an id still stands for the same schema, without keeping any text.
+//!
+//! The *meaning* of an id is its schema, with its references and without its formatting. A restore may bring a
+//! referenced version back under its old id but another version number, so references match by either.
 
 use std::collections::HashMap;
 use std::sync::Mutex;
@@ -13,14 +16,14 @@ use crate::sync::lock;
 /// Digests of a schema that ignore its formatting.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Meaning {
-    /// With the version numbers of its references. It equals the start of the schema's fingerprint.
+    /// Covers the text and the version numbers of its references. It equals the start of the schema's fingerprint.
     by_version: u64,
-    /// With the ids of its references, because a restore may give a referenced version another number.
+    /// Covers the text and the ids of its references.
     by_id: u64,
 }
 
 impl Meaning {
-    /// A reference without an id matches by its version number only.
+    /// Digests a version. A reference without an id matches by its version number only.
     fn of(version: &Archived) -> Meaning {
         let references = version.references.iter().map(|reference| (reference.name.as_str(), reference.id));
         TextDigests::of(version).with_referenced_ids(references)
@@ -46,26 +49,28 @@ pub struct TextDigests {
 impl TextDigests {
     fn of(version: &Archived) -> TextDigests {
         let Ok(form) = CanonicalForm::read(version.schema_type, &version.schema) else {
-            return TextDigests { fingerprint: as_stored(version), text: short_digest(&version.schema) };
+            // A text that does not parse equals only itself.
+            return TextDigests { fingerprint: verbatim_digest(version), text: short_digest(&version.schema) };
         };
         let text = short_digest(&(version.schema_type, form.canonical()));
         let fingerprint = with_own_references(form, version).map(|form| form.fingerprint());
         let fingerprint = fingerprint.and_then(|fingerprint| leading_bits(fingerprint.as_str()));
-        TextDigests { fingerprint: fingerprint.unwrap_or_else(|| as_stored(version)), text }
+        TextDigests { fingerprint: fingerprint.unwrap_or_else(|| verbatim_digest(version)), text }
     }
 
-    /// `references` are the name and the id of each reference.
+    /// Completes the meaning with the name and the id of each reference.
     pub fn with_referenced_ids<'a>(self, references: impl Iterator<Item = (&'a str, Option<i64>)>) -> Meaning {
-        let references: Option<Vec<_>> = references.map(|(name, id)| Some((name, id?))).collect();
-        let by_id = match references {
-            Some(references) if references.is_empty() => self.text,
-            Some(mut references) => {
-                references.sort_unstable();
-                short_digest(&(self.text, references))
-            }
-            None => self.fingerprint,
-        };
-        Meaning { by_version: self.fingerprint, by_id }
+        let by_version = self.fingerprint;
+        let mut ids = Vec::new();
+        for (name, id) in references {
+            // Without every id, only the version numbers can match.
+            let Some(id) = id else { return Meaning { by_version, by_id: by_version } };
+            ids.push((name, id));
+        }
+        ids.sort_unstable();
+
+        let by_id = if ids.is_empty() { self.text } else { short_digest(&(self.text, ids)) };
+        Meaning { by_version, by_id }
     }
 }
 
@@ -75,7 +80,7 @@ pub struct DigestCache(Mutex<HashMap<u64, TextDigests>>);
 
 impl DigestCache {
     pub fn get(&self, version: &Archived) -> TextDigests {
-        *lock(&self.0).entry(as_stored(version)).or_insert_with(|| TextDigests::of(version))
+        *lock(&self.0).entry(verbatim_digest(version)).or_insert_with(|| TextDigests::of(version))
     }
 }
 
@@ -86,43 +91,57 @@ pub enum Expected {
 }
 
 impl Expected {
-    /// Parses the text. If this is false, it may become true once the references of `served` have their ids.
+    /// Whether `served` is the expected schema. Parses its text. A false result may become true once the references of
+    /// `served` have their ids.
     pub fn is_met_by(&self, served: &Archived) -> bool {
         match self {
             Expected::InBackup(meaning) => meaning.is_same(Meaning::of(served)),
-            Expected::InStatus(recorded) => {
-                // Karapace may serve a text as another type.
-                let types = [served.schema_type, SchemaType::Avro, SchemaType::Json, SchemaType::Protobuf];
-                let mut forms = types.into_iter().flat_map(|as_type| CanonicalForm::read(as_type, &served.schema));
-                forms.any(|form| is_recorded_form(recorded, form, served))
-            }
+            Expected::InStatus(recorded) => is_recorded_schema(recorded, served),
         }
     }
 }
 
-fn is_recorded_form(recorded: &MissingVersion, form: CanonicalForm, served: &Archived) -> bool {
-    let is_recorded = |form: CanonicalForm| {
-        recorded.stored.iter().chain([&recorded.fingerprint]).any(|fingerprint| form.has_fingerprint(fingerprint))
-    };
-    if with_own_references(form.clone(), served).is_some_and(is_recorded) {
-        return true;
+fn is_recorded_schema(recorded: &MissingVersion, served: &Archived) -> bool {
+    // Karapace may serve a text as another type, so try each type as which it parses.
+    for schema_type in [served.schema_type, SchemaType::Avro, SchemaType::Json, SchemaType::Protobuf] {
+        let Ok(form) = CanonicalForm::read(schema_type, &served.schema) else { continue };
+        if is_recorded_form(recorded, form, served) {
+            return true;
+        }
     }
-    // The fingerprint has the version numbers of the references. Their ids decide if the numbers have changed.
-    let has_recorded_ids = served.references.iter().all(|reference| {
-        recorded.references.iter().any(|own| own.name == reference.name && Some(own.id) == reference.id)
-    });
-    let references = recorded.references.iter().map(|own| (own.name.as_str(), own.subject.as_str(), own.version));
-    has_recorded_ids
-        && Subject::parse(&served.subject).is_ok_and(|subject| is_recorded(form.with_references(&subject, references)))
+    false
 }
 
+fn is_recorded_form(recorded: &MissingVersion, form: CanonicalForm, served: &Archived) -> bool {
+    if with_own_references(form.clone(), served).is_some_and(|form| has_recorded_fingerprint(recorded, &form)) {
+        return true;
+    }
+
+    // The fingerprint covers the version numbers of the references. If their ids are unchanged, try the old numbers.
+    let has_recorded_ids = served.references.iter().all(|reference| {
+        recorded.references.iter().any(|old| old.name == reference.name && Some(old.id) == reference.id)
+    });
+    if !has_recorded_ids {
+        return false;
+    }
+    let Ok(subject) = Subject::parse(&served.subject) else { return false };
+    let references = recorded.references.iter().map(|old| (old.name.as_str(), old.subject.as_str(), old.version));
+    has_recorded_fingerprint(recorded, &form.with_references(&subject, references))
+}
+
+fn has_recorded_fingerprint(recorded: &MissingVersion, form: &CanonicalForm) -> bool {
+    recorded.stored.as_ref().is_some_and(|stored| form.has_fingerprint(stored))
+        || form.has_fingerprint(&recorded.fingerprint)
+}
+
+/// Adds the version's references to its canonical form. Returns None if its subject is invalid.
 fn with_own_references(form: CanonicalForm, version: &Archived) -> Option<CanonicalForm> {
     let references = version.references.iter().map(|own| (own.name.as_str(), own.subject.as_str(), own.version));
     Some(form.with_references(&Subject::parse(&version.subject).ok()?, references))
 }
 
 /// A digest of everything that [`TextDigests::of`] reads, as it is spelled.
-fn as_stored(version: &Archived) -> u64 {
+fn verbatim_digest(version: &Archived) -> u64 {
     short_digest(&(version.schema_type, &version.schema, &version.references, context_scope(&version.subject)))
 }
 
@@ -130,10 +149,13 @@ fn short_digest(value: &impl Serialize) -> u64 {
     (digest(value) >> 64) as u64
 }
 
-/// None for a fingerprint of an earlier algorithm.
+/// Returns the first 64 bits of a fingerprint's hash, or None if it is malformed or of an earlier algorithm.
 fn leading_bits(fingerprint: &str) -> Option<u64> {
-    let hash = fingerprint.rsplit(':').next()?.get(..16)?;
-    u64::from_str_radix(hash, 16).ok().filter(|_| Fingerprint::from_status(fingerprint).is_of_present_algorithm())
+    if !Fingerprint::from_status(fingerprint).is_of_present_algorithm() {
+        return None;
+    }
+    let hash = fingerprint.rsplit(':').next()?;
+    u64::from_str_radix(hash.get(..16)?, 16).ok()
 }
 
 #[cfg(test)]

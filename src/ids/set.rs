@@ -40,6 +40,7 @@ pub struct IdSetError(String);
 const LISTED_RANGES: usize = 8;
 
 impl IdSet {
+    /// Sorts the ranges, and joins those that overlap or touch.
     fn merged(mut ranges: Vec<Range>) -> IdSet {
         ranges.sort();
         ranges.dedup_by(|next, kept| {
@@ -76,6 +77,7 @@ impl IdSet {
 
     /// The highest id of each context.
     pub fn highest_of_each_context(&self) -> IdSet {
+        // The ranges are sorted, so the last one of a context overwrites the others.
         let highest: BTreeMap<_, _> = self.0.iter().map(|range| (range.context.as_str(), range.last)).collect();
         highest.into_iter().map(|(context, number)| Id { context, number }).collect()
     }
@@ -85,14 +87,14 @@ impl IdSet {
         IdSet(self.0[self.0.len().saturating_sub(limit)..].to_vec())
     }
 
-    /// The set for a message, such as `id 3` or `ids 3,7-9`. A long list is cut, with a count.
+    /// Formats the set for a message, such as `id 3` or `ids 3,7-9`. A long list is cut, with a count.
     pub fn describe(&self) -> String {
-        let listed = self.last_ranges(LISTED_RANGES);
-        match (self.count(), self.count() - listed.count()) {
-            (1, _) => format!("id {self}"),
-            (_, 0) => format!("ids {self}"),
-            (_, unlisted) => format!("ids {listed} and {unlisted} more"),
+        if self.count() == 1 {
+            return format!("id {self}");
         }
+        let listed = self.last_ranges(LISTED_RANGES);
+        let omitted = self.count() - listed.count();
+        if omitted == 0 { format!("ids {self}") } else { format!("ids {listed} and {omitted} more") }
     }
 }
 
@@ -124,8 +126,7 @@ impl FromStr for IdSet {
         let mut rest = text.trim();
         while !rest.is_empty() {
             // The name of a context may contain a comma, so it is read first.
-            let context_length = rest.strip_prefix(":.").and_then(|name| name.find(':')).map_or(0, |end| end + 3);
-            let (context, after_context) = rest.split_at(context_length);
+            let (context, after_context) = split_context(rest);
             let (numbers, others) = after_context.split_once(',').unwrap_or((after_context, ""));
             let (first, last) = parse_range(numbers).ok_or_else(|| IdSetError(format!("{context}{numbers}")))?;
             let context = if context == ":.:" { "" } else { context };
@@ -136,11 +137,19 @@ impl FromStr for IdSet {
     }
 }
 
+/// Splits `:.eu:2,5` into `:.eu:` and `2,5`. The first part is empty if the text does not start with a context.
+fn split_context(text: &str) -> (&str, &str) {
+    let Some(after_opening) = text.strip_prefix(":.") else { return ("", text) };
+    let Some((_name, rest)) = after_opening.split_once(':') else { return ("", text) };
+    text.split_at(text.len() - rest.len())
+}
+
+/// Parses `7-9` or `7` into the first and the last id.
 fn parse_range(text: &str) -> Option<(i64, i64)> {
     let (first, last) = text.split_once('-').unwrap_or((text, text));
     let first: u32 = first.trim().parse().ok()?;
     let last: u32 = last.trim().parse().ok()?;
-    (first <= last).then_some((first.into(), last.into()))
+    if first <= last { Some((first.into(), last.into())) } else { None }
 }
 
 impl TryFrom<String> for IdSet {

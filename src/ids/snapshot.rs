@@ -26,15 +26,24 @@ impl Held {
     pub fn id(&self) -> Id<'_> {
         Id { context: &self.context, number: self.number }
     }
+
+    fn matches(&self, recorded: Recorded<'_>) -> bool {
+        match recorded {
+            Recorded::Meaning(meaning) => self.meaning.is_same(meaning),
+            Recorded::Fingerprint { sent, stored, .. } => self.meaning.has_fingerprint(stored.unwrap_or(sent)),
+            Recorded::Nothing => true,
+        }
+    }
 }
 
+/// The ids of a registry at one moment.
 #[derive(Clone, Debug, Default)]
 pub struct Snapshot {
     /// Sorted by id. Karapace can have two schemas under one id.
     pub held: Vec<Held>,
-    /// The ids with which restores reserved the lower ones. No message carries them.
+    /// The high ids that restores imported, so that the registry does not issue lower ones. No message carries them.
     pub placeholders: IdSet,
-    /// A restore soft-deletes its placeholder near its end.
+    /// Whether a restore is unfinished. It soft-deletes its placeholder near its end.
     pub has_live_placeholder: bool,
 }
 
@@ -50,7 +59,7 @@ impl Snapshot {
         self.with_id(id).len() > 1
     }
 
-    /// Forgets such ids.
+    /// Removes the ids that have several schemas.
     pub fn without_ambiguous_ids(mut self) -> Snapshot {
         let ambiguous: IdSet = self.held.iter().map(Held::id).filter(|id| self.is_ambiguous(*id)).collect();
         self.held.retain(|held| !ambiguous.contains(held.id()));
@@ -63,17 +72,17 @@ impl Snapshot {
         self.with_id(id).iter().position(|held| held.meaning.is_same(meaning)).map(|offset| first + offset)
     }
 
-    /// For a record from a status, `OtherSchema` is only a suspicion: its fingerprint may be of an earlier algorithm.
+    /// Looks up a known id, and compares its schema with the recorded one.
+    ///
+    /// For a record from a status, `OtherSchema` is not certain: its fingerprint may be of an earlier algorithm.
     pub fn serves(&self, known: &Known<'_>) -> Served {
-        let is_same = |held: &Held| match known.recorded {
-            Recorded::Meaning(meaning) => held.meaning.is_same(meaning),
-            Recorded::Fingerprint { sent, stored, .. } => held.meaning.has_fingerprint(stored.unwrap_or(sent)),
-            Recorded::Nothing => true,
-        };
-        match self.with_id(known.id) {
-            [] => Served::Nothing,
-            candidates if candidates.iter().any(is_same) => Served::Same,
-            _ => Served::OtherSchema,
+        let candidates = self.with_id(known.id);
+        if candidates.is_empty() {
+            Served::Nothing
+        } else if candidates.iter().any(|held| held.matches(known.recorded)) {
+            Served::Same
+        } else {
+            Served::OtherSchema
         }
     }
 
@@ -90,31 +99,48 @@ impl Snapshot {
     /// Adds the ids of another snapshot.
     pub fn merge(&mut self, other: Snapshot) {
         self.held.extend(other.held);
-        self.sort();
+        self.sort_and_dedup();
     }
 
-    fn sort(&mut self) {
-        // A live version stands for its id, if there is one.
+    /// Sorts by id, and keeps one version for each id and schema: a live one, if there is one.
+    fn sort_and_dedup(&mut self) {
         self.held.sort_by(|one, other| {
-            (one.id(), one.meaning, other.is_live).cmp(&(other.id(), other.meaning, one.is_live))
+            let live_first = other.is_live.cmp(&one.is_live);
+            one.id().cmp(&other.id()).then(one.meaning.cmp(&other.meaning)).then(live_first)
         });
         self.held.dedup_by(|next, kept| next.id() == kept.id() && next.meaning.is_same(kept.meaning));
     }
 }
 
-/// Takes versions one at a time, and drops their texts.
+/// Builds a [`Snapshot`] from one version at a time, without keeping the texts.
 pub struct SnapshotBuilder<'a> {
     digests: &'a DigestCache,
-    versions: Vec<Outline>,
+    versions: Vec<VersionDigest>,
 }
 
-struct Outline {
+/// A version without its text. The ids of its references are known only once all versions have been added.
+struct VersionDigest {
     key: VersionKey,
     number: i64,
     schema_type: SchemaType,
     is_live: bool,
     digests: TextDigests,
     references: Vec<(String, VersionKey)>,
+}
+
+impl VersionDigest {
+    fn to_held(&self, ids: &HashMap<&VersionKey, i64>, has_contexts: bool) -> Held {
+        let references = self.references.iter().map(|(name, key)| (name.as_str(), ids.get(key).copied()));
+        Held {
+            context: id_space(&self.key.subject, has_contexts).into(),
+            number: self.number,
+            meaning: self.digests.with_referenced_ids(references),
+            subject: self.key.subject.as_str().into(),
+            version: self.key.version,
+            schema_type: self.schema_type,
+            is_live: self.is_live,
+        }
+    }
 }
 
 impl<'a> SnapshotBuilder<'a> {
@@ -125,7 +151,7 @@ impl<'a> SnapshotBuilder<'a> {
     pub fn add(&mut self, version: &Archived) {
         let references =
             version.references.iter().map(|reference| (reference.name.clone(), version.target_of(reference)));
-        self.versions.push(Outline {
+        self.versions.push(VersionDigest {
             key: version.key(),
             number: version.id,
             schema_type: version.schema_type,
@@ -143,33 +169,24 @@ impl<'a> SnapshotBuilder<'a> {
 
     pub fn finish(self, has_contexts: bool) -> Snapshot {
         let ids: HashMap<_, _> = self.versions.iter().map(|version| (&version.key, version.number)).collect();
-        let held = |version: &Outline| {
-            let references = version.references.iter().map(|(name, key)| (name.as_str(), ids.get(key).copied()));
-            Held {
-                context: id_space(&version.key.subject, has_contexts).into(),
-                number: version.number,
-                meaning: version.digests.with_referenced_ids(references),
-                subject: version.key.subject.as_str().into(),
-                version: version.key.version,
-                schema_type: version.schema_type,
-                is_live: version.is_live,
-            }
-        };
-        let (placeholders, held): (Vec<_>, Vec<_>) =
-            self.versions.iter().map(held).partition(|held| is_placeholder(&held.subject));
+        let all = self.versions.iter().map(|version| version.to_held(&ids, has_contexts));
+        let (placeholders, held): (Vec<_>, Vec<_>) = all.partition(|held| is_placeholder(&held.subject));
+
         let mut snapshot = Snapshot {
             held,
             placeholders: placeholders.iter().map(Held::id).collect(),
             has_live_placeholder: placeholders.iter().any(|placeholder| placeholder.is_live),
         };
-        snapshot.sort();
+        snapshot.sort_and_dedup();
         snapshot
     }
 }
 
 impl Extend<Archived> for SnapshotBuilder<'_> {
     fn extend<I: IntoIterator<Item = Archived>>(&mut self, versions: I) {
-        versions.into_iter().for_each(|version| self.add(&version));
+        for version in versions {
+            self.add(&version);
+        }
     }
 }
 
