@@ -1,4 +1,12 @@
-//! Follows each id through a series of backups, and finds the backup to return to.
+//! Follows each id through a series of backups, and finds the *base*: the backup that a restore should return to.
+//!
+//! The base is not always the newest backup, which may have been taken after a wipe or during a restore. A backup is
+//! identified by its position in the series, oldest first. Beyond the terms of [`crate::ids`]:
+//!
+//! - A backup *contradicts* earlier ones if it has another schema under one of their ids, or is of another registry.
+//!   The ids that only such backups hold are *disputed*, and are not restored: an id keeps its first schema.
+//! - An id is *outlived* if it went before the operator tracked it, and the registry has stayed in use. It only warns.
+//! - For the operator, a backup is its *own* if its registry resource wrote it, and *foreign* if another one did.
 
 use std::collections::BTreeSet;
 
@@ -37,7 +45,7 @@ pub struct Epoch {
     pub since_millis: i64,
 }
 
-/// One backup, apart from its ids.
+/// The metadata of one backup.
 #[derive(Clone, Debug, Default)]
 pub struct Facts {
     pub taken_at: Timestamp,
@@ -56,7 +64,8 @@ pub struct Facts {
 pub enum Fate {
     /// No later backup lacks it.
     Held,
-    /// An evident loss took it: ids were reissued, the counter fell, or a restore followed. `at` lacks it first.
+    /// An evident loss took it: ids were reissued, the counter fell, or a restore followed. `at` is the first backup
+    /// that lacks it.
     Lost {
         at: usize,
     },
@@ -67,15 +76,16 @@ pub enum Fate {
     Deleted,
 }
 
-/// One id with one meaning.
+/// One id with one schema. A reissued id has a record for each of its schemas.
 #[derive(Clone, Debug)]
 pub struct Record {
     pub held: Held,
     /// The position of the newest backup that holds it.
     pub seen_in: usize,
     pub fate: Fate,
-    /// Whether only backups hold it that contradict earlier ones. An id keeps its first meaning.
-    is_rival: bool,
+    /// Whether every backup that holds it contradicts earlier ones.
+    is_disputed: bool,
+    /// Whether its absence only warns.
     is_outlived: bool,
     /// See [`Declarations::unlisted_ids`].
     is_unlisted: bool,
@@ -115,7 +125,7 @@ impl Record {
 
     /// Whether a backup that lacks it has lost something.
     fn counts(&self) -> bool {
-        self.fate != Fate::Deleted && !self.is_rival && !self.is_outlived
+        self.fate != Fate::Deleted && !self.is_disputed && !self.is_outlived
     }
 }
 
@@ -128,7 +138,7 @@ pub struct Owner {
 }
 
 /// How a backup differs from those before it.
-struct Signs {
+struct Changes {
     /// It cannot continue the earlier ones: it gives an id another meaning, or is of another registry.
     contradicts: bool,
     /// It contradicts them, its counter fell, or it has shrunk and kept none of their ids.
@@ -136,8 +146,10 @@ struct Signs {
     has_new_ids: bool,
 }
 
+/// The ids of a series of backups, and what became of each.
 #[derive(Clone, Debug, Default)]
 pub struct Timeline {
+    /// None for the command line.
     owner: Option<Owner>,
     backups: Vec<Facts>,
     records: Vec<Record>,
@@ -147,11 +159,13 @@ pub struct Timeline {
     base: Option<usize>,
     /// Backups from before this Unix time no longer count.
     since_millis: i64,
+    /// The values of the accept-identity annotation that backups have recorded.
     epoch_names: BTreeSet<String>,
 }
 
 impl Timeline {
-    /// The operator decides by its own backups, and an upgrade must not stop a registry that is in use.
+    /// Creates the operator's timeline. Unlike the default one, it ignores foreign backups once it has its own, and
+    /// lets ids be outlived, so that an upgrade does not stop a registry that is in use.
     pub fn for_operator(owner: Owner) -> Timeline {
         Timeline { owner: Some(owner), ..Timeline::default() }
     }
@@ -159,35 +173,52 @@ impl Timeline {
     /// Adds the next backup, in the order of time.
     pub fn push(&mut self, facts: Facts, snapshot: Snapshot) {
         let position = self.backups.len();
-        let is_ignored = self.is_foreign(&facts) && self.has_own_backup();
+        let is_ignored = self.is_ignored(&facts);
         self.backups.push(facts);
         if is_ignored {
             return;
         }
-        if let Some(epoch) = self.newest().declarations.as_ref().and_then(|declared| declared.epoch.clone()) {
-            self.epoch_names.insert(epoch.name);
-            self.start_epoch(epoch.since_millis);
-        }
-        if let Some(millis) = self.newest().declarations.as_ref().and_then(|declared| declared.outlived_millis) {
-            self.outlive_backups_before(millis);
-        }
+
+        self.apply_declarations();
         if self.was_restored_since(&snapshot) {
             self.restored_at = Some(position);
             self.placeholders = self.placeholders.union(&snapshot.placeholders);
         }
+
         let states = self.states(&snapshot);
-        let mut signs = self.signs(&states, &snapshot);
-        let outlives = self.outlives_earlier(&signs);
-        let was_accepted = outlives && signs.shows_loss && self.is_after_unrecorded_acceptance();
-        signs.contradicts &= !outlives;
-        self.update_fates(&states, &signs, outlives);
+        let mut changes = self.changes(&states, &snapshot);
+        let outlives = self.outlives_earlier(&changes);
+        let is_accepted_loss = outlives && changes.shows_loss && self.is_after_unrecorded_acceptance();
+        if outlives {
+            changes.contradicts = false;
+        }
+
         let has_live_placeholder = snapshot.has_live_placeholder;
-        self.take_ids(snapshot, signs.contradicts);
-        if was_accepted {
+        self.update_fates(&states, &changes, outlives);
+        self.record_ids(snapshot, changes.contradicts);
+        if is_accepted_loss {
             self.start_epoch(self.newest().taken_at.as_millisecond());
         }
-        if !signs.contradicts && !has_live_placeholder && self.is_whole(&signs) {
+
+        if !changes.contradicts && !has_live_placeholder && self.can_be_base(&changes) {
             self.base = Some(position);
+        }
+    }
+
+    /// Applies what the newest backup declares about earlier backups: which no longer count, and which only warn.
+    fn apply_declarations(&mut self) {
+        let Some(declarations) = &self.newest().declarations else { return };
+        let epoch = declarations.epoch.clone();
+        let outlived_millis = declarations.outlived_millis;
+
+        if let Some(epoch) = epoch {
+            self.epoch_names.insert(epoch.name);
+            self.start_epoch(epoch.since_millis);
+        }
+        if let Some(millis) = outlived_millis
+            && self.owner.is_some()
+        {
+            self.outlive_backups_before(millis);
         }
     }
 
@@ -197,7 +228,7 @@ impl Timeline {
     }
 
     fn outlive_backups_before(&mut self, millis: i64) {
-        for record in self.records.iter_mut().filter(|_| self.owner.is_some()) {
+        for record in &mut self.records {
             record.is_outlived |= self.backups[record.seen_in].taken_at.as_millisecond() < millis;
         }
     }
@@ -220,154 +251,204 @@ impl Timeline {
         self.owner.is_some() && facts.writer.is_some() && !self.is_own(facts)
     }
 
-    fn has_own_backup(&self) -> bool {
-        self.backups.iter().any(|facts| self.is_own(facts))
+    /// Whether a backup is foreign, and the operator has its own to decide by.
+    fn is_ignored(&self, facts: &Facts) -> bool {
+        self.is_foreign(facts) && self.backups.iter().any(|backup| self.is_own(backup))
     }
 
-    /// Forgets the ids of earlier backups. For the commands, one resource cannot accept the loss of another.
+    /// Forgets the ids that only backups from before this time hold.
     fn start_epoch(&mut self, since_millis: i64) {
         self.since_millis = self.since_millis.max(since_millis);
+
         let writer = self.newest().writer.clone();
-        let count = self.records.len();
+        let count_before = self.records.len();
         self.records.retain(|record| {
-            let holder = &self.backups[record.seen_in];
-            let is_of_another = self.owner.is_none() && holder.writer.is_some() && holder.writer != writer;
-            holder.taken_at.as_millisecond() >= since_millis || is_of_another
+            let backup = &self.backups[record.seen_in];
+            // For the command line, one registry resource cannot accept the loss of another.
+            let is_of_another_writer = self.owner.is_none() && backup.writer.is_some() && backup.writer != writer;
+            backup.taken_at.as_millisecond() >= since_millis || is_of_another_writer
         });
-        // The backups that the rivals contradicted no longer count.
-        if self.records.len() < count {
-            self.records.iter_mut().for_each(|record| record.is_rival = false);
+
+        // The backups that were contradicted no longer count, which ends the dispute.
+        if self.records.len() < count_before {
+            for record in &mut self.records {
+                record.is_disputed = false;
+            }
         }
     }
 
-    /// The state of each record in the newest backup. A partial backup proves no absence.
+    /// Returns the state of each record in the newest backup, in the order of the records.
     fn states(&self, snapshot: &Snapshot) -> Vec<State> {
         let facts = self.newest();
         let is_restored = self.restored_at == Some(self.backups.len() - 1);
-        let observe = |record| {
-            let known = Record::known(record);
-            let known = if is_restored { known.after_loss() } else { known };
-            let is_declared = facts.declarations.as_ref().is_some_and(|all| all.deleted_ids.contains(known.id));
+
+        let mut observations = Vec::with_capacity(self.records.len());
+        for record in &self.records {
+            let known = if is_restored { record.known().after_loss() } else { record.known() };
             let served = match snapshot.serves(&known) {
+                // A partial backup does not prove that an id is gone.
                 Served::Nothing if facts.is_partial => Served::Unreadable,
                 served => served,
             };
-            Observation { known, served, is_given_up: is_declared || record.fate == Fate::Deleted }
-        };
-        let observations: Vec<_> = self.records.iter().map(observe).collect();
+            let is_declared_deleted =
+                facts.declarations.as_ref().is_some_and(|declared| declared.deleted_ids.contains(known.id));
+            let is_given_up = is_declared_deleted || record.fate == Fate::Deleted;
+            observations.push(Observation { known, served, is_given_up });
+        }
         account(&observations, &facts.issued).into_iter().map(|entry| entry.state).collect()
     }
 
-    fn signs(&self, states: &[State], snapshot: &Snapshot) -> Signs {
-        let facts = self.newest();
-        let in_state = |wanted: State| {
-            let all = self.records.iter().zip(states);
-            all.filter(move |(record, state)| **state == wanted && record.counts()).map(|(record, _)| record)
-        };
-        let is_of_another_registry = |record: &Record| {
-            let holder = &self.backups[record.seen_in].writer;
-            let first_to_lack = record.gone_at().map_or(&facts.writer, |at| &self.backups[at].writer);
-            holder.is_some() && [first_to_lack, &facts.writer].iter().all(|other| other.is_some() && *other != holder)
-        };
-        let contradicts = in_state(State::Reissued).next().is_some()
-            || (self.owner.is_none() && in_state(State::Missing).any(is_of_another_registry));
-        let has_fallen = in_state(State::Missing).any(|record| facts.issued.fell_below(record.held.id()));
-        let is_emptied =
-            in_state(State::Present).next().is_none() && snapshot.held.len() < in_state(State::Missing).count();
-        Signs {
+    /// Summarizes how the newest backup differs from the earlier ones.
+    fn changes(&self, states: &[State], snapshot: &Snapshot) -> Changes {
+        let mut has_present_id = false;
+        let mut has_reissued_id = false;
+        let mut missing = Vec::new();
+        for (record, state) in self.records.iter().zip(states) {
+            if !record.counts() {
+                continue;
+            }
+            match state {
+                State::Present => has_present_id = true,
+                State::Reissued => has_reissued_id = true,
+                State::Missing => missing.push(record),
+                State::Deleted | State::Unlisted | State::Unknown => {}
+            }
+        }
+
+        let contradicts = has_reissued_id
+            || (self.owner.is_none() && missing.iter().any(|record| self.is_of_another_registry(record)));
+        let has_counter_fallen = missing.iter().any(|record| self.newest().issued.fell_below(record.held.id()));
+        let is_emptied = !has_present_id && snapshot.held.len() < missing.len();
+        let already_known = states.iter().filter(|state| **state == State::Present).count();
+        Changes {
             contradicts,
-            shows_loss: contradicts || has_fallen || is_emptied,
-            has_new_ids: snapshot.held.len() > states.iter().filter(|state| **state == State::Present).count(),
+            shows_loss: contradicts || has_counter_fallen || is_emptied,
+            has_new_ids: snapshot.held.len() > already_known,
         }
     }
 
-    /// Whether the ids that the newest backup lacks only warn from now on.
-    fn outlives_earlier(&self, signs: &Signs) -> bool {
-        let facts = self.newest();
-        let earlier = &self.backups[..self.backups.len() - 1];
-        let follows_another_resource = self.is_own(facts)
-            && earlier.iter().any(|facts| self.is_foreign(facts))
-            && !earlier.iter().any(|facts| self.is_own(facts));
-        let is_from_before_the_ledger = self.owner.is_some() && facts.declarations.is_none() && !facts.is_partial;
-        let was_used_on = facts.writer.is_some() && signs.has_new_ids;
-        follows_another_resource
-            || (is_from_before_the_ledger
-                && (!signs.shows_loss || was_used_on || self.is_after_unrecorded_acceptance()))
+    /// Whether a missing id seems to belong to another registry: the resource that backed it up wrote neither the first
+    /// backup that lacks it, nor the newest.
+    fn is_of_another_registry(&self, record: &Record) -> bool {
+        let Some(writer) = &self.backups[record.seen_in].writer else { return false };
+        let has_other_writer = |backup: &Facts| backup.writer.as_ref().is_some_and(|other| other != writer);
+        let first_to_lack = match record.gone_at() {
+            Some(position) => &self.backups[position],
+            None => self.newest(),
+        };
+        has_other_writer(first_to_lack) && has_other_writer(self.newest())
     }
 
-    /// An operator of release 0.3.0 uploaded after a loss that it had noticed only once a person had accepted it.
+    /// Whether the ids that the newest backup lacks only warn from now on.
+    fn outlives_earlier(&self, changes: &Changes) -> bool {
+        let newest = self.newest();
+        let earlier = &self.backups[..self.backups.len() - 1];
+        let is_first_own_backup = self.is_own(newest) && !earlier.iter().any(|backup| self.is_own(backup));
+        if is_first_own_backup && earlier.iter().any(|backup| self.is_foreign(backup)) {
+            return true;
+        }
+
+        // Release 0.3.0 did not declare deleted ids, so the operator cannot expect its backups to explain them.
+        let is_full_legacy_backup = newest.declarations.is_none() && !newest.is_partial;
+        if self.owner.is_none() || !is_full_legacy_backup {
+            return false;
+        }
+        let stayed_in_use = newest.writer.is_some() && changes.has_new_ids;
+        !changes.shows_loss || stayed_in_use || self.is_after_unrecorded_acceptance()
+    }
+
+    /// Whether the newest backup may follow a loss that a user accepted under release 0.3.0. That operator did not
+    /// record the acceptance, but after noticing a loss it uploaded nothing until then.
     fn is_after_unrecorded_acceptance(&self) -> bool {
         let facts = self.newest();
         let has_accepted = self.owner.as_ref().is_some_and(|owner| owner.has_accepted_a_loss);
         has_accepted && facts.writer.is_some() && facts.declarations.is_none()
     }
 
-    fn update_fates(&mut self, states: &[State], signs: &Signs, outlives: bool) {
+    /// Updates each record with its state in the newest backup.
+    fn update_fates(&mut self, states: &[State], changes: &Changes, outlives: bool) {
         let position = self.backups.len() - 1;
         let is_restored = self.restored_at == Some(position);
         let declarations = self.backups[position].declarations.as_ref();
+
         for (record, state) in self.records.iter_mut().zip(states) {
-            record.fate = match (state, record.fate) {
-                (State::Present, _) => Fate::Held,
-                (State::Deleted | State::Unlisted, _) => Fate::Deleted,
-                (State::Unknown, fate) => fate,
-                // Somebody chose between the two meanings by restoring the first.
-                (State::Reissued, _) if record.is_rival && is_restored && !signs.contradicts => Fate::Deleted,
-                (_, Fate::Held) if signs.shows_loss || is_restored => Fate::Lost { at: position },
-                (_, Fate::Held) => Fate::Missing { at: position },
-                // The counter has passed the id without a restore, so it had not fallen.
-                (_, Fate::Lost { at }) if !signs.shows_loss && self.restored_at < Some(at) => Fate::Missing { at },
-                (_, fate) => fate,
+            // A user has chosen between the contradicting backups by restoring the earlier ones.
+            let is_dispute_settled = record.is_disputed && is_restored && !changes.contradicts;
+            record.fate = match state {
+                State::Present => Fate::Held,
+                State::Deleted | State::Unlisted => Fate::Deleted,
+                State::Unknown => record.fate,
+                State::Reissued if is_dispute_settled => Fate::Deleted,
+                State::Reissued | State::Missing => match record.fate {
+                    Fate::Held if changes.shows_loss || is_restored => Fate::Lost { at: position },
+                    Fate::Held => Fate::Missing { at: position },
+                    // The counter has passed the id without a restore, so it had not fallen.
+                    Fate::Lost { at } if !changes.shows_loss && self.restored_at < Some(at) => Fate::Missing { at },
+                    unchanged => unchanged,
+                },
             };
-            if record.is_rival && is_restored && !signs.contradicts {
-                record.is_rival = false;
-                // The backup that holds it was passed over, so it is a question, not part of that loss.
-                record.fate = record.gone_at().map_or(record.fate, |at| Fate::Missing { at });
+
+            if is_dispute_settled {
+                record.is_disputed = false;
+                // The restore skipped the backup that holds it, so a later restore asks before it brings the id back.
+                if let Some(at) = record.gone_at() {
+                    record.fate = Fate::Missing { at };
+                }
             }
-            record.is_outlived |= outlives && record.gone_at().is_some();
-            if let Some(declared) = declarations.filter(|declared| declared.deleted_ids.contains(record.held.id())) {
+            if outlives && record.gone_at().is_some() {
+                record.is_outlived = true;
+            }
+            if let Some(declared) = declarations
+                && declared.deleted_ids.contains(record.held.id())
+            {
                 record.is_unlisted = declared.unlisted_ids.contains(record.held.id());
             }
         }
     }
 
-    /// Makes the newest backup the holder of each of its ids.
-    fn take_ids(&mut self, snapshot: Snapshot, contradicts: bool) {
-        let seen_in = self.backups.len() - 1;
-        let mut is_rival = vec![contradicts; snapshot.held.len()];
+    /// Adds a record for each id of the newest backup, in place of any earlier record of the same id and schema.
+    fn record_ids(&mut self, snapshot: Snapshot, contradicts: bool) {
+        // The ids of a contradicting backup are disputed, except those that already have an undisputed record.
+        let mut disputed = vec![contradicts; snapshot.held.len()];
         self.records.retain(|record| {
-            let position = snapshot.position(record.held.id(), record.held.meaning);
-            if let Some(position) = position {
-                is_rival[position] &= record.is_rival;
+            let Some(index) = snapshot.position(record.held.id(), record.held.meaning) else { return true };
+            if !record.is_disputed {
+                disputed[index] = false;
             }
-            position.is_none()
+            false
         });
-        let record = |(held, is_rival)| Record {
-            held,
-            seen_in,
-            fate: Fate::Held,
-            is_rival,
-            is_outlived: false,
-            is_unlisted: false,
-        };
-        self.records.extend(snapshot.held.into_iter().zip(is_rival).map(record));
+
+        let seen_in = self.backups.len() - 1;
+        self.records.reserve(snapshot.held.len());
+        for (held, is_disputed) in snapshot.held.into_iter().zip(disputed) {
+            let record =
+                Record { held, seen_in, fate: Fate::Held, is_disputed, is_outlived: false, is_unlisted: false };
+            self.records.push(record);
+        }
         self.records.shrink_to_fit();
     }
 
     /// Whether the newest backup is of the whole registry, and not from during a loss or a restore.
-    fn is_whole(&self, signs: &Signs) -> bool {
+    fn can_be_base(&self, changes: &Changes) -> bool {
         let lacks_lost_id =
             self.records.iter().any(|record| record.counts() && matches!(record.fate, Fate::Lost { .. }));
-        let has_entered_import_mode =
-            self.newest().is_importing && self.base.is_some_and(|base| !self.backups[base].is_importing);
-        // A restore begins with that mode, and its first import is a placeholder. Other imports show that the mode is meant.
-        let was_importing = self.backups.iter().nth_back(1).is_some_and(|previous| previous.is_importing);
-        let has_other_imports = was_importing && signs.has_new_ids && self.restored_at <= self.base;
-        let is_being_restored = has_entered_import_mode && !has_other_imports;
-        !(self.newest().is_partial || lacks_lost_id || is_being_restored)
+        !self.newest().is_partial && !lacks_lost_id && !self.is_being_restored(changes)
     }
 
-    /// The position of the backup to return to. Without a whole one, it is the newest.
+    /// Whether the newest backup is in IMPORT mode because of a restore.
+    fn is_being_restored(&self, changes: &Changes) -> bool {
+        let has_entered_import_mode =
+            self.newest().is_importing && self.base.is_some_and(|base| !self.backups[base].is_importing);
+
+        // The first import of a restore is a placeholder. New ids without one show that the mode is meant to stay.
+        let was_importing = self.backups.iter().nth_back(1).is_some_and(|previous| previous.is_importing);
+        let has_placeholder_since_base = self.restored_at > self.base;
+        let has_other_imports = was_importing && changes.has_new_ids && !has_placeholder_since_base;
+
+        has_entered_import_mode && !has_other_imports
+    }
+
+    /// The position of the backup to return to. If no backup qualifies, it is the newest.
     pub fn base(&self) -> Option<usize> {
         self.base.or(self.backups.len().checked_sub(1))
     }
@@ -378,13 +459,13 @@ impl Timeline {
 
     /// The position of the newest backup that contradicts the base, as long as nobody has chosen between them.
     pub fn contested_by(&self) -> Option<usize> {
-        let rivals = self.records.iter().filter(|record| record.is_rival && record.fate != Fate::Deleted);
-        rivals.map(|record| record.seen_in).max()
+        let disputed = self.records.iter().filter(|record| record.is_disputed && record.fate != Fate::Deleted);
+        disputed.map(|record| record.seen_in).max()
     }
 
     /// Every id with its first meaning, including the deleted ones.
     pub fn records(&self) -> impl Iterator<Item = &Record> {
-        self.records.iter().filter(|record| !record.is_rival)
+        self.records.iter().filter(|record| !record.is_disputed)
     }
 
     /// The ids that a registry has to account for.
@@ -406,7 +487,8 @@ impl Timeline {
         earlier.filter(|id| !gone.contains(*id)).collect::<IdSet>().union(newly_deleted)
     }
 
-    /// The highest ids of all backups that count. Messages may carry those of one that was passed over.
+    /// The highest ids of all backups of the current epoch. Messages may also carry the ids of one that a restore
+    /// skips.
     pub fn issued(&self) -> Issued {
         let mut issued = Issued::default();
         for facts in self.backups.iter().filter(|facts| facts.taken_at.as_millisecond() >= self.since_millis) {
@@ -432,15 +514,21 @@ impl Timeline {
 
     /// The epoch that the next backup records. A rebuilt cluster may lack the annotation, or have an older value.
     pub fn next_epoch(&self, annotation: Option<&str>, was_set_now: bool, now: Timestamp) -> Option<Epoch> {
-        let Some(name) = annotation.filter(|name| !self.epoch_names.contains(*name)) else {
-            let own = self.backups.iter().rev().filter(|facts| !(self.is_foreign(facts) && self.has_own_backup()));
-            return own.filter_map(|facts| facts.declarations.as_ref()?.epoch.clone()).next();
+        let name = match annotation {
+            Some(name) if !self.epoch_names.contains(name) => name,
+            _ => return self.last_recorded_epoch(),
         };
-        let after_the_newest = self.backups.last().map_or(0, |newest| newest.taken_at.as_millisecond() + 1);
-        let since_millis = match self.is_superseded_by(name, was_set_now) {
-            true => now.as_millisecond().max(after_the_newest),
-            false => self.since_millis,
+        let since_millis = if self.is_superseded_by(name, was_set_now) {
+            let after_the_newest = self.backups.last().map_or(0, |newest| newest.taken_at.as_millisecond() + 1);
+            now.as_millisecond().max(after_the_newest)
+        } else {
+            self.since_millis
         };
         Some(Epoch { name: name.to_owned(), since_millis })
+    }
+
+    fn last_recorded_epoch(&self) -> Option<Epoch> {
+        let mut newest_first = self.backups.iter().rev().filter(|backup| !self.is_ignored(backup));
+        newest_first.find_map(|backup| backup.declarations.as_ref()?.epoch.clone())
     }
 }
