@@ -1,4 +1,6 @@
-//! What the last comparison of a connection's known ids found, in the form that checks and messages need. Pure.
+//! The result of the last comparison of a connection's known ids, as the sets that checks and messages need.
+//!
+//! An id is *gone* if it is missing or reissued. [`State`] describes each state.
 
 use std::collections::BTreeSet;
 
@@ -16,15 +18,17 @@ pub struct Findings {
     pub missing: IdSet,
     pub reissued: IdSet,
     pub unreadable: IdSet,
+    /// The ids of backups that were deleted on purpose.
     pub deleted: IdSet,
+    /// The ids that the registry still serves, although their versions were deleted permanently.
     pub unlisted: IdSet,
-    /// The ids because of which nothing may be written.
+    /// The ids that block all writes.
     pub blocking: IdSet,
     /// The missing and reissued ids that a backup holds.
     pub in_backups: IdSet,
-    /// Those that the statuses of this connection's Schemas record.
+    /// The missing and reissued ids in the statuses of this connection's Schemas.
     pub in_statuses: IdSet,
-    /// Those that Schemas record through another connection.
+    /// The missing and reissued ids in the statuses of other connections' Schemas.
     pub in_other_statuses: IdSet,
     /// The Schemas of `in_statuses`, as `namespace/name`.
     pub schemas: BTreeSet<String>,
@@ -40,27 +44,27 @@ impl Findings {
     }
 
     pub fn of(entries: &[Entry<'_>], issued: &Issued) -> Findings {
-        let ids = |select: &dyn Fn(&Entry<'_>) -> bool| -> IdSet {
-            entries.iter().filter(|entry| select(entry)).map(|entry| entry.known.id).collect()
-        };
-        let binding = |state| ids(&|entry| entry.state == state && !entry.known.only_warns());
-        let is_gone = |entry: &Entry<'_>| entry.state.is_gone();
-        let schemas = entries.iter().filter(|entry| is_gone(entry)).filter_map(|entry| match entry.known.source {
-            Source::Status(schema) => Some(key_of(schema).qualified()),
-            _ => None,
-        });
+        let gone: Vec<_> = entries.iter().filter(|entry| entry.state.is_gone()).copied().collect();
+        let mut schemas = BTreeSet::new();
+        for entry in &gone {
+            if let Source::Status(schema) = entry.known.source {
+                schemas.insert(key_of(schema).qualified());
+            }
+        }
+
+        let enforced_ids = |state| ids_where(entries, |entry| entry.state == state && !entry.known.only_warns());
         Findings {
             danger: danger(entries, issued),
-            missing: binding(State::Missing),
-            reissued: binding(State::Reissued),
-            unreadable: binding(State::Unknown),
-            deleted: ids(&|entry| entry.state == State::Deleted && entry.known.is_from_backup()),
-            unlisted: ids(&|entry| entry.state == State::Unlisted),
-            blocking: ids(&|entry| danger_of(entry, issued) >= Danger::Unknown),
-            in_backups: ids(&|entry| is_gone(entry) && entry.known.is_from_backup()),
-            in_statuses: ids(&|entry| is_gone(entry) && matches!(entry.known.source, Source::Status(_))),
-            in_other_statuses: ids(&|entry| is_gone(entry) && matches!(entry.known.source, Source::OtherStatus)),
-            schemas: schemas.collect(),
+            missing: enforced_ids(State::Missing),
+            reissued: enforced_ids(State::Reissued),
+            unreadable: enforced_ids(State::Unknown),
+            deleted: ids_where(entries, |entry| entry.state == State::Deleted && entry.known.is_from_backup()),
+            unlisted: ids_where(entries, |entry| entry.state == State::Unlisted),
+            blocking: ids_where(entries, |entry| danger_of(entry, issued) >= Danger::Unknown),
+            in_backups: ids_where(&gone, |entry| entry.known.is_from_backup()),
+            in_statuses: ids_where(&gone, |entry| matches!(entry.known.source, Source::Status(_))),
+            in_other_statuses: ids_where(&gone, |entry| matches!(entry.known.source, Source::OtherStatus)),
+            schemas,
             exempt_in_use: IdSet::default(),
             is_restoring: false,
         }
@@ -76,10 +80,13 @@ impl Findings {
         self.in_backups.union(&self.in_statuses).union(&self.blocking)
     }
 
-    /// What the backup of this listing says about the ids that went on purpose.
+    /// Returns what the backup of this listing has to record about the ids that were deleted on purpose.
     pub fn declarations(&self, earlier: &Timeline, given_up: &IdSet, listing: &Snapshot) -> Declarations {
         let mut listed = Issued::default();
-        listing.highest_ids().iter().for_each(|id| listed.raise(id));
+        for id in listing.highest_ids().iter() {
+            listed.raise(id);
+        }
+
         let newly_deleted = self.deleted.union(&self.unlisted).union(given_up);
         Declarations {
             deleted_ids: earlier.next_deleted_ids(&newly_deleted, &self.in_backups),
@@ -88,17 +95,22 @@ impl Findings {
         }
     }
 
-    /// Whether the id was not found, and is expected to stay that way.
+    /// Whether the id was missing or unreadable.
     pub fn lacks(&self, id: Id<'_>) -> bool {
         self.missing.contains(id) || self.unreadable.contains(id)
     }
 
+    /// Whether no id is gone or unreadable, so that the monitor need not poll for its return.
     pub fn has_nothing_to_follow(&self) -> bool {
         self.danger == Danger::Safe && self.unreadable.is_empty()
     }
 }
 
+/// Returns the ids that the deleted-ids annotation names, although the registry still has them.
 pub fn exempt_in_use(entries: &[Entry<'_>], deleted_ids: &IdSet) -> IdSet {
-    let present = entries.iter().filter(|entry| entry.state == State::Present).map(|entry| entry.known.id);
-    present.filter(|id| deleted_ids.contains(*id)).collect()
+    ids_where(entries, |entry| entry.state == State::Present && deleted_ids.contains(entry.known.id))
+}
+
+fn ids_where(entries: &[Entry<'_>], select: impl Fn(&Entry<'_>) -> bool) -> IdSet {
+    entries.iter().filter(|entry| select(entry)).map(|entry| entry.known.id).collect()
 }

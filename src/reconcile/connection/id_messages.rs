@@ -1,4 +1,4 @@
-//! Says which ids a registry has lost, and gives the commands that bring them back or give them up. Pure.
+//! The messages about lost ids, with the commands that restore the ids or declare them deleted.
 
 use super::findings::Findings;
 use crate::api::{ACCEPT_IDENTITY_ANNOTATION, DELETED_IDS_ANNOTATION, SchemaRegistry};
@@ -14,7 +14,7 @@ const MAX_RANGES: usize = 200;
 
 /// The message of each resource that a loss has stopped.
 pub fn stopped(resource: &SchemaRegistry) -> String {
-    let restore = restore_from_backups(resource, &[]).unwrap_or_else(|| restore_from_statuses(resource));
+    let restore = default_restore(resource);
     format!(
         "registry {:?} has lost ids, so nothing is written; to bring them back, run: {restore}; for the ids and the \
          other ways out, see: kubectl describe {}",
@@ -25,30 +25,37 @@ pub fn stopped(resource: &SchemaRegistry) -> String {
 
 /// The message of the registry resource during a loss. `has_unread_backups` says that a backup may hold any id.
 pub fn loss(resource: &SchemaRegistry, findings: &Findings, has_unread_backups: bool) -> String {
-    let (name, ids) = (key_of(resource).name, &findings.blocking);
+    let name = key_of(resource).name;
+    let ids = &findings.blocking;
     if ids.is_empty() {
-        let restore = restore_from_backups(resource, &[]).unwrap_or_else(|| restore_from_statuses(resource));
+        let restore = default_restore(resource);
         return format!(
             "registry {name:?} is still in IMPORT mode after a loss, so nothing is written; unless a restore is \
              running, finish the one that was interrupted, or run: {restore}; only if a finished restore keeps that \
              mode, set the mode to READWRITE with PUT /mode, or declare spec.global.mode: IMPORT if it is to stay"
         );
     }
-    let mut clauses = vec![format!("registry {name:?} has lost {}, so nothing is written", describe(ids, findings))];
+
+    let mut clauses =
+        vec![format!("registry {name:?} has lost {}, so nothing is written", describe_with_schemas(ids, findings))];
     if !findings.reissued.is_empty() {
         clauses.push(format!(
             "it has given {} to other schemas, which only a restore into an empty registry undoes",
             findings.reissued.describe()
         ));
     }
-    clauses.extend(ways_back(resource, ids, findings, has_unread_backups, &[]));
+
+    let needs_backups = has_unread_backups || is_any_in_backups(ids, findings);
+    let from_backups = if needs_backups { restore_from_backups(resource, &[]) } else { None };
+    clauses.extend(restore_advice(from_backups, restore_of_newer_ids(resource, ids, findings)));
+
     clauses.push(format!(
         "only if they were deleted on purpose or a restore cannot bring them back, and their messages may be misread, \
          run: {}",
-        give_up(resource, ids)
+        give_up_command(resource, ids)
     ));
     let is_proved_by_backups_alone = findings.in_statuses.is_empty() && findings.in_other_statuses.is_empty();
-    if let Some(backup) = resource.spec.backup.as_ref().filter(|_| is_proved_by_backups_alone) {
+    if is_proved_by_backups_alone && let Some(backup) = &resource.spec.backup {
         clauses.push(format!(
             "if {} holds the backups of another registry, first give this one a prefix of its own, and then use the \
              next command",
@@ -57,7 +64,7 @@ pub fn loss(resource: &SchemaRegistry, findings: &Findings, has_unread_backups: 
     }
     clauses.push(format!(
         "only if the registry was replaced on purpose, and old messages may be misread, run: {}",
-        annotate(resource, ACCEPT_IDENTITY_ANNOTATION, "$(date +%s)")
+        annotate_command(resource, ACCEPT_IDENTITY_ANNOTATION, "$(date +%s)")
     ));
     clauses.join("; ")
 }
@@ -68,22 +75,26 @@ pub fn missing(resource: &SchemaRegistry, findings: &Findings) -> String {
     let mut clauses = vec![format!(
         "registry {:?} no longer has {}, so messages with such an id cannot be read",
         key_of(resource).name,
-        describe(&ids, findings)
+        describe_with_schemas(&ids, findings)
     )];
-    clauses.extend(ways_back(resource, &ids, findings, false, &["--missing", "restore"]));
-    clauses.push(format!("if they were deleted on purpose, run: {}", give_up(resource, &ids)));
+
+    let needs_backups = is_any_in_backups(&ids, findings);
+    let from_backups = if needs_backups { restore_from_backups(resource, &["--missing", "restore"]) } else { None };
+    clauses.extend(restore_advice(from_backups, restore_of_newer_ids(resource, &ids, findings)));
+
+    clauses.push(format!("if they were deleted on purpose, run: {}", give_up_command(resource, &ids)));
     clauses.join("; ")
 }
 
 /// The message for a registry that lacks no id. It names the deleted ones, because a deletion may have been a mistake.
 pub fn intact(resource: &SchemaRegistry, deleted: &IdSet) -> String {
     let intact = "no known id is missing or stands for another schema";
-    match restore_from_backups(resource, &["--id", "ID"]).filter(|_| !deleted.is_empty()) {
-        Some(restore) => format!(
+    match restore_from_backups(resource, &["--id", "ID"]) {
+        Some(restore) if !deleted.is_empty() => format!(
             "{intact}, apart from {}, taken as deleted on purpose; to bring such an id back, run: {restore}",
             deleted.describe()
         ),
-        None => intact.to_owned(),
+        _ => intact.to_owned(),
     }
 }
 
@@ -94,7 +105,7 @@ pub fn unreadable(resource: &SchemaRegistry, ids: &IdSet) -> String {
          data; let the account read those subjects; if they were deleted on purpose, run: {}",
         key_of(resource).name,
         ids.describe(),
-        give_up(resource, ids)
+        give_up_command(resource, ids)
     )
 }
 
@@ -116,29 +127,33 @@ pub fn unread_newest_backup(resource: &SchemaRegistry, why: &str) -> String {
     )
 }
 
-fn describe(ids: &IdSet, findings: &Findings) -> String {
-    let named: Vec<_> = findings.schemas.iter().take(NAMED_SCHEMAS).map(String::as_str).collect();
-    match (findings.schemas.len(), named.join(", ")) {
-        (0, _) => ids.describe(),
-        (1, name) => format!("{} (Schema {name})", ids.describe()),
-        (count, names) if count == named.len() => format!("{} (Schemas {names})", ids.describe()),
-        (count, names) => format!("{} (Schemas {names} and {} more)", ids.describe(), count - named.len()),
+/// Formats ids with the affected Schemas, such as `ids 3-4 (Schema shop/orders)`.
+fn describe_with_schemas(ids: &IdSet, findings: &Findings) -> String {
+    let ids = ids.describe();
+    let names: Vec<_> = findings.schemas.iter().take(NAMED_SCHEMAS).map(String::as_str).collect();
+    let names = names.join(", ");
+    match findings.schemas.len() {
+        0 => ids,
+        1 => format!("{ids} (Schema {names})"),
+        2..=NAMED_SCHEMAS => format!("{ids} (Schemas {names})"),
+        count => format!("{ids} (Schemas {names} and {} more)", count - NAMED_SCHEMAS),
     }
 }
 
-/// The restores that have these ids.
-fn ways_back(
-    resource: &SchemaRegistry,
-    ids: &IdSet,
-    findings: &Findings,
-    has_unread_backups: bool,
-    flags: &[&str],
-) -> Vec<String> {
+fn is_any_in_backups(ids: &IdSet, findings: &Findings) -> bool {
+    ids.iter().any(|id| findings.in_backups.contains(id))
+}
+
+/// Returns the command that restores from statuses, if a status records one of these ids and no backup does.
+fn restore_of_newer_ids(resource: &SchemaRegistry, ids: &IdSet, findings: &Findings) -> Option<String> {
     let is_in_status = |id| findings.in_statuses.contains(id) || findings.in_other_statuses.contains(id);
-    let needs_backups = has_unread_backups || ids.iter().any(|id| findings.in_backups.contains(id));
     let needs_statuses = ids.iter().any(|id| is_in_status(id) && !findings.in_backups.contains(id));
-    let from_backups = restore_from_backups(resource, flags).filter(|_| needs_backups);
-    match (from_backups, needs_statuses.then(|| restore_from_statuses(resource))) {
+    if needs_statuses { Some(restore_from_statuses(resource)) } else { None }
+}
+
+/// Returns the clauses that tell the user to run these restore commands.
+fn restore_advice(from_backups: Option<String>, from_statuses: Option<String>) -> Vec<String> {
+    match (from_backups, from_statuses) {
         (Some(first), Some(second)) => vec![
             format!("to see the plan of a restore, run: {first}"),
             format!("for the ids that are newer than the backups, then run: {second}"),
@@ -152,31 +167,42 @@ fn ways_back(
     }
 }
 
-fn give_up(resource: &SchemaRegistry, ids: &IdSet) -> String {
+/// Returns the command that adds these ids to the deleted-ids annotation.
+fn give_up_command(resource: &SchemaRegistry, ids: &IdSet) -> String {
     let all = Annotations::of(resource).deleted_ids.union(&ids.last_ranges(MAX_RANGES));
-    annotate(resource, DELETED_IDS_ANNOTATION, &shell_word(&all.to_string()))
+    annotate_command(resource, DELETED_IDS_ANNOTATION, &shell_quote(&all.to_string()))
 }
 
-/// Flux removes annotations that kubectl's default field manager owns.
-fn annotate(resource: &SchemaRegistry, annotation: &str, value: &str) -> String {
+/// Returns a `kubectl annotate` command. It sets a field manager, because Flux removes what the default one owns.
+fn annotate_command(resource: &SchemaRegistry, annotation: &str, value: &str) -> String {
     let object = kubectl_object(resource);
     format!("kubectl annotate --field-manager=flux-client-side-apply --overwrite {object} {annotation}={value}")
 }
 
 fn kubectl_object(resource: &SchemaRegistry) -> String {
     let key = key_of(resource);
-    match key.is_cluster_scoped() {
-        true => format!("rcregistry {}", key.name),
-        false => format!("rregistry {} --namespace {}", key.name, key.namespace),
+    if key.is_cluster_scoped() {
+        format!("rcregistry {}", key.name)
+    } else {
+        format!("rregistry {} --namespace {}", key.name, key.namespace)
     }
 }
 
+fn default_restore(resource: &SchemaRegistry) -> String {
+    restore_from_backups(resource, &[]).unwrap_or_else(|| restore_from_statuses(resource))
+}
+
+/// Returns the command that restores from the backups, or None without `spec.backup`.
 fn restore_from_backups(resource: &SchemaRegistry, flags: &[&str]) -> Option<String> {
     let backup = resource.spec.backup.as_ref()?;
     let mut words = vec![backup.url.as_str()];
     words.extend(flags);
-    words.extend(backup.endpoint.iter().flat_map(|endpoint| ["--endpoint", endpoint]));
-    words.extend(backup.region.iter().flat_map(|region| ["--region", region]));
+    if let Some(endpoint) = &backup.endpoint {
+        words.extend(["--endpoint", endpoint]);
+    }
+    if let Some(region) = &backup.region {
+        words.extend(["--region", region]);
+    }
     Some(restore_command(resource, &words))
 }
 
@@ -187,14 +213,20 @@ fn restore_from_statuses(resource: &SchemaRegistry) -> String {
 
 fn restore_command(resource: &SchemaRegistry, source: &[&str]) -> String {
     let declared = Implementation::declared(resource.spec.implementation).map(|product| product.to_string());
-    let target = resource.spec.urls.first().into_iter().flat_map(|url| ["--registry", url]);
-    let product = declared.iter().flat_map(|product| ["--implementation", product]);
-    let words = ["schema-registrar", "restore"].into_iter().chain(source.iter().copied()).chain(target).chain(product);
-    let words: Vec<_> = words.map(shell_word).collect();
-    words.join(" ")
+    let mut words = vec!["schema-registrar", "restore"];
+    words.extend(source);
+    if let Some(url) = resource.spec.urls.first() {
+        words.extend(["--registry", url]);
+    }
+    if let Some(product) = &declared {
+        words.extend(["--implementation", product]);
+    }
+
+    let quoted: Vec<_> = words.into_iter().map(shell_quote).collect();
+    quoted.join(" ")
 }
 
-fn shell_word(word: &str) -> String {
+fn shell_quote(word: &str) -> String {
     let is_plain = word.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-._/:=,".contains(&byte));
     if is_plain { word.to_owned() } else { format!("'{}'", word.replace('\'', r"'\''")) }
 }
@@ -247,7 +279,7 @@ mod tests {
     fn giving_up_more_ids_keeps_those_of_the_annotation() {
         let mut resource = registry(WITH_BACKUP);
         resource.metadata.annotations = Some([(DELETED_IDS_ANNOTATION.to_owned(), "1".to_owned())].into());
-        let message = give_up(&resource, &"2,5".parse().unwrap());
+        let message = give_up_command(&resource, &"2,5".parse().unwrap());
         assert!(message.ends_with("deleted-ids=1-2,5"), "{message}");
     }
 }

@@ -1,4 +1,7 @@
-//! What a connection remembers about its registry's ids.
+//! What a connection remembers about its registry's ids: the backups, the last findings, and any suspension.
+//!
+//! The ledger is in memory. A loss is also recorded in the registry resource's status, from which the ledger reads it
+//! back after a restart. [`crate::ids`] explains the terms.
 
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock};
@@ -53,9 +56,10 @@ pub struct LedgerState {
     pub newly_accepted: Option<String>,
     /// Why the newest own backup cannot be read. Its ids are unknown, so writes wait until a newer backup exists.
     pub unread_backup: Option<String>,
+    /// The annotations that were last seen on the registry resource.
     annotations: Option<Annotations>,
     /// The record of a loss that was last seen in status.
-    record: Option<String>,
+    recorded_loss: Option<String>,
 }
 
 impl Ledger {
@@ -95,42 +99,51 @@ impl Ledger {
 }
 
 impl LedgerState {
-    /// Takes in the recorded loss and the annotations of the registry resource.
+    /// Updates the state from the registry resource: the loss in its status, and its annotations.
     pub fn follow(&mut self, registry: &SchemaRegistry) {
         let annotations = Annotations::of(registry);
-        self.adopt_record(registry, &annotations);
-        let before = self.annotations.replace(annotations.clone());
-        let is_changed = before.as_ref().is_some_and(|before| *before != annotations);
-        self.wants_comparison |= is_changed;
-        self.wants_backup |= is_changed;
+        self.load_recorded_loss(registry, &annotations);
 
-        let is_new_value = before.is_some_and(|before| before.epoch != annotations.epoch);
+        let previous = self.annotations.replace(annotations.clone());
+        if previous.as_ref().is_some_and(|previous| *previous != annotations) {
+            self.wants_comparison = true;
+            self.wants_backup = true;
+        }
+
+        // A new value of the accept-identity annotation accepts a loss, even if it was set while the operator was down.
+        let has_just_changed = previous.is_some_and(|previous| previous.epoch != annotations.epoch);
         let loss = self.suspension.as_ref().and_then(Suspension::loss);
-        let is_after_the_loss = loss.is_some_and(|loss| loss.epoch != annotations.epoch);
-        if annotations.epoch.is_some() && (is_new_value || is_after_the_loss) {
+        let has_changed_since_loss = loss.is_some_and(|loss| loss.epoch != annotations.epoch);
+        if annotations.epoch.is_some() && (has_just_changed || has_changed_since_loss) {
             self.newly_accepted = annotations.epoch;
-            self.suspension.take_if(|suspension| *suspension != Suspension::Loading);
             self.findings = None;
+            if self.suspension != Some(Suspension::Loading) {
+                self.suspension = None;
+            }
         }
     }
 
-    /// A record is adopted once, because the cached status still has it for a moment after the loss has ended.
-    fn adopt_record(&mut self, registry: &SchemaRegistry, annotations: &Annotations) {
-        let conditions = registry.status.as_ref().map_or(&[][..], |status| &status.conditions);
-        // Release 0.3.0 reported a loss without a record.
-        let unrecorded = has_reason(conditions, Reason::RegistryIdentityChanged).then_some("");
-        let record = Loss::recorded_in(registry).or(unrecorded);
-        if record == self.record.as_deref() {
+    /// Suspends the connection when a loss first appears in the status. It does so only once, because the cached status
+    /// still has the record for a moment after the loss has ended.
+    fn load_recorded_loss(&mut self, registry: &SchemaRegistry, annotations: &Annotations) {
+        let record = loss_in_status(registry);
+        if record == self.recorded_loss.as_deref() {
             return;
         }
-        let is_first_sight = self.record.is_none();
-        self.record = record.map(str::to_owned);
-        let has_loss = matches!(self.suspension, Some(Suspension::Lost(_)));
-        if let Some(record) = record.filter(|_| is_first_sight && !has_loss) {
-            let without_ids = |_| Loss { epoch: annotations.epoch.clone(), ..Loss::default() };
-            self.suspension = Some(Suspension::Lost(serde_json::from_str(record).unwrap_or_else(without_ids)));
-            self.findings = None;
+        let had_record = self.recorded_loss.is_some();
+        self.recorded_loss = record.map(str::to_owned);
+
+        let Some(record) = record else { return };
+        if had_record || matches!(self.suspension, Some(Suspension::Lost(_))) {
+            return;
         }
+        let loss = match serde_json::from_str(record) {
+            Ok(loss) => loss,
+            // An empty or damaged record is still a loss, but its ids are unknown.
+            Err(_) => Loss { epoch: annotations.epoch.clone(), ..Loss::default() },
+        };
+        self.suspension = Some(Suspension::Lost(loss));
+        self.findings = None;
     }
 
     /// Whether the accept-identity annotation still has this value.
@@ -138,12 +151,21 @@ impl LedgerState {
         self.annotations.as_ref().is_none_or(|annotations| annotations.epoch == *epoch)
     }
 
-    /// For a standby, which learns from the status that a loss has ended.
+    /// Ends the suspension unless the status records a loss. That is how a standby learns that a loss has ended.
     pub fn forget_unrecorded_loss(&mut self) {
-        if self.record.is_none() {
+        if self.recorded_loss.is_none() {
             self.suspension = None;
         }
     }
+}
+
+/// Returns the JSON record of a loss. It is empty for release 0.3.0, which reported a loss without a record.
+fn loss_in_status(registry: &SchemaRegistry) -> Option<&str> {
+    if let Some(record) = Loss::recorded_in(registry) {
+        return Some(record);
+    }
+    let status = registry.status.as_ref()?;
+    if has_reason(&status.conditions, Reason::RegistryIdentityChanged) { Some("") } else { None }
 }
 
 #[cfg(test)]
@@ -189,7 +211,8 @@ mod tests {
 
     #[test]
     fn a_stale_status_does_not_bring_back_a_loss_that_has_ended() {
-        let (mut state, stale) = (LedgerState::default(), registry(RECORD, Some("1")));
+        let mut state = LedgerState::default();
+        let stale = registry(RECORD, Some("1"));
         state.follow(&stale);
         state.suspension = None;
         state.follow(&stale);

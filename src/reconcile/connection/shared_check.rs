@@ -25,14 +25,18 @@ pub struct SharedCheck {
 impl SharedCheck {
     /// Joins the current check, or replaces it with a new one.
     pub fn join(current: &mut Weak<SharedCheck>) -> Arc<SharedCheck> {
-        let has_room = |check: &Arc<SharedCheck>| {
-            check.started.elapsed() < MAX_AGE && check.users.fetch_add(1, Ordering::Relaxed) < MAX_USERS
-        };
-        current.upgrade().filter(has_room).unwrap_or_else(|| {
-            let new = Arc::new(SharedCheck { started: Instant::now(), users: 1.into(), result: OnceCell::new() });
-            *current = Arc::downgrade(&new);
-            new
-        })
+        if let Some(check) = current.upgrade()
+            && check.started.elapsed() < MAX_AGE
+        {
+            let earlier_users = check.users.fetch_add(1, Ordering::Relaxed);
+            if earlier_users < MAX_USERS {
+                return check;
+            }
+        }
+
+        let check = Arc::new(SharedCheck { started: Instant::now(), users: 1.into(), result: OnceCell::new() });
+        *current = Arc::downgrade(&check);
+        check
     }
 }
 

@@ -1,4 +1,7 @@
-//! Why a connection is suspended, and when that ends. Pure.
+//! Decides when a connection is suspended, and when that ends.
+//!
+//! A loss of ids is only suspected at first, because a registry node may lag. If it lasts for the confirmation time,
+//! the connection stays suspended until no id blocks writes and the restore has finished, or a user accepts the loss.
 
 use tokio::time::Instant;
 
@@ -17,7 +20,7 @@ pub enum Suspension {
     Loading,
     /// Known ids are gone, possibly only on a node that lags.
     Suspect { since: Instant },
-    /// They stayed gone.
+    /// Known ids stayed gone for the confirmation time.
     Lost(Loss),
 }
 
@@ -37,12 +40,12 @@ impl Suspension {
     /// The error for the resources that use the registry. It names no id, so that it stays the same during a restore.
     pub fn error(&self, resource: &SchemaRegistry) -> RegistryFailure {
         let registry = key_of(resource).name;
-        let unavailable = |problem| {
-            RegistryFailure::of_registry(Reason::RegistryUnavailable, format!("registry {registry:?} {problem}"), true)
-        };
+        let unavailable = |message| RegistryFailure::of_registry(Reason::RegistryUnavailable, message, true);
         match self {
-            Suspension::Loading => unavailable("is still loading its schemas"),
-            Suspension::Suspect { .. } => unavailable("does not return versions that it had"),
+            Suspension::Loading => unavailable(format!("registry {registry:?} is still loading its schemas")),
+            Suspension::Suspect { .. } => {
+                unavailable(format!("registry {registry:?} does not return versions that it had"))
+            }
             Suspension::Lost(_) => {
                 RegistryFailure::of_registry(Reason::RegistryIdentityChanged, id_messages::stopped(resource), false)
             }
@@ -59,15 +62,19 @@ impl Suspension {
         let Findings { danger, blocking, is_restoring, .. } = found.findings;
         let is_loss = *danger == Danger::Loss;
         match current {
-            None | Some(Suspension::Loading) => is_loss.then_some(Suspension::Suspect { since: now }),
+            None | Some(Suspension::Loading) if is_loss => Some(Suspension::Suspect { since: now }),
+            None | Some(Suspension::Loading) => None,
+
             Some(Suspension::Suspect { .. }) if !is_loss && !is_restoring => None,
             Some(Suspension::Suspect { since }) if now < *since + timings.data_loss_confirmation => current.cloned(),
             Some(Suspension::Suspect { .. }) => {
                 let loss = Loss { epoch: found.epoch.map(str::to_owned), ..Loss::default() };
                 Some(Suspension::Lost(loss.with_ids_of(found.entries)))
             }
+
             Some(Suspension::Lost(loss)) if is_loss => Some(Suspension::Lost(loss.with_ids_of(found.entries))),
-            Some(Suspension::Lost(_)) => current.filter(|_| !blocking.is_empty() || *is_restoring).cloned(),
+            Some(Suspension::Lost(_)) if blocking.is_empty() && !is_restoring => None,
+            Some(Suspension::Lost(_)) => current.cloned(),
         }
     }
 }
