@@ -20,9 +20,9 @@ impl DeletedSecret {
         DeletedSecret { credentials, found_at }
     }
 
-    /// The credentials, unless the registry resource may have outlived the Secret by `window`.
+    /// Returns the credentials if the registry resource was deleted less than `window` after the Secret was last found.
     pub(super) fn if_deleted_with(self, registry_deleted_at: Instant, window: Duration) -> Option<Credentials> {
-        (registry_deleted_at < self.found_at + window).then_some(self.credentials)
+        if registry_deleted_at < self.found_at + window { Some(self.credentials) } else { None }
     }
 }
 

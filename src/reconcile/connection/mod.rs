@@ -1,4 +1,7 @@
 //! The connection of one registry resource: client, limits, circuit breaker and server info.
+//!
+//! All reconciles that use the registry share it. Each opens a [`session`], reads through [`reads`], and writes through
+//! a [`writer`]. In the operator, a background task, the *monitor*, loads the credentials and probes the registry.
 
 mod absences;
 pub mod backup_report;
@@ -69,7 +72,7 @@ pub struct Connection {
     client: Client,
     /// Bounds concurrent reconciles. Each holds one permit throughout.
     pub permits: Permits,
-    /// Allows one comparison at a time for this registry.
+    /// Allows one CPU-heavy job, such as a schema comparison, at a time for this registry.
     pub comparing: Semaphore,
     pub management: Management,
     pub timings: Timings,
@@ -99,6 +102,7 @@ pub struct Connection {
     max_in_flight: usize,
     implementation: ImplementationChoice,
     state: Mutex<State>,
+    /// Becomes true when the first probe ends, or the connection closes.
     probed: watch::Sender<bool>,
 }
 
@@ -109,12 +113,13 @@ struct State {
     ignores_group: bool,
     /// The consecutive probes that have failed.
     failed_probes: u32,
+    /// The last error that failed a probe or counted against the breaker.
     failure: Option<RegistryFailure>,
     /// Why there are no usable credentials. No request is sent meanwhile.
     credentials_error: Option<RegistryFailure>,
     deleted_secret: Option<DeletedSecret>,
     /// The error of the last read of the global settings. It does not block requests.
-    settings: Option<RegistryFailure>,
+    global_error: Option<RegistryFailure>,
     /// When the last call ended.
     last_response: Option<Instant>,
 }
@@ -122,35 +127,14 @@ struct State {
 impl Connection {
     /// Creates the connection without making a request.
     pub fn new(resource: &SchemaRegistry, allow_link_local: bool) -> Result<Connection> {
-        let (name, spec) = (registry_name(&key_of(resource)), &resource.spec);
-        let invalid = |field: &str, why: &dyn std::fmt::Display| {
-            RegistryFailure::of_registry(Reason::InvalidUrl, format!("{field} of {name}: {why}"), false)
-        };
-        let parse = |url: &str| BaseUrl::parse(url).map_err(|error| invalid("spec.urls", &error));
-        let base = parse(spec.urls.first().map(String::as_str).unwrap_or_default())?;
-        let fallbacks: Vec<_> = spec.urls.iter().skip(1).map(|url| parse(url)).collect::<Result<_, _>>()?;
-        if !allow_link_local {
-            for url in std::iter::once(&base).chain(&fallbacks) {
-                reject_link_local(url.url()).map_err(|error| invalid("spec.urls", &error))?;
-            }
-            if let Some(url) = spec.auth.as_ref().and_then(|auth| auth.oauth2.as_ref()?.token_url.parse().ok()) {
-                reject_link_local(&url).map_err(|error| invalid("spec.auth.oauth2.tokenUrl", &error))?;
-            }
-        }
-        let options = ClientOptions { fallbacks, allow_link_local, rate_limit_retries: RATE_LIMIT_RETRIES };
-        let limits = &spec.limits;
-        let config = ClientConfig {
-            base,
-            timeout: Duration::from_secs(u64::from(limits.timeout_seconds.unsigned_abs().max(1))),
-            requests_per_second: limits.requests_per_second.unsigned_abs().max(1),
-            max_reply_bytes: DEFAULT_MAX_REPLY_BYTES,
-        };
-        let max_in_flight = limits.max_in_flight.unsigned_abs().max(1) as usize;
+        let spec = &resource.spec;
+        let client = build_client(resource, allow_link_local)?;
+        let max_in_flight = spec.limits.max_in_flight.unsigned_abs().max(1) as usize;
         let timings = Timings::of(&resource.metadata);
         let drift_check = Duration::from_secs(u64::from(spec.drift_check_seconds.unsigned_abs().max(1)));
         Ok(Connection {
             registry: key_of(resource),
-            client: Client::with_options(config, options),
+            client,
             permits: Permits::new(max_in_flight),
             comparing: Semaphore::new(1),
             management: if spec.role == Some(Role::Replica) { Management::Observe } else { spec.management },
@@ -200,9 +184,14 @@ impl Connection {
     pub fn failure(&self) -> Option<RegistryFailure> {
         let suspension = self.ledger.suspension();
         let state = self.state();
-        let unavailable = || state.failure.clone().filter(|_| state.breaker.is_open() || state.server.is_none());
-        let suspended = || suspension.map(|suspension| suspension.error(&self.resource));
-        state.credentials_error.clone().or_else(unavailable).or_else(suspended)
+        if let Some(error) = &state.credentials_error {
+            return Some(error.clone());
+        }
+        let is_unavailable = state.breaker.is_open() || state.server.is_none();
+        if is_unavailable && let Some(failure) = &state.failure {
+            return Some(failure.clone());
+        }
+        suspension.map(|suspension| suspension.error(&self.resource))
     }
 
     /// Whether a resource still has the spec that this connection was opened with, apart from its policies.
@@ -214,7 +203,8 @@ impl Connection {
         self.resource.spec.role == Some(Role::Replica)
     }
 
-    /// A replica lacks ids whenever it lags or is filled again, which matters only to its backups.
+    /// Whether the known ids are checked. A replica lacks ids whenever it lags or is refilled, which matters only if it
+    /// is backed up.
     pub fn watches_ids(&self) -> bool {
         !self.is_replica() || self.resource.spec.backup.is_some()
     }
@@ -242,8 +232,10 @@ impl Connection {
         state.deleted_secret = None;
         if let Err(error) = result {
             self.client.clear_credentials();
-            return state.credentials_error.replace(error.clone()) != Some(error);
+            let previous = state.credentials_error.replace(error.clone());
+            return previous != Some(error);
         }
+
         // The old certificates may have caused the failures so far.
         state.breaker = Breaker::new();
         state.credentials_error = None;
@@ -255,7 +247,7 @@ impl Connection {
         self.state().deleted_secret = Some(DeletedSecret::new(credentials, found_at));
     }
 
-    /// Uses those credentials again, if the registry resource was deleted together with the Secret.
+    /// Uses the credentials that were set aside, if the registry resource was deleted together with the Secret.
     pub(crate) fn resume_for_finalizers(&self, registry_deleted_at: Instant) {
         let Some(secret) = self.state().deleted_secret.take() else { return };
         if let Some(credentials) = secret.if_deleted_with(registry_deleted_at, self.timings.deleted_together) {
@@ -291,13 +283,14 @@ impl Connection {
             // Any other error shows that the registry is reachable.
             Err(error) => {
                 state.breaker.on_success();
-                if matches!(error, RegistryError::Unauthorized { .. }) && state.settings.is_none() {
+                if matches!(error, RegistryError::Unauthorized { .. }) && state.global_error.is_none() {
                     self.global_stale.notify_one();
                 }
             }
             Ok(_) => {
                 state.breaker.on_success();
-                if state.settings.take_if(|failure| failure.passes).is_some() {
+                // Any success clears a transient error. A permanent one stays until the global settings are read.
+                if state.global_error.take_if(|failure| failure.passes).is_some() {
                     self.status_changed.notify_one();
                 }
             }
@@ -306,24 +299,32 @@ impl Connection {
 
     /// The error for the registry's status. Includes denied reads, which converged resources do not report.
     pub fn reported_failure(&self) -> Option<RegistryFailure> {
-        self.failure().or_else(|| self.state().settings.clone())
+        self.failure().or_else(|| self.state().global_error.clone())
     }
 
     /// Reports a subject's error as registry-wide if reading the global config fails too. A broken gateway is then
     /// reported once, not on every resource.
-    pub async fn classify(&self, failure: RegistryFailure) -> RegistryFailure {
-        if failure.is_of_subject && self.reported_failure().is_none() {
-            let of_all = self.global().await.err();
-            if of_all.is_some_and(|of_all| self.set_global_failed(of_all)) {
+    pub async fn classify(&self, mut failure: RegistryFailure) -> RegistryFailure {
+        if !failure.is_of_subject {
+            return failure;
+        }
+        if self.reported_failure().is_none()
+            && let Err(global_error) = self.global().await
+        {
+            let is_new = self.set_global_failed(global_error);
+            if is_new {
                 self.status_changed.notify_one();
             }
         }
-        RegistryFailure { is_of_subject: failure.is_of_subject && self.reported_failure().is_none(), ..failure }
+        failure.is_of_subject = self.reported_failure().is_none();
+        failure
     }
 
     /// Converts an error for reporting, with credentials redacted.
     pub fn describe(&self, error: &RegistryError) -> RegistryFailure {
-        if let (RegistryError::NoClient { .. }, Some(cause)) = (error, &self.state().credentials_error) {
+        if matches!(error, RegistryError::NoClient { .. })
+            && let Some(cause) = &self.state().credentials_error
+        {
             return cause.clone();
         }
         let name = &self.registry.name;
@@ -337,9 +338,14 @@ impl Connection {
     pub async fn server(&self) -> Result<Arc<ServerInfo>> {
         // The sender lives in self: waiting cannot fail.
         let _ = self.probed.subscribe().wait_for(|probed| *probed).await;
-        self.failure().map_or(Ok(()), Err)?;
-        let message = || format!("registry {:?} has not been reached yet", self.registry.name);
-        self.cached_server().ok_or_else(|| RegistryFailure::of_registry(Reason::RegistryUnavailable, message(), true))
+        if let Some(failure) = self.failure() {
+            return Err(failure);
+        }
+        let Some(server) = self.cached_server() else {
+            let message = format!("registry {:?} has not been reached yet", self.registry.name);
+            return Err(RegistryFailure::of_registry(Reason::RegistryUnavailable, message, true));
+        };
+        Ok(server)
     }
 
     /// Unblocks callers that wait for the first probe, when the monitor task stops.
@@ -356,13 +362,16 @@ impl Connection {
     pub async fn probe(&self) -> Result<Arc<ServerInfo>> {
         let keeps_failing = self.state().failed_probes >= DETECTION_TRIES;
         let is_declared = self.implementation != ImplementationChoice::Auto;
-        let result =
-            self.detect(if keeps_failing && is_declared { Detection::BestEffort } else { Detection::Required }).await;
-        let is_hidden = keeps_failing
-            && !is_declared
-            && is_server_error(&result)
-            && self.detect(Detection::BestEffort).await.is_ok();
-        self.take_probe(result, is_hidden)
+        let detection = if keeps_failing && is_declared { Detection::BestEffort } else { Detection::Required };
+        let result = self.detect(detection).await;
+
+        // If the probe succeeds without the detection routes, declaring the product would fix it.
+        let mut hint = None;
+        if keeps_failing && !is_declared && is_server_error(&result) && self.detect(Detection::BestEffort).await.is_ok()
+        {
+            hint = Some(", but only on the routes that identify its product; set spec.implementation");
+        }
+        self.record_probe(result, hint)
     }
 
     /// Like [`probe`](Self::probe), but for the CLI, which cannot retry later. If detection fails twice, the product is
@@ -372,7 +381,7 @@ impl Connection {
         if is_server_error(&result) {
             result = self.detect(Detection::BestEffort).await;
         }
-        self.take_probe(result, false)
+        self.record_probe(result, None)
     }
 
     /// Like [`probe`](Self::probe), with the operator's retries after a server error made at once.
@@ -380,15 +389,15 @@ impl Connection {
         for _ in 0..DETECTION_TRIES {
             let result = self.detect(Detection::Required).await;
             if !is_server_error(&result) {
-                return self.take_probe(result, false);
+                return self.record_probe(result, None);
             }
             self.state().failed_probes += 1;
         }
         self.probe().await
     }
 
-    /// Records the result of a probe. `is_hidden` is true if only the product detection endpoints fail.
-    fn take_probe(&self, result: Result<ServerInfo, RegistryError>, is_hidden: bool) -> Result<Arc<ServerInfo>> {
+    /// Records the result of a probe. A `hint` is appended to the message of an error.
+    fn record_probe(&self, result: Result<ServerInfo, RegistryError>, hint: Option<&str>) -> Result<Arc<ServerInfo>> {
         self.record(&result);
         let server = match result {
             Ok(server) => {
@@ -397,11 +406,12 @@ impl Connection {
             }
             Err(error) => {
                 let mut reported = self.describe(&error);
-                if is_hidden {
-                    reported.message += ", but only on the routes that identify its product; set spec.implementation";
+                if let Some(hint) = hint {
+                    reported.message += hint;
                 }
                 let mut state = self.state();
-                (state.failure, state.failed_probes) = (Some(reported.clone()), state.failed_probes.saturating_add(1));
+                state.failure = Some(reported.clone());
+                state.failed_probes = state.failed_probes.saturating_add(1);
                 Err(reported)
             }
         };
@@ -417,16 +427,17 @@ impl Connection {
             Implementation::Unknown => self.client.features(),
             product => self.client.detect_features(Dialect::of(product, server.version.as_deref()), detection).await?,
         };
-        server.global = self.of_context(server.global, features.contexts).await?;
+        server.global = self.settings_of_context(server.global, features.contexts).await?;
         let ignores_group = self.client.ignores_group(server.dialect()).await?;
         self.client.learn_features(features);
         self.state().ignores_group = ignores_group;
         Ok(server)
     }
 
+    /// Caches the server info of a successful probe, combined with the declared product and with earlier probes.
     fn store_server(&self, mut server: ServerInfo) -> Arc<ServerInfo> {
-        if let Some(set) = Implementation::declared(self.implementation) {
-            server = server.overridden(set, None);
+        if let Some(declared) = Implementation::declared(self.implementation) {
+            server = server.overridden(declared, None);
         }
         let mut state = self.state();
         if let Some(known) = &state.server {
@@ -439,20 +450,20 @@ impl Connection {
         }
         let server = Arc::new(server);
         state.server = Some(server.clone());
-        state.settings = None;
+        state.global_error = None;
         server
     }
 
     /// Records a failed read of the global settings. Returns whether the error is new.
     pub fn set_global_failed(&self, failure: RegistryFailure) -> bool {
-        let before = self.state().settings.replace(failure.clone());
+        let before = self.state().global_error.replace(failure.clone());
         before != Some(failure)
     }
 
     /// Caches the global settings. Returns whether they changed.
     pub fn set_global(&self, global: GlobalSettings) -> bool {
         let mut state = self.state();
-        if state.settings.take().is_some() {
+        if state.global_error.take().is_some() {
             self.status_changed.notify_one();
         }
         match &mut state.server {
@@ -499,6 +510,41 @@ impl Connection {
     fn state(&self) -> std::sync::MutexGuard<'_, State> {
         lock(&self.state)
     }
+}
+
+/// Validates the resource's URLs, and builds a client with its limits.
+fn build_client(resource: &SchemaRegistry, allow_link_local: bool) -> Result<Client> {
+    let spec = &resource.spec;
+    let parse = |url: &str| BaseUrl::parse(url).map_err(|error| invalid_url(resource, "spec.urls", error));
+    let base = parse(spec.urls.first().map(String::as_str).unwrap_or_default())?;
+    let fallbacks: Vec<_> = spec.urls.iter().skip(1).map(|url| parse(url)).collect::<Result<_, _>>()?;
+
+    if !allow_link_local {
+        for url in std::iter::once(&base).chain(&fallbacks) {
+            reject_link_local(url.url()).map_err(|error| invalid_url(resource, "spec.urls", error))?;
+        }
+        // A token URL that does not parse has no address to check.
+        if let Some(auth) = &spec.auth
+            && let Some(oauth2) = &auth.oauth2
+            && let Ok(url) = oauth2.token_url.parse()
+        {
+            reject_link_local(&url).map_err(|error| invalid_url(resource, "spec.auth.oauth2.tokenUrl", error))?;
+        }
+    }
+
+    let config = ClientConfig {
+        base,
+        timeout: Duration::from_secs(u64::from(spec.limits.timeout_seconds.unsigned_abs().max(1))),
+        requests_per_second: spec.limits.requests_per_second.unsigned_abs().max(1),
+        max_reply_bytes: DEFAULT_MAX_REPLY_BYTES,
+    };
+    let options = ClientOptions { fallbacks, allow_link_local, rate_limit_retries: RATE_LIMIT_RETRIES };
+    Ok(Client::with_options(config, options))
+}
+
+fn invalid_url(resource: &SchemaRegistry, field: &str, why: impl std::fmt::Display) -> RegistryFailure {
+    let name = registry_name(&key_of(resource));
+    RegistryFailure::of_registry(Reason::InvalidUrl, format!("{field} of {name}: {why}"), false)
 }
 
 fn is_server_error<T>(result: &Result<T, RegistryError>) -> bool {

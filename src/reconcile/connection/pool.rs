@@ -35,7 +35,9 @@ struct Entry {
 
 impl Drop for Entry {
     fn drop(&mut self) {
-        self.task.iter().for_each(|task| task.abort());
+        if let Some(task) = &self.task {
+            task.abort();
+        }
         self.connection.close();
     }
 }
@@ -51,9 +53,15 @@ impl Connections {
     /// A pool of one existing connection. Any other one fails.
     pub fn only(connection: Connection) -> Connections {
         let pool = Connections::new(false, |other, _| Box::pin(async move { other.close() }));
-        let (key, uid) = (connection.registry.clone(), connection.resource.uid());
-        pool.lock()
-            .insert(key, Entry { uid, generation: Some(i64::MAX), connection: Arc::new(connection), task: None });
+        let key = connection.registry.clone();
+        let entry = Entry {
+            uid: connection.resource.uid(),
+            // No edit of the spec replaces it.
+            generation: Some(i64::MAX),
+            connection: Arc::new(connection),
+            task: None,
+        };
+        pool.lock().insert(key, entry);
         pool
     }
 
@@ -65,21 +73,28 @@ impl Connections {
     /// Returns the resource's connection. A caller with an older generation gets the newer connection.
     pub fn get(&self, resource: &SchemaRegistry) -> Result<Arc<Connection>> {
         let key = key_of(resource);
-        let mut all = self.lock();
-        if let Some(entry) = all.get_mut(&key).filter(|entry| entry.uid == resource.uid())
-            && (entry.generation >= resource.metadata.generation || entry.connection.serves(resource))
+        let uid = resource.uid();
+        let generation = resource.metadata.generation;
+
+        let mut open = self.lock();
+        if let Some(entry) = open.get_mut(&key)
+            && entry.uid == uid
+            && (entry.generation >= generation || entry.connection.serves(resource))
         {
-            entry.generation = entry.generation.max(resource.metadata.generation);
+            entry.generation = entry.generation.max(generation);
             return Ok(entry.connection.clone());
         }
-        let replaced = all.remove(&key).filter(|entry| entry.uid == resource.uid());
+
+        // The ledger survives an edit of the spec, but not a new resource of the same name.
+        let replaced = open.remove(&key).filter(|entry| entry.uid == uid);
         let connection = Arc::new(Connection::new(resource, self.allow_link_local)?);
         if let Some(replaced) = replaced {
             connection.ledger.inherit(&replaced.connection.ledger);
         }
-        let task = tokio::spawn((self.monitor)(connection.clone(), resource.spec.clone())).abort_handle();
-        let (uid, generation) = (resource.uid(), resource.metadata.generation);
-        all.insert(key, Entry { uid, generation, connection: connection.clone(), task: Some(task) });
+
+        let monitor = (self.monitor)(connection.clone(), resource.spec.clone());
+        let task = tokio::spawn(monitor).abort_handle();
+        open.insert(key, Entry { uid, generation, connection: connection.clone(), task: Some(task) });
 
         Ok(connection)
     }
@@ -109,13 +124,17 @@ impl Connections {
     /// The open or retired connection of a resource, without opening one.
     pub fn existing(&self, resource: &SchemaRegistry) -> Option<Arc<Connection>> {
         let key = key_of(resource);
-        let is_of_resource = |connection: &Arc<Connection>| connection.resource.uid() == resource.uid();
         let open = self.lock().get(&key).map(|entry| entry.connection.clone());
-        open.filter(is_of_resource)
-            .or_else(|| self.retired(&key).map(|(connection, _)| connection).filter(is_of_resource))
+        if let Some(open) = open
+            && open.resource.uid() == resource.uid()
+        {
+            return Some(open);
+        }
+        let (retired, _deleted_at) = self.retired(&key)?;
+        if retired.resource.uid() == resource.uid() { Some(retired) } else { None }
     }
 
-    /// Every connection, for metrics.
+    /// Every open connection.
     pub fn all(&self) -> Vec<Arc<Connection>> {
         self.lock().values().map(|entry| entry.connection.clone()).collect()
     }

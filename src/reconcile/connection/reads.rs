@@ -44,7 +44,9 @@ impl Connection {
     }
 
     pub async fn latest(&self, subject: &Subject) -> Result<Option<Stored>> {
-        if self.absences.lacks(subject, async { Box::pin(self.subjects()).await.ok().flatten() }).await {
+        // The listing only saves requests. If it fails, the subject is read instead.
+        let list_subjects = async { Box::pin(self.subjects()).await.unwrap_or(None) };
+        if self.absences.lacks(subject, list_subjects).await {
             return Ok(None);
         }
         let latest = self.track(self.client.latest(subject).await)?;
@@ -55,13 +57,13 @@ impl Connection {
     }
 
     /// Like [`track`](Self::track), but returns the client's error for callers that match on it.
-    fn recorded<T>(&self, result: Result<T, RegistryError>) -> Result<T, RegistryError> {
+    fn track_raw<T>(&self, result: Result<T, RegistryError>) -> Result<T, RegistryError> {
         self.record(&result);
         result
     }
 
     /// Like [`track`](Self::track), but turns HTTP 403 into None.
-    fn permitted<T>(&self, result: Result<T, RegistryError>) -> Result<Option<T>> {
+    fn track_unless_forbidden<T>(&self, result: Result<T, RegistryError>) -> Result<Option<T>> {
         match result {
             Err(RegistryError::Forbidden { .. }) => Ok(None),
             result => self.track(result).map(Some),
@@ -69,7 +71,7 @@ impl Connection {
     }
 
     pub async fn ping(&self) -> Result<(), RegistryError> {
-        self.recorded(self.client.ping().await)
+        self.track_raw(self.client.ping().await)
     }
 
     /// Whether the registry is still loading its storage. Most products need no request, so only errors are recorded.
@@ -83,7 +85,7 @@ impl Connection {
         submission: Submission<'_>,
         normalize: bool,
     ) -> Result<Lookup, RegistryError> {
-        self.recorded(self.client.lookup_submission(subject, submission, normalize).await)
+        self.track_raw(self.client.lookup_submission(subject, submission, normalize).await)
     }
 
     pub(crate) async fn check(
@@ -92,7 +94,7 @@ impl Connection {
         submission: Submission<'_>,
         level: Level,
     ) -> Result<Check, RegistryError> {
-        self.recorded(self.client.check_submission(subject, submission, level).await)
+        self.track_raw(self.client.check_submission(subject, submission, level).await)
     }
 
     pub async fn latest_page(&self, offset: usize, limit: usize) -> Result<Vec<Stored>, RegistryError> {
@@ -107,7 +109,7 @@ impl Connection {
         }
     }
 
-    /// The subject that this one is an alias of.
+    /// The subject that this one is an alias of. An alias that is not a valid subject name counts as none.
     pub async fn alias_target(&self, subject: &Subject) -> Result<Option<Subject>> {
         let settings = self.read_settings(Section::Config, Scope::Subject(subject), false).await?;
         let alias = settings.get("alias").and_then(|alias| alias.as_str()).filter(|alias| !alias.is_empty());
@@ -124,71 +126,93 @@ impl Connection {
         let reader = self.reader();
         match self.track(reader.version(subject, number).await)? {
             None if reader.dialect().has_native_api() => {
-                Ok(self.permitted(reader.disabled_version(subject.as_str(), number).await)?.flatten())
+                Ok(self.track_unless_forbidden(reader.disabled_version(subject.as_str(), number).await)?.flatten())
             }
             found => Ok(found),
         }
     }
 
-    /// The schema that has the id of `like`. HTTP 403 counts as not found, because a registry with ACLs may return it for an
-    /// unknown id.
+    /// The schema that has the id of `like`. HTTP 403 counts as not found, because a registry with ACLs may return it
+    /// for an unknown id.
     pub async fn schema_by_id(&self, like: &Archived) -> Result<Option<Archived>> {
-        Ok(self.permitted(self.reader().by_id(like).await)?.flatten())
+        Ok(self.track_unless_forbidden(self.reader().by_id(like).await)?.flatten())
     }
 
-    /// The same from Apicurio's native API.
+    /// The schema that has the id of `like`, from Apicurio's native API.
     pub async fn content_by_id(&self, like: Archived) -> Result<Option<Archived>> {
         self.track(self.reader().content(like).await)
     }
 
     /// The id of a version, even a soft-deleted one.
     pub async fn id_of_version(&self, key: &VersionKey) -> Result<Option<i64>> {
-        let Some(subject) = Subject::parse(&key.subject).ok().filter(|_| key.version > 0) else { return Ok(None) };
-        Ok(self.track(self.reader().version(&subject, key.version).await)?.map(|version| version.id))
+        // A reference to the latest version has the number -1, and an invalid subject has no versions.
+        if key.version <= 0 {
+            return Ok(None);
+        }
+        let Ok(subject) = Subject::parse(&key.subject) else { return Ok(None) };
+
+        let version = self.track(self.reader().version(&subject, key.version).await)?;
+        Ok(version.map(|version| version.id))
     }
 
     /// The highest id that the context of an existing id has issued, if the registry reports it.
     pub async fn reported_highest_id(&self, existing: Id<'_>) -> Result<Option<i64>> {
-        Ok(self.permitted(self.reader().highest_id(existing.context, existing.number).await)?.flatten())
+        Ok(self.track_unless_forbidden(self.reader().highest_id(existing.context, existing.number).await)?.flatten())
     }
 
     /// A scope's effective settings; None if the account may not read them.
     pub async fn inherited(&self, section: Section, scope: Scope<'_>) -> Result<Option<Settings>> {
-        Ok(self.permitted(self.client.read_settings(section, scope, true).await)?.filter(|all| !all.is_empty()))
+        let settings = self.track_unless_forbidden(self.client.read_settings(section, scope, true).await)?;
+        Ok(settings.filter(|settings| !settings.is_empty()))
     }
 
     /// A subject's effective level; None if it inherits one that the account may not read.
     pub async fn level(&self, subject: &Subject, global: &GlobalSettings) -> Result<Option<LevelInForce>> {
         let level = self.track(self.client.level(subject, global).await)?;
-        Ok(Some(level).filter(|level| level.source != LevelSource::RegistryDefault))
+        if level.source == LevelSource::RegistryDefault { Ok(None) } else { Ok(Some(level)) }
     }
 
     /// The level and mode that this connection's subjects inherit.
     pub async fn global(&self) -> Result<GlobalSettings> {
         let contexts = self.client.features().contexts;
-        self.track(async { self.of_context(self.client.global().await?, contexts).await }.await)
+        let result = match self.client.global().await {
+            Ok(global) => self.settings_of_context(global, contexts).await,
+            Err(error) => Err(error),
+        };
+        self.track(result)
     }
 
     /// Replaces the global settings with those of the connection's context, because a context does not inherit them.
-    pub(super) async fn of_context(
+    pub(super) async fn settings_of_context(
         &self,
         global: GlobalSettings,
         contexts: Contexts,
     ) -> Result<GlobalSettings, RegistryError> {
-        let Some(context) = context_of(&self.resource.spec).filter(|_| contexts == Contexts::Present) else {
+        let Some(context) = context_of(&self.resource.spec) else { return Ok(global) };
+        if contexts != Contexts::Present {
             return Ok(global);
+        }
+
+        let level = match self.read_context_section(context, Section::Config).await? {
+            Some(config) => level_of(&config).or(global.level),
+            None => None,
         };
-        let read = async |section| match self.client.read_settings(section, Scope::Context(context), true).await {
-            Err(RegistryError::Forbidden { .. }) => Ok(None),
-            result => result.map(Some),
+        let mode = match self.read_context_section(context, Section::Mode).await? {
+            Some(settings) => mode_of(&settings).unwrap_or(global.mode),
+            None => global.mode,
         };
-        Ok(GlobalSettings {
-            level: read(Section::Config).await?.and_then(|config| level_of(&config).or(global.level)),
-            mode: read(Section::Mode).await?.and_then(|settings| mode_of(&settings)).unwrap_or(global.mode),
-        })
+        Ok(GlobalSettings { level, mode })
     }
 
-    /// Reads the whole registry, without affecting the circuit breaker.
+    /// Reads the config or the mode of a context. Returns None if the account may not read it.
+    async fn read_context_section(&self, context: &str, section: Section) -> Result<Option<Settings>, RegistryError> {
+        match self.client.read_settings(section, Scope::Context(context), true).await {
+            Err(RegistryError::Forbidden { .. }) => Ok(None),
+            result => result.map(Some),
+        }
+    }
+
+    /// Returns the reader that backups use. Its requests do not affect the circuit breaker.
     pub(crate) fn reader(&self) -> Reader {
         self.client.reader()
     }

@@ -64,8 +64,8 @@ impl Session {
 
     /// Runs CPU-heavy work on a blocking thread, one job per registry. Returns None if it panicked.
     pub async fn blocking<T: Send + 'static>(&self, work: impl FnOnce() -> T + Send + 'static) -> Option<T> {
-        let _own = self.connection.comparing.acquire().await;
-        let _shared = self.env.parsers.acquire().await;
+        let _registry_permit = self.connection.comparing.acquire().await;
+        let _global_permit = self.env.parsers.acquire().await;
         tokio::task::spawn_blocking(work).await.ok()
     }
 }
@@ -91,24 +91,26 @@ pub async fn begin<K: Managed, M>(
     priority: Priority,
     state: &mut ObjectState<M>,
 ) -> Result<(Session, Writer, SubjectGuard), NoSession> {
-    let (key, name) = (key_of(object), &object.registry_ref().name);
-    let unavailable =
-        |reason, message, passes| NoSession::Unavailable(RegistryFailure::of_registry(reason, message, passes));
+    let key = key_of(object);
+    let name = &object.registry_ref().name;
     let Some(resource) = env.registry(&key.namespace, object.registry_ref()) else {
         return Err(NoSession::NotFound { missed_for: state.missed_for(Instant::now(), env.mode) });
     };
     state.missed_since = None;
     let resource = resource.0.as_ref().map_err(|invalid| {
         let message = format!("cannot decode SchemaRegistry {name:?}: {}", without_values(&invalid.error));
-        unavailable(Reason::InvalidResource, message, false)
+        NoSession::Unavailable(RegistryFailure::of_registry(Reason::InvalidResource, message, false))
     })?;
+
     let connection = env.connect(resource).map_err(NoSession::Unavailable)?;
     let (session, writer) = Session::open(env, connection, priority).await.map_err(NoSession::Unavailable)?;
     // Otherwise a Schema of the same apply could be registered under the previous global level.
     if env.mode == RunMode::Continuous && session.connection.global_pending.load(std::sync::atomic::Ordering::Relaxed) {
         let message = format!("waiting for spec.global of registry {name:?} to be applied");
-        return Err(unavailable(Reason::WaitingForConfig, message, true));
+        return Err(NoSession::Unavailable(RegistryFailure::of_registry(Reason::WaitingForConfig, message, true)));
     }
+
+    // The resource, the subject's owner and the access rules may change during the waits, so they are checked last.
     let guard = session.lock(subject).await;
     if !env.is_current(object, &session.connection) {
         return Err(NoSession::Outdated);

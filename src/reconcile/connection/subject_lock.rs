@@ -22,8 +22,9 @@ impl SubjectLocks {
     /// Locks the subject under each of the registry's keys, in sorted order to prevent deadlocks.
     pub async fn acquire(&self, registry: BTreeSet<&str>, subject: &Subject) -> SubjectGuard {
         let mut guards = Vec::new();
-        for key in registry {
-            guards.push(self.mutex((key.to_owned(), subject.without_default_context().to_owned())).lock_owned().await);
+        for registry_key in registry {
+            let mutex = self.mutex((registry_key.to_owned(), subject.without_default_context().to_owned()));
+            guards.push(mutex.lock_owned().await);
         }
         SubjectGuard(guards)
     }

@@ -43,23 +43,27 @@ impl Writer {
         self.check
     }
 
-    fn only_observed(&self) -> RegistryFailure {
+    fn read_only_error(&self) -> RegistryFailure {
         let message = format!("registry {:?} is only observed, so nothing is written", self.connection.registry.name);
         RegistryFailure::permanent(Reason::RegistryReadOnly, message)
     }
 
-    /// `subject` is None for a write to the settings of the registry or a context.
-    async fn guard(&mut self, guard: Guard, subject: Option<&Subject>) -> Result<()> {
+    /// Fails if the connection is read-only, or a required data-loss check fails. `subject` is None for a write to the
+    /// settings of the registry or a context.
+    async fn check_write(&mut self, guard: Guard, subject: Option<&Subject>) -> Result<()> {
         let connection = &self.connection;
         if connection.management == Management::Observe || self.env.mode == RunMode::OneShot {
-            return Err(self.only_observed());
+            return Err(self.read_only_error());
         }
         if guard == Guard::Waived {
             return Ok(());
         }
+
         guard::expect_ready(connection).await?;
         let has_contexts = connection.reader().has_contexts();
         let context = subject.map_or(GLOBAL, |subject| id_space(subject.as_str(), has_contexts));
+
+        // Release the previous write's check first, so that it is reused only if another writer still holds it.
         self.check = None;
         let shared = SharedCheck::join(lock(&connection.shared_checks).entry(context.to_owned()).or_default());
         let check = self.check.insert(shared);
@@ -73,7 +77,7 @@ impl Writer {
         submission: Submission<'_>,
         placement: Placement,
     ) -> Result<Result<Register, RegistryError>> {
-        self.guard(Guard::Required, Some(subject)).await?;
+        self.check_write(Guard::Required, Some(subject)).await?;
         let result = self.connection.client.register_submission(subject, submission, placement).await;
         self.connection.record(&result);
         Ok(result)
@@ -87,29 +91,29 @@ impl Writer {
         guard: Guard,
     ) -> Result<Written> {
         let subject = if let Scope::Subject(subject) = scope { Some(subject) } else { None };
-        self.guard(guard, subject).await?;
+        self.check_write(guard, subject).await?;
         let result = match settings {
             Some(settings) => self.connection.client.put_settings(section, scope, settings).await,
             None => self.connection.client.delete_settings(section, scope).await,
         };
-        self.answer(subject, result)
+        self.record_outcome(subject, result)
     }
 
     pub async fn delete(&mut self, subject: &Subject, is_permanent: bool) -> Result<Written> {
-        self.guard(Guard::Required, Some(subject)).await?;
+        self.check_write(Guard::Required, Some(subject)).await?;
         if is_permanent {
-            self.expect_purge(subject);
+            self.announce_purge(subject);
         }
         let result = self.connection.client.delete_subject(subject, is_permanent).await;
         if is_permanent {
-            self.expect_purge(subject);
+            self.announce_purge(subject);
         }
-        self.answer(Some(subject), result)
+        self.record_outcome(Some(subject), result)
     }
 
-    /// Tells the connections that back this registry up that the subject's ids go on purpose. A backup may be running
-    /// on either side of the request, so this is called before and after it.
-    fn expect_purge(&self, subject: &Subject) {
+    /// Tells the connections that back this registry up that the subject's ids are deleted on purpose. A backup may be
+    /// running on either side of the request, so this is called before and after it.
+    fn announce_purge(&self, subject: &Subject) {
         let peers = evidence::peers(&self.connection, &self.env);
         let current = self.env.connections.existing(&self.connection.resource);
         for connection in peers.iter().chain(&current).filter(|connection| connection.resource.spec.backup.is_some()) {
@@ -122,12 +126,13 @@ impl Writer {
     /// Sends one write of a restore. Only the command line restores, and it needs no proof that the data is intact.
     pub(crate) async fn restore(&self, write: &Write) -> Result<Answer> {
         if self.connection.management == Management::Observe || self.env.mode != RunMode::OneShot {
-            return Err(self.only_observed());
+            return Err(self.read_only_error());
         }
         self.connection.client.send_write(write).await.map_err(|error| self.connection.describe(&error))
     }
 
-    fn answer(&self, subject: Option<&Subject>, result: Result<Written, RegistryError>) -> Result<Written> {
+    /// Records a write's result in the breaker. A write that failed or got no answer may still be applied later.
+    fn record_outcome(&self, subject: Option<&Subject>, result: Result<Written, RegistryError>) -> Result<Written> {
         self.connection.record(&result);
         let written = match result {
             Err(RegistryError::OutcomeUnknown { why, .. }) => Written::Failed(why.to_string()),
