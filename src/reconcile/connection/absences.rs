@@ -1,7 +1,7 @@
-//! Lets the plan of a large `apply` take new subjects from one listing.
+//! Finds out from one listing which subjects do not exist yet, to save the plan of a large `apply` a request for each.
 //!
-//! To answer 404 for a subject, Confluent scans all its versions. Access rules can hide a subject from a listing, so this
-//! is only for a plan: each write reads its subject again, and stops at a version that the plan did not see.
+//! To answer 404 for a subject, Confluent scans all its versions. Access rules can hide a subject from a listing, so
+//! this is only for a plan: each write reads its subject again, and stops at a version that the plan did not see.
 
 use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
@@ -30,7 +30,8 @@ impl Absences {
         self.misses.fetch_add(1, Ordering::Relaxed);
     }
 
-    /// Whether the listing lacks a subject. `list` is awaited at most once.
+    /// Whether the listing shows that a subject does not exist. If not, the caller has to read the subject. Only the
+    /// first call that needs the listing awaits `list`.
     pub async fn lacks(&self, subject: &Subject, list: impl Future<Output = Option<BTreeSet<String>>>) -> bool {
         let is_worth_it = self.misses.load(Ordering::Relaxed) >= MISSES_BEFORE_LISTING;
         // Not every registry lists the subjects of other contexts.

@@ -28,35 +28,50 @@ pub struct SubjectView {
 }
 
 impl SubjectView {
-    /// Whether the read is young, and started at or after `since`.
+    /// Whether the read has not expired, and started at or after `since`.
     pub fn is_recent(&self, since: Option<Instant>) -> bool {
         self.started.elapsed() < MAX_AGE && since.is_none_or(|since| self.started >= since)
     }
 
     fn bytes(&self) -> usize {
-        OVERHEAD + self.versions.values().map(|it| it.text.len()).sum::<usize>()
+        OVERHEAD + self.versions.values().map(|stored| stored.text.len()).sum::<usize>()
     }
 }
 
-/// The views, and the sum of their sizes. Callers hold the subject's lock from `take` to `put`.
+/// A cache of views with a size limit. Callers hold the subject's lock from `take` to `put`.
 #[derive(Debug, Default)]
-pub struct SubjectViews(Mutex<(HashMap<Subject, SubjectView>, usize)>);
+pub struct SubjectViews(Mutex<Cache>);
+
+#[derive(Debug, Default)]
+struct Cache {
+    views: HashMap<Subject, SubjectView>,
+    /// The sum of the views' sizes.
+    bytes: usize,
+}
 
 impl SubjectViews {
     /// Removes and returns a subject's view.
     pub fn take(&self, subject: &Subject) -> Option<SubjectView> {
-        let (views, bytes) = &mut *lock(&self.0);
-        views.remove(subject).inspect(|view| *bytes -= view.bytes())
+        let mut cache = lock(&self.0);
+        let view = cache.views.remove(subject)?;
+        cache.bytes -= view.bytes();
+        Some(view)
     }
 
+    /// Stores a view, unless it alone exceeds the size limit. Clears the cache first if the view does not fit.
     pub fn put(&self, subject: &Subject, view: SubjectView) {
-        let (views, bytes) = &mut *lock(&self.0);
-        if *bytes + view.bytes() > MAX_BYTES {
-            (*views, *bytes) = Default::default();
+        let size = view.bytes();
+        let mut cache = lock(&self.0);
+        if cache.bytes + size > MAX_BYTES {
+            *cache = Cache::default();
         }
-        if view.bytes() <= MAX_BYTES {
-            *bytes += view.bytes();
-            *bytes -= views.insert(subject.clone(), view).map_or(0, |replaced| replaced.bytes());
+        if size > MAX_BYTES {
+            return;
+        }
+
+        cache.bytes += size;
+        if let Some(replaced) = cache.views.insert(subject.clone(), view) {
+            cache.bytes -= replaced.bytes();
         }
     }
 }

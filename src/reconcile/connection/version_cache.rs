@@ -14,19 +14,31 @@ use crate::sync::lock;
 const MAX_AGE: Duration = Duration::from_secs(30);
 const MAX_BYTES: usize = 8 << 20;
 
-type Entries = HashMap<(Subject, Version), (Instant, Stored)>;
-
 /// The id of a version that a dry run would register.
 pub const PLANNED_ID: SchemaId = SchemaId(-1);
 
 #[derive(Debug, Default)]
 pub struct VersionCache {
-    /// The entries, and the bytes of text added since they were last cleared.
-    read: Mutex<(Entries, usize)>,
+    read: Mutex<ReadVersions>,
+    /// The versions that a dry run would register, by subject. They never expire.
     planned: Mutex<HashMap<String, Stored>>,
 }
 
+#[derive(Debug, Default)]
+struct ReadVersions {
+    entries: HashMap<(Subject, Version), Entry>,
+    /// The bytes of text added since the entries were last cleared.
+    bytes: usize,
+}
+
+#[derive(Debug)]
+struct Entry {
+    read_at: Instant,
+    stored: Stored,
+}
+
 impl VersionCache {
+    /// Records a version that a dry run would register, so that other schemas of that run can reference it.
     pub fn plan(&self, stored: Stored) {
         lock(&self.planned).insert(stored.subject.clone(), stored);
     }
@@ -36,20 +48,23 @@ impl VersionCache {
     }
 
     pub fn get(&self, subject: &Subject, version: Version) -> Option<Stored> {
-        if let Some(planned) = self.planned(subject).filter(|it| it.version == version) {
+        if let Some(planned) = self.planned(subject)
+            && planned.version == version
+        {
             return Some(planned);
         }
-        let (entries, _) = &*lock(&self.read);
-        let (read_at, stored) = entries.get(&(subject.clone(), version))?;
-        (read_at.elapsed() < MAX_AGE).then(|| stored.clone())
+        let cache = lock(&self.read);
+        let entry = cache.entries.get(&(subject.clone(), version))?;
+        if entry.read_at.elapsed() < MAX_AGE { Some(entry.stored.clone()) } else { None }
     }
 
     pub fn insert(&self, subject: &Subject, stored: &Stored) {
-        let (entries, bytes) = &mut *lock(&self.read);
-        if *bytes > MAX_BYTES {
-            (*entries, *bytes) = Default::default();
+        let mut cache = lock(&self.read);
+        if cache.bytes > MAX_BYTES {
+            *cache = ReadVersions::default();
         }
-        *bytes += stored.text.len();
-        entries.insert((subject.clone(), stored.version), (Instant::now(), stored.clone()));
+        cache.bytes += stored.text.len();
+        let entry = Entry { read_at: Instant::now(), stored: stored.clone() };
+        cache.entries.insert((subject.clone(), stored.version), entry);
     }
 }
