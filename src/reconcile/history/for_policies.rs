@@ -10,7 +10,7 @@ use crate::reconcile::{Connection, Result};
 use crate::registry::{Stored, StoredReference};
 use crate::schema::{self, Subject};
 
-/// The versions of one subject.
+/// Reads as many versions of one subject as the policies in `scope` need.
 pub struct PastReader<'a> {
     pub connection: &'a Connection,
     pub subject: &'a Subject,
@@ -18,16 +18,32 @@ pub struct PastReader<'a> {
     pub texts: &'a mut Texts,
 }
 
+/// The version numbers of a subject.
+struct VersionNumbers {
+    live: BTreeSet<i64>,
+    /// Includes the soft-deleted versions.
+    all: BTreeSet<i64>,
+}
+
+impl VersionNumbers {
+    fn only_live(live: BTreeSet<i64>) -> VersionNumbers {
+        VersionNumbers { all: live.clone(), live }
+    }
+}
+
 impl PastReader<'_> {
-    /// What a new version would follow. `latest` is the latest live version.
+    /// Reads the versions that a new version would follow. `latest` is the latest live version.
     pub async fn before_next(&mut self, latest: Option<schema::Version>) -> Result<Past> {
         let latest = latest.map(schema::Version::number);
-        let (live, mut all) = match latest.filter(|_| !self.scope.compares_versions()) {
-            Some(latest) => (BTreeSet::from([latest]), BTreeSet::from([latest])),
-            None => self.numbers().await?,
+        let mut numbers = match latest {
+            Some(latest) if !self.scope.compares_versions() => VersionNumbers::only_live(BTreeSet::from([latest])),
+            _ => self.list_versions().await?,
         };
-        all.extend(latest);
-        self.read(latest.or(all.last().copied()), &live, &all).await
+        numbers.all.extend(latest);
+
+        // Without a live version, the new one follows the newest soft-deleted one.
+        let previous = latest.or(numbers.all.last().copied());
+        self.read(previous, &numbers).await
     }
 
     /// The live versions before `version`.
@@ -37,47 +53,60 @@ impl PastReader<'_> {
         }
         let live = self.connection.versions(self.subject).await?.into_iter().filter(|other| *other < version);
         let live: BTreeSet<_> = live.map(schema::Version::number).collect();
-        self.read(live.last().copied(), &live, &live).await
+        let previous = live.last().copied();
+        self.read(previous, &VersionNumbers::only_live(live)).await
     }
 
-    /// The numbers of the live versions, and of all versions.
-    async fn numbers(&self) -> Result<(BTreeSet<i64>, BTreeSet<i64>)> {
-        let live: BTreeSet<_> = self.connection.versions(self.subject).await?.iter().map(|it| it.number()).collect();
-        let all = self.connection.versions_with_deleted(self.subject).await?.into_iter().chain(live.clone()).collect();
-        Ok((live, all))
+    async fn list_versions(&self) -> Result<VersionNumbers> {
+        let live = self.connection.versions(self.subject).await?;
+        let mut numbers = VersionNumbers::only_live(live.into_iter().map(schema::Version::number).collect());
+        numbers.all.extend(self.connection.versions_with_deleted(self.subject).await?);
+        Ok(numbers)
     }
 
-    async fn read(&mut self, previous: Option<i64>, live: &BTreeSet<i64>, all: &BTreeSet<i64>) -> Result<Past> {
-        let (mut past, mut bytes) = (Past::default(), 0);
+    /// Reads `previous` and any later versions, newest first. Reads older ones only if a policy needs all versions.
+    async fn read(&mut self, previous: Option<i64>, numbers: &VersionNumbers) -> Result<Past> {
         let needs_all = self.scope.needs_all_versions();
-        let needed = all.iter().rev().copied().filter(|number| needs_all || Some(*number) >= previous);
-        for (age, number) in needed.enumerate() {
-            if age >= MAX_VERSIONS || bytes >= MAX_BYTES {
+        let needed = numbers.all.iter().rev().copied().filter(|number| needs_all || Some(*number) >= previous);
+
+        let mut past = Past::default();
+        let mut bytes = 0;
+        for (count, number) in needed.enumerate() {
+            if count >= MAX_VERSIONS || bytes >= MAX_BYTES {
                 past.gap = Some(format!("version {number} is beyond the size limit of a history"));
                 break;
             }
-            let Some(version) = self.version(number, live.contains(&number), Some(number) == previous).await? else {
+
+            let version = if numbers.live.contains(&number) {
+                let with_tags = Some(number) == previous;
+                self.read_live(number, with_tags).await?
+            } else {
+                self.read_soft_deleted(number).await?
+            };
+            let Some(version) = version else {
                 past.gap = Some(format!("version {number} cannot be read"));
                 continue;
             };
-            bytes +=
-                version.text.len() + version.imports.iter().flat_map(|it| &it.text).map(|it| it.len()).sum::<usize>();
-            match Some(number).cmp(&previous) {
-                std::cmp::Ordering::Greater => past.rivals.push(version),
-                std::cmp::Ordering::Equal => past.previous = Some(version),
-                std::cmp::Ordering::Less => past.older.push(version),
+
+            bytes += text_bytes(&version);
+            match previous {
+                Some(previous) if number < previous => past.older.push(version),
+                Some(previous) if number == previous => past.previous = Some(version),
+                _ => past.rivals.push(version),
             }
         }
         Ok(past)
     }
 
-    async fn version(&mut self, number: i64, is_live: bool, with_tags: bool) -> Result<Option<Version>> {
+    async fn read_live(&mut self, number: i64, with_tags: bool) -> Result<Option<Version>> {
         let Some(version) = schema::Version::new(number) else { return Ok(None) };
-        if is_live {
-            let Some(stored) = stored(self.connection, self.subject, version, self.texts).await? else {
-                return Ok(None);
-            };
-            return self.live(&stored, with_tags).await.map(Some);
+        let Some(stored) = stored(self.connection, self.subject, version, self.texts).await? else { return Ok(None) };
+        self.live(&stored, with_tags).await.map(Some)
+    }
+
+    async fn read_soft_deleted(&self, number: i64) -> Result<Option<Version>> {
+        if schema::Version::new(number).is_none() {
+            return Ok(None);
         }
         let Some(archived) = self.connection.archived(self.subject, number).await? else { return Ok(None) };
         let tags = tags_of(archived.metadata.as_ref());
@@ -86,38 +115,54 @@ impl PastReader<'_> {
         Ok(Some(Version { name, tags, ..with_imports(&stored, self.connection).await? }))
     }
 
-    /// A live version. Its metadata takes another request, so it is read only `with_tags`, and if a rule needs it.
+    /// Adds the imports to a live version. Its tags take another request, so they are read only if `with_tags` is set
+    /// and a rule needs them.
     pub async fn live(&self, stored: &Stored, with_tags: bool) -> Result<Version> {
-        let tags = match with_tags && self.scope.has_tags_rule() {
-            true => tags_of(self.connection.contract(self.subject, stored.version).await?.get("metadata")),
-            false => FieldTags::new(),
+        let tags = if with_tags && self.scope.has_tags_rule() {
+            let contract = self.connection.contract(self.subject, stored.version).await?;
+            tags_of(contract.get("metadata"))
+        } else {
+            FieldTags::new()
         };
         Ok(Version { tags, ..with_imports(stored, self.connection).await? })
     }
 }
 
-/// A version with the texts of its references, and without tags.
-pub async fn with_imports(stored: &Stored, connection: &Connection) -> Result<Version> {
-    let unread = |it: &StoredReference| Import { name: it.name.clone(), subject: it.subject.clone(), text: None };
-    Ok(match references::resolve(&stored.subject, &stored.references, connection, None).await? {
-        Ok(all) => policy_version(stored, &all),
-        Err(_) => Version { imports: stored.references.iter().map(unread).collect(), ..policy_version(stored, &[]) },
-    })
+/// The size of a version's text and the texts of its imports.
+fn text_bytes(version: &Version) -> usize {
+    let imported = version.imports.iter().filter_map(|import| import.text.as_ref());
+    version.text.len() + imported.map(|text| text.len()).sum::<usize>()
 }
 
-/// A version with these references, and without tags.
+/// Fetches the references of a version, and converts it for policies, without tags.
+pub async fn with_imports(stored: &Stored, connection: &Connection) -> Result<Version> {
+    match references::resolve(&stored.subject, &stored.references, connection, None).await? {
+        Ok(references) => Ok(policy_version(stored, &references)),
+        // Policies see the failure as imports without a text.
+        Err(_) => {
+            let imports = stored.references.iter().map(unread_import).collect();
+            Ok(Version { imports, ..policy_version(stored, &[]) })
+        }
+    }
+}
+
+/// Converts a version and its fetched references for policies, without tags.
 pub fn policy_version(stored: &Stored, references: &[Named]) -> Version {
-    let import = |Named { name, stored }: &Named| Import {
-        name: name.clone(),
-        subject: stored.subject.strip_prefix(":.:").unwrap_or(&stored.subject).to_owned(),
-        text: Some(stored.text.clone()),
-    };
     Version {
         name: format!("version {}", stored.version),
         schema_type: stored.schema_type,
         text: stored.text.clone(),
         is_from_idl: false,
-        imports: references.iter().map(import).collect(),
+        imports: references.iter().map(fetched_import).collect(),
         tags: FieldTags::new(),
     }
+}
+
+fn fetched_import(Named { name, stored }: &Named) -> Import {
+    let subject = stored.subject.strip_prefix(":.:").unwrap_or(&stored.subject);
+    Import { name: name.clone(), subject: subject.to_owned(), text: Some(stored.text.clone()) }
+}
+
+fn unread_import(reference: &StoredReference) -> Import {
+    Import { name: reference.name.clone(), subject: reference.subject.clone(), text: None }
 }

@@ -1,12 +1,14 @@
 //! Fetches a subject's live versions, their references and the comparison settings for the engine.
+//!
+//! A subject's `compatibilityGroup` setting names a metadata property, such as `major`. A candidate is then compared
+//! only with the versions that have the same value for it: its *compatibility group*.
 
 pub mod for_policies;
 pub mod references;
 
 use std::collections::BTreeMap;
 
-use references::version_of;
-use references::{Named, borrowed};
+use references::{Named, borrowed, version_of};
 
 use super::{Connection, Result, Session};
 use crate::compat::assess::Versions;
@@ -41,6 +43,7 @@ pub struct History {
     pub policy: Policy,
     /// Names for versions that have no number in a registry.
     labels: BTreeMap<Version, String>,
+    /// Each version, or why it could not be read.
     versions: Vec<(Version, Result<Resolved, String>)>,
 }
 
@@ -54,8 +57,8 @@ struct Resolved {
 impl Texts {
     /// Caches the latest version. Clears the cache if it contradicts that version, as after a permanent delete.
     pub fn keep(&mut self, latest: &Stored) {
-        let is_other = |known: &Stored| known.version == latest.version && known.id != latest.id;
-        if self.versions.values().any(|known| known.version > latest.version || is_other(known)) {
+        let has_other_id = |known: &Stored| known.version == latest.version && known.id != latest.id;
+        if self.versions.values().any(|known| known.version > latest.version || has_other_id(known)) {
             self.versions.clear();
         }
         self.versions.insert(latest.version, latest.clone());
@@ -97,12 +100,13 @@ pub async fn read_listed(
     let connection = &session.connection;
     let mut settings = connection.effective_settings(subject).await?;
     settings.extend(selection.planned.cloned().unwrap_or_default());
+
     texts.versions.retain(|version, _| live.contains(version));
     let mut bytes = 0;
     let mut versions = Vec::with_capacity(live.len());
-    for (age, version) in live.iter().rev().enumerate() {
-        let resolved = if age < MAX_VERSIONS && bytes < MAX_BYTES {
-            resolved(connection, subject, *version, texts).await?
+    for (count, version) in live.iter().rev().enumerate() {
+        let resolved = if count < MAX_VERSIONS && bytes < MAX_BYTES {
+            read_with_references(connection, subject, *version, texts).await?
         } else {
             Err("the version was not read, because the history exceeds the size limit".to_owned())
         };
@@ -110,6 +114,7 @@ pub async fn read_listed(
         versions.push((*version, resolved));
     }
     versions.reverse();
+
     if bytes > CACHED_BYTES {
         texts.forget();
     }
@@ -126,43 +131,62 @@ pub async fn stored(
     if let Some(known) = texts.versions.get(&version) {
         return Ok(Some(known.clone()));
     }
-    let stored = version_of(connection, subject, version).await?.ok().flatten();
-    if texts.versions.values().map(|known| known.text.len()).sum::<usize>() < CACHED_BYTES {
-        texts.versions.extend(stored.clone().map(|stored| (version, stored)));
+    let stored = match version_of(connection, subject, version).await? {
+        Ok(Some(stored)) => stored,
+        // A permanent error, such as a denied read, counts like a deleted version.
+        Ok(None) | Err(_) => return Ok(None),
+    };
+
+    let cached_bytes: usize = texts.versions.values().map(|known| known.text.len()).sum();
+    if cached_bytes < CACHED_BYTES {
+        texts.versions.insert(version, stored.clone());
     }
-    Ok(stored)
+    Ok(Some(stored))
 }
 
-async fn resolved(
+/// Reads a version and its references. The inner error says why the version cannot be compared.
+async fn read_with_references(
     connection: &Connection,
     subject: &Subject,
     version: Version,
     texts: &mut Texts,
 ) -> Result<Result<Resolved, String>> {
-    if !texts.versions.contains_key(&version) {
-        let stored = match version_of(connection, subject, version).await? {
-            Ok(stored) => stored,
+    let stored = match texts.versions.get(&version) {
+        Some(cached) => cached.clone(),
+        None => match version_of(connection, subject, version).await? {
+            Ok(Some(stored)) => {
+                texts.versions.insert(version, stored.clone());
+                stored
+            }
+            Ok(None) => return Ok(Err("the version was deleted while it was being read".to_owned())),
             Err(why) => return Ok(Err(why)),
-        };
-        texts.versions.extend(stored.map(|stored| (version, stored)));
-    }
-    let Some(stored) = texts.versions.get(&version).cloned() else {
-        return Ok(Err("the version was deleted while it was being read".to_owned()));
+        },
     };
-    let references = references::resolve(&stored.subject, &stored.references, connection, None).await?;
-    Ok(references.map(|references| Resolved { stored, references }).map_err(|error| error.to_string()))
+
+    match references::resolve(&stored.subject, &stored.references, connection, None).await? {
+        Ok(references) => Ok(Ok(Resolved { stored, references })),
+        Err(unresolved) => Ok(Err(unresolved.to_string())),
+    }
 }
 
 /// Keeps the versions in the next version's compatibility group.
 fn keep_group(
     versions: &mut Vec<(Version, Result<Resolved, String>)>,
-    group: &str,
+    property: &str,
     settings: &Settings,
     metadata: Option<&serde_json::Value>,
 ) {
-    let value = |resolved: &Result<Resolved, String>| resolved.as_ref().ok().and_then(|resolved| resolved.group(group));
-    let next = next_group(settings, group, metadata, versions.last().and_then(|(_, resolved)| value(resolved)));
-    versions.retain(|(_, resolved)| resolved.is_err() || value(resolved) == next);
+    let latest_group = match versions.last() {
+        Some((_, Ok(latest))) => latest.group(property),
+        // An unreadable latest version counts as having no group.
+        Some((_, Err(_))) | None => None,
+    };
+    let candidate_group = next_group(settings, property, metadata, latest_group);
+    versions.retain(|(_, resolved)| match resolved {
+        Ok(resolved) => resolved.group(property) == candidate_group,
+        // An unreadable version may be in the group.
+        Err(_) => true,
+    });
 }
 
 /// The compatibility group of a new version with this metadata. Without properties, it inherits the `latest` version's.
@@ -172,13 +196,16 @@ pub(crate) fn next_group(
     metadata: Option<&serde_json::Value>,
     latest: Option<String>,
 ) -> Option<String> {
-    let has_properties =
-        |metadata: &&serde_json::Value| metadata.get("properties").is_some() || **metadata == serde_json::json!({});
-    let own = match metadata.filter(has_properties) {
-        Some(metadata) => metadata["properties"][property].as_str().map(str::to_owned),
-        None => latest,
+    let own = match metadata {
+        Some(metadata) if replaces_properties(metadata) => metadata["properties"][property].as_str().map(str::to_owned),
+        _ => latest,
     };
     next_property(settings, property, own)
+}
+
+/// Whether metadata replaces the inherited properties. An empty object clears them.
+fn replaces_properties(metadata: &serde_json::Value) -> bool {
+    metadata.get("properties").is_some() || *metadata == serde_json::json!({})
 }
 
 impl Resolved {
@@ -198,15 +225,17 @@ impl Resolved {
 }
 
 impl History {
-    /// A history of versions that were not read from a registry.
+    /// Builds a history that is not from a registry, from each version's label, schema and references. Numbers them
+    /// from 1.
     pub(crate) fn from_versions(versions: impl Iterator<Item = (String, Stored, Vec<Named>)>) -> History {
-        let numbered = (1..).filter_map(Version::new).zip(versions);
-        let (labels, versions) = numbered
-            .map(|(version, (label, stored, references))| {
-                ((version, label), (version, Ok(Resolved { stored: Stored { version, ..stored }, references })))
-            })
-            .unzip();
-        History { policy: Policy::default(), labels, versions }
+        let mut history = History::default();
+        let numbers = (1..).filter_map(Version::new);
+        for (version, (label, stored, references)) in numbers.zip(versions) {
+            let resolved = Resolved { stored: Stored { version, ..stored }, references };
+            history.labels.insert(version, label);
+            history.versions.push((version, Ok(resolved)));
+        }
+        history
     }
 
     /// Applies a subject's policy, and keeps the versions in the compatibility group of a candidate with this metadata.
@@ -219,9 +248,15 @@ impl History {
         self
     }
 
-    /// The direct and indirect references of a version.
+    fn find(&self, version: Version) -> Option<&Result<Resolved, String>> {
+        let (_, resolved) = self.versions.iter().find(|(number, _)| *number == version)?;
+        Some(resolved)
+    }
+
+    /// The direct and indirect references of a version. Empty if it was not read.
     pub(crate) fn references(&self, version: Version) -> &[Named] {
-        self.versions.iter().filter(|it| it.0 == version).flat_map(|it| &it.1).next().map_or(&[], |it| &it.references)
+        let Some(Ok(resolved)) = self.find(version) else { return &[] };
+        &resolved.references
     }
 
     /// A history without references.
@@ -250,31 +285,38 @@ impl History {
     /// The names among `references` that have another text in the newest version.
     pub fn changed_references<'a>(&self, references: &'a [Named]) -> Vec<&'a str> {
         let Some((_, Ok(newest))) = self.versions.last() else { return Vec::new() };
-        let differs = |new: &&Named| {
-            newest.references.iter().any(|old| old.name == new.name && old.stored.text != new.stored.text)
-        };
-        references.iter().filter(differs).map(|named| named.name.as_str()).collect()
+        let mut changed = Vec::new();
+        for new in references {
+            if newest.references.iter().any(|old| old.name == new.name && old.stored.text != new.stored.text) {
+                changed.push(new.name.as_str());
+            }
+        }
+        changed
     }
 
     /// A version, if it was read.
     pub fn stored(&self, version: Version) -> Option<&Stored> {
-        let (_, resolved) = self.versions.iter().find(|(number, _)| *number == version)?;
-        resolved.as_ref().ok().map(|resolved| &resolved.stored)
+        let Some(Ok(resolved)) = self.find(version) else { return None };
+        Some(&resolved.stored)
     }
 
-    /// Parses the newest versions that fit the memory limit, oldest first.
+    /// Parses the versions, and returns them oldest first. The oldest are unreadable if not all fit the memory limit.
     pub fn parse_all(&self, profile: &Profile) -> Vec<Past> {
-        let mut room = MAX_PARSED_BYTES;
-        let mut newest_first = Vec::new();
+        let mut bytes = 0;
+        let mut parsed = Vec::new();
         for (version, resolved) in self.versions.iter().rev() {
-            room = room.saturating_sub(resolved.as_ref().map_or(0, |resolved| resolved.stored.text.len()));
-            let too_large = "the versions are too large to be compared with each other";
-            newest_first.push(match room {
-                0 => Some(Past { version: *version, schema: Err(Unreadable::Unsupported(too_large.to_owned())) }),
-                _ => self.parse(*version, profile),
-            });
+            if let Ok(resolved) = resolved {
+                bytes += resolved.stored.text.len();
+            }
+            if bytes < MAX_PARSED_BYTES {
+                parsed.extend(self.parse(*version, profile));
+            } else {
+                let why = "the versions are too large to be compared with each other".to_owned();
+                parsed.push(Past { version: *version, schema: Err(Unreadable::Unsupported(why)) });
+            }
         }
-        newest_first.into_iter().rev().flatten().collect()
+        parsed.reverse();
+        parsed
     }
 }
 
@@ -289,9 +331,11 @@ impl Versions for History {
 
     /// Parses one version on demand, which bounds memory.
     fn parse(&self, version: Version, profile: &Profile) -> Option<Past> {
-        let (_, resolved) = self.versions.iter().find(|(number, _)| *number == version)?;
-        let resolved = resolved.as_ref().map_err(|why| Unreadable::Unsupported(why.clone()));
-        Some(Past { version, schema: resolved.and_then(|resolved| resolved.read(profile)) })
+        let schema = match self.find(version)? {
+            Ok(resolved) => resolved.read(profile),
+            Err(why) => Err(Unreadable::Unsupported(why.clone())),
+        };
+        Some(Past { version, schema })
     }
 
     fn name(&self, version: Version) -> String {

@@ -1,4 +1,7 @@
 //! Fetches versions and their transitive references.
+//!
+//! The functions return nested results. The outer error is transient, so the reconcile is retried. The inner one says
+//! why a version cannot be read, which a retry would not change.
 
 use std::collections::HashSet;
 
@@ -46,44 +49,51 @@ pub async fn resolve(
     connection: &Connection,
     replacement: Option<&Stored>,
 ) -> Result<Result<Vec<Named>, Unresolved>> {
-    let (mut found, mut names) = (Vec::new(), HashSet::new());
-    let mut next: Vec<Step> = steps(subject, references);
-    while let Some(step) = next.pop() {
+    let mut found = Vec::new();
+    let mut seen_names = HashSet::new();
+    let mut stack: Vec<Step> = read_steps(subject, references);
+    while let Some(step) = stack.pop() {
         match step {
-            Step::Give(named) => found.push(named),
+            Step::Emit(named) => found.push(named),
             Step::Read { parent, reference } => {
-                if !names.insert(reference.name.clone()) {
+                if !seen_names.insert(reference.name.clone()) {
                     continue;
                 }
-                if names.len() > MAX_REFERENCES {
+                if seen_names.len() > MAX_REFERENCES {
                     return Ok(Err(Unresolved::TooMany));
                 }
-                let referent = match referent(&parent, &reference, connection, replacement).await? {
-                    Ok(Some(referent)) => referent,
+                let referenced = match read_referenced(&parent, &reference, connection, replacement).await? {
+                    Ok(Some(referenced)) => referenced,
                     Ok(None) => return Ok(Err(missing(&reference))),
                     Err(why) => return Ok(Err(Unresolved::Unreadable { why })),
                 };
-                let nested = steps(&referent.subject, &referent.references);
-                next.push(Step::Give(Named { name: reference.name, stored: referent }));
-                next.extend(nested);
+
+                // Its own references are pushed last, so that they are emitted before it.
+                let nested = read_steps(&referenced.subject, &referenced.references);
+                stack.push(Step::Emit(Named { name: reference.name, stored: referenced }));
+                stack.extend(nested);
             }
         }
     }
     Ok(Ok(found))
 }
 
+/// A step of the depth-first traversal.
 enum Step {
+    /// Fetches a reference of a version in the subject `parent`.
     Read { parent: String, reference: StoredReference },
-    Give(Named),
+    /// Adds a fetched version to the result.
+    Emit(Named),
 }
 
 /// One read step per reference. Reversed, because the steps are popped from a stack.
-fn steps(subject: &str, references: &[StoredReference]) -> Vec<Step> {
+fn read_steps(subject: &str, references: &[StoredReference]) -> Vec<Step> {
     let read = |reference: &StoredReference| Step::Read { parent: subject.to_owned(), reference: reference.clone() };
     references.iter().rev().map(read).collect()
 }
 
-async fn referent(
+/// Fetches the target of a reference, in the context of the subject `parent`. An invalid subject counts as not found.
+async fn read_referenced(
     parent: &str,
     reference: &StoredReference,
     connection: &Connection,
@@ -91,14 +101,16 @@ async fn referent(
 ) -> Result<Result<Option<Stored>, String>> {
     let subject = Subject::parse(parent).and_then(|parent| Subject::parse(&parent.qualify(&reference.subject)));
     let Ok(subject) = subject else { return Ok(Ok(None)) };
-    if let Some(replacement) = replacement.filter(|it| it.subject == subject.as_str()) {
+    if let Some(replacement) = replacement
+        && replacement.subject == subject.as_str()
+    {
         return Ok(Ok(Some(replacement.clone())));
     }
     let Some(version) = reference.version else {
-        return readable(connection.latest(&subject).await, || {
-            format!("the latest version of subject {}", subject.shown())
-        });
+        let latest = connection.latest(&subject).await;
+        return readable(latest, || format!("the latest version of subject {}", subject.shown()));
     };
+
     if let Some(stored) = connection.versions.get(&subject, version) {
         return Ok(Ok(Some(stored)));
     }
