@@ -1,10 +1,13 @@
-//! Follows deployers, from the files that nothing else deploys down to the environments with our resources.
+//! Finds the environments that Flux and Argo CD deploy.
+//!
+//! Deployers form trees: a Kustomization in `clusters/production` applies `apps/production`, whose HelmRelease applies
+//! a chart with Schemas. The search starts at the roots, which nothing includes, and goes down one level at a time.
 
 use std::collections::HashSet;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
-use super::parent::{Holder, HolderReader};
+use super::parent::{ParentEnvironment, ParentReader};
 use crate::repository::deployers::object::may_have_deployer;
 use crate::repository::deployers::surroundings::{Applied, Repository};
 use crate::repository::formats::document::{self, Document};
@@ -24,28 +27,27 @@ const MAX_DEPTH: usize = 10;
 pub struct Deployed {
     /// The environments that have our resources.
     pub environments: Vec<Environment>,
-    /// The environments that have deployers.
+    /// The parent environments: those that have deployers.
     pub holders: Vec<Environment>,
-    pub failures: Vec<HolderFailure>,
+    pub failures: Vec<ParentFailure>,
     /// The files with deployers that were not followed, each with the reason.
     pub unfollowed: Vec<(PathBuf, String)>,
     /// The names of the deployers that apply files of this repository.
     pub resolved_names: HashSet<String>,
 }
 
-/// A holder that cannot be rendered. Its deployers were read as they are written, if they are no templates.
-pub struct HolderFailure {
+/// A parent environment that cannot be rendered. Its deployers were read as written, unless they are templates.
+pub struct ParentFailure {
     id: Vec<String>,
     pub file: PathBuf,
     pub why: String,
 }
 
-impl HolderFailure {
+impl ParentFailure {
+    /// Whether the failed environment is an ancestor of `environment`.
     pub fn leads_to(&self, environment: &Environment) -> bool {
-        environment
-            .deployer
-            .as_ref()
-            .is_some_and(|deployer| deployer.id.len() > self.id.len() && deployer.id.starts_with(&self.id))
+        let Some(deployer) = &environment.deployer else { return false };
+        deployer.id.len() > self.id.len() && deployer.id.starts_with(&self.id)
     }
 }
 
@@ -62,76 +64,107 @@ pub struct DeployerSearch<'a> {
 struct Node {
     environment: Environment,
     inputs: Rc<Inputs>,
-    is_holder: bool,
+    has_deployers: bool,
     /// The id of the outermost deployer that leads to it.
     branch: Vec<String>,
-    root: Rc<Holder>,
+    root: Rc<ParentEnvironment>,
 }
 
-/// A holder that has not been read yet.
+/// A parent environment that has not been read yet.
 struct Pending {
     environment: Environment,
-    parent: Option<Rc<Holder>>,
+    parent: Option<Rc<ParentEnvironment>>,
 }
 
 impl DeployerSearch<'_> {
-    /// `listing` has the YAML files, and `known` the environments that nothing includes.
+    /// Follows all deployers. `listing` has the YAML files, and `known` the environments that nothing includes.
     pub fn follow(&self, listing: &[PathBuf], known: &[(&Environment, &Inputs)]) -> Deployed {
-        let others = listing.iter().filter(|file| self.files.count_if_only_ours(file).is_none());
-        let deployer_files: Vec<_> = others.filter(|file| may_have_deployer(&self.files.text(file))).collect();
+        let deployer_files: Vec<_> = listing
+            .iter()
+            .filter(|file| self.files.count_if_only_ours(file).is_none() && self.may_have_deployer(file))
+            .collect();
         if deployer_files.is_empty() {
             return Deployed::default();
         }
-        let texts: Vec<_> = listing.iter().map(|file| self.files.text(file)).collect();
-        let with_urls = texts.iter().filter(|text| text.contains("repoURL") || text.contains("GitRepository"));
-        let reader = HolderReader {
-            files: self.files,
-            outputs: self.outputs,
-            is_earlier: self.is_earlier,
-            repository: Repository::new(self.top, self.remotes, with_urls.map(|text| &**text)),
-            known_objects: Default::default(),
-        };
+
+        let reader = self.parent_reader(listing);
         let roots = self.roots(&deployer_files, known);
         let mut deployed = Deployed { holders: roots.clone(), ..Deployed::default() };
-        let mut pending: Vec<_> = roots.into_iter().map(|environment| Pending { environment, parent: None }).collect();
-        let (mut nodes, mut seen) = (Vec::new(), HashSet::new());
-        for _ in 0..MAX_DEPTH {
-            for holder in self.read_holders(&reader, std::mem::take(&mut pending), &mut deployed.failures) {
-                for node in self.children_of(&holder, &reader, &mut deployed.resolved_names) {
-                    // Deployers that apply each other would be found in every order.
-                    let object = node
-                        .environment
-                        .deployer
-                        .as_ref()
-                        .map(|deployer| (deployer.kind.clone(), deployer.name.clone()));
-                    if !seen.insert((node.branch.clone(), object, node.environment.description())) {
-                        continue;
-                    }
-                    let parent = Some(holder.clone());
-                    pending.extend(node.is_holder.then(|| Pending { environment: node.environment.clone(), parent }));
-                    nodes.push(node);
-                }
+        let nodes = self.descendants_of(roots, &reader, &mut deployed);
+
+        for file in deployer_files {
+            if self.has_invalid_deployer(file) {
+                deployed.unfollowed.push((file.clone(), "it is not valid YAML".to_owned()));
             }
         }
-        let too_deep = pending.iter().filter_map(|pending| pending.environment.deployer.as_ref());
-        let why = format!("deployers apply each other more than {MAX_DEPTH} levels deep");
-        deployed.unfollowed.extend(too_deep.map(|deployer| (deployer.file.clone(), why.clone())));
-        deployed.unfollowed.extend(deployer_files.into_iter().filter_map(|file| self.invalid_deployer(file)));
         for node in without_repeated_branches(nodes) {
-            deployed.holders.extend(node.is_holder.then(|| node.environment.clone()));
-            deployed.environments.extend(node.inputs.has_our_resources().then_some(node.environment));
+            if node.has_deployers {
+                deployed.holders.push(node.environment.clone());
+            }
+            if node.inputs.has_our_resources() {
+                deployed.environments.push(node.environment);
+            }
         }
         deployed
     }
 
-    /// A deployer that may patch our resources, and is not YAML. Helm checks the templates of a chart itself.
-    fn invalid_deployer(&self, file: &Path) -> Option<(PathBuf, String)> {
+    fn parent_reader(&self, listing: &[PathBuf]) -> ParentReader<'_> {
+        let texts: Vec<_> = listing.iter().map(|file| self.files.text(file)).collect();
+        let with_urls = texts.iter().filter(|text| text.contains("repoURL") || text.contains("GitRepository"));
+        ParentReader {
+            files: self.files,
+            outputs: self.outputs,
+            is_earlier: self.is_earlier,
+            repository: Repository::new(self.top, self.remotes, with_urls.map(|text| &**text)),
+            object_cache: Default::default(),
+        }
+    }
+
+    /// Searches breadth first. Records in `deployed` which deployers were resolved, and which were not followed.
+    fn descendants_of(&self, roots: Vec<Environment>, reader: &ParentReader<'_>, deployed: &mut Deployed) -> Vec<Node> {
+        let mut pending: Vec<_> = roots.into_iter().map(|environment| Pending { environment, parent: None }).collect();
+        let mut nodes = Vec::new();
+        let mut seen = HashSet::new();
+        for _ in 0..MAX_DEPTH {
+            for parent in self.read_parents(reader, std::mem::take(&mut pending), &mut deployed.failures) {
+                for node in self.children_of(&parent, reader, &mut deployed.resolved_names) {
+                    // Deployers that apply each other would be found in every order.
+                    let deployer = node.environment.deployer.as_ref();
+                    let kind_and_name = deployer.map(|deployer| (deployer.kind.clone(), deployer.name.clone()));
+                    if !seen.insert((node.branch.clone(), kind_and_name, node.environment.description())) {
+                        continue;
+                    }
+                    if node.has_deployers {
+                        pending.push(Pending { environment: node.environment.clone(), parent: Some(parent.clone()) });
+                    }
+                    nodes.push(node);
+                }
+            }
+        }
+
+        for deployer in pending.iter().filter_map(|too_deep| too_deep.environment.deployer.as_ref()) {
+            let why = format!("deployers apply each other more than {MAX_DEPTH} levels deep");
+            deployed.unfollowed.push((deployer.file.clone(), why));
+        }
+        nodes
+    }
+
+    fn may_have_deployer(&self, file: &Path) -> bool {
+        may_have_deployer(&self.files.text(file))
+    }
+
+    fn has_deployers(&self, inputs: &Inputs) -> bool {
+        inputs.files.iter().any(|file| self.may_have_deployer(file))
+    }
+
+    /// Whether a file has a deployer that may patch our resources, and is not valid YAML.
+    fn has_invalid_deployer(&self, file: &Path) -> bool {
         let text = self.files.text(file);
-        let may_patch_ours = |part: &&str| part.contains("Schema") || part.contains("SubjectConfig");
-        let mut parts = document::split_documents(&text).filter(may_patch_ours).filter(|part| may_have_deployer(part));
-        let is_invalid = parts.any(|part| document::parse_values_leniently(part).is_err());
-        let is_template = || chart::chart_of_template(self.files.tree, file).is_some();
-        (is_invalid && !is_template()).then(|| (file.to_owned(), "it is not valid YAML".to_owned()))
+        let is_invalid = document::split_documents(&text)
+            .filter(|yaml| yaml.contains("Schema") || yaml.contains("SubjectConfig"))
+            .any(|yaml| may_have_deployer(yaml) && document::parse_values_leniently(yaml).is_err());
+        // Helm checks the templates of a chart itself.
+        is_invalid && chart::chart_of_template(self.files.tree, file).is_none()
     }
 
     /// The known environments that have deployers, and an environment for each other file with one.
@@ -148,110 +181,121 @@ impl DeployerSearch<'_> {
             roots.push((*environment).clone());
             let is_listed =
                 known.iter().any(|(other, _)| other.project_file.is_some() && other.root() == environment.root());
-            roots.extend(named_variants(environment, self.files).into_iter().filter(|_| !is_listed));
+            if !is_listed {
+                roots.extend(named_variants(environment, self.files));
+            }
         }
-        let of_file = |file: &&PathBuf| {
-            let include = vec![paths::file_name(file).to_owned()];
-            let selection = FileSelection { skips_subdirectories: true, include, exclude: Vec::new() };
-            let settings = Settings { selection, ..Settings::default() };
-            Environment { directory: Some(paths::parent(file).to_owned()), settings, ..Environment::default() }
-        };
-        roots.extend(deployer_files.iter().filter(|file| single_files.contains(*file)).map(of_file));
+        for file in deployer_files {
+            if single_files.contains(file) {
+                roots.push(single_file_environment(file));
+            }
+        }
+
+        roots.retain(|root| !root.values.iter().any(|file| (self.is_excluded)(file)));
         let mut seen = HashSet::new();
-        roots.retain(|root| !root.values.iter().any(|file| (self.is_excluded)(file)) && seen.insert(root_id(root)));
+        roots.retain(|root| seen.insert(root_id(root)));
         roots
     }
 
-    fn read_holders(
+    /// Renders one level of parent environments together. Those that fail are also added to `failures`.
+    fn read_parents(
         &self,
-        reader: &HolderReader<'_>,
-        all: Vec<Pending>,
-        failures: &mut Vec<HolderFailure>,
-    ) -> Vec<Rc<Holder>> {
-        let inputs: Vec<_> = all.iter().map(|pending| inputs_of(&pending.environment, self.files)).collect();
-        let requests: Vec<_> = all.iter().map(|pending| &pending.environment).zip(&inputs).collect();
-        let outputs = reader.read_all(&requests);
-        let mut holders = Vec::new();
-        for ((Pending { environment, parent }, inputs), (output, failure)) in all.into_iter().zip(inputs).zip(outputs) {
-            let id = environment
-                .deployer
-                .as_ref()
-                .map_or_else(|| vec![root_id(&environment)], |deployer| deployer.id.clone());
-            let file = environment.deployer.as_ref().map_or(&inputs.main_file, |deployer| &deployer.file);
-            failures.extend(failure.map(|why| HolderFailure { id: id.clone(), file: file.clone(), why }));
-            holders.push(Rc::new(Holder { environment, id, inputs, output, parent }));
+        reader: &ParentReader<'_>,
+        level: Vec<Pending>,
+        failures: &mut Vec<ParentFailure>,
+    ) -> Vec<Rc<ParentEnvironment>> {
+        let inputs: Vec<_> = level.iter().map(|pending| inputs_of(&pending.environment, self.files)).collect();
+        let requests: Vec<_> = level.iter().map(|pending| &pending.environment).zip(&inputs).collect();
+        let rendered = reader.read_all(&requests);
+
+        let mut parents = Vec::new();
+        for ((pending, inputs), manifests) in level.into_iter().zip(inputs).zip(rendered) {
+            let Pending { environment, parent } = pending;
+            let id = match &environment.deployer {
+                Some(deployer) => deployer.id.clone(),
+                None => vec![root_id(&environment)],
+            };
+            if let Some(why) = manifests.render_error {
+                let file = environment.deployer.as_ref().map_or(&inputs.main_file, |deployer| &deployer.file);
+                failures.push(ParentFailure { id: id.clone(), file: file.clone(), why });
+            }
+            parents.push(Rc::new(ParentEnvironment { environment, id, inputs, output: manifests.output, parent }));
         }
-        holders
+        parents
     }
 
-    /// What the deployers of a holder apply, if that has our resources or further deployers.
-    fn children_of(&self, holder: &Rc<Holder>, reader: &HolderReader<'_>, resolved: &mut HashSet<String>) -> Vec<Node> {
-        let has_deployers = |inputs: &Inputs| inputs.files.iter().any(|file| may_have_deployer(&self.files.text(file)));
-        let root = std::iter::successors(Some(holder), |holder| holder.parent.as_ref()).last().unwrap_or(holder);
+    /// Returns the environments that the deployers in `parent` apply, skipping deployers that cannot concern us.
+    fn children_of(
+        &self,
+        parent: &Rc<ParentEnvironment>,
+        reader: &ParentReader<'_>,
+        resolved_names: &mut HashSet<String>,
+    ) -> Vec<Node> {
+        let root = std::iter::successors(Some(parent), |child| child.parent.as_ref()).last().unwrap_or(parent);
+        let child_of_root = parent.chain().filter(|ancestor| ancestor.parent.is_some()).last();
+
         let mut nodes = Vec::new();
-        for document in &holder.output.documents {
-            let candidates = reader.applied_without_values(&document.value, holder);
-            resolved.extend(candidates.first().map(|_| document.text("/metadata/name").to_owned()));
-            let matters = |applied: &Applied| {
-                let inputs = inputs_of(&applied.environment, self.files);
-                inputs.has_our_resources() || has_deployers(&inputs) || applied.environment.chart.is_some()
-            };
+        for document in &parent.output.documents {
+            // Looking up values may render other environments, so first see whether the deployer matters.
+            let candidates = reader.applied_without_values(&document.value, parent);
+            if !candidates.is_empty() {
+                resolved_names.insert(document.text("/metadata/name").to_owned());
+            }
             // A deployer often applies the directory that it lies in.
-            let is_own_ancestor = holder.id.contains(&object_id(document));
-            if is_own_ancestor || !candidates.iter().any(matters) {
+            let is_own_ancestor = parent.id.contains(&object_id(document));
+            if is_own_ancestor || !candidates.iter().any(|applied| self.is_worth_following(&applied.environment)) {
                 continue;
             }
-            let (all, value_sources) = reader.applied(&document.value, holder);
-            for (number, applied) in all.into_iter().enumerate() {
-                let id = [&holder.id[..], &[object_id(document), format!("source {number}")]].concat();
-                let environment = self.with_deployer(applied, document, id.clone(), holder, &value_sources);
+
+            let (children, referenced_files) = reader.applied(&document.value, parent);
+            for (number, applied) in children.into_iter().enumerate() {
+                let mut id = parent.id.clone();
+                id.extend([object_id(document), format!("source {number}")]);
+                let environment = self.with_deployer(applied, document, id.clone(), parent, &referenced_files);
                 let inputs = Rc::new(inputs_of(&environment, self.files));
-                let outermost = holder.chain().filter(|outer| outer.parent.is_some()).last();
-                let branch = outermost.map_or(id, |outer| outer.id.clone());
-                if !self.is_left_out(&environment, &inputs) {
-                    nodes.push(Node {
-                        is_holder: has_deployers(&inputs),
-                        environment,
-                        inputs,
-                        branch,
-                        root: root.clone(),
-                    });
+                if self.is_left_out(&environment, &inputs) {
+                    continue;
                 }
+                let branch = child_of_root.map_or(id, |ancestor| ancestor.id.clone());
+                let has_deployers = self.has_deployers(&inputs);
+                nodes.push(Node { environment, inputs, has_deployers, branch, root: root.clone() });
             }
         }
         nodes
     }
 
+    fn is_worth_following(&self, environment: &Environment) -> bool {
+        let inputs = inputs_of(environment, self.files);
+        inputs.has_our_resources() || self.has_deployers(&inputs) || environment.chart.is_some()
+    }
+
+    /// Returns the applied environment with `document` as its deployer.
     fn with_deployer(
         &self,
         applied: Applied,
         document: &Document,
         id: Vec<String>,
-        holder: &Holder,
-        more: &[PathBuf],
+        parent: &ParentEnvironment,
+        referenced_files: &[PathBuf],
     ) -> Environment {
         let name = document.text("/metadata/name").to_owned();
-        let written = holder.inputs.files.iter().filter(|file| may_have_deployer(&self.files.text(file)));
-        let likeness = |file: &&PathBuf| {
-            let text = self.files.text(file);
-            let is_named = [",", "\n", "\r", "}"].iter().any(|end| text.contains(&format!("name: {name}{end}")));
-            let is_template = document.source_yaml().lines().any(|line| {
-                line.strip_prefix("# Source: ")
-                    .and_then(|path| path.split_once('/'))
-                    .is_some_and(|(_, path)| file.ends_with(path))
-            });
-            (is_template, is_named && text.contains(document.text("/kind")), holder.inputs.manifests.contains(file))
-        };
-        let file = written.max_by_key(likeness).unwrap_or(&holder.inputs.main_file).clone();
-        let outer = holder.environment.deployer.iter();
-        let route = outer.clone().flat_map(|outer| &outer.route).map(PathBuf::as_path);
-        let own_route =
-            [holder.environment.root()].into_iter().chain(holder.environment.values.iter().map(PathBuf::as_path));
+        let file = self.source_file_of(document, &parent.inputs);
+        let parent_deployer = parent.environment.deployer.as_ref();
+
+        let mut route = parent_deployer.map(|deployer| deployer.route.clone()).unwrap_or_default();
+        route.push(parent.environment.root().to_owned());
+        route.extend_from_slice(&parent.environment.values);
+        route.extend([file.clone(), PathBuf::from(&name)]);
+
+        let mut sources = parent_deployer.map(|deployer| deployer.sources.clone()).unwrap_or_default();
+        sources.extend(parent.inputs.files.iter().cloned());
+        sources.extend_from_slice(referenced_files);
+
         let deployer = Deployer {
             id,
             kind: document.text("/kind").to_owned(),
-            route: route.chain(own_route).chain([&*file, Path::new(&name)]).map(Path::to_owned).collect(),
-            sources: outer.flat_map(|outer| &outer.sources).chain(&holder.inputs.files).chain(more).cloned().collect(),
+            route,
+            sources,
             name,
             file,
             source: applied.source,
@@ -262,6 +306,20 @@ impl DeployerSearch<'_> {
         Environment { deployer: Some(Rc::new(deployer)), ..applied.environment }
     }
 
+    /// Picks the input file in which a rendered deployer was most likely written.
+    fn source_file_of(&self, deployer: &Document, inputs: &Inputs) -> PathBuf {
+        let name = deployer.text("/metadata/name");
+        let candidates = inputs.files.iter().filter(|file| self.may_have_deployer(file));
+        let best = candidates.max_by_key(|file| {
+            let text = self.files.text(file);
+            let has_name = [",", "\n", "\r", "}"].iter().any(|end| text.contains(&format!("name: {name}{end}")));
+            let has_name_and_kind = has_name && text.contains(deployer.text("/kind"));
+            (is_rendered_from(deployer, file), has_name_and_kind, inputs.manifests.contains(file))
+        });
+        best.unwrap_or(&inputs.main_file).clone()
+    }
+
+    /// Whether registrar.yaml excludes the environment's deployer, or all its files with our resources.
     fn is_left_out(&self, environment: &Environment, inputs: &Inputs) -> bool {
         let is_excluded = |file: &PathBuf| (self.is_excluded)(file);
         environment.deployer.iter().any(|deployer| is_excluded(&deployer.file))
@@ -274,26 +332,46 @@ fn root_id(root: &Environment) -> String {
 }
 
 fn object_id(document: &Document) -> String {
-    ["/kind", "/metadata/name"].map(|pointer| document.text(pointer)).join(" ")
-        + " in "
-        + document.text("/metadata/namespace")
+    let kind = document.text("/kind");
+    let name = document.text("/metadata/name");
+    let namespace = document.text("/metadata/namespace");
+    format!("{kind} {name} in {namespace}")
 }
 
-/// Drops what was found from files that another deployer applies, because that one may patch them.
+fn single_file_environment(file: &Path) -> Environment {
+    let include = vec![paths::file_name(file).to_owned()];
+    let selection = FileSelection { skips_subdirectories: true, include, exclude: Vec::new() };
+    let settings = Settings { selection, ..Settings::default() };
+    Environment { directory: Some(paths::parent(file).to_owned()), settings, ..Environment::default() }
+}
+
+/// Whether Helm's `# Source: chart/path` comment in a document names this template.
+fn is_rendered_from(document: &Document, template: &Path) -> bool {
+    let sources = document.source_yaml().lines().filter_map(|line| line.strip_prefix("# Source: "));
+    sources.filter_map(|source| source.split_once('/')).any(|(_chart, path)| template.ends_with(path))
+}
+
+/// Drops each branch whose root turns out to be applied by another branch. That one has the same deployers, together
+/// with its patches to them.
 fn without_repeated_branches(mut nodes: Vec<Node>) -> Vec<Node> {
-    let holders: Vec<_> = nodes.iter().filter(|node| node.is_holder).collect();
-    let applies = |node: &Node, root: &Holder| match &root.environment.values[..] {
-        [] if root.is_single_file() => root.inputs.files.iter().all(|file| node.inputs.files.contains(file)),
-        [] => node.inputs.files.contains(&root.inputs.main_file),
-        values => values.iter().all(|file| node.environment.values.contains(file)),
-    };
+    let parents: Vec<_> = nodes.iter().filter(|node| node.has_deployers).collect();
     let mut dropped = HashSet::new();
     for node in &nodes {
-        let is_other = |other: &&&Node| other.branch != node.branch && !dropped.contains(&other.branch);
-        if holders.iter().filter(is_other).any(|other| applies(other, &node.root)) {
+        let mut others = parents.iter().filter(|other| other.branch != node.branch && !dropped.contains(&other.branch));
+        if others.any(|other| includes_root(other, &node.root)) {
             dropped.insert(node.branch.clone());
         }
     }
     nodes.retain(|node| !dropped.contains(&node.branch));
     nodes
+}
+
+fn includes_root(node: &Node, root: &ParentEnvironment) -> bool {
+    if !root.environment.values.is_empty() {
+        root.environment.values.iter().all(|file| node.environment.values.contains(file))
+    } else if root.is_single_file() {
+        root.inputs.files.iter().all(|file| node.inputs.files.contains(file))
+    } else {
+        node.inputs.files.contains(&root.inputs.main_file)
+    }
 }

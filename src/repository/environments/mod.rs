@@ -1,4 +1,7 @@
 //! Finds the environments of a revision, and turns each into an inventory.
+//!
+//! An environment is a kustomization, a chart with its values, or a directory of manifests that is deployed as a
+//! whole. A deployer is the Flux Kustomization, HelmRelease or Argo CD Application that applies one.
 
 pub mod deployed;
 pub mod discovery;

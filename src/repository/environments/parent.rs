@@ -1,8 +1,12 @@
-//! An environment that deploys deployers, and the objects that those can read.
+//! Reads the deployers of a parent environment, and looks up the objects that they refer to.
+//!
+//! A parent environment contains deployers, which apply further environments. For example, `clusters/production` has
+//! a Flux Kustomization that applies `apps/production`, with variables from a ConfigMap. Each cluster may have a
+//! ConfigMap of that name, so the lookup only covers the objects that are deployed to the same cluster.
 
 use std::cell::RefCell;
 use std::collections::HashMap;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
 use serde_json::Value;
@@ -18,19 +22,21 @@ use crate::repository::renderers::outputs::{Output, Outputs, read_output};
 use crate::repository::renderers::renderer::Request;
 use crate::repository::renderers::selection::inputs_of;
 
-pub struct Holder {
+/// An environment whose output contains deployers.
+pub struct ParentEnvironment {
     pub environment: Environment,
     /// The same in every revision.
     pub id: Vec<String>,
     pub inputs: Inputs,
     pub output: Rc<Output>,
-    pub parent: Option<Rc<Holder>>,
+    /// The environment whose deployer applies this one. None for a root.
+    pub parent: Option<Rc<ParentEnvironment>>,
 }
 
-impl Holder {
-    /// Itself, and then each holder that led to it.
-    pub fn chain(&self) -> impl Iterator<Item = &Holder> {
-        std::iter::successors(Some(self), |holder| holder.parent.as_deref())
+impl ParentEnvironment {
+    /// Iterates over this environment and its ancestors, ending with the root.
+    pub fn chain(&self) -> impl Iterator<Item = &ParentEnvironment> {
+        std::iter::successors(Some(self), |child| child.parent.as_deref())
     }
 
     /// Whether it is only a file that nothing is known to deploy.
@@ -49,135 +55,200 @@ struct ObjectName<'a> {
     namespace: &'a str,
 }
 
-/// An object, and the files that it is made from.
-pub type FoundObject = (Value, Vec<PathBuf>);
+#[derive(Clone)]
+pub struct FoundObject {
+    value: Value,
+    /// The files that it may come from. Empty if the parent environment or an ancestor has it.
+    files: Vec<PathBuf>,
+}
 
-/// Reads what holders deploy. Without `outputs` no program runs, and the manifests count as they are written.
-pub struct HolderReader<'a> {
+/// The objects that an environment deploys.
+pub struct Manifests {
+    pub output: Rc<Output>,
+    /// Why rendering failed. `output` then has the manifests as they are written.
+    pub render_error: Option<String>,
+}
+
+/// Reads parent environments. Without `outputs` no program runs, and the manifests count as they are written.
+pub struct ParentReader<'a> {
     pub files: &'a CachedTree<'a>,
     pub outputs: Option<&'a Outputs>,
     pub is_earlier: bool,
     pub repository: Repository,
-    /// By a description of the search.
-    pub known_objects: RefCell<HashMap<String, Option<FoundObject>>>,
+    /// The results of earlier lookups, keyed by the object and the place that was searched.
+    pub object_cache: RefCell<HashMap<String, Option<FoundObject>>>,
 }
 
-impl HolderReader<'_> {
-    /// Each output, and why it only has the manifests as they are written.
-    pub fn read_all(&self, all: &[(&Environment, &Inputs)]) -> Vec<(Rc<Output>, Option<String>)> {
+impl ParentReader<'_> {
+    /// Renders each environment, falling back to its manifests as they are written.
+    pub fn read_all(&self, environments: &[(&Environment, &Inputs)]) -> Vec<Manifests> {
         let Some(outputs) = self.outputs else {
-            return all.iter().map(|(environment, inputs)| (self.as_written(environment, inputs), None)).collect();
+            return environments.iter().map(|(environment, inputs)| self.as_written(environment, inputs)).collect();
         };
-        let (files, is_earlier) = (self.files, self.is_earlier);
-        let requests: Vec<_> = all.iter().map(|(environment, _)| Request { environment, files, is_earlier }).collect();
-        let read = |(outcome, (environment, inputs)): (_, &(&Environment, &Inputs))| match outcome {
-            Ok(output) => (output, None),
-            Err(why) => (self.as_written(environment, inputs), Some(why)),
-        };
-        outputs.render_all(&requests).into_iter().zip(all).map(read).collect()
+        let requests: Vec<_> = environments
+            .iter()
+            .map(|(environment, _)| Request { environment, files: self.files, is_earlier: self.is_earlier })
+            .collect();
+
+        let mut manifests = Vec::new();
+        for (outcome, (environment, inputs)) in outputs.render_all(&requests).into_iter().zip(environments) {
+            manifests.push(match outcome {
+                Ok(output) => Manifests { output, render_error: None },
+                Err(why) => Manifests { render_error: Some(why), ..self.as_written(environment, inputs) },
+            });
+        }
+        manifests
     }
 
-    fn as_written(&self, environment: &Environment, inputs: &Inputs) -> Rc<Output> {
-        let of_file = |file: &PathBuf| read_output(&self.files.text(file), environment).unwrap_or_default();
-        Rc::new(Output { documents: inputs.manifests.iter().flat_map(of_file).collect(), gaps: Vec::new() })
-    }
-
-    /// What a deployer applies, without the values from other objects.
-    pub fn applied_without_values(&self, object: &Value, holder: &Holder) -> Vec<Applied> {
-        let find_source = |kind: &str, name: &str| match kind {
-            "GitRepository" => {
-                self.find_beside(holder, ObjectName { kind, name, namespace: "" }).map(|(object, _)| object)
+    /// Parses an environment's manifests without rendering them. Skips the files that do not parse.
+    fn as_written(&self, environment: &Environment, inputs: &Inputs) -> Manifests {
+        let mut documents = Vec::new();
+        for file in &inputs.manifests {
+            if let Ok(parsed) = read_output(&self.files.text(file), environment) {
+                documents.extend(parsed);
             }
-            _ => None,
-        };
-        applied_by(object, &Surroundings { files: self.files, repository: &self.repository, find_object: &find_source })
+        }
+        Manifests { output: Rc::new(Output { documents, gaps: Vec::new() }), render_error: None }
     }
 
-    /// What a deployer applies, and the files of the objects that it reads.
-    pub fn applied(&self, object: &Value, holder: &Holder) -> (Vec<Applied>, Vec<PathBuf>) {
-        let sources = RefCell::new(Vec::new());
+    /// Returns the environments that a deployer applies, without looking up its ConfigMaps and Secrets.
+    pub fn applied_without_values(&self, deployer: &Value, parent: &ParentEnvironment) -> Vec<Applied> {
         let find_object = |kind: &str, name: &str| {
-            // A source may be in another namespace, but values may not.
-            let namespace =
-                object["metadata"]["namespace"].as_str().filter(|_| kind != "GitRepository").unwrap_or_default();
-            let wanted = ObjectName { kind, name, namespace };
-            let (object, files) = self.find_beside(holder, wanted).or_else(|| self.find_in_siblings(holder, wanted))?;
-            sources.borrow_mut().extend(files);
-            Some(object)
+            if kind != "GitRepository" {
+                return None;
+            }
+            let found = self.find_in_ancestors(parent, ObjectName { kind, name, namespace: "" })?;
+            Some(found.value)
         };
         let surroundings = Surroundings { files: self.files, repository: &self.repository, find_object: &find_object };
-        (applied_by(object, &surroundings), sources.into_inner())
+        applied_by(deployer, &surroundings)
     }
 
-    /// An object that is deployed with a holder's deployers, or by what led to them. Another cluster's never counts.
-    fn find_beside(&self, holder: &Holder, wanted: ObjectName<'_>) -> Option<FoundObject> {
-        let in_chain = holder.chain().find_map(|holder| only_object(&holder.output.documents, wanted));
-        in_chain.map(|object| (object, Vec::new())).or_else(|| {
-            let root = holder.chain().last().filter(|root| root.is_single_file())?;
-            self.remember(format!("{wanted:?} below {:?}", root.environment.root()), || {
-                let (documents, files) = self.documents_near(root, wanted.name);
-                Some((only_object(&documents, wanted)?, files))
-            })
-        })
-    }
-
-    /// The objects in the files at or below the directory of a single file that mention a word, and those files.
-    fn documents_near(&self, root: &Holder, word: &str) -> (Vec<Document>, Vec<PathBuf>) {
-        let mut files = self.files.files_below(root.environment.root());
-        files.retain(|file| is_yaml(file) && self.files.text(file).contains(word));
-        let parse = |file: &PathBuf| document::parse_selected("", &self.files.text(file), &[word]).unwrap_or_default();
-        (files.iter().flat_map(parse).collect(), files)
-    }
-
-    /// An object that another deployer of the same cluster deploys.
-    fn find_in_siblings(&self, holder: &Holder, wanted: ObjectName<'_>) -> Option<FoundObject> {
-        let search = |holder: &Holder| {
-            let near = holder.is_single_file().then(|| self.documents_near(holder, "toolkit.fluxcd.io").0);
-            let deployers = near.as_ref().unwrap_or(&holder.output.documents).iter();
-            let siblings = deployers.flat_map(|deployer| self.applied_without_values(&deployer.value, holder));
-            let mut siblings: Vec<_> =
-                siblings.map(|applied| (inputs_of(&applied.environment, self.files), applied.environment)).collect();
-            let has_object = |file: &PathBuf| {
-                let text = self.files.text(file);
-                text.contains(wanted.name)
-                    && [&format!("kind: {}", wanted.kind), "Generator:"].iter().any(|word| text.contains(word))
-            };
-            siblings.retain(|(inputs, _)| inputs.files.iter().any(has_object));
-            let requests: Vec<_> = siblings.iter().map(|(inputs, environment)| (environment, inputs)).collect();
-            let outputs = self.read_all(&requests);
-            let documents: Vec<_> = outputs.iter().flat_map(|(output, _)| &output.documents).cloned().collect();
-            let files = siblings.iter().flat_map(|(inputs, _)| inputs.files.iter().cloned());
-            Some((only_object(&documents, wanted)?, files.collect()))
+    /// Returns the environments that a deployer applies, and the files of the objects that it refers to.
+    pub fn applied(&self, deployer: &Value, parent: &ParentEnvironment) -> (Vec<Applied>, Vec<PathBuf>) {
+        let deployer_namespace = deployer["metadata"]["namespace"].as_str().unwrap_or_default();
+        let referenced_files = RefCell::new(Vec::new());
+        let find_object = |kind: &str, name: &str| {
+            // A source may be in another namespace, but values may not.
+            let namespace = if kind == "GitRepository" { "" } else { deployer_namespace };
+            let wanted = ObjectName { kind, name, namespace };
+            let found = self.find_in_ancestors(parent, wanted).or_else(|| self.find_in_siblings(parent, wanted))?;
+            referenced_files.borrow_mut().extend(found.files);
+            Some(found.value)
         };
-        holder.chain().find_map(|holder| {
-            let place = if holder.is_single_file() {
-                format!("{:?}", holder.environment.root())
-            } else {
-                holder.id.join(" > ")
-            };
-            self.remember(format!("{wanted:?} beside {place}"), || search(holder))
+
+        let surroundings = Surroundings { files: self.files, repository: &self.repository, find_object: &find_object };
+        let applied = applied_by(deployer, &surroundings);
+        (applied, referenced_files.into_inner())
+    }
+
+    /// Looks for an object in the output of `parent` and of its ancestors.
+    fn find_in_ancestors(&self, parent: &ParentEnvironment, wanted: ObjectName<'_>) -> Option<FoundObject> {
+        for ancestor in parent.chain() {
+            if let Some(value) = unambiguous_object(&ancestor.output.documents, wanted) {
+                return Some(FoundObject { value, files: Vec::new() });
+            }
+        }
+
+        // No kustomization says what is deployed with a single file, so assume that its whole directory is.
+        let root = parent.chain().last()?;
+        if !root.is_single_file() {
+            return None;
+        }
+        let directory = root.environment.root();
+        self.cached(format!("{wanted:?} below {directory:?}"), || {
+            let (documents, files) = self.parse_files_containing(directory, wanted.name);
+            let value = unambiguous_object(&documents, wanted)?;
+            Some(FoundObject { value, files })
         })
     }
 
-    fn remember(&self, key: String, search: impl FnOnce() -> Option<FoundObject>) -> Option<FoundObject> {
-        if let Some(known) = self.known_objects.borrow().get(&key) {
+    /// Parses the YAML files under `directory` that contain `word`. Returns their documents and their paths.
+    fn parse_files_containing(&self, directory: &Path, word: &str) -> (Vec<Document>, Vec<PathBuf>) {
+        let mut files = self.files.files_below(directory);
+        files.retain(|file| is_yaml(file) && self.files.text(file).contains(word));
+
+        let mut documents = Vec::new();
+        for file in &files {
+            // A file that does not parse, such as a template, provides no object.
+            if let Ok(parsed) = document::parse_selected("", &self.files.text(file), &[word]) {
+                documents.extend(parsed);
+            }
+        }
+        (documents, files)
+    }
+
+    /// Looks for an object in the environments that the other deployers of the same cluster apply.
+    fn find_in_siblings(&self, parent: &ParentEnvironment, wanted: ObjectName<'_>) -> Option<FoundObject> {
+        parent.chain().find_map(|ancestor| {
+            let place = if ancestor.is_single_file() {
+                format!("{:?}", ancestor.environment.root())
+            } else {
+                ancestor.id.join(" > ")
+            };
+            self.cached(format!("{wanted:?} beside {place}"), || self.find_in_children(ancestor, wanted))
+        })
+    }
+
+    /// Looks for an object in the environments that `parent` applies. Renders only those that may have it.
+    fn find_in_children(&self, parent: &ParentEnvironment, wanted: ObjectName<'_>) -> Option<FoundObject> {
+        let flux_objects;
+        let deployers = if parent.is_single_file() {
+            (flux_objects, _) = self.parse_files_containing(parent.environment.root(), "toolkit.fluxcd.io");
+            &flux_objects
+        } else {
+            &parent.output.documents
+        };
+
+        let mut children = Vec::new();
+        for deployer in deployers {
+            for applied in self.applied_without_values(&deployer.value, parent) {
+                let inputs = inputs_of(&applied.environment, self.files);
+                if inputs.files.iter().any(|file| may_declare(&self.files.text(file), wanted)) {
+                    children.push((applied.environment, inputs));
+                }
+            }
+        }
+
+        let requests: Vec<_> = children.iter().map(|(environment, inputs)| (environment, inputs)).collect();
+        let rendered = self.read_all(&requests);
+        let documents: Vec<_> = rendered.iter().flat_map(|manifests| &manifests.output.documents).cloned().collect();
+        let value = unambiguous_object(&documents, wanted)?;
+        let files = children.iter().flat_map(|(_, inputs)| &inputs.files).cloned().collect();
+        Some(FoundObject { value, files })
+    }
+
+    fn cached(&self, key: String, search: impl FnOnce() -> Option<FoundObject>) -> Option<FoundObject> {
+        if let Some(known) = self.object_cache.borrow().get(&key) {
             return known.clone();
         }
         let found = search();
-        self.known_objects.borrow_mut().insert(key, found.clone());
+        self.object_cache.borrow_mut().insert(key, found.clone());
         found
     }
 }
 
-/// None if there is no such object, or if several differ.
-fn only_object(documents: &[Document], wanted: ObjectName<'_>) -> Option<Value> {
-    let is_wanted = |document: &&Document| {
-        let namespaces = [document.text("/metadata/namespace"), wanted.namespace];
-        (document.text("/kind"), document.text("/metadata/name")) == (wanted.kind, wanted.name)
-            && (namespaces.contains(&"") || namespaces[0] == namespaces[1])
-    };
-    let mut all = documents.iter().filter(is_wanted);
-    let first = &all.next()?.value;
-    let is_same = |other: &Document| ["data", "stringData", "spec"].iter().all(|key| other.value[key] == first[key]);
-    all.all(is_same).then(|| first.clone())
+/// Whether a file may declare an object, directly or with a kustomize generator.
+fn may_declare(text: &str, wanted: ObjectName<'_>) -> bool {
+    text.contains(wanted.name) && (text.contains(&format!("kind: {}", wanted.kind)) || text.contains("Generator:"))
+}
+
+/// Finds an object by name. None if there is no match, or if several matches differ in content.
+fn unambiguous_object(documents: &[Document], wanted: ObjectName<'_>) -> Option<Value> {
+    let mut matches = documents.iter().filter(|document| has_name(document, wanted));
+    let first = &matches.next()?.value;
+    for other in matches {
+        if ["data", "stringData", "spec"].iter().any(|key| other.value[key] != first[key]) {
+            return None;
+        }
+    }
+    Some(first.clone())
+}
+
+/// Whether a document is the wanted object. An empty namespace on either side matches any other.
+fn has_name(document: &Document, wanted: ObjectName<'_>) -> bool {
+    let namespace = document.text("/metadata/namespace");
+    document.text("/kind") == wanted.kind
+        && document.text("/metadata/name") == wanted.name
+        && (namespace.is_empty() || wanted.namespace.is_empty() || namespace == wanted.namespace)
 }
