@@ -1,4 +1,7 @@
-//! Finds the environments of one revision: those that are listed, those that deployers apply, and the others.
+//! Finds the environments of one revision, and decides which of them are judged.
+//!
+//! They have three sources: registrar.yaml *lists* some, Flux or Argo CD *deploys* some, and the remaining
+//! kustomizations, charts and directories are *discovered* from their files.
 
 use std::collections::{BTreeSet, HashSet};
 use std::path::{Path, PathBuf};
@@ -23,7 +26,7 @@ use crate::repository::tree::{Tree, git};
 
 /// What to look for. It is the same for every revision.
 pub struct Search {
-    /// Only the environments that read a file below these paths count.
+    /// The paths on the command line. Only the environments that read a file below them are judged.
     named: Vec<PathBuf>,
     project_files: Vec<PathBuf>,
     plain_resources: Vec<PlainResource>,
@@ -32,6 +35,7 @@ pub struct Search {
     remotes: Vec<String>,
 }
 
+/// The environments of one revision.
 #[derive(Default)]
 pub struct Found {
     /// The environments that are judged.
@@ -50,6 +54,7 @@ pub struct Found {
     pub listing: Vec<PathBuf>,
 }
 
+/// A discovered kustomization, chart or directory, which may or may not be deployed on its own.
 struct Candidate {
     environment: Environment,
     standing: Standing,
@@ -80,7 +85,7 @@ impl Search {
         !self.plain_resources.is_empty()
     }
 
-    /// Without `outputs` no program runs, and deployers are read as they are written.
+    /// Searches the whole repository. Without `outputs` no program runs, and deployers are read as they are written.
     pub fn find(&self, files: &CachedTree<'_>, outputs: Option<&Outputs>, is_earlier: bool) -> Found {
         let tops: BTreeSet<_> = self.named.iter().map(|path| files.tree.top_of(path).unwrap_or(path)).collect();
         let mut listing: Vec<_> = tops.into_iter().flat_map(|top| files.tree.walk_files(top)).collect();
@@ -119,73 +124,102 @@ impl Search {
 impl RevisionSearch<'_> {
     fn find(&self, outputs: Option<&Outputs>, is_earlier: bool) -> Found {
         let mut candidates = self.discover();
-        let mut deployed = self.follow_deployers(&candidates, outputs, is_earlier);
+        let deployed = self.follow_deployers(&candidates, outputs, is_earlier);
         candidates.retain(|candidate| candidate.inputs.has_our_resources());
-        let is_named = |environment: &Environment| self.is_named(environment, &inputs_of(environment, self.files));
-        let (listed, mut outside): (Vec<_>, Vec<_>) = self.listed.iter().cloned().partition(is_named);
-        outside.extend(deployed.environments.extract_if(.., |environment| !is_named(environment)));
-        for candidate in
-            candidates.extract_if(.., |candidate| !self.is_named(&candidate.environment, &candidate.inputs))
-        {
-            let is_known = outside.iter().any(|known| known.root() == candidate.environment.root());
-            outside.extend((candidate.standing.is_environment() && !is_known).then_some(candidate.environment));
-        }
-        outside.iter_mut().filter(|one| one.name.is_empty()).for_each(|one| one.name = paths::display(one.root()));
-        self.assign_names(&mut candidates, &mut deployed.environments);
 
-        let mut found = Found { selected: listed, outside, ..Found::default() };
+        let mut found = Found { selected: self.listed.clone(), deployed, ..Found::default() };
+        found.outside = self.take_out_of_scope(&mut found.selected, &mut found.deployed.environments, &mut candidates);
+        self.assign_names(&mut candidates, &mut found.deployed.environments);
+
         found.directories = found.selected.iter().filter(|listed| listed.directory.is_some()).cloned().collect();
-        found.selected.extend(deployed.environments.iter().filter(|environment| !self.is_listed(environment)).cloned());
-        let deployed_files: HashSet<_> =
-            deployed.environments.iter().flat_map(|environment| inputs_of(environment, self.files).files).collect();
-        let included = self.listing.iter().filter(|file| !self.is_excluded(file));
-        let other_tools = OtherTools::read(included.filter(|_| !candidates.is_empty()), self.files);
-        let mut variants = Vec::new();
-        for candidate in candidates {
-            variants.extend(self.values_variants(&candidate, &deployed.environments));
-            let is_mentioned = !other_tools.files_naming(candidate.environment.root(), &self.search.top).is_empty();
-            self.place(candidate, &deployed, &deployed_files, is_mentioned, &mut found);
+        let unlisted = found.deployed.environments.iter().filter(|environment| !self.is_listed(environment));
+        found.selected.extend(unlisted.cloned());
+
+        if !candidates.is_empty() {
+            let included = self.listing.iter().filter(|file| !self.is_excluded(file));
+            found.other_tools = OtherTools::read(included, self.files);
         }
-        let is_used =
-            |file: &PathBuf| self.listed.iter().chain(&deployed.environments).any(|other| other.values.contains(file));
-        variants.retain(|variant| !variant.values.iter().any(|file| is_used(file) || self.is_excluded(file)));
-        found.possible.extend(variants);
-        Found { deployed, other_tools, ..found }
+        self.add_candidates(candidates, &mut found);
+        found
     }
 
-    /// Adds a discovered environment to those that are judged, to the possible ones, or to neither.
-    fn place(
+    /// Removes and returns the environments that read nothing below the named paths.
+    fn take_out_of_scope(
         &self,
-        candidate: Candidate,
-        deployed: &Deployed,
-        deployed_files: &HashSet<PathBuf>,
-        is_mentioned: bool,
-        found: &mut Found,
-    ) {
+        listed: &mut Vec<Environment>,
+        deployed: &mut Vec<Environment>,
+        candidates: &mut Vec<Candidate>,
+    ) -> Vec<Environment> {
+        let is_outside =
+            |environment: &mut Environment| !self.is_in_scope(environment, &inputs_of(environment, self.files));
+        let mut outside: Vec<_> = listed.extract_if(.., is_outside).collect();
+        outside.extend(deployed.extract_if(.., is_outside));
+
+        let discovered =
+            candidates.extract_if(.., |candidate| !self.is_in_scope(&candidate.environment, &candidate.inputs));
+        for candidate in discovered {
+            let is_known = outside.iter().any(|known| known.root() == candidate.environment.root());
+            if candidate.standing.is_environment() && !is_known {
+                outside.push(candidate.environment);
+            }
+        }
+
+        for environment in &mut outside {
+            if environment.name.is_empty() {
+                environment.name = paths::display(environment.root());
+            }
+        }
+        outside
+    }
+
+    /// Adds the discovered environments, and a possible environment for each values file that nothing uses.
+    fn add_candidates(&self, candidates: Vec<Candidate>, found: &mut Found) {
+        let mut deployed_files = HashSet::new();
+        for environment in &found.deployed.environments {
+            deployed_files.extend(inputs_of(environment, self.files).files);
+        }
+
+        let mut variants = Vec::new();
+        for candidate in candidates {
+            variants.extend(self.values_variants(&candidate, &found.deployed.environments));
+            if self.listed.iter().any(|listed| listed.has_same_sources(&candidate.environment)) {
+                continue;
+            }
+            if candidate.environment.directory.is_some() {
+                add_directory(candidate, &deployed_files, found);
+            } else {
+                self.add_overlay_or_chart(candidate, &deployed_files, found);
+            }
+        }
+
+        let deployed = &found.deployed.environments;
+        let is_used = |file: &PathBuf| self.listed.iter().chain(deployed).any(|other| other.values.contains(file));
+        variants.retain(|variant| !variant.values.iter().any(|file| is_used(file) || self.is_excluded(file)));
+        found.possible.extend(variants);
+    }
+
+    /// Adds a discovered kustomization or chart to the judged environments, to the possible ones, or to neither.
+    fn add_overlay_or_chart(&self, candidate: Candidate, deployed_files: &HashSet<PathBuf>, found: &mut Found) {
         let Candidate { environment, standing, inputs } = candidate;
-        let has_same_root = |other: &Environment| other.root() == environment.root();
-        if self.listed.iter().any(|listed| listed.has_same_sources(&environment)) {
-            return;
-        } else if environment.directory.is_some() {
-            let is_in_a_listed_one =
-                found.directories.iter().any(|listed| paths::one_contains_the_other(listed.root(), environment.root()));
-            if !is_in_a_listed_one {
-                let is_deployed = inputs.with_our_resources.iter().any(|file| deployed_files.contains(file));
-                found.selected.extend((!is_deployed).then(|| environment.clone()));
-                found.directories.push(environment);
+        let root = environment.root();
+        let deployments: Vec<_> = found.deployed.environments.iter().filter(|other| other.root() == root).collect();
+        let is_included = deployed_files.contains(&inputs.main_file);
+        let is_covered_by_deployer = !deployments.is_empty() || (is_included && standing == Standing::Outermost);
+
+        // These are judged as part of another environment, but something else may also deploy them as they are.
+        if is_covered_by_deployer || standing == Standing::Base {
+            let is_named_by_other_tool = !found.other_tools.files_naming(root, &self.search.top).is_empty();
+            let deployers: Vec<_> = deployments.iter().filter_map(|other| other.deployer.as_ref()).collect();
+            let is_unproven = !deployers.is_empty() && deployers.iter().all(|deployer| deployer.may_be_elsewhere);
+            if is_named_by_other_tool || is_unproven {
+                found.possible.push(environment);
             }
             return;
         }
-        let is_included = deployed_files.contains(&inputs.main_file);
-        let is_replaced =
-            deployed.environments.iter().any(has_same_root) || (is_included && standing == Standing::Outermost);
-        let is_unlisted = self.projects_around(environment.root()).any(|project| !project.environments.is_empty());
-        if is_replaced || standing == Standing::Base {
-            let mut deployers =
-                deployed.environments.iter().filter(|other| has_same_root(other)).flat_map(|other| &other.deployer);
-            let is_unproven = deployers.clone().next().is_some() && deployers.all(|deployer| deployer.may_be_elsewhere);
-            found.possible.extend((is_mentioned || is_unproven).then_some(environment));
-        } else if is_included || is_unlisted || standing == Standing::Part || self.listed.iter().any(has_same_root) {
+
+        let project_lists_others = self.projects_around(root).any(|project| !project.environments.is_empty());
+        let is_root_listed = self.listed.iter().any(|listed| listed.root() == root);
+        if is_included || project_lists_others || standing == Standing::Part || is_root_listed {
             found.possible.push(environment);
         } else {
             found.selected.push(environment);
@@ -204,40 +238,44 @@ impl RevisionSearch<'_> {
     }
 
     fn follow_deployers(&self, candidates: &[Candidate], outputs: Option<&Outputs>, is_earlier: bool) -> Deployed {
-        let listed: Vec<_> =
-            self.listed.iter().map(|environment| (environment, inputs_of(environment, self.files))).collect();
-        let is_listed =
-            |candidate: &Candidate| self.listed.iter().any(|listed| listed.root() == candidate.environment.root());
-        let discovered =
-            candidates.iter().filter(|candidate| candidate.standing.is_environment() && !is_listed(candidate));
-        let known: Vec<_> = (listed.iter().map(|(environment, inputs)| (*environment, inputs)))
-            .chain(discovered.map(|candidate| (&candidate.environment, &candidate.inputs)))
-            .collect();
+        let listed_inputs: Vec<_> = self.listed.iter().map(|environment| inputs_of(environment, self.files)).collect();
+        let mut known: Vec<_> = self.listed.iter().zip(&listed_inputs).collect();
+        for candidate in candidates.iter().filter(|candidate| candidate.standing.is_environment()) {
+            let is_listed = self.listed.iter().any(|listed| listed.root() == candidate.environment.root());
+            if !is_listed {
+                known.push((&candidate.environment, &candidate.inputs));
+            }
+        }
+
         let Search { top, remotes, .. } = self.search;
         let is_excluded = |file: &Path| self.is_excluded(file);
         let listing: Vec<_> = self.yaml_files.iter().filter(|file| !is_excluded(file)).cloned().collect();
-        DeployerSearch { files: self.files, outputs, is_earlier, top, remotes, is_excluded: &is_excluded }
-            .follow(&listing, &known)
+        let search = DeployerSearch { files: self.files, outputs, is_earlier, top, remotes, is_excluded: &is_excluded };
+        search.follow(&listing, &known)
     }
 
     fn assign_names(&self, candidates: &mut [Candidate], deployed: &mut [Environment]) {
-        // A name must not change because a part of an environment is found too.
-        let (parts, others): (Vec<_>, Vec<_>) =
-            candidates.iter_mut().partition(|candidate| !candidate.standing.is_environment());
-        let has_deployer =
-            |candidate: &&mut Candidate| deployed.iter().any(|other| other.root() == candidate.environment.root());
-        let (replaced, others): (Vec<_>, Vec<_>) = others.into_iter().partition(has_deployer);
-        let mut named: Vec<_> =
-            others.into_iter().map(|candidate| &mut candidate.environment).chain(deployed).collect();
-        let mut copies: Vec<_> = named.iter().map(|environment| (**environment).clone()).collect();
+        let mut need_unique_name = Vec::new();
+        for Candidate { environment, standing, .. } in candidates {
+            let has_deployer = deployed.iter().any(|other| other.root() == environment.root());
+            if standing.is_environment() && !has_deployer {
+                need_unique_name.push(environment);
+            } else {
+                // An environment's name must not change because one of its parts is found too.
+                environment.name = paths::file_name(environment.root()).to_owned();
+            }
+        }
+        need_unique_name.extend(deployed);
+
+        let mut copies: Vec<_> = need_unique_name.iter().map(|environment| (**environment).clone()).collect();
         assign_names(&mut copies, &self.listed);
-        named.iter_mut().zip(copies).for_each(|(environment, copy)| environment.name = copy.name);
-        for Candidate { environment, .. } in parts.into_iter().chain(replaced) {
-            environment.name = paths::file_name(environment.root()).to_owned();
+        for (environment, copy) in need_unique_name.into_iter().zip(copies) {
+            environment.name = copy.name;
         }
     }
 
-    /// A chart with each file that may be its values. It gets the parameters that a deployer passes, apart from levels.
+    /// Returns an environment for each file that may be the chart's values. Each gets the parameters that the chart's
+    /// deployer passes, except those that set a level.
     fn values_variants(&self, candidate: &Candidate, deployed: &[Environment]) -> Vec<Environment> {
         let mut environment = candidate.environment.clone();
         if let Some(other) = deployed.iter().find(|other| other.root() == environment.root()) {
@@ -254,7 +292,8 @@ impl RevisionSearch<'_> {
         deployed.settings == Settings::default() && self.listed.iter().any(|listed| listed.has_same_sources(deployed))
     }
 
-    fn is_named(&self, environment: &Environment, inputs: &Inputs) -> bool {
+    /// Whether an environment is defined below the named paths, or reads a file there.
+    fn is_in_scope(&self, environment: &Environment, inputs: &Inputs) -> bool {
         let is_below = |file: &Path| self.search.named.iter().any(|path| file.starts_with(path));
         let is_link_into_them = |file: &PathBuf| self.files.tree.file(file).is_some_and(|entry| is_below(&entry.real));
         environment.project_file.as_deref().is_some_and(is_below)
@@ -272,6 +311,20 @@ impl RevisionSearch<'_> {
     }
 }
 
+/// Adds a discovered directory of manifests, unless it overlaps a known one.
+fn add_directory(candidate: Candidate, deployed_files: &HashSet<PathBuf>, found: &mut Found) {
+    let Candidate { environment, inputs, .. } = candidate;
+    if found.directories.iter().any(|known| paths::one_contains_the_other(known.root(), environment.root())) {
+        return;
+    }
+    let is_covered_by_deployer = inputs.with_our_resources.iter().any(|file| deployed_files.contains(file));
+    if !is_covered_by_deployer {
+        found.selected.push(environment.clone());
+    }
+    found.directories.push(environment);
+}
+
+/// Reads a registrar.yaml. None if it is missing, unreadable or invalid in this revision.
 pub fn read_project(tree: &dyn Tree, file: &Path) -> Option<Project> {
     Project::parse(file, &tree.text(file, 1)?.ok()?).ok()
 }

@@ -1,4 +1,4 @@
-//! The directories that tools which are not read may deploy: ApplicationSets, helmfile, Terraform and scripts.
+//! Guesses which directories are deployed by unsupported tools: ApplicationSets, helmfile, Terraform and scripts.
 //!
 //! This is a guess, so it only ever adds a possible environment.
 
@@ -25,16 +25,9 @@ pub struct OtherTools {
 
 impl OtherTools {
     pub fn read<'a>(listing: impl Iterator<Item = &'a PathBuf>, files: &CachedTree<'_>) -> OtherTools {
-        static VARIABLE: LazyLock<Option<Regex>> = LazyLock::new(|| Regex::new(r"\$?\{\{.*?\}\}|\$\{.*?\}|\$\w+").ok());
         let mut words = BTreeMap::new();
         for file in listing.filter(|file| may_deploy_something(file, files)) {
-            let text = files.text(file);
-            let text = VARIABLE.as_ref().map_or((*text).into(), |pattern| pattern.replace_all(&text, "*"));
-            let all = text.split(|character: char| character.is_whitespace() || "\"',=[]{}".contains(character));
-            words.insert(
-                file.clone(),
-                all.map(|word| word.trim_start_matches(['.', '/']).trim_end_matches('/').to_owned()).collect(),
-            );
+            words.insert(file.clone(), words_of(&files.text(file)));
         }
         OtherTools { words }
     }
@@ -46,12 +39,11 @@ impl OtherTools {
     /// The files that name a directory, or a pattern that matches it.
     pub fn files_naming(&self, directory: &Path, top: &Path) -> Vec<&PathBuf> {
         let relative = directory.strip_prefix(top).unwrap_or(directory);
-        let is_pattern = |word: &str| word.contains('*') && word.contains('/') && word.contains(char::is_alphanumeric);
-        let matches = |word: &String| match is_pattern(word) {
-            true => WildMatch::new(word).matches(&paths::with_slashes(relative)),
-            false => !word.is_empty() && relative.ends_with(word),
-        };
-        self.words.iter().filter(|(_, words)| words.iter().any(matches)).map(|(file, _)| file).collect()
+        self.words
+            .iter()
+            .filter(|(_, words)| words.iter().any(|word| names_directory(word, relative)))
+            .map(|(file, _)| file)
+            .collect()
     }
 }
 
@@ -67,4 +59,21 @@ fn may_deploy_something(file: &Path, files: &CachedTree<'_>) -> bool {
     file.iter().any(|part| part.to_string_lossy().starts_with("helmfile"))
         || text.contains("kind: ApplicationSet")
         || (COMMANDS.iter().any(|command| text.contains(command)) && text.lines().any(runs_a_command))
+}
+
+/// Splits a text into words that can be compared with paths: `./envs/${STAGE}/` becomes `envs/*`.
+fn words_of(text: &str) -> BTreeSet<String> {
+    static VARIABLE: LazyLock<Option<Regex>> = LazyLock::new(|| Regex::new(r"\$?\{\{.*?\}\}|\$\{.*?\}|\$\w+").ok());
+    let text = VARIABLE.as_ref().map_or(text.into(), |pattern| pattern.replace_all(text, "*"));
+    let words = text.split(|character: char| character.is_whitespace() || "\"',=[]{}".contains(character));
+    words.map(|word| word.trim_start_matches(['.', '/']).trim_end_matches('/').to_owned()).collect()
+}
+
+fn names_directory(word: &str, directory: &Path) -> bool {
+    let is_pattern = word.contains('*') && word.contains('/') && word.contains(char::is_alphanumeric);
+    if is_pattern {
+        WildMatch::new(word).matches(&paths::with_slashes(directory))
+    } else {
+        !word.is_empty() && directory.ends_with(word)
+    }
 }

@@ -20,31 +20,34 @@ pub struct Suggestion {
 pub fn suggest_environments(tree: &dyn Tree, directory: &Path) -> Suggestion {
     let files = CachedTree::new(tree);
     let found = Search::new(tree, &[directory.to_owned()], Vec::new(), Vec::new()).find(&files, None, false);
+
     // Only rendering shows what the deployers in a chart apply, so `check` has to find those environments itself.
-    let has_printed_deployers = found.deployed.holders.iter().any(|holder| holder.chart.is_some());
-    let is_listed = |found: &&Environment| {
-        found.deployer.is_none() && found.root().starts_with(directory) && !has_printed_deployers
-    };
-    Suggestion {
-        environments: found
-            .selected
-            .iter()
-            .filter(is_listed)
-            .flat_map(|found| with_values_files(found, &files))
-            .collect(),
-        charts: found.selected.iter().chain(&found.possible).filter_map(|found| found.chart.clone()).collect(),
-        needs_rendering: !found.selected.is_empty(),
+    let has_templated_deployers = found.deployed.holders.iter().any(|parent| parent.chart.is_some());
+    let mut environments = Vec::new();
+    if !has_templated_deployers {
+        for environment in &found.selected {
+            if environment.deployer.is_none() && environment.root().starts_with(directory) {
+                environments.extend(with_values_files(environment, &files));
+            }
+        }
     }
+
+    let all = found.selected.iter().chain(&found.possible);
+    let charts = all.filter_map(|environment| environment.chart.clone()).collect();
+    Suggestion { environments, charts, needs_rendering: !found.selected.is_empty() }
 }
 
 /// A chart gets an environment for each of its further values files, and one for its default values unless production
 /// has a file of its own.
 fn with_values_files(environment: &Environment, files: &CachedTree<'_>) -> Vec<Environment> {
-    let variants = named_variants(environment, files);
-    let is_production = |file: &PathBuf| {
-        let stage = stage_of(file, environment.root());
-        stage.split('-').any(|word| ["prod", "prd", "live"].iter().any(|start| word.starts_with(start)))
-    };
-    let has_production = variants.iter().flat_map(|variant| &variant.values).any(is_production);
-    (!has_production).then(|| environment.clone()).into_iter().chain(variants).collect()
+    let mut variants = named_variants(environment, files);
+    let mut values_files = variants.iter().flat_map(|variant| &variant.values);
+    if !values_files.any(|file| is_production(&stage_of(file, environment.root()))) {
+        variants.insert(0, environment.clone());
+    }
+    variants
+}
+
+fn is_production(stage: &str) -> bool {
+    stage.split('-').any(|word| ["prod", "prd", "live"].iter().any(|prefix| word.starts_with(prefix)))
 }
