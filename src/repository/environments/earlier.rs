@@ -7,35 +7,36 @@ use crate::repository::renderers::selection::inputs_of;
 use crate::repository::resources::place::Place;
 use crate::repository::tree::git;
 
+/// The state of an environment in an earlier revision.
 pub enum Counterpart {
     Exists(Box<Environment>),
     DidNotExist,
-    /// What would have its deployer cannot be rendered, for this reason.
+    /// The environment that would contain its deployer cannot be rendered, for this reason.
     Unknown(String),
 }
 
-/// An environment as an earlier revision defines it. `found` are the environments of that revision.
+/// Looks up an environment in an earlier revision. `files` and `found` belong to that revision.
 pub fn counterpart_of(environment: &Environment, files: &CachedTree<'_>, found: &Found) -> Counterpart {
-    let Some(deployer) = &environment.deployer else {
-        return without_deployer(environment, files)
-            .map_or(Counterpart::DidNotExist, |old| Counterpart::Exists(Box::new(old)));
-    };
-    let is_same = |old: &&Environment| old.deployer.as_ref().is_some_and(|old| old.id == deployer.id);
-    let failure = found.deployed.failures.iter().find(|failure| failure.leads_to(environment));
-    match (found.deployed.environments.iter().find(is_same), failure) {
-        (Some(old), _) => Counterpart::Exists(Box::new(Environment { name: environment.name.clone(), ..old.clone() })),
-        (None, Some(failure)) => Counterpart::Unknown(failure.why.clone()),
-        (None, None) => Counterpart::DidNotExist,
+    if environment.deployer.is_none() {
+        return counterpart_without_deployer(environment, files);
+    }
+    if let Some(old) = found.deployed.environments.iter().find(|old| is_same_environment(old, environment)) {
+        return Counterpart::Exists(Box::new(Environment { name: environment.name.clone(), ..old.clone() }));
+    }
+    match found.deployed.failures.iter().find(|failure| failure.leads_to(environment)) {
+        Some(failure) => Counterpart::Unknown(failure.why.clone()),
+        None => Counterpart::DidNotExist,
     }
 }
 
-/// The environment of an earlier revision that renders the same directory, and that a renamed one probably was.
+/// Guesses which earlier environment a renamed one was. Only those that render the same directory qualify.
 pub fn most_similar<'a>(environment: &Environment, earlier: &'a [Environment]) -> Option<&'a Environment> {
     let place = Place::of_paths(environment.places());
-    let likeness = |old: &&Environment| {
-        (old.description() == environment.description(), Place::of_paths(old.places()).similar_words(&place))
-    };
-    earlier.iter().filter(|old| old.root() == environment.root()).max_by_key(likeness)
+    earlier.iter().filter(|old| old.root() == environment.root()).max_by_key(|old| {
+        let has_same_description = old.description() == environment.description();
+        let similar_words = Place::of_paths(old.places()).similar_words(&place);
+        (has_same_description, similar_words)
+    })
 }
 
 /// Whether two environments of different revisions are the same one.
@@ -47,14 +48,21 @@ pub fn is_same_environment(one: &Environment, other: &Environment) -> bool {
     }
 }
 
-fn without_deployer(environment: &Environment, files: &CachedTree<'_>) -> Option<Environment> {
+/// Takes the definition from the earlier registrar.yaml, or else the current one, and checks that its files existed.
+fn counterpart_without_deployer(environment: &Environment, files: &CachedTree<'_>) -> Counterpart {
     let project = environment.project_file.as_ref().and_then(|file| read_project(files.tree, file));
-    let listed = project.into_iter().flat_map(|project| project.environments).find(|old| old.name == environment.name);
+    let listed = project.and_then(|project| project.environments.into_iter().find(|old| old.name == environment.name));
     let mut earlier = listed.unwrap_or_else(|| environment.clone());
-    let has_values = !earlier.values.is_empty();
+
+    let needs_values = !earlier.values.is_empty();
     // A file that git ignores is in no commit, although it was used.
     earlier.values.retain(|file| files.has_file(file) || git::is_ignored(file));
-    (has_files(&earlier, files) && has_values != earlier.values.is_empty()).then_some(earlier)
+    let lacks_all_values = needs_values && earlier.values.is_empty();
+
+    if !has_files(&earlier, files) || lacks_all_values {
+        return Counterpart::DidNotExist;
+    }
+    Counterpart::Exists(Box::new(earlier))
 }
 
 fn has_files(environment: &Environment, files: &CachedTree<'_>) -> bool {

@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use super::discovery::{Found, Search};
 use super::earlier::{Counterpart, counterpart_of, most_similar};
-use super::sources::Sources;
+use super::sources::SourceTracer;
 use crate::repository::error::CommandError;
 use crate::repository::inventory::Inventory;
 use crate::repository::inventory::reader::FileClassifier;
@@ -62,35 +62,50 @@ impl EnvironmentReader {
     ) -> Vec<Rendering> {
         let counterparts: Vec<_> =
             environments.iter().map(|environment| counterpart_of(environment, files, found)).collect();
-        let existing: Vec<_> = (counterparts.iter())
-            .filter_map(|counterpart| if let Counterpart::Exists(old) = counterpart { Some(&**old) } else { None })
-            .collect();
+
+        // Render the existing ones in one batch, and then put the results back in the order of `environments`.
+        let mut existing = Vec::new();
+        for counterpart in &counterparts {
+            if let Counterpart::Exists(old) = counterpart {
+                existing.push(&**old);
+            }
+        }
         let mut rendered = self.render(&existing, files, true).into_iter();
-        let rendering = |(counterpart, environment): (&Counterpart, &&Environment)| match counterpart {
-            Counterpart::Exists(_) => rendered.next(),
-            Counterpart::DidNotExist => Some(Rendering::DidNotExist),
-            Counterpart::Unknown(why) => Some(Rendering::Failed(CommandError::Render {
-                environment: environment.name.clone(),
-                why: why.clone(),
-            })),
-        };
-        counterparts.iter().zip(environments).filter_map(rendering).collect()
+
+        let mut renderings = Vec::new();
+        for (counterpart, environment) in counterparts.into_iter().zip(environments) {
+            match counterpart {
+                Counterpart::Exists(_) => renderings.extend(rendered.next()),
+                Counterpart::DidNotExist => renderings.push(Rendering::DidNotExist),
+                Counterpart::Unknown(why) => {
+                    let error = CommandError::Render { environment: environment.name.clone(), why };
+                    renderings.push(Rendering::Failed(error));
+                }
+            }
+        }
+        renderings
     }
 
-    /// Renders one environment in a commit of the history. Its deployer is first sought in the files that have it now.
+    /// Renders one environment as it was in a commit of the history.
     pub fn render_in_history(&self, environment: &Environment, tree: &dyn Tree, follows_renames: bool) -> Rendering {
         let files = CachedTree::new(tree);
-        let found = environment.deployer.as_ref().map_or_else(Found::default, |deployer| {
-            let listing = deployer.sources.iter().filter(|file| files.has_file(file)).cloned().collect();
-            self.search.find_among(listing, &files, Some(&self.outputs), true)
-        });
-        match self.render_earlier(&[environment], &files, &found).remove(0) {
-            Rendering::DidNotExist if follows_renames && environment.deployer.is_some() => {
-                let found = self.search.find(&files, Some(&self.outputs), true);
-                let former = most_similar(environment, &found.selected);
-                former.map_or(Rendering::DidNotExist, |former| self.render(&[former], &files, true).remove(0))
-            }
-            rendering => rendering,
+        let Some(deployer) = &environment.deployer else {
+            return self.render_earlier(&[environment], &files, &Found::default()).remove(0);
+        };
+
+        // First look for the deployer only in the files that define it now.
+        let listing = deployer.sources.iter().filter(|file| files.has_file(file)).cloned().collect();
+        let found = self.search.find_among(listing, &files, Some(&self.outputs), true);
+        let rendering = self.render_earlier(&[environment], &files, &found).remove(0);
+        if !follows_renames || !matches!(rendering, Rendering::DidNotExist) {
+            return rendering;
+        }
+
+        // It may have been renamed or moved, so search the whole commit.
+        let found = self.search.find(&files, Some(&self.outputs), true);
+        match most_similar(environment, &found.selected) {
+            Some(former) => self.render(&[former], &files, true).remove(0),
+            None => Rendering::DidNotExist,
         }
     }
 
@@ -105,24 +120,25 @@ impl EnvironmentReader {
         };
         let inputs = inputs_of(environment, files);
         let sources =
-            Sources::new(environment, &inputs, files, &mut self.classifier.borrow_mut(), &self.project_sources);
+            SourceTracer::new(environment, &inputs, files, &mut self.classifier.borrow_mut(), &self.project_sources);
         let inventory = sources.inventory_of_output(&output.documents);
         Rendering::Complete(Inventory { projects: self.projects.clone(), gaps: output.gaps.clone(), ..inventory })
     }
 }
 
-fn selection_advice(Request { environment, files, is_earlier }: &Request<'_>) -> String {
-    match &environment.deployer {
-        _ if *is_earlier || environment.project_file.is_some() => String::new(),
-        Some(deployer) => {
-            let place = format!("{} {:?} in {}", deployer.kind, deployer.name, files.tree.name(&deployer.file));
-            match deployer.missing_values.first() {
-                Some(source) => format!(
-                    " ({place} needs {source}, which is not in this repository; list the chart with other values under environments in registrar.yaml)"
-                ),
-                None => format!(" (it is applied by {place}; exclude in registrar.yaml can leave that file out)"),
-            }
-        }
-        None => " (environments in registrar.yaml can leave it out, or give a chart its values)".to_owned(),
+/// Returns a suffix for a render error that says how to configure or exclude an environment that the user did not list.
+fn selection_advice(request: &Request<'_>) -> String {
+    if request.is_earlier || request.environment.project_file.is_some() {
+        return String::new();
+    }
+    let Some(deployer) = &request.environment.deployer else {
+        return " (environments in registrar.yaml can leave it out, or give a chart its values)".to_owned();
+    };
+    let place = format!("{} {:?} in {}", deployer.kind, deployer.name, request.files.tree.name(&deployer.file));
+    match deployer.missing_values.first() {
+        Some(source) => format!(
+            " ({place} needs {source}, which is not in this repository; list the chart with other values under environments in registrar.yaml)"
+        ),
+        None => format!(" (it is applied by {place}; exclude in registrar.yaml can leave that file out)"),
     }
 }
