@@ -27,40 +27,43 @@ pub struct Change<'a> {
 }
 
 impl Change<'_> {
-    /// `found` are the environments of the working tree, and `files` is its inventory.
+    /// Whether the change may affect any environment. `found` and `files` describe the working tree.
     pub fn may_affect_any(&self, found: &Found, files: &Inventory) -> bool {
         let mut environments = found.selected.iter().chain(&found.possible).chain(&found.deployed.holders);
         let mut deployers = found.selected.iter().flat_map(|environment| &environment.deployer);
-        // Only rendering shows the files that patched or printed deployers name, and the ConfigMaps that they read.
-        let may_feed_a_deployer = |file: &Path| {
-            let text = || self.head.text(file);
-            let is_values = matches!(&*extension(file), "yaml" | "yml" | "env" | "properties")
-                && !FILE_NAMES.contains(&paths::file_name(file))
-                && !text().contains("apiVersion:");
-            !found.deployed.holders.is_empty()
-                && !is_hidden(file, &found.top)
-                && (is_values
-                    || (is_yaml(file) && text().contains("kustomize.config") && may_patch_our_resources(&text())))
-        };
         environments.any(|environment| self.touches(&inputs_of(environment, self.head), &[]))
             || deployers.any(|deployer| deployer.sources.iter().any(|file| self.changes.has(file)))
             || files.plain_files().any(|plain| self.changes.has(&plain.path))
-            || self.changes.files().any(|file| self.concerns_schemas(file) || may_feed_a_deployer(file))
+            || self.changes.files().any(|file| self.concerns_schemas(file) || self.may_feed_a_deployer(file, found))
     }
 
-    /// Whether a schema or one of our resources changed that is not among these files.
+    /// Whether a file looks like values or a patch. Only rendering shows if a patched or templated deployer uses it.
+    fn may_feed_a_deployer(&self, file: &Path, found: &Found) -> bool {
+        if found.deployed.holders.is_empty() || is_hidden(file, &found.top) {
+            return false;
+        }
+        let text = || self.head.text(file);
+        let is_values = matches!(&*extension(file), "yaml" | "yml" | "env" | "properties")
+            && !FILE_NAMES.contains(&paths::file_name(file))
+            && !text().contains("apiVersion:");
+        is_values || (is_yaml(file) && text().contains("kustomize.config") && may_patch_our_resources(&text()))
+    }
+
+    /// Whether a plain file changed, or a file that concerns schemas and is not among `inputs`.
     pub fn has_schemas_outside(&self, inputs: &HashSet<PathBuf>, files: &Inventory) -> bool {
-        let has_ours = |file: &Path| {
-            is_schema_name(file) || [self.head, self.before].iter().any(|tree| tree.mentions_our_group(file))
-        };
-        files.plain_files().any(|plain| self.changes.has(&plain.path))
-            || self
-                .changes
-                .files()
-                .any(|file| !inputs.contains(file) && (has_ours(file) || self.concerns_schemas(file)))
+        if files.plain_files().any(|plain| self.changes.has(&plain.path)) {
+            return true;
+        }
+        self.changes.files().filter(|file| !inputs.contains(*file)).any(|file| {
+            is_schema_name(file)
+                || self.head.mentions_our_group(file)
+                || self.before.mentions_our_group(file)
+                || self.concerns_schemas(file)
+        })
     }
 
-    /// Whether an input changed, apart from documents and the files of `others`. One that git ignores may have.
+    /// Whether an input may have changed, apart from documentation and the files in `others`. Git reports no change
+    /// to a file that it ignores, so an input that the earlier revision lacks counts as changed.
     pub fn touches(&self, inputs: &Inputs, others: &[&Path]) -> bool {
         let is_read = |file: &Path| !matches!(&*extension(file), "md" | "rst" | "adoc") && !others.contains(&file);
         let may_be_ignored =
@@ -69,27 +72,37 @@ impl Change<'_> {
             || inputs.files.iter().any(|file| is_read(file) && may_be_ignored(file))
     }
 
-    /// Whether a changed file has, or had, something that environments consist of.
+    /// Whether a changed file has or had schemas, our resources or project settings, or used to deploy them.
     fn concerns_schemas(&self, file: &Path) -> bool {
         let name = paths::file_name(file);
         if name == PROJECT_FILE || is_schema_name(file) {
             return true;
-        } else if !matches!(&*extension(file), "yaml" | "yml" | "json" | "tpl") && !FILE_NAMES.contains(&name) {
+        }
+        if !matches!(&*extension(file), "yaml" | "yml" | "json" | "tpl") && !FILE_NAMES.contains(&name) {
             return false;
         }
-        let directory = Some(paths::parent(file).to_owned());
-        let former = match name {
-            chart::FILE_NAME => Some(Environment { chart: directory, ..Environment::default() }),
-            _ => FILE_NAMES.contains(&name).then(|| Environment { kustomize: directory, ..Environment::default() }),
-        };
-        let was_relevant =
-            |file: &Path| self.before.mentions_our_group(file) || may_have_deployer(&self.before.text(file));
-        was_relevant(file)
+        self.had_resources_or_deployers(file)
             || self.head.mentions_our_group(file)
             || !embedded::find_texts(file, &self.head.text(file)).is_empty()
-            || former.is_some_and(|former| {
-                let inputs = inputs_of(&former, self.before);
-                inputs.has_our_resources() || inputs.files.iter().any(|file| was_relevant(file))
-            })
+            || self.defined_relevant_environment(file)
+    }
+
+    fn had_resources_or_deployers(&self, file: &Path) -> bool {
+        self.before.mentions_our_group(file) || may_have_deployer(&self.before.text(file))
+    }
+
+    /// Whether a file is a Chart.yaml or a kustomization that included our resources or deployers before the change.
+    fn defined_relevant_environment(&self, file: &Path) -> bool {
+        let name = paths::file_name(file);
+        let directory = Some(paths::parent(file).to_owned());
+        let environment = if name == chart::FILE_NAME {
+            Environment { chart: directory, ..Environment::default() }
+        } else if FILE_NAMES.contains(&name) {
+            Environment { kustomize: directory, ..Environment::default() }
+        } else {
+            return false;
+        };
+        let inputs = inputs_of(&environment, self.before);
+        inputs.has_our_resources() || inputs.files.iter().any(|input| self.had_resources_or_deployers(input))
     }
 }

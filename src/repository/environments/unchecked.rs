@@ -18,6 +18,8 @@ pub struct UncheckedChange {
     pub transformation: PathBuf,
 }
 
+/// Finds a changed file whose effect on an environment only rendering would show.
+///
 /// `foreign_level` is a file with a level that the environment does not have, but that unrendered manifests would get.
 pub fn find_unchecked_change(
     environment: &Environment,
@@ -25,28 +27,35 @@ pub fn find_unchecked_change(
     foreign_level: Option<&PathBuf>,
 ) -> Option<UncheckedChange> {
     let inputs = inputs_of(environment, change.head);
-    let is_changed = |path: &&PathBuf| change.changes.has(path);
-    let itself = |changed: &PathBuf| UncheckedChange { changed: changed.clone(), transformation: changed.clone() };
     let transformations = transforming_files(environment, &inputs, change.head);
+    let is_changed = |path: &&PathBuf| change.changes.has(path);
+
+    // A template, patch or deployer changed.
     if let Some(changed) = transformations.iter().find(is_changed) {
-        return Some(itself(changed));
+        return Some(UncheckedChange { changed: changed.clone(), transformation: changed.clone() });
     }
-    let edited = inputs.kustomizations.iter().map(|read| &read.kustomization.file).find(is_changed);
-    if let Some(edited) =
-        edited.filter(|_| has_dropped_a_source(&inputs, &inputs_of(environment, change.before), change.head))
+
+    // A kustomization no longer uses a patch or a manifest.
+    if let Some(changed) = inputs.kustomizations.iter().map(|read| &read.kustomization.file).find(is_changed)
+        && has_dropped_a_source(&inputs, &inputs_of(environment, change.before), change.head)
     {
-        return Some(itself(edited));
+        return Some(UncheckedChange { changed: changed.clone(), transformation: changed.clone() });
     }
+
+    // A schema changed, and goes through an unchanged transformation.
     let transformation = transformations.first().or(foreign_level)?.clone();
-    let is_values = |file: &&PathBuf| {
-        let text = change.head.text(file);
-        ["kind: ConfigMap", "kind: Secret"].iter().any(|kind| text.contains(kind)) || !text.contains("apiVersion")
-    };
-    let deployer = environment.deployer.iter().filter(|deployer| transformations.contains(&deployer.file));
-    let mut values = deployer.flat_map(|deployer| &deployer.sources).filter(is_changed).filter(is_values);
-    let changed =
-        schema_sources(environment, &inputs, change.head).iter().find(is_changed).or_else(|| values.next())?.clone();
-    Some(UncheckedChange { changed, transformation })
+    if let Some(changed) = schema_sources(environment, &inputs, change.head).iter().find(is_changed) {
+        return Some(UncheckedChange { changed: changed.clone(), transformation });
+    }
+
+    // The values of a transforming deployer changed.
+    let deployer = environment.deployer.as_ref().filter(|deployer| transformations.contains(&deployer.file))?;
+    let changed = deployer.sources.iter().filter(is_changed).find(|file| may_have_values(&change.head.text(file)))?;
+    Some(UncheckedChange { changed: changed.clone(), transformation })
+}
+
+fn may_have_values(text: &str) -> bool {
+    text.contains("kind: ConfigMap") || text.contains("kind: Secret") || !text.contains("apiVersion")
 }
 
 /// The templates, patches and deployers whose effect on our resources only rendering shows.
@@ -65,6 +74,7 @@ pub fn files_with_levels(inputs: &Inputs, files: &CachedTree<'_>) -> Vec<PathBuf
 
 /// The file of a deployer that may give one of our resources another subject, text or level.
 fn transforming_deployer(environment: &Environment, inputs: &Inputs, files: &CachedTree<'_>) -> Option<PathBuf> {
+    let deployer = environment.deployer.as_ref()?;
     let Settings { kustomization, variables, values, parameters, .. } = &environment.settings;
     let has_variables =
         variables.is_some() && inputs.with_our_resources.iter().any(|file| files.text(file).contains("${"));
@@ -73,7 +83,7 @@ fn transforming_deployer(environment: &Environment, inputs: &Inputs, files: &Cac
         || !parameters.is_empty()
         || ["namePrefix", "nameSuffix"].iter().any(|key| kustomization.contains_key(*key))
         || kustomization.get("patches").is_some_and(|patches| may_patch_our_resources(&patches.to_string()));
-    environment.deployer.as_ref().filter(|_| transforms).map(|deployer| deployer.file.clone())
+    if transforms { Some(deployer.file.clone()) } else { None }
 }
 
 /// Whether an overlay has lost a patch, or has switched from one manifest to another, as a promotion does.
