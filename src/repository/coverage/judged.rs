@@ -1,4 +1,4 @@
-//! The texts of the changed files that got a verdict.
+//! Records which schema texts of the changed files got a verdict, so that the others can be reported.
 
 use std::collections::{HashMap, HashSet};
 use std::path::{Path, PathBuf};
@@ -14,7 +14,7 @@ use crate::repository::tree::changes::Changes;
 pub struct JudgedTexts {
     /// By changed file, once for each resource that has the text.
     texts: HashMap<PathBuf, Vec<Rc<str>>>,
-    /// The most resources that one unit has from a file.
+    /// The most resources that any one environment, or the files outside all of them, took from a file.
     resource_counts: HashMap<PathBuf, usize>,
     /// The changed file that each path leads to.
     changed_files: HashMap<PathBuf, Option<PathBuf>>,
@@ -28,24 +28,32 @@ impl JudgedTexts {
         let mut counts: HashMap<&Path, usize> = HashMap::new();
         for resource in resources.iter().filter(|resource| resource.is_reported()) {
             *counts.entry(&resource.source.path).or_default() += 1;
+
             let spec = &resource.document.value["spec"];
-            let imports = spec["imports"].as_array().into_iter().flatten().map(|import| &import["schema"]);
-            imports.chain([&spec["schema"]]).for_each(|text| self.add_text(resource, text, changes));
+            for import in spec["imports"].as_array().into_iter().flatten() {
+                self.add_text(resource, &import["schema"], changes);
+            }
+            self.add_text(resource, &spec["schema"], changes);
+
             let reference = &spec["schemaFrom"]["configMapKeyRef"];
-            let holder = reference["name"].as_str().and_then(|name| config_maps.get(&resource.key.sibling(name)));
-            if let Some((holder, key)) = holder.zip(reference["key"].as_str()) {
-                self.add_text(holder, &holder.document.value["data"][key], changes);
+            if let Some(name) = reference["name"].as_str()
+                && let Some(key) = reference["key"].as_str()
+                && let Some(config_map) = config_maps.get(&resource.key.sibling(name))
+            {
+                self.add_text(config_map, &config_map.document.value["data"][key], changes);
             }
         }
+
         for (file, count) in counts {
             let most = self.resource_counts.entry(file.to_owned()).or_default();
             *most = count.max(*most);
         }
     }
 
-    fn add_text(&mut self, holder: &Resource, text: &Value, changes: &Changes) {
+    /// Records a text under each changed file that its resource is read from.
+    fn add_text(&mut self, resource: &Resource, text: &Value, changes: &Changes) {
         let Some(text) = text.as_str().map(Rc::<str>::from) else { return };
-        let paths: HashSet<_> = holder.source.inputs.iter().chain([&holder.source.path]).collect();
+        let paths: HashSet<_> = resource.source.inputs.iter().chain([&resource.source.path]).collect();
         for path in paths {
             if !self.changed_files.contains_key(path) {
                 self.changed_files.insert(path.clone(), changes.changed_file_at(path));
@@ -65,15 +73,16 @@ impl JudgedTexts {
         self.texts.contains_key(file)
     }
 
-    /// The number of resources that got this text from a file.
+    /// Counts the resources that got this text from a file. A template action or variable in it matches anything.
     pub fn count(&self, file: &Path, written: &str) -> usize {
-        let wanted = comparable_form(written);
+        let Some(judged) = self.texts.get(file) else { return 0 };
         let pieces = literal_pieces(&without_whitespace(written));
-        let is_same = |judged: &&Rc<str>| match &pieces[..] {
-            [_] => comparable_form(judged) == wanted,
-            _ => has_pieces_in_order(&without_whitespace(judged), &pieces),
-        };
-        self.texts.get(file).into_iter().flatten().filter(is_same).count()
+        let is_template = pieces.len() > 1;
+        if is_template {
+            return judged.iter().filter(|text| has_pieces_in_order(&without_whitespace(text), &pieces)).count();
+        }
+        let wanted = comparable_form(written);
+        judged.iter().filter(|text| comparable_form(text) == wanted).count()
     }
 }
 
@@ -88,16 +97,26 @@ pub fn comparable_form(text: &str) -> String {
 fn literal_pieces(text: &str) -> Vec<String> {
     let mut pieces = Vec::new();
     let mut rest = text;
-    while let Some((start, end)) =
-        [("{{", "}}"), ("${", "}")].into_iter().filter_map(|(start, end)| Some((rest.find(start)?, end))).min()
-    {
-        pieces.push(rest[..start].to_owned());
-        rest = rest[start..].split_once(end).map_or("", |(_, after)| after);
+    while let Some((offset, closing)) = first_placeholder(rest) {
+        pieces.push(rest[..offset].to_owned());
+        rest = rest[offset..].split_once(closing).map_or("", |(_, after)| after);
     }
     pieces.push(rest.to_owned());
     pieces
 }
 
+/// Finds the first `{{ action }}` or `${variable}`. Returns its offset and its closing delimiter.
+fn first_placeholder(text: &str) -> Option<(usize, &'static str)> {
+    let action = text.find("{{").map(|offset| (offset, "}}"));
+    let variable = text.find("${").map(|offset| (offset, "}"));
+    action.into_iter().chain(variable).min()
+}
+
 fn has_pieces_in_order(text: &str, pieces: &[String]) -> bool {
-    pieces.iter().try_fold(text, |rest, piece| Some(rest.split_once(piece.as_str())?.1)).is_some()
+    let mut rest = text;
+    for piece in pieces {
+        let Some((_, after)) = rest.split_once(piece.as_str()) else { return false };
+        rest = after;
+    }
+    true
 }

@@ -1,4 +1,6 @@
-//! Finds levels in the files that no environment has read. Another tool may give them to a Schema.
+//! Finds compatibility levels in the files that no environment has read.
+//!
+//! A helmfile or an ApplicationSet may give a Schema a stricter level than the one that it was judged at.
 
 use std::collections::HashSet;
 use std::path::{Path, PathBuf};
@@ -24,7 +26,8 @@ pub struct UnreadLevel {
     pub location: Location,
 }
 
-/// `read` are the files of the known environments and resources, and `resolved` the names of the deployers that were read.
+/// Finds each level once per file. `read` are the files of the known environments and resources, and `resolved` the
+/// names of the deployers that were followed.
 pub fn unread_levels<'a>(
     listing: impl Iterator<Item = &'a PathBuf>,
     files: &CachedTree<'_>,
@@ -34,41 +37,65 @@ pub fn unread_levels<'a>(
     let mut found: Vec<UnreadLevel> = Vec::new();
     for file in listing.filter(|file| files.count_if_only_ours(file).is_none() && has_settings(file)) {
         let text = files.text(file);
-        if read.contains(file) && !text.contains("argoproj.io") && !text.contains("toolkit.fluxcd.io") {
+        let was_read = read.contains(file);
+        if was_read && !text.contains("argoproj.io") && !text.contains("toolkit.fluxcd.io") {
             continue;
         }
-        let mut start = 0;
-        for part in split_documents(&text) {
-            for (level, offset) in find_levels(part).filter(|_| is_unread(part, read.contains(file), resolved)) {
-                let location =
-                    Location { file: files.tree.name(file), position: Lines::of(&text).position_of(start + offset) };
-                let is_known = found.iter().any(|known| known.level == level && known.location.file == location.file);
-                found.extend((!is_known).then_some(UnreadLevel { level, location }));
+
+        let mut document_start = 0;
+        for document in split_documents(&text) {
+            for (level, offset) in find_levels(document) {
+                // In a file that was read, only a deployer that was not followed can have an unapplied level.
+                let may_apply =
+                    if was_read { is_unfollowed_deployer(document, resolved) } else { !has_unrelated_kind(document) };
+                if !may_apply {
+                    break;
+                }
+                let name = files.tree.name(file);
+                if !found.iter().any(|known| known.level == level && known.location.file == name) {
+                    let position = Lines::of(&text).position_of(document_start + offset);
+                    found.push(UnreadLevel { level, location: Location { file: name, position } });
+                }
             }
-            start += part.len();
+            document_start += document.len();
         }
     }
     found
 }
 
 fn has_settings(file: &Path) -> bool {
-    let (extension, name) = (extension(file), paths::file_name(file));
+    let extension = extension(file);
+    let name = paths::file_name(file);
     (EXTENSIONS.split(' ').any(|known| known == extension) || name == "Makefile") && name != "registrar.yaml"
 }
 
-/// In a file that was read, only a deployer that was not followed can have a level that nothing has applied.
-fn is_unread(document: &str, is_in_a_read_file: bool, resolved: &HashSet<String>) -> bool {
-    let value_of = |key: &str| {
-        let rest = document.split_once(key).map_or("", |(_, rest)| rest).trim_start_matches([' ', '"', '\'']);
-        rest.split([' ', '"', '\'', ',', '}', '\r', '\n']).next().unwrap_or_default()
-    };
-    let kind = if document.starts_with("kind:") { value_of("kind:") } else { value_of("\nkind:") };
-    match kind {
+/// Whether a document is a deployer whose environments were not found.
+fn is_unfollowed_deployer(document: &str, resolved: &HashSet<String>) -> bool {
+    match kind_of(document) {
         "ApplicationSet" => true,
-        // A template was either rendered, or its chart is not deployed.
-        "Application" | "HelmRelease" | "Kustomization" if is_in_a_read_file => {
-            !document.contains("{{") && !document.contains("kustomize.config") && !resolved.contains(value_of("name:"))
+        "Application" | "HelmRelease" | "Kustomization" => {
+            // A template was either rendered, or its chart is not deployed.
+            let is_template = document.contains("{{");
+            let is_kustomize_file = document.contains("kustomize.config");
+            !is_template && !is_kustomize_file && !resolved.contains(value_after(document, "name:"))
         }
-        _ => !is_in_a_read_file && !UNRELATED_KINDS.split(' ').any(|unrelated| unrelated == kind),
+        _ => false,
     }
+}
+
+fn has_unrelated_kind(document: &str) -> bool {
+    let kind = kind_of(document);
+    UNRELATED_KINDS.split(' ').any(|unrelated| unrelated == kind)
+}
+
+fn kind_of(document: &str) -> &str {
+    let key = if document.starts_with("kind:") { "kind:" } else { "\nkind:" };
+    value_after(document, key)
+}
+
+/// Returns the word after the first `key`, or an empty string. The document need not be valid YAML.
+fn value_after<'a>(document: &'a str, key: &str) -> &'a str {
+    let Some((_, rest)) = document.split_once(key) else { return "" };
+    let value = rest.trim_start_matches([' ', '"', '\'']);
+    value.split([' ', '"', '\'', ',', '}', '\r', '\n']).next().unwrap_or_default()
 }

@@ -8,9 +8,10 @@ use crate::repository::renderers::cached_tree::CachedTree;
 
 /// Whether a file is a manifest with a registry resource that has policies.
 pub fn declares_policies(file: &Path, files: &CachedTree<'_>) -> bool {
-    let has_policies = |document: &str| {
-        let is_kind = |line: &str| line.starts_with("kind:") && line.contains("SchemaRegistry");
-        document.contains("policies:") && document.lines().any(is_kind)
-    };
-    ["yaml", "yml"].contains(&&*extension(file)) && split_documents(&files.text(file)).into_iter().any(has_policies)
+    matches!(&*extension(file), "yaml" | "yml") && split_documents(&files.text(file)).any(is_registry_with_policies)
+}
+
+fn is_registry_with_policies(document: &str) -> bool {
+    document.contains("policies:")
+        && document.lines().any(|line| line.starts_with("kind:") && line.contains("SchemaRegistry"))
 }

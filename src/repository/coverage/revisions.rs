@@ -1,7 +1,9 @@
-//! Finds the changed chart versions and revisions that may bring other schemas, which are not in the working tree.
+//! Finds the changed chart versions and git revisions in Flux and Argo CD objects.
+//!
+//! A HelmRelease that goes from version 1.2 to 1.3 may deploy other schemas, which are not in the working tree.
 
 use std::collections::HashSet;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use serde_json::Value;
 
@@ -16,39 +18,64 @@ use crate::repository::renderers::definition::Environment;
 /// Where Flux and Argo CD name what they fetch.
 const POINTERS: [&str; 4] = ["/spec/chart/spec/version", "/spec/ref", "/spec/source/targetRevision", "/spec/sources"];
 
-/// The location of each such change. `environments` are those with our resources.
+/// The API groups of Flux and Argo CD.
+const GITOPS_GROUPS: [&str; 2] = ["toolkit.fluxcd.io", "argoproj.io"];
+
+/// Locates each changed version or revision that may affect our resources. `environments` are those that have some.
 pub fn changed_revisions(files: &[&PathBuf], change: &Change<'_>, environments: &[&Environment]) -> Vec<Location> {
-    let deployers = environments.iter().filter_map(|environment| environment.deployer.as_ref());
-    let mut names: HashSet<&str> =
-        deployers.flat_map(|deployer| deployer.source.iter().chain([&deployer.name])).map(String::as_str).collect();
-    // A chart of this repository may also be published, and deployed from there.
-    names.extend(environments.iter().filter_map(|environment| environment.chart.as_deref()).map(paths::file_name));
-    let parse = |name: &str, text: &str| {
-        document::parse_selected(name, text, &["toolkit.fluxcd.io", "argoproj.io"]).unwrap_or_default()
-    };
+    let names = names_in_use(environments);
     let mut found = Vec::new();
     for file in files.iter().filter(|file| is_yaml(file)) {
         let text = change.head.text(file);
-        if !text.contains("toolkit.fluxcd.io") && !text.contains("argoproj.io") {
+        if !GITOPS_GROUPS.iter().any(|group| text.contains(group)) {
             continue;
         }
-        let earlier = parse("", &change.before.text(file));
-        for current in parse(&change.head.tree.name(file), &text) {
-            let is_same =
-                |old: &&Document| ["/kind", "/metadata/name"].iter().all(|key| old.text(key) == current.text(key));
-            let Some(old) = earlier.iter().find(is_same) else { continue };
+
+        let earlier = parse_gitops_objects("", &change.before.text(file));
+        for current in parse_gitops_objects(&change.head.tree.name(file), &text) {
+            let Some(old) = earlier.iter().find(|old| is_same_object(old, &current)) else { continue };
             let changed =
                 POINTERS.into_iter().find(|pointer| revisions_at(old, pointer) != revisions_at(&current, pointer));
-            let feeds_our_kinds = || {
-                let yaml = current.source_yaml();
-                fetched_names(&current).any(|name| names.contains(name))
-                    || yaml.contains(API_VERSION_PREFIX)
-                    || !find_texts(file, yaml).is_empty()
-            };
-            found.extend(changed.filter(|_| feeds_our_kinds()).map(|pointer| current.locate_field(pointer)));
+            if let Some(pointer) = changed
+                && may_deploy_our_resources(&current, file, &names)
+            {
+                found.push(current.locate_field(pointer));
+            }
         }
     }
     found
+}
+
+/// Collects the names of the environments' deployers, Flux sources and charts.
+fn names_in_use<'a>(environments: &[&'a Environment]) -> HashSet<&'a str> {
+    let mut names = HashSet::new();
+    for environment in environments {
+        if let Some(deployer) = &environment.deployer {
+            names.insert(deployer.name.as_str());
+            names.extend(deployer.source.as_deref());
+        }
+        // A chart of this repository may also be published, and deployed from there.
+        if let Some(chart) = &environment.chart {
+            names.insert(paths::file_name(chart));
+        }
+    }
+    names
+}
+
+/// Parses the Flux and Argo CD objects of a file. One that is not valid YAML, such as a template, yields none.
+fn parse_gitops_objects(file_name: &str, text: &str) -> Vec<Document> {
+    document::parse_selected(file_name, text, &GITOPS_GROUPS).unwrap_or_default()
+}
+
+fn is_same_object(one: &Document, other: &Document) -> bool {
+    one.text("/kind") == other.text("/kind") && one.text("/metadata/name") == other.text("/metadata/name")
+}
+
+fn may_deploy_our_resources(object: &Document, file: &Path, names_in_use: &HashSet<&str>) -> bool {
+    let yaml = object.source_yaml();
+    fetched_names(object).any(|name| names_in_use.contains(name))
+        || yaml.contains(API_VERSION_PREFIX)
+        || !find_texts(file, yaml).is_empty()
 }
 
 fn revisions_at<'a>(document: &'a Document, pointer: &str) -> Vec<&'a Value> {

@@ -1,6 +1,6 @@
-//! Finds the changed schema texts that got no verdict.
+//! Finds the changed schema texts that got no verdict, such as a schema in a values file that no environment uses.
 
-use std::cell::LazyCell;
+use std::cell::OnceCell;
 use std::collections::HashSet;
 use std::path::{Path, PathBuf};
 
@@ -42,58 +42,103 @@ pub fn may_be_deployed(file: &Path) -> bool {
         && !UNDEPLOYED_EXTENSIONS.split(' ').any(|known| known == extension)
 }
 
-/// `files` are the changed files to look at.
+/// Searches the changed `files` for schema texts that changed and are not among the `judged` ones.
 pub fn unjudged_texts(files: &[&PathBuf], change: &Change<'_>, judged: &JudgedTexts) -> Unjudged {
-    let earlier_texts = |file: &Path| find_texts(file, &change.before.text(file));
-    let of_deleted_files = LazyCell::new(|| {
-        let deleted = change.changes.files().filter(|file| may_be_deployed(file) && !change.head.has_file(file));
-        deleted.flat_map(|file| earlier_texts(file)).map(|old| comparable_form(&old.text)).collect::<HashSet<_>>()
-    });
-    let mut unjudged = Unjudged::default();
+    let mut search = TextSearch { change, judged, deleted_forms: OnceCell::new(), unjudged: Unjudged::default() };
     for file in files.iter().filter(|file| may_be_deployed(file)) {
-        let text = change.head.text(file);
-        let has_only_judged_resources =
-            !text.contains("{{") && (1..=judged.resources_from(file)).contains(&text.matches("apiVersion").count());
-        if has_only_judged_resources {
-            continue;
+        search.search_file(file);
+    }
+    search.unjudged
+}
+
+struct TextSearch<'a> {
+    change: &'a Change<'a>,
+    judged: &'a JudgedTexts,
+    /// The comparable form of each text in a deleted file.
+    deleted_forms: OnceCell<HashSet<String>>,
+    unjudged: Unjudged,
+}
+
+impl TextSearch<'_> {
+    fn search_file(&mut self, file: &Path) {
+        let text = self.change.head.text(file);
+        if self.has_only_judged_resources(file, &text) {
+            return;
         }
-        if text.is_empty() || text.len() as u64 > source::MAX_MIB << 20 {
-            unjudged.unsearched.extend(why_unreadable(file, change.head.tree).map(|why| ((*file).clone(), why)));
-            continue;
+        // An unreadable file also has an empty text.
+        if text.is_empty() || is_too_large(&text) {
+            if let Some(why) = why_unreadable(file, self.change.head.tree) {
+                self.unjudged.unsearched.push((file.to_owned(), why));
+            }
+            return;
         }
+
         let found = search(file, &text);
         if !found.is_complete {
             let why = format!("it has more than {MAX_JSON_FINDS} schemas or invalid JSON objects");
-            unjudged.unsearched.push(((*file).clone(), why));
+            self.unjudged.unsearched.push((file.to_owned(), why));
         }
-        let current = found.texts;
-        let mut earlier = if current.is_empty() { Vec::new() } else { earlier_texts(file) };
-        let earlier_forms: Vec<_> = earlier.iter().map(|old| comparable_form(&old.text)).collect();
-        let is_moved = |form: &String| match change.before.has_file(file) {
-            true => earlier_forms.contains(form),
-            false => of_deleted_files.contains(form),
-        };
+        if !found.texts.is_empty() {
+            self.add_changed_texts(file, found.texts);
+        }
+    }
+
+    fn has_only_judged_resources(&self, file: &Path, text: &str) -> bool {
+        let is_template = text.contains("{{");
+        if is_template {
+            return false;
+        }
+        let resource_count = text.matches("apiVersion").count();
+        resource_count > 0 && resource_count <= self.judged.resources_from(file)
+    }
+
+    /// Adds those of a file's texts that changed and got no verdict. A text that only moved has not changed.
+    fn add_changed_texts(&mut self, file: &Path, current_texts: Vec<EmbeddedText>) {
+        let mut earlier_texts = self.earlier_texts(file);
+        let earlier_forms: Vec<_> = earlier_texts.iter().map(|old| comparable_form(&old.text)).collect();
         let mut changed_forms = Vec::new();
-        for current in current {
+        for current in current_texts {
             let form = comparable_form(&current.text);
-            let earlier = earlier.iter().position(|old| old.place == current.place).map(|at| earlier.swap_remove(at));
-            if earlier.as_ref().map_or_else(|| is_moved(&form), |old| comparable_form(&old.text) == form) {
+            let same_place = earlier_texts.iter().position(|old| old.place == current.place);
+            let earlier = same_place.map(|index| earlier_texts.swap_remove(index));
+            let is_unchanged = match &earlier {
+                Some(old) => comparable_form(&old.text) == form,
+                None if self.change.before.has_file(file) => earlier_forms.contains(&form),
+                None => self.deleted_forms().contains(&form),
+            };
+            if is_unchanged {
                 continue;
             }
+
             // One verdict does not cover a second copy of the text, which may go to another cluster.
-            let copies = changed_forms.iter().filter(|known| **known == form).count();
+            let previous_copies = changed_forms.iter().filter(|known| **known == form).count();
             changed_forms.push(form);
-            if judged.count(file, &current.text) <= copies {
-                unjudged.texts.push(UnjudgedText { file: (*file).clone(), current, earlier });
+            if self.judged.count(file, &current.text) <= previous_copies {
+                self.unjudged.texts.push(UnjudgedText { file: file.to_owned(), current, earlier });
             }
         }
     }
-    unjudged
+
+    fn earlier_texts(&self, file: &Path) -> Vec<EmbeddedText> {
+        find_texts(file, &self.change.before.text(file))
+    }
+
+    fn deleted_forms(&self) -> &HashSet<String> {
+        self.deleted_forms.get_or_init(|| {
+            let changed = self.change.changes.files();
+            let deleted = changed.filter(|file| may_be_deployed(file) && !self.change.head.has_file(file));
+            deleted.flat_map(|file| self.earlier_texts(file)).map(|old| comparable_form(&old.text)).collect()
+        })
+    }
 }
 
-/// None for a file that is readable or deleted, or that cannot have a schema.
+fn is_too_large(text: &str) -> bool {
+    text.len() as u64 > source::MAX_MIB << 20
+}
+
+/// Explains why a file cannot be searched. None if it is readable or deleted, or cannot have a schema.
 fn why_unreadable(file: &Path, tree: &dyn Tree) -> Option<String> {
-    let error = tree.text(file, source::MAX_MIB)?.err()?;
+    let Some(Err(error)) = tree.text(file, source::MAX_MIB) else { return None };
     if tree.read(&tree.file(file)?, MAX_MIB << 20).is_ok_and(|bytes| !may_have_schema(&bytes)) {
         return None;
     }
@@ -112,11 +157,14 @@ fn may_have_schema(bytes: &[u8]) -> bool {
     !is_binary && (bytes.len() as u64 >= MAX_MIB << 20 || WORDS.iter().any(|word| text.contains(word)))
 }
 
-/// Whether a file that still exists has fewer schema texts. What was deployed with one now gets another, or none.
+/// Whether a file still exists, but has fewer schema texts. A Schema that used one now gets another text, or none.
 pub fn has_lost_a_text(file: &Path, change: &Change<'_>) -> bool {
-    let count = |text: &str| if text.len() as u64 > source::MAX_MIB << 20 { 0 } else { find_texts(file, text).len() };
-    let before = if may_be_deployed(file) && change.head.has_file(file) { count(&change.before.text(file)) } else { 0 };
-    before > 0 && count(&change.head.text(file)) < before
+    if !may_be_deployed(file) || !change.head.has_file(file) {
+        return false;
+    }
+    let count_texts = |content: &str| if is_too_large(content) { 0 } else { find_texts(file, content).len() };
+    let earlier_count = count_texts(&change.before.text(file));
+    earlier_count > 0 && count_texts(&change.head.text(file)) < earlier_count
 }
 
 /// Whether a text declares a resource that has a schema or a level.
