@@ -1,4 +1,6 @@
-//! What a change takes out of environments. A Schema that looks new elsewhere may only have moved. No IO.
+//! Finds a Schema's predecessor among the Schemas that a change removes from other environments. No IO.
+//!
+//! If `envs/prod` is renamed to `envs/production`, its Schemas look new, but their subjects still have versions.
 
 use std::cmp::Reverse;
 
@@ -14,41 +16,43 @@ pub struct Departures {
     pub failure: Option<String>,
 }
 
+/// A Schema that the change removes from an environment.
 pub struct Departure {
     pub schema: PlacedSchema,
-    /// That of the environment which had it.
+    /// Where that environment was deployed.
     pub place: Place,
     /// The name of the one new environment that renders the same files with the same values.
     pub successor: Option<String>,
 }
 
 impl Departures {
-    /// The Schemas that one of `environment` may continue. If there are several, it has to be compatible with each.
+    /// Returns the removed Schemas that best match `placed`. If there are several, it has to be compatible with each.
     pub fn predecessors_of(&self, placed: &PlacedSchema, environment: Option<&Environment>) -> Vec<PlacedSchema> {
-        let place = environment.map_or_else(|| Place::of_paths([placed.path()]), |own| Place::of_paths(own.places()));
-        let likeness = |old: &&Departure| {
-            let is_own = old.successor.as_ref().zip(environment).is_some_and(|(name, own)| *name == own.name);
-            let schema = &old.schema;
-            (
-                schema.has_same_registry(placed),
-                is_own,
-                old.successor.is_none(),
-                old.place.similar_words(&place),
-                path_likeness(schema, placed),
-            )
+        let place = match environment {
+            Some(environment) => Place::of_paths(environment.places()),
+            None => Place::of_paths([placed.path()]),
         };
-        let same_subject = self.schemas.iter().filter(|old| old.schema.subject == placed.subject).collect();
-        let mut all: Vec<_> =
-            paths::highest_scoring(same_subject, likeness).into_iter().map(|old| old.schema.clone()).collect();
-        // The first one decides whether the Schema counts as changed, and a promotion gives it the text of another.
-        let own = placed.snapshot();
-        all.sort_by_cached_key(|old| old.snapshot().zip(own.as_ref()).is_some_and(|(old, own)| old.has_same_text(own)));
-        all
+        let same_subject: Vec<_> = self.schemas.iter().filter(|old| old.schema.subject == placed.subject).collect();
+        let best = paths::highest_scoring(same_subject, |old| {
+            let same_registry = old.schema.has_same_registry(placed);
+            let moved_here = environment.is_some_and(|environment| old.successor.as_ref() == Some(&environment.name));
+            let is_unclaimed = old.successor.is_none();
+            let similar_words = old.place.similar_words(&place);
+            (same_registry, moved_here, is_unclaimed, similar_words, path_similarity(&old.schema, placed))
+        });
+        let mut predecessors: Vec<_> = best.into_iter().map(|old| old.schema.clone()).collect();
+
+        // The first one decides whether the Schema counts as changed. A promotion copies the text of another
+        // environment, so those with the same text go last.
+        if let Some(current) = placed.snapshot() {
+            predecessors.sort_by_cached_key(|old| old.snapshot().is_some_and(|old| old.has_same_text(&current)));
+        }
+        predecessors
     }
 }
 
 /// Compares the ends of two paths, and then their spelling.
-fn path_likeness(old: &PlacedSchema, new: &PlacedSchema) -> (usize, Reverse<usize>) {
+fn path_similarity(old: &PlacedSchema, new: &PlacedSchema) -> (usize, Reverse<usize>) {
     let common_end = old.path().iter().rev().zip(new.path().iter().rev()).take_while(|(old, new)| old == new).count();
     (common_end, Reverse(strsim::levenshtein(&old.path().to_string_lossy(), &new.path().to_string_lossy())))
 }

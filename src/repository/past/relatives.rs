@@ -30,117 +30,136 @@ pub struct Relatives {
 }
 
 impl<'a> RevisionPair<'a> {
-    /// The relatives of each of `wanted`, which are Schemas of the later revision. `follows_moves` also finds a plain
-    /// file under its former subject.
+    /// Finds the relatives of each of `wanted`, which are Schemas of the later revision. Where `follows_moves` is true,
+    /// a plain file is also found under its former subject.
     pub fn relatives(&self, wanted: &[&PlacedSchema], follows_moves: impl Fn(&PlacedSchema) -> bool) -> Vec<Relatives> {
         let removed_files = LazyCell::new(|| self.removed_files());
-        let find = |wanted: &&PlacedSchema| {
-            let mut found = self.relatives_by_subject(wanted);
-            if found.predecessors.is_empty() && wanted.plain_file().is_some() && follows_moves(wanted) {
-                found.predecessors = predecessors_of_moved_file(wanted, &removed_files);
+        let mut all = Vec::new();
+        for schema in wanted {
+            let mut relatives = self.relatives_by_subject(schema);
+            if relatives.predecessors.is_empty()
+                && let Some(plain) = schema.plain_file()
+                && follows_moves(schema)
+            {
+                relatives.predecessors = predecessors_of_moved_file(plain, &removed_files);
             }
-            found
-        };
-        wanted.iter().map(find).collect()
+            all.push(relatives);
+        }
+        all
     }
 
     fn relatives_by_subject(&self, wanted: &PlacedSchema) -> Relatives {
         // If the earlier generated file was stale, it is still what was deployed, so it is the predecessor.
-        let is_replaced = |old: &&PlacedSchema| {
-            old.resource.source.role == Role::Generated
-                && matches!(self.later.inventory.state_of_file(old.path()), Some(FileState::Covered(source)) if source == wanted.path())
-        };
-        if let Some(same) = self
-            .earlier
-            .schemas_of_subject(&wanted.subject)
-            .find(is_replaced)
-            .or_else(|| self.earlier.counterpart_in_same_file(wanted))
-        {
-            return Relatives { predecessors: vec![same.clone()], others: Vec::new() };
+        let generated =
+            self.earlier.schemas_of_subject(&wanted.subject).find(|old| self.is_generated_from(old, wanted));
+        if let Some(predecessor) = generated.or_else(|| self.earlier.counterpart_in_same_file(wanted)) {
+            return Relatives { predecessors: vec![predecessor.clone()], others: Vec::new() };
         }
-        let is_output = |old: &PlacedSchema| {
-            let roles = [old, wanted].map(|side| side.resource.source.role);
-            roles.contains(&Role::Generated) && roles.contains(&Role::Included) && old.has_same_registry(wanted)
-        };
-        let (mut gone, others): (Vec<_>, Vec<_>) = self
-            .earlier
-            .schemas_of_subject(&wanted.subject)
-            .cloned()
-            .partition(|old| is_output(old) || !self.is_continued_by_another(old, wanted));
-        gone = paths::highest_scoring(gone, |old| {
-            let (one, other) = (&old.resource, &wanted.resource);
-            let common = old.path().iter().filter(|part| wanted.path().iter().any(|other| other == *part)).count();
-            (
-                old.has_same_registry(wanted),
-                one.is_outside_project() == other.is_outside_project(),
-                one.key == other.key,
-                common,
-            )
+
+        let same_subject = self.earlier.schemas_of_subject(&wanted.subject).cloned();
+        let (candidates, others): (Vec<_>, Vec<_>) = same_subject
+            .partition(|old| are_source_and_output(old, wanted) || !self.is_continued_by_another(old, wanted));
+        let mut predecessors = paths::highest_scoring(candidates, |old| SubjectMatch {
+            same_registry: old.has_same_registry(wanted),
+            same_project_membership: old.resource.is_outside_project() == wanted.resource.is_outside_project(),
+            same_resource_name: old.resource.key == wanted.resource.key,
+            shared_path_parts: old.path().iter().filter(|part| wanted.path().iter().any(|own| own == *part)).count(),
         });
-        gone.sort_by_key(|old| strsim::levenshtein(&old.path().to_string_lossy(), &wanted.path().to_string_lossy()));
-        Relatives { predecessors: gone, others }
+        let wanted_path = wanted.path().to_string_lossy();
+        predecessors.sort_by_key(|old| strsim::levenshtein(&old.path().to_string_lossy(), &wanted_path));
+        Relatives { predecessors, others }
+    }
+
+    /// Whether `old` is in a generated manifest whose source is now the file of `wanted`.
+    fn is_generated_from(&self, old: &PlacedSchema, wanted: &PlacedSchema) -> bool {
+        if old.resource.source.role != Role::Generated {
+            return false;
+        }
+        let state = self.later.inventory.state_of_file(old.path());
+        matches!(state, Some(FileState::Covered(source)) if source == wanted.path())
     }
 
     /// Whether the earlier Schema `old` is continued by a Schema other than `wanted`.
     fn is_continued_by_another(&self, old: &PlacedSchema, wanted: &PlacedSchema) -> bool {
-        let is_heir = |heir: &PlacedSchema| {
-            heir.resource.id != wanted.resource.id
-                && heir.has_same_registry(old)
-                && (heir.path() == old.path() || !wanted.has_same_registry(old))
+        let is_successor = |successor: &PlacedSchema| {
+            successor.resource.id != wanted.resource.id
+                && successor.has_same_registry(old)
+                && (successor.path() == old.path() || !wanted.has_same_registry(old))
         };
-        self.later.schemas_of_subject(&old.subject).any(is_heir) || self.exists_outside_scope(old)
+        self.later.schemas_of_subject(&old.subject).any(is_successor) || self.exists_outside_scope(old)
     }
 
+    /// Whether `old` still exists, in a readable file that was not loaded for the later revision.
     fn exists_outside_scope(&self, old: &PlacedSchema) -> bool {
-        let tree = self.later_tree.filter(|_| !self.later.inventory.files.contains_key(old.path()));
-        let Some(Ok(text)) = tree.and_then(|tree| tree.text(old.path(), MAX_MIB)) else { return false };
-        let is_same = |document: &document::Document| {
-            document.is_ours() && document.text("/metadata/name") == old.resource.key.name
-        };
-        old.plain_file().is_some() || document::parse("", &text).is_ok_and(|all| all.iter().any(is_same))
+        let Some(tree) = self.later_tree else { return false };
+        if self.later.inventory.files.contains_key(old.path()) {
+            return false;
+        }
+        let Some(Ok(text)) = tree.text(old.path(), MAX_MIB) else { return false };
+        if old.plain_file().is_some() {
+            return true;
+        }
+        let Ok(documents) = document::parse("", &text) else { return false };
+        documents.iter().any(|document| document.is_ours() && document.text("/metadata/name") == old.resource.key.name)
     }
 
     /// The plain files whose subject has disappeared.
     fn removed_files(&self) -> Vec<RemovedFile<'a>> {
-        let later: Vec<_> = self
-            .later
-            .schemas
-            .iter()
-            .filter(|placed| self.earlier.counterpart_in_same_file(placed).is_none())
-            .filter_map(PlacedSchema::plain_file)
-            .collect();
-        let records: HashSet<_> = later.iter().filter_map(|plain| plain.body.record.as_deref()).collect();
-        let names: HashSet<_> = later.iter().map(|plain| paths::file_name(&plain.path)).collect();
-        let removed_files = |placed: &'a PlacedSchema| {
-            let plain = placed.plain_file()?;
-            let is_gone =
-                self.later.schemas_of_subject(&placed.subject).all(|heir| heir.resource.source.role == Role::Generated)
-                    && !self.exists_outside_scope(placed);
-            let record_returns = plain.body.record.as_deref().is_some_and(|record| records.contains(record));
-            let is_taken = record_returns || (plain.part.is_none() && names.contains(paths::file_name(&plain.path)));
-            let has_one_record =
-                |revision: &Revision| revision.schemas.iter().filter(|other| other.path() == plain.path).count() == 1;
-            is_gone.then(|| RemovedFile {
-                placed,
-                plain,
-                record_returns,
-                is_only_record: plain.part.is_some() && has_one_record(self.earlier) && has_one_record(self.later),
-                words: if is_taken { BTreeSet::new() } else { identifiers_in_text(plain) },
-            })
-        };
-        self.earlier.schemas.iter().filter_map(removed_files).collect()
+        let added = self.later.schemas.iter().filter(|placed| self.earlier.counterpart_in_same_file(placed).is_none());
+        let added_files: Vec<_> = added.filter_map(PlacedSchema::plain_file).collect();
+        let added_records: HashSet<_> = added_files.iter().filter_map(|plain| plain.body.record.as_deref()).collect();
+        let added_names: HashSet<_> = added_files.iter().map(|plain| paths::file_name(&plain.path)).collect();
+
+        let mut removed = Vec::new();
+        for placed in &self.earlier.schemas {
+            let Some(plain) = placed.plain_file() else { continue };
+            let mut successors = self.later.schemas_of_subject(&placed.subject);
+            let is_still_declared = successors.any(|successor| successor.resource.source.role != Role::Generated);
+            if is_still_declared || self.exists_outside_scope(placed) {
+                continue;
+            }
+
+            let record_reappears = plain.body.record.as_deref().is_some_and(|record| added_records.contains(record));
+            let name_reappears = plain.part.is_none() && added_names.contains(paths::file_name(&plain.path));
+            let identifiers =
+                if record_reappears || name_reappears { BTreeSet::new() } else { identifiers_in_text(plain) };
+            let is_only_record =
+                plain.part.is_some() && has_one_schema(plain, self.earlier) && has_one_schema(plain, self.later);
+            removed.push(RemovedFile { placed, plain, record_reappears, is_only_record, identifiers });
+        }
+        removed
     }
+}
+
+/// How well an earlier Schema of the same subject matches. The fields are compared in this order.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct SubjectMatch {
+    same_registry: bool,
+    same_project_membership: bool,
+    same_resource_name: bool,
+    shared_path_parts: usize,
+}
+
+/// How well a removed plain file matches a new one. The fields are compared in this order.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct FileMatch {
+    same_path: bool,
+    same_record: bool,
+    same_name: bool,
+    same_text: bool,
+    similarity_percent: usize,
+    common_path_prefix: usize,
 }
 
 struct RemovedFile<'a> {
     placed: &'a PlacedSchema,
     plain: &'a PlainFile,
     /// Whether a new file has the same record name.
-    record_returns: bool,
+    record_reappears: bool,
     /// Whether it is the one record of an IDL file that still has one.
     is_only_record: bool,
     /// The identifiers in its text, for similarity matching. Empty if a new file has its record name or file name.
-    words: BTreeSet<&'a str>,
+    identifiers: BTreeSet<&'a str>,
 }
 
 /// The name of an IDL file's record, without its namespace.
@@ -148,59 +167,75 @@ fn short_name(file: &PlainFile) -> Option<&str> {
     file.part.as_ref()?.rsplit('.').next()
 }
 
+/// Whether one is a project's plain file, and the other a generated manifest for the same registry.
+fn are_source_and_output(one: &PlacedSchema, other: &PlacedSchema) -> bool {
+    let roles = [one.resource.source.role, other.resource.source.role];
+    roles.contains(&Role::Generated) && roles.contains(&Role::Included) && one.has_same_registry(other)
+}
+
+fn has_one_schema(file: &PlainFile, revision: &Revision) -> bool {
+    revision.schemas.iter().filter(|placed| placed.path() == file.path).count() == 1
+}
+
 fn identifiers_in_text(file: &PlainFile) -> BTreeSet<&str> {
-    let all = file.body.text.split(|c: char| !c.is_alphanumeric() && c != '_');
-    let all: BTreeSet<_> = all.filter(|word| word.starts_with(char::is_alphabetic)).collect();
-    all.into_iter().filter(|word| !SCHEMA_KEYWORDS.split_whitespace().any(|common| common == *word)).collect()
+    let words = file.body.text.split(|c: char| !c.is_alphanumeric() && c != '_');
+    let mut identifiers: BTreeSet<_> = words.filter(|word| word.starts_with(char::is_alphabetic)).collect();
+    identifiers.retain(|word| !SCHEMA_KEYWORDS.split_whitespace().any(|keyword| keyword == *word));
+    identifiers
 }
 
 /// Finds a moved plain file's predecessor: by path, record name, file name or similar text.
-fn predecessors_of_moved_file(wanted: &PlacedSchema, removed_files: &[RemovedFile<'_>]) -> Vec<PlacedSchema> {
-    let Some(new) = wanted.plain_file() else { return Vec::new() };
-    let new_words = LazyCell::new(|| identifiers_in_text(new));
-    let score = |old: &RemovedFile<'_>| {
-        let is_file = old.plain.part.is_none() && new.part.is_none();
-        let has_record = new.body.record.is_some() && old.plain.body.record == new.body.record;
-        let has_name = old.plain.path.file_name() == new.path.file_name() && short_name(old.plain) == short_name(new);
-        let percent = || {
-            let shared = old.words.intersection(&new_words).count();
-            if old.plain.body.text == new.body.text {
-                100
-            } else if shared < 3 {
-                0
-            } else {
-                100 * shared / old.words.union(&new_words).count()
-            }
+fn predecessors_of_moved_file(new: &PlainFile, removed_files: &[RemovedFile<'_>]) -> Vec<PlacedSchema> {
+    let new_identifiers = LazyCell::new(|| identifiers_in_text(new));
+    let mut candidates = Vec::new();
+    for removed in removed_files.iter().filter(|removed| removed.plain.body.schema_type == new.body.schema_type) {
+        let old = removed.plain;
+        let same_path = old.path == new.path;
+        let same_record = new.body.record.is_some() && old.body.record == new.body.record;
+        let same_name = old.path.file_name() == new.path.file_name() && short_name(old) == short_name(new);
+        let same_text = old.body.text == new.body.text;
+        let similarity_percent = if removed.identifiers.is_empty() {
+            0
+        } else if same_text {
+            100
+        } else {
+            shared_percent(&removed.identifiers, &new_identifiers)
         };
-        let similarity = if old.words.is_empty() { 0 } else { percent() };
-        // Different events often share most of their fields, so another record name needs a higher similarity.
-        let is_renamed =
-            old.plain.body.record.as_ref().zip(new.body.record.as_ref()).is_some_and(|names| names.0 != names.1);
-        let needed = match (
-            is_renamed,
-            [old.plain, new]
-                .iter()
-                .all(|file| names_a_subject(&file.path.file_stem().unwrap_or_default().to_string_lossy())),
-        ) {
-            (true, true) => 100,
-            (true, false) => 60,
-            (false, _) => 50,
-        };
-        let is_related = ((is_file || old.is_only_record) && old.plain.path == new.path)
-            || has_record
-            || (has_name && !old.record_returns)
-            || similarity >= needed;
-        (is_related && old.plain.body.schema_type == new.body.schema_type).then(|| {
-            (
-                old.plain.path == new.path,
-                has_record,
-                has_name,
-                old.plain.body.text == new.body.text,
-                similarity,
-                paths::common_prefix_length(&old.plain.path, &new.path),
-            )
-        })
-    };
-    let scored: Vec<_> = removed_files.iter().filter_map(|old| Some((score(old)?, old.placed))).collect();
-    paths::highest_scoring(scored, |scored| scored.0).into_iter().map(|(_, placed)| placed.clone()).collect()
+
+        let are_whole_files = old.part.is_none() && new.part.is_none();
+        let is_related = (same_path && (are_whole_files || removed.is_only_record))
+            || same_record
+            || (same_name && !removed.record_reappears)
+            || similarity_percent >= required_similarity_percent(old, new);
+        if is_related {
+            let common_path_prefix = paths::common_prefix_length(&old.path, &new.path);
+            let score =
+                FileMatch { same_path, same_record, same_name, same_text, similarity_percent, common_path_prefix };
+            candidates.push((score, removed.placed));
+        }
+    }
+    let best = paths::highest_scoring(candidates, |(score, _)| *score);
+    best.into_iter().map(|(_, placed)| placed.clone()).collect()
+}
+
+/// The percentage of all identifiers that both files have. One or two shared identifiers count as chance.
+fn shared_percent(old: &BTreeSet<&str>, new: &BTreeSet<&str>) -> usize {
+    let shared = old.intersection(new).count();
+    if shared < 3 { 0 } else { 100 * shared / old.union(new).count() }
+}
+
+/// Different events often share most of their fields, so another record name needs a higher similarity.
+fn required_similarity_percent(old: &PlainFile, new: &PlainFile) -> usize {
+    let is_record_renamed = matches!((&old.body.record, &new.body.record), (Some(old), Some(new)) if old != new);
+    if !is_record_renamed {
+        50
+    } else if is_named_after_subject(old) && is_named_after_subject(new) {
+        100
+    } else {
+        60
+    }
+}
+
+fn is_named_after_subject(file: &PlainFile) -> bool {
+    names_a_subject(&file.path.file_stem().unwrap_or_default().to_string_lossy())
 }

@@ -40,16 +40,17 @@ impl PlacedSchema {
         self.catalog.snapshot(&self.resource, self.resource.schema()?).ok()
     }
 
-    /// Whether an earlier version belongs to this subject. The subject of a file outside a project depends on the named
-    /// path.
+    /// Whether an earlier version belongs to this subject.
     pub fn has_subject_of(&self, old: &Snapshot) -> bool {
-        let is_same_file =
-            || old.resource.source.path == self.path() || old.resource.source.path.ends_with(&self.subject);
-        old.stored.subject == self.subject
-            || (self.resource.is_outside_project()
-                && old.resource.is_outside_project()
-                && old.stored.subject.ends_with(&self.subject)
-                && is_same_file())
+        if old.stored.subject == self.subject {
+            return true;
+        }
+        // The subject of a file outside a project depends on the named path, so the earlier one may be longer.
+        let old_path = &old.resource.source.path;
+        self.resource.is_outside_project()
+            && old.resource.is_outside_project()
+            && old.stored.subject.ends_with(&self.subject)
+            && (old_path == self.path() || old_path.ends_with(&self.subject))
     }
 
     pub(super) fn plain_file(&self) -> Option<&PlainFile> {
@@ -63,12 +64,22 @@ impl PlacedSchema {
 
 /// Whether the operator would register `new` after `old`.
 pub fn is_new_version(old: &Snapshot, new: &Snapshot) -> bool {
-    let [before, after] = [old, new].map(|snapshot| {
-        snapshot.resource.schema().map(|schema| (&schema.spec.references, &schema.spec.metadata, &schema.spec.rule_set))
-    });
-    let follows =
-        after.is_some_and(|(references, _, _)| references.iter().any(|reference| reference.follow == Follow::Always));
-    before != after || !old.has_same_text(new) || follows && !old.has_same_references(new)
+    let old_spec = old.resource.schema().map(|schema| &schema.spec);
+    let new_spec = new.resource.schema().map(|schema| &schema.spec);
+    let has_same_settings = match (old_spec, new_spec) {
+        (Some(old), Some(new)) => {
+            old.references == new.references && old.metadata == new.metadata && old.rule_set == new.rule_set
+        }
+        (None, None) => true,
+        _ => false,
+    };
+    if !has_same_settings || !old.has_same_text(new) {
+        return true;
+    }
+
+    let follows_references =
+        new_spec.is_some_and(|spec| spec.references.iter().any(|reference| reference.follow == Follow::Always));
+    follows_references && !old.has_same_references(new)
 }
 
 impl Revision {
@@ -77,32 +88,20 @@ impl Revision {
         if let Some(name) = registry {
             select_registry(&mut inventory.resources, name);
         }
-        let (sets, mut schemas) = (sets::split_into_sets(&inventory.resources), Vec::new());
+        let sets = sets::split_into_sets(&inventory.resources);
+
+        let mut schemas = Vec::new();
         let mut by_subject: HashMap<_, Vec<_>> = HashMap::new();
         for DeploymentSet { catalog, own } in &sets {
             for resource in own.iter().filter(|resource| resource.kind == "Schema" && resource.is_reported()) {
-                let declared = Some(resource.document.text("/spec/subject")).filter(|subject| !subject.is_empty());
-                let subject = catalog
-                    .subject_of(resource)
-                    .and_then(Result::ok)
-                    .unwrap_or_else(|| declared.unwrap_or(&resource.key.name).to_owned());
+                let subject = subject_or_fallback(resource, catalog);
+                let project_level = project_level(resource, &subject, &sets[0].catalog, &inventory);
                 by_subject.entry(subject.clone()).or_default().push(schemas.len());
-                let project = resource
-                    .source
-                    .project
-                    .as_ref()
-                    .unwrap_or_else(|| inventory.projects.nearest_project(&resource.source.path));
-                // A plain file beside its resource is judged at that resource's level.
-                let twin = sets[0]
-                    .catalog
-                    .of_subject("Schema", &subject)
-                    .filter(|_| resource.is_outside_project())
-                    .find_map(|twin| twin.schema()?.spec.compatibility);
                 schemas.push(PlacedSchema {
                     resource: resource.clone(),
                     subject,
                     catalog: catalog.clone(),
-                    project_level: twin.or(project.compatibility).or(project.global_compatibility),
+                    project_level,
                 });
             }
         }
@@ -125,29 +124,58 @@ impl Revision {
     }
 }
 
+/// Resolves a Schema's subject. If that fails, as for an invalid Schema, returns `spec.subject` or the resource's name.
+fn subject_or_fallback(resource: &Resource, catalog: &Catalog) -> String {
+    if let Some(Ok(subject)) = catalog.subject_of(resource) {
+        return subject;
+    }
+    match resource.document.text("/spec/subject") {
+        "" => resource.key.name.clone(),
+        declared => declared.to_owned(),
+    }
+}
+
+fn project_level(resource: &Resource, subject: &str, catalog: &Catalog, inventory: &Inventory) -> Option<Level> {
+    // A plain file beside its resource is judged at that resource's level.
+    if resource.is_outside_project()
+        && let Some(level) = catalog.of_subject("Schema", subject).find_map(|other| other.schema()?.spec.compatibility)
+    {
+        return Some(level);
+    }
+    let project = match &resource.source.project {
+        Some(project) => project,
+        None => inventory.projects.nearest_project(&resource.source.path),
+    };
+    project.compatibility.or(project.global_compatibility)
+}
+
 /// Fails if `--registry-name` selects no resource.
 pub fn require_registry(resources: &[Rc<Resource>], name: Option<&str>) -> Result<(), CommandError> {
-    match name
-        .filter(|name| !resources.iter().any(|resource| resource.registry_key().is_some_and(|key| key.name == *name)))
-    {
-        Some(name) => {
-            Err(CommandError::Usage(format!("no resource has the registryRef {name:?}; correct --registry-name")))
-        }
-        None => Ok(()),
+    let Some(name) = name else { return Ok(()) };
+    if resources.iter().any(|resource| resource.registry_key().is_some_and(|key| key.name == name)) {
+        return Ok(());
     }
+    Err(CommandError::Usage(format!("no resource has the registryRef {name:?}; correct --registry-name")))
 }
 
 /// Keeps the resources whose registryRef has this name, and the consumers that reach their registries under another one.
 pub fn select_registry(resources: &mut Vec<Rc<Resource>>, name: &str) {
-    let is_named = |resource: &Resource| resource.registry_key().is_none_or(|key| key.name == name);
+    let is_selected = |resource: &Resource| resource.registry_key().is_none_or(|key| key.name == name);
     let catalog = Catalog::new(resources.clone());
-    let is_reader = |resource: &Resource| {
-        let subject = resource.consumer().and_then(|_| catalog.subject_of(resource)?.ok()).unwrap_or_default();
-        catalog
-            .of_subject("Schema", &subject)
-            .any(|schema| is_named(schema) && catalog.reach_same_registry(resource, schema) == Some(true))
-    };
-    resources.retain(|resource| is_named(resource) || is_reader(resource));
+    resources.retain(|resource| {
+        if is_selected(resource) {
+            return true;
+        }
+        let subject = consumed_subject(resource, &catalog).unwrap_or_default();
+        let mut schemas = catalog.of_subject("Schema", &subject);
+        schemas.any(|schema| is_selected(schema) && catalog.reach_same_registry(resource, schema) == Some(true))
+    });
+}
+
+/// None if the resource is not a consumer, or if its subject cannot be resolved.
+fn consumed_subject(resource: &Resource, catalog: &Catalog) -> Option<String> {
+    resource.consumer()?;
+    catalog.subject_of(resource)?.ok()
 }
 
 /// Two consecutive revisions.
