@@ -88,9 +88,13 @@ impl Ancestry {
         let mut arguments =
             vec!["--literal-pathspecs", "rev-list", "--simplify-merges", "--merges", "--parents", &limit, "HEAD", "--"];
         // A rendered resource has no file of its own, so then every merge counts.
-        let folders = schemas.iter().filter_map(|placed| placed.path().parent()).filter(|it| it.starts_with(&self.top));
-        let folders = folders.filter(|_| self.loader.reading.environment().is_none());
-        arguments.extend(folders.filter_map(Path::to_str).collect::<BTreeSet<_>>());
+        if self.loader.reading.environment().is_none() {
+            let folders = schemas.iter().filter_map(|placed| placed.path().parent());
+            let in_repository = folders.filter(|folder| folder.starts_with(&self.top));
+            arguments.extend(in_repository.filter_map(Path::to_str).collect::<BTreeSet<_>>());
+        }
+
+        // Each line has a merge, its first parent, and its other parents.
         let merges = git::run(&self.top, &arguments)?;
         Ok(merges.lines().flat_map(|line| line.split(' ').skip(2)).map(str::to_owned).collect())
     }
@@ -107,7 +111,10 @@ impl Ancestry {
         let tip = self.loader.load(&commit)?;
         let pair = RevisionPair { earlier: &tip, later: working_tree, later_tree: None };
         let relatives = pair.relatives(schemas, |_| depth == HistoryDepth::File);
-        let mut searches: Vec<_> = (schemas.iter().zip(&relatives))
+
+        let mut searches: Vec<_> = schemas
+            .iter()
+            .zip(&relatives)
             .map(|(placed, found)| HistorySearch::new(placed, found.predecessors.first(), depth))
             .collect();
         follow_git_history(&mut searches, commit, hash, &tip, &self.loader)?;

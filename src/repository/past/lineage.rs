@@ -1,9 +1,10 @@
 //! Follows Schemas back through git history, across moves, broken commits and deletions.
 //!
-//! A revision is loaded only for the commits that touch a followed Schema.
+//! Each Schema has a [`HistorySearch`], and all searches share one pass over `git log`. Loading a revision is costly,
+//! so it is done only for the commits that may touch a followed Schema.
 
 use std::collections::{BTreeSet, HashMap, HashSet};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use super::dangling;
 use super::loader::Loader;
@@ -38,27 +39,38 @@ impl Version {
     /// The version that a Schema declares. None if no registry would accept its text. References that its revision
     /// lacks are taken from `later`.
     pub fn declared_by(placed: &PlacedSchema, later: &PlacedSchema, label: &str) -> Option<Version> {
-        let borrowed_from_later = || {
-            let references = later.snapshot()?.references;
-            Some(Snapshot { references, ..placed.catalog.snapshot_without_references(&placed.resource)? })
-                .filter(|snapshot| !snapshot.references.is_empty())
+        let is_valid = |snapshot: &Snapshot| may_be_accepted(snapshot, placed);
+        let mut snapshot = match placed.snapshot().filter(is_valid) {
+            Some(snapshot) => snapshot,
+            None => snapshot_with_later_references(placed, later).filter(is_valid)?,
         };
-        let is_valid = |snapshot: &Snapshot| match snapshot.parse(Reading::New, &CONFLUENT_8_3) {
-            Ok(_) => true,
-            Err(Unreadable::Undefined(_)) => placed.catalog.external_reference(snapshot).is_some(),
-            // An older registry may have accepted it.
-            Err(_) => !snapshot.parse(Reading::Stored, &CONFLUENT_8_3).is_err_and(|error| error.is_refusal()),
-        };
-        let snapshot = placed.snapshot().filter(is_valid).or_else(|| borrowed_from_later().filter(is_valid))?;
-        let repaired = match snapshot.stored.schema_type {
-            SchemaType::Json => {
-                later.snapshot().and_then(|later| dangling::with_references_of_repair(&snapshot, &later))
-            }
-            _ => None,
-        };
-        let snapshot = repaired.unwrap_or(snapshot);
+        if snapshot.stored.schema_type == SchemaType::Json
+            && let Some(later) = later.snapshot()
+            && let Some(repaired) = dangling::repair_references(&snapshot, &later)
+        {
+            snapshot = repaired;
+        }
         Some(Version { label: label.to_owned(), description: String::new(), snapshot, placed: placed.clone() })
     }
+}
+
+/// Whether some registry may have accepted a snapshot of `placed`.
+fn may_be_accepted(snapshot: &Snapshot, placed: &PlacedSchema) -> bool {
+    match snapshot.parse(Reading::New, &CONFLUENT_8_3) {
+        Ok(_) => true,
+        Err(Unreadable::Undefined(_)) => placed.catalog.external_reference(snapshot).is_some(),
+        // An older registry may have accepted it.
+        Err(_) => !snapshot.parse(Reading::Stored, &CONFLUENT_8_3).is_err_and(|error| error.is_refusal()),
+    }
+}
+
+fn snapshot_with_later_references(placed: &PlacedSchema, later: &PlacedSchema) -> Option<Snapshot> {
+    let references = later.snapshot()?.references;
+    if references.is_empty() {
+        return None;
+    }
+    let snapshot = placed.catalog.snapshot_without_references(&placed.resource)?;
+    Some(Snapshot { references, ..snapshot })
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -87,6 +99,7 @@ enum SearchPosition {
     Valid(Vec<PathBuf>),
     /// `current` was never registered.
     Invalid,
+    /// The commit does not have the Schema, but an earlier one may.
     Absent,
     Finished,
 }
@@ -96,24 +109,20 @@ impl HistorySearch {
     pub fn new(wanted: &PlacedSchema, found: Option<&PlacedSchema>, depth: HistoryDepth) -> HistorySearch {
         let mut search =
             HistorySearch { current: wanted.clone(), depth, position: SearchPosition::Absent, versions: Vec::new() };
-        found.into_iter().for_each(|placed| search.visit_commit(placed));
+        if let Some(placed) = found {
+            search.visit_commit(placed);
+        }
         search
     }
 
+    /// Records the Schema as the next older commit has it.
     fn visit_commit(&mut self, placed: &PlacedSchema) {
         self.position = match Version::declared_by(placed, &self.current, "") {
             Some(version) => {
                 if self.versions.last().is_none_or(|newer| is_new_version(&version.snapshot, &newer.snapshot)) {
                     self.versions.push(version);
                 }
-                let sources = placed.catalog.dependency_closure(&placed.resource);
-                SearchPosition::Valid(
-                    sources
-                        .iter()
-                        .flat_map(|input| input.source.inputs.iter().chain([&input.source.path]))
-                        .cloned()
-                        .collect(),
-                )
+                SearchPosition::Valid(input_files(placed))
             }
             None => SearchPosition::Invalid,
         };
@@ -121,27 +130,23 @@ impl HistorySearch {
     }
 
     /// Attributes the oldest known version to this commit, until an earlier commit shows the same text.
-    fn attribute_to_commit(&mut self, step: &LogEntry) {
+    fn attribute_to_commit(&mut self, entry: &LogEntry) {
         if let (SearchPosition::Valid(_), Some(version)) = (&self.position, self.versions.last_mut()) {
-            (version.label, version.description) = (format!("commit {}", step.commit), step.description.clone());
+            version.label = format!("commit {}", entry.commit);
+            version.description = entry.description.clone();
         }
     }
 
-    fn step_back(&mut self, found: Option<&PlacedSchema>, later: Option<&Revision>) {
-        let is_deleted = |old: &PlacedSchema| {
-            let is_broken = later.is_some_and(|revision| revision.inventory.has_failed(old.path()));
-            !is_broken
-                && old
-                    .resource
-                    .schema()
-                    .is_some_and(|schema| schema.spec.deletion_policy.unwrap_or_default() != DeletionPolicy::Retain)
-        };
-        match found {
-            Some(old) if self.position == SearchPosition::Absent && is_deleted(old) => {
-                self.position = SearchPosition::Finished
-            }
-            Some(old) => self.visit_commit(old),
-            None => self.position = SearchPosition::Absent,
+    /// Continues with the predecessor `old`, unless its removal in `later` deleted the subject and so its history.
+    fn step_back(&mut self, old: &PlacedSchema, later: &Revision) {
+        let was_removed = self.position == SearchPosition::Absent && !later.inventory.has_failed(old.path());
+        if was_removed
+            && let Some(schema) = old.resource.schema()
+            && schema.spec.deletion_policy.unwrap_or_default() != DeletionPolicy::Retain
+        {
+            self.position = SearchPosition::Finished;
+        } else {
+            self.visit_commit(old);
         }
     }
 
@@ -157,14 +162,30 @@ struct SearchIndex {
     /// Searches by file path and by each parent directory, which may be a link or a submodule.
     by_path: HashMap<PathBuf, Vec<usize>>,
     invalid: Vec<usize>,
-    present: Vec<usize>,
+    valid: Vec<usize>,
     /// The searches whose Schema is absent, by resource name, subject, file name and last part of the subject.
-    by_word: HashMap<String, Vec<usize>>,
+    absent_by_word: HashMap<String, Vec<usize>>,
 }
 
-fn last_word(subject: &str) -> &str {
-    let name = subject.trim_end_matches("-value").trim_end_matches("-key");
-    name.rsplit(['.', '/', ':']).next().unwrap_or(name)
+/// Lists the files that a Schema and its references are read from.
+fn input_files(placed: &PlacedSchema) -> Vec<PathBuf> {
+    let mut files = Vec::new();
+    for resource in placed.catalog.dependency_closure(&placed.resource) {
+        files.extend_from_slice(&resource.source.inputs);
+        files.push(resource.source.path.clone());
+    }
+    files
+}
+
+/// Lists the words by which a file that once declared this Schema can be recognised.
+fn identifying_words(placed: &PlacedSchema) -> impl Iterator<Item = &str> {
+    let subject = placed.subject.as_str();
+    let unqualified_subject = subject.rsplit(['/', ':']).next().unwrap_or(subject);
+    let without_suffix = subject.trim_end_matches("-value").trim_end_matches("-key");
+    let last_word = without_suffix.rsplit(['.', '/', ':']).next().unwrap_or(without_suffix);
+    let topic = placed.resource.document.text("/spec/subjectNaming/topic");
+    let words = [&placed.resource.key.name, unqualified_subject, paths::file_name(placed.path()), last_word, topic];
+    words.into_iter().filter(|word| !word.is_empty())
 }
 
 impl SearchIndex {
@@ -173,9 +194,11 @@ impl SearchIndex {
         for (at, HistorySearch { current, position, .. }) in searches.iter().enumerate() {
             match position {
                 SearchPosition::Valid(inputs) => {
-                    let all: HashSet<_> = inputs.iter().flat_map(|input| input.ancestors()).collect();
-                    all.into_iter().for_each(|path| index.by_path.entry(path.to_owned()).or_default().push(at));
-                    index.present.push(at);
+                    let watched: HashSet<_> = inputs.iter().flat_map(|input| input.ancestors()).collect();
+                    for path in watched {
+                        index.by_path.entry(path.to_owned()).or_default().push(at);
+                    }
+                    index.valid.push(at);
                 }
                 SearchPosition::Invalid => {
                     index.by_path.entry(current.path().to_owned()).or_default().push(at);
@@ -184,19 +207,9 @@ impl SearchIndex {
                 SearchPosition::Absent => {
                     // Watch its last path too, because the file may only have been invalid for a few commits.
                     index.by_path.entry(current.path().to_owned()).or_default().push(at);
-                    let (subject, own) =
-                        (&current.subject, current.resource.document.text("/spec/subjectNaming/topic"));
-                    let words = [
-                        &current.resource.key.name,
-                        subject.rsplit(['/', ':']).next().unwrap_or(subject),
-                        paths::file_name(current.path()),
-                        last_word(subject),
-                        own,
-                    ];
-                    words
-                        .into_iter()
-                        .filter(|word| !word.is_empty())
-                        .for_each(|word| index.by_word.entry(word.to_owned()).or_default().push(at));
+                    for word in identifying_words(current) {
+                        index.absent_by_word.entry(word.to_owned()).or_default().push(at);
+                    }
                 }
                 SearchPosition::Finished => {}
             }
@@ -205,33 +218,52 @@ impl SearchIndex {
     }
 
     fn is_empty(&self) -> bool {
-        self.present.is_empty() && self.invalid.is_empty() && self.by_word.is_empty()
+        self.valid.is_empty() && self.invalid.is_empty() && self.absent_by_word.is_empty()
     }
 
     /// The searches that a change may affect. `parent` already has the files as they were before the change.
     fn affected_searches(&self, change: &ChangedPath, parent: &Commit, loader: &Loader) -> Vec<usize> {
-        let (path, name) = (&change.path, paths::file_name(&change.path));
-        let mut all = self.by_path.get(path).cloned().unwrap_or_default();
-        let is_setting = name == FILE_NAME || name.starts_with("buf.");
-        all.extend(self.present.iter().filter(|_| is_setting));
-        let may_be_referenced = change.before.is_some() && is_candidate(path) && loader.loads_everything_at(path);
-        all.extend(self.invalid.iter().filter(|_| is_setting || may_be_referenced));
-        if self.by_word.is_empty()
-            || change.before.is_none()
-            || !is_candidate(path)
-            || !(change.is_deleted || loader.loads_everything_at(path))
-        {
-            return all;
+        let path = &change.path;
+        let name = paths::file_name(path);
+        let is_configuration = name == FILE_NAME || name.starts_with("buf.");
+        let may_have_had_schema = change.before.is_some() && is_candidate(path);
+        let may_be_referenced = may_have_had_schema && loader.loads_everything_at(path);
+
+        let mut affected = self.by_path.get(path).cloned().unwrap_or_default();
+        if is_configuration {
+            affected.extend(&self.valid);
         }
-        let text = parent.text(path, MAX_MIB).and_then(Result::ok).unwrap_or_default();
+        if is_configuration || may_be_referenced {
+            affected.extend(&self.invalid);
+        }
+        if may_be_referenced || (may_have_had_schema && change.is_deleted) {
+            affected.extend(self.absent_searches_mentioned(change, parent));
+        }
+        affected
+    }
+
+    /// Finds the searches for absent Schemas that a file mentioned before it changed.
+    fn absent_searches_mentioned(&self, change: &ChangedPath, parent: &Commit) -> Vec<usize> {
+        if self.absent_by_word.is_empty() {
+            return Vec::new();
+        }
+        let name = paths::file_name(&change.path);
+        // An unreadable file can only match by its name.
+        let text = parent.text(&change.path, MAX_MIB).and_then(Result::ok).unwrap_or_default();
         let is_manifest = text.contains(API_GROUP_PREFIX);
-        let content = if is_manifest || (change.is_deleted && !name.ends_with("ml")) { &text[..] } else { "" };
-        let own = [name, name.rsplit_once('.').map_or(name, |(stem, _)| stem)]
-            .into_iter()
-            .filter(|_| change.is_deleted && !is_manifest);
-        let words = content.split(|c: char| !c.is_alphanumeric() && !"_-.".contains(c)).chain(own);
-        all.extend(words.filter_map(|word| self.by_word.get(word)).flatten());
-        all
+        let is_yaml = name.ends_with("ml");
+
+        let mut matches = Vec::new();
+        if is_manifest || (change.is_deleted && !is_yaml) {
+            let words = text.split(|c: char| !c.is_alphanumeric() && !"_-.".contains(c));
+            matches.extend(words.filter_map(|word| self.absent_by_word.get(word)));
+        }
+        if change.is_deleted && !is_manifest {
+            let stem = name.rsplit_once('.').map_or(name, |(stem, _)| stem);
+            matches.extend(self.absent_by_word.get(name));
+            matches.extend(self.absent_by_word.get(stem));
+        }
+        matches.into_iter().flatten().copied().collect()
     }
 }
 
@@ -243,75 +275,114 @@ pub fn follow_git_history(
     tip: &Revision,
     loader: &Loader,
 ) -> Result<(), CommandError> {
-    let mut tip_if_later = Some(tip);
-    let (mut log, mut index, top) =
-        (Log::open(&commit.top, hash)?, SearchIndex::of_searches(searches), commit.top.clone());
-    // The child of `commit`. It is loaded only to find a Schema that has moved.
-    let mut later_commit = commit.clone();
-    while let Some(step) = log.next_commit()?.filter(|_| !index.is_empty()) {
-        commit.revert_to_parent(&step.changes);
-        let concerned: BTreeSet<_> =
-            step.changes.iter().flat_map(|change| index.affected_searches(change, &commit, loader)).collect();
-        if !concerned.is_empty() {
-            concerned.iter().for_each(|at| searches[*at].attribute_to_commit(&step));
-            let mut pending: Vec<_> = concerned.into_iter().collect();
-            for at in pending
-                .extract_if(.., |at| searches[*at].depth == HistoryDepth::Latest && !searches[*at].versions.is_empty())
-                .collect::<Vec<_>>()
-            {
-                searches[at].position = SearchPosition::Finished;
-            }
-            let earlier = loader.load(&commit)?;
-            pending.retain(|at| {
-                let found = earlier
-                    .counterpart_in_same_file(&searches[*at].current)
-                    .filter(|_| searches[*at].position != SearchPosition::Absent);
-                found.inspect(|placed| searches[*at].visit_commit(placed)).is_none()
-            });
-            if !pending.is_empty() {
-                let loaded;
-                let later = match tip_if_later {
-                    Some(tip) => tip,
-                    None => {
-                        loaded = loader.load(&later_commit)?;
-                        &loaded
-                    }
-                };
-                find_predecessors(searches, &mut pending, &RevisionPair { earlier: &earlier, later, later_tree: None });
-                let is_outside =
-                    |change: &ChangedPath| change.before.is_some() && !loader.loads_everything_at(&change.path);
-                if !pending.is_empty()
-                    && (step.changes.iter().any(is_outside)
-                        || pending.iter().any(|at| !loader.loads_everything_at(searches[*at].current.path())))
-                {
-                    let earlier = loader.load_all(&commit, &top)?;
-                    find_predecessors(
-                        searches,
-                        &mut pending,
-                        &RevisionPair { earlier: &earlier, later, later_tree: Some(&later_commit) },
-                    );
-                }
-                pending.iter().for_each(|at| searches[*at].step_back(None, None));
-            }
+    let mut log = Log::open(&commit.top, hash)?;
+    let mut index = SearchIndex::of_searches(searches);
+    let mut parent = commit.clone();
+    let mut revision = Some(tip);
+    while let Some(entry) = log.next_commit()? {
+        if index.is_empty() {
+            break;
+        }
+        parent.revert_to_parent(&entry.changes);
+        let affected: BTreeSet<_> =
+            entry.changes.iter().flat_map(|change| index.affected_searches(change, &parent, loader)).collect();
+        if !affected.is_empty() {
+            let step = Step { entry: &entry, commit: &commit, revision, parent: &parent, loader };
+            step.advance(searches, affected)?;
             index = SearchIndex::of_searches(searches);
         }
-        later_commit.revert_to_parent(&step.changes);
-        tip_if_later = None;
+        commit.revert_to_parent(&entry.changes);
+        revision = None;
     }
     Ok(())
 }
 
-/// Moves each pending search to its predecessor in `pair.earlier`. Those without one stay in `pending`.
-fn find_predecessors(searches: &mut [HistorySearch], pending: &mut Vec<usize>, pair: &RevisionPair<'_>) {
-    let pending_searches = || pending.iter().map(|at| &searches[*at]);
-    let wanted: Vec<_> = pending_searches()
-        .map(|search| pair.later.counterpart_in_same_file(&search.current).unwrap_or(&search.current))
-        .collect();
-    let movable = wanted.iter().zip(pending_searches()).filter(|(_, search)| search.follows_moves());
-    let movable: HashSet<_> = movable.map(|(placed, _)| placed.resource.id).collect();
-    let mut found = pair.relatives(&wanted, |placed| movable.contains(&placed.resource.id)).into_iter();
-    pending.retain(|at| {
-        let old = found.next().and_then(|relatives| relatives.predecessors.into_iter().next());
-        old.inspect(|placed| searches[*at].step_back(Some(placed), Some(pair.later))).is_none()
-    });
+/// The step from a commit to its first parent.
+struct Step<'a> {
+    entry: &'a LogEntry,
+    commit: &'a Commit,
+    /// The resources of `commit`, if they are already loaded. They are only needed to find a Schema that has moved.
+    revision: Option<&'a Revision>,
+    parent: &'a Commit,
+    loader: &'a Loader,
+}
+
+impl Step<'_> {
+    /// Moves the affected searches to the parent commit.
+    fn advance(&self, searches: &mut [HistorySearch], affected: BTreeSet<usize>) -> Result<(), CommandError> {
+        let earlier = self.loader.load(self.parent)?;
+        let mut pending = Vec::new();
+        for at in affected {
+            let search = &mut searches[at];
+            search.attribute_to_commit(self.entry);
+            if search.depth == HistoryDepth::Latest && !search.versions.is_empty() {
+                search.position = SearchPosition::Finished;
+            } else if search.position != SearchPosition::Absent
+                && let Some(placed) = earlier.counterpart_in_same_file(&search.current)
+            {
+                search.visit_commit(placed);
+            } else {
+                pending.push(at);
+            }
+        }
+        if pending.is_empty() {
+            return Ok(());
+        }
+        self.search_other_files(searches, pending, &earlier)
+    }
+
+    /// Looks for Schemas that were moved or removed: first in the checked paths, and then in the whole repository.
+    fn search_other_files(
+        &self,
+        searches: &mut [HistorySearch],
+        pending: Vec<usize>,
+        earlier: &Revision,
+    ) -> Result<(), CommandError> {
+        let later = match self.revision {
+            Some(revision) => revision,
+            None => &self.loader.load(self.commit)?,
+        };
+        let mut pending = step_to_predecessors(searches, pending, &RevisionPair { earlier, later, later_tree: None });
+        if pending.is_empty() {
+            return Ok(());
+        }
+
+        let is_outside = |path: &Path| !self.loader.loads_everything_at(path);
+        let may_be_outside =
+            self.entry.changes.iter().any(|change| change.before.is_some() && is_outside(&change.path))
+                || pending.iter().any(|at| is_outside(searches[*at].current.path()));
+        if may_be_outside {
+            let whole_repository = self.loader.load_all(self.parent, &self.parent.top)?;
+            let pair = RevisionPair { earlier: &whole_repository, later, later_tree: Some(self.commit) };
+            pending = step_to_predecessors(searches, pending, &pair);
+        }
+
+        for at in pending {
+            searches[at].position = SearchPosition::Absent;
+        }
+        Ok(())
+    }
+}
+
+/// Moves each pending search to its predecessor in `pair.earlier`. Returns those without one.
+fn step_to_predecessors(searches: &mut [HistorySearch], pending: Vec<usize>, pair: &RevisionPair<'_>) -> Vec<usize> {
+    let mut wanted = Vec::new();
+    let mut movable = HashSet::new();
+    for search in pending.iter().map(|at| &searches[*at]) {
+        let placed = pair.later.counterpart_in_same_file(&search.current).unwrap_or(&search.current);
+        wanted.push(placed);
+        if search.follows_moves() {
+            movable.insert(placed.resource.id);
+        }
+    }
+    let found = pair.relatives(&wanted, |placed| movable.contains(&placed.resource.id));
+
+    let mut unmatched = Vec::new();
+    for (at, relatives) in pending.into_iter().zip(found) {
+        match relatives.predecessors.first() {
+            Some(old) => searches[at].step_back(old, pair.later),
+            None => unmatched.push(at),
+        }
+    }
+    unmatched
 }

@@ -1,4 +1,4 @@
-//! Finds the past of each Schema in a base, and in its git history.
+//! Finds the past of each Schema: its latest version in the base, and where needed the older ones in git history.
 
 use std::cell::LazyCell;
 
@@ -21,6 +21,12 @@ use crate::repository::tree::git;
 pub const SHALLOW_CLONE_ERROR: &str =
     "this shallow clone lacks the earlier versions; run git fetch --unshallow, or check out with depth 0";
 
+const SHALLOW_CLONE_NOTE: &str =
+    "this shallow clone cannot show whether a new subject existed before; check out with depth 0";
+
+const CLUSTER_NOTE: &str =
+    "the cluster has only the latest version of a subject; check a transitive level with --registry or --against-git";
+
 impl Base {
     /// The past of each Schema in `head`. One that the base lacks may be among the `departures`, or anywhere else in the
     /// base. `allows_empty` is `--allow-empty-base`.
@@ -36,22 +42,35 @@ impl Base {
             let why = format!("{}: {error}; check it with --registry", self.label);
             return Ok(wanted.iter().map(|_| SchemaPast::without_relatives(Past::Unknown(why.clone()))).collect());
         }
-        let mut found = RevisionPair { earlier: &self.tip, later: head, later_tree: None }.relatives(&wanted, |_| true);
-        for (placed, relatives) in wanted.iter().zip(&mut found).filter(|(_, found)| found.predecessors.is_empty()) {
-            relatives.predecessors = departures.predecessors_of(placed, self.loader.reading.environment());
+
+        let pair = RevisionPair { earlier: &self.tip, later: head, later_tree: None };
+        let mut found = pair.relatives(&wanted, |_| true);
+        for (placed, relatives) in wanted.iter().zip(&mut found) {
+            if relatives.predecessors.is_empty() {
+                relatives.predecessors = departures.predecessors_of(placed, self.loader.reading.environment());
+            }
         }
-        let missing: Vec<_> = (0..found.len()).filter(|at| found[*at].predecessors.is_empty()).collect();
-        if let Some((tree, top)) =
-            self.origin.tree_and_root().filter(|(_, top)| !missing.is_empty() && !self.loader.loads_everything_at(top))
-        {
-            let earlier = self.loader.load_all(tree, top)?;
-            let wanted: Vec<_> = missing.iter().map(|at| wanted[*at]).collect();
-            let pair = RevisionPair { earlier: &earlier, later: head, later_tree: Some(disk) };
-            missing.iter().zip(pair.relatives(&wanted, |_| true)).for_each(|(at, relatives)| found[*at] = relatives);
-        }
+        self.search_outside_scope(head, disk, &mut found)?;
+
         let absence = AbsenceCheck::new(self, allows_empty, departures.failure.as_deref());
-        let past = |(placed, relatives)| self.schema_past(placed, relatives, &absence);
-        Ok(wanted.into_iter().zip(found).map(past).collect())
+        Ok(wanted.iter().zip(found).map(|(placed, relatives)| self.schema_past(placed, relatives, &absence)).collect())
+    }
+
+    /// Searches the whole base for the Schemas without a predecessor, which may have moved into the checked paths.
+    fn search_outside_scope(&self, head: &Revision, disk: &Disk, found: &mut [Relatives]) -> Result<(), CommandError> {
+        let Some((tree, top)) = self.origin.tree_and_root() else { return Ok(()) };
+        let missing: Vec<_> = (0..found.len()).filter(|index| found[*index].predecessors.is_empty()).collect();
+        if missing.is_empty() || self.loader.loads_everything_at(top) {
+            return Ok(());
+        }
+
+        let earlier = self.loader.load_all(tree, top)?;
+        let wanted: Vec<_> = missing.iter().map(|index| &head.schemas[*index]).collect();
+        let pair = RevisionPair { earlier: &earlier, later: head, later_tree: Some(disk) };
+        for (index, relatives) in missing.into_iter().zip(pair.relatives(&wanted, |_| true)) {
+            found[index] = relatives;
+        }
+        Ok(())
     }
 
     /// Fills in `pasts` from this base for the Schemas that the main base lacks.
@@ -80,27 +99,27 @@ impl Base {
                 || other.resource.is_outside_project()
                 || placed.resource.is_outside_project()
         });
-        let versions = |all: &[PlacedSchema], is_named: bool| -> Vec<_> {
-            let label = |old: &PlacedSchema| {
-                if is_named {
-                    format!("{} of {}", old.resource.document.file_name(), self.label)
-                } else {
-                    self.label.clone()
-                }
-            };
-            all.iter().filter_map(|old| Version::declared_by(old, placed, &label(old))).collect()
-        };
-        let others = versions(&others, true);
+        let others =
+            others.iter().filter_map(|old| Version::declared_by(old, placed, &self.label_with_file(old))).collect();
+
         if let Some(past) = predecessors.first().and_then(past_of_outdated_text) {
             return SchemaPast { past, rivals: Vec::new(), predecessors, others };
         }
-        let mut latest = versions(&predecessors, predecessors.len() > 1);
-        let rivals = latest.split_off(latest.len().min(1));
-        let past = match latest.is_empty() {
-            true => absence.past_without_versions(placed, &predecessors),
-            false => Past::Versions(latest),
+
+        let mut versions = predecessors.iter().filter_map(|old| {
+            let label = if predecessors.len() > 1 { self.label_with_file(old) } else { self.label.clone() };
+            Version::declared_by(old, placed, &label)
+        });
+        let past = match versions.next() {
+            Some(latest) => Past::Versions(vec![latest]),
+            None => absence.past_without_versions(placed, &predecessors),
         };
+        let rivals = versions.collect();
         SchemaPast { past, rivals, predecessors, others }
+    }
+
+    fn label_with_file(&self, old: &PlacedSchema) -> String {
+        format!("{} of {}", old.resource.document.file_name(), self.label)
     }
 
     /// Adds versions from git history: all of them where `is_transitive`, and the last one of a Schema that the base lacks.
@@ -111,58 +130,68 @@ impl Base {
         pasts: &mut [SchemaPast],
         is_transitive: impl Fn(&PlacedSchema, &SchemaPast) -> bool,
     ) -> Result<Option<String>, CommandError> {
-        if matches!(self.origin, Origin::Cluster)
-            && head
-                .schemas
-                .iter()
-                .zip(&*pasts)
-                .any(|(placed, past)| !past.versions().is_empty() && is_transitive(placed, past))
-        {
-            return Ok(Some("the cluster has only the latest version of a subject; check a transitive level with --registry or --against-git".to_owned()));
+        if matches!(self.origin, Origin::Cluster) {
+            let mut schemas = head.schemas.iter().zip(&*pasts);
+            if schemas.any(|(placed, past)| !past.versions().is_empty() && is_transitive(placed, past)) {
+                return Ok(Some(CLUSTER_NOTE.to_owned()));
+            }
         }
-        let (Origin::Git(Branch { tip: commit, hash: Some(hash), .. }), None) = (&self.origin, &self.failure) else {
+        let Origin::Git(Branch { tip: commit, hash: Some(hash), .. }) = &self.origin else { return Ok(None) };
+        if self.failure.is_some() {
             return Ok(None);
-        };
+        }
+
         let is_shallow = LazyCell::new(|| git::is_shallow(&commit.top));
-        let (mut searches, mut owners) = (Vec::new(), Vec::new());
-        for (at, (placed, past)) in head.schemas.iter().zip(&*pasts).enumerate() {
+        let mut searches = Vec::new();
+        let mut schema_indexes = Vec::new();
+        for (index, (placed, past)) in head.schemas.iter().zip(&*pasts).enumerate() {
             let depth = if is_transitive(placed, past) { HistoryDepth::Subject } else { HistoryDepth::Latest };
-            let is_unknown = past.versions().is_empty();
-            let is_skipped =
-                is_unknown && placed.resource.source.role == Role::Incidental && !past.predecessors.is_empty();
+            if !needs_history(placed, past, depth) {
+                continue;
+            }
             // An invalid Schema is rejected whatever its history is. Parsing costs more than following a known one.
-            let is_worth_a_search =
-                || (!is_unknown && !*is_shallow) || Version::declared_by(placed, placed, "").is_some();
-            if (depth == HistoryDepth::Subject || is_unknown) && !is_skipped && is_worth_a_search() {
+            let is_cheap_to_follow = !past.versions().is_empty() && !*is_shallow;
+            if is_cheap_to_follow || Version::declared_by(placed, placed, "").is_some() {
                 searches.push(HistorySearch::new(placed, past.predecessors.first(), depth));
-                owners.push(at);
+                schema_indexes.push(index);
             }
         }
         if searches.is_empty() {
             return Ok(None);
         }
-        let is_known =
-            |at: &usize| !pasts[*at].predecessors.is_empty() || self.tip.inventory.has_failed(head.schemas[*at].path());
-        if *is_shallow && owners.iter().any(is_known) {
+
+        let is_in_base = |&index: &usize| {
+            !pasts[index].predecessors.is_empty() || self.tip.inventory.has_failed(head.schemas[index].path())
+        };
+        if *is_shallow && schema_indexes.iter().any(is_in_base) {
             return Err(CommandError::Git(SHALLOW_CLONE_ERROR.into()));
         }
-        let is_deployed_before = pasts.iter().any(|past| !past.predecessors.is_empty());
-        let loader = Loader { follows_renamed_deployers: is_deployed_before, ..self.loader.clone() };
+
+        let was_deployed = pasts.iter().any(|past| !past.predecessors.is_empty());
+        let loader = Loader { follows_renamed_deployers: was_deployed, ..self.loader.clone() };
         lineage::follow_git_history(&mut searches, commit.clone(), hash, &self.tip, &loader)?;
-        for (at, search) in owners.into_iter().zip(searches).filter(|(_, search)| !search.versions.is_empty()) {
-            pasts[at].past = Past::Versions(search.versions.into_iter().rev().collect());
+        for (index, search) in schema_indexes.into_iter().zip(searches) {
+            if !search.versions.is_empty() {
+                pasts[index].past = Past::Versions(search.versions.into_iter().rev().collect());
+            }
         }
-        Ok(is_shallow.then(|| {
-            "this shallow clone cannot show whether a new subject existed before; check out with depth 0".to_owned()
-        }))
+        if *is_shallow { Ok(Some(SHALLOW_CLONE_NOTE.to_owned())) } else { Ok(None) }
     }
 }
 
 /// The past that follows from a Schema of the cluster whose text may not be the latest version.
 fn past_of_outdated_text(old: &PlacedSchema) -> Option<Past> {
-    let doubt = deployed::why_text_may_be_outdated(&old.resource)?;
+    let why_unknown = deployed::why_text_may_be_outdated(&old.resource)?;
     let status = old.resource.schema()?.status.as_ref();
     // The operator has read the subject, and found no version.
     let is_new = status.is_some_and(|status| status.latest_version.is_none() && status.compatibility.is_some());
-    Some(if is_new { Past::Absent } else { Past::Unknown(doubt) })
+    Some(if is_new { Past::Absent } else { Past::Unknown(why_unknown) })
+}
+
+/// Whether git history has to be searched for more versions than the base has.
+fn needs_history(placed: &PlacedSchema, past: &SchemaPast, depth: HistoryDepth) -> bool {
+    if !past.versions().is_empty() {
+        return depth == HistoryDepth::Subject;
+    }
+    placed.resource.source.role != Role::Incidental || past.predecessors.is_empty()
 }
