@@ -1,8 +1,11 @@
 //! Decides whether a base that has no version of a Schema proves that the Schema is new.
+//!
+//! A new Schema has nothing to be incompatible with. So if the base may only seem to lack it, for example because a
+//! submodule was not fetched, its past is unknown instead.
 
 use std::cell::{OnceCell, RefCell};
 use std::collections::HashMap;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use super::base::Base;
 use super::checkout;
@@ -27,26 +30,35 @@ pub struct AbsenceCheck<'a> {
 
 impl<'a> AbsenceCheck<'a> {
     pub fn new(base: &'a Base, allows_empty: bool, unread_environment: Option<&'a str>) -> AbsenceCheck<'a> {
-        let (has_templates, ignored_files) = Default::default();
-        AbsenceCheck { base, allows_empty, unread_environment, has_templates, ignored_files }
+        AbsenceCheck {
+            base,
+            allows_empty,
+            unread_environment,
+            has_templates: OnceCell::new(),
+            ignored_files: RefCell::default(),
+        }
     }
 
     /// The past of a Schema whose predecessors, if it has any, declare no valid version.
     pub fn past_without_versions(&self, placed: &PlacedSchema, predecessors: &[PlacedSchema]) -> Past {
-        let doubt = self
+        let why_unknown = self
             .unread_part()
             .or_else(|| self.omitted_path(placed))
             .or_else(|| self.rendered_file(placed, predecessors))
             .or_else(|| self.missing_text(predecessors));
-        doubt.map_or(Past::Absent, Past::Unknown)
+        why_unknown.map_or(Past::Absent, Past::Unknown)
     }
 
+    /// Explains that a part of the base could not be rendered, if so.
     fn unread_part(&self) -> Option<String> {
+        if self.allows_empty {
+            return None;
+        }
         let gap = self.base.tip.inventory.gaps.first().map(String::as_str).or(self.unread_environment)?;
         Some(format!("{}: {gap}; check it with --registry, or add --allow-empty-base if it is new", self.base.label))
-            .filter(|_| !self.allows_empty)
     }
 
+    /// Explains that the Schema's file is behind a submodule or a link that the base commit cannot follow, if so.
     fn omitted_path(&self, placed: &PlacedSchema) -> Option<String> {
         let Base { label, tip, origin: Origin::Git(_), .. } = self.base else { return None };
         placed.path().ancestors().find_map(|ancestor| {
@@ -65,40 +77,44 @@ impl<'a> AbsenceCheck<'a> {
         })
     }
 
-    /// A file that is not in git may be the output of a tool whose input is.
+    /// Explains that the Schema's file is not in git and may be rendered from files that are, if so.
     fn rendered_file(&self, placed: &PlacedSchema, predecessors: &[PlacedSchema]) -> Option<String> {
-        let Base { label, origin: Origin::Git(Branch { tip, hash: Some(hash), .. }), loader, .. } = self.base else {
-            return None;
-        };
+        let Base { label, origin, loader, .. } = self.base;
+        let Origin::Git(Branch { tip, hash: Some(hash), .. }) = origin else { return None };
         if self.allows_empty || !matches!(loader.reading, Reading::Files) || !is_uncommitted(self.base, placed) {
             return None;
         }
-        let is_ignored = || {
-            let mut known = self.ignored_files.borrow_mut();
-            *known.entry(placed.path().to_owned()).or_insert_with(|| git::is_ignored(placed.path()))
-        };
-        let has_templates = || *self.has_templates.get_or_init(|| checkout::has_templates(tip, hash));
-        (!predecessors.is_empty() || has_templates() || is_ignored()).then(|| {
-            format!(
-                "this file is not in git, so {label} has no version of it; if it is rendered, render the base too and use --against; if it is new, run git add"
-            )
-        })
+
+        let may_be_rendered = !predecessors.is_empty()
+            || *self.has_templates.get_or_init(|| checkout::has_templates(tip, hash))
+            || self.is_ignored(placed.path());
+        if !may_be_rendered {
+            return None;
+        }
+        Some(format!(
+            "this file is not in git, so {label} has no version of it; if it is rendered, render the base too and use --against; if it is new, run git add"
+        ))
     }
 
-    /// Helm renders a file that does not exist as an empty text.
+    fn is_ignored(&self, file: &Path) -> bool {
+        *self.ignored_files.borrow_mut().entry(file.to_owned()).or_insert_with(|| git::is_ignored(file))
+    }
+
+    /// Explains that a predecessor was rendered with an empty text, if so. Helm does that for a missing file.
     fn missing_text(&self, predecessors: &[PlacedSchema]) -> Option<String> {
-        let has_no_text =
-            |placed: &PlacedSchema| placed.snapshot().is_some_and(|snapshot| snapshot.stored.text.trim().is_empty());
         let is_rendered = matches!(self.base.loader.reading, Reading::Environment(..));
-        (is_rendered && predecessors.iter().any(has_no_text)).then(|| {
-            format!(
-                "its text is empty in {}, so it may come from a file that is not in git; commit that file, or use --registry",
-                self.base.label
-            )
-        })
+        let mut snapshots = predecessors.iter().filter_map(PlacedSchema::snapshot);
+        if !is_rendered || !snapshots.any(|snapshot| snapshot.stored.text.trim().is_empty()) {
+            return None;
+        }
+        Some(format!(
+            "its text is empty in {}, so it may come from a file that is not in git; commit that file, or use --registry",
+            self.base.label
+        ))
     }
 }
 
+/// Whether a Schema's manifest is neither in the base commit nor in git's index.
 pub fn is_uncommitted(base: &Base, placed: &PlacedSchema) -> bool {
     let Origin::Git(Branch { tip: commit, index, .. }) = &base.origin else { return false };
     placed.resource.source.role == Role::Manifest

@@ -1,4 +1,7 @@
-//! The revision that a change is compared with.
+//! Loads the base: the revision that a change is compared with.
+//!
+//! With `--against-git main`, the *tip* is the latest commit of `main`. If `main` has moved on since the change
+//! branched off, the *fork* is their merge base.
 
 use std::collections::BTreeSet;
 
@@ -43,35 +46,51 @@ impl Base {
         Ok(Base::new(origin, loader, tip, fork))
     }
 
-    /// Takes an environment's renderings. If that of the tip failed, it deployed nothing, so the last earlier state that
-    /// has the environment and renders stands in.
+    /// Builds a base from an environment's renderings. A tip that fails to render deployed nothing, so the last earlier
+    /// commit in which the environment renders takes its place.
     pub fn of_environment(
         origin: Origin,
         loader: Loader,
         (tip, fork): (Rendering, Option<Rendering>),
         head: &Inventory,
     ) -> Result<Base, CommandError> {
-        if let (Origin::Git(branch), Reading::Environment(environment, _), Rendering::Failed(error)) =
-            (&origin, &loader.reading, &tip)
+        if let Some(error) = tip.failure()
+            && let Some(base) = Base::of_last_renderable_commit(&origin, &loader, head)?
         {
-            let deployer = environment.deployer.iter().map(|deployer| &deployer.file);
-            let folders = head.files.keys().chain(&environment.values).chain(deployer).map(|file| paths::parent(file));
-            let folders: BTreeSet<_> = folders.chain([environment.root()]).collect();
-            for earlier in branch.earlier_states(&Vec::from_iter(folders)) {
-                if let state @ Rendering::Complete(_) = loader.read(&earlier.tip)? {
-                    let base = Base::new(Origin::Git(earlier), loader.clone(), state, None);
-                    let note = format!("{}: {error}; compared with {} instead", origin.label(), base.label);
-                    return Ok(Base { note: Some(note), ..base });
-                }
-            }
+            let note = format!("{}: {error}; compared with {} instead", origin.label(), base.label);
+            return Ok(Base { note: Some(note), ..base });
         }
         Ok(Base::new(origin, loader, tip, fork))
     }
 
+    fn of_last_renderable_commit(
+        origin: &Origin,
+        loader: &Loader,
+        head: &Inventory,
+    ) -> Result<Option<Base>, CommandError> {
+        let Origin::Git(branch) = origin else { return Ok(None) };
+        let Some(environment) = loader.reading.environment() else { return Ok(None) };
+
+        let deployer_file = environment.deployer.as_ref().map(|deployer| &deployer.file);
+        let files = head.files.keys().chain(&environment.values).chain(deployer_file);
+        let mut folders: BTreeSet<_> = files.map(|file| paths::parent(file)).collect();
+        folders.insert(environment.root());
+
+        for earlier in branch.earlier_states(&Vec::from_iter(folders)) {
+            let rendering = loader.read(&earlier.tip)?;
+            if matches!(rendering, Rendering::Complete(_)) {
+                return Ok(Some(Base::new(Origin::Git(earlier), loader.clone(), rendering, None)));
+            }
+        }
+        Ok(None)
+    }
+
     fn new(origin: Origin, loader: Loader, tip: Rendering, fork: Option<Rendering>) -> Base {
         let failure = tip.failure().map(ToString::to_string);
-        let fork = fork.filter(|fork| fork.failure().is_none() && failure.is_none());
-        let fork = fork.map(|fork| loader.revision_of(fork).inventory);
+        let fork = match fork {
+            Some(fork) if fork.failure().is_none() && failure.is_none() => Some(loader.revision_of(fork).inventory),
+            _ => None,
+        };
         Base { label: origin.label(), tip: loader.revision_of(tip), failure, fork, note: None, loader, origin }
     }
 
@@ -103,6 +122,9 @@ impl Base {
 
     /// The files as they were before the change. A cluster has none.
     pub fn inventory_before_change(&self) -> Option<&Inventory> {
-        (!matches!(self.origin, Origin::Cluster)).then(|| self.fork.as_ref().unwrap_or(&self.tip.inventory))
+        if matches!(self.origin, Origin::Cluster) {
+            return None;
+        }
+        Some(self.fork.as_ref().unwrap_or(&self.tip.inventory))
     }
 }

@@ -13,20 +13,21 @@ use crate::repository::tree::{MAX_MIB, Omission, Tree, git};
 /// The paths in git's index.
 pub struct GitIndex {
     files: HashSet<PathBuf>,
+    /// The path and the commit of each submodule.
     submodules: Vec<(PathBuf, String)>,
 }
 
 impl GitIndex {
-    /// Also true below a link or a submodule.
+    /// Whether git tracks a path, or a link or submodule above it.
     pub fn tracks(&self, path: &Path) -> bool {
         path.ancestors().any(|ancestor| self.files.contains(ancestor))
     }
 
     pub fn read(top: &Path) -> Result<GitIndex, CommandError> {
         let mut index = GitIndex { files: HashSet::new(), submodules: Vec::new() };
-        for (entry, name) in
-            git::run(top, &["ls-files", "--stage", "-z"])?.split('\0').filter_map(|line| line.split_once('\t'))
-        {
+        // Each line is `<mode> <id> <stage>\t<name>`.
+        let output = git::run(top, &["ls-files", "--stage", "-z"])?;
+        for (entry, name) in output.split('\0').filter_map(|line| line.split_once('\t')) {
             index.files.insert(top.join(name));
             if let [SUBMODULE_MODE, id, _] = entry.split(' ').collect::<Vec<_>>()[..] {
                 index.submodules.push((top.join(name), id.to_owned()));
@@ -35,7 +36,7 @@ impl GitIndex {
         Ok(index)
     }
 
-    /// A submodule that is not checked out is an empty directory. That is only harmless while its commit stays the same.
+    /// Records the submodules that are not checked out, and so look empty. Fails if one of them has changed its commit.
     pub fn report_missing_submodules(
         &self,
         base: &Commit,
@@ -59,21 +60,19 @@ impl GitIndex {
 /// Whether a commit has sources of resources that only another tool can read, or kustomize settings that change subjects.
 pub fn has_templates(commit: &Commit, hash: &str) -> bool {
     let pattern = format!("{API_GROUP_PREFIX}|^name(Prefix|Suffix):|spec[./]subject");
-    let found = git::run(&commit.top, &["grep", "-z", "-l", "-I", "-E", &pattern, hash]);
-    let is_template = |path: PathBuf| {
-        let text = commit.text(&path, MAX_MIB).and_then(Result::ok).unwrap_or_default();
-        let is_resource = document::parse("", &text).is_ok_and(|all| all.iter().any(|document| document.is_ours()))
-            && !text.contains("{{")
-            && !text.contains("${");
-        let is_setting =
-            ["namePrefix:", "nameSuffix:", "spec/subject", "spec.subject"].iter().any(|setting| text.contains(setting));
-        path.extension().is_none_or(|extension| extension != "md")
-            && !is_resource
-            && (is_setting || text.contains("Schema"))
-    };
-    found
-        .iter()
-        .flat_map(|output| output.split('\0'))
-        .filter_map(|line| Some(commit.top.join(line.split_once(':')?.1)))
-        .any(is_template)
+    // Git grep also fails if nothing matches.
+    let Ok(output) = git::run(&commit.top, &["grep", "-z", "-l", "-I", "-E", &pattern, hash]) else { return false };
+    let mut matches = output.split('\0').filter_map(|line| line.split_once(':'));
+    matches.any(|(_hash, name)| is_template(commit, &commit.top.join(name)))
+}
+
+fn is_template(commit: &Commit, file: &Path) -> bool {
+    let Some(Ok(text)) = commit.text(file, MAX_MIB) else { return false };
+    let is_documentation = file.extension().is_some_and(|extension| extension == "md");
+    let has_our_resources = document::parse("", &text).is_ok_and(|all| all.iter().any(|document| document.is_ours()));
+    let is_plain_manifest = has_our_resources && !text.contains("{{") && !text.contains("${");
+    if is_documentation || is_plain_manifest {
+        return false;
+    }
+    ["Schema", "namePrefix:", "nameSuffix:", "spec/subject", "spec.subject"].iter().any(|word| text.contains(word))
 }

@@ -54,12 +54,12 @@ impl Loader {
         })
     }
 
-    /// A commit of the history. If it cannot be rendered, it deployed nothing.
+    /// Loads a commit of the history. One that cannot be rendered counts as having deployed nothing.
     pub fn load(&self, tree: &dyn Tree) -> Result<Revision, CommandError> {
         Ok(self.revision_of(self.read(tree)?))
     }
 
-    /// Only a complete rendering has resources of its own.
+    /// Builds a revision from a rendering. Only a complete one contributes resources.
     pub fn revision_of(&self, rendering: Rendering) -> Revision {
         self.revision_of_inventory(match rendering {
             Rendering::Complete(inventory) => inventory,
@@ -67,13 +67,14 @@ impl Loader {
         })
     }
 
-    /// All the files below `top`, whatever the scope is, and without rendering.
+    /// Loads all the files below `top`, whatever the scope is, and without rendering.
     pub fn load_all(&self, tree: &dyn Tree, top: &Path) -> Result<Revision, CommandError> {
         let scope = Scope { paths: vec![top.to_owned()], ..self.scope.clone() };
         let inventory = Inventory::load(tree, &mut self.reader.borrow_mut(), &scope)?;
         Ok(self.revision_of_inventory(inventory))
     }
 
+    /// Builds a revision from an inventory, completed with the resources of `context` and of the cluster.
     pub fn revision_of_inventory(&self, mut inventory: Inventory) -> Revision {
         let is_missing = |other: &&Rc<Resource>| {
             !inventory.resources.iter().any(|own| own.kind == other.kind && own.key == other.key)

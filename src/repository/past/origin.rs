@@ -27,6 +27,7 @@ pub enum Origin {
 /// The value of `--against`.
 #[derive(Clone)]
 pub struct Directory {
+    /// The path as the user wrote it.
     named: PathBuf,
     path: PathBuf,
     /// The directory of the working tree that it is a copy of. None for rendered manifests.
@@ -56,7 +57,8 @@ impl Origin {
         let has_templates = head.files.values().any(|file| matches!(file.state, FileState::Incomplete(_)));
         if !path.exists() && !is_standard_input(named) {
             return Err(CommandError::for_file(named, "no such file or directory"));
-        } else if !path.is_dir() && has_only_plain_files && !has_templates {
+        }
+        if !path.is_dir() && has_only_plain_files && !has_templates {
             return Err(CommandError::Usage(
                 "plain files are matched by name, so --against needs a directory; use compare for two files".into(),
             ));
@@ -74,11 +76,13 @@ impl Origin {
         }
         let top = git::repository_root(checked.first().map_or(paths::current_directory(), |path| path))?;
         let hash = git::resolve_revision(&top, revision)?;
+
         // A shallow clone may lack the merge base. Then every difference from the revision counts as a change.
         let merge_base = |hash: &String| git::run(&top, &["merge-base", "HEAD", hash]).ok().filter(|fork| fork != hash);
         let fork_hash = hash.as_ref().and_then(merge_base);
         let fork = fork_hash.as_ref().map(|fork| Commit::open(&top, Some(fork))).transpose()?;
         let start = fork_hash.or(hash.clone());
+
         let tip = Commit::open(&top, hash.as_deref())?;
         let index = Rc::new(GitIndex::read(&top)?);
         Ok(Origin::Git(Branch { name: revision.to_owned(), tip, hash, fork, start, index }))
@@ -122,25 +126,31 @@ impl Origin {
 }
 
 impl Branch {
-    /// The commits before the latest changes of these paths, newest first.
+    /// Returns the parent of each recent commit that changed these paths, newest first. Skips what git cannot read.
     pub fn earlier_states(&self, changed: &[&Path]) -> impl Iterator<Item = Branch> {
         let top = &self.tip.top;
         let limit = format!("--max-count={MAX_EARLIER_STATES}");
         let mut arguments = vec!["--literal-pathspecs", "rev-list", "--first-parent", &limit];
-        arguments.extend(self.hash.as_deref().into_iter().chain(["--"]));
+        arguments.extend(self.hash.as_deref());
+        arguments.push("--");
         arguments.extend(changed.iter().filter(|path| path.starts_with(top)).filter_map(|path| path.to_str()));
+
         let commits: Vec<_> = git::run(top, &arguments).unwrap_or_default().lines().map(str::to_owned).collect();
-        commits.into_iter().filter_map(move |commit| {
-            let hash = git::resolve_revision(top, &format!("{commit}^")).ok()??;
-            let tip = Commit::open(top, Some(&hash)).ok()?;
-            Some(Branch {
-                name: format!("commit {hash:.8}"),
-                tip,
-                start: Some(hash.clone()),
-                hash: Some(hash),
-                fork: None,
-                index: self.index.clone(),
-            })
+        commits.into_iter().filter_map(move |commit| self.state_before(&commit))
+    }
+
+    /// Opens the parent of a commit. None if it has none, or if this clone lacks it.
+    fn state_before(&self, commit: &str) -> Option<Branch> {
+        let top = &self.tip.top;
+        let Ok(Some(hash)) = git::resolve_revision(top, &format!("{commit}^")) else { return None };
+        let tip = Commit::open(top, Some(&hash)).ok()?;
+        Some(Branch {
+            name: format!("commit {hash:.8}"),
+            tip,
+            start: Some(hash.clone()),
+            hash: Some(hash),
+            fork: None,
+            index: self.index.clone(),
         })
     }
 }
@@ -154,12 +164,14 @@ impl Directory {
 
     /// Fails if it holds nothing at all, as after a failed render. One that only lacks Schemas is not empty.
     pub fn require_content(&self, inventory: &Inventory) -> Result<(), CommandError> {
-        let is_empty = match self.path.is_dir() {
-            _ if !inventory.resources.is_empty() => false,
-            true => {
-                Disk::default().list(&self.path)?.keys().all(|file| file.metadata().is_ok_and(|file| file.len() == 0))
-            }
-            false => inventory.state_of_file(&self.path) != Some(&FileState::Unrelated(OTHER_KINDS.into())),
+        if !inventory.resources.is_empty() {
+            return Ok(());
+        }
+        let is_empty = if self.path.is_dir() {
+            let listing = Disk::default().list(&self.path)?;
+            listing.keys().all(|file| file.metadata().is_ok_and(|metadata| metadata.len() == 0))
+        } else {
+            inventory.state_of_file(&self.path) != Some(&FileState::Unrelated(OTHER_KINDS.into()))
         };
         let why =
             "the base is empty, so every Schema would pass as new; check how it was made, or add --allow-empty-base";
@@ -172,25 +184,35 @@ fn directory_copied_from(copy: &Path, head: &Inventory, named: &[PathBuf]) -> Op
     if !copy.is_dir() || named.iter().any(|path| is_standard_input(path)) {
         return None;
     }
+    let current_directory = paths::current_directory();
     let roots = head.projects.active.iter().flat_map(|project| &project.include).chain(named).map(PathBuf::as_path);
-    let candidates: Vec<_> =
-        [paths::current_directory()].into_iter().chain(roots).filter(|path| path.is_dir()).collect();
-    let is_read =
-        |state: &FileState| matches!(state, FileState::Used | FileState::Covered(_) | FileState::Incomplete(_));
-    let is_kustomization = |path: &Path| kustomization::FILE_NAMES.contains(&paths::file_name(path));
-    let used: Vec<_> = head
-        .files
-        .iter()
-        .filter(|(path, file)| is_read(&file.state) || is_kustomization(path))
-        .map(|(path, _)| path)
-        .collect();
+    let candidates: Vec<_> = [current_directory].into_iter().chain(roots).filter(|path| path.is_dir()).collect();
+
+    let files = relevant_files(head);
     let is_copied =
         |original: &Path, path: &Path| path.strip_prefix(original).is_ok_and(|rest| copy.join(rest).exists());
-    let common = |original: &&Path| used.iter().filter(|path| is_copied(original, path)).count();
-    let best = paths::highest_scoring(candidates, common)
-        .first()
-        .copied()
-        .filter(|original| used.iter().any(|path| is_copied(original, path)));
-    let has_paths = named.iter().any(|path| is_copied(paths::current_directory(), path));
-    best.or(has_paths.then(paths::current_directory)).map(Path::to_owned)
+    let copied_count = |original: &&Path| files.iter().filter(|file| is_copied(original, file)).count();
+    if let Some(best) = paths::highest_scoring(candidates, copied_count).first()
+        && files.iter().any(|file| is_copied(best, file))
+    {
+        return Some(best.to_path_buf());
+    }
+
+    // All the files may be new, in directories that the copy already has.
+    if named.iter().any(|path| is_copied(current_directory, path)) {
+        return Some(current_directory.to_owned());
+    }
+    None
+}
+
+/// Lists the files that were read for resources or schemas, and the kustomizations.
+fn relevant_files(inventory: &Inventory) -> Vec<&Path> {
+    let mut relevant = Vec::new();
+    for (path, file) in &inventory.files {
+        let is_read = matches!(file.state, FileState::Used | FileState::Covered(_) | FileState::Incomplete(_));
+        if is_read || kustomization::FILE_NAMES.contains(&paths::file_name(path)) {
+            relevant.push(path.as_path());
+        }
+    }
+    relevant
 }
