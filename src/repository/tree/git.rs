@@ -21,23 +21,25 @@ fn git_error(error: io::Error) -> CommandError {
     CommandError::Git(format!("{error}; check that git is installed"))
 }
 
+/// Runs git in a directory, and returns its output. The error has the first line of git's message.
 pub fn run(directory: &Path, arguments: &[&str]) -> Result<String, CommandError> {
     let output = git_command(directory).args(arguments).output().map_err(git_error)?;
     if !output.status.success() {
-        return Err(CommandError::Git(
-            String::from_utf8_lossy(&output.stderr).lines().next().unwrap_or("failed").to_owned(),
-        ));
+        let message = String::from_utf8_lossy(&output.stderr);
+        return Err(CommandError::Git(message.lines().next().unwrap_or("failed").to_owned()));
     }
     Ok(String::from_utf8_lossy(&output.stdout).trim_end_matches('\n').to_owned())
 }
 
 /// The top directory of the repository that holds a path. A submodule of the current repository counts as part of it.
 pub fn repository_root(path: &Path) -> Result<PathBuf, CommandError> {
-    let of = |directory: &Path| run(directory, &["rev-parse", "--show-toplevel"]).map(PathBuf::from);
-    let top = of(path.ancestors().find(|directory| directory.is_dir()).unwrap_or(path))?;
-    let outer = run(&top, &["rev-parse", "--show-superproject-working-tree"]).unwrap_or_default();
-    let is_entered = paths::current_directory().starts_with(&top);
-    if outer.is_empty() || is_entered { Ok(top) } else { self::repository_root(Path::new(&outer)) }
+    let directory = path.ancestors().find(|directory| directory.is_dir()).unwrap_or(path);
+    let top = PathBuf::from(run(directory, &["rev-parse", "--show-toplevel"])?);
+    let superproject = run(&top, &["rev-parse", "--show-superproject-working-tree"]).unwrap_or_default();
+    if superproject.is_empty() || paths::current_directory().starts_with(&top) {
+        return Ok(top);
+    }
+    repository_root(Path::new(&superproject))
 }
 
 /// The hash of a revision. None for HEAD before the first commit.
@@ -52,12 +54,21 @@ pub fn resolve_revision(top: &Path, revision: &str) -> Result<Option<String>, Co
     }
 }
 
-/// A three-way merge of our text, the common ancestor and theirs. None if there is a conflict.
-pub fn merge_text(texts: [&str; 3]) -> Option<String> {
-    let (directory, names) = (tempfile::tempdir().ok()?, ["ours", "common", "theirs"]);
-    names.iter().zip(texts).try_for_each(|(name, text)| std::fs::write(directory.path().join(name), text)).ok()?;
-    let output = git_command(directory.path()).args(["merge-file", "--stdout"]).args(names).output().ok()?;
-    String::from_utf8(output.stdout).ok().filter(|_| output.status.success())
+/// Merges two edits of the text `common`. None if they conflict, or if git cannot be run.
+pub fn merge_text(ours: &str, common: &str, theirs: &str) -> Option<String> {
+    let directory = tempfile::tempdir().ok()?;
+    let mut command = git_command(directory.path());
+    command.args(["merge-file", "--stdout"]);
+    for (name, text) in [("ours", ours), ("common", common), ("theirs", theirs)] {
+        std::fs::write(directory.path().join(name), text).ok()?;
+        command.arg(name);
+    }
+
+    let output = command.output().ok()?;
+    if !output.status.success() {
+        return None;
+    }
+    String::from_utf8(output.stdout).ok()
 }
 
 /// The paths that differ between the working tree and a commit. `hash` is None before the first commit.
@@ -92,7 +103,8 @@ impl GitProcess {
         let mut command = git_command(directory);
         let mut child =
             command.args(arguments).stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::null()).spawn()?;
-        let (input, output) = child.stdin.take().zip(child.stdout.take()).ok_or(io::ErrorKind::BrokenPipe)?;
+        let input = child.stdin.take().ok_or(io::ErrorKind::BrokenPipe)?;
+        let output = child.stdout.take().ok_or(io::ErrorKind::BrokenPipe)?;
         Ok((GitProcess(child), input, BufReader::new(output)))
     }
 }
@@ -136,6 +148,8 @@ impl BlobReader {
         if !self.requested.iter().any(|requested| **requested == *id) {
             self.send_requests(vec![id.into()])?;
         }
+
+        // Git answers in order, so discard the blobs that were requested before this one.
         while self.requested.pop_front().is_some_and(|next| *next != *id) {
             self.read_next_object(0)?;
         }
@@ -150,6 +164,7 @@ impl BlobReader {
 
     /// The next answer. None if git does not have the object.
     fn read_next_object(&mut self, limit: u64) -> io::Result<Option<Vec<u8>>> {
+        // The header is `<id> <type> <size>`, or `<id> missing`.
         let mut header = String::new();
         self.output.read_line(&mut header)?;
         let Some(size) = header.split_whitespace().nth(2).and_then(|size| size.parse::<u64>().ok()) else {
@@ -157,6 +172,8 @@ impl BlobReader {
         };
         let mut bytes = vec![0; size.min(limit) as usize];
         self.output.read_exact(&mut bytes)?;
+
+        // Skip the rest of the object, and the newline after it.
         io::copy(&mut (&mut self.output).take(size.saturating_sub(limit) + 1), &mut io::sink())?;
         Ok(Some(bytes))
     }
@@ -195,29 +212,39 @@ impl Log {
 
     /// The next older commit. None after the root commit.
     pub fn next_commit(&mut self) -> Result<Option<LogEntry>, CommandError> {
-        let text = |field: io::Result<Vec<u8>>| {
-            field.map(|bytes| String::from_utf8_lossy(&bytes).into_owned()).map_err(git_error)
-        };
-        let Some(header) = self.fields.next().map(text).transpose()? else {
-            let is_complete = self.process.0.wait().map_err(git_error)?.success();
-            return is_complete
-                .then_some(None)
-                .ok_or_else(|| CommandError::Git("cannot read the history; run git fsck".into()));
-        };
-        let (hash, description) = header.trim_start_matches(['\n', '\u{1}']).split_once(' ').unwrap_or_default();
-        let is_change =
-            |field: &io::Result<Vec<u8>>| field.as_ref().is_ok_and(|bytes| bytes.trim_ascii_start().starts_with(b":"));
-        let mut changes = Vec::new();
-        while let Some((status, name)) =
-            self.fields.next_if(is_change).and_then(|status| Some((status, self.fields.next()?)))
-        {
-            if let [mode, _, id, _, letter] =
-                text(status)?.trim_start_matches(['\n', ':']).split(' ').collect::<Vec<_>>()[..]
-            {
-                let before = (letter != "A").then(|| (mode.to_owned(), id.to_owned()));
-                changes.push(ChangedPath { path: self.top.join(text(name)?), before, is_deleted: letter == "D" });
+        let Some(header) = self.fields.next() else {
+            let status = self.process.0.wait().map_err(git_error)?;
+            if !status.success() {
+                return Err(CommandError::Git("cannot read the history; run git fsck".into()));
             }
-        }
+            return Ok(None);
+        };
+        let header = field_text(header)?;
+        let (hash, description) = header.trim_start_matches(['\n', '\u{1}']).split_once(' ').unwrap_or_default();
+        let changes = self.read_changes()?;
         Ok(Some(LogEntry { commit: hash.chars().take(8).collect(), description: description.to_owned(), changes }))
     }
+
+    /// Reads a commit's changes. Each is `:<old mode> <new mode> <old id> <new id> <letter>` and a path.
+    fn read_changes(&mut self) -> Result<Vec<ChangedPath>, CommandError> {
+        let mut changes = Vec::new();
+        while let Some(status) = self.fields.next_if(starts_a_change) {
+            let Some(name) = self.fields.next() else { break };
+            let status = field_text(status)?;
+            let parts: Vec<_> = status.trim_start_matches(['\n', ':']).split(' ').collect();
+            let [old_mode, _, old_id, _, letter] = parts[..] else { continue };
+            let before = if letter == "A" { None } else { Some((old_mode.to_owned(), old_id.to_owned())) };
+            changes.push(ChangedPath { path: self.top.join(field_text(name)?), before, is_deleted: letter == "D" });
+        }
+        Ok(changes)
+    }
+}
+
+fn starts_a_change(field: &io::Result<Vec<u8>>) -> bool {
+    field.as_ref().is_ok_and(|bytes| bytes.trim_ascii_start().starts_with(b":"))
+}
+
+fn field_text(field: io::Result<Vec<u8>>) -> Result<String, CommandError> {
+    let bytes = field.map_err(git_error)?;
+    Ok(String::from_utf8_lossy(&bytes).into_owned())
 }
