@@ -19,11 +19,16 @@ impl Changes {
     pub fn of_paths(changed: Vec<PathBuf>, trees: [&dyn Tree; 2]) -> Result<Changes, InputError> {
         let mut files = BTreeSet::new();
         for path in changed {
-            files.extend(if path.is_dir() { differing_files(&path, trees, &mut |_, _| None)? } else { vec![path] });
+            if path.is_dir() {
+                files.extend(differing_files(&path, trees, &mut |_, _| None)?);
+            } else {
+                files.insert(path);
+            }
         }
         Ok(Changes { files })
     }
 
+    /// Compares the files below a directory. `trees` are the working tree and the earlier revision.
     pub fn by_content(
         directory: &Path,
         trees: [&dyn Tree; 2],
@@ -36,6 +41,7 @@ impl Changes {
         self.files.iter()
     }
 
+    /// Like [`has`](Self::has), without following links.
     pub fn lists(&self, path: &Path) -> bool {
         self.files.contains(path)
     }
@@ -47,7 +53,11 @@ impl Changes {
 
     /// The changed file that a path leads to.
     pub fn changed_file_at(&self, path: &Path) -> Option<PathBuf> {
-        self.files.get(path).or_else(|| self.files.get(&dunce::canonicalize(path).ok()?)).cloned()
+        if let Some(file) = self.files.get(path) {
+            return Some(file.clone());
+        }
+        let real = dunce::canonicalize(path).ok()?;
+        self.files.get(&real).cloned()
     }
 
     /// The changed files at or below a path.
@@ -56,27 +66,40 @@ impl Changes {
     }
 }
 
-/// Line endings do not count. A file that cannot be read may differ.
+/// Lists the edited, added and deleted files below a directory.
 fn differing_files(
     directory: &Path,
-    trees: [&dyn Tree; 2],
+    [current_tree, earlier_tree]: [&dyn Tree; 2],
     shortcut: &mut Shortcut<'_>,
 ) -> Result<Vec<PathBuf>, InputError> {
-    let (current, mut earlier) = (trees[0].list(directory)?, trees[1].list(directory)?);
-    let content = |side: usize, entry: &Entry| {
-        let bytes = trees[side].read(entry, MAX_MIB << 20).ok()?;
-        Some(bytes.into_iter().filter(|byte| *byte != b'\r').collect::<Vec<_>>())
-    };
+    let current = current_tree.list(directory)?;
+    let mut earlier = earlier_tree.list(directory)?;
     earlier.retain(|_, entry| entry.omission.is_none());
+
     let mut differing = Vec::new();
     for (path, entry) in current.into_iter().filter(|(_, entry)| entry.omission.is_none()) {
-        let differs = |old: Entry| {
-            shortcut(&path, [&entry, &old])
-                .unwrap_or_else(|| content(0, &entry).is_none_or(|own| Some(own) != content(1, &old)))
+        let Some(old) = earlier.remove(&path) else {
+            differing.push(path);
+            continue;
         };
-        if earlier.remove(&path).is_none_or(differs) {
+        let differs = match shortcut(&path, [&entry, &old]) {
+            Some(differs) => differs,
+            None => contents_differ(current_tree, &entry, earlier_tree, &old),
+        };
+        if differs {
             differing.push(path);
         }
     }
-    Ok(differing.into_iter().chain(earlier.into_keys()).collect())
+    // The remaining files were deleted.
+    differing.extend(earlier.into_keys());
+    Ok(differing)
+}
+
+/// Compares two files, ignoring line endings. A file that cannot be read counts as different.
+fn contents_differ(current_tree: &dyn Tree, current: &Entry, earlier_tree: &dyn Tree, earlier: &Entry) -> bool {
+    let Ok(mut current) = current_tree.read(current, MAX_MIB << 20) else { return true };
+    let Ok(mut earlier) = earlier_tree.read(earlier, MAX_MIB << 20) else { return true };
+    current.retain(|byte| *byte != b'\r');
+    earlier.retain(|byte| *byte != b'\r');
+    current != earlier
 }

@@ -18,6 +18,7 @@ pub const SUBMODULE_MODE: &str = "160000";
 /// The limit on symbolic links in one path, as on Linux.
 const MAX_LINKS: usize = 40;
 
+/// An entry of git's tree. A file or link has the id of its blob.
 #[derive(Clone)]
 enum Node {
     File(Rc<str>),
@@ -39,16 +40,18 @@ pub struct Commit {
 impl Commit {
     /// Opens a commit. Without a hash, the result has no files.
     pub fn open(top: &Path, hash: Option<&str>) -> Result<Commit, CommandError> {
-        let (nodes, submodules, readers) = Default::default();
-        let mut commit = Commit { top: top.to_owned(), nodes, submodules, readers };
-        hash.map_or(Ok(()), |hash| commit.add_repository(top, hash))?;
+        let mut commit =
+            Commit { top: top.to_owned(), nodes: BTreeMap::new(), submodules: BTreeMap::new(), readers: Rc::default() };
+        if let Some(hash) = hash {
+            commit.add_repository(top, hash)?;
+        }
         Ok(commit)
     }
 
     fn add_repository(&mut self, top: &Path, hash: &str) -> Result<(), CommandError> {
-        for (entry, name) in
-            git::run(top, &["ls-tree", "-r", "-z", hash])?.split('\0').filter_map(|line| line.split_once('\t'))
-        {
+        // Each line is `<mode> <type> <id>\t<name>`.
+        let output = git::run(top, &["ls-tree", "-r", "-z", hash])?;
+        for (entry, name) in output.split('\0').filter_map(|line| line.split_once('\t')) {
             if let [mode, _, id] = entry.split(' ').collect::<Vec<_>>()[..] {
                 self.add_entry(top.join(name), mode, id);
             }
@@ -104,11 +107,11 @@ impl Commit {
         if path.starts_with(&self.top) {
             return Some(path.to_owned());
         }
-        let entered = |ancestor: &Path| {
+        let resolve_through = |ancestor: &Path| {
             let real = dunce::canonicalize(ancestor).ok().filter(|real| real.starts_with(&self.top))?;
             Some(paths::normalize(&real.join(path.strip_prefix(ancestor).ok()?)))
         };
-        path.ancestors().filter_map(entered).last()
+        path.ancestors().filter_map(resolve_through).last()
     }
 
     fn resolve_links(&self, path: &Path) -> Result<PathBuf, Omission> {
@@ -128,31 +131,42 @@ impl Commit {
         Err(Omission::BrokenLink)
     }
 
-    /// `links` are the real paths of the links that were followed to get here.
+    /// Adds the files at or below `path`. `links` are the real paths of the links that were followed to get here, and
+    /// `followed` counts the links of the whole listing.
     fn add_to_listing(&self, listing: &mut Listing, path: &Path, links: &mut Vec<PathBuf>, followed: &mut usize) {
         let real = match self.resolve_links(path) {
-            Ok(real) if links.iter().any(|link| link.starts_with(&real)) => Err(Omission::BrokenLink),
-            other => other,
-        };
-        let real = match real {
             Ok(real) => real,
-            Err(why) => return drop(listing.insert(path.to_owned(), Entry::omitted(path, why))),
+            Err(why) => {
+                listing.insert(path.to_owned(), Entry::omitted(path, why));
+                return;
+            }
         };
-        for (found, node) in self.nodes.range(real.clone()..).take_while(|(node_path, _)| node_path.starts_with(&real))
-        {
-            let rest = found.strip_prefix(&real).unwrap_or(found);
-            let below = paths::normalize(&path.join(rest));
+        let is_cycle = links.iter().any(|link| link.starts_with(&real));
+        if is_cycle {
+            listing.insert(path.to_owned(), Entry::omitted(path, Omission::BrokenLink));
+            return;
+        }
+
+        let below = self.nodes.range(real.clone()..).take_while(|(node_path, _)| node_path.starts_with(&real));
+        for (node_path, node) in below {
+            let relative = node_path.strip_prefix(&real).unwrap_or(node_path);
+            if relative.iter().any(|part| part == "node_modules") {
+                continue;
+            }
+            let listed_path = paths::normalize(&path.join(relative));
             match node {
-                _ if rest.iter().any(|part| part == "node_modules") => {}
                 Node::File(id) => {
-                    let is_link = *found == real && real != path;
-                    listing.insert(below, Entry { real: found.clone(), is_link, id: Some(id.clone()), omission: None });
+                    let is_link = *node_path == real && real != path;
+                    let entry = Entry { real: node_path.clone(), is_link, id: Some(id.clone()), omission: None };
+                    listing.insert(listed_path, entry);
                 }
-                _ if *followed > super::MAX_FOLLOWED_LINKS => return,
-                _ => {
+                Node::Link(_) | Node::Unavailable => {
+                    if *followed > super::MAX_FOLLOWED_LINKS {
+                        return;
+                    }
                     *followed += 1;
-                    links.push(found.clone());
-                    self.add_to_listing(listing, &below, links, followed);
+                    links.push(node_path.clone());
+                    self.add_to_listing(listing, &listed_path, links, followed);
                     links.pop();
                 }
             }
@@ -162,9 +176,11 @@ impl Commit {
 
 impl Tree for Commit {
     fn list(&self, path: &Path) -> Result<Listing, InputError> {
-        let (mut listing, mut followed) = (Listing::new(), 0);
+        let mut listing = Listing::new();
+        let mut followed = 0;
         self.add_to_listing(&mut listing, path, &mut Vec::new(), &mut followed);
-        super::within_limit(followed, path).map(|()| listing)
+        super::check_link_limit(followed, path)?;
+        Ok(listing)
     }
 
     fn file(&self, path: &Path) -> Option<Entry> {

@@ -14,20 +14,27 @@ pub struct Disk {
     /// A directory of the working tree, and the copy of it that is read instead.
     mount: Option<(PathBuf, PathBuf)>,
     /// A base directory to skip, because it lies among the checked files.
-    without: Option<PathBuf>,
+    excluded: Option<PathBuf>,
+}
+
+/// What a walk does with the files that git ignores.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum IgnoredFiles {
+    Omit,
+    Include,
 }
 
 impl Disk {
     /// All files, under their own paths.
-    pub const WHOLE: Disk = Disk { mount: None, without: None };
+    pub const WHOLE: Disk = Disk { mount: None, excluded: None };
 
     /// Shows the files of `copy` under the paths of `original`, and nothing else.
     pub fn mounted(original: PathBuf, copy: PathBuf) -> Disk {
-        Disk { mount: Some((original, copy)), without: None }
+        Disk { mount: Some((original, copy)), excluded: None }
     }
 
     pub fn excluding_path(base: Option<PathBuf>) -> Disk {
-        Disk { mount: None, without: base }
+        Disk { mount: None, excluded: base }
     }
 
     fn path_on_disk(&self, path: &Path) -> Option<PathBuf> {
@@ -36,83 +43,128 @@ impl Disk {
     }
 
     fn path_in_working_tree(&self, actual: &Path) -> PathBuf {
-        let moved = |(original, copy): &(PathBuf, PathBuf)| Some(original.join(actual.strip_prefix(copy).ok()?));
-        self.mount.as_ref().and_then(moved).unwrap_or_else(|| actual.to_owned())
+        if let Some((original, copy)) = &self.mount
+            && let Ok(relative) = actual.strip_prefix(copy)
+        {
+            return original.join(relative);
+        }
+        actual.to_owned()
     }
 
-    fn walk(&self, root: &Path, honours_ignores: bool) -> Result<Listing, InputError> {
-        let without = self.without.clone();
-        let is_walked = move |entry: &ignore::DirEntry| is_walked(entry, without.as_deref());
+    /// Lists the files below `root`, and the entries that are omitted, each with its reason.
+    fn walk(&self, root: &Path, ignored_files: IgnoredFiles) -> Result<Listing, InputError> {
+        let excluded = self.excluded.clone();
         let walk = ignore::WalkBuilder::new(root)
-            .standard_filters(honours_ignores)
+            .standard_filters(ignored_files == IgnoredFiles::Omit)
             .hidden(false)
             .ignore(false)
             .require_git(root.ancestors().any(|directory| directory.join(".git").exists()))
             .follow_links(true)
-            .filter_entry(is_walked)
+            .filter_entry(move |entry| is_walked(entry, excluded.as_deref()))
             .build();
-        let (mut files, mut directories) = (Vec::new(), HashSet::new());
-        let mut followed = 0;
-        // Resolving the links in every path is slow, and most directories have none.
-        let real_root = dunce::canonicalize(root).unwrap_or_else(|_| root.to_owned());
-        let mut linked_directory: Option<PathBuf> = None;
-        // Ignore walk errors here; those entries are listed below.
-        for found in walk.flatten() {
-            followed += usize::from(found.path_is_symlink());
-            super::within_limit(followed, root)?;
-            let path = found.path();
-            let is_below_a_link = linked_directory.as_ref().is_some_and(|link| path.starts_with(link));
-            match (found.file_type(), path.strip_prefix(root)) {
-                (Some(kind), _) if kind.is_dir() => {
-                    let is_outermost_link = found.path_is_symlink() && found.depth() > 0 && !is_below_a_link;
-                    linked_directory = is_outermost_link.then(|| path.to_owned()).or(linked_directory);
-                    directories.insert(found.into_path());
-                }
-                (Some(kind), Ok(rest)) if kind.is_file() && !found.path_is_symlink() && !is_below_a_link => {
-                    files.push((
-                        path.to_owned(),
-                        Entry { real: real_root.join(rest), is_link: false, id: None, omission: None },
-                    ));
-                }
-                _ => files.push((path.to_owned(), file_entry(path))),
-            }
-        }
-        let mut listing = Listing::from_iter(files);
-        for directory in &directories {
-            let children = match std::fs::read_dir(directory) {
-                Err(_) if is_hidden(directory, root) => continue,
-                other => other.map_err(|error| InputError::Unreadable { file: paths::display(directory), error })?,
-            };
-            for path in children.flatten().map(|child| child.path()).filter(|path| !directories.contains(path)) {
-                if let Some(why) =
-                    Some(&path).filter(|path| !listing.contains_key(*path)).and_then(|path| self.why_omitted(path))
-                {
-                    listing.insert(path.clone(), Entry::omitted(&path, why));
-                }
-            }
-        }
+
+        let (mut listing, directories) = files_and_directories(walk, root)?;
+        self.add_omitted_entries(&mut listing, &directories, root)?;
         if listing.values().any(|entry| entry.omission == Some(Omission::Ignored)) {
-            // An ignore rule has no effect on a file that is committed.
-            let tracked = git::run(root, &["ls-files", "-z", "--cached", "--ignored", "--exclude-standard"]);
-            let tracked = tracked.iter().flat_map(|output| output.split_terminator('\0')).map(|name| root.join(name));
-            listing.extend(tracked.filter(|path| path.is_file()).map(|path| (path.clone(), file_entry(&path))));
+            add_tracked_ignored_files(&mut listing, root);
         }
         Ok(listing)
     }
 
+    /// Adds the children of `directories` that the walk left out. Fails if a directory is unreadable and not hidden.
+    fn add_omitted_entries(
+        &self,
+        listing: &mut Listing,
+        directories: &HashSet<PathBuf>,
+        root: &Path,
+    ) -> Result<(), InputError> {
+        for directory in directories {
+            let children = match std::fs::read_dir(directory) {
+                Ok(children) => children,
+                Err(_) if is_hidden(directory, root) => continue,
+                Err(error) => return Err(InputError::Unreadable { file: paths::display(directory), error }),
+            };
+            for child in children {
+                // An entry that cannot be read has no name to list.
+                let Ok(child) = child else { continue };
+                let path = child.path();
+                if directories.contains(&path) || listing.contains_key(&path) {
+                    continue;
+                }
+                if let Some(why) = self.why_omitted(&path) {
+                    listing.insert(path.clone(), Entry::omitted(&path, why));
+                }
+            }
+        }
+        Ok(())
+    }
+
     /// Why the walk left out a path. None if that is not worth reporting.
     fn why_omitted(&self, path: &Path) -> Option<Omission> {
-        let is_loop = |target: PathBuf| {
-            path.ancestors().skip(1).flat_map(dunce::canonicalize).any(|ancestor| ancestor.starts_with(&target))
-        };
         match paths::file_name(path) {
             ".git" => None,
             "node_modules" => Some(Omission::Packages),
-            _ if self.without.as_deref() == Some(path) => None,
-            _ if path.is_symlink() && dunce::canonicalize(path).map_or(true, is_loop) => Some(Omission::BrokenLink),
+            _ if self.excluded.as_deref() == Some(path) => None,
+            _ if path.is_symlink() && is_dangling_or_cyclic(path) => Some(Omission::BrokenLink),
             _ => Some(Omission::Ignored),
         }
     }
+}
+
+/// Runs a walk of `root`, and returns the files and the directories that it visits.
+fn files_and_directories(walk: ignore::Walk, root: &Path) -> Result<(Listing, HashSet<PathBuf>), InputError> {
+    let real_root = dunce::canonicalize(root).unwrap_or_else(|_| root.to_owned());
+    let mut files = Vec::new();
+    let mut directories = HashSet::new();
+    let mut followed = 0;
+    let mut outermost_link: Option<PathBuf> = None;
+    for found in walk {
+        // `add_omitted_entries` accounts for the entries that fail here.
+        let Ok(found) = found else { continue };
+        let path = found.path();
+        let is_link = found.path_is_symlink();
+        let is_below_link = outermost_link.as_ref().is_some_and(|link| path.starts_with(link));
+        if is_link {
+            followed += 1;
+            super::check_link_limit(followed, root)?;
+        }
+
+        if found.file_type().is_some_and(|kind| kind.is_dir()) {
+            if is_link && found.depth() > 0 && !is_below_link {
+                outermost_link = Some(path.to_owned());
+            }
+            directories.insert(found.into_path());
+            continue;
+        }
+
+        // Resolving the links in every path is slow, and most paths have none.
+        let is_regular_file = found.file_type().is_some_and(|kind| kind.is_file());
+        let entry = match path.strip_prefix(root) {
+            Ok(relative) if is_regular_file && !is_link && !is_below_link => {
+                Entry { real: real_root.join(relative), is_link: false, id: None, omission: None }
+            }
+            _ => file_entry(path),
+        };
+        files.push((path.to_owned(), entry));
+    }
+    Ok((Listing::from_iter(files), directories))
+}
+
+/// Adds the committed files that match an ignore rule, because the rule has no effect on them.
+fn add_tracked_ignored_files(listing: &mut Listing, root: &Path) {
+    // Git fails outside a repository, where nothing is tracked.
+    let Ok(output) = git::run(root, &["ls-files", "-z", "--cached", "--ignored", "--exclude-standard"]) else { return };
+    for name in output.split_terminator('\0') {
+        let path = root.join(name);
+        if path.is_file() {
+            listing.insert(path.clone(), file_entry(&path));
+        }
+    }
+}
+
+fn is_dangling_or_cyclic(link: &Path) -> bool {
+    let Ok(target) = dunce::canonicalize(link) else { return true };
+    link.ancestors().skip(1).any(|ancestor| dunce::canonicalize(ancestor).is_ok_and(|real| real.starts_with(&target)))
 }
 
 /// Whether a file or directory between `root` and `path` starts with a dot.
@@ -120,11 +172,11 @@ pub fn is_hidden(path: &Path, root: &Path) -> bool {
     path.strip_prefix(root).is_ok_and(|rest| rest.iter().any(|part| part.as_encoded_bytes().starts_with(b".")))
 }
 
-fn is_walked(entry: &ignore::DirEntry, without: Option<&Path>) -> bool {
+fn is_walked(entry: &ignore::DirEntry, excluded: Option<&Path>) -> bool {
     let path = entry.path();
     let leads_up = entry.path_is_symlink()
         && dunce::canonicalize(path).is_ok_and(|target| paths::parent(path).starts_with(target));
-    entry.file_name() != ".git" && entry.file_name() != "node_modules" && !leads_up && Some(path) != without
+    entry.file_name() != ".git" && entry.file_name() != "node_modules" && !leads_up && Some(path) != excluded
 }
 
 fn file_entry(path: &Path) -> Entry {
@@ -146,10 +198,10 @@ impl Tree for Disk {
                 if is_standard_input(&root) { Entry::omitted(&root, Omission::Special) } else { file_entry(&root) };
             return Ok([(path.to_owned(), Entry { omission: None, ..named })].into());
         }
-        let mut listing = self.walk(&root, true)?;
+        let mut listing = self.walk(&root, IgnoredFiles::Omit)?;
         // If git ignores every candidate, the user named a build output directory on purpose, so list it anyway.
         if !listing.iter().any(|(path, entry)| entry.omission.is_none() && is_candidate(path)) {
-            listing = self.walk(&root, false)?;
+            listing = self.walk(&root, IgnoredFiles::Include)?;
         }
         Ok(listing.into_iter().map(|(path, entry)| (self.path_in_working_tree(&path), entry)).collect())
     }
@@ -179,10 +231,11 @@ impl Tree for Disk {
 
     fn walk_files(&self, directory: &Path) -> Vec<PathBuf> {
         let Some(root) = self.path_on_disk(directory) else { return Vec::new() };
-        let without = self.without.clone();
-        let is_walked = move |entry: &ignore::DirEntry| is_walked(entry, without.as_deref());
+        let excluded = self.excluded.clone();
+        let is_walked = move |entry: &ignore::DirEntry| is_walked(entry, excluded.as_deref());
         let walk = ignore::WalkBuilder::new(root).hidden(false).ignore(false).filter_entry(is_walked).build();
-        let files = walk.flatten().filter(|entry| entry.file_type().is_some_and(|kind| !kind.is_dir()));
+        // Unlike `list`, this skips an unreadable directory without an error.
+        let files = walk.filter_map(Result::ok).filter(|entry| entry.file_type().is_some_and(|kind| !kind.is_dir()));
         files.map(|entry| self.path_in_working_tree(entry.path())).collect()
     }
 

@@ -17,9 +17,12 @@ pub const MAX_MIB: u64 = 64;
 /// The limit on symbolic links that one walk follows. Links to directories with more links multiply quickly.
 const MAX_FOLLOWED_LINKS: usize = 20_000;
 
-fn within_limit(followed: usize, directory: &Path) -> Result<(), InputError> {
-    let error = || InputError::TooManyLinks { directory: super::paths::display(directory), limit: MAX_FOLLOWED_LINKS };
-    (followed <= MAX_FOLLOWED_LINKS).then_some(()).ok_or_else(error)
+fn check_link_limit(followed: usize, directory: &Path) -> Result<(), InputError> {
+    if followed > MAX_FOLLOWED_LINKS {
+        let directory = super::paths::display(directory);
+        return Err(InputError::TooManyLinks { directory, limit: MAX_FOLLOWED_LINKS });
+    }
+    Ok(())
 }
 
 /// Entries by absolute path. A path may lead through symbolic links.
@@ -102,7 +105,7 @@ pub trait Tree {
     /// The paths of the files below a directory. It follows no links, and is quicker than a listing.
     fn walk_files(&self, directory: &Path) -> Vec<PathBuf>;
 
-    /// The text of a file. None if there is no such file.
+    /// Reads a text file of at most `mib` MiB. None if there is no such file.
     fn text(&self, path: &Path, mib: u64) -> Option<Result<String, InputError>> {
         let bytes = self.read(&self.file(path)?, (mib << 20) + 1);
         let bytes = bytes.map_err(|error| InputError::Unreadable { file: self.name(path), error });
