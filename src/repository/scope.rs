@@ -1,4 +1,6 @@
-//! Finds the project files that apply to some paths.
+//! Finds the projects that apply to the paths on the command line.
+//!
+//! A project is a registrar.yaml with the files below it. It may lie above a named path, or below it as in a monorepo.
 
 use std::collections::HashSet;
 use std::path::{Path, PathBuf};
@@ -13,13 +15,17 @@ use crate::repository::error::CommandError;
 
 const MISNAMED_FILE: &str = "registrar.yml";
 
+/// The top-level keys that tell a misnamed project file from another tool's file.
+const PROJECT_KEYS: [&str; 8] =
+    ["include:", "output:", "compatibility:", "rules:", "exclude:", "environments:", "consumers:", "policies:"];
+
 /// What a command was asked to read. The paths are absolute.
 #[derive(Clone, Default)]
 pub struct Scope {
     pub paths: Vec<PathBuf>,
     /// `--config`, which replaces the project files at and above the paths.
     pub config: Option<Rc<Project>>,
-    /// The projects of the working tree. They apply to a base that has none of its own.
+    /// The projects of the working tree, if this scope reads a base. They apply where the base has none of its own.
     pub later: Option<Rc<Projects>>,
     /// The files that environments are rendered from.
     pub rendered: Rc<HashSet<PathBuf>>,
@@ -31,16 +37,24 @@ impl Scope {
             .iter()
             .map(|path| if is_standard_input(path) { path.clone() } else { paths::absolute(path) })
             .collect();
-        let parse = |file| Project::parse(&paths::absolute(file), &read_text(file, 1)?).map(Rc::new);
-        Ok(Scope { paths, config: config.map(parse).transpose()?, ..Scope::default() })
+        let config = match config {
+            Some(file) => Some(Rc::new(Project::parse(&paths::absolute(file), &read_text(file, 1)?)?)),
+            None => None,
+        };
+        Ok(Scope { paths, config, ..Scope::default() })
     }
 
     /// The project of `generate`: the nearest one above the first path or the current directory.
     pub fn single_project(&self, tree: &dyn Tree) -> Result<Rc<Project>, CommandError> {
         self.refuse_misnamed_file(tree, &Listing::new())?;
-        let mut starts = self.paths.first().map(|first| &**first).into_iter().chain([paths::current_directory()]);
-        let nearest = || starts.find_map(|start| file_above(tree, start)).map(|file| load_project(tree, &file));
-        self.config.clone().map(Ok).or_else(nearest).unwrap_or_else(|| Ok(Rc::default()))
+        if let Some(config) = &self.config {
+            return Ok(config.clone());
+        }
+        let above_first_path = self.paths.first().and_then(|path| project_file_above(tree, path));
+        match above_first_path.or_else(|| project_file_above(tree, paths::current_directory())) {
+            Some(file) => load_project(tree, &file),
+            None => Ok(Rc::default()),
+        }
     }
 
     /// Fails if a project file has the other usual extension, so that its settings are not ignored.
@@ -48,15 +62,11 @@ impl Scope {
         if self.config.is_some() || self.later.is_some() {
             return Ok(());
         }
+
         let mut candidates: Vec<_> =
             listing.keys().filter(|file| paths::file_name(file) == MISNAMED_FILE).cloned().collect();
-        for start in self
-            .paths
-            .iter()
-            .map(PathBuf::as_path)
-            .filter(|path| path.is_absolute())
-            .chain([paths::current_directory()])
-        {
+        let named = self.paths.iter().map(PathBuf::as_path).filter(|path| path.is_absolute());
+        for start in named.chain([paths::current_directory()]) {
             for directory in start.ancestors() {
                 candidates.push(directory.join(MISNAMED_FILE));
                 if tree.is_top(directory) {
@@ -64,18 +74,89 @@ impl Scope {
                 }
             }
         }
-        let is_project = |file: &PathBuf| {
-            let text = tree.text(file, 1).and_then(Result::ok).unwrap_or_default();
-            let has_key = |key| text.lines().any(|line| line.starts_with(key));
-            ["include:", "output:", "compatibility:", "rules:", "exclude:", "environments:", "consumers:", "policies:"]
-                .into_iter()
-                .any(has_key)
-        };
-        let why = format!("the project file must be named {FILE_NAME}; rename it, or name it with --config");
-        candidates
-            .into_iter()
-            .find(is_project)
-            .map_or(Ok(()), |file| Err(CommandError::for_file(tree.name(&file), why)))
+
+        if let Some(file) = candidates.iter().find(|file| looks_like_project_file(tree, file)) {
+            let why = format!("the project file must be named {FILE_NAME}; rename it, or name it with --config");
+            return Err(CommandError::for_file(tree.name(file), why));
+        }
+        Ok(())
+    }
+
+    /// Lists the project files below and above the paths.
+    fn project_files(&self, tree: &dyn Tree, listing: &Listing) -> Vec<PathBuf> {
+        let mut files = Vec::new();
+        for (path, entry) in listing {
+            if entry.omission.is_none() && self.is_nested_project_file(path) {
+                files.push(path.clone());
+            }
+        }
+        if self.config.is_none() {
+            files.extend(self.paths.iter().filter_map(|path| project_file_above(tree, path)));
+        }
+        files
+    }
+
+    /// Whether a file is a project file below one of the paths, and `--config` does not replace it.
+    fn is_nested_project_file(&self, file: &Path) -> bool {
+        if paths::file_name(file) != FILE_NAME {
+            return false;
+        }
+        let directory = paths::parent(file);
+        let mut paths_above = self.paths.iter().filter(|path| file.starts_with(path) && !is_hidden(file, path));
+        match &self.config {
+            Some(config) => config.directory() != directory && paths_above.any(|path| path != directory),
+            None => paths_above.next().is_some(),
+        }
+    }
+
+    /// Finds the project file for the paths that have none above them: `--config`, or that of the current directory.
+    fn fallback_project_file(&self, tree: &dyn Tree) -> Option<PathBuf> {
+        if let Some(config) = &self.config {
+            return Some(config.file.clone());
+        }
+        if self.paths.iter().all(|path| project_file_above(tree, path).is_some()) {
+            return None;
+        }
+        project_file_above(tree, paths::current_directory())
+    }
+
+    /// Loads project files, outermost first. Skips one that an outer project excludes, unless a path lies inside it.
+    fn load_projects(&self, tree: &dyn Tree, mut files: Vec<PathBuf>) -> Result<Vec<Rc<Project>>, CommandError> {
+        files.sort_by_key(|file| (file.components().count(), file.clone()));
+        files.dedup();
+
+        let mut projects: Vec<Rc<Project>> = Vec::new();
+        for file in &files {
+            let is_named = self.paths.iter().any(|path| path.starts_with(paths::parent(file)));
+            if !is_named && projects.iter().any(|outer| excludes_nested_file(outer, file)) {
+                continue;
+            }
+            let loaded = match &self.config {
+                Some(config) if config.file == *file && self.later.is_none() => Ok(config.clone()),
+                _ => load_project(tree, file),
+            };
+            match (loaded, &self.later) {
+                (Ok(project), _) => projects.push(project),
+                (Err(error), None) => return Err(error),
+                // A change must be able to fix a project file that is invalid in the base.
+                (Err(_), Some(later)) => {
+                    projects.extend(later.all.iter().find(|project| project.file == *file).cloned())
+                }
+            }
+        }
+        Ok(projects)
+    }
+
+    /// Whether a project has to be read in full.
+    fn activates(&self, project: &Project, tree: &dyn Tree, listing: &Listing) -> bool {
+        if project.include.is_empty() && project.consumers.is_empty() {
+            return false;
+        }
+        let is_named = self.paths.iter().any(|path| {
+            is_selected_by(project, path) || has_consumer_in(project, path) || has_output(project, path, tree, listing)
+        });
+        let mut active_in_working_tree = self.later.iter().flat_map(|later| &later.active);
+        is_named || active_in_working_tree.any(|active| active.file == project.file)
     }
 }
 
@@ -89,90 +170,62 @@ pub struct Projects {
     pub active: Vec<Rc<Project>>,
 }
 
-fn file_above(tree: &dyn Tree, path: &Path) -> Option<PathBuf> {
-    let has_file = |directory: &Path| tree.file(&directory.join(FILE_NAME)).is_some();
-    let directory = path
-        .ancestors()
-        .filter(|directory| directory.is_absolute())
-        .find(|directory| has_file(directory) || tree.is_top(directory))?;
-    has_file(directory).then(|| directory.join(FILE_NAME))
+/// Finds the nearest project file at or above a path, without leaving its repository.
+fn project_file_above(tree: &dyn Tree, path: &Path) -> Option<PathBuf> {
+    for directory in path.ancestors().filter(|directory| directory.is_absolute()) {
+        let file = directory.join(FILE_NAME);
+        if tree.file(&file).is_some() {
+            return Some(file);
+        }
+        if tree.is_top(directory) {
+            break;
+        }
+    }
+    None
+}
+
+fn looks_like_project_file(tree: &dyn Tree, file: &Path) -> bool {
+    let Some(Ok(text)) = tree.text(file, 1) else { return false };
+    text.lines().any(|line| PROJECT_KEYS.iter().any(|key| line.starts_with(key)))
+}
+
+fn excludes_nested_file(project: &Project, file: &Path) -> bool {
+    file.starts_with(project.directory())
+        && project.excludes(file, project.include_directory_of(file).unwrap_or(project.directory()))
+}
+
+fn overlap(one: &Project, other: &Project) -> bool {
+    paths::one_contains_the_other(one.directory(), other.directory())
 }
 
 fn load_project(tree: &dyn Tree, file: &Path) -> Result<Rc<Project>, CommandError> {
-    let text = tree.text(file, 1).ok_or_else(|| CommandError::for_file(tree.name(file), "no such file"))??;
-    Project::parse(file, &text).map(Rc::new)
+    let Some(text) = tree.text(file, 1) else { return Err(CommandError::for_file(tree.name(file), "no such file")) };
+    Project::parse(file, &text?).map(Rc::new)
 }
 
 impl Projects {
     /// Finds the projects for a scope. `listing` has the files below the scope's paths.
     pub fn find(tree: &dyn Tree, scope: &Scope, listing: &Listing) -> Result<Projects, CommandError> {
         scope.refuse_misnamed_file(tree, listing)?;
-        let is_nested = |file: &Path| {
-            let is_below = |path: &PathBuf| {
-                file.starts_with(path)
-                    && !is_hidden(file, path)
-                    && (scope.config.is_none() || paths::parent(file) != path)
-            };
-            let is_replaced = scope.config.as_ref().is_some_and(|config| config.directory() == paths::parent(file));
-            paths::file_name(file) == FILE_NAME && scope.paths.iter().any(is_below) && !is_replaced
-        };
-        let mut files: Vec<_> = listing
-            .iter()
-            .filter(|(path, entry)| entry.omission.is_none() && is_nested(path))
-            .map(|(path, _)| path.clone())
-            .collect();
-        let fallback = match &scope.config {
-            Some(config) => Some(config.file.clone()),
-            None => {
-                files.extend(scope.paths.iter().filter_map(|path| file_above(tree, path)));
-                let is_needed = scope.paths.iter().any(|path| file_above(tree, path).is_none());
-                file_above(tree, paths::current_directory()).filter(|_| is_needed)
-            }
-        };
-        files.extend(fallback.clone());
-        files.sort_by_key(|file| (file.components().count(), file.clone()));
-        files.dedup();
 
-        let mut all: Vec<Rc<Project>> = Vec::new();
-        for file in &files {
-            let given = scope.config.clone().filter(|config| config.file == *file && scope.later.is_none());
-            let is_excluded = all.iter().any(|outer| {
-                file.starts_with(outer.directory())
-                    && outer.excludes(file, outer.include_directory_of(file).unwrap_or(outer.directory()))
-            });
-            match (given.map_or_else(|| load_project(tree, file), Ok), &scope.later) {
-                _ if is_excluded && !scope.paths.iter().any(|path| path.starts_with(paths::parent(file))) => {}
-                (Ok(project), _) => all.push(project),
-                (Err(error), None) => return Err(error),
-                (Err(_), Some(later)) => all.extend(later.all.iter().find(|project| project.file == *file).cloned()),
-            }
+        let mut files = scope.project_files(tree, listing);
+        let fallback_file = scope.fallback_project_file(tree);
+        files.extend(fallback_file.clone());
+        let mut all = scope.load_projects(tree, files)?;
+
+        // If the change adds a project, read the base's files with the same settings.
+        if let Some(later) = &scope.later {
+            let mut added = later.all.clone();
+            added.retain(|project| !all.iter().any(|existing| overlap(existing, project)));
+            all.extend(added);
         }
-        let later_projects = scope.later.iter().flat_map(|later| &later.all);
-        let borrowed_from_later: Vec<_> = later_projects
-            .filter(|later| {
-                !all.iter().any(|project| paths::one_contains_the_other(project.directory(), later.directory()))
-            })
-            .cloned()
-            .collect();
-        all.extend(borrowed_from_later);
         all.sort_by_key(|project| std::cmp::Reverse(project.file.components().count()));
 
-        let fallback = all
-            .iter()
-            .find(|project| Some(&project.file) == fallback.as_ref())
-            .or(scope.later.as_ref().map(|later| &later.fallback));
-        let is_active = |project: &&Rc<Project>| {
-            let selects = |path: &PathBuf| {
-                is_selected_by(project, path)
-                    || has_consumer_in(project, path)
-                    || has_output(project, path, tree, listing)
-            };
-            scope.paths.iter().any(selects)
-                || scope.later.iter().flat_map(|later| &later.active).any(|later| later.file == project.file)
-        };
-        let has_sources = |project: &&Rc<Project>| !project.include.is_empty() || !project.consumers.is_empty();
-        let active = all.iter().filter(has_sources).filter(is_active).cloned().collect();
-        Ok(Projects { fallback: fallback.cloned().unwrap_or_default(), active, all })
+        let own_fallback = all.iter().find(|project| Some(&project.file) == fallback_file.as_ref());
+        let later_fallback = scope.later.as_ref().map(|later| &later.fallback);
+        let fallback = own_fallback.or(later_fallback).cloned().unwrap_or_default();
+        let active = all.iter().filter(|project| scope.activates(project, tree, listing)).cloned().collect();
+        Ok(Projects { all, fallback, active })
     }
 
     pub fn nearest_project(&self, path: &Path) -> &Rc<Project> {
