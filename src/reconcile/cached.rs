@@ -9,6 +9,8 @@ use miniz_oxide::inflate::decompress_to_vec;
 
 use crate::api::{Schema, SchemaConsumer};
 
+const COMPRESSION_LEVEL: u8 = 3;
+
 pub type CachedSchema = Cached<Schema>;
 pub type CachedConsumer = Cached<SchemaConsumer>;
 
@@ -33,14 +35,15 @@ impl HasText for SchemaConsumer {
 #[derive(Clone, Debug, serde::Deserialize)]
 #[serde(from = "K")]
 pub struct Cached<K: HasText> {
-    rest: K,
+    resource: K,
     compressed: Box<[u8]>,
 }
 
 impl<K: HasText> From<K> for Cached<K> {
-    fn from(mut rest: K) -> Self {
-        let compressed = compress_to_vec(std::mem::take(rest.text_mut()).as_bytes(), 3)[..].into();
-        Cached { rest, compressed }
+    fn from(mut resource: K) -> Self {
+        let text = std::mem::take(resource.text_mut());
+        let compressed = Box::from(compress_to_vec(text.as_bytes(), COMPRESSION_LEVEL).as_slice());
+        Cached { resource, compressed }
     }
 }
 
@@ -50,8 +53,9 @@ impl<K: HasText> Cached<K> {
         decompress_to_vec(&self.compressed).ok().and_then(|bytes| String::from_utf8(bytes).ok()).unwrap_or_default()
     }
 
+    /// Returns a copy of the resource with its `spec.schema`.
     pub fn unpack(&self) -> K {
-        let mut whole = self.rest.clone();
+        let mut whole = self.resource.clone();
         *whole.text_mut() = self.text();
         whole
     }
@@ -61,7 +65,7 @@ impl<K: HasText> std::ops::Deref for Cached<K> {
     type Target = K;
 
     fn deref(&self) -> &K {
-        &self.rest
+        &self.resource
     }
 }
 
@@ -86,11 +90,11 @@ impl<K: HasText> Resource for Cached<K> {
     }
 
     fn meta(&self) -> &ObjectMeta {
-        self.rest.meta()
+        self.resource.meta()
     }
 
     fn meta_mut(&mut self) -> &mut ObjectMeta {
-        self.rest.meta_mut()
+        self.resource.meta_mut()
     }
 }
 

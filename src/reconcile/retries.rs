@@ -23,11 +23,11 @@ pub struct Failures<T> {
 
 #[derive(Debug)]
 struct Entry<T> {
-    of: T,
+    value: T,
     times: u32,
     message: String,
-    at: Instant,
-    next: Instant,
+    failed_at: Instant,
+    retry_at: Instant,
 }
 
 /// The last failure to write a value.
@@ -35,7 +35,7 @@ struct Entry<T> {
 pub struct Failed {
     pub times: u32,
     pub message: String,
-    /// The time until the next retry.
+    /// The time until the next retry. None if it is due.
     pub rest: Option<Duration>,
 }
 
@@ -56,23 +56,26 @@ impl<T: PartialEq> Failures<T> {
     }
 
     /// Records a failure. `jitter`, from 0 to 1, shortens the delay by up to a quarter.
-    pub fn add(&mut self, of: T, message: String, now: Instant, jitter: f64) {
-        let before = self.last.take().filter(|entry| entry.of == of).map_or(0, |entry| entry.times);
-        let next = now + AFTER_FAILURE.delay(before, jitter);
-        self.last = Some(Entry { of, times: before + 1, message, at: now, next });
+    pub fn add(&mut self, value: T, message: String, now: Instant, jitter: f64) {
+        let earlier_failures = match &self.last {
+            Some(entry) if entry.value == value => entry.times,
+            _ => 0,
+        };
+        let retry_at = now + AFTER_FAILURE.delay(earlier_failures, jitter);
+        self.last = Some(Entry { value, times: earlier_failures + 1, message, failed_at: now, retry_at });
     }
 
     /// The last failure, if it was for this value.
     pub fn of(&self, desired: &T, now: Instant) -> Option<Failed> {
-        let entry = self.last.as_ref().filter(|entry| entry.of == *desired)?;
-        let rest = Some(entry.next.saturating_duration_since(now)).filter(|rest| !rest.is_zero());
+        let entry = self.last.as_ref().filter(|entry| entry.value == *desired)?;
+        let rest = if now < entry.retry_at { Some(entry.retry_at - now) } else { None };
         Some(Failed { times: entry.times, message: entry.message.clone(), rest })
     }
 
     /// The time since the last failure, if this value has failed at least `times` times.
     pub fn elapsed(&self, desired: &T, times: u32, now: Instant) -> Option<Duration> {
-        let entry = self.last.as_ref().filter(|entry| entry.of == *desired && entry.times >= times)?;
-        Some(now.saturating_duration_since(entry.at))
+        let entry = self.last.as_ref().filter(|entry| entry.value == *desired && entry.times >= times)?;
+        Some(now.saturating_duration_since(entry.failed_at))
     }
 
     pub fn forget(&mut self) {
@@ -95,7 +98,8 @@ mod tests {
 
     #[test]
     fn each_failure_for_the_same_value_doubles_the_backoff() {
-        let (mut failures, now) = (Failures::default(), Instant::now());
+        let mut failures = Failures::default();
+        let now = Instant::now();
         let mut pauses = Vec::new();
         for times in 1..=12 {
             failures.add("a", "500".to_owned(), now, 0.0);

@@ -7,7 +7,9 @@ use tokio::time::Instant;
 
 use crate::api::{Management, Reason};
 use crate::reconcile::connection::subject_lock::SubjectGuard;
-use crate::reconcile::{Env, Managed, RegistryFailure, Session, Timings, Writer, key_of, registry_name};
+use crate::reconcile::{
+    Connection, Env, Managed, ObjectKey, RegistryFailure, Session, Timings, Writer, key_of, registry_name,
+};
 use crate::registry::Priority;
 use crate::schema::Subject;
 
@@ -20,6 +22,7 @@ pub enum Obstacle {
     /// The obstacle is unlikely to clear, unless other deletions are in progress.
     #[error("{0}")]
     Unable(String),
+    /// A request to the registry failed, or its result is not confirmed yet.
     #[error("{}", .0.message)]
     Failed(RegistryFailure),
     /// An override lowered the level and has not restored it yet. This also delays `deletionPolicy: Retain`.
@@ -62,24 +65,11 @@ pub async fn open(
     subject: &Subject,
     since: Option<Instant>,
 ) -> Result<(Session, Writer, SubjectGuard), Obstacle> {
-    let own = key_of(object);
-    let key = own.registry(object.registry_ref());
-    let connection = match env.with_registry(&key, |registry| env.connect(registry)) {
+    let registry_key = key_of(object).registry(object.registry_ref());
+    let connection = match env.with_registry(&registry_key, |registry| env.connect(registry)) {
         Some(connection) => connection?,
-        None => {
-            let is_terminating = env.is_terminating(&own.namespace);
-            let deleted_together = Timings::of(object.meta()).deleted_together;
-            let is_together = |at: &Instant| is_terminating || since.is_none_or(|since| since < *at + deleted_together);
-            let retired = env.connections.retired(&key).filter(|(_, at)| is_together(at));
-            let missing = || Obstacle::Unable(format!("{} does not exist", registry_name(&key)));
-            let (connection, deleted_at) = retired.ok_or_else(missing)?;
-            connection.resume_for_finalizers(deleted_at);
-            // A retired connection reads no Secrets, so the advice to repair one would not help.
-            if connection.lacks_credentials() {
-                return Err(missing());
-            }
-            connection
-        }
+        None => retired_connection(env, object, &registry_key, since)
+            .ok_or_else(|| Obstacle::Unable(format!("{} does not exist", registry_name(&registry_key))))?,
     };
     if connection.management == Management::Observe {
         return Err(Obstacle::Keep("the registry is a replica or has management: Observe".into()));
@@ -87,6 +77,29 @@ pub async fn open(
     let (session, writer) = Session::open(env, connection, Priority::Change).await?;
     let guard = session.lock(subject).await;
     Ok((session, writer, guard))
+}
+
+/// Returns the connection of a registry resource deleted together with `object`, as by one `kubectl delete -f`.
+fn retired_connection(
+    env: &Env,
+    object: &impl Managed,
+    registry: &ObjectKey,
+    deleting_since: Option<Instant>,
+) -> Option<Arc<Connection>> {
+    let is_terminating = env.is_terminating(&key_of(object).namespace);
+    let (connection, deleted_at) = env.connections.retired(registry)?;
+    let window = Timings::of(object.meta()).deleted_together;
+    let is_deleted_together = is_terminating || deleting_since.is_none_or(|since| since < deleted_at + window);
+    if !is_deleted_together {
+        return None;
+    }
+
+    connection.resume_for_finalizers(deleted_at);
+    // A retired connection reads no Secrets, so the advice to repair one would not help.
+    if connection.lacks_credentials() {
+        return None;
+    }
+    Some(connection)
 }
 
 /// Like [`open`], if the resource may carry out its policy and no other one claims the subject.
@@ -101,10 +114,12 @@ pub async fn open_as_owner<K: Managed>(
     }
     let registry = key_of(object).registry(object.registry_ref());
     env.installation.allows(&registry).map_err(|denied| Obstacle::Keep(denied.message))?;
+
     let (session, writer, guard) = open(env, object, subject, since).await?;
     env.authorize(&session.connection.resource, object, subject).map_err(|denied| Obstacle::Keep(denied.message))?;
+
     let claimants = env.claimants(K::KIND, subject.without_default_context(), &session.registry_id());
-    if claimants.iter().any(|key| env.metadata(K::KIND, key).is_some_and(|it| it.deletion_timestamp.is_none())) {
+    if claimants.iter().any(|key| env.metadata(K::KIND, key).is_some_and(|meta| meta.deletion_timestamp.is_none())) {
         return Err(Obstacle::Keep(format!("another {:?} claims it", K::KIND)));
     }
     Ok((session, writer, guard))

@@ -10,9 +10,9 @@ pub fn versions(versions: &[Version]) -> String {
     const LISTED: usize = 12;
     let mut sorted = versions.to_vec();
     sorted.sort();
-    match (sorted.as_slice(), sorted.len()) {
-        ([first, .., last], many) if many > LISTED => format!("{first} to {last} ({many} versions)"),
-        (all, _) => all.iter().map(ToString::to_string).collect::<Vec<_>>().join(", "),
+    match sorted.as_slice() {
+        [first, .., last] if sorted.len() > LISTED => format!("{first} to {last} ({} versions)", sorted.len()),
+        all => all.iter().map(ToString::to_string).collect::<Vec<_>>().join(", "),
     }
 }
 
@@ -67,27 +67,31 @@ pub fn without_values(error: &str) -> String {
     while let Some(at) = [rest.find('"'), rest.find(UNKNOWN)].into_iter().flatten().min() {
         let (before, from) = rest.split_at(at);
         kept.push_str(before);
-        let behind = if from.starts_with(UNKNOWN) {
+        let after_value = if from.starts_with(UNKNOWN) {
             kept.push_str(UNKNOWN);
             from.rfind(", expected ").map(|end| &from[end..])
         } else {
-            behind_string(from)
+            after_string(from)
         };
         kept.push('…');
-        rest = behind.unwrap_or_default();
+        // If the value has no end, all the rest may be part of it.
+        rest = after_value.unwrap_or_default();
     }
     kept + rest
 }
 
-/// The text after a quoted string that may contain escaped quotes.
-pub(crate) fn behind_string(quoted: &str) -> Option<&str> {
+/// Returns the text after the quoted string that `quoted` starts with. None if the closing quote is missing.
+fn after_string(quoted: &str) -> Option<&str> {
     let mut is_escaped = false;
-    let end = quoted.char_indices().skip(1).find(|(_, character)| {
-        let ends = *character == '"' && !is_escaped;
-        is_escaped = *character == '\\' && !is_escaped;
-        ends
-    });
-    end.map(|(at, _)| &quoted[at + 1..])
+    for (at, character) in quoted.char_indices().skip(1) {
+        match character {
+            _ if is_escaped => is_escaped = false,
+            '\\' => is_escaped = true,
+            '"' => return Some(&quoted[at + 1..]),
+            _ => {}
+        }
+    }
+    None
 }
 
 #[cfg(test)]

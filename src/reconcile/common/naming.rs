@@ -1,4 +1,6 @@
 //! Derives the subject of a resource. Pure.
+//!
+//! A *context* is a namespace for subjects in a registry: `orders-value` in context `shop` is `:.shop:orders-value`.
 
 use kube::ResourceExt;
 
@@ -24,7 +26,7 @@ pub enum NamingError {
 
 /// The context of a connection, without its leading dot.
 pub fn context_of(spec: &SchemaRegistrySpec) -> Option<&str> {
-    spec.context.as_deref().map(|it| it.trim_start_matches('.'))
+    spec.context.as_deref().map(|context| context.trim_start_matches('.'))
 }
 
 pub fn config_subject(config: &SubjectConfig, context: Option<&str>) -> Result<String, NamingError> {
@@ -53,16 +55,9 @@ pub fn schema_subject(schema: &Schema, text: &str, context: Option<&str>) -> Res
     in_context(name, context)
 }
 
-/// The name that Confluent's serializers use.
+/// Derives the record name that Confluent's serializers use. None if the text has none, or cannot be parsed.
 pub fn record_name(schema_type: SchemaType, text: &str) -> Option<String> {
     let text = text.trim_start_matches('\u{feff}');
-    let qualified = |space: &str, name: &str| {
-        if space.is_empty() || name.contains('.') {
-            name.trim_start_matches('.').to_owned()
-        } else {
-            format!("{space}.{name}")
-        }
-    };
     match schema_type {
         SchemaType::Avro => {
             let root = Json::read(text).ok()?;
@@ -71,16 +66,27 @@ pub fn record_name(schema_type: SchemaType, text: &str) -> Option<String> {
         SchemaType::Json => Json::read(text).ok()?.get_text("title").map(str::to_owned),
         SchemaType::Protobuf => {
             let schema = outline(text).ok()?;
-            let first =
-                schema.main().types.iter().map(|id| schema.get(*id)).find(|it| matches!(it.body, Body::Message(_)))?;
+            let mut types = schema.main().types.iter().map(|id| schema.get(*id));
+            let first = types.find(|declared| matches!(declared.body, Body::Message(_)))?;
             Some(qualified(&schema.main().package, &first.name))
         }
     }
 }
 
+/// Prefixes a name with its namespace or package, unless it is already qualified.
+fn qualified(namespace: &str, name: &str) -> String {
+    if namespace.is_empty() || name.contains('.') {
+        name.trim_start_matches('.').to_owned()
+    } else {
+        format!("{namespace}.{name}")
+    }
+}
+
+/// Prefixes a subject with the registry resource's context. Fails if it names another one.
 fn in_context(name: String, context: Option<&str>) -> Result<String, NamingError> {
+    let Some(context) = context else { return Ok(name) };
     // An invalid name is passed through; the error is reported later, when the subject is parsed.
-    let (Some(context), Ok(subject)) = (context, Subject::parse(&name)) else { return Ok(name) };
+    let Ok(subject) = Subject::parse(&name) else { return Ok(name) };
     match subject.context() {
         Some(own) if own == context => Ok(name),
         None if !name.starts_with(":.") => Ok(format!(":.{context}:{name}")),
