@@ -2,13 +2,14 @@
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::{Condition, Time};
 
-use crate::api::{Reason, SchemaRegistry, SchemaRegistryStatus, condition, find_condition};
+use crate::api::{BackupStatus, Reason, SchemaRegistry, SchemaRegistryStatus, condition, find_condition};
+use crate::reconcile::common::conditions::ConditionContent;
 use crate::reconcile::connection::backup_report::BackupReport;
-use crate::reconcile::one_line;
+use crate::reconcile::{Truth, one_line};
 
 const MAX_MESSAGE: usize = 1024;
 
-/// `report` is that of the current spec.
+/// Sets `status.backup` and adds the `BackedUp` condition. `report` must be that of the current spec.
 pub fn add(
     next: &mut SchemaRegistryStatus,
     registry: &SchemaRegistry,
@@ -21,35 +22,35 @@ pub fn add(
         return;
     }
     let previous = find_condition(&before.conditions, condition::BACKED_UP);
-    let (status, reason, message) = match (report.failure, &report.stored) {
-        (Some(failure), _) => ("False", Reason::BackupFailed, failure),
-        (None, Some(stored)) => {
-            let unpruned =
-                report.unpruned.map(|why| format!("; old backups are not pruned: {why}")).unwrap_or_default();
-            let shared = match report.is_prefix_shared {
-                true => "; another registry resource writes to this prefix too, so give each one its own",
-                false => "",
-            };
-            let gaps: String = report.gaps.iter().map(|gap| format!(" [{gap}]")).collect();
-            let message = format!("the newest backup is {}{unpruned}{shared}; not in it:{gaps}", stored.object);
-            ("True", Reason::BackedUp, message)
-        }
-        (None, None) => ("Unknown", Reason::Progressing, "the first backup has not finished yet".to_owned()),
-    };
-    let current = Condition {
-        type_: condition::BACKED_UP.to_owned(),
-        status: status.to_owned(),
-        reason: reason.to_string(),
-        message: one_line(&message, MAX_MESSAGE),
-        observed_generation: next.observed_generation,
-        last_transition_time: previous
-            .filter(|previous| previous.status == status)
-            .map_or(now, |previous| &previous.last_transition_time)
-            .clone(),
-    };
-    // After a restart, the earlier result stands until the first attempt has ended.
-    let still_stands =
-        |previous: &&Condition| status == "Unknown" && previous.observed_generation == next.observed_generation;
-    next.conditions.push(previous.filter(still_stands).cloned().unwrap_or(current));
+    next.conditions.push(backed_up(&report, previous, next.observed_generation, now));
     next.backup = report.stored.or_else(|| before.backup.clone());
+}
+
+fn backed_up(report: &BackupReport, previous: Option<&Condition>, generation: Option<i64>, now: &Time) -> Condition {
+    let build = |truth, reason, message: &str| ConditionContent::new(truth, reason, one_line(message, MAX_MESSAGE));
+    let content = if let Some(failure) = &report.failure {
+        build(Truth::False, Reason::BackupFailed, failure)
+    } else if let Some(stored) = &report.stored {
+        build(Truth::True, Reason::BackedUp, &describe(stored, report))
+    } else if let Some(previous) = previous
+        && previous.observed_generation == generation
+    {
+        // After a restart, the earlier result stands until the first attempt has ended.
+        return previous.clone();
+    } else {
+        build(Truth::Unknown, Reason::Progressing, "the first backup has not finished yet")
+    };
+    content.into_condition(condition::BACKED_UP, previous, generation, now)
+}
+
+fn describe(stored: &BackupStatus, report: &BackupReport) -> String {
+    let mut message = format!("the newest backup is {}", stored.object);
+    if let Some(why) = &report.unpruned {
+        message.push_str(&format!("; old backups are not pruned: {why}"));
+    }
+    if report.is_prefix_shared {
+        message.push_str("; another registry resource writes to this prefix too, so give each one its own");
+    }
+    let gaps: String = report.gaps.iter().map(|gap| format!(" [{gap}]")).collect();
+    format!("{message}; not in it:{gaps}")
 }

@@ -1,4 +1,8 @@
-//! Adds the state of the known ids to a registry resource's status: `IdsIntact`, and the record of a loss. Pure.
+//! Reports in a registry resource's status whether the registry still has its schema ids. Pure.
+//!
+//! The *known* ids are those that Schema statuses and backups record. The condition `IdsIntact` says whether the
+//! registry still serves them. If a loss suspends the connection, as when the registry restarts with an empty
+//! topic, a second condition stores the loss as JSON, so that it survives a restart of the operator.
 
 use std::sync::Arc;
 
@@ -8,6 +12,7 @@ use crate::api::{DELETED_IDS_ANNOTATION, Reason, SchemaRegistry, SchemaRegistryS
 use crate::ids::danger::Danger;
 use crate::ids::known::Annotations;
 use crate::ids::set::IdSet;
+use crate::reconcile::common::conditions::ConditionContent;
 use crate::reconcile::connection::findings::Findings;
 use crate::reconcile::connection::id_messages;
 use crate::reconcile::connection::ledger::Backups;
@@ -41,7 +46,7 @@ impl IdReport {
     }
 }
 
-/// Without a report, because there is no connection, both conditions stay as they are.
+/// Adds `IdsIntact` and the record of a loss. Without a connection there is no report, and both stay as they are.
 pub fn add(
     next: &mut SchemaRegistryStatus,
     registry: &SchemaRegistry,
@@ -49,89 +54,114 @@ pub fn add(
     before: &SchemaRegistryStatus,
     now: &Time,
 ) {
-    let previous = |kind| find_condition(&before.conditions, kind);
+    let previous = |condition_type| find_condition(&before.conditions, condition_type);
     let Some(report) = report else {
-        next.conditions
-            .extend([condition::IDS_INTACT, condition::LOSS_RECORDED].into_iter().filter_map(previous).cloned());
+        next.conditions.extend(previous(condition::IDS_INTACT).cloned());
+        next.conditions.extend(previous(condition::LOSS_RECORDED).cloned());
         return;
     };
     let generation = next.observed_generation.filter(|generation| *generation >= 0);
-    let condition = |kind: &'static str, truth: Truth, reason: Reason, message: String| {
-        let status = format!("{truth:?}");
-        let since = previous(kind).filter(|found| found.status == status).map(|found| &found.last_transition_time);
-        Condition {
-            type_: kind.to_owned(),
-            status,
-            reason: reason.to_string(),
-            message,
-            observed_generation: generation,
-            last_transition_time: since.unwrap_or(now).clone(),
-        }
-    };
-    let intact = match (verdict(registry, &report), previous(condition::IDS_INTACT)) {
-        (Some((truth, reason, message)), _) => {
-            condition(condition::IDS_INTACT, truth, reason, with_annotation_note(registry, &message))
-        }
-        // After a restart, the earlier result stands until the first check has ended.
-        (None, Some(earlier)) => Condition { observed_generation: generation, ..earlier.clone() },
-        (None, None) => {
-            let message = "the known ids have not been checked yet".to_owned();
-            condition(condition::IDS_INTACT, Truth::Unknown, Reason::Progressing, message)
-        }
-    };
+
     let loss = report.suspension.as_ref().and_then(Suspension::loss);
     if let Some(loss) = loss {
-        let lost = Reason::RegistryIdentityChanged;
-        let earlier = previous(condition::READY).filter(|ready| ready.reason == lost.as_str());
-        let details = report.findings.as_ref().map(|findings| {
-            with_annotation_note(registry, &id_messages::loss(registry, findings, report.has_unread_backups))
-        });
-        if let Some(details) = details.or_else(|| Some(earlier?.message.clone())) {
-            let summaries = next.conditions.iter_mut().filter(|found| found.reason == lost.as_str());
-            summaries.for_each(|summary| summary.message.clone_from(&details));
-        }
+        add_loss_details(&mut next.conditions, registry, &report, previous(condition::READY));
         let record = serde_json::to_string(loss).unwrap_or_default();
-        next.conditions.push(condition(condition::LOSS_RECORDED, Truth::True, lost, record));
+        let content = ConditionContent::new(Truth::True, Reason::RegistryIdentityChanged, record);
+        let earlier = previous(condition::LOSS_RECORDED);
+        next.conditions.push(content.into_condition(condition::LOSS_RECORDED, earlier, generation, now));
     }
+
     if report.is_checked || loss.is_some() {
-        next.conditions.push(intact);
+        next.conditions.push(ids_intact(registry, &report, previous(condition::IDS_INTACT), generation, now));
     }
 }
 
-/// None while there is nothing new to say.
-fn verdict(registry: &SchemaRegistry, report: &IdReport) -> Option<(Truth, Reason, String)> {
-    let findings = report.findings.as_ref()?;
-    Some(match report.suspension {
-        Some(Suspension::Lost(_)) => {
-            (Truth::False, Reason::RegistryIdentityChanged, "the registry has lost ids; see Ready".to_owned())
+/// Replaces the general message of the conditions that report a loss with one that names the ids.
+fn add_loss_details(
+    conditions: &mut [Condition],
+    registry: &SchemaRegistry,
+    report: &IdReport,
+    previous_ready: Option<&Condition>,
+) {
+    let lost = Reason::RegistryIdentityChanged.as_str();
+    let details = match (&report.findings, previous_ready) {
+        (Some(findings), _) => {
+            with_annotation_note(registry, &id_messages::loss(registry, findings, report.has_unread_backups))
         }
-        Some(_) => return None,
-        None if findings.danger == Danger::Unknown => {
-            (Truth::Unknown, Reason::RegistryError, id_messages::unreadable(registry, &findings.blocking))
+        // After a restart, the earlier details stand until the first check has ended.
+        (None, Some(ready)) if ready.reason == lost => ready.message.clone(),
+        (None, _) => return,
+    };
+    for condition in conditions {
+        if condition.reason == lost {
+            condition.message.clone_from(&details);
         }
-        None if !findings.gone().is_empty() => {
-            (Truth::False, Reason::IdsMissing, id_messages::missing(registry, findings))
-        }
-        None if report.has_unread_backups => {
-            (Truth::Unknown, Reason::WaitingForBackups, "the backups cannot be read; see BackedUp".to_owned())
-        }
-        None if !findings.unreadable.is_empty() => {
-            let message =
-                format!("this account cannot read {}, so they are not checked", findings.unreadable.describe());
-            (Truth::Unknown, Reason::RegistryError, message)
-        }
-        None if !findings.exempt_in_use.is_empty() => {
-            let message = format!(
-                "the annotation {DELETED_IDS_ANNOTATION} names {}, which the registry has, so a loss would go \
-                 unnoticed; remove the annotation once a backup has recorded it, and no Schema shows VersionMissing",
-                findings.exempt_in_use.describe()
-            );
-            (Truth::Unknown, Reason::IdsExempt, message)
-        }
-        None => (Truth::True, Reason::IdsIntact, id_messages::intact(registry, &report.deleted)),
-    })
+    }
 }
 
+fn ids_intact(
+    registry: &SchemaRegistry,
+    report: &IdReport,
+    previous: Option<&Condition>,
+    generation: Option<i64>,
+    now: &Time,
+) -> Condition {
+    let content = match (verdict(registry, report), previous) {
+        (Some(mut content), _) => {
+            content.message = with_annotation_note(registry, &content.message);
+            content
+        }
+        // After a restart, the earlier result stands until the first check has ended.
+        (None, Some(earlier)) => return Condition { observed_generation: generation, ..earlier.clone() },
+        (None, None) => {
+            let message = "the known ids have not been checked yet".to_owned();
+            ConditionContent::new(Truth::Unknown, Reason::Progressing, message)
+        }
+    };
+    content.into_condition(condition::IDS_INTACT, previous, generation, now)
+}
+
+/// Decides `IdsIntact`. None before the first check, while the registry loads, and while a loss is unconfirmed.
+fn verdict(registry: &SchemaRegistry, report: &IdReport) -> Option<ConditionContent> {
+    let findings = report.findings.as_ref()?;
+    match report.suspension {
+        Some(Suspension::Lost(_)) => {
+            let message = "the registry has lost ids; see Ready".to_owned();
+            Some(ConditionContent::new(Truth::False, Reason::RegistryIdentityChanged, message))
+        }
+        Some(Suspension::Loading | Suspension::Suspect { .. }) => None,
+        None => Some(summarize(registry, findings, report)),
+    }
+}
+
+/// Reports the most important finding for a connection that is not suspended.
+fn summarize(registry: &SchemaRegistry, findings: &Findings, report: &IdReport) -> ConditionContent {
+    let unknown = |reason, message| ConditionContent::new(Truth::Unknown, reason, message);
+    if findings.danger == Danger::Unknown {
+        return unknown(Reason::RegistryError, id_messages::unreadable(registry, &findings.blocking));
+    }
+    if !findings.gone().is_empty() {
+        return ConditionContent::new(Truth::False, Reason::IdsMissing, id_messages::missing(registry, findings));
+    }
+    if report.has_unread_backups {
+        return unknown(Reason::WaitingForBackups, "the backups cannot be read; see BackedUp".to_owned());
+    }
+    if !findings.unreadable.is_empty() {
+        let message = format!("this account cannot read {}, so they are not checked", findings.unreadable.describe());
+        return unknown(Reason::RegistryError, message);
+    }
+    if !findings.exempt_in_use.is_empty() {
+        let message = format!(
+            "the annotation {DELETED_IDS_ANNOTATION} names {}, which the registry has, so a loss would go \
+             unnoticed; remove the annotation once a backup has recorded it, and no Schema shows VersionMissing",
+            findings.exempt_in_use.describe()
+        );
+        return unknown(Reason::IdsExempt, message);
+    }
+    ConditionContent::new(Truth::True, Reason::IdsIntact, id_messages::intact(registry, &report.deleted))
+}
+
+/// Adds to a message which ids the deleted-ids annotation exempts, or why it is ignored.
 fn with_annotation_note(registry: &SchemaRegistry, message: &str) -> String {
     let Annotations { deleted_ids, error, .. } = Annotations::of(registry);
     let message = match error {

@@ -46,16 +46,54 @@ impl Verdict {
         Verdict { ready, progress, reason, message, compatible: None, drifted: false }
     }
 
+    /// Converts a failure into a verdict that is not Ready.
     pub(crate) fn of(failure: &RegistryFailure) -> Verdict {
-        let (progress, message) = match (failure.reason, &failure.message) {
-            (Reason::Planned, message) => {
-                (Progress::Settled, format!("management is Observe, nothing was written: {message}"))
+        let not_ready = |progress, message| Verdict::new(Truth::False, progress, failure.reason, message);
+        let message = &failure.message;
+        match failure.reason {
+            Reason::Planned => {
+                not_ready(Progress::Settled, format!("management is Observe, nothing was written: {message}"))
             }
-            (Reason::SubjectMissing, message) => (Progress::Reconciling, message.clone()),
-            (_, message) if failure.passes => (Progress::Reconciling, format!("{message}; retrying")),
-            (_, message) => (Progress::Stalled, message.clone()),
+            Reason::SubjectMissing => not_ready(Progress::Reconciling, message.clone()),
+            _ if failure.passes => not_ready(Progress::Reconciling, format!("{message}; retrying")),
+            _ => not_ready(Progress::Stalled, message.clone()),
+        }
+    }
+}
+
+/// The status, reason and message of one condition.
+pub(crate) struct ConditionContent {
+    truth: Truth,
+    reason: Reason,
+    pub message: String,
+}
+
+impl ConditionContent {
+    pub fn new(truth: Truth, reason: Reason, message: String) -> ConditionContent {
+        ConditionContent { truth, reason, message }
+    }
+
+    /// Builds the condition. It keeps the `lastTransitionTime` of `previous` if the status is the same.
+    pub fn into_condition(
+        self,
+        condition_type: &str,
+        previous: Option<&Condition>,
+        observed_generation: Option<i64>,
+        now: &Time,
+    ) -> Condition {
+        let status = format!("{:?}", self.truth);
+        let last_transition_time = match previous {
+            Some(previous) if previous.status == status => previous.last_transition_time.clone(),
+            _ => now.clone(),
         };
-        Verdict::new(Truth::False, progress, failure.reason, message)
+        Condition {
+            type_: condition_type.to_owned(),
+            status,
+            reason: self.reason.as_str().to_owned(),
+            message: self.message,
+            observed_generation,
+            last_transition_time,
+        }
     }
 }
 
@@ -66,30 +104,24 @@ pub fn has_reason(conditions: &[Condition], reason: Reason) -> bool {
 
 /// Builds the conditions. An unchanged condition status keeps its `lastTransitionTime`.
 pub fn conditions(verdict: &Verdict, before: &[Condition], generation: i64, now: &Time) -> Vec<Condition> {
-    let one = |condition_type: &str, truth: Truth, reason: Reason, message: &str| {
-        let status = format!("{truth:?}");
-        let previous = find_condition(before, condition_type).filter(|previous| previous.status == status);
-        Condition {
-            type_: condition_type.to_owned(),
-            status,
-            reason: reason.as_str().to_owned(),
-            message: one_line(message, MAX_MESSAGE),
-            observed_generation: Some(generation),
-            last_transition_time: previous.map_or(now, |previous| &previous.last_transition_time).clone(),
-        }
+    let build = |condition_type: &str, truth: Truth, reason: Reason, message: &str| {
+        let content = ConditionContent::new(truth, reason, one_line(message, MAX_MESSAGE));
+        content.into_condition(condition_type, find_condition(before, condition_type), Some(generation), now)
     };
-    let (reason, message) = (verdict.reason, verdict.message.as_str());
-    let mut all = vec![one(condition::READY, verdict.ready, reason, message)];
+    let reason = verdict.reason;
+    let message = verdict.message.as_str();
+
+    let mut all = vec![build(condition::READY, verdict.ready, reason, message)];
     if let Some((truth, reason, message)) = &verdict.compatible {
-        all.push(one(condition::COMPATIBLE, *truth, *reason, message));
+        all.push(build(condition::COMPATIBLE, *truth, *reason, message));
     }
     match verdict.progress {
         Progress::Settled => {}
-        Progress::Reconciling => all.push(one(condition::RECONCILING, Truth::True, reason, message)),
-        Progress::Stalled => all.push(one(condition::STALLED, Truth::True, reason, message)),
+        Progress::Reconciling => all.push(build(condition::RECONCILING, Truth::True, reason, message)),
+        Progress::Stalled => all.push(build(condition::STALLED, Truth::True, reason, message)),
     }
     if verdict.drifted {
-        all.push(one(condition::DRIFTED, Truth::True, reason, message));
+        all.push(build(condition::DRIFTED, Truth::True, reason, message));
     }
     all
 }
@@ -98,7 +130,9 @@ pub fn conditions(verdict: &Verdict, before: &[Condition], generation: i64, now:
 pub fn frozen(verdict: &Verdict, before: &[Condition], observed: Option<i64>, now: &Time) -> Vec<Condition> {
     let observed = observed.filter(|generation| *generation >= 0);
     let mut all = conditions(verdict, before, 0, now);
-    all.iter_mut().for_each(|condition| condition.observed_generation = observed);
+    for condition in &mut all {
+        condition.observed_generation = observed;
+    }
     all
 }
 
