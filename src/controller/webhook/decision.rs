@@ -1,4 +1,9 @@
-//! Decides one admission request.
+//! Decides one admission request: denies it, or allows it with warnings.
+//!
+//! A request that cannot be checked, for example while the registry is unavailable, is allowed with a "not checked"
+//! warning. The reconcile makes the same checks before it writes.
+
+use std::sync::Arc;
 
 use serde::Deserialize;
 use serde_json::Value;
@@ -13,7 +18,7 @@ use crate::reconcile::dry_run::prediction::{Expected, Prediction};
 use crate::reconcile::dry_run::preview::{preview, preview_consumer};
 use crate::reconcile::schema::canonical::form_of;
 use crate::reconcile::schema::report::policies::violation_advice;
-use crate::reconcile::{Env, Managed, ObjectState, Progress, key_of, registry_name};
+use crate::reconcile::{Env, Guarded, Managed, ObjectState, Progress, key_of, registry_name};
 use crate::schema::Subject;
 
 /// The fields of a Schema that decide whether its version is accepted.
@@ -53,6 +58,9 @@ impl Decision {
     }
 }
 
+/// The warnings of a completed check. `Err` ends the check early, with a decision that may also be to allow.
+type Checked = Result<Vec<String>, Decision>;
+
 fn deny(why: impl ToString) -> Decision {
     Decision::Deny(why.to_string())
 }
@@ -61,60 +69,80 @@ pub async fn decide(request: &Request, env: &Env, denies_incompatible: bool) -> 
     let object = &request.object;
     // Labels, finalizers and the periodic dry runs of GitOps tools must never depend on the registry.
     let is_exempt = object["spec"] == request.old_object["spec"] || !object["metadata"]["deletionTimestamp"].is_null();
-    let decided = match object["kind"].as_str().filter(|_| !is_exempt) {
+    if is_exempt {
+        return Decision::Allow(Vec::new());
+    }
+
+    let checked = match object["kind"].as_str() {
         Some("Schema") => decide_schema(request, env, denies_incompatible).await,
         Some("SubjectConfig") => decide_config(object, env),
         Some("SchemaConsumer") => decide_consumer(request, env).await,
         _ => Ok(Vec::new()),
     };
-    decided.map_or_else(|early| early, Decision::Allow)
+    match checked {
+        Ok(warnings) => Decision::Allow(warnings),
+        Err(decision) => decision,
+    }
 }
 
-fn decide_config(object: &Value, env: &Env) -> Result<Vec<String>, Decision> {
+fn decide_config(object: &Value, env: &Env) -> Checked {
     let config = SubjectConfig::deserialize(object).map_err(deny)?;
-    let name =
-        config_subject(&config, env.context(&key_of(&config), &config.spec.registry_ref).as_deref()).map_err(deny)?;
-    authorize(&config, &name, env).map(|_| Vec::new())
+    let context = env.context(&key_of(&config), &config.spec.registry_ref);
+    let name = config_subject(&config, context.as_deref()).map_err(deny)?;
+    authorize(&config, &name, env)?;
+    Ok(Vec::new())
 }
 
 /// Decides on a SchemaConsumer. Denies only errors that no other resource of the same apply can fix.
-async fn decide_consumer(request: &Request, env: &Env) -> Result<Vec<String>, Decision> {
+async fn decide_consumer(request: &Request, env: &Env) -> Checked {
     let consumer = SchemaConsumer::deserialize(&request.object).map_err(deny)?;
-    let (key, spec) = (key_of(&consumer), &consumer.spec);
-    Subject::parse(&consumer_subject(&consumer, env.context(&key, &spec.registry_ref).as_deref()).map_err(deny)?)
-        .map_err(deny)?;
+    let key = key_of(&consumer);
+    let spec = &consumer.spec;
+    let name = consumer_subject(&consumer, env.context(&key, &spec.registry_ref).as_deref()).map_err(deny)?;
+    Subject::parse(&name).map_err(deny)?;
+
     // A team must be able to switch to Warn, whatever the state of its schema.
     let may_deny = spec.schema_from.is_none() && request.changes_any(&["schema", "schemaType", "references"]);
-    if may_deny {
-        reader::text(&consumer, env).await.map_err(|it| deny(format!("spec.schema is invalid: {it}")))?;
+    if may_deny && let Err(error) = reader::text(&consumer, env).await {
+        return Err(deny(format!("spec.schema is invalid: {error}")));
     }
-    let registry = env.registry(&key.namespace, &spec.registry_ref).and_then(|it| it.0.as_ref().ok().cloned());
-    let registry =
-        registry.ok_or_else(|| Decision::unchecked(&consumer_registry_not_found(&spec.registry_ref.name)))?;
-    env.admit_consumer(&registry, &key)
-        .map_err(|it| Decision::Allow(vec![format!("{}: {}", it.reason, it.message)]))?;
-    let status =
-        Box::pin(preview_consumer(&consumer, &registry, env)).await.map_err(|it| Decision::unchecked(&it.message))?;
-    let status = status.unwrap_or_default();
-    let problem = find_condition(&status.conditions, condition::READY).filter(|ready| ready.status == "False");
-    if let Some(invalid) =
-        problem.filter(|it| may_deny && spec.references.is_empty() && it.reason == Reason::InvalidSchema.as_str())
+
+    let Some(registry) = decoded(env.registry(&key.namespace, &spec.registry_ref)) else {
+        return Err(Decision::unchecked(&consumer_registry_not_found(&spec.registry_ref.name)));
+    };
+    if let Err(denied) = env.admit_consumer(&registry, &key) {
+        return Ok(vec![format!("{}: {}", denied.reason, denied.message)]);
+    }
+    let status = match Box::pin(preview_consumer(&consumer, &registry, env)).await {
+        Ok(status) => status.unwrap_or_default(),
+        Err(failure) => return Err(Decision::unchecked(&failure.message)),
+    };
+
+    let mut warnings = Vec::new();
+    if let Some(ready) = find_condition(&status.conditions, condition::READY)
+        && ready.status == "False"
     {
-        return Err(deny(format!("spec.schema is invalid: {}", invalid.message)));
+        if may_deny && spec.references.is_empty() && ready.reason == Reason::InvalidSchema.as_str() {
+            return Err(deny(format!("spec.schema is invalid: {}", ready.message)));
+        }
+        warnings.push(format!("{}: {}", ready.reason, ready.message));
     }
-    let advice = status.advice.iter().map(|it| format!("{}: {}", it.code, it.message));
-    Ok(problem.map(|it| format!("{}: {}", it.reason, it.message)).into_iter().chain(advice).collect())
+    warnings.extend(status.advice.iter().map(advice_warning));
+    Ok(warnings)
 }
 
-async fn decide_schema(request: &Request, env: &Env, denies_incompatible: bool) -> Result<Vec<String>, Decision> {
+async fn decide_schema(request: &Request, env: &Env, denies_incompatible: bool) -> Checked {
     let schema = Schema::deserialize(&request.object).map_err(deny)?;
-    let (spec, text) = (&schema.spec, schema.spec.schema.as_str());
+    let spec = &schema.spec;
+    let text = spec.schema.as_str();
+
     // An edit of a policy, such as to deletionPolicy: Retain, must be possible while a change is rejected.
     if spec.schema_from.is_none() && request.changes_any(&VERSION_FIELDS) {
         form_of(spec, text, 0, env, &mut ObjectState::default())
             .await
-            .map_err(|it| deny(format!("spec.schema is invalid: {it}")))?;
+            .map_err(|error| deny(format!("spec.schema is invalid: {error}")))?;
     }
+
     let name = match schema_subject(&schema, text, env.context(&key_of(&schema), &spec.registry_ref).as_deref()) {
         Err(NamingError::NoRecordName) if spec.schema_from.is_some() => {
             return Err(Decision::unchecked("the subject depends on a ConfigMap"));
@@ -122,8 +150,9 @@ async fn decide_schema(request: &Request, env: &Env, denies_incompatible: bool) 
         other => other.map_err(deny)?,
     };
     let (registry, subject) = authorize(&schema, &name, env)?;
-    let prediction =
-        Box::pin(preview(&schema, &subject, &registry, env)).await.map_err(|it| Decision::unchecked(&it.message))?;
+    let prediction = Box::pin(preview(&schema, &subject, &registry, env))
+        .await
+        .map_err(|failure| Decision::unchecked(&failure.message))?;
     verdict(prediction, may_deny_schema(request, spec), denies_incompatible, request.dry_run)
 }
 
@@ -132,12 +161,20 @@ fn may_deny_schema(request: &Request, spec: &SchemaSpec) -> bool {
     spec.references.is_empty() && spec.schema_from.is_none() && request.changes_any(&VERSION_FIELDS)
 }
 
+/// Returns the registry resource. One that cannot be decoded counts as missing.
+fn decoded(cached: Option<Arc<Guarded<SchemaRegistry>>>) -> Option<SchemaRegistry> {
+    cached?.0.as_ref().ok().cloned()
+}
+
+/// Checks that the access rules let the object manage the subject.
 fn authorize(object: &impl Managed, subject: &str, env: &Env) -> Result<(SchemaRegistry, Subject), Decision> {
-    let (key, subject) = (key_of(object), Subject::parse(subject).map_err(deny)?);
-    let wanted = key.registry(object.registry_ref());
-    let registry = env.resources.registry(&wanted).and_then(|it| it.0.as_ref().ok().cloned());
-    let registry =
-        registry.ok_or_else(|| Decision::unchecked(&format!("{} does not exist", registry_name(&wanted))))?;
+    let key = key_of(object);
+    let subject = Subject::parse(subject).map_err(deny)?;
+    let registry_key = key.registry(object.registry_ref());
+    let Some(registry) = decoded(env.resources.registry(&registry_key)) else {
+        return Err(Decision::unchecked(&format!("{} does not exist", registry_name(&registry_key))));
+    };
+
     match env.authorize(&registry, object, &subject) {
         Ok(()) => Ok((registry, subject)),
         Err(_) if env.resources.namespace(&key.namespace).is_none() => {
@@ -147,36 +184,48 @@ fn authorize(object: &impl Managed, subject: &str, env: &Env) -> Result<(SchemaR
     }
 }
 
-fn verdict(
-    prediction: Prediction,
-    may_deny: bool,
-    denies_incompatible: bool,
-    is_dry_run: bool,
-) -> Result<Vec<String>, Decision> {
+/// Turns the predicted outcome of a reconcile into a denial or warnings.
+fn verdict(prediction: Prediction, may_deny: bool, denies_incompatible: bool, is_dry_run: bool) -> Checked {
     let message = format!("{}: {}", prediction.verdict.reason, prediction.verdict.message);
-    let first = match prediction.expected {
-        // A denied edit gets no status, so this is the only place that offers the override block.
-        Expected::Incompatible if may_deny && denies_incompatible => {
+    if may_deny && denies_incompatible {
+        if matches!(prediction.expected, Expected::Incompatible) {
+            // A denied edit gets no status, so this is the only place that offers the override block.
             return Err(deny(format!("{message} ({})", prediction.compatibility())));
         }
-        _ if prediction.verdict.reason == Reason::PolicyViolation && may_deny && denies_incompatible => {
-            let all = prediction.policies.violations.iter().filter(|violation| violation.blocks()).take(MAX_DENIED);
-            let all: Vec<_> = all.map(|violation| violation_advice(violation).message).collect();
-            return Err(deny(format!("{}: rejected by {}", Reason::PolicyViolation, all.join("; and by "))));
+        if prediction.verdict.reason == Reason::PolicyViolation {
+            return Err(deny_for_policies(&prediction));
         }
-        Expected::Invalid if may_deny => return Err(deny(message)),
-        _ if prediction.verdict.progress == Progress::Reconciling => {
-            return Err(Decision::unchecked(&prediction.verdict.message));
+    }
+    if may_deny && matches!(prediction.expected, Expected::Invalid) {
+        return Err(deny(message));
+    }
+    if prediction.verdict.progress == Progress::Reconciling {
+        return Err(Decision::unchecked(&prediction.verdict.message));
+    }
+
+    let mut warnings = Vec::new();
+    let is_accepted = matches!(prediction.expected, Expected::Unchanged | Expected::Create | Expected::Update);
+    if !is_accepted {
+        warnings.push(message);
+    } else if is_dry_run || prediction.caveat.is_some() {
+        warnings.extend(prediction.plan);
+    }
+    for advice in prediction.advice.unwrap_or_default() {
+        if !prediction.verdict.message.contains(&advice.message) {
+            warnings.push(advice_warning(&advice));
         }
-        Expected::Unchanged | Expected::Create | Expected::Update => {
-            prediction.plan.filter(|_| is_dry_run || prediction.caveat.is_some())
-        }
-        _ => Some(message),
-    };
-    let is_new = |advice: &AdviceStatus| !prediction.verdict.message.contains(&advice.message);
-    let advice =
-        prediction.advice.into_iter().flatten().filter(is_new).map(|it| format!("{}: {}", it.code, it.message));
-    Ok(first.into_iter().chain(advice).collect())
+    }
+    Ok(warnings)
+}
+
+fn deny_for_policies(prediction: &Prediction) -> Decision {
+    let blocking = prediction.policies.violations.iter().filter(|violation| violation.blocks());
+    let messages: Vec<_> = blocking.take(MAX_DENIED).map(|violation| violation_advice(violation).message).collect();
+    deny(format!("{}: rejected by {}", Reason::PolicyViolation, messages.join("; and by ")))
+}
+
+fn advice_warning(advice: &AdviceStatus) -> String {
+    format!("{}: {}", advice.code, advice.message)
 }
 
 #[cfg(test)]

@@ -8,6 +8,7 @@ use std::time::Duration;
 use axum::body::Bytes;
 use axum::extract::DefaultBodyLimit;
 use axum::http::{StatusCode, header};
+use axum::response::{IntoResponse, Response};
 use hyper_util::rt::TokioIo;
 use hyper_util::service::TowerToHyperService;
 use serde_json::json;
@@ -82,22 +83,28 @@ impl Webhook {
         RunningWebhook { accepting, connections, caches }
     }
 
+    /// Waits for a connection, and loads the current certificate for it.
+    async fn accept_one(&self) -> io::Result<(TcpStream, rustls::ServerConfig)> {
+        let (stream, _) = self.listener.accept().await?;
+        Ok((stream, tls_config(&self.certificates)?))
+    }
+
+    /// Serves each connection in a task of its own, as long as `connections` has a permit for it.
     async fn accept(self, caches: Arc<Caches>, connections: Arc<Semaphore>) {
-        let handler = move |body: Bytes| async move {
-            let Review { request } =
-                serde_json::from_slice(&body).map_err(|_| (StatusCode::BAD_REQUEST, "expected an AdmissionReview"))?;
-            Ok::<_, (StatusCode, &str)>((
-                [(header::CONTENT_TYPE, "application/json")],
-                respond(&request, caches.context(), self.denies_incompatible).await,
-            ))
-        };
+        let denies_incompatible = self.denies_incompatible;
+        let handler = move |body: Bytes| validate(body, caches, denies_incompatible);
         let routes =
             axum::Router::new().route("/validate", axum::routing::post(handler)).layer(DefaultBodyLimit::max(MAX_BODY));
+
         while let Ok(permit) = connections.clone().acquire_owned().await {
-            match self.listener.accept().await.and_then(|(stream, _)| Ok((stream, tls_config(&self.certificates)?))) {
+            match self.accept_one().await {
                 Ok((stream, config)) => {
                     let served = timeout(CONNECTION_TIMEOUT, serve_one(stream, config, routes.clone()));
-                    tokio::spawn(async move { drop((served.await, permit)) });
+                    tokio::spawn(async move {
+                        // A failed or timed-out connection concerns only its client.
+                        let _ = served.await;
+                        drop(permit);
+                    });
                 }
                 Err(error) => {
                     tracing::warn!(%error, "the webhook cannot accept a connection or load its certificate");
@@ -132,6 +139,15 @@ async fn serve_one(stream: TcpStream, config: rustls::ServerConfig, routes: axum
         .map_err(io::Error::other)
 }
 
+/// Handles `POST /validate`.
+async fn validate(body: Bytes, caches: Arc<Caches>, denies_incompatible: bool) -> Response {
+    let Ok(Review { request }) = serde_json::from_slice(&body) else {
+        return (StatusCode::BAD_REQUEST, "expected an AdmissionReview").into_response();
+    };
+    let review = respond(&request, caches.context(), denies_incompatible).await;
+    ([(header::CONTENT_TYPE, "application/json")], review).into_response()
+}
+
 async fn respond(request: &Request, context: Option<Arc<Context>>, denies_incompatible: bool) -> String {
     let decision = match context {
         Some(context) => timeout(DECISION_TIMEOUT, decide(request, &context.env, denies_incompatible))
@@ -146,10 +162,12 @@ async fn respond(request: &Request, context: Option<Arc<Context>>, denies_incomp
 fn review(uid: &str, decision: Decision) -> String {
     let response = match decision {
         Decision::Allow(warnings) => {
-            json!({"uid": uid, "allowed": true, "warnings": warnings.iter().take(5).map(|it| one_line(it, 700)).collect::<Vec<_>>()})
+            let warnings: Vec<_> = warnings.iter().take(5).map(|warning| one_line(warning, 700)).collect();
+            json!({"uid": uid, "allowed": true, "warnings": warnings})
         }
         Decision::Deny(message) => {
-            json!({"uid": uid, "allowed": false, "status": {"code": 403, "reason": "Forbidden", "message": one_line(&message, 2000)}})
+            let status = json!({"code": 403, "reason": "Forbidden", "message": one_line(&message, 2000)});
+            json!({"uid": uid, "allowed": false, "status": status})
         }
     };
     json!({"apiVersion": "admission.k8s.io/v1", "kind": "AdmissionReview", "response": response}).to_string()
