@@ -1,5 +1,7 @@
-//! Detects drift. Each tick makes the cheapest request that shows a change for each converged subject, and enqueues only
-//! those that changed. Other resources are reconciled on every tick.
+//! Detects drift: changes that another client has made in the registry.
+//!
+//! For a converged resource, each tick makes the cheapest request that would show a change, and enqueues the resource
+//! only if there is one. Other resources are reconciled on every tick.
 
 use std::collections::HashMap;
 use std::hash::{DefaultHasher, Hash, Hasher};
@@ -16,7 +18,7 @@ use crate::reconcile::schema::report::status::is_converged as schema_is_converge
 use crate::reconcile::settings::declared;
 use crate::reconcile::subject_config::readiness::{has_history_findings, is_converged as config_is_converged};
 use crate::reconcile::subject_config::status::level_status;
-use crate::reconcile::{Connection, ObjectKey};
+use crate::reconcile::{Connection, ObjectKey, subject_of};
 use crate::registry::Priority;
 use crate::registry::admin::LEVEL;
 use crate::schema::{Subject, Version};
@@ -24,10 +26,12 @@ use crate::schema::{Subject, Version};
 /// A converged subject gets a full reconcile once in this many ticks.
 const FULL_RECONCILE_TICKS: u64 = 6;
 
+/// The periodic drift check of one connection.
 pub struct Sweep {
     connection: Arc<Connection>,
     context: Arc<Context>,
     ticks: u64,
+    /// The versions of each Schema's subject, if the last tick read them.
     versions: HashMap<ObjectKey, Vec<Version>>,
 }
 
@@ -51,15 +55,17 @@ impl Sweep {
             self.context.queues.registries.enqueue(self.connection.registry.clone());
         }
         self.check_global().await;
+
         // A standby needs only the global settings, for the webhook.
         if !self.context.is_leader() {
             return;
         }
-        let lanes = self.connection.drift_lanes();
+        let concurrency = self.connection.drift_lanes();
         let configs = self.context.env.index().users(ManagedKind::SubjectConfig, &self.connection.registry);
-        stream::iter(configs).for_each_concurrent(lanes, |config| self.check_config(config)).await;
+        stream::iter(configs).for_each_concurrent(concurrency, |config| self.check_config(config)).await;
+
         let schemas = self.context.env.index().users(ManagedKind::Schema, &self.connection.registry);
-        let checks = stream::iter(schemas).map(|schema| self.check_schema(schema)).buffer_unordered(lanes);
+        let checks = stream::iter(schemas).map(|schema| self.check_schema(schema)).buffer_unordered(concurrency);
         let observed: Vec<_> = checks.filter_map(std::future::ready).collect().await;
         // Replacing the map drops deleted Schemas.
         self.versions = observed.into_iter().collect();
@@ -69,16 +75,11 @@ impl Sweep {
     /// Enqueues the consumers whose subject no Schema watches. Those of one subject share their requests.
     fn check_consumers(&self) {
         let env = &self.context.env;
-        let mut all: Vec<_> = env
-            .index()
-            .consumers
-            .subjects
-            .of_registry(&self.connection.registry)
-            .map(|it| (it.subject.clone(), it.object.clone()))
-            .collect();
-        all.retain(|(_, key)| env.with_consumer(key, |it| needs_polling(it, env)) == Some(true));
-        all.sort();
-        self.context.recheck_consumers(all.into_iter().map(|(_, key)| key));
+        let mut claims: Vec<_> =
+            env.index().consumers.subjects.of_registry(&self.connection.registry).cloned().collect();
+        claims.retain(|claim| env.with_consumer(&claim.object, |consumer| needs_polling(consumer, env)) == Some(true));
+        claims.sort_by(|a, b| (&a.subject, &a.object).cmp(&(&b.subject, &b.object)));
+        self.context.recheck_consumers(claims.into_iter().map(|claim| claim.object));
     }
 
     /// Reads the global settings, and enqueues the registry's resources if they changed.
@@ -86,12 +87,14 @@ impl Sweep {
         if self.context.is_registry_paused(&self.connection) {
             return;
         }
+
         let _permit = self.connection.permits.acquire(Priority::Drift).await;
         let registry = &self.connection.registry;
-        let was_refused = self.connection.reported_failure().is_some();
+        let was_failing = self.connection.reported_failure().is_some();
         match self.connection.global().await {
             Ok(global) => {
-                if self.connection.set_global(global) || was_refused {
+                let has_changed = self.connection.set_global(global);
+                if has_changed || was_failing {
                     self.context.queues.registries.enqueue(registry.clone());
                     self.context.enqueue_dependents(registry);
                 }
@@ -107,18 +110,19 @@ impl Sweep {
     /// Enqueues a Schema if its versions changed. Returns them if they were read.
     async fn check_schema(&self, key: ObjectKey) -> Option<(ObjectKey, Vec<Version>)> {
         let object = self.context.cluster.schemas.get(&key)?;
-        let schema = object.0.as_ref().ok()?;
+        let Ok(schema) = &object.0 else { return None };
         // The list of versions does not show a changed level or a newer referenced version.
-        let needs_more = tracks_latest(&schema.spec) || schema.spec.compatibility.is_some();
-        if !schema_is_converged(schema) || needs_more || self.is_due_in_full(&key) {
+        let needs_reconcile = tracks_latest(&schema.spec) || schema.spec.compatibility.is_some();
+        if !schema_is_converged(schema) || needs_reconcile || self.is_due_in_full(&key) {
             self.context.queues.schemas.enqueue(key);
             return None;
         }
+
         let _permit = self.connection.permits.acquire(Priority::Drift).await;
         if self.connection.failure().is_some() {
             return None;
         }
-        let subject = crate::reconcile::index::dependencies::subject_of(schema)?;
+        let subject = subject_of(schema)?;
         let versions = match self.connection.versions(&subject).await {
             Ok(versions) => versions,
             Err(failure) => {
@@ -128,6 +132,7 @@ impl Sweep {
                 return None;
             }
         };
+
         // The bulk read after a restart does not show levels.
         let is_unverified = !self.versions.contains_key(&key) && !self.context.states.schemas.contains(&key);
         if is_unverified && !self.has_reported_level(schema, &subject).await {
@@ -140,32 +145,32 @@ impl Sweep {
         Some((key, versions))
     }
 
+    /// Whether the registry confirms the level in the Schema's status. False if it cannot be read.
     async fn has_reported_level(&self, schema: &Schema, subject: &Subject) -> bool {
         let Some(server) = self.connection.cached_server() else { return false };
-        let reported = schema.status.as_ref().and_then(|it| it.compatibility.as_ref());
-        let reported =
-            reported.and_then(|it| Some(LevelStatus { level: it.level?, level_source: it.level_source.clone()? }));
-        self.connection.level(subject, &server.global).await.is_ok_and(|level| level.map(level_status) == reported)
+        let Ok(level) = self.connection.level(subject, &server.global).await else { return false };
+        level.map(level_status) == schema_level(schema)
     }
 
     /// Enqueues a SubjectConfig if its effective level changed.
     async fn check_config(&self, key: ObjectKey) {
         let Some(object) = self.context.cluster.configs.get(&key) else { return };
         let Ok(config) = &object.0 else { return };
-        // Reconcile in full if there is advice, so that a user who follows it sees the result at the next tick.
-        let has_settings = !declared(&config.spec).keys().all(|name| name == LEVEL)
-            || config.status.as_ref().is_some_and(|it| it.inherited_settings.is_some() || !it.advice.is_empty());
-        if !config_is_converged(config) || has_settings || has_history_findings(config) || self.is_due_in_full(&key) {
+        if !is_level_check_sufficient(config) || self.is_due_in_full(&key) {
             self.context.queues.configs.enqueue(key);
             return;
         }
+
         let _permit = self.connection.permits.acquire(Priority::Drift).await;
-        let (None, Some(server)) = (self.connection.failure(), self.connection.cached_server()) else { return };
-        let Some(subject) = config.status.as_ref().and_then(|it| Subject::parse(it.subject.as_ref()?).ok()) else {
+        if self.connection.failure().is_some() {
             return;
-        };
+        }
+        let Some(server) = self.connection.cached_server() else { return };
+        let Some(name) = config.status.as_ref().and_then(|status| status.subject.as_ref()) else { return };
+        let Ok(subject) = Subject::parse(name) else { return };
+
         let has_changed = match self.connection.level(&subject, &server.global).await {
-            Ok(level) => level_of(config) != level.map(level_status).as_ref(),
+            Ok(level) => config_level(config) != level.map(level_status).as_ref(),
             Err(failure) => self.connection.classify(failure).await.is_of_subject,
         };
         if has_changed {
@@ -173,11 +178,22 @@ impl Sweep {
         }
     }
 
+    /// Whether it is this resource's turn for a full reconcile. The hash spreads the resources over the ticks.
     fn is_due_in_full(&self, key: &ObjectKey) -> bool {
         let mut hasher = DefaultHasher::new();
         key.hash(&mut hasher);
         self.ticks.wrapping_add(hasher.finish()).is_multiple_of(FULL_RECONCILE_TICKS)
     }
+}
+
+/// Whether reading the level is enough to confirm a SubjectConfig's status.
+fn is_level_check_sufficient(config: &SubjectConfig) -> bool {
+    let status = config.status.as_ref();
+    let has_other_settings = declared(&config.spec).keys().any(|name| name != LEVEL)
+        || status.is_some_and(|status| status.inherited_settings.is_some());
+    // A user who follows advice should see the result at the next tick.
+    let has_advice = status.is_some_and(|status| !status.advice.is_empty());
+    config_is_converged(config) && !has_other_settings && !has_advice && !has_history_findings(config)
 }
 
 /// Whether the versions differ from the previous list or from status. Status matters if the last reconcile failed.
@@ -189,7 +205,12 @@ fn latest_of(schema: &Schema) -> Option<i64> {
     schema.status.as_ref()?.latest_version
 }
 
-fn level_of(config: &SubjectConfig) -> Option<&LevelStatus> {
+fn schema_level(schema: &Schema) -> Option<LevelStatus> {
+    let reported = schema.status.as_ref()?.compatibility.as_ref()?;
+    Some(LevelStatus { level: reported.level?, level_source: reported.level_source.clone()? })
+}
+
+fn config_level(config: &SubjectConfig) -> Option<&LevelStatus> {
     config.status.as_ref()?.compatibility.as_ref()
 }
 

@@ -1,4 +1,8 @@
-//! Keeps a connection's findings about its ids current, and lifts its suspension once the registry can be trusted.
+//! Checks periodically that a registry still has the schema ids that statuses and backups record.
+//!
+//! A *check* normally reads only the highest ids. A *comparison* reads all of them. While the registry is loading or
+//! has lost ids, its connection is *suspended*, and no resource may use it. This task notices when that is over, for
+//! example after a restore, and enqueues the resources again.
 
 use std::mem::{Discriminant, discriminant};
 use std::sync::Arc;
@@ -48,37 +52,43 @@ pub fn can_check(connection: &Connection, context: &Context) -> bool {
     is_reachable && !is_reading_backups && context.is_listed() && !context.is_registry_paused(connection)
 }
 
+/// Decides when the next check or comparison is due.
 struct Schedule {
     /// When the highest ids were last read.
     checked_at: Instant,
-    /// When all ids were last compared, and the earliest time of the next comparison.
+    /// When all ids were last compared.
     compared_at: Instant,
-    rested_at: Instant,
+    /// The earliest time of the next comparison.
+    paused_until: Instant,
 }
 
 impl Schedule {
     fn new() -> Schedule {
         let now = Instant::now();
-        Schedule { checked_at: now, compared_at: now, rested_at: now }
+        Schedule { checked_at: now, compared_at: now, paused_until: now }
     }
 
+    /// Runs the check or the comparison that is due, if any.
     async fn check(&mut self, connection: &Connection, env: &Env) {
-        let (suspension, findings) = (connection.ledger.suspension(), connection.ledger.findings());
+        let suspension = connection.ledger.suspension();
+        let findings = connection.ledger.findings();
         if suspension == Some(Suspension::Loading) {
             if connection.is_loading().await == Ok(false) {
                 connection.ledger.state().suspension.take_if(|suspension| *suspension == Suspension::Loading);
             }
             return;
         }
-        let to_follow = findings.as_ref().filter(|findings| !findings.has_nothing_to_follow());
-        let interval = if to_follow.is_some() { connection.timings.backup_poll } else { connection.drift_check };
+
+        let unresolved = findings.as_ref().filter(|findings| !findings.has_nothing_to_follow());
+        let interval = if unresolved.is_some() { connection.timings.backup_poll } else { connection.drift_check };
         let is_due = findings.is_none() || self.checked_at.elapsed() >= interval;
-        let is_outdated = match to_follow.filter(|_| is_due && suspension.is_none()) {
-            Some(findings) => {
+        let is_outdated = match unresolved {
+            Some(findings) if is_due && suspension.is_none() => {
                 self.compared_at.elapsed() >= connection.drift_check || has_changed(findings, connection, env).await
             }
-            None => false,
+            _ => false,
         };
+
         if suspension.is_some() || is_outdated || connection.ledger.state().wants_comparison {
             self.compare(connection, env).await;
         } else if connection.watches_ids() && is_due {
@@ -91,14 +101,14 @@ impl Schedule {
 
     async fn compare(&mut self, connection: &Connection, env: &Env) {
         let started = Instant::now();
-        if started < self.rested_at {
+        if started < self.paused_until {
             return;
         }
         if let Err(failure) = compare(connection, env, None).await {
             tracing::debug!(registry = %connection.registry.name, error = %failure.message, "cannot compare the ids");
         }
         self.compared_at = Instant::now();
-        self.rested_at = self.compared_at + (started.elapsed() * PAUSE_FACTOR).min(MAX_PAUSE);
+        self.paused_until = self.compared_at + (started.elapsed() * PAUSE_FACTOR).min(MAX_PAUSE);
     }
 }
 
@@ -111,9 +121,14 @@ async fn has_changed(findings: &Findings, connection: &Connection, env: &Env) ->
     if findings.in_statuses.iter().any(|id| !in_statuses.contains(id)) {
         return true;
     }
-    records.retain(|record| match record.known.is_from_backup() {
-        true => findings.in_backups.contains(record.known.id) && record.known.last_seen == LastSeen::Gone,
-        false => findings.in_statuses.contains(record.known.id),
+
+    records.retain(|record| {
+        let known = &record.known;
+        if known.is_from_backup() {
+            findings.in_backups.contains(known.id) && known.last_seen == LastSeen::Gone
+        } else {
+            findings.in_statuses.contains(known.id)
+        }
     });
     match records.into_iter().max_by_key(|record| record.known.id.number) {
         Some(highest) => read::served(highest.via, &highest.known).await == Ok(Served::Same),
@@ -125,6 +140,7 @@ async fn has_changed(findings: &Findings, connection: &Connection, env: &Env) ->
 #[derive(PartialEq)]
 struct Announced {
     suspension: Option<Discriminant<Suspension>>,
+    /// The value of the accept-identity annotation, with which a user accepts a loss.
     epoch: Option<String>,
     is_store_failing: bool,
     findings: Option<Arc<Findings>>,
@@ -139,8 +155,14 @@ impl Announced {
             findings: connection.ledger.findings(),
         }
     }
+
+    /// The missing or reissued ids that Schema statuses record.
+    fn gone_ids(&self) -> IdSet {
+        self.findings.as_ref().map(|findings| findings.in_statuses.clone()).unwrap_or_default()
+    }
 }
 
+/// Enqueues the resources that a change of state affects.
 async fn announce(before: &Announced, now: &Announced, connection: &Connection, context: &Context) {
     if before == now {
         return;
@@ -152,20 +174,19 @@ async fn announce(before: &Announced, now: &Announced, connection: &Connection, 
         connection.set_global(global);
     }
     context.queues.registries.enqueue(registry.clone());
-    let in_statuses = |announced: &Announced| announced.findings.as_ref().map(|findings| findings.in_statuses.clone());
-    let have_ids_changed =
-        now.suspension.is_none() && in_statuses(before).unwrap_or_default() != in_statuses(now).unwrap_or_default();
+
+    let have_ids_changed = now.suspension.is_none() && before.gone_ids() != now.gone_ids();
     let have_backups_appeared = before.is_store_failing && !now.is_store_failing;
     if before.suspension != now.suspension || before.epoch != now.epoch || have_backups_appeared || have_ids_changed {
         context.enqueue_dependents(registry);
         if registry.is_cluster_scoped() {
             context.enqueue_governed();
         }
-        // Their writes may have waited for this connection's backups.
-        for peer in
-            evidence::peers(connection, &context.env).iter().filter(|_| connection.resource.spec.backup.is_some())
-        {
-            context.enqueue_dependents(&peer.registry);
+        // Writes through other connections to this registry may have waited for this one's backups.
+        if connection.resource.spec.backup.is_some() {
+            for peer in evidence::peers(connection, &context.env) {
+                context.enqueue_dependents(&peer.registry);
+            }
         }
     }
 }

@@ -1,4 +1,7 @@
 //! The background task of one connection: probes the registry, recovers from outages, detects drift and backs up.
+//!
+//! A *probe* detects the registry's product, release and identity. A *ping* only tests that it responds.
+//! `connection.is_open()` refers to the circuit breaker: it is true during an outage.
 
 mod backups;
 pub mod drift;
@@ -50,38 +53,39 @@ async fn on_new_credentials(connection: &Connection, context: &Context) {
     context.enqueue_dependents(&connection.registry);
 }
 
+/// Runs the health checks and the drift checks, and waits out each outage.
 async fn monitor(connection: Arc<Connection>, context: Arc<Context>) {
     first_probe(&connection, &context).await;
     let mut sweep = Sweep::new(connection.clone(), context.clone());
-    let mut probed = Instant::now();
-    let mut next = Instant::now() + sweep.interval();
-    let mut checked = Instant::now();
+    let mut probed_at = Instant::now();
+    let mut next_sweep = Instant::now() + sweep.interval();
+    let mut checked_at = Instant::now();
     loop {
         while connection.is_open() {
             recover(&connection, &context).await;
-            probed = Instant::now();
+            probed_at = Instant::now();
         }
         tokio::select! {
             () = connection.status_changed.notified() => context.queues.registries.enqueue(connection.registry.clone()),
             () = connection.global_stale.notified() => {
                 sweep.check_global().await;
-                checked = Instant::now();
+                checked_at = Instant::now();
             }
-            () = sleep_until(next_health_check(&connection, checked)) => {
+            () = sleep_until(next_health_check(&connection, checked_at)) => {
                 if connection.reported_failure().is_some() {
                     sweep.check_global().await;
                 } else {
                     ping(&connection, &context).await;
                 }
-                checked = Instant::now();
+                checked_at = Instant::now();
             }
-            () = sleep_until(next) => {
-                if probed.elapsed() >= PROBE_EVERY && !context.is_registry_paused(&connection) {
+            () = sleep_until(next_sweep) => {
+                if probed_at.elapsed() >= PROBE_EVERY && !context.is_registry_paused(&connection) {
                     let _ = probe_again(&connection, &context).await;
-                    probed = Instant::now();
+                    probed_at = Instant::now();
                 }
                 sweep.tick().await;
-                next = Instant::now() + sweep.interval();
+                next_sweep = Instant::now() + sweep.interval();
             }
         }
     }
@@ -93,17 +97,13 @@ async fn first_probe(connection: &Connection, context: &Context) {
         while context.is_registry_paused(connection) {
             sleep(PAUSE_POLL).await;
         }
-        let before = context.env.registry_id(&connection.resource);
-        let found = connection.probe().await;
+
+        let old_identity = context.env.registry_id(&connection.resource);
+        let result = connection.probe().await;
         context.queues.registries.enqueue(connection.registry.clone());
-        if found.is_ok() {
-            if before != context.env.registry_id(&connection.resource) {
-                if connection.registry.is_cluster_scoped() {
-                    context.enqueue_governed();
-                }
-                context.enqueue_contested();
-                let consumers = context.env.index().users(ManagedKind::SchemaConsumer, &connection.registry);
-                context.enqueue_consumers_and_producers(consumers);
+        if result.is_ok() {
+            if old_identity != context.env.registry_id(&connection.resource) {
+                on_identity_detected(connection, context);
             }
             // Reconciles that started during the first attempt waited for it. Only later attempts need to enqueue them.
             if tries > 0 {
@@ -115,19 +115,32 @@ async fn first_probe(connection: &Connection, context: &Context) {
     }
 }
 
+/// Re-evaluates access and ownership, which depend on which registry resources lead to the same registry.
+fn on_identity_detected(connection: &Connection, context: &Context) {
+    if connection.registry.is_cluster_scoped() {
+        context.enqueue_governed();
+    }
+    context.enqueue_contested();
+    let consumers = context.env.index().users(ManagedKind::SchemaConsumer, &connection.registry);
+    context.enqueue_consumers_and_producers(consumers);
+}
+
 /// The next health check: after an idle period, or at a fixed interval while the registry reports an error.
-fn next_health_check(connection: &Connection, checked: Instant) -> Instant {
-    let response = connection.last_response().filter(|_| connection.reported_failure().is_none());
-    response.map_or(checked, |response| response.max(checked)) + connection.timings.idle_ping
+fn next_health_check(connection: &Connection, checked_at: Instant) -> Instant {
+    let idle_since = match connection.last_response() {
+        Some(responded_at) if connection.reported_failure().is_none() => responded_at.max(checked_at),
+        _ => checked_at,
+    };
+    idle_since + connection.timings.idle_ping
 }
 
 /// Pings until the registry responds or the circuit breaker opens.
 async fn ping(connection: &Connection, context: &Context) {
     while !(context.is_registry_paused(connection) || connection.is_open()) {
-        if !connection.ping().await.is_err_and(|error| error.hits_breaker()) {
-            return;
+        match connection.ping().await {
+            Err(error) if error.hits_breaker() => sleep(Duration::from_secs(1)).await,
+            _ => return,
         }
-        sleep(Duration::from_secs(1)).await;
     }
 }
 
@@ -148,9 +161,11 @@ async fn recover(connection: &Connection, context: &Context) {
         if context.is_registry_paused(connection) {
             sleep(PAUSE_POLL).await;
         } else if connection.may_try() {
+            // The circuit breaker records the result.
             let _ = connection.ping().await;
         }
     }
+
     // The breaker may have been closed by a late response to a request from before the outage.
     ping(connection, context).await;
     if connection.is_open() {
@@ -164,14 +179,18 @@ async fn recover(connection: &Connection, context: &Context) {
 
 /// Probes again. A new release re-evaluates rejected Schemas, and a new identity re-evaluates ownership.
 async fn probe_again(connection: &Connection, context: &Context) -> Result<()> {
-    let (identity, before) = (context.env.registry_id(&connection.resource), connection.cached_server());
+    let old_identity = context.env.registry_id(&connection.resource);
+    let before = connection.cached_server();
     let now = connection.probe().await?;
     context.queues.registries.enqueue(connection.registry.clone());
-    if context.env.registry_id(&connection.resource) != identity {
+    if context.env.registry_id(&connection.resource) != old_identity {
         context.enqueue_contested();
         context.enqueue_dependents(&connection.registry);
     }
-    if before.is_some_and(|before| (before.implementation, &before.version) != (now.implementation, &now.version)) {
+
+    let is_new_release =
+        before.is_some_and(|before| before.implementation != now.implementation || before.version != now.version);
+    if is_new_release {
         let mut schemas = context.env.index().users(ManagedKind::Schema, &connection.registry);
         schemas.retain(|key| context.env.with_schema(key, schema_is_converged) == Some(false));
         context.queues.schemas.enqueue_all(schemas);

@@ -20,7 +20,7 @@ pub struct CredentialLoader<'a> {
     spec: &'a SchemaRegistrySpec,
     /// The Secret and ConfigMap data from which the current credentials were built.
     loaded: Option<Objects>,
-    /// Outlives `loaded` for a short time after a deletion.
+    /// The last data that gave valid credentials. Kept for finalizers for a short time after a Secret is deleted.
     last_working: Option<Reading>,
     started: Instant,
 }
@@ -39,10 +39,9 @@ impl<'a> CredentialLoader<'a> {
     /// Returns once the connection has new credentials, or a new error in their place.
     pub async fn changed(&mut self) {
         loop {
-            if tokio::time::timeout(self.connection.timings.secret_poll, self.connection.reconnect.notified())
-                .await
-                .is_ok()
-            {
+            let poll = self.connection.timings.secret_poll;
+            let is_reconnect_requested = tokio::time::timeout(poll, self.connection.reconnect.notified()).await.is_ok();
+            if is_reconnect_requested {
                 self.loaded = None;
             }
             if self.load().await {
@@ -57,19 +56,27 @@ impl<'a> CredentialLoader<'a> {
         let mut objects = Objects::new();
         for (kind, name) in credentials::required_objects(self.spec) {
             match read(self.cluster, &self.connection.registry, kind, &name).await {
-                Ok(object) => objects.extend(object.map(|object| ((kind, name), object))),
+                Ok(Some(object)) => {
+                    objects.insert((kind, name), object);
+                }
+                // Building the credentials reports the missing object.
+                Ok(None) => {}
                 // An API server outage does not revoke working credentials.
                 Err(error) if self.loaded.is_some() => {
                     log_failure!(error, %kind, name, "cannot refresh credentials; keeping the current ones");
                     return false;
                 }
-                Err(error) => return self.fail(&format!("cannot read {kind} {name:?}: {error}"), true),
+                Err(error) => {
+                    let is_transient = true;
+                    return self.fail(&format!("cannot read {kind} {name:?}: {error}"), is_transient);
+                }
             }
         }
         if self.loaded.as_ref() == Some(&objects) {
             self.last_working = Some(Reading { objects, started_at });
             return false;
         }
+
         let namespace = lock(&self.cluster.namespaces).get(&self.connection.registry.namespace).cloned();
         match credentials::build(self.spec, &objects) {
             Ok(credentials) => {
@@ -78,23 +85,26 @@ impl<'a> CredentialLoader<'a> {
                 self.connection.set_credentials(Ok(credentials))
             }
             // A terminating namespace loses its Secrets while finalizers still need them.
-            Err(_) if self.loaded.is_some() && namespace.is_some_and(|it| it.is_terminating) => false,
+            Err(_) if self.loaded.is_some() && namespace.is_some_and(|namespace| namespace.is_terminating) => false,
             Err(error) => {
-                // Another controller may be about to create the Secret.
-                let is_missing = matches!(error, CredentialsError::SecretNotFound(_) | CredentialsError::CaNotFound(_));
-                let note = match is_missing && self.connection.registry.is_cluster_scoped() {
-                    true => format!(
-                        " (a ClusterSchemaRegistry uses the operator's namespace, {:?})",
-                        api_reads::own_namespace(&self.cluster.client)
-                    ),
-                    false => String::new(),
-                };
-                let may_appear = is_missing && self.started.elapsed() < self.connection.timings.missing_timeout;
-                let has_changed = self.fail(&format!("{error}{note}"), may_appear);
+                let has_changed = self.report_unusable(&error);
                 self.set_aside_after_deletion(&objects);
                 has_changed
             }
         }
+    }
+
+    /// Reports that the objects give no credentials. Returns whether the connection's error changed.
+    fn report_unusable(&mut self, error: &CredentialsError) -> bool {
+        let is_missing = matches!(error, CredentialsError::SecretNotFound(_) | CredentialsError::CaNotFound(_));
+        let mut why = error.to_string();
+        if is_missing && self.connection.registry.is_cluster_scoped() {
+            let namespace = api_reads::own_namespace(&self.cluster.client);
+            why.push_str(&format!(" (a ClusterSchemaRegistry uses the operator's namespace, {namespace:?})"));
+        }
+        // Another controller may be about to create the Secret.
+        let may_appear = is_missing && self.started.elapsed() < self.connection.timings.missing_timeout;
+        self.fail(&why, may_appear)
     }
 
     /// Offers the last working credentials to finalizers, if their objects were only deleted, and only recently.
@@ -112,6 +122,7 @@ impl<'a> CredentialLoader<'a> {
         }
     }
 
+    /// Replaces the connection's credentials with an error. Returns whether that changed anything.
     fn fail(&mut self, why: &str, is_transient: bool) -> bool {
         self.loaded = None;
         self.connection.set_credentials(Err(RegistryFailure::of_registry(
