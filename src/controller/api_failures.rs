@@ -26,11 +26,11 @@ macro_rules! log_failure {
 pub(super) use log_failure;
 
 pub fn is_worth_a_warning(error: &(dyn Error + 'static)) -> bool {
-    !is_outage(error) || is_outage_due()
+    !is_outage(error) || is_outage_warning_due()
 }
 
-/// One warning stands for the failures that follow it.
-fn is_outage_due() -> bool {
+/// Returns true at most once per [`INTERVAL`].
+fn is_outage_warning_due() -> bool {
     static LAST_LOGGED: Mutex<Option<Instant>> = Mutex::new(None);
     let mut last_logged = lock(&LAST_LOGGED);
     let is_due = last_logged.is_none_or(|time| time.elapsed() >= INTERVAL);
@@ -40,7 +40,7 @@ fn is_outage_due() -> bool {
     is_due
 }
 
-/// Whether the failure says nothing about this request in particular.
+/// Whether the API server as a whole is unavailable or overloaded, as opposed to rejecting this request.
 pub fn is_outage(error: &(dyn Error + 'static)) -> bool {
     let is_unanswered = error.is::<Elapsed>()
         || matches!(error.downcast_ref(), Some(ReadError::Unavailable))

@@ -17,23 +17,29 @@ use super::cache::api_reads::own_namespace;
 use crate::registry::gate::WriteGate;
 
 /// A standby takes over a lease that has not changed for this long.
-const DURATION: Duration = Duration::from_secs(12);
+const LEASE_DURATION: Duration = Duration::from_secs(12);
 /// The leader may write for this long after it began its last successful renewal.
-const VALID: Duration = Duration::from_secs(10);
-const RENEW: Duration = Duration::from_secs(2);
-const POLL: Duration = Duration::from_secs(1);
+const WRITE_WINDOW: Duration = Duration::from_secs(10);
+const RENEW_INTERVAL: Duration = Duration::from_secs(2);
+const RETRY_INTERVAL: Duration = Duration::from_secs(1);
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(4);
 
+/// One replica's part in the election.
 pub struct Elector {
     api: Api<Lease>,
     name: String,
     identity: String,
-    /// The lease as last read, and when it last changed.
-    observed: Option<(Option<LeaseSpec>, Instant)>,
+    observed: Option<ObservedLease>,
     /// False once it has turned out that the lease cannot get an owner.
     may_set_owner: bool,
     /// Why the last renewal failed. The log of an outage may have left it out.
     last_failure: Option<String>,
+}
+
+/// The lease as last read.
+struct ObservedLease {
+    spec: Option<LeaseSpec>,
+    unchanged_since: Instant,
 }
 
 impl Elector {
@@ -51,11 +57,11 @@ impl Elector {
 
     /// Waits for the lease, calls `on_acquired`, and keeps the gate open. Returns when the lease is lost.
     pub async fn lead(&mut self, gate: &WriteGate, on_acquired: impl FnOnce()) {
-        let mut deadline = self.next_deadline(Duration::ZERO, None).await;
+        let mut deadline = self.acquire(Duration::ZERO, None).await;
         gate.open_until(Some(deadline));
         tracing::info!(lease = self.name, "became the leader");
         on_acquired();
-        while let Ok(next) = timeout_at(deadline, self.next_deadline(RENEW, Some(gate))).await
+        while let Ok(next) = timeout_at(deadline, self.acquire(RENEW_INTERVAL, Some(gate))).await
             && gate.is_open()
         {
             deadline = next;
@@ -64,17 +70,23 @@ impl Elector {
         tracing::warn!(lease = self.name, error = self.last_failure, "lost the lease; continuing as a standby");
     }
 
-    async fn next_deadline(&mut self, mut pause: Duration, held: Option<&WriteGate>) -> Instant {
+    /// Waits for `pause`, then retries until the lease is acquired or renewed. Returns until when writes are allowed.
+    ///
+    /// The leader passes its `gate`, which is closed as soon as another replica turns out to hold the lease.
+    async fn acquire(&mut self, mut pause: Duration, gate: Option<&WriteGate>) -> Instant {
         loop {
-            sleep(std::mem::replace(&mut pause, POLL)).await;
+            sleep(pause).await;
+            pause = RETRY_INTERVAL;
             let started = Instant::now();
             self.last_failure = match timeout(REQUEST_TIMEOUT, self.try_acquire()).await {
                 Ok(Ok(true)) => {
                     self.last_failure = None;
-                    return started + VALID;
+                    return started + WRITE_WINDOW;
                 }
                 Ok(Ok(false)) => {
-                    held.iter().for_each(|gate| gate.open_until(None));
+                    if let Some(gate) = gate {
+                        gate.open_until(None);
+                    }
                     None
                 }
                 Ok(Err(error)) => {
@@ -89,28 +101,34 @@ impl Elector {
         }
     }
 
+    /// Acquires or renews the lease. Returns false if another replica may still hold it.
     async fn try_acquire(&mut self) -> kube::Result<bool> {
         let mut lease = self.api.get_opt(&self.name).await?.unwrap_or_default();
+        let exists = lease.metadata.uid.is_some();
         let is_first_read = self.observed.is_none();
-        self.observed.take_if(|(spec, _)| *spec != lease.spec);
-        let since = self.observed.get_or_insert((lease.spec.clone(), Instant::now())).1;
-        let (exists, spec) = (lease.metadata.uid.is_some(), lease.spec.get_or_insert_default());
+        let unchanged_since = self.observe(&lease);
+
+        let spec = lease.spec.get_or_insert_default();
         let now = Some(MicroTime(Timestamp::now()));
         if spec.holder_identity.as_ref() != Some(&self.identity) {
             // The holder of a deleted lease may still be writing.
             let is_free = spec.holder_identity.as_ref().is_none_or(String::is_empty) && (exists || is_first_read);
-            if !is_free && since.elapsed() < DURATION {
+            if !is_free && unchanged_since.elapsed() < LEASE_DURATION {
                 return Ok(false);
             }
-            (spec.holder_identity, spec.acquire_time) = (Some(self.identity.clone()), now.clone());
+            spec.holder_identity = Some(self.identity.clone());
+            spec.acquire_time = now.clone();
         }
-        (spec.renew_time, spec.lease_duration_seconds) = (now, Some(DURATION.as_secs() as i32));
+        spec.renew_time = now;
+        spec.lease_duration_seconds = Some(LEASE_DURATION.as_secs() as i32);
         lease.metadata.name = Some(self.name.clone());
+
         // An uninstalled operator has lost the right to release the lease, so its account's deletion removes it.
         if self.may_set_owner && lease.owner_references().is_empty() {
             let owner = self.find_owner().await;
             lease.owner_references_mut().extend(owner);
         }
+
         // The resourceVersion lets only one of two candidates succeed.
         let params = Default::default();
         let written = if exists {
@@ -125,25 +143,50 @@ impl Elector {
         written.map(|_| true)
     }
 
-    /// After an outage, the next renewal asks again. Any other answer is final.
+    /// Remembers the lease that was just read. Returns since when it has been unchanged.
+    fn observe(&mut self, lease: &Lease) -> Instant {
+        if let Some(observed) = &self.observed
+            && observed.spec == lease.spec
+        {
+            return observed.unchanged_since;
+        }
+        let now = Instant::now();
+        self.observed = Some(ObservedLease { spec: lease.spec.clone(), unchanged_since: now });
+        now
+    }
+
+    /// Finds the ServiceAccount that should own the lease. After an outage or a timeout, the next renewal asks again.
+    /// Any other answer is final.
     async fn find_owner(&mut self) -> Option<OwnerReference> {
         // Half of the time is left for writing the lease.
         let answer = timeout(REQUEST_TIMEOUT / 2, own_service_account(self.api.clone().into_client())).await.ok()?;
-        self.may_set_owner = match &answer {
-            Ok(account) => account.is_some(),
-            Err(error) => is_outage(error),
-        };
-        answer.ok().flatten()
+        match answer {
+            Ok(account) => {
+                self.may_set_owner = account.is_some();
+                account
+            }
+            Err(error) => {
+                self.may_set_owner = is_outage(&error);
+                None
+            }
+        }
     }
 
     /// Lets a standby take over at once. The gate must be closed.
     pub async fn release(&self) {
-        let release = async {
-            let mut lease = self.api.get(&self.name).await.ok()?;
-            lease.spec.as_mut()?.holder_identity.take_if(|holder| *holder == self.identity)?;
-            self.api.replace(&self.name, &Default::default(), &lease).await.ok()
-        };
-        let _ = timeout(REQUEST_TIMEOUT, release).await;
+        // If this fails, the lease expires instead.
+        let _ = timeout(REQUEST_TIMEOUT, self.try_release()).await;
+    }
+
+    async fn try_release(&self) -> kube::Result<()> {
+        let mut lease = self.api.get(&self.name).await?;
+        if let Some(spec) = &mut lease.spec
+            && spec.holder_identity.as_ref() == Some(&self.identity)
+        {
+            spec.holder_identity = None;
+            self.api.replace(&self.name, &Default::default(), &lease).await?;
+        }
+        Ok(())
     }
 }
 

@@ -1,10 +1,10 @@
 //! Collects the metrics that are read from the caches at each scrape.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Condition;
 
+use super::cache::cluster::Cluster;
 use super::context::Context;
 use crate::api::{Reason, SchemaRegistry, condition, find_condition};
 use crate::reconcile::resources::Guarded;
@@ -13,51 +13,65 @@ use crate::sync::lock;
 use crate::telemetry::RegistryFigures;
 use crate::telemetry::state::{BackupFigures, OperatorFigures};
 
+/// Collects the health and the request counts of each connection.
 pub fn registries(context: &Context) -> Vec<RegistryFigures> {
-    let figures = |connection: &Arc<Connection>| RegistryFigures {
-        namespace: connection.registry.namespace.clone(),
-        name: connection.registry.name.clone(),
-        is_up: connection.failure().is_none(),
-        calls: connection.counts(),
-    };
     // A standby's connections may be outdated, and must not hide the leader's errors.
-    context.env.connections.all().iter().filter(|_| context.is_leader()).map(figures).collect()
+    if !context.is_leader() {
+        return Vec::new();
+    }
+    context.env.connections.all().iter().map(registry_figures).collect()
 }
 
+fn registry_figures(connection: &Arc<Connection>) -> RegistryFigures {
+    let ObjectKey { namespace, name } = connection.registry.clone();
+    RegistryFigures { namespace, name, is_up: connection.failure().is_none(), calls: connection.counts() }
+}
+
+/// Collects the operator's own metrics. Only the leader reports backups and missing ids.
 pub fn operator(context: &Context) -> OperatorFigures {
-    let (cluster, mut resources) = (&context.cluster, BTreeMap::new());
-    let mut count = |kind, (reason, state)| *resources.entry((kind, reason, state)).or_default() += 1;
-    cluster.schemas.all().iter().for_each(|it| count("Schema", state(it, |it| Some(&it.status.as_ref()?.conditions))));
+    let cluster = &context.cluster;
+    let is_leader = context.is_leader();
+    let mut figures = OperatorFigures { is_leader, forbidden: cluster.forbidden.namespaces(), ..Default::default() };
+    count_resources(cluster, &mut figures);
+
+    for connection in context.env.connections.all() {
+        let ObjectKey { namespace, name } = &connection.registry;
+        figures.latencies.push((namespace.clone(), name.clone(), connection.latency()));
+        if is_leader && let Some(findings) = connection.ledger.findings() {
+            figures.missing_ids.push((namespace.clone(), name.clone(), findings.gone().count()));
+        }
+    }
+
+    if is_leader {
+        for registry in cluster.registries.all() {
+            if let Ok(decoded) = &registry.0 {
+                figures.backups.extend(backup(decoded, context));
+            }
+        }
+    }
+    figures
+}
+
+/// Counts the cached resources by kind, reason and state.
+fn count_resources(cluster: &Cluster, figures: &mut OperatorFigures) {
+    let mut count = |kind, (reason, state)| *figures.resources.entry((kind, reason, state)).or_default() += 1;
+    for schema in cluster.schemas.all() {
+        count("Schema", labels(&schema, |schema| Some(&schema.status.as_ref()?.conditions)));
+    }
     for config in cluster.configs.all() {
-        count("SubjectConfig", state(&config, |it| Some(&it.status.as_ref()?.conditions)));
+        count("SubjectConfig", labels(&config, |config| Some(&config.status.as_ref()?.conditions)));
     }
     for consumer in cluster.consumers.all() {
-        count("SchemaConsumer", state(&consumer, |it| Some(&it.status.as_ref()?.conditions)));
+        count("SchemaConsumer", labels(&consumer, |consumer| Some(&consumer.status.as_ref()?.conditions)));
     }
     for registry in cluster.registries.all() {
         let kind = if key_of(&*registry).is_cluster_scoped() { "ClusterSchemaRegistry" } else { "SchemaRegistry" };
-        count(kind, state(&registry, |it| Some(&it.status.as_ref()?.conditions)));
-    }
-    let latency = |it: &Arc<Connection>| (it.registry.namespace.clone(), it.registry.name.clone(), it.latency());
-    let latencies = context.env.connections.all().iter().map(latency).collect();
-    let registries = if context.is_leader() { cluster.registries.all() } else { Vec::new() };
-    let backups =
-        registries.iter().flat_map(|registry| &registry.0).filter_map(|registry| backup(registry, context)).collect();
-    let connections = if context.is_leader() { context.env.connections.all() } else { Vec::new() };
-    let missing_ids = connections.iter().filter_map(|connection| {
-        let ObjectKey { namespace, name } = connection.registry.clone();
-        Some((namespace, name, connection.ledger.findings()?.gone().count()))
-    });
-    OperatorFigures {
-        missing_ids: missing_ids.collect(),
-        is_leader: context.is_leader(),
-        resources,
-        latencies,
-        forbidden: cluster.forbidden.namespaces(),
-        backups,
+        count(kind, labels(&registry, |registry| Some(&registry.status.as_ref()?.conditions)));
     }
 }
 
+/// Computes the age of a registry resource's newest backup. None without `spec.backup`.
+///
 /// Without a success since the connection was opened, the age counts from the backup in status, or from the
 /// resource's creation.
 fn backup(registry: &SchemaRegistry, context: &Context) -> Option<BackupFigures> {
@@ -72,7 +86,7 @@ fn backup(registry: &SchemaRegistry, context: &Context) -> Option<BackupFigures>
 }
 
 /// The `reason` and `state` labels of a resource.
-fn state<K>(object: &Guarded<K>, conditions: fn(&K) -> Option<&Vec<Condition>>) -> (String, &'static str) {
+fn labels<K>(object: &Guarded<K>, conditions: fn(&K) -> Option<&Vec<Condition>>) -> (String, &'static str) {
     let Ok(object) = &object.0 else { return (Reason::InvalidResource.to_string(), "stalled") };
     let conditions = conditions(object).map_or(&[][..], Vec::as_slice);
     let Some(ready) = find_condition(conditions, condition::READY) else {
