@@ -1,4 +1,4 @@
-//! Reads schema text from ConfigMaps, and triggers a reconcile when one changes.
+//! Reads schema text from ConfigMaps, and tracks the newest resourceVersion of each.
 //!
 //! Only metadata is watched, and only once a Schema uses `schemaFrom`. Data is fetched for each reconcile.
 
@@ -11,7 +11,7 @@ use tokio::sync::{Notify, Semaphore};
 
 use super::api_reads::{self, ReadError};
 use crate::api::KeyRef;
-use crate::reconcile::common::state::number;
+use crate::reconcile::common::state::parse_resource_version;
 use crate::reconcile::resources::schema_text;
 use crate::reconcile::{InputError, ObjectKey, key_of};
 use crate::sync::lock;
@@ -57,12 +57,13 @@ impl ConfigMaps {
 
     /// Whether `version` is known to be the newest resourceVersion of the ConfigMap.
     pub fn is_current(&self, key: &ObjectKey, version: Option<&str>) -> bool {
-        lock(&self.versions).get(key) == Some(&number(version))
+        lock(&self.versions).get(key) == Some(&parse_resource_version(version))
     }
 
+    /// Records a resourceVersion of the ConfigMap, unless a newer one is known.
     pub fn record(&self, key: ObjectKey, version: Option<&str>) {
         let mut versions = lock(&self.versions);
         let newest = versions.entry(key).or_default();
-        *newest = number(version).max(*newest);
+        *newest = parse_resource_version(version).max(*newest);
     }
 }

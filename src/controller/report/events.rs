@@ -79,6 +79,7 @@ impl Events {
         api.create(&Default::default(), &event).await.map(drop)
     }
 
+    /// Publishes an event about `object`. A failure is only logged.
     pub async fn publish(&self, transition: &Transition, object: &ObjectReference) {
         let note = one_line(&transition.note, MAX_NOTE);
         let event = Event {
@@ -103,7 +104,8 @@ impl Events {
     }
 }
 
-/// A hash of the note. Otherwise the recorder merges events that differ only in their note, and keeps the first.
+/// Builds the event's `action` from a hash of its note. Otherwise the recorder merges events that differ only in their
+/// note, and keeps the first.
 fn action(note: &str) -> String {
     let mut hasher = DefaultHasher::new();
     note.hash(&mut hasher);

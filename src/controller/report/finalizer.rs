@@ -46,7 +46,7 @@ fn api<K: Finalized>(object: &K, context: &Context) -> Api<K> {
 }
 
 pub fn is_present(object: &impl ResourceExt) -> bool {
-    object.finalizers().iter().any(|it| it == FINALIZER)
+    object.finalizers().iter().any(|name| name == FINALIZER)
 }
 
 /// Adds or removes the finalizer. Returns false if that has to be retried.
@@ -54,8 +54,12 @@ pub async fn set<K: Finalized>(object: &K, is_wanted: bool, context: &Context) -
     if is_present(object) == is_wanted {
         return true;
     }
-    let others = object.finalizers().iter().map(String::as_str).filter(|it| *it != FINALIZER);
-    let finalizers: Vec<_> = others.chain(is_wanted.then_some(FINALIZER)).collect();
+
+    let mut finalizers: Vec<_> = object.finalizers().iter().map(String::as_str).collect();
+    finalizers.retain(|name| *name != FINALIZER);
+    if is_wanted {
+        finalizers.push(FINALIZER);
+    }
     let patch =
         Patch::Merge(json!({"metadata": {"resourceVersion": object.resource_version(), "finalizers": finalizers}}));
     let params = PatchParams { field_manager: Some(status_write::MANAGER.to_owned()), ..PatchParams::default() };
@@ -73,31 +77,29 @@ pub async fn finalize<K: Finalized>(cached: &K, context: &Context, state: &mut O
     if !is_present(cached) {
         return Action::await_change();
     }
+
     // The cache may still hold an earlier object of this name, or an earlier policy.
-    let (key, api) = (key_of(cached), api(cached, context));
+    let key = key_of(cached);
+    let api = api(cached, context);
     let object = match with_timeout(api.get_opt(&key.name)).await {
         Ok(Some(live)) if live.uid() == cached.uid() && is_present(&live) => live,
         Ok(_) => return Action::await_change(),
         Err(_) => return Action::requeue(RETRY * 5),
     };
+
     let is_terminating = || context.env.is_terminating(&key.namespace);
     let timings = Timings::of(object.meta());
     let limit = if is_terminating() { timings.terminating_attempt } else { timings.deletion_attempt };
-    let timed_out = |_| {
-        Err(RegistryFailure::transient(Reason::RegistryUnavailable, "the registry did not respond in time".into())
-            .into())
-    };
+    let mut result = clean_up_within(limit, &object, context, state).await;
+
+    // Keep the finalizer while a failed write may still arrive, because it would undo the cleanup.
     let (subject, before) = object.reported().unwrap_or((&key.name, &[]));
-    let result = timeout(limit, object.clean_up(context, state)).await.unwrap_or_else(timed_out);
     let waited = since.elapsed();
     let may_wait = !is_terminating() || waited < timings.deletion_short_wait;
-    let result = match result {
-        // Keep the finalizer while a failed write may still arrive, because it would undo the cleanup.
-        Ok(Some(_)) if may_wait && context.env.late_writes.is_expected(subject) => {
-            Err(Obstacle::waiting("a request failed and may still arrive; waiting up to 30 s for that"))
-        }
-        result => result,
-    };
+    if matches!(result, Ok(Some(_))) && may_wait && context.env.late_writes.is_expected(subject) {
+        result = Err(Obstacle::waiting("a request failed and may still arrive; waiting up to 30 s for that"));
+    }
+
     let event = match result {
         Ok(done) => done.map(|note| Transition::normal("CleanedUp", note)),
         Err(obstacle) if obstacle.is_final(waited, is_terminating(), &timings) => Some(Transition {
@@ -111,24 +113,49 @@ pub async fn finalize<K: Finalized>(cached: &K, context: &Context, state: &mut O
             return Action::requeue(if is_confirming { RETRY } else { (waited / 8).clamp(RETRY, RETRY * 15) });
         }
     };
-    if let Some(mut event) = event {
-        tracing::info!("{}", event.note);
-        let mut target = object.object_ref(&());
-        // A terminating namespace accepts no events.
-        if is_terminating() {
-            event.note = format!("{} {:?}: {}", K::kind(&()), key.name, event.note);
-            target = ObjectReference {
-                api_version: Some("v1".into()),
-                kind: Some("Namespace".into()),
-                name: Some(key.namespace.clone()),
-                ..ObjectReference::default()
-            };
-        }
-        context.events.publish(&event, &target).await;
+    if let Some(event) = event {
+        report_finished(&object, event, context).await;
     }
-    if set(&object, false, context).await { Action::await_change() } else { Action::requeue(RETRY) }
+
+    let is_removed = set(&object, false, context).await;
+    if is_removed { Action::await_change() } else { Action::requeue(RETRY) }
 }
 
+/// Makes one attempt to carry out the deletion policy. A timeout counts as an unavailable registry.
+async fn clean_up_within<K: Finalized>(
+    limit: Duration,
+    object: &K,
+    context: &Context,
+    state: &mut ObjectState<K::State>,
+) -> Result<Option<String>, Obstacle> {
+    match timeout(limit, object.clean_up(context, state)).await {
+        Ok(result) => result,
+        Err(_) => {
+            let message = "the registry did not respond in time".to_owned();
+            Err(RegistryFailure::transient(Reason::RegistryUnavailable, message).into())
+        }
+    }
+}
+
+/// Logs and publishes how the cleanup ended.
+async fn report_finished<K: Finalized>(object: &K, mut event: Transition, context: &Context) {
+    tracing::info!("{}", event.note);
+    let key = key_of(object);
+    let mut target = object.object_ref(&());
+    // A terminating namespace accepts no events, so report on the Namespace itself.
+    if context.env.is_terminating(&key.namespace) {
+        event.note = format!("{} {:?}: {}", K::kind(&()), key.name, event.note);
+        target = ObjectReference {
+            api_version: Some("v1".into()),
+            kind: Some("Namespace".into()),
+            name: Some(key.namespace),
+            ..ObjectReference::default()
+        };
+    }
+    context.events.publish(&event, &target).await;
+}
+
+/// Sets the reason `DeletionBlocked` in the object's conditions.
 async fn report_blocked<K: Finalized>(
     object: &K,
     subject: &str,

@@ -15,7 +15,7 @@ use serde_json::{Value, json};
 use tokio::sync::Semaphore;
 
 use crate::reconcile::Written;
-use crate::reconcile::common::state::number;
+use crate::reconcile::common::state::parse_resource_version;
 
 /// Our name as a field manager.
 pub const MANAGER: &str = "schema-registrar";
@@ -79,22 +79,29 @@ pub async fn write<K: Object, S: Serialize>(
 ) -> Result<Option<Written<S>>, StatusError> {
     let name = observed.name.clone().unwrap_or_default();
     let mut version = observed.resource_version.clone().unwrap_or_default();
-    if let Some(written) = written.filter(|written| number(Some(&version)) < written.version) {
+    // The cache may not show our last write yet.
+    if let Some(written) = written
+        && parse_resource_version(Some(&version)) < written.version
+    {
         version = written.version.to_string();
     }
+
     for _ in 0..TRIES {
         match with_timeout(apply(api, &name, &version, &status)).await {
             Ok(applied) => {
-                return Ok(Some(Written { version: number(applied.metadata.resource_version.as_deref()), status }));
+                let version = parse_resource_version(applied.metadata.resource_version.as_deref());
+                return Ok(Some(Written { version, status }));
             }
             Err(StatusError::Api(kube::Error::Api(answer))) if answer.is_conflict() => {}
             Err(StatusError::Api(kube::Error::Api(answer))) if answer.is_not_found() => return Ok(None),
             Err(error) => return Err(error),
         }
+
         let Some(live) = with_timeout(api.get_metadata_opt(&name)).await? else { return Ok(None) };
         let same_object = live.metadata.uid == observed.uid;
         let same_spec = live.metadata.generation == observed.generation;
-        if !same_object || !(same_spec || importance == Importance::ReportsWrite) {
+        let is_still_needed = same_spec || importance == Importance::ReportsWrite;
+        if !same_object || !is_still_needed {
             return Ok(None);
         }
         version = live.metadata.resource_version.unwrap_or_default();
@@ -108,8 +115,9 @@ pub async fn write_if_unchanged<K: Object, S: Serialize>(
     observed: &ObjectMeta,
     status: &S,
 ) -> Result<bool, StatusError> {
-    let (name, version) = (observed.name.as_deref(), observed.resource_version.as_deref());
-    match with_timeout(apply(api, name.unwrap_or_default(), version.unwrap_or_default(), status)).await {
+    let name = observed.name.as_deref().unwrap_or_default();
+    let version = observed.resource_version.as_deref().unwrap_or_default();
+    match with_timeout(apply(api, name, version, status)).await {
         Err(StatusError::Api(kube::Error::Api(answer))) if answer.is_conflict() || answer.is_not_found() => Ok(false),
         result => result.map(|_| true),
     }
@@ -144,7 +152,7 @@ pub async fn write_conditions<K: Object>(
     with_timeout(apply(api, name, &version, &status)).await.map(|_| ())
 }
 
-/// An object that may not decode into its type.
+/// Gets an object that may not decode into its type.
 async fn get_untyped<K: Object>(api: &Api<K>, name: &str) -> Result<Option<DynamicObject>, kube::Error> {
     let request =
         Request::new(api.resource_url()).get(name, &GetParams::default()).map_err(kube::Error::BuildRequest)?;
@@ -154,6 +162,7 @@ async fn get_untyped<K: Object>(api: &Api<K>, name: &str) -> Result<Option<Dynam
     }
 }
 
+/// Applies a status at a resourceVersion. Retries without the fields that the installed CRD does not declare.
 async fn apply<K: Object, S: Serialize>(
     api: &Api<K>,
     name: &str,
@@ -176,19 +185,30 @@ async fn apply<K: Object, S: Serialize>(
     }
 }
 
-/// Removes the status fields that an error names, because the CRDs of earlier releases lack them. Returns whether there were any.
+/// Removes the status fields that an error calls undeclared, because the CRDs of earlier releases lack them. Returns
+/// whether there were any.
 fn remove_undeclared(object: &mut Value, error: &str) -> bool {
-    let mut parts: Vec<_> = error.split(": field not declared").collect();
-    parts.pop();
-    let paths = parts.into_iter().filter_map(|it| it.split_whitespace().last()).filter(|it| it.starts_with(".status."));
-    let removed = paths.filter_map(|path| {
-        let (parent, field) = path.rsplit_once('.')?;
-        object.pointer_mut(&parent.replace('.', "/"))?.as_object_mut()?.remove(field)
-    });
-    removed.count() > 0
+    let mut has_removed = false;
+    let mut rest = error;
+    // For example: ".status.observedUid: field not declared in schema".
+    while let Some((before, after)) = rest.split_once(": field not declared") {
+        if let Some(path) = before.split_whitespace().last()
+            && path.starts_with(".status.")
+        {
+            has_removed |= remove_field(object, path).is_some();
+        }
+        rest = after;
+    }
+    has_removed
 }
 
-/// Requests only metadata in the response, to avoid transferring the schema text.
+/// Removes the field at a path such as `.status.override.consumers`, and returns its value.
+fn remove_field(object: &mut Value, path: &str) -> Option<Value> {
+    let (parent, field) = path.rsplit_once('.')?;
+    object.pointer_mut(&parent.replace('.', "/"))?.as_object_mut()?.remove(field)
+}
+
+/// Patches the status. Requests only metadata in the response, to avoid transferring the schema text.
 async fn send<K: Object>(
     api: &Api<K>,
     name: &str,
@@ -201,10 +221,14 @@ async fn send<K: Object>(
     api.clone().into_client().request(request).await
 }
 
+/// Runs a request to the API server within the limits on concurrency and time.
 pub async fn with_timeout<T>(call: impl Future<Output = Result<T, kube::Error>>) -> Result<T, StatusError> {
     // The timeout excludes the wait for a permit.
     let _permit = PERMITS.acquire().await;
-    Ok(tokio::time::timeout(TIMEOUT, call).await.map_err(|_| StatusError::Timeout)??)
+    match tokio::time::timeout(TIMEOUT, call).await {
+        Ok(result) => result.map_err(StatusError::Api),
+        Err(_) => Err(StatusError::Timeout),
+    }
 }
 
 #[cfg(test)]

@@ -30,14 +30,16 @@ pub async fn limit<K: Finalized>(
     let namespace = key_of(object).namespace;
     let is_due = || is_deleted() && context.env.is_terminating(&namespace);
     let Limited { result, deleting_since } = limit_once_due(is_due, timings.terminating_attempt, reconcile).await;
-    if let (None, Some((subject, _))) = (&result, object.reported()) {
+    if result.is_none()
+        && let Some((subject, _)) = object.reported()
+    {
         // The abandoned request may have been a write, such as an override's level NONE.
         context.env.late_writes.expect(subject, timings.late_write_window);
     }
     Limited { result: result.unwrap_or(Action::requeue(Duration::ZERO)), deleting_since }
 }
 
-/// The result is None if `work` was abandoned.
+/// Runs `work`, and abandons it `limit` after `is_due` becomes true. The result is then None.
 async fn limit_once_due<T>(
     is_due: impl Fn() -> bool,
     limit: Duration,

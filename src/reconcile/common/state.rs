@@ -22,6 +22,7 @@ pub struct ObjectState<M> {
     uid: String,
     generation: Option<i64>,
     generation_since: Option<Instant>,
+    /// The value of the reconcile annotation at the last reconcile.
     request: Option<String>,
     /// Whether the reconcile annotation has changed since the last reconcile.
     pub is_requested: bool,
@@ -31,6 +32,7 @@ pub struct ObjectState<M> {
     pub missed_since: Option<Instant>,
     /// When this process first tried to carry out the deletion policy.
     pub deleting_since: Option<Instant>,
+    /// The kind-specific part.
     pub own: M,
 }
 
@@ -85,7 +87,7 @@ impl<M> ObjectState<M> {
     pub fn generation_age(&mut self, generation: i64, reported: Option<i64>, now: Instant) -> Option<Duration> {
         if self.generation != Some(generation) {
             self.generation = Some(generation);
-            self.generation_since = (reported != Some(generation)).then_some(now);
+            self.generation_since = if reported == Some(generation) { None } else { Some(now) };
         }
         self.generation_since.map(|since| now.duration_since(since))
     }
@@ -136,13 +138,15 @@ pub fn newest<'a, S>(
     written: Option<&'a Written<S>>,
 ) -> Option<&'a S> {
     match written {
-        Some(written) if number(resource_version) < written.version => Some(&written.status),
+        Some(written) if parse_resource_version(resource_version) < written.version => Some(&written.status),
         _ => cached,
     }
 }
 
+/// Parses a resourceVersion for comparison. A missing or invalid one counts as 0, the oldest.
+///
 /// Resource versions of one resource are ordered numbers (Kubernetes API concepts, resource versions).
-pub fn number(version: Option<&str>) -> u64 {
+pub fn parse_resource_version(version: Option<&str>) -> u64 {
     version.and_then(|version| version.parse().ok()).unwrap_or_default()
 }
 
@@ -161,9 +165,9 @@ mod tests {
 
     #[test]
     fn generation_age_is_none_if_status_already_observed_the_generation() {
-        let memories = StateStore::<()>::default();
+        let store = StateStore::<()>::default();
         let key = ObjectKey { namespace: "a".into(), name: "b".into() };
-        let mut state = memories.take(&key, &ObjectMeta::default());
+        let mut state = store.take(&key, &ObjectMeta::default());
         let now = Instant::now();
         assert_eq!(state.generation_age(3, Some(3), now), None);
         assert_eq!(state.generation_age(4, Some(3), now), Some(Duration::ZERO));
@@ -172,13 +176,13 @@ mod tests {
 
     #[test]
     fn each_new_annotation_value_requests_one_reconcile() {
-        let memories = StateStore::<()>::default();
+        let store = StateStore::<()>::default();
         let key = ObjectKey { namespace: "a".into(), name: "b".into() };
         let request = |value: Option<&str>| {
             let annotations = value.map(|value| [(RECONCILE_ANNOTATION.to_owned(), value.to_owned())].into());
-            let state = memories.take(&key, &ObjectMeta { annotations, ..ObjectMeta::default() });
+            let state = store.take(&key, &ObjectMeta { annotations, ..ObjectMeta::default() });
             let is_requested = state.is_requested;
-            memories.put(key.clone(), state, |_| true);
+            store.put(key.clone(), state, |_| true);
             is_requested
         };
         let values = [Some("before this process"), None, Some("now"), Some("now"), Some("again"), None];
@@ -187,34 +191,34 @@ mod tests {
 
     #[test]
     fn recreated_object_starts_with_fresh_state() {
-        let memories = StateStore::<u8>::default();
+        let store = StateStore::<u8>::default();
         let key = ObjectKey { namespace: "a".into(), name: "b".into() };
         let meta = |uid: &str| ObjectMeta { uid: Some(uid.into()), ..ObjectMeta::default() };
-        let mut state = memories.take(&key, &meta("one"));
+        let mut state = store.take(&key, &meta("one"));
         state.own = 7;
-        memories.put(key.clone(), state, |_| true);
-        assert_eq!(memories.take(&key, &meta("two")).own, 0);
+        store.put(key.clone(), state, |_| true);
+        assert_eq!(store.take(&key, &meta("two")).own, 0);
     }
 
     #[test]
     fn state_is_dropped_if_the_object_is_deleted_during_a_reconcile() {
-        let memories = StateStore::<u8>::default();
+        let store = StateStore::<u8>::default();
         let key = ObjectKey { namespace: "a".into(), name: "b".into() };
-        let mut state = memories.take(&key, &ObjectMeta::default());
+        let mut state = store.take(&key, &ObjectMeta::default());
         state.own = 7;
-        memories.forget(&key);
-        memories.put(key.clone(), state, |_| false);
-        assert_eq!(memories.take(&key, &ObjectMeta::default()).own, 0);
+        store.forget(&key);
+        store.put(key.clone(), state, |_| false);
+        assert_eq!(store.take(&key, &ObjectMeta::default()).own, 0);
     }
 
     #[test]
     fn retain_drops_the_state_of_unlisted_objects() {
-        let memories = StateStore::<u8>::default();
+        let store = StateStore::<u8>::default();
         let key = ObjectKey { namespace: "a".into(), name: "b".into() };
-        let mut state = memories.take(&key, &ObjectMeta::default());
+        let mut state = store.take(&key, &ObjectMeta::default());
         state.own = 7;
-        memories.put(key.clone(), state, |_| true);
-        memories.retain(|_| false);
-        assert_eq!(memories.take(&key, &ObjectMeta::default()).own, 0);
+        store.put(key.clone(), state, |_| true);
+        store.retain(|_| false);
+        assert_eq!(store.take(&key, &ObjectMeta::default()).own, 0);
     }
 }
