@@ -1,5 +1,7 @@
 //! Triggers a reconcile of the Schemas and consumers that use a ConfigMap when it changes.
 
+use std::collections::BTreeSet;
+
 use futures::{StreamExt, stream};
 use k8s_openapi::api::core::v1::ConfigMap;
 use kube::ResourceExt;
@@ -11,7 +13,7 @@ use super::stores::{Scope, WATCH_SECONDS, WatchBackoff};
 use crate::controller::api_failures::log_failure;
 use crate::controller::context::Context;
 use crate::reconcile::index::dependencies::Dependency;
-use crate::reconcile::key_of;
+use crate::reconcile::{ObjectKey, key_of};
 
 /// Small pages, because the last-applied annotation in the metadata can hold a copy of the data.
 const PAGE_SIZE: u32 = 50;
@@ -26,25 +28,34 @@ pub async fn watch(context: &Context, scopes: &[Scope]) {
             .backoff(WatchBackoff::default())
             .boxed()
     }));
-    let users = |key| context.env.index().dependencies.users(&Dependency::ConfigMap(key));
-    let consumers = |key| context.env.index().consumers.uses.users(&Dependency::ConfigMap(key));
+
     while let Some(event) = events.next().await {
         match event {
             Ok(Event::Apply(object) | Event::InitApply(object)) => {
-                let users = users(key_of(&object));
-                if !users.is_empty() {
-                    config_maps.record(key_of(&object), object.resource_version().as_deref());
+                let key = key_of(&object);
+                let schemas = schemas_using(context, &key);
+                if !schemas.is_empty() {
+                    config_maps.record(key.clone(), object.resource_version().as_deref());
                 }
-                context.queues.schemas.enqueue_all(users);
-                context.queues.consumers.enqueue_all(consumers(key_of(&object)));
+                context.queues.schemas.enqueue_all(schemas);
+                context.queues.consumers.enqueue_all(consumers_using(context, &key));
             }
             Ok(Event::Delete(object)) => {
-                config_maps.remove(&key_of(&object));
-                context.queues.schemas.enqueue_all(users(key_of(&object)));
-                context.queues.consumers.enqueue_all(consumers(key_of(&object)));
+                let key = key_of(&object);
+                config_maps.remove(&key);
+                context.queues.schemas.enqueue_all(schemas_using(context, &key));
+                context.queues.consumers.enqueue_all(consumers_using(context, &key));
             }
             Ok(Event::Init | Event::InitDone) => {}
             Err(error) => log_failure!(error, "ConfigMap watch failed; retrying"),
         }
     }
+}
+
+fn schemas_using(context: &Context, config_map: &ObjectKey) -> BTreeSet<ObjectKey> {
+    context.env.index().dependencies.users(&Dependency::ConfigMap(config_map.clone()))
+}
+
+fn consumers_using(context: &Context, config_map: &ObjectKey) -> BTreeSet<ObjectKey> {
+    context.env.index().consumers.uses.users(&Dependency::ConfigMap(config_map.clone()))
 }

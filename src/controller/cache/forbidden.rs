@@ -11,7 +11,7 @@ use kube::{Api, Resource};
 use serde::de::DeserializeOwned;
 use tokio::time::Instant;
 
-use super::stores::{Events, events};
+use super::stores::{Events, empty_list, events};
 use crate::sync::lock;
 
 /// A restarted API server denies everything until it has loaded RBAC, which takes less than this.
@@ -20,9 +20,17 @@ const GRACE: Duration = Duration::from_secs(10);
 /// The watched namespaces that cannot be listed.
 #[derive(Debug)]
 pub struct Forbidden {
+    /// The number of watched namespaces.
     watched: usize,
-    /// The namespace and kind of each list that is denied.
-    lists: Mutex<BTreeSet<(String, String)>>,
+    /// The lists that the API server denies.
+    lists: Mutex<BTreeSet<ListKey>>,
+}
+
+/// Identifies the list of one kind in one namespace.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+struct ListKey {
+    namespace: String,
+    kind: String,
 }
 
 impl Forbidden {
@@ -31,13 +39,14 @@ impl Forbidden {
     }
 
     pub fn namespaces(&self) -> BTreeSet<String> {
-        lock(&self.lists).iter().map(|(namespace, _)| namespace.clone()).collect()
+        lock(&self.lists).iter().map(|list| list.namespace.clone()).collect()
     }
 
     pub fn contains(&self, namespace: &str) -> bool {
-        lock(&self.lists).iter().any(|(forbidden, _)| forbidden == namespace)
+        lock(&self.lists).iter().any(|list| list.namespace == namespace)
     }
 
+    /// Whether none of the watched namespaces can be listed.
     pub fn is_everything(&self) -> bool {
         self.watched > 0 && self.namespaces().len() == self.watched
     }
@@ -48,7 +57,7 @@ pub fn namespace_events<K>(api: Api<K>, namespace: &str, forbidden: Arc<Forbidde
 where
     K: Resource<DynamicType = ()> + Clone + Debug + DeserializeOwned + Send + 'static,
 {
-    let list = (namespace.to_owned(), K::kind(&()).into_owned());
+    let list = ListKey { namespace: namespace.to_owned(), kind: K::kind(&()).into_owned() };
     let watch = Watch { events: events(api.clone()), api, list, forbidden, denied_since: None };
     let batches = stream::unfold(watch, |mut watch| async move { Some((stream::iter(watch.next().await?), watch)) });
     batches.flatten().boxed()
@@ -57,18 +66,23 @@ where
 struct Watch<K> {
     events: Events<K>,
     api: Api<K>,
-    list: (String, String),
+    list: ListKey,
     forbidden: Arc<Forbidden>,
     denied_since: Option<Instant>,
 }
 
 impl<K: Resource + Clone + Debug + DeserializeOwned + Send + 'static> Watch<K> {
+    /// Translates the next watch event into the events that the cache should see, which may be none.
     async fn next(&mut self) -> Option<Vec<Result<Event<K>, Error>>> {
-        let (namespace, kind) = &self.list;
+        let ListKey { namespace, kind } = &self.list;
         Some(match self.events.next().await? {
             Err(Error::InitialListFailed(kube::Error::Api(status))) if status.code == 403 => {
-                let is_lasting = self.denied_since.get_or_insert_with(Instant::now).elapsed() >= GRACE;
-                if !is_lasting || !lock(&self.forbidden.lists).insert(self.list.clone()) {
+                let denied_for = self.denied_since.get_or_insert_with(Instant::now).elapsed();
+                if denied_for < GRACE {
+                    return Some(Vec::new());
+                }
+                let is_new = lock(&self.forbidden.lists).insert(self.list.clone());
+                if !is_new {
                     return Some(Vec::new());
                 }
                 tracing::warn!(
@@ -77,7 +91,7 @@ impl<K: Resource + Clone + Debug + DeserializeOwned + Send + 'static> Watch<K> {
                     "cannot list this watched namespace, so only the others are served; if it was deleted, remove it \
                      from watchNamespaces, and otherwise restore its Role and RoleBinding"
                 );
-                vec![Ok(Event::Init), Ok(Event::InitDone)]
+                empty_list()
             }
             // Only a new list can fill the cache again once it has been emptied.
             Err(Error::WatchStartFailed(kube::Error::Api(status)) | Error::WatchError(status))

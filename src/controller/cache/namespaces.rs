@@ -38,24 +38,33 @@ pub async fn watch(context: &Context) {
     }
 }
 
+/// Caches a namespace, and enqueues its resources if a namespace selector may now match differently.
 fn update(context: &Context, namespace: &PartialObjectMeta<Namespace>) {
-    let (cluster, name) = (&context.cluster, namespace.name_any());
+    let cluster = &context.cluster;
+    let name = namespace.name_any();
     let info = NamespaceInfo {
         labels: namespace.labels().clone(),
         is_terminating: namespace.metadata.deletion_timestamp.is_some(),
     };
     let before = lock(&cluster.namespaces).insert(name.clone(), Arc::new(info));
-    let is_changed = before.is_none_or(|it| it.labels != *namespace.labels()) && *cluster.namespaces_synced.borrow();
-    if is_changed && !cluster.registries.keys_where(|it| it.spec.selects_namespaces()).is_empty() {
-        let configs = cluster.configs.keys_where(|it| it.metadata.namespace.as_ref() == Some(&name));
-        let schemas = cluster.schemas.keys_where(|it| it.metadata.namespace.as_ref() == Some(&name));
-        if configs.len() + schemas.len() > 0 {
-            context.enqueue_contested();
-        }
-        context.queues.configs.enqueue_all(configs);
-        context.queues.schemas.enqueue_all(schemas);
-        context.enqueue_consumers_and_producers(
-            cluster.consumers.keys_where(|it| it.metadata.namespace.as_ref() == Some(&name)),
-        );
+
+    let has_new_labels = before.is_none_or(|before| before.labels != *namespace.labels());
+    if !has_new_labels || !*cluster.namespaces_synced.borrow() {
+        return;
     }
+    let with_selectors = cluster.registries.keys_where(|registry| registry.spec.selects_namespaces());
+    if !with_selectors.is_empty() {
+        enqueue_resources(context, &name);
+    }
+}
+
+fn enqueue_resources(context: &Context, namespace: &str) {
+    let configs = context.cluster.configs.keys_in(namespace);
+    let schemas = context.cluster.schemas.keys_in(namespace);
+    if !configs.is_empty() || !schemas.is_empty() {
+        context.enqueue_contested();
+    }
+    context.queues.configs.enqueue_all(configs);
+    context.queues.schemas.enqueue_all(schemas);
+    context.enqueue_consumers_and_producers(context.cluster.consumers.keys_in(namespace));
 }

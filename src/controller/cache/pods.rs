@@ -43,39 +43,40 @@ pub async fn list(client: &Client, namespace: &str, selector: &PodSelector) -> R
 
 /// The selector in the API server's syntax.
 fn query(selector: &PodSelector) -> Result<String, PodsError> {
-    // A comma or a bracket in a key or a value would select other pods than the spec says.
-    let checked = |text: &String| match text.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-_./".contains(&byte))
-    {
-        true => Ok(text.clone()),
-        false => Err(PodsError::InvalidSelector),
-    };
     let mut terms = Vec::new();
     for (key, value) in selector.match_labels.iter().flatten() {
         terms.push(format!("{}={}", checked(key)?, checked(value)?));
     }
     for requirement in selector.match_expressions.iter().flatten() {
         let key = checked(&requirement.key)?;
-        let values = requirement.values.iter().flatten().map(checked).collect::<Result<Vec<_>, _>>()?.join(",");
+        let values =
+            requirement.values.iter().flatten().map(|value| checked(value)).collect::<Result<Vec<_>, _>>()?.join(",");
         terms.push(match requirement.operator {
             LabelOperator::In | LabelOperator::NotIn if values.is_empty() => return Err(PodsError::InvalidSelector),
             LabelOperator::In => format!("{key} in ({values})"),
             LabelOperator::NotIn => format!("{key} notin ({values})"),
-            LabelOperator::Exists => key,
+            LabelOperator::Exists => key.to_owned(),
             LabelOperator::DoesNotExist => format!("!{key}"),
         });
     }
     Ok(terms.join(","))
 }
 
+/// Validates a label key or value. A comma or a bracket in it would select other pods than the spec says.
+fn checked(text: &str) -> Result<&str, PodsError> {
+    let is_valid = text.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-_./".contains(&byte));
+    if is_valid { Ok(text) } else { Err(PodsError::InvalidSelector) }
+}
+
 #[derive(Deserialize)]
 struct Page {
     metadata: ListMeta,
-    items: Vec<Listed>,
+    items: Vec<ListedPod>,
 }
 
 /// The fields of a pod that are decoded. Its containers, with their environment, are skipped.
 #[derive(Deserialize)]
-struct Listed {
+struct ListedPod {
     metadata: Metadata,
     spec: Spec,
     #[serde(default)]
@@ -105,8 +106,8 @@ struct Status {
     conditions: Vec<PodCondition>,
 }
 
-impl From<Listed> for Pod {
-    fn from(Listed { metadata, spec, status }: Listed) -> Pod {
+impl From<ListedPod> for Pod {
+    fn from(ListedPod { metadata, spec, status }: ListedPod) -> Pod {
         let created_at = metadata.creation_timestamp.0;
         let ready = status.conditions.iter().find(|condition| condition.type_ == "Ready");
         // Ready also changes when a pod ends.

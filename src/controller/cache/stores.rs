@@ -1,4 +1,7 @@
-//! Watches and their caches, one per kind and scope. An object that cannot be decoded does not affect the others.
+//! Watches and their caches, one per kind and scope.
+//!
+//! Objects are cached as [`Guarded`]: either the decoded object or its decoding error. So one object that cannot be
+//! decoded does not affect the others.
 
 use std::fmt;
 use std::sync::Arc;
@@ -83,10 +86,27 @@ impl<K: Resource<DynamicType = ()> + Clone + 'static> Stores<K> {
         self.stores.iter().flat_map(Store::state).collect()
     }
 
-    /// The keys of the objects that match a predicate.
-    pub fn keys_where(&self, holds: impl Fn(&K) -> bool) -> Vec<ObjectKey> {
-        let objects = self.stores.iter().flat_map(Store::state);
-        objects.filter_map(|object| object.0.as_ref().ok().filter(|object| holds(object)).map(key_of)).collect()
+    /// Returns the keys of all objects, including those that cannot be decoded.
+    pub fn keys(&self) -> Vec<ObjectKey> {
+        self.all().iter().map(|object| key_of(&**object)).collect()
+    }
+
+    /// Returns the keys of the objects that can be decoded and match `predicate`.
+    pub fn keys_where(&self, predicate: impl Fn(&K) -> bool) -> Vec<ObjectKey> {
+        let mut keys = Vec::new();
+        for object in self.stores.iter().flat_map(Store::state) {
+            if let Ok(decoded) = &object.0
+                && predicate(decoded)
+            {
+                keys.push(key_of(decoded));
+            }
+        }
+        keys
+    }
+
+    /// Returns the keys of the objects in a namespace that can be decoded.
+    pub fn keys_in(&self, namespace: &str) -> Vec<ObjectKey> {
+        self.keys_where(|object| object.meta().namespace.as_deref() == Some(namespace))
     }
 
     /// Whether every initial list has finished.
@@ -125,10 +145,21 @@ pub fn no_events<K: Send + 'static>() -> Events<K> {
     futures::stream::iter([Ok(watcher::Event::InitDone)]).chain(futures::stream::pending()).boxed()
 }
 
+/// The events of a list without objects. They empty the cache and mark it as synced.
+pub fn empty_list<K>() -> Vec<Result<watcher::Event<K>, watcher::Error>> {
+    vec![Ok(watcher::Event::Init), Ok(watcher::Event::InitDone)]
+}
+
 /// Whether the API server rejected our credentials or permissions.
 pub fn is_rejection(error: &watcher::Error) -> bool {
     use watcher::Error::{InitialListFailed, WatchError, WatchFailed, WatchStartFailed};
-    matches!(error, InitialListFailed(kube::Error::Api(status)) | WatchStartFailed(kube::Error::Api(status)) | WatchFailed(kube::Error::Api(status)) | WatchError(status) if matches!(status.code, 401 | 403))
+    match error {
+        InitialListFailed(kube::Error::Api(status))
+        | WatchStartFailed(kube::Error::Api(status))
+        | WatchFailed(kube::Error::Api(status))
+        | WatchError(status) => matches!(status.code, 401 | 403),
+        _ => false,
+    }
 }
 
 /// Like [`events`], but a kind that is not installed or permitted at start-up counts as empty until it is.
@@ -137,14 +168,16 @@ pub fn optional_events<K>(api: Api<K>) -> Events<K>
 where
     K: Resource<DynamicType = ()> + Clone + std::fmt::Debug + DeserializeOwned + Send + 'static,
 {
-    let (mut was_listed, mut was_skipped) = (false, false);
+    let mut was_listed = false;
+    let mut was_skipped = false;
     let filter = move |event| match event {
         Err(watcher::Error::InitialListFailed(kube::Error::Api(status)))
             if !was_listed && matches!(status.code, 403 | 404) =>
         {
-            if std::mem::replace(&mut was_skipped, true) {
+            if was_skipped {
                 return None;
             }
+            was_skipped = true;
             tracing::warn!(
                 kind = %K::kind(&()),
                 "cannot list this kind, so access rules are unavailable; install this release's CRDs and ClusterRole"
@@ -162,12 +195,13 @@ where
 /// ClusterSchemaRegistries, as SchemaRegistries without a namespace.
 pub fn cluster_registry_events(client: &Client) -> Events<Guarded<SchemaRegistry>> {
     use watcher::Event::{Apply, Delete, Init, InitApply, InitDone};
-    let convert = |it: Guarded<ClusterSchemaRegistry>| kube::core::DeserializeGuard(it.0.map(|it| it.0));
+    let convert =
+        |object: Guarded<ClusterSchemaRegistry>| kube::core::DeserializeGuard(object.0.map(|decoded| decoded.0));
     optional_events(Api::all(client.clone()))
         .map_ok(move |event| match event {
-            Apply(it) => Apply(convert(it)),
-            Delete(it) => Delete(convert(it)),
-            InitApply(it) => InitApply(convert(it)),
+            Apply(object) => Apply(convert(object)),
+            Delete(object) => Delete(convert(object)),
+            InitApply(object) => InitApply(convert(object)),
             Init => Init,
             InitDone => InitDone,
         })
@@ -194,11 +228,12 @@ where
         .reflect(writer)
         .inspect_ok(move |event| on_event(event))
         .touched_objects()
-        .filter_map(|object| {
-            if let Err(error) = &object {
-                log_failure!(*error, kind = %K::kind(&()), "watch failed; retrying");
+        .filter_map(|result| match result {
+            Ok(object) => std::future::ready(Some(Ok(object))),
+            Err(error) => {
+                log_failure!(error, kind = %K::kind(&()), "watch failed; retrying");
+                std::future::ready(None)
             }
-            std::future::ready(object.ok().map(Ok))
         });
     watched.boxed()
 }
