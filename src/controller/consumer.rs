@@ -19,7 +19,8 @@ use crate::reconcile::consumer::rollout::{Awaited, PodsError};
 use crate::reconcile::consumer::status::{self, BLOCK_NOT_ALLOWED, REGISTRY_NOT_WRITTEN};
 use crate::reconcile::{InputError, ObjectState, key_of, one_line};
 
-/// How often a read that is behind the Schema's is repeated. After that the drift check repeats it.
+/// How often to read the registry again if it shows an older latest version than the Schema's status. After that, the
+/// drift check retries.
 const LAG_RETRIES: u32 = 4;
 /// Keeps a requeue from arriving just before the end of the grace period.
 const MARGIN: Duration = Duration::from_millis(50);
@@ -41,10 +42,15 @@ async fn report(
     state: &mut ObjectState<ConsumerState>,
 ) -> Action {
     let next = status::status(observed, before);
-    if let Some(next) = next.as_ref().filter(|next| *next != before) {
+    if let Some(next) = &next
+        && next != before
+    {
         let api = Api::<SchemaConsumer>::namespaced(context.cluster.client.clone(), &key_of(consumer).namespace);
-        let progress = (&mut state.own.written, &mut state.waits);
-        match outcome::write(&api, (&consumer.metadata, next.clone()), Importance::Current, progress, context).await {
+        let written = &mut state.own.written;
+        let waits = &mut state.waits;
+        let result =
+            outcome::write(&api, &consumer.metadata, next.clone(), Importance::Current, written, waits, context).await;
+        match result {
             Ok(true) => {}
             // The object has changed, so another reconcile follows.
             Ok(false) => return Action::await_change(),
@@ -53,8 +59,9 @@ async fn report(
         for transition in transitions(observed, before, next) {
             context.events.publish(&transition, &consumer.object_ref(&())).await;
         }
-        report_lost_field(consumer, observed, (before, next), context).await;
+        report_lost_field(consumer, observed, before, next, context).await;
     }
+
     let delays = [next_check(observed, next.as_ref(), state), next_pod_list(observed)];
     delays.into_iter().flatten().min().map_or_else(Action::await_change, Action::requeue)
 }
@@ -65,82 +72,102 @@ fn next_pod_list(observed: &Observed) -> Option<Duration> {
     let poll = observed.timings.pod_poll;
     // The jitter spreads the lists of consumers that were started together.
     let slow_poll = (6 * poll).mul_f64(1.0 - fastrand::f64() / 10.0);
-    let is_awaited = observed.owner.as_ref().is_some_and(|owner| owner.waiting_change.is_some());
+    let is_change_waiting = observed.owner.as_ref().is_some_and(|owner| owner.waiting_change.is_some());
     Some(match &assessment.awaited {
         Some(Awaited::MinReady { until }) => {
             let left = Duration::try_from(until.duration_since(observed.now.0)).unwrap_or_default();
             slow_poll.min(left + MARGIN)
         }
         Some(Awaited::Unknown(PodsError::Forbidden | PodsError::InvalidSelector)) | None => slow_poll,
-        Some(_) if is_awaited => poll,
+        Some(_) if is_change_waiting => poll,
         Some(_) => slow_poll,
     })
 }
 
+/// Returns when to check the consumer again, or None to wait for a watch event. Advances or resets the backoff.
 fn next_check(
     observed: &Observed,
     status: Option<&SchemaConsumerStatus>,
     state: &mut ObjectState<ConsumerState>,
 ) -> Option<Duration> {
-    let is_reconciling = status.is_some_and(|it| find_condition(&it.conditions, condition::RECONCILING).is_some());
+    if let Checked::Read(reading) = &observed.result {
+        let latest_read = Some(reading.latest.0.number());
+        let is_behind = observed.owner.as_ref().is_some_and(|owner| owner.latest_version > latest_read);
+        if is_behind && state.waits < LAG_RETRIES {
+            state.own.outdated_since = Some(tokio::time::Instant::now());
+            return Some(outcome::next_backoff(&mut state.waits));
+        }
+        state.own.outdated_since = None;
+    }
+
+    let is_reconciling =
+        status.is_some_and(|status| find_condition(&status.conditions, condition::RECONCILING).is_some());
     let delay = match &observed.result {
-        Checked::Read(reading) => {
-            let is_behind =
-                observed.owner.as_ref().is_some_and(|it| it.latest_version > Some(reading.latest.0.number()));
-            state.own.outdated_since = (is_behind && state.waits < LAG_RETRIES).then(tokio::time::Instant::now);
-            if state.own.outdated_since.is_some() {
-                return Some(outcome::next_backoff(&mut state.waits));
-            }
-            status::grace_left(observed).filter(|_| is_reconciling)
-        }
-        Checked::AsBefore => status::grace_left(observed).filter(|_| is_reconciling),
-        Checked::RegistryNotFound { missed_for } => {
-            (*missed_for < observed.timings.missing_timeout).then(|| observed.timings.until_next_report(*missed_for))
-        }
-        // No watch shows a subject or a version that another client registers.
-        Checked::Failed(
-            Fault::SubjectMissing(_) | Fault::VersionMissing { .. } | Fault::Input(InputError::VersionNotFound { .. }),
-            _,
-        ) => {
+        Checked::Failed(fault, _) if is_missing_in_registry(fault) || is_reconciling || fault.is_transient() => {
             return Some(outcome::next_backoff(&mut state.waits));
         }
-        Checked::Failed(fault, _) if is_reconciling || fault.is_transient() => {
-            return Some(outcome::next_backoff(&mut state.waits));
+        Checked::Read(_) | Checked::AsBefore if is_reconciling => status::grace_left(observed),
+        Checked::RegistryNotFound { missed_for } if *missed_for < observed.timings.missing_timeout => {
+            Some(observed.timings.until_next_report(*missed_for))
         }
-        Checked::Failed(..) | Checked::Paused(_) => None,
+        Checked::Read(_)
+        | Checked::AsBefore
+        | Checked::RegistryNotFound { .. }
+        | Checked::Failed(..)
+        | Checked::Paused(_) => None,
     };
     state.waits = 0;
-    delay.map(|it| it + MARGIN)
+    delay.map(|delay| delay + MARGIN)
+}
+
+/// Whether a subject or a version is missing. That needs polling: no watch shows when another client registers it.
+fn is_missing_in_registry(fault: &Fault) -> bool {
+    matches!(
+        fault,
+        Fault::SubjectMissing(_) | Fault::VersionMissing { .. } | Fault::Input(InputError::VersionNotFound { .. })
+    )
 }
 
 /// The events for a status change. A consumer that is healthy at its first report gets none.
 fn transitions(observed: &Observed, before: &SchemaConsumerStatus, next: &SchemaConsumerStatus) -> Vec<Transition> {
+    let mut events = Vec::new();
     let is_same_check = is_same_check(before, next);
-    let is_same_problem =
-        is_same_check && before.problems.first().map(|it| &it.field) == next.problems.first().map(|it| &it.field);
-    let stalled = status::verdict(observed, before)
-        .and_then(|now| outcome::stall_event(&before.conditions, now, is_same_problem));
-    let warning = |reason, note: &String| Transition { warning: true, reason, note: note.clone() };
-    let waiting = next
-        .waiting_change
-        .as_ref()
-        .filter(|it| before.waiting_change.as_ref().is_none_or(|old| old.fingerprint != it.fingerprint));
-    let new_advice = |code: &'static str| {
-        let is_known = |path| before.advice.iter().any(|old| old.code == code && old.path == path);
-        next.advice.iter().find(|it| it.code == code && !is_known(it.path.clone())).map(|it| warning(code, &it.message))
-    };
+
+    if let Some(verdict) = status::verdict(observed, before) {
+        let old_field = before.problems.first().map(|problem| &problem.field);
+        let new_field = next.problems.first().map(|problem| &problem.field);
+        let is_same_problem = is_same_check && old_field == new_field;
+        events.extend(outcome::stall_event(&before.conditions, verdict, is_same_problem));
+    }
+
+    if let Some(change) = &next.waiting_change
+        && before.waiting_change.as_ref().is_none_or(|old| old.fingerprint != change.fingerprint)
+    {
+        events.push(Transition { warning: true, reason: "ChangeWaiting", note: change.message.clone() });
+    }
+
     // Only a field that a new version has stopped writing is news to the consumer's team.
-    let lost_field = new_advice(FIELD_NOT_WRITTEN).filter(|_| is_same_check && before.latest_version.is_some());
-    let waiting = waiting.map(|it| warning("ChangeWaiting", &it.message));
-    let of_enforcement = new_advice(BLOCK_NOT_ALLOWED).or_else(|| new_advice(REGISTRY_NOT_WRITTEN));
-    [stalled, waiting, lost_field, of_enforcement, rollout_transition(observed, before, next)]
-        .into_iter()
-        .flatten()
-        .collect()
+    if is_same_check && before.latest_version.is_some() {
+        events.extend(new_advice(FIELD_NOT_WRITTEN, before, next));
+    }
+
+    let enforcement =
+        new_advice(BLOCK_NOT_ALLOWED, before, next).or_else(|| new_advice(REGISTRY_NOT_WRITTEN, before, next));
+    events.extend(enforcement);
+    events.extend(rollout_transition(observed, before, next));
+    events
 }
 
+/// The warning for the first advice with this code that `before` does not have.
+fn new_advice(code: &'static str, before: &SchemaConsumerStatus, next: &SchemaConsumerStatus) -> Option<Transition> {
+    let is_known = |path: &Option<String>| before.advice.iter().any(|old| old.code == code && old.path == *path);
+    let advice = next.advice.iter().find(|advice| advice.code == code && !is_known(&advice.path))?;
+    Some(Transition { warning: true, reason: code, note: advice.message.clone() })
+}
+
+/// Whether both statuses are for the same spec and the same reader schema.
 fn is_same_check(before: &SchemaConsumerStatus, next: &SchemaConsumerStatus) -> bool {
-    (before.observed_generation, &before.fingerprint) == (next.observed_generation, &next.fingerprint)
+    before.observed_generation == next.observed_generation && before.fingerprint == next.fingerprint
 }
 
 /// The event for a finished rollout, or for pods that a user has to make readable.
@@ -152,13 +179,16 @@ fn rollout_transition(
     let ObservedRollout::Assessed(assessment) = &observed.rollout else { return None };
     let was = find_condition(&before.conditions, condition::ROLLED_OUT);
     let now = find_condition(&next.conditions, condition::ROLLED_OUT)?;
+    if was.is_some_and(|was| was.reason == now.reason) {
+        return None;
+    }
+
     match &assessment.awaited {
-        _ if was.is_some_and(|was| was.reason == now.reason) => None,
-        None => was.map(|_| Transition::normal(Reason::RolledOut.as_str(), now.message.clone())),
+        None if was.is_some() => Some(Transition::normal(Reason::RolledOut.as_str(), now.message.clone())),
         Some(awaited @ Awaited::Unknown(_)) if awaited.is_stalled() => {
             Some(Transition::warning(awaited.reason(), now.message.clone()))
         }
-        Some(_) => None,
+        _ => None,
     }
 }
 
@@ -166,12 +196,17 @@ fn rollout_transition(
 async fn report_lost_field(
     consumer: &SchemaConsumer,
     observed: &Observed,
-    (before, next): (&SchemaConsumerStatus, &SchemaConsumerStatus),
+    before: &SchemaConsumerStatus,
+    next: &SchemaConsumerStatus,
     context: &Context,
 ) {
     let Checked::Read(reading) = &observed.result else { return };
     let was_checked = before.checked_versions.is_some() && is_same_check(before, next);
-    let Some(lost) = reading.readability.lost.first().filter(|_| !was_checked) else { return };
+    if was_checked {
+        return;
+    }
+    let Some(lost) = reading.readability.lost.first() else { return };
+
     let note = format!(
         "consumer {:?} reads field {:?}, which {} wrote and version {} does not; if the application was rolled back, \
          roll it forward or revert the schema",
@@ -183,7 +218,8 @@ async fn report_lost_field(
     let event = Transition { warning: true, reason: "FieldNoLongerWritten", note };
     let owner = observed.owner.as_ref();
     let schema = owner.and_then(|owner| context.env.with_schema(&owner.key, |schema| schema.object_ref(&())));
-    for object in schema.into_iter().chain([consumer.object_ref(&())]) {
-        context.events.publish(&event, &object).await;
+    if let Some(schema) = schema {
+        context.events.publish(&event, &schema).await;
     }
+    context.events.publish(&event, &consumer.object_ref(&())).await;
 }

@@ -1,4 +1,7 @@
-//! The state that all controllers share.
+//! The state that all controllers share, and the ways to enqueue the resources that a change affects.
+//!
+//! A registry resource is a SchemaRegistry or a ClusterSchemaRegistry. A ClusterSchemaRegistry *governs* the
+//! SchemaRegistries that connect to the same registry: its rules apply to their resources too.
 
 use std::collections::{HashMap, HashSet};
 use std::sync::{Arc, Mutex};
@@ -7,7 +10,7 @@ use super::cache::cluster::Cluster;
 use super::queue::recounts::Recounts;
 use super::queue::triggers::Queue;
 use super::report::events::Events;
-use crate::api::{ManagedKind, Reason, Schema, SchemaRegistrySpec, SchemaRegistryStatus};
+use crate::api::{ManagedKind, Reason, SchemaRegistrySpec, SchemaRegistryStatus};
 use crate::reconcile::common::state::StateStore;
 use crate::reconcile::consumer::drive::ConsumerState;
 use crate::reconcile::index::Index;
@@ -21,8 +24,12 @@ use crate::registry::gate::WriteGate;
 use crate::sync::lock;
 use crate::telemetry::Metrics;
 
-/// The UID and generation that identify one revision of a spec.
-pub type Stamp = (Option<String>, Option<i64>);
+/// Identifies one revision of an object's spec.
+#[derive(Clone, PartialEq)]
+pub struct SpecRevision {
+    pub uid: Option<String>,
+    pub generation: Option<i64>,
+}
 
 /// Operator settings in addition to the public `Settings`, which cannot gain fields.
 #[derive(Clone, Debug, Default)]
@@ -42,7 +49,7 @@ pub struct Context {
     pub states: States,
     pub events: Events,
     pub metrics: Arc<Metrics>,
-    /// None without leader election.
+    /// Lets registry writes through only while this replica holds the lease. None without leader election.
     pub gate: Option<WriteGate>,
     /// When a watch last failed with 401 or 403.
     pub rejected_at: Mutex<Option<std::time::Instant>>,
@@ -67,13 +74,13 @@ pub struct States {
     /// The last observed state of each registry resource.
     pub registry_specs: Mutex<HashMap<ObjectKey, SeenRegistry>>,
     /// The objects that were reported as undecodable, by kind and key.
-    pub unreadable: Mutex<HashMap<(String, ObjectKey), Stamp>>,
+    pub undecodable: Mutex<HashMap<(String, ObjectKey), SpecRevision>>,
 }
 
 /// What a watch has last shown of a registry resource.
 #[derive(Clone, PartialEq)]
 pub struct SeenRegistry {
-    pub stamp: Stamp,
+    pub revision: SpecRevision,
     pub is_paused: bool,
     /// The spec without its policies. None if it does not decode.
     pub connection: Option<SchemaRegistrySpec>,
@@ -93,7 +100,9 @@ impl Context {
 
     /// Enqueues the resources of each kind that `select` finds in the index.
     fn enqueue_indexed(&self, select: impl Fn(&mut Index, ManagedKind) -> Vec<ObjectKey>) {
-        KINDS.into_iter().for_each(|kind| self.queue(kind).enqueue_all(select(&mut self.env.index(), kind)));
+        for kind in KINDS {
+            self.queue(kind).enqueue_all(select(&mut self.env.index(), kind));
+        }
     }
 
     pub fn is_leader(&self) -> bool {
@@ -106,14 +115,15 @@ impl Context {
 
     /// Whether the API server rejected our credentials in the last 10 s. A failing watch retries more often than that.
     pub fn is_rejected(&self) -> bool {
-        lock(&self.rejected_at).is_some_and(|it| it.elapsed().as_secs() < 10) || self.cluster.forbidden.is_everything()
+        lock(&self.rejected_at).is_some_and(|time| time.elapsed().as_secs() < 10)
+            || self.cluster.forbidden.is_everything()
     }
 
     pub fn enqueue_everything(&self) {
-        self.queues.registries.enqueue_all(self.cluster.registries.all().iter().map(|it| key_of(&**it)));
-        self.queues.configs.enqueue_all(self.cluster.configs.all().iter().map(|it| key_of(&**it)));
-        self.queues.schemas.enqueue_all(self.cluster.schemas.all().iter().map(|it| key_of(&**it)));
-        self.queues.consumers.enqueue_all(self.cluster.consumers.all().iter().map(|it| key_of(&**it)));
+        self.queues.registries.enqueue_all(self.cluster.registries.keys());
+        self.queues.configs.enqueue_all(self.cluster.configs.keys());
+        self.queues.schemas.enqueue_all(self.cluster.schemas.keys());
+        self.queues.consumers.enqueue_all(self.cluster.consumers.keys());
     }
 
     /// Whether every watch has finished its initial list.
@@ -127,22 +137,26 @@ impl Context {
         self.enqueue_indexed(|index, kind| index.users(kind, registry));
         let consumers = self.env.index().users(ManagedKind::SchemaConsumer, registry);
         self.enqueue_consumers_and_producers(consumers);
+
         // The registry's access rules also decide whether consumers that use other registry resources may block its
         // Schemas.
         let index = self.env.index();
-        self.queues.consumers.enqueue_all(
-            index.schemas.of_registry(registry).flat_map(|it| index.consumers.subjects.of_subject(&it.subject)),
-        );
+        for claim in index.schemas.of_registry(registry) {
+            self.queues.consumers.enqueue_all(index.consumers.subjects.of_subject(&claim.subject));
+        }
     }
 
     /// Enqueues the Schemas that have a change waiting, among those that a registry resource's policies apply to.
     pub fn enqueue_pending_changes(&self, registry: &ObjectKey) {
-        let is_governed = |other: &_| self.env.registry_id(other).governing().any(|shared| shared == registry);
-        let mut bound: HashSet<_> = self.cluster.registries.keys_where(is_governed).into_iter().collect();
-        bound.insert(registry.clone());
-        let is_pending = |schema: &Schema| schema.status.as_ref().is_none_or(|status| status.candidate.is_some());
-        let is_bound = |schema: &Schema| bound.contains(&key_of(schema).registry(&schema.spec.registry_ref));
-        self.queues.schemas.enqueue_all(self.cluster.schemas.keys_where(|it| is_pending(it) && is_bound(it)));
+        let is_governed = |other: &_| self.env.registry_id(other).governing().any(|governing| governing == registry);
+        let mut registries: HashSet<_> = self.cluster.registries.keys_where(is_governed).into_iter().collect();
+        registries.insert(registry.clone());
+
+        let schemas = self.cluster.schemas.keys_where(|schema| {
+            let is_pending = schema.status.as_ref().is_none_or(|status| status.candidate.is_some());
+            is_pending && registries.contains(&key_of(schema).registry(&schema.spec.registry_ref))
+        });
+        self.queues.schemas.enqueue_all(schemas);
     }
 
     /// Enqueues consumers whose access may have changed, and the Schemas of their subjects.
@@ -154,9 +168,9 @@ impl Context {
         self.queues.consumers.enqueue_all(consumers);
     }
 
-    /// Records the consumers that hold a Schema's change, and enqueues those whose `waitingChange` is outdated by that.
-    pub fn set_holders(&self, schema: &ObjectKey, holders: Holders) {
-        let changed = self.env.index().consumers.set_holders(schema, holders);
+    /// Records the consumers that block a Schema's change, and enqueues those whose `waitingChange` is now outdated.
+    pub fn set_blocking_consumers(&self, schema: &ObjectKey, blocking: Holders) {
+        let changed = self.env.index().consumers.set_holders(schema, blocking);
         self.queues.consumers.enqueue_all(changed);
     }
 
@@ -179,17 +193,21 @@ impl Context {
 
     /// Enqueues the resources that a ClusterSchemaRegistry governs or has denied, after a change to it.
     pub fn enqueue_governed(&self) {
-        let (cluster, is_denied) = (&self.cluster, |all: &[_]| has_reason(all, Reason::AccessDenied));
-        let governed = self.cluster.registries.keys_where(|it| self.env.registry_id(it).is_governed());
-        governed.iter().for_each(|registry| self.enqueue_dependents(registry));
-        self.queues.registries.enqueue_all(self.cluster.registries.keys_where(|it| it.spec.global.is_some()));
-        self.queues
-            .configs
-            .enqueue_all(cluster.configs.keys_where(|it| it.status.iter().any(|it| is_denied(&it.conditions))));
-        self.queues
-            .schemas
-            .enqueue_all(cluster.schemas.keys_where(|it| it.status.iter().any(|it| is_denied(&it.conditions))));
-        self.enqueue_consumers_and_producers(cluster.consumers.keys_where(|_| true));
+        let Cluster { registries, configs, schemas, consumers, .. } = &*self.cluster;
+        for governed in registries.keys_where(|registry| self.env.registry_id(registry).is_governed()) {
+            self.enqueue_dependents(&governed);
+        }
+        self.queues.registries.enqueue_all(registries.keys_where(|registry| registry.spec.global.is_some()));
+
+        let is_denied = |conditions: &[_]| has_reason(conditions, Reason::AccessDenied);
+        let denied_configs =
+            configs.keys_where(|config| config.status.as_ref().is_some_and(|status| is_denied(&status.conditions)));
+        self.queues.configs.enqueue_all(denied_configs);
+        let denied_schemas =
+            schemas.keys_where(|schema| schema.status.as_ref().is_some_and(|status| is_denied(&status.conditions)));
+        self.queues.schemas.enqueue_all(denied_schemas);
+
+        self.enqueue_consumers_and_producers(consumers.keys_where(|_| true));
         self.enqueue_contested();
     }
 
@@ -199,6 +217,7 @@ impl Context {
     }
 }
 
+/// The state of one registry resource between reconciles.
 #[derive(Debug, Default)]
 pub struct RegistryState {
     pub(crate) settings: Tracker,

@@ -10,14 +10,14 @@ use tokio::sync::watch;
 
 use super::cache::cluster::Cluster;
 use super::cache::config_maps::ConfigMaps;
-use super::cache::consumer_watch::{Hidden, consumer_events};
+use super::cache::consumer_watch::{HiddenConsumers, consumer_events};
 use super::cache::forbidden::Forbidden;
 use super::cache::stores::{self, Scope, Stores};
 use super::cache::{config_map_watch, namespaces};
 use super::context::{Context, Options, Queues, States};
 use super::lease::Elector;
 use super::monitor;
-use super::queue::dispatch::{controllers, inputs, sources, synced};
+use super::queue::dispatch::{KindSetup, ScopeWatch, controllers, synced, watch_scopes};
 use super::report::events::Events;
 use super::schema::recount;
 use crate::api::{SchemaRegistry, SubjectConfig};
@@ -44,7 +44,7 @@ pub struct Readiness(Arc<std::sync::Mutex<Weak<Context>>>);
 impl Readiness {
     /// Whether the operator can reconcile.
     pub fn is_ready(&self) -> bool {
-        self.context().is_some_and(|it| !it.is_rejected())
+        self.context().is_some_and(|context| !context.is_rejected())
     }
 
     /// The running controllers' context, once its caches are synced.
@@ -73,23 +73,25 @@ pub(crate) async fn run_with(
     readiness: Readiness,
     stop: watch::Receiver<bool>,
 ) {
-    let (one, other) = (readiness.clone(), readiness.clone());
-    metrics.collect_registries(move || one.context().map(|it| super::metrics::registries(&it)).unwrap_or_default());
-    metrics.collect_operator(move || other.context().map(|it| super::metrics::operator(&it)).unwrap_or_default());
+    register_collectors(&metrics, &readiness);
     let mut elector = options.lease.as_ref().map(|name| Elector::new(&client, name));
+
     // After losing the lease everything starts again, because caches and state may have missed another leader's work.
     loop {
         let (context, controllers) = start(client.clone(), &settings.scopes, &options, metrics.clone(), &stop);
         let is_stopped = tokio::select! {
-        biased;
-        () = lead(&context, &readiness, elector.as_mut()) => false,
-        _ = join_all(controllers) => true,
-        () = hand_over(stop.clone(), &context), if options.lease.is_some() => true,
-        () = config_map_watch::watch(&context, &settings.scopes) => true,
-        () = recount::run(&context) => true,
-        () = namespaces::watch(&context), if !options.installation.is_namespaced => true,
+            biased;
+            () = lead(&context, &readiness, elector.as_mut()) => false,
+            _ = join_all(controllers) => true,
+            () = hand_over(stop.clone(), &context), if options.lease.is_some() => true,
+            () = config_map_watch::watch(&context, &settings.scopes) => true,
+            () = recount::run(&context) => true,
+            () = namespaces::watch(&context), if !options.installation.is_namespaced => true,
         };
-        context.gate.iter().for_each(|gate| gate.open_until(None));
+
+        if let Some(gate) = &context.gate {
+            gate.open_until(None);
+        }
         context.env.connections.clear();
         *lock(&readiness.0) = Weak::new();
         if is_stopped {
@@ -101,18 +103,36 @@ pub(crate) async fn run_with(
     }
 }
 
+/// Registers the metrics that are read from the caches. They are empty until the caches are synced.
+fn register_collectors(metrics: &Metrics, readiness: &Readiness) {
+    let for_registries = readiness.clone();
+    metrics.collect_registries(move || match for_registries.context() {
+        Some(context) => super::metrics::registries(&context),
+        None => Vec::new(),
+    });
+
+    let for_operator = readiness.clone();
+    metrics.collect_operator(move || match for_operator.context() {
+        Some(context) => super::metrics::operator(&context),
+        None => Default::default(),
+    });
+}
+
 /// Becomes ready, then the leader. Returns only if the lease is lost.
 async fn lead(context: &Arc<Context>, readiness: &Readiness, elector: Option<&mut Elector>) {
     if synced(context).await {
         *lock(&readiness.0) = Arc::downgrade(context);
         tracing::info!("ready: caches are synced");
-        if let Some((elector, gate)) = elector.zip(context.gate.as_ref()) {
+        if let Some(elector) = elector
+            && let Some(gate) = &context.gate
+        {
             return elector.lead(gate, || context.enqueue_everything()).await;
         }
     }
     std::future::pending().await
 }
 
+/// Returns after shutdown has begun, once the lease can be passed to a standby.
 async fn hand_over(mut stop: watch::Receiver<bool>, context: &Context) {
     let _ = stop.wait_for(|stop| *stop).await;
     tokio::time::sleep(HANDOVER).await;
@@ -120,6 +140,7 @@ async fn hand_over(mut stop: watch::Receiver<bool>, context: &Context) {
     drop(context.env.lowered.write().await);
 }
 
+/// Builds a context with empty caches, and its controllers. They run when their futures are polled.
 fn start(
     client: Client,
     scopes: &[Scope],
@@ -128,50 +149,44 @@ fn start(
     stop: &watch::Receiver<bool>,
 ) -> (Arc<Context>, Vec<BoxFuture<'static, ()>>) {
     let forbidden = Arc::new(Forbidden::among(scopes.len()));
-    // The empty namespace stands for the cluster-scoped kind.
-    let shared = (
-        Scope::Namespace(String::new()),
-        if options.installation.is_namespaced { stores::no_events() } else { stores::cluster_registry_events(&client) },
-    );
-    let (registries, registry_ends) =
-        inputs::<SchemaRegistry>(std::iter::once(shared).chain(sources(&client, scopes, &forbidden)).collect());
-    let (configs, config_ends) = inputs::<SubjectConfig>(sources(&client, scopes, &forbidden));
-    let (schemas, schema_ends) = inputs::<CachedSchema>(sources(&client, scopes, &forbidden));
-    let hidden_consumers = Arc::new(Hidden::default());
-    let watch = |scope: &Scope| (scope.clone(), consumer_events(&client, scope, hidden_consumers.clone()));
-    let (consumers, consumer_ends) = inputs::<CachedConsumer>(scopes.iter().map(watch).collect());
+    let hidden_consumers = Arc::new(HiddenConsumers::default());
+
+    // The ClusterSchemaRegistries come first, so theirs is the first cache.
+    let mut registry_watches = vec![watch_cluster_registries(&client, options)];
+    registry_watches.extend(watch_scopes(&client, scopes, &forbidden));
+    let registries = KindSetup::new(registry_watches);
+    let cluster_registries = Stores::new(vec![registries.inputs[0].store.clone()], Vec::new());
+
+    let configs = KindSetup::<SubjectConfig>::new(watch_scopes(&client, scopes, &forbidden));
+    let schemas = KindSetup::<CachedSchema>::new(watch_scopes(&client, scopes, &forbidden));
+    let consumers = KindSetup::new(watch_consumers(&client, scopes, &hidden_consumers));
+
     let events = Events::new(client.clone());
     let queues = Queues {
-        registries: registries.1,
-        configs: configs.1,
-        schemas: schemas.1,
-        consumers: consumers.1,
+        registries: registries.queue,
+        configs: configs.queue,
+        schemas: schemas.queue,
+        consumers: consumers.queue,
         recounts: Default::default(),
     };
     let cluster = Arc::new(Cluster {
         client,
         forbidden,
-        registries: registries.0,
-        cluster_registries: Stores::new(vec![registry_ends[0].store.clone()], Vec::new()),
+        registries: registries.stores,
+        cluster_registries,
         namespaces: Default::default(),
         namespaces_synced: watch::Sender::new(options.installation.is_namespaced),
-        configs: configs.0,
-        schemas: schemas.0,
-        consumers: consumers.0,
+        configs: configs.stores,
+        schemas: schemas.stores,
+        consumers: consumers.stores,
         hidden_consumers,
         config_maps: ConfigMaps::default(),
     });
     let context = Arc::new_cyclic(|context: &Weak<Context>| {
-        let context = context.clone();
-        let connections = Connections::new(options.allow_link_local, move |connection, spec| match context.upgrade() {
-            Some(context) => {
-                context.gate.iter().for_each(|gate| connection.require(gate.clone()));
-                monitor::run(connection, spec, context).boxed()
-            }
-            None => std::future::ready(()).boxed(),
-        });
+        let connections = monitored_connections(context.clone(), options);
         let env = Env::new(cluster.clone(), connections, RunMode::Continuous);
         let env = Arc::new(Env { installation: options.installation, ..env });
+        let gate = if options.lease.is_some() { Some(WriteGate::default()) } else { None };
         Context {
             cluster,
             env,
@@ -179,13 +194,43 @@ fn start(
             states: States::default(),
             events,
             metrics,
-            gate: options.lease.as_ref().map(|_| WriteGate::default()),
+            gate,
             rejected_at: Default::default(),
         }
     });
-    let mut all = controllers(&context, registry_ends, stop);
-    all.extend(controllers(&context, config_ends, stop));
-    all.extend(controllers(&context, schema_ends, stop));
-    all.extend(controllers(&context, consumer_ends, stop));
+
+    let mut all = controllers(&context, registries.inputs, stop);
+    all.extend(controllers(&context, configs.inputs, stop));
+    all.extend(controllers(&context, schemas.inputs, stop));
+    all.extend(controllers(&context, consumers.inputs, stop));
     (context, all)
+}
+
+fn watch_cluster_registries(client: &Client, options: &Options) -> ScopeWatch<SchemaRegistry> {
+    let events =
+        if options.installation.is_namespaced { stores::no_events() } else { stores::cluster_registry_events(client) };
+    // The empty namespace stands for the cluster-scoped kind.
+    ScopeWatch { scope: Scope::Namespace(String::new()), events }
+}
+
+fn watch_consumers(
+    client: &Client,
+    scopes: &[Scope],
+    hidden: &Arc<HiddenConsumers>,
+) -> Vec<ScopeWatch<CachedConsumer>> {
+    scopes
+        .iter()
+        .map(|scope| ScopeWatch { scope: scope.clone(), events: consumer_events(client, scope, hidden.clone()) })
+        .collect()
+}
+
+/// Creates the connection pool. Each new connection gets a monitor task, and writes only while this replica leads.
+fn monitored_connections(context: Weak<Context>, options: &Options) -> Connections {
+    Connections::new(options.allow_link_local, move |connection, spec| {
+        let Some(context) = context.upgrade() else { return std::future::ready(()).boxed() };
+        if let Some(gate) = &context.gate {
+            connection.require(gate.clone());
+        }
+        monitor::run(connection, spec, context).boxed()
+    })
 }

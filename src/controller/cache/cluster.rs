@@ -6,7 +6,7 @@ use futures::future::BoxFuture;
 use kube::Client;
 
 use super::config_maps::ConfigMaps;
-use super::consumer_watch::Hidden;
+use super::consumer_watch::HiddenConsumers;
 use super::forbidden::Forbidden;
 use super::pods;
 use super::stores::Stores;
@@ -27,7 +27,7 @@ pub struct Cluster {
     pub configs: Stores<SubjectConfig>,
     pub schemas: Stores<CachedSchema>,
     pub consumers: Stores<CachedConsumer>,
-    pub hidden_consumers: Arc<Hidden>,
+    pub hidden_consumers: Arc<HiddenConsumers>,
     pub config_maps: ConfigMaps,
 }
 
@@ -66,7 +66,10 @@ impl Resources for Cluster {
 
     /// A namespace that cannot be listed at all counts as empty, as it does for the other kinds.
     fn consumer(&self, key: &ObjectKey) -> Option<Arc<Guarded<CachedConsumer>>> {
-        self.consumers.get(key).filter(|_| !self.forbidden.contains(&key.namespace))
+        if self.forbidden.contains(&key.namespace) {
+            return None;
+        }
+        self.consumers.get(key)
     }
 
     fn hides_consumers(&self) -> bool {

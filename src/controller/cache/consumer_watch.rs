@@ -11,7 +11,7 @@ use futures::{StreamExt, stream};
 use kube::runtime::watcher::{Error, Event};
 use kube::{Api, Client, Resource};
 
-use super::stores::{Events, Scope, events};
+use super::stores::{Events, Scope, empty_list, events};
 use crate::api::SchemaConsumer;
 use crate::reconcile::{CachedConsumer, Guarded};
 use crate::sync::lock;
@@ -25,15 +25,16 @@ type Object = Guarded<CachedConsumer>;
 
 /// The watched namespaces whose consumers may not be listed. The empty name stands for all namespaces.
 #[derive(Debug, Default)]
-pub struct Hidden(Mutex<BTreeSet<String>>);
+pub struct HiddenConsumers(Mutex<BTreeSet<String>>);
 
-impl Hidden {
+impl HiddenConsumers {
     pub fn namespaces(&self) -> BTreeSet<String> {
         lock(&self.0).clone()
     }
 }
 
-pub fn consumer_events(client: &Client, scope: &Scope, hidden: Arc<Hidden>) -> Events<Object> {
+/// Watches the consumers of a scope, and records in `hidden` whether the permission to list them is missing.
+pub fn consumer_events(client: &Client, scope: &Scope, hidden: Arc<HiddenConsumers>) -> Events<Object> {
     let namespace = if let Scope::Namespace(name) = scope { name.clone() } else { String::new() };
     let api = scope.api(client);
     let watch = Watch { events: events(api.clone()), api, namespace, hidden, state: State::Starting };
@@ -53,11 +54,12 @@ struct Watch {
     events: Events<Object>,
     api: Api<Object>,
     namespace: String,
-    hidden: Arc<Hidden>,
+    hidden: Arc<HiddenConsumers>,
     state: State,
 }
 
 impl Watch {
+    /// Translates the next watch event into the events that the cache should see, which may be none.
     async fn next(&mut self) -> Option<Vec<Result<Event<Object>, Error>>> {
         Some(match self.events.next().await? {
             Err(Error::InitialListFailed(kube::Error::Api(status))) if matches!(status.code, 403 | 404) => {
@@ -67,7 +69,7 @@ impl Watch {
                 // Authorization is checked first, so under an older ClusterRole a missing CRD gives 403 instead of 404.
                 let is_installed =
                     if status.code == 403 { is_installed(self.api.clone().into_client()).await } else { Some(false) };
-                self.unlisted(is_installed)
+                self.on_list_failed(is_installed)
             }
             // Restart the watch: only a new list shows whether the CRD or the permission is missing.
             Err(Error::WatchStartFailed(kube::Error::Api(status)) | Error::WatchError(status))
@@ -92,10 +94,10 @@ impl Watch {
 
     /// Handles a failed list. `is_installed` is None if discovery failed; the CRD is then assumed to exist, unless it
     /// was missing before.
-    fn unlisted(&mut self, is_installed: Option<bool>) -> Vec<Result<Event<Object>, Error>> {
+    fn on_list_failed(&mut self, is_installed: Option<bool>) -> Vec<Result<Event<Object>, Error>> {
         let is_installed = is_installed.unwrap_or(self.state != State::NotInstalled);
-        let before =
-            std::mem::replace(&mut self.state, if is_installed { State::Forbidden } else { State::NotInstalled });
+        let before = self.state;
+        self.state = if is_installed { State::Forbidden } else { State::NotInstalled };
         if before == self.state {
             return Vec::new();
         }
@@ -112,15 +114,18 @@ impl Watch {
             );
         }
         // Consumers that were listed before stay cached while only the permission is missing.
-        if before == State::Listed && is_installed { Vec::new() } else { vec![Ok(Event::Init), Ok(Event::InitDone)] }
+        if before == State::Listed && is_installed {
+            return Vec::new();
+        }
+        empty_list()
     }
 }
 
-/// Whether the SchemaConsumer CRD exists. Uses discovery, which every authenticated account may do.
+/// Whether the SchemaConsumer CRD exists, or None if the request fails. Uses discovery, which needs no permission.
 async fn is_installed(client: Client) -> Option<bool> {
     let version = SchemaConsumer::api_version(&());
     match tokio::time::timeout(DISCOVERY_TIMEOUT, client.list_api_group_resources(&version)).await.ok()? {
-        Ok(list) => Some(list.resources.iter().any(|it| it.name == SchemaConsumer::plural(&()))),
+        Ok(list) => Some(list.resources.iter().any(|resource| resource.name == SchemaConsumer::plural(&()))),
         Err(kube::Error::Api(status)) if status.code == 404 => Some(false),
         Err(_) => None,
     }

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use futures::future::BoxFuture;
-use futures::{FutureExt, StreamExt};
+use futures::{FutureExt, StreamExt, TryStreamExt};
 use kube::Client;
 use kube::runtime::controller::{Action, Config};
 use kube::runtime::reflector::store::Writer;
@@ -18,7 +18,7 @@ use tokio::sync::watch;
 use tracing::Instrument;
 
 use super::invalid_object;
-use super::kind::Kind;
+use super::kind::{Kind, Scheduling};
 use super::lanes::{Lane, Lanes};
 use super::triggers::{Queue, as_triggers};
 use crate::controller::cache::forbidden::{Forbidden, namespace_events};
@@ -54,28 +54,48 @@ pub struct Inputs<K: Kind> {
     queue: UnboundedReceiver<ObjectKey>,
 }
 
-type Source<K> = (Scope, stores::Events<Guarded<K>>);
-
-pub fn sources<K: Kind>(client: &Client, scopes: &[Scope], forbidden: &Arc<Forbidden>) -> Vec<Source<K>> {
-    let events = |scope: &Scope| match scope {
-        Scope::Namespace(name) if scopes.len() > 1 => namespace_events(scope.api(client), name, forbidden.clone()),
-        _ => stores::events(scope.api(client)),
-    };
-    scopes.iter().map(|scope| (scope.clone(), events(scope))).collect()
+/// The watch of one kind in one scope.
+pub struct ScopeWatch<K> {
+    pub scope: Scope,
+    pub events: stores::Events<Guarded<K>>,
 }
 
-pub fn inputs<K: Kind>(sources: Vec<Source<K>>) -> ((Stores<K>, Queue), Vec<Inputs<K>>) {
-    let (scopes, streams): (Vec<_>, Vec<_>) = sources.into_iter().unzip();
-    let (queue, receivers) = Queue::new(&scopes);
-    let (mut stores, mut all_synced, mut inputs) = (Vec::new(), Vec::new(), Vec::new());
-    for (events, receiver) in streams.into_iter().zip(receivers) {
-        let (store, writer) = reflector::store();
-        let (synced, is_synced) = watch::channel(false);
-        stores.push(store.clone());
-        all_synced.push(is_synced);
-        inputs.push(Inputs { events, store, writer, synced, queue: receiver });
+/// Creates one watch per scope. Among several namespaces, one that cannot be listed counts as empty.
+pub fn watch_scopes<K: Kind>(client: &Client, scopes: &[Scope], forbidden: &Arc<Forbidden>) -> Vec<ScopeWatch<K>> {
+    let mut watches = Vec::new();
+    for scope in scopes {
+        let events = match scope {
+            Scope::Namespace(name) if scopes.len() > 1 => namespace_events(scope.api(client), name, forbidden.clone()),
+            _ => stores::events(scope.api(client)),
+        };
+        watches.push(ScopeWatch { scope: scope.clone(), events });
     }
-    ((Stores::new(stores, all_synced), queue), inputs)
+    watches
+}
+
+/// The caches and the queue of one kind, and the inputs of the controllers that serve them.
+pub struct KindSetup<K: Kind> {
+    pub stores: Stores<K>,
+    pub queue: Queue,
+    /// One per watch, in the same order.
+    pub inputs: Vec<Inputs<K>>,
+}
+
+impl<K: Kind> KindSetup<K> {
+    pub fn new(watches: Vec<ScopeWatch<K>>) -> Self {
+        let mut queue = Queue::default();
+        let mut stores = Vec::new();
+        let mut all_synced = Vec::new();
+        let mut inputs = Vec::new();
+        for ScopeWatch { scope, events } in watches {
+            let (store, writer) = reflector::store();
+            let (synced, is_synced) = watch::channel(false);
+            stores.push(store.clone());
+            all_synced.push(is_synced);
+            inputs.push(Inputs { events, store, writer, synced, queue: queue.add_scope(scope) });
+        }
+        KindSetup { stores: Stores::new(stores, all_synced), queue, inputs }
+    }
 }
 
 pub fn controllers<K: Kind>(
@@ -87,27 +107,22 @@ pub fn controllers<K: Kind>(
 }
 
 async fn controller<K: Kind>(context: Arc<Context>, input: Inputs<K>, mut stop: watch::Receiver<bool>) {
-    let shared = context.clone();
-    let synced = input.synced;
-    let (of_errors, lanes) = (context.clone(), Arc::new(Lanes::default()));
-    let events = futures::TryStreamExt::inspect_err(input.events, move |error| {
+    let error_context = context.clone();
+    let events = input.events.inspect_err(move |error| {
         if stores::is_rejection(error) {
-            *lock(&of_errors.rejected_at) = Some(std::time::Instant::now());
+            *lock(&error_context.rejected_at) = Some(Instant::now());
         }
     });
-    let stream = watch_kind(events.boxed(), input.writer, move |event| {
-        K::on_event(&shared, event);
-        let was_synced = matches!(event, Event::InitDone) && synced.send_replace(true);
-        if was_synced {
-            // After a relist, triggers may have fired before the store had the objects. Schemas may also be waiting for
-            // a SubjectConfig that is gone.
-            enqueue_unconverged::<K>(&shared);
-            enqueue_unconverged::<CachedSchema>(&shared);
-        }
-    });
+
+    let event_context = context.clone();
+    let synced = input.synced;
+    let stream = watch_kind(events.boxed(), input.writer, move |event| on_event(&event_context, event, &synced));
+
     // Status writes must not trigger a reconcile.
     let relevant = predicates::generation.combine(predicates::annotations);
     let stream = stream.predicate_filter(relevant, PredicateConfig::default());
+
+    let lanes = Arc::new(Lanes::default());
     Controller::for_stream(stream, input.store)
         .with_config(Config::default().concurrency(MAX_RUNNING))
         .reconcile_on(as_triggers(input.queue))
@@ -120,9 +135,26 @@ async fn controller<K: Kind>(context: Arc<Context>, input: Inputs<K>, mut stop: 
         .await;
 }
 
+/// Passes a watch event to its kind, and marks the cache as synced at the end of a list.
+fn on_event<K: Kind>(context: &Context, event: &Event<Guarded<K>>, synced: &watch::Sender<bool>) {
+    K::on_event(context, event);
+    if !matches!(event, Event::InitDone) {
+        return;
+    }
+
+    let is_relist = synced.send_replace(true);
+    if is_relist {
+        // Triggers may have fired before the store had the objects. Schemas may also be waiting for a SubjectConfig
+        // that is gone.
+        enqueue_unconverged::<K>(context);
+        enqueue_unconverged::<CachedSchema>(context);
+    }
+}
+
 fn enqueue_unconverged<K: Kind>(context: &Context) {
-    let (store, queue) = K::parts(context);
-    queue.enqueue_all(store.keys_where(|it| it.lane().is_none_or(|(_, is_converged)| !is_converged)));
+    let (store, queue) = K::cache_and_queue(context);
+    let is_converged = |object: &K| object.scheduling().is_some_and(|scheduling| scheduling.is_converged);
+    queue.enqueue_all(store.keys_where(|object| !is_converged(object)));
 }
 
 /// Starts a reconcile if this replica leads and the object's lane has room. Otherwise the object is enqueued later.
@@ -138,22 +170,44 @@ async fn admit<K: Kind>(
     if context.cluster.forbidden.contains(&key_of(&*object).namespace) {
         return Ok(Action::requeue(WHILE_FORBIDDEN));
     }
-    // Deletions bypass the lanes, so that a finalizer does not queue behind an unavailable registry.
-    let lane = object.0.as_ref().ok().filter(|it| it.meta().deletion_timestamp.is_none()).and_then(K::lane);
-    let lane = lane.and_then(|(registry, is_converged)| {
-        // Wider than the registry's limit, so that status writes overlap with registry requests.
-        let width = context.env.with_registry(&registry, |it| it.spec.limits.max_in_flight.unsigned_abs() + 32)?;
-        Some(Lane { registry, is_converged, width: width as usize })
-    });
-    let later = context.clone();
-    let enqueue = move |key: &ObjectKey| {
-        let (store, queue) = K::parts(&later);
-        store.get(key).inspect(|_| queue.enqueue(key.clone())).is_some()
+
+    let _permit = match lane_of(&object, &context) {
+        Some(lane) => {
+            let context = context.clone();
+            let enqueue = move |key: &ObjectKey| enqueue_if_cached::<K>(&context, key);
+            let Some(permit) = lanes.enter(key_of(&*object), lane, enqueue) else {
+                return Ok(Action::await_change());
+            };
+            Some(permit)
+        }
+        None => None,
     };
-    match lane.map(|lane| lanes.enter(key_of(&*object), lane, enqueue)) {
-        Some(None) => Ok(Action::await_change()),
-        _permit => Box::pin(reconcile(object, context)).await,
+    Box::pin(reconcile(object, context)).await
+}
+
+/// Returns the lane that limits the object's reconciles, or None if they start at once.
+fn lane_of<K: Kind>(object: &Guarded<K>, context: &Context) -> Option<Lane> {
+    let Ok(decoded) = &object.0 else { return None };
+    // Deletions bypass the lanes, so that a finalizer does not queue behind an unavailable registry.
+    if decoded.meta().deletion_timestamp.is_some() {
+        return None;
     }
+
+    let Scheduling { registry, is_converged } = decoded.scheduling()?;
+    let max_in_flight = context.env.with_registry(&registry, |resource| resource.spec.limits.max_in_flight)?;
+    // Wider than the registry's limit, so that status writes overlap with registry requests.
+    let width = max_in_flight.unsigned_abs() + 32;
+    Some(Lane { registry, is_converged, width: width as usize })
+}
+
+/// Enqueues an object. Returns false if it has been deleted.
+fn enqueue_if_cached<K: Kind>(context: &Context, key: &ObjectKey) -> bool {
+    let (store, queue) = K::cache_and_queue(context);
+    let is_cached = store.get(key).is_some();
+    if is_cached {
+        queue.enqueue(key.clone());
+    }
+    is_cached
 }
 
 /// Reconciles one object. Catches panics, which would end the controller.

@@ -9,7 +9,7 @@ use kube::runtime::controller::Action;
 use super::kind::Kind;
 use crate::api::{ClusterSchemaRegistry, Reason};
 use crate::controller::api_failures::log_failure;
-use crate::controller::context::Context;
+use crate::controller::context::{Context, SpecRevision};
 use crate::controller::report::status_write::write_conditions;
 use crate::reconcile::common::messages::without_values;
 use crate::reconcile::{ObjectKey, Progress, Truth, Verdict, conditions, one_line};
@@ -23,25 +23,30 @@ pub async fn report<K: Kind>(invalid: &InvalidObject, context: &Arc<Context>) ->
         name: meta.name.clone().unwrap_or_default(),
     };
     let generation = meta.generation.unwrap_or_default();
-    let stamp = (meta.uid.clone(), meta.generation);
     let kind = K::kind(&()).into_owned();
-    if lock(&context.states.unreadable).insert((kind.clone(), key.clone()), stamp.clone()) == Some(stamp) {
+
+    let revision = SpecRevision { uid: meta.uid.clone(), generation: meta.generation };
+    let last_reported = lock(&context.states.undecodable).insert((kind.clone(), key.clone()), revision.clone());
+    if last_reported == Some(revision) {
         return Action::await_change();
     }
+
     let why = one_line(&without_values(&invalid.error), 500);
     let message = format!("cannot decode this {kind}: {why}; correct it, and install the CRDs of this release");
     let verdict = Verdict::new(Truth::False, Progress::Stalled, Reason::InvalidResource, message);
-    let all = conditions(&verdict, &[], generation, &context.env.now());
+    let conditions = conditions(&verdict, &[], generation, &context.env.now());
+
     let client = context.cluster.client.clone();
-    let written = match key.is_cluster_scoped() {
-        true => write_conditions(&Api::<ClusterSchemaRegistry>::all(client), meta, generation, &all).await,
-        false => write_conditions(&Api::<K>::namespaced(client, &key.namespace), meta, generation, &all).await,
+    let written = if key.is_cluster_scoped() {
+        write_conditions(&Api::<ClusterSchemaRegistry>::all(client), meta, generation, &conditions).await
+    } else {
+        write_conditions(&Api::<K>::namespaced(client, &key.namespace), meta, generation, &conditions).await
     };
     match written {
         Ok(()) => context.metrics.status_written(&kind),
         Err(error) => {
             log_failure!(error, "failed to write the status; retrying");
-            lock(&context.states.unreadable).remove(&(kind, key));
+            lock(&context.states.undecodable).remove(&(kind, key));
             return Action::requeue(crate::reconcile::retries::backoff(2, fastrand::f64()));
         }
     }

@@ -20,15 +20,21 @@ use crate::reconcile::schema::report::status::is_converged;
 use crate::reconcile::subject_config::readiness;
 use crate::reconcile::{CachedConsumer, CachedSchema, Guarded, ObjectKey, key_of};
 
+/// The properties of an object that select its [lane](super::lanes).
+pub struct Scheduling {
+    pub registry: ObjectKey,
+    /// Whether the status shows that there is nothing left to do for the current spec.
+    pub is_converged: bool,
+}
+
 /// A kind that is reconciled.
 pub trait Kind:
     Resource<DynamicType = (), Scope = NamespaceResourceScope> + Clone + Debug + DeserializeOwned + Send + Sync + 'static
 {
-    /// Its registry resource, and whether it is converged. None if its reconciles are not limited.
-    fn lane(&self) -> Option<(ObjectKey, bool)>;
+    /// Returns what selects the object's lane. None if the kind's reconciles are not limited.
+    fn scheduling(&self) -> Option<Scheduling>;
 
-    /// Its cache and its queue.
-    fn parts(context: &Context) -> (&Stores<Self>, &Queue);
+    fn cache_and_queue(context: &Context) -> (&Stores<Self>, &Queue);
 
     /// Updates indexes and enqueues related objects.
     fn on_event(context: &Context, event: &Event<Guarded<Self>>);
@@ -37,11 +43,11 @@ pub trait Kind:
 }
 
 impl Kind for SchemaRegistry {
-    fn lane(&self) -> Option<(ObjectKey, bool)> {
+    fn scheduling(&self) -> Option<Scheduling> {
         None
     }
 
-    fn parts(context: &Context) -> (&Stores<Self>, &Queue) {
+    fn cache_and_queue(context: &Context) -> (&Stores<Self>, &Queue) {
         (&context.cluster.registries, &context.queues.registries)
     }
 
@@ -55,11 +61,12 @@ impl Kind for SchemaRegistry {
 }
 
 impl Kind for SubjectConfig {
-    fn lane(&self) -> Option<(ObjectKey, bool)> {
-        Some((key_of(self).registry(&self.spec.registry_ref), readiness::is_converged(self)))
+    fn scheduling(&self) -> Option<Scheduling> {
+        let registry = key_of(self).registry(&self.spec.registry_ref);
+        Some(Scheduling { registry, is_converged: readiness::is_converged(self) })
     }
 
-    fn parts(context: &Context) -> (&Stores<Self>, &Queue) {
+    fn cache_and_queue(context: &Context) -> (&Stores<Self>, &Queue) {
         (&context.cluster.configs, &context.queues.configs)
     }
 
@@ -73,11 +80,12 @@ impl Kind for SubjectConfig {
 }
 
 impl Kind for CachedSchema {
-    fn lane(&self) -> Option<(ObjectKey, bool)> {
-        Some((key_of(self).registry(&self.spec.registry_ref), is_converged(self)))
+    fn scheduling(&self) -> Option<Scheduling> {
+        let registry = key_of(self).registry(&self.spec.registry_ref);
+        Some(Scheduling { registry, is_converged: is_converged(self) })
     }
 
-    fn parts(context: &Context) -> (&Stores<Self>, &Queue) {
+    fn cache_and_queue(context: &Context) -> (&Stores<Self>, &Queue) {
         (&context.cluster.schemas, &context.queues.schemas)
     }
 
@@ -91,12 +99,13 @@ impl Kind for CachedSchema {
 }
 
 impl Kind for CachedConsumer {
-    fn lane(&self) -> Option<(ObjectKey, bool)> {
+    fn scheduling(&self) -> Option<Scheduling> {
         let has_verdict = self.status.as_ref().is_some_and(|status| owner::has_verdict(self, status));
-        Some((key_of(self).registry(&self.spec.registry_ref), has_verdict))
+        let registry = key_of(self).registry(&self.spec.registry_ref);
+        Some(Scheduling { registry, is_converged: has_verdict })
     }
 
-    fn parts(context: &Context) -> (&Stores<Self>, &Queue) {
+    fn cache_and_queue(context: &Context) -> (&Stores<Self>, &Queue) {
         (&context.cluster.consumers, &context.queues.consumers)
     }
 

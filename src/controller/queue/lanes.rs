@@ -13,12 +13,14 @@ use crate::reconcile::ObjectKey;
 use crate::sync::lock;
 
 /// A reserved permit is released if no reconcile takes it within this time, because its object was deleted.
-const UNCLAIMED: Duration = Duration::from_secs(2);
+const RESERVATION_TIMEOUT: Duration = Duration::from_secs(2);
 
+/// A group of reconciles that share one concurrency limit.
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub struct Lane {
     pub registry: ObjectKey,
     pub is_converged: bool,
+    /// How many reconciles may run at once.
     pub width: usize,
 }
 
@@ -29,8 +31,30 @@ pub struct Lanes(Arc<Mutex<State>>);
 #[derive(Default)]
 struct State {
     lanes: HashMap<Lane, Weak<Semaphore>>,
-    waiting: HashSet<(ObjectKey, bool)>,
-    granted: HashMap<ObjectKey, OwnedSemaphorePermit>,
+    /// The objects for which a task is waiting for a permit.
+    waiting: HashSet<Waiter>,
+    /// The permits that are kept for an object's next reconcile.
+    reserved: HashMap<ObjectKey, OwnedSemaphorePermit>,
+}
+
+/// An object that waits for a permit. After an edit, it can wait in both lanes.
+#[derive(Clone, PartialEq, Eq, Hash)]
+struct Waiter {
+    key: ObjectKey,
+    is_converged: bool,
+}
+
+impl State {
+    /// Returns the lane's semaphore, and creates it if the lane is not in use.
+    fn semaphore(&mut self, lane: Lane) -> Arc<Semaphore> {
+        if let Some(semaphore) = self.lanes.get(&lane).and_then(Weak::upgrade) {
+            return semaphore;
+        }
+        let semaphore = Arc::new(Semaphore::new(lane.width));
+        self.lanes.retain(|_, other| other.strong_count() > 0);
+        self.lanes.insert(lane, Arc::downgrade(&semaphore));
+        semaphore
+    }
 }
 
 impl Lanes {
@@ -42,27 +66,38 @@ impl Lanes {
         lane: Lane,
         enqueue: impl FnOnce(&ObjectKey) -> bool + Send + 'static,
     ) -> Option<OwnedSemaphorePermit> {
-        let (mut state, shared, ticket) = (lock(&self.0), self.0.clone(), (key, lane.is_converged));
-        let semaphore = state.lanes.get(&lane).and_then(Weak::upgrade).unwrap_or_else(|| {
-            let new = Arc::new(Semaphore::new(lane.width));
-            state.lanes.retain(|_, it| it.strong_count() > 0);
-            state.lanes.insert(lane, Arc::downgrade(&new));
-            new
-        });
-        let permit = state.granted.remove(&ticket.0).or_else(|| semaphore.clone().try_acquire_owned().ok());
-        if permit.is_none() && state.waiting.insert(ticket.clone()) {
-            tokio::spawn(async move {
-                let Ok(permit) = semaphore.acquire_owned().await else { return };
-                lock(&shared).waiting.remove(&ticket);
-                lock(&shared).granted.insert(ticket.0.clone(), permit);
-                if enqueue(&ticket.0) {
-                    tokio::time::sleep(UNCLAIMED).await;
-                }
-                lock(&shared).granted.remove(&ticket.0);
-            });
+        let mut state = lock(&self.0);
+        let waiter = Waiter { key, is_converged: lane.is_converged };
+        let semaphore = state.semaphore(lane);
+        if let Some(permit) = state.reserved.remove(&waiter.key) {
+            return Some(permit);
         }
-        permit
+        if let Ok(permit) = semaphore.clone().try_acquire_owned() {
+            return Some(permit);
+        }
+
+        let is_new = state.waiting.insert(waiter.clone());
+        if is_new {
+            tokio::spawn(reserve_permit(self.0.clone(), semaphore, waiter, enqueue));
+        }
+        None
     }
+}
+
+/// Waits for a permit, keeps it for the object, and enqueues the object.
+async fn reserve_permit(
+    state: Arc<Mutex<State>>,
+    semaphore: Arc<Semaphore>,
+    waiter: Waiter,
+    enqueue: impl FnOnce(&ObjectKey) -> bool,
+) {
+    let Ok(permit) = semaphore.acquire_owned().await else { return };
+    lock(&state).waiting.remove(&waiter);
+    lock(&state).reserved.insert(waiter.key.clone(), permit);
+    if enqueue(&waiter.key) {
+        tokio::time::sleep(RESERVATION_TIMEOUT).await;
+    }
+    lock(&state).reserved.remove(&waiter.key);
 }
 
 #[cfg(test)]
@@ -71,11 +106,13 @@ mod tests {
 
     #[tokio::test]
     async fn a_full_lane_enqueues_in_order_and_skips_deleted_objects() {
-        let (lanes, (sender, mut enqueued)) = (Lanes::default(), tokio::sync::mpsc::unbounded_channel());
+        let lanes = Lanes::default();
+        let (sender, mut enqueued) = tokio::sync::mpsc::unbounded_channel();
         let key = |name: &str| ObjectKey { namespace: String::new(), name: name.into() };
         let enter = |name, is_converged| {
-            let (sender, lane) = (sender.clone(), Lane { registry: key("r"), is_converged, width: 1 });
-            lanes.enter(key(name), lane, move |it| it.name != "deleted" && sender.send(it.name.clone()).is_ok())
+            let sender = sender.clone();
+            let lane = Lane { registry: key("r"), is_converged, width: 1 };
+            lanes.enter(key(name), lane, move |key| key.name != "deleted" && sender.send(key.name.clone()).is_ok())
         };
         let first = enter("a", true).unwrap();
         assert!(["deleted", "b", "b", "c"].into_iter().all(|name| enter(name, true).is_none()));

@@ -9,17 +9,15 @@ use crate::controller::cache::stores::Scope;
 use crate::reconcile::{Guarded, ObjectKey};
 
 /// The reconcile queue of one kind, with one channel per scope. The controller deduplicates entries.
+#[derive(Default)]
 pub struct Queue(Vec<(Scope, UnboundedSender<ObjectKey>)>);
 
 impl Queue {
-    /// A sender for all scopes, and each scope's receiver.
-    pub fn new(scopes: &[Scope]) -> (Queue, Vec<UnboundedReceiver<ObjectKey>>) {
-        let channels = scopes.iter().map(|scope| {
-            let (sender, receiver) = unbounded_channel();
-            ((scope.clone(), sender), receiver)
-        });
-        let (senders, receivers) = channels.unzip();
-        (Queue(senders), receivers)
+    /// Adds a channel for the objects of a scope, and returns its receiver.
+    pub fn add_scope(&mut self, scope: Scope) -> UnboundedReceiver<ObjectKey> {
+        let (sender, receiver) = unbounded_channel();
+        self.0.push((scope, sender));
+        receiver
     }
 
     pub fn enqueue(&self, object: ObjectKey) {

@@ -1,11 +1,14 @@
 //! Handles watch events: updates the ownership and dependency indexes, and enqueues affected objects.
+//!
+//! A Schema or SubjectConfig *claims* the subject that it names. If two of a kind claim the same subject, only one owns
+//! it, so a change to one claim enqueues the others. An object that cannot be decoded has no claim.
 
 use kube::runtime::watcher::Event;
 use kube::{Resource, ResourceExt};
 
 use super::consumer_triggers;
-use crate::api::{ManagedKind, ReferenceStatus, Schema, SchemaRegistry, SchemaStatus, SubjectConfig};
-use crate::controller::context::{Context, KINDS, SeenRegistry};
+use crate::api::{ManagedKind, ReferenceStatus, Schema, SchemaRegistry, SubjectConfig};
+use crate::controller::context::{Context, KINDS, SeenRegistry, SpecRevision};
 use crate::reconcile::index::dependencies::Dependency;
 use crate::reconcile::index::ownership::Claimant;
 use crate::reconcile::subject_config::readiness::{is_unsettled, waits_for_history, waits_for_schema};
@@ -14,44 +17,60 @@ use crate::sync::lock;
 
 pub fn on_schema(context: &Context, event: &Event<Guarded<CachedSchema>>) {
     match event {
-        Event::Apply(object) | Event::InitApply(object) => {
-            let (key, schema) = (key_of(object), object.0.as_ref().ok());
-            set_claim(context, ManagedKind::Schema, &key, schema.map(|it| context.env.schema_claimant(it)));
-            match schema {
-                Some(schema) => update_dependencies(context, schema),
-                None => remove_dependencies(context, &key),
-            }
-            let status = schema.and_then(|it| it.status.as_ref());
-            // Status changes do not trigger a reconcile, but one from a backup must be checked immediately.
-            if status.is_some_and(|it| !it.conditions.is_empty() && it.observed_uid != object.uid()) {
-                context.queues.schemas.enqueue(key.clone());
-            }
-            enqueue_waiting_config(context, &key, status.is_some_and(|it| it.latest_version.is_some()));
-            consumer_triggers::on_producer(context, &key, schema.map(|it| &**it));
-        }
-        Event::Delete(object) => {
-            let key = key_of(object);
-            context.set_holders(&key, Default::default());
-            consumer_triggers::on_producer(context, &key, None);
-            set_claim(context, ManagedKind::Schema, &key, None);
-            context.states.schemas.forget(&key);
-            remove_dependencies(context, &key);
-            forget_unreadable::<Schema>(context, |known| *known != key);
-        }
+        Event::Apply(object) | Event::InitApply(object) => schema_applied(context, object),
+        Event::Delete(object) => schema_deleted(context, &key_of(object)),
         Event::Init => {}
-        Event::InitDone => {
-            let exists = |key: &ObjectKey| context.cluster.schemas.get(key).is_some();
-            context.queues.schemas.enqueue_all(context.env.index().schemas.retain(exists));
-            context.states.schemas.retain(exists);
-            let indexed = context.env.index().dependencies.keys();
-            indexed.iter().filter(|key| !exists(key)).for_each(|key| remove_dependencies(context, key));
-            rebuild_index(context, |_| true);
-            forget_unreadable::<Schema>(context, exists);
-        }
+        Event::InitDone => schemas_listed(context),
     }
 }
 
-/// Sets or removes a resource's claim, and enqueues its rivals.
+fn schema_applied(context: &Context, object: &Guarded<CachedSchema>) {
+    let key = key_of(object);
+    let decoded = object.0.as_ref().ok();
+    set_claim(context, ManagedKind::Schema, &key, decoded.map(|schema| context.env.schema_claimant(schema)));
+    match decoded {
+        Some(schema) => update_dependencies(context, schema),
+        None => remove_dependencies(context, &key),
+    }
+
+    // Status changes do not trigger a reconcile, but one from a backup must be checked immediately.
+    let status = decoded.and_then(|schema| schema.status.as_ref());
+    let is_restored = status.is_some_and(|status| !status.conditions.is_empty() && status.observed_uid != object.uid());
+    if is_restored {
+        context.queues.schemas.enqueue(key.clone());
+    }
+
+    let has_version = status.is_some_and(|status| status.latest_version.is_some());
+    enqueue_waiting_config(context, &key, has_version);
+    consumer_triggers::on_producer(context, &key, decoded.map(|schema| &**schema));
+}
+
+fn schema_deleted(context: &Context, key: &ObjectKey) {
+    context.set_blocking_consumers(key, Default::default());
+    consumer_triggers::on_producer(context, key, None);
+    set_claim(context, ManagedKind::Schema, key, None);
+    context.states.schemas.forget(key);
+    remove_dependencies(context, key);
+    retain_undecodable::<Schema>(context, |known| known != key);
+}
+
+/// Forgets the Schemas that a new list no longer contains, and indexes the others again.
+fn schemas_listed(context: &Context) {
+    let exists = |key: &ObjectKey| context.cluster.schemas.get(key).is_some();
+    context.queues.schemas.enqueue_all(context.env.index().schemas.retain(exists));
+    context.states.schemas.retain(exists);
+
+    let indexed = context.env.index().dependencies.keys();
+    for key in indexed {
+        if !exists(&key) {
+            remove_dependencies(context, &key);
+        }
+    }
+    rebuild_index(context, |_| true);
+    retain_undecodable::<Schema>(context, exists);
+}
+
+/// Sets or removes a resource's claim, and enqueues the other resources that claim the subject.
 fn set_claim(context: &Context, kind: ManagedKind, key: &ObjectKey, claim: Option<Claimant>) {
     let mut index = context.env.index();
     context.queue(kind).enqueue_all(match claim {
@@ -76,52 +95,68 @@ fn remove_dependencies(context: &Context, key: &ObjectKey) {
 
 /// Enqueues the Schemas whose `brokenDependents` may be outdated after a change to a dependent with these `references`.
 fn enqueue_referenced(context: &Context, used: Vec<Dependency>, references: &[ReferenceStatus]) {
-    let keys = used.into_iter().flat_map(|dependency| match dependency {
-        Dependency::Schema(key) => vec![key],
-        Dependency::Subject(subject) => context.env.index().schemas.of_subject(&subject),
-        Dependency::ConfigMap(_) => Vec::new(),
-    });
-    let is_affected = |status: &SchemaStatus| {
-        let is_current = status.candidate.is_none() && references.iter().any(|it| Some(it.id) == status.id);
-        !status.broken_dependents.is_empty() || !(is_current || references.is_empty())
-    };
-    let affected =
-        |key: &ObjectKey| context.env.with_schema(key, |schema| schema.status.as_ref().is_some_and(is_affected));
-    context.queues.schemas.enqueue_all(keys.filter(|key| affected(key) == Some(true)));
+    for dependency in used {
+        let keys = match dependency {
+            Dependency::Schema(key) => vec![key],
+            Dependency::Subject(subject) => context.env.index().schemas.of_subject(&subject),
+            Dependency::ConfigMap(_) => continue,
+        };
+        for key in keys {
+            if context.env.with_schema(&key, |schema| must_recheck_dependents(schema, references)) == Some(true) {
+                context.queues.schemas.enqueue(key);
+            }
+        }
+    }
+}
+
+/// Whether a referenced Schema reports broken dependents, or may break the one that has these `references`.
+fn must_recheck_dependents(referenced: &Schema, references: &[ReferenceStatus]) -> bool {
+    let Some(status) = &referenced.status else { return false };
+    if !status.broken_dependents.is_empty() {
+        return true;
+    }
+    if references.is_empty() {
+        return false;
+    }
+    let uses_current_version = references.iter().any(|reference| Some(reference.id) == status.id);
+    status.candidate.is_some() || !uses_current_version
 }
 
 pub fn on_config(context: &Context, event: &Event<Guarded<SubjectConfig>>) {
     match event {
-        Event::Apply(object) | Event::InitApply(object) => {
-            let key = key_of(object);
-            set_claim(
-                context,
-                ManagedKind::SubjectConfig,
-                &key,
-                object.0.as_ref().ok().map(|it| context.env.config_claimant(it)),
-            );
-            let settled = object.0.as_ref().is_ok_and(|config| !is_unsettled(config, &context.env));
-            if settled {
-                context.queues.schemas.enqueue_all(context.env.schema_of(&key));
-            }
-        }
-        Event::Delete(object) => {
-            let key = key_of(object);
-            let subject = context.env.index().configs.claimant(&key).map(|claim| claim.subject.clone());
-            context.env.index().configs.remove(&key);
-            context.enqueue_claimants(subject);
-            context.states.configs.forget(&key);
-            forget_unreadable::<SubjectConfig>(context, |known| *known != key);
-        }
+        Event::Apply(object) | Event::InitApply(object) => config_applied(context, object),
+        Event::Delete(object) => config_deleted(context, &key_of(object)),
         Event::Init => {}
-        Event::InitDone => {
-            let exists = |key: &ObjectKey| context.cluster.configs.get(key).is_some();
-            context.queues.configs.enqueue_all(context.env.index().configs.retain(exists));
-            context.states.configs.retain(exists);
-            rebuild_index(context, |_| true);
-            forget_unreadable::<SubjectConfig>(context, exists);
-        }
+        Event::InitDone => configs_listed(context),
     }
+}
+
+fn config_applied(context: &Context, object: &Guarded<SubjectConfig>) {
+    let key = key_of(object);
+    let decoded = object.0.as_ref().ok();
+    set_claim(context, ManagedKind::SubjectConfig, &key, decoded.map(|config| context.env.config_claimant(config)));
+
+    // The subject's Schema may have been waiting for its level.
+    if decoded.is_some_and(|config| !is_unsettled(config, &context.env)) {
+        context.queues.schemas.enqueue_all(context.env.schema_of(&key));
+    }
+}
+
+fn config_deleted(context: &Context, key: &ObjectKey) {
+    let subject = context.env.index().configs.claimant(key).map(|claim| claim.subject.clone());
+    context.env.index().configs.remove(key);
+    context.enqueue_claimants(subject);
+    context.states.configs.forget(key);
+    retain_undecodable::<SubjectConfig>(context, |known| known != key);
+}
+
+/// Forgets the SubjectConfigs that a new list no longer contains, and indexes the others again.
+fn configs_listed(context: &Context) {
+    let exists = |key: &ObjectKey| context.cluster.configs.get(key).is_some();
+    context.queues.configs.enqueue_all(context.env.index().configs.retain(exists));
+    context.states.configs.retain(exists);
+    rebuild_index(context, |_| true);
+    retain_undecodable::<SubjectConfig>(context, exists);
 }
 
 /// Enqueues a registry's resources when its spec changes. Ignores status writes.
@@ -137,12 +172,15 @@ pub fn on_registry(context: &Context, event: &Event<Guarded<SchemaRegistry>>) {
         // The cache is replaced only at `InitDone`.
         Event::Init | Event::InitApply(_) => {}
         Event::InitDone => {
-            context.cluster.registries.all().iter().for_each(|object| registry_applied(context, object));
+            for object in context.cluster.registries.all() {
+                registry_applied(context, &object);
+            }
             let known: Vec<_> = lock(&context.states.registry_specs).keys().cloned().collect();
-            known
-                .iter()
-                .filter(|key| context.cluster.registries.get(key).is_none())
-                .for_each(|key| registry_deleted(context, key));
+            for key in known {
+                if context.cluster.registries.get(&key).is_none() {
+                    registry_deleted(context, &key);
+                }
+            }
         }
     }
 }
@@ -150,16 +188,17 @@ pub fn on_registry(context: &Context, event: &Event<Guarded<SchemaRegistry>>) {
 fn registry_applied(context: &Context, registry: &Guarded<SchemaRegistry>) {
     let key = key_of(registry);
     let now = SeenRegistry {
-        stamp: (registry.uid(), registry.meta().generation),
+        revision: SpecRevision { uid: registry.uid(), generation: registry.meta().generation },
         is_paused: is_paused(registry),
         connection: registry.0.as_ref().ok().map(|decoded| decoded.spec.without_policies()),
     };
     let before = lock(&context.states.registry_specs).insert(key.clone(), now.clone());
-    let is_new = before.as_ref().is_none_or(|before| before.stamp.0 != registry.uid());
+    let is_new = before.as_ref().is_none_or(|before| before.revision.uid != registry.uid());
     if is_new {
-        rebuild_index(context, |it| *it == key);
-        consumer_triggers::rebuild_index(context, |it| *it == key);
+        rebuild_index(context, |other| *other == key);
+        consumer_triggers::rebuild_index(context, |other| *other == key);
     }
+
     // Nothing to enqueue before the initial lists finish, because all reconciles wait for them.
     if before.as_ref() == Some(&now) || !context.is_listed() {
         return;
@@ -167,6 +206,7 @@ fn registry_applied(context: &Context, registry: &Guarded<SchemaRegistry>) {
     let has_same_connection =
         |before: &SeenRegistry| before.is_paused == now.is_paused && before.connection == now.connection;
     if !is_new && before.as_ref().is_some_and(has_same_connection) {
+        // Only the policies have changed.
         context.enqueue_pending_changes(&key);
     } else {
         context.enqueue_dependents(&key);
@@ -185,12 +225,15 @@ fn registry_deleted(context: &Context, registry: &ObjectKey) {
     context.env.connections.remove(registry);
     context.states.registries.forget(registry);
     context.metrics.forget_registry(&registry.namespace, &registry.name);
-    forget_unreadable::<SchemaRegistry>(context, |known| known != registry);
+    retain_undecodable::<SchemaRegistry>(context, |known| known != registry);
+
     // Its resources no longer own their subjects, which affects those of other registry resources too.
-    let subjects = |kind| -> Vec<_> {
-        context.env.index().claims(kind).of_registry(registry).map(|it| it.subject.clone()).collect()
-    };
-    context.enqueue_claimants(KINDS.map(subjects).concat());
+    let mut subjects = Vec::new();
+    for kind in KINDS {
+        subjects.extend(context.env.index().claims(kind).of_registry(registry).map(|claim| claim.subject.clone()));
+    }
+    context.enqueue_claimants(subjects);
+
     let consumers = context.env.index().users(ManagedKind::SchemaConsumer, registry);
     context.enqueue_consumers_and_producers(consumers);
     if registry.is_cluster_scoped() {
@@ -201,14 +244,16 @@ fn registry_deleted(context: &Context, registry: &ObjectKey) {
 /// Indexes the resources of some registries again. Needed because claims depend on `spec.context`, which may arrive
 /// later, and because finishing one namespace's list removes the entries of another that is not cached yet.
 fn rebuild_index(context: &Context, is_affected: impl Fn(&ObjectKey) -> bool) {
-    let (cluster, env) = (&context.cluster, &context.env);
-    for schema in cluster.schemas.all().iter().flat_map(|it| &it.0) {
+    let env = &context.env;
+    for object in context.cluster.schemas.all() {
+        let Ok(schema) = &object.0 else { continue };
         if is_affected(&key_of(schema).registry(&schema.spec.registry_ref)) {
             set_claim(context, ManagedKind::Schema, &key_of(schema), Some(env.schema_claimant(schema)));
             env.index().dependencies.set(schema);
         }
     }
-    for config in cluster.configs.all().iter().flat_map(|it| &it.0) {
+    for object in context.cluster.configs.all() {
+        let Ok(config) = &object.0 else { continue };
         if is_affected(&key_of(config).registry(&config.spec.registry_ref)) {
             set_claim(context, ManagedKind::SubjectConfig, &key_of(config), Some(env.config_claimant(config)));
         }
@@ -216,9 +261,9 @@ fn rebuild_index(context: &Context, is_affected: impl Fn(&ObjectKey) -> bool) {
 }
 
 /// Drops the records of undecodable objects, except those to `keep`.
-fn forget_unreadable<K: Resource<DynamicType = ()>>(context: &Context, keep: impl Fn(&ObjectKey) -> bool) {
+fn retain_undecodable<K: Resource<DynamicType = ()>>(context: &Context, keep: impl Fn(&ObjectKey) -> bool) {
     let kind = K::kind(&());
-    lock(&context.states.unreadable).retain(|(known, key), _| *known != kind || keep(key));
+    lock(&context.states.undecodable).retain(|(known, key), _| *known != kind || keep(key));
 }
 
 /// Enqueues a SubjectConfig that needs the subject's first version, to set or to audit its level.

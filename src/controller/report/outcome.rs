@@ -1,4 +1,6 @@
-//! The parts of reporting that all kinds share.
+//! The parts of reporting that all kinds share: the status write, the requeue delay, and the event for Stalled.
+//!
+//! `waits` counts an object's consecutive retries, and so determines its backoff.
 
 use std::time::Duration;
 
@@ -13,12 +15,16 @@ use crate::controller::api_failures::log_failure;
 use crate::controller::context::Context;
 use crate::reconcile::{Progress, Truth, Verdict, Written, backoff};
 
-/// Writes and remembers a status. Returns false if the object changed or was deleted meanwhile, and the retry after an error.
+/// Writes a status and remembers it in `written`. Returns false if the object was edited or deleted meanwhile.
+///
+/// A failure is logged, and the error is the action that retries.
 pub async fn write<K: status_write::Object, S: serde::Serialize + Clone>(
     api: &Api<K>,
-    (metadata, status): (&ObjectMeta, S),
+    metadata: &ObjectMeta,
+    status: S,
     importance: Importance,
-    (written, waits): (&mut Option<Written<S>>, &mut u32),
+    written: &mut Option<Written<S>>,
+    waits: &mut u32,
     context: &Context,
 ) -> Result<bool, Action> {
     match status_write::write(api, metadata, written.as_ref(), status, importance).await {
@@ -40,6 +46,7 @@ pub fn with_backoff(waits: &mut u32) -> Action {
     Action::requeue(next_backoff(waits))
 }
 
+/// Counts one more retry, and returns its delay.
 pub fn next_backoff(waits: &mut u32) -> Duration {
     *waits += 1;
     backoff(*waits - 1, fastrand::f64())
@@ -54,10 +61,9 @@ pub fn after(delay: Option<Duration>, waits: &mut u32) -> Action {
 /// The event for a new reason to be Stalled, or for the recovery from one. `is_same_change` is false after an edit.
 pub fn stall_event(before: &[Condition], now: Verdict, is_same_change: bool) -> Option<Transition> {
     let stalled = find_condition(before, condition::STALLED);
+    let is_reported = is_same_change && stalled.is_some_and(|stalled| stalled.reason == now.reason.as_str());
     match now.progress {
-        Progress::Stalled if !(is_same_change && stalled.is_some_and(|it| it.reason == now.reason.as_str())) => {
-            Some(Transition::warning(now.reason, now.message))
-        }
+        Progress::Stalled if !is_reported => Some(Transition::warning(now.reason, now.message)),
         Progress::Settled if stalled.is_some() && now.ready == Truth::True => {
             Some(Transition::normal(now.reason.as_str(), now.message))
         }

@@ -1,5 +1,7 @@
 //! Reports a Schema's effect on the consumers of its subject, in their status and in events.
 
+use std::collections::HashMap;
+
 use futures::{StreamExt, stream};
 use kube::Resource;
 
@@ -15,38 +17,43 @@ use crate::reconcile::{ObjectKey, key_of};
 const CONCURRENT_EVENTS: usize = 8;
 
 /// Updates `waitingChange` for the consumers that block this Schema's change, or blocked it before.
-pub fn record_holders(schema: &Schema, Outcome { observed, plan, .. }: &Outcome, context: &Context) {
-    let holders = match (plan, &observed.spec.fingerprint) {
-        // These leave the Schema's status as it is.
-        (Plan::Keep | Plan::Wait(Wait::Grace { .. }), _) => return,
-        (_, Ok(fingerprint)) if plan.is_held() => observed
-            .consumers
-            .blocking()
-            .map(|it| (it.consumer.key.clone(), it.waiting_change(fingerprint.as_str())))
-            .collect(),
-        _ => Default::default(),
-    };
-    context.set_holders(&key_of(schema), holders);
+pub fn record_blocking(schema: &Schema, Outcome { observed, plan, .. }: &Outcome, context: &Context) {
+    // These plans leave the Schema's status as it is.
+    if matches!(plan, Plan::Keep | Plan::Wait(Wait::Grace { .. })) {
+        return;
+    }
+
+    let mut blocking = HashMap::new();
+    if plan.is_held()
+        && let Ok(fingerprint) = &observed.spec.fingerprint
+    {
+        for affected in observed.consumers.blocking() {
+            blocking.insert(affected.consumer.key.clone(), affected.waiting_change(fingerprint.as_str()));
+        }
+    }
+    context.set_blocking_consumers(&key_of(schema), blocking);
 }
 
 /// The version that `next` newly records as last applied. None for the Schema's first one.
 pub fn new_version(before: &SchemaStatus, next: &SchemaStatus) -> Option<i64> {
-    let (old, new) = (before.last_applied.as_ref()?.version, next.last_applied.as_ref()?.version);
-    (new > old).then_some(new)
+    let old = before.last_applied.as_ref()?.version;
+    let new = next.last_applied.as_ref()?.version;
+    if new > old { Some(new) } else { None }
 }
 
-/// The consumers that only `before` names as holding a change.
-pub fn former_holders(before: &SchemaStatus, next: &SchemaStatus) -> Vec<ObjectKey> {
+/// Returns the consumers that block a change according to `before`, but not according to `next`.
+pub fn no_longer_blocking(before: &SchemaStatus, next: &SchemaStatus) -> Vec<ObjectKey> {
     holders::recorded(before).map(|(key, _)| key).filter(|key| !holders::may_include(next, key)).collect()
 }
 
-/// Emits an event on both sides for each former holder that still asks for Block, but has lost the right to it.
-pub async fn report_revoked(schema: &Schema, former_holders: Vec<ObjectKey>, context: &Context) {
+/// Warns the Schema and each consumer that still asks for `enforcement: Block`, but has lost the right to it.
+pub async fn report_revoked(schema: &Schema, no_longer_blocking: Vec<ObjectKey>, context: &Context) {
     let env = &context.env;
-    for key in former_holders {
-        let Some(true) = env.with_producer(&key_of(schema), |producer| env.is_denied_blocking(&key, producer)) else {
+    for key in no_longer_blocking {
+        let is_denied = env.with_producer(&key_of(schema), |producer| env.is_denied_blocking(&key, producer));
+        if is_denied != Some(true) {
             continue;
-        };
+        }
         let Some(consumer) = env.with_consumer(&key, |consumer| consumer.object_ref(&())) else { continue };
         let note = format!(
             "consumer {:?} no longer holds the change of Schema {:?}, because no access rule lets it block; if that \
@@ -62,20 +69,25 @@ pub async fn report_revoked(schema: &Schema, former_holders: Vec<ObjectKey>, con
 
 /// Emits an event on the Schema and on each consumer that a registered version breaks.
 pub async fn report_broken(schema: &Schema, outcome: &Outcome, version: i64, context: &Context) {
-    let all = outcome.observed.consumers.verdicts.iter().flat_map(|it| &it.affected);
-    let broken: Vec<&Affected> = all.filter(|it| it.is_broken()).collect();
+    let Some(verdicts) = &outcome.observed.consumers.verdicts else { return };
+    let broken: Vec<&Affected> = verdicts.affected.iter().filter(|affected| affected.is_broken()).collect();
     let Some(first) = first_of(broken.iter().copied(), true) else { return };
     context.metrics.broke_consumers(true);
-    let warning = |reason, note| Transition { warning: true, reason, note };
-    let own = warning("BreaksConsumer", format!("version {version} is registered, and {first}"));
-    context.events.publish(&own, &schema.object_ref(&())).await;
-    let events = broken.iter().filter_map(|it| {
+
+    let note = format!("version {version} is registered, and {first}");
+    let event = Transition { warning: true, reason: "BreaksConsumer", note };
+    context.events.publish(&event, &schema.object_ref(&())).await;
+
+    let mut events = Vec::new();
+    for affected in broken {
+        let key = &affected.consumer.key;
+        let Some(consumer) = context.env.with_consumer(key, |consumer| consumer.object_ref(&())) else { continue };
         let note = format!(
             "version {version} of the subject is registered, and this consumer {}; update the application, or ask the producer to revert",
-            it.describe("that version")
+            affected.describe("that version")
         );
-        Some((warning("BreakingChange", note), context.env.with_consumer(&it.consumer.key, |it| it.object_ref(&()))?))
-    });
+        events.push((Transition { warning: true, reason: "BreakingChange", note }, consumer));
+    }
     let publish = |(event, consumer)| async move { context.events.publish(&event, &consumer).await };
-    stream::iter(events.collect::<Vec<_>>()).for_each_concurrent(CONCURRENT_EVENTS, publish).await;
+    stream::iter(events).for_each_concurrent(CONCURRENT_EVENTS, publish).await;
 }

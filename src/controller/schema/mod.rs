@@ -16,7 +16,7 @@ use super::report::{outcome, termination};
 use crate::api::{DeletionPolicy, Reason, Schema};
 use crate::reconcile::common::deletion::Obstacle;
 use crate::reconcile::schema::drive::drive;
-use crate::reconcile::schema::{ConfigView, Plan, SchemaState, Wait, deletion, overrides};
+use crate::reconcile::schema::{ConfigView, Plan, SchemaState, Wait, bulk, deletion, overrides};
 use crate::reconcile::{ObjectState, key_of, newest};
 
 #[doc(hidden)]
@@ -25,15 +25,17 @@ pub use crate::released::schema_controller::*;
 /// Reconciles one Schema and reports the outcome.
 pub async fn reconcile(schema: &Schema, context: &Arc<Context>) -> Action {
     let key = key_of(schema);
+    // After a restart, one bulk read of the registry can confirm a converged Schema without a full reconcile.
     let is_untouched = !context.states.schemas.contains(&key)
         && finalizer::is_present(schema) == needs_finalizer(schema, &SchemaState::default());
-    if is_untouched && crate::reconcile::schema::bulk::verify(schema, &context.env).await.is_some() {
+    if is_untouched && bulk::verify(schema, &context.env).await.is_some() {
         return Action::await_change();
     }
+
     let mut state = context.states.schemas.take(&key, &schema.metadata);
     let action = if schema.metadata.deletion_timestamp.is_some() {
         // Its change will never be registered, so no consumer holds it any more.
-        context.set_holders(&key, Default::default());
+        context.set_blocking_consumers(&key, Default::default());
         finalizer::finalize(schema, context, &mut state).await
     } else if finalizer::set(schema, needs_finalizer(schema, &state.own), context).await {
         let is_deleted = || context.cluster.schemas.is_deleting(&key);
@@ -47,17 +49,22 @@ pub async fn reconcile(schema: &Schema, context: &Arc<Context>) -> Action {
     action
 }
 
+/// Brings the registry in line with the spec, enqueues the affected resources, and reports the outcome.
 async fn converge(schema: &Schema, context: &Arc<Context>, state: &mut ObjectState<SchemaState>) -> Action {
     let mut outcome = drive(schema, &context.env, state).await;
+
     // The SubjectConfig has to restore a level that was changed externally, and to audit a new version.
     let is_overruled = outcome.observed.config == ConfigView::Overruled && outcome.plan == Plan::Wait(Wait::Config);
     if is_overruled || outcome.registered.is_some() {
         context.queues.configs.enqueue_all(context.env.config_of(&key_of(schema)));
     }
-    consumers::record_holders(schema, &outcome, context);
-    if let (Plan::InSync(_), Some(live)) = (&outcome.plan, &state.own.came_after) {
+    consumers::record_blocking(schema, &outcome, context);
+    if matches!(outcome.plan, Plan::InSync(_))
+        && let Some(live) = &state.own.came_after
+    {
         consumer_triggers::on_versions(context, &key_of(schema), live);
     }
+
     let action = report::report(schema, &mut outcome, context, state).await;
     match &outcome.observed.settings.restoring {
         // Poll, so that a late override write is undone within a second, even while the Schema is paused.
@@ -71,6 +78,7 @@ async fn converge(schema: &Schema, context: &Arc<Context>, state: &mut ObjectSta
     }
 }
 
+/// Whether a deletion needs cleanup: for the deletion policy, or to restore the level that an override has lowered.
 fn needs_finalizer(schema: &Schema, state: &SchemaState) -> bool {
     let status = newest(schema.status.as_ref(), schema.metadata.resource_version.as_deref(), state.written.as_ref());
     schema.spec.deletion_policy.unwrap_or_default() != DeletionPolicy::Retain
@@ -81,7 +89,8 @@ impl Finalized for Schema {
     type State = SchemaState;
 
     fn reported(&self) -> Option<(&str, &[Condition])> {
-        self.status.as_ref().and_then(|it| Some((it.subject.as_deref()?, it.conditions.as_slice())))
+        let status = self.status.as_ref()?;
+        Some((status.subject.as_deref()?, &status.conditions))
     }
 
     async fn clean_up(
@@ -92,7 +101,7 @@ impl Finalized for Schema {
         if let Some(status) = &self.status {
             overrides::recover(self, status, &context.env, &mut state.own)
                 .await
-                .map_err(|it| Obstacle::Restoring(it.message))?;
+                .map_err(|failure| Obstacle::Restoring(failure.message))?;
         }
         if self.spec.deletion_policy.unwrap_or_default() == DeletionPolicy::Retain {
             return Ok(None);

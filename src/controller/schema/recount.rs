@@ -16,8 +16,11 @@ const CONCURRENT_WRITES: usize = 8;
 
 /// Whether a change to a consumer can affect only the count in this Schema's status.
 pub fn is_sufficient(schema: &Schema) -> bool {
-    let is_plain = |status: &SchemaStatus| status.observed_uid == schema.metadata.uid && !names_consumers(status);
-    is_converged(schema) && schema.metadata.deletion_timestamp.is_none() && schema.status.as_ref().is_some_and(is_plain)
+    let Some(status) = &schema.status else { return false };
+    is_converged(schema)
+        && schema.metadata.deletion_timestamp.is_none()
+        && status.observed_uid == schema.metadata.uid
+        && !names_consumers(status)
 }
 
 /// Works through the queue for as long as the operator runs.
@@ -34,8 +37,13 @@ async fn recount(key: ObjectKey, context: &Context) {
         return;
     }
     let Some(count) = context.env.with_producer(&key, |producer| context.env.consumers(producer).len()) else { return };
-    let next = |schema: &Schema| Some((schema.metadata.clone(), with_count(schema, i64::try_from(count).ok()?)?));
-    let Some((metadata, status)) = context.env.with_schema(&key, next).flatten() else { return };
+    let Ok(count) = i64::try_from(count) else { return };
+    let update = context.env.with_schema(&key, |schema| {
+        let status = with_count(schema, count)?;
+        Some((schema.metadata.clone(), status))
+    });
+    let Some((metadata, status)) = update.flatten() else { return };
+
     let api = Api::<Schema>::namespaced(context.cluster.client.clone(), &key.namespace);
     // After a conflict, the watch delivers the newer object, which is enqueued here again.
     match status_write::write_if_unchanged(&api, &metadata, &status).await {
@@ -48,9 +56,15 @@ async fn recount(key: ObjectKey, context: &Context) {
     }
 }
 
-/// The status with this count, if that is another one and nothing else can differ.
+/// Returns the status with this count. None if the count is unchanged, or if the Schema needs a full reconcile.
 fn with_count(schema: &Schema, count: i64) -> Option<SchemaStatus> {
-    let status = schema.status.as_ref().filter(|_| is_sufficient(schema))?;
-    let consumers = (count > 0).then(|| ConsumersStatus { count, ..ConsumersStatus::default() });
-    (consumers != status.consumers).then(|| SchemaStatus { consumers, ..status.clone() })
+    if !is_sufficient(schema) {
+        return None;
+    }
+    let status = schema.status.as_ref()?;
+    let consumers = if count > 0 { Some(ConsumersStatus { count, ..ConsumersStatus::default() }) } else { None };
+    if consumers == status.consumers {
+        return None;
+    }
+    Some(SchemaStatus { consumers, ..status.clone() })
 }

@@ -36,46 +36,63 @@ pub async fn report(
     context: &Arc<Context>,
     state: &mut ObjectState<SchemaState>,
 ) -> Action {
-    let check = outcome.check.take();
-    let Outcome { before, observed, plan, registered, .. } = &*outcome;
+    // Concurrent reconciles can share this data-loss check until the status is written.
+    let data_loss_check = outcome.check.take();
+    let Outcome { before, observed, plan, .. } = &*outcome;
     let Some(next) = status::status(observed, plan, before).filter(|next| next != before) else {
         return next_action(observed, plan, state);
     };
-    let (transition, audit) = (transition(outcome, &next), overridden(before, &next));
+
+    // Compare the statuses now, but publish the events only once the new one is written.
+    let transition = transition(outcome, &next);
+    let audit = overridden(before, &next);
     let replaced_id = replaced_id(before, &next);
     let new_version = consumers::new_version(before, &next);
-    let former_holders = consumers::former_holders(before, &next);
+    let no_longer_blocking = consumers::no_longer_blocking(before, &next);
+
     let result = write(schema, next, outcome, context, state).await;
-    drop(check);
+    drop(data_loss_check);
     match result {
         Ok(true) => {}
         // The object has changed, so another reconcile follows.
         Ok(false) => return next_action(observed, plan, state),
         Err(retry) => return retry,
     }
-    if transition.is_some() && matches!(plan, Plan::Refused(Refused::Incompatible { .. } | Refused::ByEngine)) {
-        // Use only the engine's rule names as metric labels, because they are a bounded set.
-        let rule = observed.judged.iter().flat_map(|it| &it.violations).find_map(|it| it.rule.as_deref());
-        context.metrics.rejected(rule.unwrap_or("UNKNOWN"));
+
+    // A rejection is counted once, with its event.
+    if transition.is_some() {
+        count_rejection(observed, plan, context);
     }
-    if transition.is_some() && *plan == Plan::Blocked(Blocked::BreaksConsumers) {
-        context.metrics.broke_consumers(false);
-    }
-    if let Some(refused_by) = disagreement(observed, registered.is_some()) {
+    if let Some(refused_by) = disagreement(observed, outcome.registered.is_some()) {
         context.metrics.disagreed(&schema.namespace().unwrap_or_default(), &observed.registry_name, refused_by);
     }
-    let loosened =
-        loosened(outcome, &mut state.own).map(|note| Transition { warning: true, reason: "LevelLoosened", note });
+
+    let loosened = loosened(outcome, &mut state.own);
     for transition in [loosened, transition, audit, replaced_id].into_iter().flatten() {
         context.events.publish(&transition, &schema.object_ref(&())).await;
     }
-    consumers::report_revoked(schema, former_holders, context).await;
+    consumers::report_revoked(schema, no_longer_blocking, context).await;
     if let Some(version) = new_version {
         consumers::report_broken(schema, outcome, version, context).await;
     }
     next_action(observed, plan, state)
 }
 
+/// Counts the change in the metrics, if it is incompatible or breaks a consumer.
+fn count_rejection(observed: &Observed, plan: &Plan, context: &Context) {
+    match plan {
+        Plan::Refused(Refused::Incompatible { .. } | Refused::ByEngine) => {
+            // Use only the engine's rule names as metric labels, because they are a bounded set.
+            let mut violations = observed.judged.iter().flat_map(|evaluation| &evaluation.violations);
+            let rule = violations.find_map(|violation| violation.rule.as_deref());
+            context.metrics.rejected(rule.unwrap_or("UNKNOWN"));
+        }
+        Plan::Blocked(Blocked::BreaksConsumers) => context.metrics.broke_consumers(false),
+        _ => {}
+    }
+}
+
+/// Writes the status like [`outcome::write`], after clearing one that was restored from a backup.
 async fn write(
     schema: &Schema,
     status: SchemaStatus,
@@ -90,11 +107,13 @@ async fn write(
         log_failure!(error, "failed to clear a restored status; retrying");
         return Err(outcome::with_backoff(&mut state.waits));
     }
-    let (ObjectState { own, waits, .. }, reported) = (state, applied_from(&status));
+
+    let ObjectState { own, waits, .. } = state;
+    let reported = applied_from(&status);
     let has_write = outcome.registered.is_some() || own.unreported.is_some() || !own.reverts.is_empty();
     let importance = if has_write { Importance::ReportsWrite } else { Importance::Current };
     let is_written =
-        outcome::write(&api, (&schema.metadata, status), importance, (&mut own.written, waits), context).await?;
+        outcome::write(&api, &schema.metadata, status, importance, &mut own.written, waits, context).await?;
     if is_written {
         own.confirm_reported(reported.as_ref());
     }
@@ -104,44 +123,64 @@ async fn write(
 /// The audit event for an override that has just registered its version.
 fn overridden(before: &SchemaStatus, next: &SchemaStatus) -> Option<Transition> {
     let record = next.last_override.as_ref()?;
-    let version = record.version.filter(|_| before.last_override.as_ref().and_then(|it| it.version).is_none())?;
+    let version = record.version?;
+    let was_reported = before.last_override.as_ref().is_some_and(|earlier| earlier.version.is_some());
+    if was_reported {
+        return None;
+    }
+
     let reason = &record.request.reason;
-    let note = match record.consumers.join(", ") {
-        passed if passed.is_empty() => {
-            format!("registered incompatible version {version} under spec.override: {reason}")
-        }
-        passed => {
-            format!("registered version {version} under spec.override: {reason}; it breaks the consumers {passed}")
-        }
+    let consumers = record.consumers.join(", ");
+    let note = if consumers.is_empty() {
+        format!("registered incompatible version {version} under spec.override: {reason}")
+    } else {
+        format!("registered version {version} under spec.override: {reason}; it breaks the consumers {consumers}")
     };
     Some(Transition { warning: true, reason: "CompatibilityOverridden", note })
 }
 
 /// The warning for a Schema that goes on with another id, because the registry has lost its earlier one.
 fn replaced_id(before: &SchemaStatus, next: &SchemaStatus) -> Option<Transition> {
-    let (old, new) = (before.last_applied.as_ref()?.id, next.last_applied.as_ref()?.id);
+    let old = before.last_applied.as_ref()?.id;
+    let new = next.last_applied.as_ref()?.id;
     let is_replaced = old != new && next.missing_versions.iter().any(|missing| missing.id == old);
+    if !is_replaced {
+        return None;
+    }
+
     let note = format!(
         "the registry has lost id {old}, and this schema now has id {new}; messages with id {old} cannot be read until \
          schema-registrar restore brings it back"
     );
-    is_replaced.then(|| Transition::warning(Reason::IdsMissing, note))
+    Some(Transition::warning(Reason::IdsMissing, note))
 }
 
 /// The warning for a change that was rejected before and has been registered under another level.
-fn loosened(Outcome { observed, plan, registered, .. }: &Outcome, state: &mut SchemaState) -> Option<String> {
-    let (candidate, before) = state.rejected_under.take_if(|_| matches!(plan, Plan::InSync(_)))?;
-    let is_same = registered.is_some() && observed.spec.fingerprint.as_ref() == Ok(&candidate);
-    (is_same && !observed.known_level()?.implies(before)).then(|| messages::loosened(observed, before))
+fn loosened(Outcome { observed, plan, registered, .. }: &Outcome, state: &mut SchemaState) -> Option<Transition> {
+    if !matches!(plan, Plan::InSync(_)) {
+        return None;
+    }
+    let (rejected, old_level) = state.rejected_under.take()?;
+    let is_now_registered = registered.is_some() && observed.spec.fingerprint.as_ref() == Ok(&rejected);
+    if !is_now_registered || observed.known_level()?.implies(old_level) {
+        return None;
+    }
+    Some(Transition { warning: true, reason: "LevelLoosened", note: messages::loosened(observed, old_level) })
 }
 
+/// Decides when to reconcile again. Without a delay, the Schema waits for a watch event or the drift check.
 fn next_action(observed: &Observed, plan: &Plan, state: &mut ObjectState<SchemaState>) -> Action {
     let recheck_in = observed.consumers.verdicts.as_ref().and_then(|verdicts| verdicts.recheck_in);
+    if plan.is_held() && recheck_in.is_some() {
+        return outcome::after(recheck_in, &mut state.waits);
+    }
+
     let delay = match (plan, &observed.registry) {
-        _ if plan.is_held() && recheck_in.is_some() => recheck_in,
         (Plan::Wait(Wait::RegistryFailed { .. }) | Plan::Blocked(Blocked::RegistryFails { .. }), _) => {
-            let backoff = observed.failed.as_ref().and_then(|failed| failed.rest);
-            Some(backoff.filter(|_| observed.unread_write.is_none()).unwrap_or(READBACK_EVERY))
+            match observed.failed.as_ref().and_then(|failed| failed.rest) {
+                Some(backoff) if observed.unread_write.is_none() => Some(backoff),
+                _ => Some(READBACK_EVERY),
+            }
         }
         (Plan::Blocked(Blocked::TimesOut), _) => observed.inputs.timeout_pause,
         (Plan::Wait(Wait::RegistryNotFound), RegistryView::NotFound { missed_for }) => {
@@ -159,7 +198,8 @@ fn next_action(observed: &Observed, plan: &Plan, state: &mut ObjectState<SchemaS
         (Plan::Wait(_) | Plan::Blocked(Blocked::Input(InputError::VersionNotFound { .. })), _) => {
             return outcome::with_backoff(&mut state.waits);
         }
-        _ => plan.is_step().then_some(READBACK_EVERY),
+        _ if plan.is_step() => Some(READBACK_EVERY),
+        _ => None,
     };
     outcome::after(delay, &mut state.waits)
 }
@@ -167,14 +207,19 @@ fn next_action(observed: &Observed, plan: &Plan, state: &mut ObjectState<SchemaS
 /// The event for a status change. A resource that is healthy at its first report gets none.
 fn transition(Outcome { before, observed, plan, registered, .. }: &Outcome, next: &SchemaStatus) -> Option<Transition> {
     let now = status::verdict(observed, plan);
-    match registered.filter(|_| now.progress == Progress::Settled && !before.conditions.is_empty()) {
-        Some(change) => Some(Transition::normal(done(change), messages::done(observed, change))),
-        // One event for each accepted external version.
-        None if now.reason == Reason::Superseded && next.latest_version != before.latest_version => {
-            Some(Transition::normal(now.reason.as_str(), now.message))
-        }
-        None => outcome::stall_event(&before.conditions, now, next.candidate == before.candidate),
+    let is_first_report = before.conditions.is_empty();
+    if let Some(change) = *registered
+        && now.progress == Progress::Settled
+        && !is_first_report
+    {
+        return Some(Transition::normal(event_reason(change), messages::done(observed, change)));
     }
+    // One event for each accepted external version.
+    if now.reason == Reason::Superseded && next.latest_version != before.latest_version {
+        return Some(Transition::normal(now.reason.as_str(), now.message));
+    }
+    let is_same_change = next.candidate == before.candidate;
+    outcome::stall_event(&before.conditions, now, is_same_change)
 }
 
 /// The side that rejects the change, if the registry and the engine disagree.
@@ -193,7 +238,7 @@ fn disagreement(observed: &Observed, is_registered: bool) -> Option<RefusedBy> {
     }
 }
 
-fn done(change: Change) -> &'static str {
+fn event_reason(change: Change) -> &'static str {
     match change {
         Change::First | Change::Next => "Registered",
         Change::Rollback(_) => "RolledBack",

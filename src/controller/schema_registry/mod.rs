@@ -6,6 +6,7 @@ mod report;
 mod status;
 
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 
 use kube::runtime::controller::Action;
 use status::Observed;
@@ -27,6 +28,7 @@ pub async fn reconcile(registry: &SchemaRegistry, context: &Arc<Context>) -> Act
     let version = registry.metadata.resource_version.as_deref();
     let before = newest(registry.status.as_ref(), version, state.own.written.as_ref());
     let before = before.cloned().unwrap_or_default();
+
     let observed = connect(registry, context, &mut state).await.unwrap_or_else(Observed::Failed);
     let action = report::report(registry, &before, &observed, context, &mut state).await;
     context.states.registries.put(key, state, |key| context.cluster.registries.get(key).is_some());
@@ -40,13 +42,17 @@ async fn apply_global(connection: &Arc<Connection>, context: &Context, tracker: 
     }
     let result = global::drive(connection, &context.env, tracker).await;
     let is_changed = connection.set_global(connection.global().await?);
+
+    // Resources wait for `spec.global` until it is applied, or has failed for good.
     let is_retried = result.as_ref().is_err_and(|failure| failure.passes && !connection.is_replica());
-    if !is_retried && connection.global_pending.swap(false, std::sync::atomic::Ordering::Relaxed) || is_changed {
+    let ends_wait = !is_retried && connection.global_pending.swap(false, Ordering::Relaxed);
+    if ends_wait || is_changed {
         context.enqueue_dependents(&connection.registry);
     }
     result
 }
 
+/// Opens or reuses the connection, waits for its first probe, and applies `spec.global`.
 async fn connect(
     registry: &SchemaRegistry,
     context: &Context,
@@ -61,12 +67,16 @@ async fn connect(
     }
     state.own.settings.begin(&connection, state.is_requested);
     let server = connection.server().await?;
-    // The first status then has the result. The monitor tries again after an error.
+
+    // Check the schema ids now, so that the first status has the result. The monitor tries again after an error.
     if connection.ledger.findings().is_none() && connection.watches_ids() && can_check(&connection, context) {
         let _ = guard::check_all_contexts(&connection, &context.env).await;
     }
-    connection.reported_failure().map_or(Ok(()), Err)?;
-    let global = apply_global(&connection, context, &mut state.own.settings).await.err();
+    if let Some(failure) = connection.reported_failure() {
+        return Err(failure);
+    }
+
+    let global_failure = apply_global(&connection, context, &mut state.own.settings).await.err();
     let identity = context.env.address(registry).name().to_owned();
-    Ok(Observed::Connected { identity, server: connection.cached_server().unwrap_or(server), global })
+    Ok(Observed::Connected { identity, server: connection.cached_server().unwrap_or(server), global_failure })
 }

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use k8s_openapi::api::core::v1::ObjectReference;
 use kube::runtime::controller::Action;
 use kube::{Api, Resource, ResourceExt};
 
@@ -9,8 +10,7 @@ use super::ids::IdReport;
 use super::status::{Observed, status, verdict};
 use super::{backup, ids};
 use crate::api::{ClusterSchemaRegistry, Reason, SchemaRegistry, SchemaRegistryStatus, condition, find_condition};
-use crate::controller::context::Context;
-use crate::controller::context::RegistryState;
+use crate::controller::context::{Context, RegistryState};
 use crate::controller::report::events::Transition;
 use crate::controller::report::outcome;
 use crate::controller::report::status_write::Importance;
@@ -25,71 +25,109 @@ pub async fn report(
     context: &Arc<Context>,
     state: &mut ObjectState<RegistryState>,
 ) -> Action {
-    let now = context.env.now();
-    let mut next = status(registry, observed, before, &now);
-    let connection = context.env.connections.existing(registry);
-    let current = connection.filter(|connection| connection.serves(registry));
-    let backups = current.as_ref().map(|connection| lock(&connection.backup).clone()).unwrap_or_default();
-    backup::add(&mut next, registry, backups, before, &now);
-    let known_ids = current.map(|connection| {
-        context.env.follow_ledger(&connection);
-        IdReport::of(&connection, is_disposable(&connection, &context.env))
-    });
-    ids::add(&mut next, registry, known_ids, before, &now);
-    let transitions = [
-        transition(before, verdict(registry, observed)),
-        backup_transition(before, &next),
-        ids_transition(before, &next),
-    ];
+    let next = next_status(registry, before, observed, context);
     if next != *before {
-        let (client, status, memory) =
-            (context.cluster.client.clone(), (&registry.metadata, next), (&mut state.own.written, &mut state.waits));
-        let mut object = registry.object_ref(&());
-        let is_written = match registry.namespace() {
-            Some(namespace) => {
-                let api = Api::<SchemaRegistry>::namespaced(client, &namespace);
-                outcome::write(&api, status, Importance::Current, memory, context).await
-            }
-            None => {
-                object.kind = Some(ClusterSchemaRegistry::kind(&()).into_owned());
-                outcome::write(&Api::<ClusterSchemaRegistry>::all(client), status, Importance::Current, memory, context)
-                    .await
-            }
-        };
-        match is_written {
+        let transitions = [
+            transition(before, verdict(registry, observed)),
+            backup_transition(before, &next),
+            ids_transition(before, &next),
+        ];
+        match write(registry, next, context, state).await {
             Ok(true) => {
+                let target = event_target(registry);
                 for transition in transitions.iter().flatten() {
-                    context.events.publish(transition, &object).await;
+                    context.events.publish(transition, &target).await;
                 }
             }
+            // The object has changed, so another reconcile follows.
             Ok(false) => {}
             Err(retry) => return retry,
         }
     }
+
     match observed {
-        Observed::Connected { global: Some(failure), .. } if failure.passes => outcome::with_backoff(&mut state.waits),
+        Observed::Connected { global_failure: Some(failure), .. } if failure.passes => {
+            outcome::with_backoff(&mut state.waits)
+        }
         _ => outcome::after(None, &mut state.waits),
     }
 }
 
+/// Builds the status from the connection's health, its backups and its schema ids.
+fn next_status(
+    registry: &SchemaRegistry,
+    before: &SchemaRegistryStatus,
+    observed: &Observed,
+    context: &Context,
+) -> SchemaRegistryStatus {
+    let now = context.env.now();
+    let mut next = status(registry, observed, before, &now);
+    let connection = context.env.connections.existing(registry).filter(|connection| connection.serves(registry));
+
+    let backups = connection.as_ref().map(|connection| lock(&connection.backup).clone()).unwrap_or_default();
+    backup::add(&mut next, registry, backups, before, &now);
+
+    let known_ids = connection.map(|connection| {
+        context.env.follow_ledger(&connection);
+        IdReport::of(&connection, is_disposable(&connection, &context.env))
+    });
+    ids::add(&mut next, registry, known_ids, before, &now);
+    next
+}
+
+/// Writes the status like [`outcome::write`]. A resource without a namespace is a ClusterSchemaRegistry.
+async fn write(
+    registry: &SchemaRegistry,
+    status: SchemaRegistryStatus,
+    context: &Context,
+    state: &mut ObjectState<RegistryState>,
+) -> Result<bool, Action> {
+    let client = context.cluster.client.clone();
+    let written = &mut state.own.written;
+    let waits = &mut state.waits;
+    match registry.namespace() {
+        Some(namespace) => {
+            let api = Api::<SchemaRegistry>::namespaced(client, &namespace);
+            outcome::write(&api, &registry.metadata, status, Importance::Current, written, waits, context).await
+        }
+        None => {
+            let api = Api::<ClusterSchemaRegistry>::all(client);
+            outcome::write(&api, &registry.metadata, status, Importance::Current, written, waits, context).await
+        }
+    }
+}
+
+fn event_target(registry: &SchemaRegistry) -> ObjectReference {
+    let mut target = registry.object_ref(&());
+    if registry.metadata.namespace.is_none() {
+        target.kind = Some(ClusterSchemaRegistry::kind(&()).into_owned());
+    }
+    target
+}
+
 /// One event when backups begin to fail. An outage has an event of its own.
 fn backup_transition(before: &SchemaRegistryStatus, next: &SchemaRegistryStatus) -> Option<Transition> {
-    let is_false = |status: &SchemaRegistryStatus, name| {
-        find_condition(&status.conditions, name).is_some_and(|found| found.status == "False")
-    };
     let is_new = is_false(next, condition::BACKED_UP) && !is_false(before, condition::BACKED_UP);
-    let failed = find_condition(&next.conditions, condition::BACKED_UP)
-        .filter(|_| is_new && !is_false(next, condition::READY))?;
+    if !is_new || is_false(next, condition::READY) {
+        return None;
+    }
+    let failed = find_condition(&next.conditions, condition::BACKED_UP)?;
     Some(Transition::warning(Reason::BackupFailed, failed.message.clone()))
 }
 
-/// One event when ids go missing. A loss has an event of its own.
+fn is_false(status: &SchemaRegistryStatus, condition_type: &str) -> bool {
+    find_condition(&status.conditions, condition_type).is_some_and(|condition| condition.status == "False")
+}
+
+/// One event when ids go missing. A loss that suspends writes changes Ready, and so has an event of its own.
 fn ids_transition(before: &SchemaRegistryStatus, next: &SchemaRegistryStatus) -> Option<Transition> {
-    let missing = |status: &SchemaRegistryStatus| {
-        let intact = find_condition(&status.conditions, condition::IDS_INTACT)?;
-        (intact.reason == Reason::IdsMissing.as_str()).then(|| intact.message.clone())
-    };
-    missing(next).filter(|_| missing(before).is_none()).map(|message| Transition::warning(Reason::IdsMissing, message))
+    let missing = Reason::IdsMissing.as_str();
+    let old = find_condition(&before.conditions, condition::IDS_INTACT);
+    let new = find_condition(&next.conditions, condition::IDS_INTACT)?;
+    if new.reason != missing || old.is_some_and(|old| old.reason == missing) {
+        return None;
+    }
+    Some(Transition::warning(Reason::IdsMissing, new.message.clone()))
 }
 
 /// An outage or recovery gets one event here, instead of one per subject.

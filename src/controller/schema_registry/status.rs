@@ -59,40 +59,34 @@ pub fn status(
 
 /// The content of the conditions.
 pub fn verdict(registry: &SchemaRegistry, observed: &Observed) -> Verdict {
-    let (ready, progress, reason, message) = match observed {
-        Observed::Paused => (
-            Truth::Unknown,
-            Progress::Settled,
-            Reason::Paused,
-            "paused: nothing in this registry is reconciled until the annotation schemaregistrar.dev/paused is \
-             removed"
-                .to_owned(),
-        ),
-        Observed::Connected { global: Some(failure), .. } => {
-            return Verdict::of(&RegistryFailure {
-                message: format!("spec.global: {}", failure.message),
-                ..failure.clone()
-            });
+    match observed {
+        Observed::Paused => {
+            let message = "paused: nothing in this registry is reconciled until the annotation \
+                           schemaregistrar.dev/paused is removed";
+            Verdict::new(Truth::Unknown, Progress::Settled, Reason::Paused, message.to_owned())
+        }
+        Observed::Connected { global_failure: Some(failure), .. } => {
+            let message = format!("spec.global: {}", failure.message);
+            Verdict::of(&RegistryFailure { message, ..failure.clone() })
         }
         Observed::Connected { server, .. } => {
-            (Truth::True, Progress::Settled, Reason::Connected, connected(registry, server))
+            Verdict::new(Truth::True, Progress::Settled, Reason::Connected, connected(registry, server))
         }
-        Observed::Failed(failure) => return Verdict::of(failure),
-    };
-    Verdict::new(ready, progress, reason, message)
+        Observed::Failed(failure) => Verdict::of(failure),
+    }
 }
 
 fn connected(registry: &SchemaRegistry, server: &ServerInfo) -> String {
-    let who = match &server.version {
+    let product = match &server.version {
         Some(version) => format!("{} {version}", server.implementation),
         None => server.implementation.to_string(),
     };
+    if registry.spec.role == Some(Role::Replica) {
+        return format!("connected to {product}; it is a replica, so nothing is written");
+    }
     match registry.spec.management {
-        _ if registry.spec.role == Some(Role::Replica) => {
-            format!("connected to {who}; it is a replica, so nothing is written")
-        }
-        Management::Full => format!("connected to {who}"),
-        Management::Observe => format!("connected to {who}; management is Observe, so nothing is written"),
+        Management::Full => format!("connected to {product}"),
+        Management::Observe => format!("connected to {product}; management is Observe, so nothing is written"),
     }
 }
 
@@ -103,7 +97,7 @@ pub(crate) enum Observed {
         server: Arc<ServerInfo>,
         identity: String,
         /// Why `spec.global` is not in effect.
-        global: Option<RegistryFailure>,
+        global_failure: Option<RegistryFailure>,
     },
     Failed(RegistryFailure),
 }
@@ -127,9 +121,13 @@ mod tests {
             capabilities: Capabilities::of(Implementation::Confluent, None),
             global: GlobalSettings { level: None, mode: crate::api::Mode::Readwrite },
         };
-        let observed =
-            Observed::Connected { global: None, server: Arc::new(server), identity: "http://registry:8081".into() };
-        let (registry, now) = (SchemaRegistry::new("default", spec), Time(Timestamp::UNIX_EPOCH));
+        let observed = Observed::Connected {
+            global_failure: None,
+            server: Arc::new(server),
+            identity: "http://registry:8081".into(),
+        };
+        let registry = SchemaRegistry::new("default", spec);
+        let now = Time(Timestamp::UNIX_EPOCH);
         let status = status(&registry, &observed, &SchemaRegistryStatus::default(), &now);
         assert!(status.implementation.and_then(|shown| shown.version).is_some_and(|version| version.len() <= 128));
     }

@@ -26,7 +26,7 @@ pub async fn reconcile(config: &SubjectConfig, context: &Arc<Context>) -> Action
     let mut state = context.states.configs.take(&key, &config.metadata);
     let action = if config.metadata.deletion_timestamp.is_some() {
         finalizer::finalize(config, context, &mut state).await
-    } else if finalizer::set(config, resets(config), context).await {
+    } else if finalizer::set(config, resets_on_deletion(config), context).await {
         let is_deleted = || context.cluster.configs.is_deleting(&key);
         let limited = termination::limit(config, context, is_deleted, converge(config, context, &mut state)).await;
         state.deleting_since = limited.deleting_since;
@@ -43,7 +43,7 @@ async fn converge(config: &SubjectConfig, context: &Context, state: &mut ObjectS
     report::report(config, &outcome, context, state).await
 }
 
-fn resets(config: &SubjectConfig) -> bool {
+fn resets_on_deletion(config: &SubjectConfig) -> bool {
     config.spec.deletion_policy == Some(ConfigDeletionPolicy::Reset)
 }
 
@@ -51,7 +51,8 @@ impl Finalized for SubjectConfig {
     type State = ConfigState;
 
     fn reported(&self) -> Option<(&str, &[Condition])> {
-        self.status.as_ref().and_then(|it| Some((it.subject.as_deref()?, it.conditions.as_slice())))
+        let status = self.status.as_ref()?;
+        Some((status.subject.as_deref()?, &status.conditions))
     }
 
     async fn clean_up(
@@ -59,6 +60,6 @@ impl Finalized for SubjectConfig {
         context: &Context,
         state: &mut ObjectState<ConfigState>,
     ) -> Result<Option<String>, Obstacle> {
-        if resets(self) { reset::drive(self, &context.env, state).await.map(Some) } else { Ok(None) }
+        if resets_on_deletion(self) { reset::drive(self, &context.env, state).await.map(Some) } else { Ok(None) }
     }
 }

@@ -13,7 +13,7 @@ use crate::reconcile::subject_config::drive::Outcome;
 use crate::reconcile::subject_config::plan::{Plan, describe_change};
 use crate::reconcile::subject_config::state::{ConfigState, LevelSet};
 use crate::reconcile::subject_config::status;
-use crate::reconcile::{ObjectState, Progress, RegistryFailure, has_reason};
+use crate::reconcile::{ObjectState, Progress, has_reason};
 
 pub async fn report(
     config: &SubjectConfig,
@@ -23,17 +23,18 @@ pub async fn report(
 ) -> Action {
     let mut next = status::status(outcome);
     let may_reset = config.spec.deletion_policy == Some(ConfigDeletionPolicy::Reset) && outcome.plan != Plan::Paused;
-    if let Some(next) = next.as_mut().filter(|_| may_reset) {
+    if may_reset && let Some(next) = &mut next {
         next.advice.extend(context.env.installation.finalizer_advice());
     }
+
     let has_news = match next.filter(|next| *next != outcome.before) {
         Some(next) => {
             let namespace = config.namespace().unwrap_or_default();
             let api = Api::<SubjectConfig>::namespaced(context.cluster.client.clone(), &namespace);
             let has_write = outcome.level_set.is_some() || next.inherited_settings != outcome.before.inherited_settings;
             let importance = if has_write { Importance::ReportsWrite } else { Importance::Current };
-            let progress = (&mut state.own.written, &mut state.waits);
-            match outcome::write(&api, (&config.metadata, next), importance, progress, context).await {
+            let written = &mut state.own.written;
+            match outcome::write(&api, &config.metadata, next, importance, written, &mut state.waits, context).await {
                 Ok(is_written) => is_written,
                 Err(retry) => return retry,
             }
@@ -41,37 +42,47 @@ pub async fn report(
         // The status is unchanged, so only the event reports the level.
         None => outcome.level_set.is_some(),
     };
-    if let Some(transition) = transition(outcome).filter(|_| has_news) {
+
+    if has_news && let Some(transition) = transition(outcome) {
         context.events.publish(&transition, &config.object_ref(&())).await;
     }
     next_action(outcome, &mut state.waits)
 }
 
+/// Decides when to reconcile again.
 fn next_action(Outcome { before, observed, plan, .. }: &Outcome, waits: &mut u32) -> Action {
-    match (plan, observed.snapshot().map(|it| &it.settings.decision)) {
-        (Plan::RegistryNotFound(missed_for), _) if *missed_for < observed.timings.missing_timeout => {
+    match plan {
+        Plan::RegistryNotFound(missed_for) if *missed_for < observed.timings.missing_timeout => {
             Action::requeue(observed.timings.until_next_report(*missed_for))
         }
-        // Retry once, in case the first version arrived before this status was written. After that, the Schema's watch
-        // triggers a reconcile.
-        (Plan::Report(it), _) if it.reason == Reason::SubjectMissing && has_reason(&before.conditions, it.reason) => {
-            outcome::after(None, waits)
+        Plan::Report(failure) => {
+            // A missing subject is retried only once, in case its first version arrived before the status was written.
+            // After that, the Schema's watch triggers a reconcile.
+            if failure.reason == Reason::SubjectMissing && has_reason(&before.conditions, Reason::SubjectMissing) {
+                return outcome::after(None, waits);
+            }
+            match observed.snapshot().map(|snapshot| &snapshot.settings.decision) {
+                Some(Decision::Failing(failed)) => outcome::after(failed.rest, waits),
+                _ if failure.passes => outcome::with_backoff(waits),
+                _ => outcome::after(None, waits),
+            }
         }
-        (Plan::Report(_), Some(Decision::Failing(failed))) => outcome::after(failed.rest, waits),
-        (Plan::Report(RegistryFailure { passes: true, .. }) | Plan::Write(_), _) => outcome::with_backoff(waits),
+        Plan::Write(_) => outcome::with_backoff(waits),
         _ => outcome::after(None, waits),
     }
 }
 
 /// The event for a written level, a new error or a recovery.
 fn transition(outcome: &Outcome) -> Option<Transition> {
-    let (now, before) = (status::verdict(outcome), &outcome.before.conditions);
-    match outcome.level_set.filter(|_| now.progress == Progress::Settled) {
-        Some(LevelSet { level, replaced, is_put_back: true }) => {
+    let now = status::verdict(outcome);
+    let before = &outcome.before.conditions;
+    let is_settled = now.progress == Progress::Settled;
+    match outcome.level_set {
+        Some(LevelSet { level, replaced, is_put_back: true }) if is_settled => {
             let change = describe_change(&outcome.observed, replaced);
             Some(Transition::normal("LevelPutBack", format!("another client {change}; restored {level}")))
         }
-        Some(_) if !before.is_empty() => Some(Transition::normal("LevelSet", now.message)),
+        Some(_) if is_settled && !before.is_empty() => Some(Transition::normal("LevelSet", now.message)),
         _ => outcome::stall_event(before, now, true),
     }
 }
@@ -82,6 +93,7 @@ mod tests {
 
     use super::*;
     use crate::api::{Level, SubjectConfigStatus};
+    use crate::reconcile::RegistryFailure;
     use crate::reconcile::subject_config::plan::{Observed, tests::in_sync};
 
     fn outcome(plan: Plan, before: SubjectConfigStatus) -> Outcome {
