@@ -1,0 +1,119 @@
+//! Probes a registry for its product, capabilities and global settings, and caches them in the connection.
+
+use std::sync::Arc;
+
+use super::Connection;
+use crate::api::ImplementationChoice;
+use crate::reconcile::Result;
+use crate::registry::products::Dialect;
+use crate::registry::{Breaker, Detection, Implementation, RegistryError, ServerInfo};
+
+/// After this many failed probes, `spec.implementation` is trusted over a gateway that fails on detection routes.
+const DETECTION_TRIES: u32 = 3;
+
+impl Connection {
+    /// Whether the user has declared the product, or its host shows it.
+    pub(crate) fn is_product_certain(&self) -> bool {
+        self.implementation != ImplementationChoice::Auto || self.client.base().is_confluent_cloud()
+    }
+
+    /// Detects the product and its capabilities.
+    pub async fn probe(&self) -> Result<Arc<ServerInfo>> {
+        let keeps_failing = self.state().failed_probes >= DETECTION_TRIES;
+        let is_declared = self.implementation != ImplementationChoice::Auto;
+        let detection = if keeps_failing && is_declared { Detection::BestEffort } else { Detection::Required };
+        let result = self.detect(detection).await;
+
+        // If the probe succeeds without the detection routes, declaring the product would fix it.
+        let mut hint = None;
+        if keeps_failing && !is_declared && is_server_error(&result) && self.detect(Detection::BestEffort).await.is_ok()
+        {
+            hint = Some(", but only on the routes that identify its product; set spec.implementation");
+        }
+        self.record_probe(result, hint)
+    }
+
+    /// Like [`probe`](Self::probe), but for the CLI, which cannot retry later. If detection fails twice, the product is
+    /// unknown.
+    pub async fn probe_once(&self) -> Result<Arc<ServerInfo>> {
+        let mut result = self.detect(Detection::Required).await;
+        if is_server_error(&result) {
+            result = self.detect(Detection::BestEffort).await;
+        }
+        self.record_probe(result, None)
+    }
+
+    /// Like [`probe`](Self::probe), with the operator's retries after a server error made at once.
+    pub async fn probe_repeatedly(&self) -> Result<Arc<ServerInfo>> {
+        for _ in 0..DETECTION_TRIES {
+            let result = self.detect(Detection::Required).await;
+            if !is_server_error(&result) {
+                return self.record_probe(result, None);
+            }
+            self.state().failed_probes += 1;
+        }
+        self.probe().await
+    }
+
+    /// Records the result of a probe. A `hint` is appended to the message of an error.
+    fn record_probe(&self, result: Result<ServerInfo, RegistryError>, hint: Option<&str>) -> Result<Arc<ServerInfo>> {
+        self.record(&result);
+        let server = match result {
+            Ok(server) => {
+                self.state().failed_probes = 0;
+                Ok(self.store_server(server))
+            }
+            Err(error) => {
+                let mut reported = self.describe(&error);
+                if let Some(hint) = hint {
+                    reported.message += hint;
+                }
+                let mut state = self.state();
+                state.failure = Some(reported.clone());
+                state.failed_probes = state.failed_probes.saturating_add(1);
+                Err(reported)
+            }
+        };
+        self.probed.send_replace(true);
+        server
+    }
+
+    async fn detect(&self, detection: Detection) -> Result<ServerInfo, RegistryError> {
+        let mut server = self.client.probe_with(detection).await?;
+        let product = Implementation::declared(self.implementation).unwrap_or(server.implementation);
+        // A probe that finds no product keeps the known one, and so its features.
+        let features = match product {
+            Implementation::Unknown => self.client.features(),
+            product => self.client.detect_features(Dialect::of(product, server.version.as_deref()), detection).await?,
+        };
+        server.global = self.settings_of_context(server.global, features.contexts).await?;
+        let ignores_group = self.client.ignores_group(server.dialect()).await?;
+        self.client.learn_features(features);
+        self.state().ignores_group = ignores_group;
+        Ok(server)
+    }
+
+    /// Caches the server info of a successful probe, combined with the declared product and with earlier probes.
+    pub(super) fn store_server(&self, mut server: ServerInfo) -> Arc<ServerInfo> {
+        if let Some(declared) = Implementation::declared(self.implementation) {
+            server = server.overridden(declared, None);
+        }
+        let mut state = self.state();
+        if let Some(known) = &state.server {
+            server = server.or_known(known);
+        }
+        self.client.learn(&server);
+        if state.server.is_none() {
+            // Retries of the first probe bypass the breaker.
+            state.breaker = Breaker::new();
+        }
+        let server = Arc::new(server);
+        state.server = Some(server.clone());
+        state.global_error = None;
+        server
+    }
+}
+
+fn is_server_error<T>(result: &Result<T, RegistryError>) -> bool {
+    matches!(result, Err(RegistryError::Failing { .. } | RegistryError::Overloaded { .. }))
+}
