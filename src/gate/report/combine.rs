@@ -9,7 +9,9 @@ use super::{Action, Diagnostic, Entry, FileEntry, Report, Status};
 pub fn label_with_environment(report: &mut Report, environment: &str) {
     for entry in report.entries.iter_mut().chain(&mut report.removed) {
         entry.environments = vec![environment.to_owned()];
-        entry.findings.iter_mut().for_each(|finding| finding.environments = vec![environment.to_owned()]);
+        for finding in &mut entry.findings {
+            finding.environments = vec![environment.to_owned()];
+        }
     }
 }
 
@@ -40,20 +42,22 @@ fn extend_without_repeats(list: &mut Vec<String>, more: Vec<String>) {
     }
 }
 
+/// Merges the entries of a resource that has the same result in several environments.
 fn merge_entries(separate: Vec<Entry>) -> Vec<Entry> {
     let mut merged: Vec<Entry> = Vec::new();
     let mut positions: HashMap<_, Vec<usize>> = HashMap::new();
     for entry in separate {
         let same_origin = positions.entry((entry.file.clone(), entry.kind.clone(), entry.subject.clone())).or_default();
-        match same_origin.iter().find(|at| is_same_entry_apart_from_environment(&merged[**at], &entry)) {
-            Some(at) => merge_into(&mut merged[*at], entry),
+        match same_origin.iter().find(|index| is_same_entry_apart_from_environment(&merged[**index], &entry)) {
+            Some(index) => merge_into(&mut merged[*index], entry),
             None => {
                 same_origin.push(merged.len());
                 merged.push(entry);
             }
         }
     }
-    // A finding that several results share stays with a rejection.
+
+    // Rejections come first in each file, so that they keep a finding that several entries share.
     merged
         .sort_by_cached_key(|entry| (entry.file.clone(), !matches!(entry.action, Action::Rejected | Action::Unknown)));
     drop_repeated_findings(&mut merged);
@@ -64,12 +68,17 @@ fn merge_entries(separate: Vec<Entry>) -> Vec<Entry> {
 fn is_same_entry_apart_from_environment(known: &Entry, new: &Entry) -> bool {
     // Only a subject's Schema and SubjectConfig can be recognised under another name.
     let is_same_resource = known.name == new.name || matches!(&*new.kind, "Schema" | "SubjectConfig");
-    let offer = |entry: &'_ Entry| entry.offer.as_ref().map(|offer| offer.block.clone());
-    let is_elsewhere = !new.environments.is_empty() && !known.environments.ends_with(&new.environments);
+    let is_other_environment = !new.environments.is_empty() && !known.environments.ends_with(&new.environments);
     is_same_resource
-        && is_elsewhere
-        && (known.action, &known.summary, &known.changes, offer(known))
-            == (new.action, &new.summary, &new.changes, offer(new))
+        && is_other_environment
+        && known.action == new.action
+        && known.summary == new.summary
+        && known.changes == new.changes
+        && offered_override(known) == offered_override(new)
+}
+
+fn offered_override(entry: &Entry) -> Option<&str> {
+    entry.offer.as_ref().map(|offer| offer.block.as_str())
 }
 
 fn merge_into(known: &mut Entry, new: Entry) {
@@ -79,54 +88,76 @@ fn merge_into(known: &mut Entry, new: Entry) {
     known.environments.extend(new.environments);
     known.findings.extend(new.findings);
     extend_without_repeats(&mut known.counterexamples, new.counterexamples);
-    let is_new = |consumer: &&_| !known.broken_consumers.contains(consumer);
-    let consumers: Vec<_> = new.broken_consumers.iter().filter(is_new).cloned().collect();
+
+    let mut consumers = new.broken_consumers;
+    consumers.retain(|consumer| !known.broken_consumers.contains(consumer));
     known.broken_consumers.extend(consumers);
+}
+
+/// What makes two findings equal, apart from their environments.
+#[derive(PartialEq, Eq, Hash)]
+struct FindingKey {
+    subject: Option<String>,
+    location: String,
+    severity: &'static str,
+    code: String,
+    message: String,
 }
 
 /// Keeps the first of equal findings about one subject, with the environments of all.
 fn drop_repeated_findings(entries: &mut [Entry]) {
-    let mut first = HashMap::new();
-    for at in 0..entries.len() {
-        for finding in std::mem::take(&mut entries[at].findings) {
-            let key = (
-                entries[at].subject.clone(),
-                finding.location.to_string(),
-                finding.severity.as_str(),
-                finding.code.clone(),
-                finding.message_with_hint(),
-            );
-            match first.entry(key) {
+    let mut first_occurrences = HashMap::new();
+    for index in 0..entries.len() {
+        for finding in std::mem::take(&mut entries[index].findings) {
+            let key = FindingKey {
+                subject: entries[index].subject.clone(),
+                location: finding.location.to_string(),
+                severity: finding.severity.as_str(),
+                code: finding.code.clone(),
+                message: finding.message_with_hint(),
+            };
+            match first_occurrences.entry(key) {
                 Slot::Vacant(slot) => {
-                    slot.insert((at, entries[at].findings.len()));
-                    entries[at].findings.push(finding);
+                    slot.insert((index, entries[index].findings.len()));
+                    entries[index].findings.push(finding);
                 }
                 Slot::Occupied(slot) => {
-                    let (entry, position) = *slot.get();
-                    extend_without_repeats(&mut entries[entry].findings[position].environments, finding.environments);
+                    let (entry_index, finding_index) = *slot.get();
+                    let first = &mut entries[entry_index].findings[finding_index];
+                    extend_without_repeats(&mut first.environments, finding.environments);
                 }
             }
         }
     }
 }
 
-/// A file has the most eventful of its outcomes.
+/// Merges the entries of each file into the one whose status ranks highest.
 fn merge_file_entries(separate: Vec<FileEntry>) -> Vec<FileEntry> {
-    let order = [Status::Skipped, Status::Removed, Status::Unchanged, Status::New, Status::Checked];
-    let rank = |file: &FileEntry| order.iter().position(|status| *status == file.status);
-    let mut merged: BTreeMap<String, FileEntry> = BTreeMap::new();
-    for mut file in separate {
-        if let Some(mut known) = merged.remove(&file.file) {
-            if rank(&known) >= rank(&file) {
-                std::mem::swap(&mut known, &mut file);
-            }
-            let is_new = |finding: &Diagnostic| {
-                file.findings.iter().all(|own| (&own.code, &own.message) != (&finding.code, &finding.message))
-            };
-            known.findings.retain(is_new);
-            file.findings.extend(known.findings);
-        }
-        merged.insert(file.file.clone(), file);
+    let mut by_file: BTreeMap<String, FileEntry> = BTreeMap::new();
+    for new in separate {
+        let merged = match by_file.remove(&new.file) {
+            Some(known) if rank(known.status) >= rank(new.status) => with_findings(known, new.findings),
+            Some(known) => with_findings(new, known.findings),
+            None => new,
+        };
+        by_file.insert(merged.file.clone(), merged);
     }
-    merged.into_values().collect()
+    by_file.into_values().collect()
+}
+
+fn rank(status: Status) -> u8 {
+    match status {
+        Status::Skipped => 0,
+        Status::Removed => 1,
+        Status::Unchanged => 2,
+        Status::New => 3,
+        Status::Checked => 4,
+    }
+}
+
+/// Adds the findings that `file` does not have yet.
+fn with_findings(mut file: FileEntry, mut findings: Vec<Diagnostic>) -> FileEntry {
+    findings.retain(|new| !file.findings.iter().any(|known| known.code == new.code && known.message == new.message));
+    file.findings.extend(findings);
+    file
 }

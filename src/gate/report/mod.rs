@@ -12,6 +12,7 @@ use crate::api::BrokenConsumer;
 use crate::reconcile::producer::obstacle::Obstacle;
 use crate::repository::formats::pinpoint::Location;
 
+/// The result of `check`, `plan` or `apply`.
 #[derive(Default)]
 pub struct Report {
     pub entries: Vec<Entry>,
@@ -116,6 +117,7 @@ pub struct Entry {
     pub obstacles: Option<Vec<Obstacle>>,
 }
 
+/// What would happen to a resource.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Action {
@@ -139,6 +141,7 @@ pub enum Severity {
     Warning,
 }
 
+/// An error or a warning, with its place in a file.
 #[derive(Clone, Serialize)]
 pub struct Diagnostic {
     pub severity: Severity,
@@ -172,14 +175,21 @@ impl FileEntry {
         FileEntry { file: file.to_owned(), status, reason: None, findings: Vec::new(), is_unrelated: false }
     }
 
-    /// The status with its reason.
+    /// Formats the status, as in `skipped (cannot be read)`.
     pub fn status_with_reason(&self) -> String {
-        let word = Status::ALL.iter().find(|known| known.0 == self.status).map_or("", |known| known.1);
-        self.reason.as_ref().map_or_else(|| word.to_owned(), |why| format!("{word} ({why})"))
+        let word = Status::ALL.iter().find(|(status, _)| *status == self.status).map_or("", |(_, word)| word);
+        match &self.reason {
+            Some(reason) => format!("{word} ({reason})"),
+            None => word.to_owned(),
+        }
     }
 }
 
 impl Diagnostic {
+    pub fn error(code: impl ToString, message: impl ToString, location: Location) -> Diagnostic {
+        Diagnostic { severity: Severity::Error, ..Diagnostic::warning(code, message, location) }
+    }
+
     pub fn warning(code: impl ToString, message: impl ToString, location: Location) -> Diagnostic {
         Diagnostic {
             severity: Severity::Warning,
@@ -198,7 +208,10 @@ impl Diagnostic {
 
     /// The message with its hint.
     pub fn message_with_hint(&self) -> String {
-        self.hint.as_ref().map_or_else(|| self.message.clone(), |hint| format!("{}; {hint}", self.message))
+        match &self.hint {
+            Some(hint) => format!("{}; {hint}", self.message),
+            None => self.message.clone(),
+        }
     }
 }
 
@@ -210,13 +223,16 @@ impl Entry {
     fn title_with_environments(&self, environments: &[String]) -> String {
         let namespace =
             if matches!(&*self.namespace, "" | "default") { String::new() } else { format!("{}/", self.namespace) };
-        let name = self.subject.as_ref().filter(|_| self.is_plain).unwrap_or(&self.name);
+        let name = match &self.subject {
+            Some(subject) if self.is_plain => subject,
+            _ => &self.name,
+        };
         format!("{} {namespace}{name}{}", self.kind, environments_suffix(environments))
     }
 
     pub fn reject(&mut self, code: impl ToString, message: impl ToString, location: Location) {
         self.action = Action::Rejected;
-        self.findings.push(Diagnostic { severity: Severity::Error, ..Diagnostic::warning(code, message, location) });
+        self.findings.push(Diagnostic::error(code, message, location));
     }
 
     pub fn has_error(&self) -> bool {
@@ -252,17 +268,20 @@ impl Report {
         .map(|(word, action)| (word, self.count_with_action(action)))
     }
 
-    /// A change counts once, even if environments give it different verdicts.
+    /// Counts the changed schema texts by result.
     pub fn coverage_of_entries(&self) -> Coverage {
-        let count = |actions: &[Action]| {
-            let schemas = self.entries.iter().filter(|entry| entry.kind == "Schema" && actions.contains(&entry.action));
-            schemas.map(|entry| (&entry.file, &entry.subject, &entry.changes)).collect::<HashSet<_>>().len()
-        };
         Coverage {
-            compared: count(&[Action::Update, Action::Rejected]),
-            new: count(&[Action::Create]),
-            not_checked: count(&[Action::Unknown]),
+            compared: self.count_schema_changes(&[Action::Update, Action::Rejected]),
+            new: self.count_schema_changes(&[Action::Create]),
+            not_checked: self.count_schema_changes(&[Action::Unknown]),
         }
+    }
+
+    /// Counts the changes that have one of these actions. The same change in several environments counts once.
+    fn count_schema_changes(&self, actions: &[Action]) -> usize {
+        let schemas = self.entries.iter().filter(|entry| entry.kind == "Schema" && actions.contains(&entry.action));
+        let distinct: HashSet<_> = schemas.map(|entry| (&entry.file, &entry.subject, &entry.changes)).collect();
+        distinct.len()
     }
 
     pub fn file_totals(&self) -> [(&'static str, usize); 5] {
@@ -281,35 +300,35 @@ impl Report {
         of_resources.chain(self.files.iter().flat_map(|file| &file.findings).map(|finding| (None, finding)))
     }
 
+    /// Whether this finding fails the command: it is an error, or `--fail-on` selects it.
     pub fn has_failing_findings(&self, finding: &Diagnostic) -> bool {
         finding.severity == Severity::Error
             || self.fail_on.iter().any(|selected| selected == "advice" || *selected == finding.code)
     }
 
+    /// Returns 2 if a verdict is unknown, else 1 if something fails, else 3 if `plan` has changes, and else 0.
     pub fn exit_code(&self, is_plan: bool) -> u8 {
-        let deletes = self.removed.iter().any(|entry| !entry.findings.is_empty());
-        if self.count_with_action(Action::Unknown) > 0 {
-            2
-        } else if self.count_with_action(Action::Rejected) > 0
-            || self.findings().any(|(_, finding)| self.has_failing_findings(finding))
-        {
-            1
-        } else if is_plan
-            && (deletes || self.count_with_action(Action::Create) + self.count_with_action(Action::Update) > 0)
-        {
-            3
-        } else {
-            0
+        let has_action = |action| self.count_with_action(action) > 0;
+        if has_action(Action::Unknown) {
+            return 2;
         }
+        if has_action(Action::Rejected) || self.findings().any(|(_, finding)| self.has_failing_findings(finding)) {
+            return 1;
+        }
+        // A removed resource has a finding if its subject will be deleted.
+        let deletes_subject = self.removed.iter().any(|entry| !entry.findings.is_empty());
+        let has_changes = deletes_subject || has_action(Action::Create) || has_action(Action::Update);
+        if is_plan && has_changes { 3 } else { 0 }
     }
 }
 
 /// A finding's text for a format that shows it away from its resource.
 pub fn finding_with_resource_name(entry: Option<&Entry>, finding: &Diagnostic) -> String {
-    entry.map_or_else(
-        || finding.message_with_hint(),
-        |entry| format!("{}: {}", entry.title_with_environments(&finding.environments), finding.message_with_hint()),
-    )
+    let message = finding.message_with_hint();
+    match entry {
+        Some(entry) => format!("{}: {message}", entry.title_with_environments(&finding.environments)),
+        None => message,
+    }
 }
 
 /// A suffix that names environments. Empty without any.
