@@ -1,7 +1,9 @@
 //! Finds a small record that demonstrates an Avro break with a real decoder, apache-avro.
 //!
-//! The search runs in a child process with a time limit, because that crate recurses without end on some schemas.
+//! The search runs in a child process with a time limit, because that crate recurses without end on some schemas. A
+//! counterexample only illustrates a finding, so every error here means that the report has none.
 
+use std::collections::HashMap;
 use std::io::Write;
 use std::process::{Command, Stdio};
 use std::time::Duration;
@@ -25,7 +27,7 @@ const MAX_SHOWN_LENGTH: usize = 300;
 const RECORDS_TO_TRY: u64 = 100;
 const TIMEOUT: Duration = Duration::from_secs(2);
 
-/// A writer or reader.
+/// The schema of a writer or a reader, with its name in messages.
 #[derive(Serialize, Deserialize)]
 pub struct DecodingSide {
     name: String,
@@ -35,64 +37,75 @@ pub struct DecodingSide {
 
 /// Counts the searches of one command.
 #[derive(Default)]
-pub struct SearchBudget(usize);
+pub struct SearchBudget {
+    searches: usize,
+}
+
+/// The kind of record to search for.
+#[derive(Clone, Copy, PartialEq)]
+enum Goal {
+    DecodingError,
+    LostValue,
+}
 
 impl SearchBudget {
-    /// A record that cannot be decoded in this direction.
+    /// Describes a record that cannot be decoded in this direction.
     pub fn find_undecodable_record(
         &mut self,
         old: &DecodingSide,
         new: &DecodingSide,
         direction: Direction,
     ) -> Option<String> {
-        if direction == Direction::Backward {
-            self.run_search_with_timeout(old, new, false)
-        } else {
-            self.run_search_with_timeout(new, old, false)
-        }
+        let (writer, reader) = if direction == Direction::Backward { (old, new) } else { (new, old) };
+        self.search_in_child_process(writer, reader, Goal::DecodingError)
     }
 
-    /// A record that is decoded without one of its values.
+    /// Describes a record that is decoded without one of its values.
     pub fn find_lost_value(&mut self, old: &DecodingSide, new: &DecodingSide) -> Option<String> {
-        self.run_search_with_timeout(old, new, true)
+        self.search_in_child_process(old, new, Goal::LostValue)
     }
 
-    fn run_search_with_timeout(
-        &mut self,
-        writer: &DecodingSide,
-        reader: &DecodingSide,
-        wants_loss: bool,
-    ) -> Option<String> {
-        self.0 += 1;
-        // The decoder ignores aliases, and would fail where Java does not.
-        if self.0 > MAX_SEARCHES || reader.texts.iter().any(|text| text.contains("\"aliases\"")) {
+    fn search_in_child_process(&mut self, writer: &DecodingSide, reader: &DecodingSide, goal: Goal) -> Option<String> {
+        self.searches += 1;
+        if self.searches > MAX_SEARCHES {
             return None;
         }
-        let input =
-            serde_json::to_vec(&(writer, reader, wants_loss)).ok().filter(|bytes| bytes.len() <= MAX_SCHEMA_BYTES)?;
+        // The decoder ignores aliases, and would fail where Java does not.
+        if reader.texts.iter().any(|text| text.contains("\"aliases\"")) {
+            return None;
+        }
+        let wants_loss = goal == Goal::LostValue;
+        let input = serde_json::to_vec(&(writer, reader, wants_loss)).ok()?;
+        if input.len() > MAX_SCHEMA_BYTES {
+            return None;
+        }
+
         let mut command = Command::new(std::env::current_exe().ok()?);
-        let mut child = command
-            .arg("counterexample")
-            .stdin(Stdio::piped())
-            .stdout(Stdio::piped())
-            .stderr(Stdio::null())
-            .spawn()
-            .ok()?;
-        let _ = child.stdin.take().map(|mut pipe| pipe.write_all(&input));
-        serde_json::from_slice(&child.wait_with_output().ok()?.stdout).ok()
+        command.arg("counterexample").stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::null());
+        let mut child = command.spawn().ok()?;
+        if let Some(mut stdin) = child.stdin.take() {
+            // If this fails, the child finds nothing, but still has to be waited for.
+            let _ = stdin.write_all(&input);
+        }
+        let output = child.wait_with_output().ok()?;
+        serde_json::from_slice(&output.stdout).ok()
     }
 }
 
-/// The child process. Returns a JSON string, or null.
+/// Runs the child process: reads the schemas from standard input, and returns a JSON string or null.
 pub fn run() -> String {
-    let (send, receive) = std::sync::mpsc::channel();
-    let input = serde_json::from_reader(std::io::stdin().lock()).ok();
-    std::thread::spawn(move || {
-        send.send(
-            input.and_then(|(writer, reader, wants_loss)| search_undecodable_record(&writer, &reader, wants_loss)),
-        )
-    });
-    Json::from(receive.recv_timeout(TIMEOUT).ok().flatten()).to_string()
+    let Ok((writer, reader, wants_loss)) = serde_json::from_reader(std::io::stdin().lock()) else {
+        return Json::Null.to_string();
+    };
+    let goal = if wants_loss { Goal::LostValue } else { Goal::DecodingError };
+
+    let (sender, receiver) = std::sync::mpsc::channel();
+    std::thread::spawn(move || sender.send(find_smallest_example(&writer, &reader, goal)));
+    match receiver.recv_timeout(TIMEOUT) {
+        Ok(example) => Json::from(example).to_string(),
+        // The search timed out or panicked.
+        Err(_) => Json::Null.to_string(),
+    }
 }
 
 impl DecodingSide {
@@ -103,7 +116,7 @@ impl DecodingSide {
         }
     }
 
-    /// Disables logical types, which registries do not compare.
+    /// Parses the references and then the schema. Logical types are disabled, because registries do not compare them.
     fn parse(&self) -> Option<Vec<Schema>> {
         let key = regex::Regex::new(r#""logicalType"\s*:"#).ok()?;
         let texts: Vec<_> = self.texts.iter().map(|text| key.replace_all(text, r#""ignored":"#)).collect();
@@ -119,33 +132,41 @@ fn decoder<'a>(writer: &'a [Schema], reader: &'a [Schema]) -> Option<GenericDatu
     builder.reader_schema(reader.last()?).reader_schemata(reader.iter().collect()).ok()?.build().ok()
 }
 
-fn search_undecodable_record(writer: &DecodingSide, reader: &DecodingSide, wants_loss: bool) -> Option<String> {
-    let (from, to) = (writer.parse()?, reader.parse()?);
-    let resolved = ResolvedSchema::try_from(from.iter().collect::<Vec<_>>()).ok()?;
-    let encoder = GenericDatumWriter::builder(from.last()?).schemata(from.iter().collect()).ok()?.build().ok()?;
-    let (control, decoder) = (decoder(&from, &from)?, decoder(&from, &to)?);
-    let attempt = |seed| {
-        let value =
-            ValueGenerator { names: resolved.get_names(), rng: fastrand::Rng::with_seed(seed), nodes: MAX_NODES }
-                .generate_value(from.last()?, None)?;
-        let bytes = encoder.write_value_to_vec(value).ok()?;
-        let written = Json::try_from(control.read_value(&mut &bytes[..]).ok()?).ok()?;
-        let result = match (decoder.read_value(&mut &bytes[..]), wants_loss) {
-            (Err(error), false) => format!("fails to decode with {}: {}", reader.name, abbreviated_value(&error)),
-            (Ok(read), true) => {
-                let read = Json::try_from(read).ok()?;
-                format!(
-                    "is decoded with {} as {}, without {}",
-                    reader.name,
-                    abbreviated_value(&read),
-                    first_lost_field(&written, &read)?
-                )
+/// Encodes random records, and describes the shortest one that meets the goal.
+fn find_smallest_example(writer: &DecodingSide, reader: &DecodingSide, goal: Goal) -> Option<String> {
+    let writer_schemas = writer.parse()?;
+    let reader_schemas = reader.parse()?;
+    let root = writer_schemas.last()?;
+    let resolved = ResolvedSchema::try_from(writer_schemas.iter().collect::<Vec<_>>()).ok()?;
+    let encoder = GenericDatumWriter::builder(root).schemata(writer_schemas.iter().collect()).ok()?.build().ok()?;
+    let writer_decoder = decoder(&writer_schemas, &writer_schemas)?;
+    let reader_decoder = decoder(&writer_schemas, &reader_schemas)?;
+
+    let mut examples = Vec::new();
+    for seed in 0..RECORDS_TO_TRY {
+        let rng = fastrand::Rng::with_seed(seed);
+        let mut generator = ValueGenerator { names: resolved.get_names(), rng, nodes: MAX_NODES };
+        let Some(value) = generator.generate_value(root, None) else { continue };
+        let Ok(bytes) = encoder.write_value_to_vec(value) else { continue };
+        // A record that its own schema cannot decode proves nothing.
+        let Ok(written) = writer_decoder.read_value(&mut &bytes[..]) else { continue };
+        let Ok(written) = Json::try_from(written) else { continue };
+
+        let result = match (goal, reader_decoder.read_value(&mut &bytes[..])) {
+            (Goal::DecodingError, Err(error)) => {
+                format!("fails to decode with {}: {}", reader.name, abbreviated_value(&error))
             }
-            _ => return None,
+            (Goal::LostValue, Ok(read)) => {
+                let Ok(read) = Json::try_from(read) else { continue };
+                let Some(lost) = first_lost_field(&written, &read) else { continue };
+                format!("is decoded with {} as {}, without {lost}", reader.name, abbreviated_value(&read))
+            }
+            _ => continue,
         };
-        Some((bytes.len(), format!("{}, written with {}, {result}", abbreviated_value(&written), writer.name)))
-    };
-    (0..RECORDS_TO_TRY).filter_map(attempt).min().map(|(_, example)| example)
+        let example = format!("{}, written with {}, {result}", abbreviated_value(&written), writer.name);
+        examples.push((bytes.len(), example));
+    }
+    examples.into_iter().min().map(|(_, example)| example)
 }
 
 fn abbreviated_value(text: &impl ToString) -> String {
@@ -158,10 +179,11 @@ fn first_lost_field(written: &Json, read: &Json) -> Option<String> {
     if let (Json::Array(written), Json::Array(read)) = (written, read) {
         return first_lost_field(written.first()?, read.first()?);
     }
-    let has_gained = read.as_object()?.keys().any(|key| written.get(key).is_none());
+    let has_new_field = read.as_object()?.keys().any(|key| written.get(key).is_none());
     written.as_object()?.iter().find_map(|(name, value)| match read.get(name) {
         Some(read) => first_lost_field(value, read),
-        None => (has_gained && !value.is_null()).then(|| format!("{name} = {}", abbreviated_value(value))),
+        None if has_new_field && !value.is_null() => Some(format!("{name} = {}", abbreviated_value(value))),
+        None => None,
     })
 }
 
@@ -173,49 +195,52 @@ struct ValueGenerator<'a> {
 }
 
 impl ValueGenerator<'_> {
+    /// Generates a random value. None if it grows too large, or has an unsupported type.
     fn generate_value(&mut self, schema: &Schema, namespace: Option<&str>) -> Option<Value> {
         self.nodes = self.nodes.checked_sub(1)?;
-        let (items, number) = (0..self.rng.u8(..2), if self.rng.bool() { 42 } else { 5_000_000_000 });
-        Some(match schema {
+        let has_item = self.rng.u8(..2) == 1;
+        // The larger number does not fit an int.
+        let long = if self.rng.bool() { 42 } else { 5_000_000_000 };
+
+        let value = match schema {
             Schema::Null => Value::Null,
             Schema::Boolean => Value::Boolean(true),
             Schema::Int => Value::Int(42),
-            Schema::Long => Value::Long(number),
+            Schema::Long => Value::Long(long),
             Schema::Float => Value::Float(1.5),
             Schema::Double => Value::Double(1.5),
             Schema::Bytes => Value::Bytes(b"a".into()),
             Schema::String => Value::String("abc".into()),
             Schema::Fixed(fixed) if fixed.size <= MAX_NODES => Value::Fixed(fixed.size, vec![1; fixed.size]),
-            Schema::Enum(enumeration) => self
-                .rng
-                .choice(enumeration.symbols.iter().enumerate())
-                .map(|(at, symbol)| Value::Enum(at as u32, symbol.clone()))?,
-            Schema::Array(array) => {
-                Value::Array(items.map(|_| self.generate_value(&array.items, namespace)).collect::<Option<_>>()?)
+            Schema::Enum(enumeration) => {
+                let (index, symbol) = self.rng.choice(enumeration.symbols.iter().enumerate())?;
+                Value::Enum(index as u32, symbol.clone())
             }
-            Schema::Map(map) => Value::Map(
-                items
-                    .map(|_| Some(("key".into(), self.generate_value(&map.types, namespace)?)))
-                    .collect::<Option<_>>()?,
-            ),
+            Schema::Array(array) if has_item => Value::Array(vec![self.generate_value(&array.items, namespace)?]),
+            Schema::Array(_) => Value::Array(Vec::new()),
+            Schema::Map(map) if has_item => {
+                let item = self.generate_value(&map.types, namespace)?;
+                Value::Map(HashMap::from([("key".to_owned(), item)]))
+            }
+            Schema::Map(_) => Value::Map(HashMap::new()),
             Schema::Union(union) => {
-                let (at, branch) = self.rng.choice(union.variants().iter().enumerate())?;
-                Value::Union(at as u32, Box::new(self.generate_value(branch, namespace)?))
+                let (index, branch) = self.rng.choice(union.variants().iter().enumerate())?;
+                Value::Union(index as u32, Box::new(self.generate_value(branch, namespace)?))
             }
             Schema::Record(record) => {
                 let namespace = record.name.namespace().or(namespace);
-                Value::Record(
-                    record
-                        .fields
-                        .iter()
-                        .map(|field| Some((field.name.clone(), self.generate_value(&field.schema, namespace)?)))
-                        .collect::<Option<_>>()?,
-                )
+                let mut fields = Vec::new();
+                for field in &record.fields {
+                    fields.push((field.name.clone(), self.generate_value(&field.schema, namespace)?));
+                }
+                Value::Record(fields)
             }
             Schema::Ref { name } => {
-                self.generate_value(self.names.get(&*name.fully_qualified_name(namespace))?, namespace)?
+                let definition = self.names.get(&*name.fully_qualified_name(namespace))?;
+                self.generate_value(definition, namespace)?
             }
             _ => return None,
-        })
+        };
+        Some(value)
     }
 }
