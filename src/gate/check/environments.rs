@@ -1,4 +1,8 @@
-//! Finds and renders the environments of a command, in the change and in its base.
+//! Finds and renders the environments of a command, in the working tree and in the base.
+//!
+//! An *environment* is a set of manifests that are deployed together: an overlay, a chart with its values, or a
+//! directory. A *deployer* is the Flux or Argo CD resource that applies one. Up to three revisions are rendered: `head`
+//! is the working tree, `tip` is the base, and `fork` is their merge base.
 
 use std::collections::HashSet;
 use std::path::{Path, PathBuf};
@@ -24,9 +28,9 @@ use crate::repository::renderers::selection::inputs_of;
 pub struct Environments {
     pub found: Found,
     pub rendered: Vec<RenderedEnvironment>,
-    /// Those that only the base has.
+    /// The environments that only the base has.
     pub former: Vec<FormerEnvironment>,
-    /// The inputs of those that the change does not touch, and that were not rendered.
+    /// The input files of the environments that the change does not touch, and that were not rendered.
     pub untouched_files: HashSet<PathBuf>,
     pub warnings: Vec<Diagnostic>,
     pub doubts: Vec<Doubt>,
@@ -37,12 +41,14 @@ pub struct RenderedEnvironment {
     pub environment: Environment,
     pub purpose: Purpose,
     pub head: Inventory,
-    /// At the base's tip and at the merge base. None unless the base is a copy of the repository.
+    /// Its renderings at the base's tip and at the merge base. None unless the base is a copy of the repository.
     pub base: Option<(Rendering, Option<Rendering>)>,
 }
 
+/// Why an environment is rendered.
 #[derive(Clone, Copy, PartialEq)]
 pub enum Purpose {
+    /// Its resources get verdicts, which can fail the check.
     Judged,
     /// It may not be deployed, so its rejections are only warnings.
     Possible,
@@ -50,6 +56,7 @@ pub enum Purpose {
     Context,
 }
 
+/// An environment of the base that has no counterpart in the working tree.
 pub struct FormerEnvironment {
     pub environment: Environment,
     /// The name of the one new environment with the same definition.
@@ -72,193 +79,251 @@ pub struct EnvironmentSearch<'a> {
 }
 
 /// An earlier revision with its environments.
-pub(super) struct Earlier<'a> {
+pub(super) struct EarlierRevision<'a> {
     pub files: &'a CachedTree<'a>,
     pub found: Found,
 }
 
 impl<'a> EnvironmentSearch<'a> {
-    /// `files` is the inventory of the working tree.
+    /// Finds the environments, and renders those that the check needs. `files` is the inventory of the working tree.
     pub fn find_and_render(&self, files: &Inventory) -> Result<Environments, CommandError> {
-        let search = &self.reader.search;
         if !self.options.render {
-            let has_directories =
-                search.has_copies() || files.projects.all().iter().any(|project| !project.environments.is_empty());
-            let is_needed = self.change.is_some() || has_directories;
-            return self.read_without_programs(if is_needed {
-                search.find(self.head, None, false)
-            } else {
-                Found::default()
-            });
+            return self.read_without_rendering(files);
         }
+        let search = &self.reader.search;
         let has_filter = self.options.environment.is_some() || self.options.registry_name.is_some();
-        if let Some(change) = self.change.filter(|_| !self.is_live && !has_filter) {
+        let may_skip_untouched = !self.is_live && !has_filter;
+        if may_skip_untouched && let Some(change) = self.change {
+            // This search runs neither helm nor kustomize.
             let found = search.find(self.head, None, false);
             if !change.may_affect_any(&found, files) {
-                return Ok(self.untouched(found));
+                return Ok(self.all_untouched(found));
             }
         }
+
         let found = search.find(self.head, Some(&self.reader.outputs), false);
-        let earlier =
-            |files: &'a CachedTree<'a>| Earlier { files, found: search.find(files, Some(&self.reader.outputs), true) };
-        let (tip, fork) = (self.tip.map(earlier), self.fork.map(earlier));
-        let mut all = Environments::default();
-        let mut wanted = self.with_purposes(&found)?;
-        if let Some((change, before)) =
-            self.change.zip(fork.as_ref().or(tip.as_ref())).filter(|_| !self.is_live && !has_filter)
+        let tip = self.tip.map(|files| self.find_in_earlier_revision(files));
+        let fork = self.fork.map(|files| self.find_in_earlier_revision(files));
+
+        let mut result = Environments::default();
+        let mut wanted = self.environments_to_render(&found)?;
+        if may_skip_untouched
+            && let Some(change) = self.change
+            && let Some(before) = fork.as_ref().or(tip.as_ref())
         {
-            self.drop_untouched(&mut wanted, change, before, files, &mut all);
+            self.drop_untouched(&mut wanted, change, before, files, &mut result);
         }
-        self.render_current(&wanted, tip.as_ref(), fork.as_ref(), &mut all)?;
+        self.render_current(&wanted, tip.as_ref(), fork.as_ref(), &mut result)?;
         if let Some(tip) = &tip {
-            self.render_former(&found, tip, fork.as_ref(), &mut all)?;
+            self.render_former(&found, tip, fork.as_ref(), &mut result)?;
         }
-        if let Some(change) = self.change.filter(|_| self.is_live && self.options.environment.is_none()) {
-            all.warnings.extend(unrendered::unlisted_warnings(&found.possible, change));
+
+        if self.is_live
+            && self.options.environment.is_none()
+            && let Some(change) = self.change
+        {
+            result.warnings.extend(unrendered::unlisted_warnings(&found.possible, change));
         }
-        all.doubts.extend(unrendered::deployer_doubts(&found, self.head));
-        Ok(Environments { found, ..all })
+        result.doubts.extend(unrendered::deployer_doubts(&found, self.head));
+        Ok(Environments { found, ..result })
     }
 
-    /// Without `--render`, only directories of manifests are environments.
-    fn read_without_programs(&self, found: Found) -> Result<Environments, CommandError> {
-        let mut all = Environments::default();
-        let directories = found.directories.iter().filter(|_| !self.is_live);
-        let directories: Vec<_> = directories.map(|environment| (environment, Purpose::Judged)).collect();
-        let earlier = |files| Earlier { files, found: Found::default() };
-        self.render_current(&directories, self.tip.map(earlier).as_ref(), self.fork.map(earlier).as_ref(), &mut all)?;
-        all.warnings
-            .extend(self.change.into_iter().flat_map(|change| unrendered::warnings_without_rendering(&found, change)));
-        Ok(Environments { found, ..all })
+    fn find_in_earlier_revision(&self, files: &'a CachedTree<'a>) -> EarlierRevision<'a> {
+        let found = self.reader.search.find(files, Some(&self.reader.outputs), true);
+        EarlierRevision { files, found }
     }
 
-    fn untouched(&self, found: Found) -> Environments {
-        let inputs = found.selected.iter().flat_map(|environment| inputs_of(environment, self.head).files);
-        let note = "the change touches no input of an environment, so none was rendered";
-        let notes = found.selected.first().map(|_| note.to_owned()).into_iter().collect();
-        Environments { untouched_files: inputs.collect(), notes, found, ..Environments::default() }
+    /// Reads the environments that are plain directories of manifests. The others need `--render`, and get warnings.
+    fn read_without_rendering(&self, files: &Inventory) -> Result<Environments, CommandError> {
+        let search = &self.reader.search;
+        let has_directories =
+            search.has_copies() || files.projects.all().iter().any(|project| !project.environments.is_empty());
+        let needs_search = self.change.is_some() || has_directories;
+        let found = if needs_search { search.find(self.head, None, false) } else { Found::default() };
+
+        let mut directories = Vec::new();
+        if !self.is_live {
+            directories.extend(found.directories.iter().map(|environment| (environment, Purpose::Judged)));
+        }
+        let tip = self.tip.map(|files| EarlierRevision { files, found: Found::default() });
+        let fork = self.fork.map(|files| EarlierRevision { files, found: Found::default() });
+
+        let mut result = Environments::default();
+        self.render_current(&directories, tip.as_ref(), fork.as_ref(), &mut result)?;
+        if let Some(change) = self.change {
+            result.warnings.extend(unrendered::warnings_without_rendering(&found, change));
+        }
+        Ok(Environments { found, ..result })
     }
 
-    /// The environments that have to be rendered.
-    fn with_purposes<'f>(&self, found: &'f Found) -> Result<Vec<(&'f Environment, Purpose)>, CommandError> {
+    /// Builds the result for a change that affects no environment.
+    fn all_untouched(&self, found: Found) -> Environments {
+        let mut result = Environments::default();
+        for environment in &found.selected {
+            result.untouched_files.extend(inputs_of(environment, self.head).files);
+        }
+        if !found.selected.is_empty() {
+            result.notes.push("the change touches no input of an environment, so none was rendered".to_owned());
+        }
+        Environments { found, ..result }
+    }
+
+    /// Lists the environments that have to be rendered, each with its purpose.
+    fn environments_to_render<'f>(&self, found: &'f Found) -> Result<Vec<(&'f Environment, Purpose)>, CommandError> {
         let judged = select_environments(self.options, &found.selected)?;
-        let mut all: Vec<_> = judged.iter().map(|environment| (*environment, Purpose::Judged)).collect();
-        let has_settings =
-            |environment: &Environment| unrendered::has_settings(&inputs_of(environment, self.head), self.head);
+        let mut wanted: Vec<_> = judged.iter().map(|environment| (*environment, Purpose::Judged)).collect();
         if self.is_live {
-            return Ok(all);
+            return Ok(wanted);
         }
-        let others = found
-            .selected
-            .iter()
-            .filter(|other| judged.iter().all(|one| !std::ptr::eq(*one, *other)))
-            .chain(&found.outside);
-        if others.clone().any(has_settings) {
-            all.extend(others.map(|environment| (environment, Purpose::Context)));
+
+        let not_judged = found.selected.iter().filter(|environment| !is_among(environment, &judged));
+        let others: Vec<_> = not_judged.chain(&found.outside).collect();
+        if others.iter().any(|environment| self.has_settings(environment)) {
+            wanted.extend(others.into_iter().map(|environment| (environment, Purpose::Context)));
         }
-        if let Some(change) = self.change.filter(|_| self.options.environment.is_none()) {
-            let matters = |one: &&Environment| change.touches(&inputs_of(one, self.head), &[]) || has_settings(one);
-            all.extend(found.possible.iter().filter(matters).map(|environment| (environment, Purpose::Possible)));
+
+        if self.options.environment.is_none()
+            && let Some(change) = self.change
+        {
+            for environment in &found.possible {
+                if change.touches(&inputs_of(environment, self.head), &[]) || self.has_settings(environment) {
+                    wanted.push((environment, Purpose::Possible));
+                }
+            }
         }
-        Ok(all)
+        Ok(wanted)
     }
 
-    /// A chart may have hundreds of environments. If none of our resources changes, only the touched ones are needed.
+    /// Whether an environment may declare a level or a consumer for a Schema elsewhere.
+    fn has_settings(&self, environment: &Environment) -> bool {
+        unrendered::has_settings(&inputs_of(environment, self.head), self.head)
+    }
+
+    /// Removes the untouched environments from `wanted`, if the change alters none of our resources.
+    ///
+    /// A chart may have hundreds of environments, and a new image tag in one should not render them all.
     fn drop_untouched(
         &self,
         wanted: &mut Vec<(&Environment, Purpose)>,
         change: &Change<'_>,
-        before: &Earlier<'_>,
+        before: &EarlierRevision<'_>,
         files: &Inventory,
-        all: &mut Environments,
+        result: &mut Environments,
     ) {
         let environments: Vec<_> = wanted.iter().map(|(environment, _)| *environment).collect();
         let is_touched = |environment: &&Environment| self.is_touched(environment, &[], Some(before));
         let (touched, untouched): (Vec<_>, Vec<_>) = environments.iter().copied().partition(is_touched);
-        let sources = touched.iter().flat_map(|one| &one.deployer).flat_map(|deployer| deployer.sources.clone());
-        let inputs = touched.iter().flat_map(|one| inputs_of(one, self.head).files).chain(sources).collect();
-        if untouched.is_empty() || change.has_schemas_outside(&inputs, files) {
+
+        let mut touched_inputs = HashSet::new();
+        for environment in &touched {
+            touched_inputs.extend(inputs_of(environment, self.head).files);
+            if let Some(deployer) = &environment.deployer {
+                touched_inputs.extend(deployer.sources.iter().cloned());
+            }
+        }
+        if untouched.is_empty() || change.has_schemas_outside(&touched_inputs, files) {
             return;
         }
-        let objects = |rendering: &Rendering| {
-            rendering
-                .inventory()
-                .map(|all| all.resources.iter().map(|one| one.document.value.clone()).collect::<Vec<_>>())
-        };
+
         let heads = self.reader.render(&touched, self.head, false);
         let bases = self.reader.render_earlier(&touched, before.files, &before.found);
-        let has_former =
-            before.found.selected.iter().any(|old| !environments.iter().any(|one| is_same_environment(one, old)));
-        if !has_former
-            && heads.iter().zip(&bases).all(|(head, base)| objects(head).is_some() && objects(head) == objects(base))
-        {
-            wanted.retain(|(environment, _)| touched.iter().any(|one| std::ptr::eq(*one, *environment)));
-            all.untouched_files
-                .extend(untouched.iter().flat_map(|environment| inputs_of(environment, self.head).files));
+        let still_exists = |old: &Environment| environments.iter().any(|current| is_same_environment(current, old));
+        let is_unchanged = before.found.selected.iter().all(still_exists)
+            && heads.iter().zip(&bases).all(|(head, base)| have_same_resources(head, base));
+        if !is_unchanged {
+            return;
+        }
+
+        wanted.retain(|(environment, _)| is_among(environment, &touched));
+        for environment in untouched {
+            result.untouched_files.extend(inputs_of(environment, self.head).files);
         }
     }
 
+    /// Renders environments of the working tree, and their bases. Fails if the change may have broken a judged one.
     fn render_current(
         &self,
         wanted: &[(&Environment, Purpose)],
-        tip: Option<&Earlier<'_>>,
-        fork: Option<&Earlier<'_>>,
-        all: &mut Environments,
+        tip: Option<&EarlierRevision<'_>>,
+        fork: Option<&EarlierRevision<'_>>,
+        result: &mut Environments,
     ) -> Result<(), CommandError> {
         let environments: Vec<_> = wanted.iter().map(|(environment, _)| *environment).collect();
+        let renderings = self.reader.render(&environments, self.head, false);
+
         let mut errors = Vec::new();
-        for (&(environment, purpose), head) in wanted.iter().zip(self.reader.render(&environments, self.head, false)) {
-            match head {
+        for (&(environment, purpose), rendering) in wanted.iter().zip(renderings) {
+            match rendering {
                 Rendering::Complete(head) => {
-                    all.rendered.push(RenderedEnvironment {
-                        environment: environment.clone(),
-                        purpose,
-                        head,
-                        base: None,
-                    });
+                    let environment = environment.clone();
+                    result.rendered.push(RenderedEnvironment { environment, purpose, head, base: None });
                 }
-                Rendering::Failed(error)
-                    if purpose == Purpose::Judged && has_listed_stand_in(environment, &environments) =>
-                {
-                    all.notes.push(format!("{error}; the listed environment with that chart stands in"));
-                    all.doubts.extend(unrendered::unapplied_level(environment, &error));
+                Rendering::Failed(error) => {
+                    let is_judged = purpose == Purpose::Judged;
+                    if is_judged && has_listed_stand_in(environment, &environments) {
+                        result.notes.push(format!("{error}; the listed environment with that chart stands in"));
+                        result.doubts.extend(unrendered::unapplied_level(environment, &error));
+                    } else if is_judged && self.is_touched(environment, &environments, fork.or(tip)) {
+                        errors.push(error);
+                    } else {
+                        self.record_failure(environment, purpose, &error, result);
+                    }
                 }
-                Rendering::Failed(error)
-                    if purpose == Purpose::Judged && self.is_touched(environment, &environments, fork.or(tip)) =>
-                {
-                    errors.push(error);
-                }
-                Rendering::Failed(error) => self.record_failure(environment, purpose, &error, all),
                 Rendering::DidNotExist => {}
             }
         }
         if !errors.is_empty() {
             return Err(CommandError::Several(errors));
         }
-        let complete: Vec<_> = all.rendered.iter().map(|rendered| &rendered.environment).collect();
-        let render =
-            |earlier: &Earlier<'_>| self.reader.render_earlier(&complete, earlier.files, &earlier.found).into_iter();
-        let (mut tips, mut forks) = (tip.map(render), fork.map(render));
-        for rendered in &mut all.rendered {
-            rendered.base =
-                tips.as_mut().and_then(Iterator::next).map(|tip| (tip, forks.as_mut().and_then(Iterator::next)));
-        }
+
+        self.render_bases(&mut result.rendered, tip, fork);
         Ok(())
     }
 
-    /// Whether the change may be why an environment does not render. Without a base, everything counts as changed.
-    fn is_touched(&self, environment: &Environment, all: &[&Environment], before: Option<&Earlier<'_>>) -> bool {
-        let is_only_a_comparison = !self.is_live && self.options.environment.is_none();
-        let Some((change, before)) = self.change.zip(before).filter(|_| is_only_a_comparison) else { return true };
+    /// Sets the `base` of each rendered environment.
+    fn render_bases(
+        &self,
+        rendered: &mut [RenderedEnvironment],
+        tip: Option<&EarlierRevision<'_>>,
+        fork: Option<&EarlierRevision<'_>>,
+    ) {
+        let environments: Vec<_> = rendered.iter().map(|current| &current.environment).collect();
+        let render =
+            |earlier: &EarlierRevision<'_>| self.reader.render_earlier(&environments, earlier.files, &earlier.found);
+        let at_tip = tip.map(render).unwrap_or_default();
+        let mut at_fork = fork.map(render).unwrap_or_default().into_iter();
+        for (current, tip) in rendered.iter_mut().zip(at_tip) {
+            current.base = Some((tip, at_fork.next()));
+        }
+    }
+
+    /// Whether the change may affect how an environment renders. Without a base, everything counts as changed.
+    ///
+    /// A change to a values file that only other environments in `all` use does not count.
+    fn is_touched(
+        &self,
+        environment: &Environment,
+        all: &[&Environment],
+        before: Option<&EarlierRevision<'_>>,
+    ) -> bool {
+        if self.is_live || self.options.environment.is_some() {
+            return true;
+        }
+        let (Some(change), Some(before)) = (self.change, before) else { return true };
         let Counterpart::Exists(earlier) = counterpart_of(environment, before.files, &before.found) else {
             return true;
         };
-        let values_of_others =
-            all.iter().flat_map(|other| &other.values).filter(|file| !environment.values.contains(file));
-        let values_of_others: Vec<&Path> =
-            values_of_others.filter(|file| !file.ends_with("values.yaml")).map(PathBuf::as_path).collect();
-        earlier.description() != environment.description()
-            || change.touches(&inputs_of(environment, self.head), &values_of_others)
+        if earlier.description() != environment.description() {
+            return true;
+        }
+
+        let values_of_others: Vec<&Path> = all
+            .iter()
+            .flat_map(|other| &other.values)
+            .filter(|file| !environment.values.contains(file) && !file.ends_with("values.yaml"))
+            .map(PathBuf::as_path)
+            .collect();
+        change.touches(&inputs_of(environment, self.head), &values_of_others)
     }
 
     /// Records an environment that does not render, and that cannot fail the check.
@@ -267,7 +332,7 @@ impl<'a> EnvironmentSearch<'a> {
         environment: &Environment,
         purpose: Purpose,
         error: &CommandError,
-        all: &mut Environments,
+        result: &mut Environments,
     ) {
         let inputs = inputs_of(environment, self.head);
         if purpose == Purpose::Possible {
@@ -277,22 +342,23 @@ impl<'a> EnvironmentSearch<'a> {
             if environment.chart.is_some() && !has_own_values {
                 return;
             }
-            all.warnings.extend(
-                self.change.and_then(|change| unrendered::failed_possible_warning(environment, &inputs, change)),
-            );
+            if let Some(change) = self.change {
+                result.warnings.extend(unrendered::failed_possible_warning(environment, &inputs, change));
+            }
         } else {
-            all.notes.push(format!("{error}; the change does not touch it"));
-            all.untouched_files.extend(inputs.files.iter().cloned());
+            result.notes.push(format!("{error}; the change does not touch it"));
+            result.untouched_files.extend(inputs.files.iter().cloned());
         }
-        all.doubts.extend(self.unknown_settings(&inputs, error));
+        result.doubts.extend(self.unknown_settings(&inputs, error));
     }
 
+    /// Warns that the levels and consumers of an environment are unknown, because it does not render.
     fn unknown_settings(&self, inputs: &Inputs, error: &CommandError) -> Option<Doubt> {
         let file = unrendered::files_with_settings(inputs, self.head).next()?;
         let message = format!("the levels and consumers in this file are not checked; {error}");
-        let is_for_all =
+        let is_global =
             unrendered::files_with_settings(inputs, self.head).any(|file| self.head.text(file).contains("global:"));
-        let concern = if is_for_all { Concern::Any } else { Concern::NamedIn(unrendered::all_text(inputs, self.head)) };
+        let concern = if is_global { Concern::Any } else { Concern::NamedIn(unrendered::all_text(inputs, self.head)) };
         Some(Doubt { finding: file_skipped(file, message), concern })
     }
 }
@@ -301,4 +367,17 @@ impl<'a> EnvironmentSearch<'a> {
 fn has_listed_stand_in(environment: &Environment, all: &[&Environment]) -> bool {
     environment.deployer.as_ref().is_some_and(|deployer| !deployer.missing_values.is_empty())
         && all.iter().any(|other| other.project_file.is_some() && other.root() == environment.root())
+}
+
+/// Whether both renderings succeeded, and have equal resources in the same order.
+fn have_same_resources(head: &Rendering, base: &Rendering) -> bool {
+    let (Some(head), Some(base)) = (head.inventory(), base.inventory()) else { return false };
+    let head_documents = head.resources.iter().map(|resource| &resource.document.value);
+    let base_documents = base.resources.iter().map(|resource| &resource.document.value);
+    head_documents.eq(base_documents)
+}
+
+/// Compares by address, because two environments can have the same name.
+fn is_among(environment: &Environment, list: &[&Environment]) -> bool {
+    list.iter().any(|listed| std::ptr::eq(*listed, environment))
 }

@@ -1,6 +1,8 @@
-//! The environments that only the base has.
+//! Handles the environments that the base has and the working tree lacks.
+//!
+//! Either the change removes or renames such an environment, or the base gained it after the branch was created.
 
-use super::environments::{Earlier, EnvironmentSearch, Environments, FormerEnvironment};
+use super::environments::{EarlierRevision, EnvironmentSearch, Environments, FormerEnvironment};
 use super::unrendered::{self, file_skipped};
 use crate::repository::environments::discovery::Found;
 use crate::repository::environments::earlier::{Counterpart, counterpart_of, is_removed, is_same_environment};
@@ -12,46 +14,38 @@ impl EnvironmentSearch<'_> {
     pub(super) fn render_former(
         &self,
         found: &Found,
-        tip: &Earlier<'_>,
-        fork: Option<&Earlier<'_>>,
-        all: &mut Environments,
+        tip: &EarlierRevision<'_>,
+        fork: Option<&EarlierRevision<'_>>,
+        result: &mut Environments,
     ) -> Result<(), CommandError> {
-        let continued: Vec<_> = (found.selected.iter())
-            .map(|current| counterpart_of(current, tip.files, &tip.found))
-            .filter_map(|counterpart| if let Counterpart::Exists(old) = counterpart { Some(old) } else { None })
-            .collect();
-        let others =
-            tip.found.selected.iter().filter(|old| !continued.iter().any(|known| is_same_environment(known, old)));
-        let is_older_than_the_branch = |old: &&Environment| {
-            fork.is_none_or(|fork| matches!(counterpart_of(old, fork.files, &fork.found), Counterpart::Exists(_)))
-        };
-        let (former, added): (Vec<_>, Vec<_>) = others.partition(is_older_than_the_branch);
-        for environment in added {
+        let mut former = Vec::new();
+        for environment in only_in_base(found, tip) {
+            if fork.is_none_or(|fork| exists_in(environment, fork)) {
+                former.push(environment);
+                continue;
+            }
             let message = format!(
                 "environment {:?} is not checked, because only the base has it; merge the base into this branch",
                 environment.name
             );
-            all.warnings.push(file_skipped(&unrendered::defining_file(environment, tip.files), message));
+            result.warnings.push(file_skipped(&unrendered::defining_file(environment, tip.files), message));
         }
-        for (environment, rendering) in former.iter().zip(self.reader.render(&former, tip.files, true)) {
+
+        let renderings = self.reader.render(&former, tip.files, true);
+        for (&environment, rendering) in former.iter().zip(renderings) {
             let is_removed = is_removed(environment, self.head, found);
-            if let Some(failure) =
-                found.deployed.failures.iter().find(|failure| is_removed && failure.leads_to(environment))
+            // An environment also disappears when the manifests that contain its deployer stop rendering.
+            if is_removed
+                && let Some(failure) = found.deployed.failures.iter().find(|failure| failure.leads_to(environment))
             {
                 return Err(CommandError::Render { environment: environment.name.clone(), why: failure.why.clone() });
             }
-            all.warnings.extend(self.change.and_then(|change| unrendered::missing_directory(environment, change)));
-            let description = environment.description();
-            let is_new = |current: &&Environment| {
-                matches!(counterpart_of(current, tip.files, &tip.found), Counterpart::DidNotExist)
-            };
-            let successors: Vec<_> =
-                found.selected.iter().filter(|current| current.description() == description).filter(is_new).collect();
-            let is_unique =
-                successors.len() == 1 && former.iter().filter(|other| other.description() == description).count() == 1;
-            let successor = is_unique.then(|| successors[0].name.clone());
-            all.former.push(FormerEnvironment {
-                environment: (*environment).clone(),
+            if let Some(change) = self.change {
+                result.warnings.extend(unrendered::missing_directory(environment, change));
+            }
+            let successor = successor_of(environment, &former, found, tip);
+            result.former.push(FormerEnvironment {
+                environment: environment.clone(),
                 successor,
                 rendering,
                 is_removed,
@@ -59,4 +53,40 @@ impl EnvironmentSearch<'_> {
         }
         Ok(())
     }
+}
+
+/// Lists the environments of the base that are the counterpart of none in `current`.
+fn only_in_base<'a>(current: &Found, tip: &'a EarlierRevision<'_>) -> Vec<&'a Environment> {
+    let mut counterparts = Vec::new();
+    for environment in &current.selected {
+        if let Counterpart::Exists(old) = counterpart_of(environment, tip.files, &tip.found) {
+            counterparts.push(old);
+        }
+    }
+    let still_exists = |old: &Environment| counterparts.iter().any(|counterpart| is_same_environment(counterpart, old));
+    tip.found.selected.iter().filter(|old| !still_exists(old)).collect()
+}
+
+fn exists_in(environment: &Environment, revision: &EarlierRevision<'_>) -> bool {
+    matches!(counterpart_of(environment, revision.files, &revision.found), Counterpart::Exists(_))
+}
+
+/// Returns the new name of a renamed environment: exactly one former and one new environment have its definition.
+fn successor_of(
+    old: &Environment,
+    former: &[&Environment],
+    current: &Found,
+    tip: &EarlierRevision<'_>,
+) -> Option<String> {
+    let description = old.description();
+    let candidates: Vec<_> = current
+        .selected
+        .iter()
+        .filter(|environment| environment.description() == description)
+        .filter(|environment| matches!(counterpart_of(environment, tip.files, &tip.found), Counterpart::DidNotExist))
+        .collect();
+    let [successor] = candidates[..] else { return None };
+
+    let is_unique = former.iter().filter(|other| other.description() == description).count() == 1;
+    if is_unique { Some(successor.name.clone()) } else { None }
 }

@@ -10,18 +10,21 @@ pub struct Options {
     pub paths: Vec<PathBuf>,
     /// The project file, instead of the nearest one of each file.
     pub config: Option<PathBuf>,
-    /// The base, as a directory or as a git revision.
+    /// The base, as a directory.
     pub against: Option<PathBuf>,
+    /// The base, as a git revision.
     pub against_git: Option<String>,
     pub allow_empty_base: bool,
     pub render: bool,
     /// In seconds.
     pub render_timeout: u32,
-    /// These two select a part of the input.
+    /// Checks only this environment.
     pub environment: Option<String>,
+    /// Checks only the resources whose `registryRef` has this name.
     pub registry_name: Option<String>,
-    /// These two are assumed if no registry is asked.
+    /// Without a registry: the level of subjects that declare none.
     pub level: Option<Level>,
+    /// Without a registry: the rules to apply.
     pub profile: &'static Profile,
     pub has_registry: bool,
     pub cluster: Option<ClusterReader>,
@@ -30,6 +33,7 @@ pub struct Options {
 }
 
 impl Options {
+    /// Whether the verdicts come from a registry. `plan` needs one unless it reads a cluster.
     pub fn asks_a_registry(&self, is_plan: bool) -> bool {
         self.has_registry || (is_plan && self.cluster.is_none())
     }

@@ -14,9 +14,11 @@ use crate::repository::tree::disk::Disk;
 use crate::repository::tree::git;
 
 pub struct Revisions {
+    /// The working tree.
     pub files: Inventory,
-    /// The number of resources in each file of the working tree that has only ours.
+    /// The number of resources in each file of the working tree that contains only our kinds.
     pub only_ours: HashMap<PathBuf, usize>,
+    /// Where the base is read from. None without `--against` or `--against-git`.
     pub origin: Option<Origin>,
     /// None unless the base is a copy of the repository.
     pub changes: Option<Changes>,
@@ -28,31 +30,46 @@ pub fn open_revisions(
     scope: &Scope,
     classifier: &mut FileClassifier,
 ) -> Result<Revisions, CommandError> {
-    let of_git = options.against_git.as_ref().map(|revision| Origin::from_git_revision(revision, &scope.paths));
-    let start = match &of_git {
-        Some(Ok(Origin::Git(branch))) => Some((&branch.tip.top, branch.start.as_deref())),
-        _ => None,
-    };
-    // Both read every file of a large change, so git runs meanwhile.
+    // An error in opening the base is kept until the errors of the working tree have been reported.
+    let git_origin = options.against_git.as_ref().map(|revision| Origin::from_git_revision(revision, &scope.paths));
+
+    // Loading and git's comparison both read every file of a large change, so they run in parallel.
     let (files, changed_paths) = std::thread::scope(|threads| {
-        let search = start.map(|(top, hash)| threads.spawn(move || git::changed_paths(top, hash)));
+        let mut git_thread = None;
+        if let Some(Ok(Origin::Git(branch))) = &git_origin {
+            let repository_root = &branch.tip.top;
+            let start_commit = branch.start.as_deref();
+            git_thread = Some(threads.spawn(move || git::changed_paths(repository_root, start_commit)));
+        }
         let files = Inventory::load(disk, classifier, scope);
-        (files, search.map(|search| search.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic))))
+        let changed_paths =
+            git_thread.map(|thread| thread.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)));
+        (files, changed_paths)
     });
     let mut files = files?;
     let only_ours = classifier.files_with_only_our_resources();
-    let of_directory = || Some(Origin::from_directory(options.against.as_ref()?, &files, &scope.paths));
-    let origin = of_git.or_else(of_directory).transpose();
-    require_named_paths(&mut files, origin.as_ref().ok().and_then(Option::as_ref))?;
+
+    let origin = match (git_origin, &options.against) {
+        (Some(origin), _) => origin.map(Some),
+        (None, Some(directory)) => Origin::from_directory(directory, &files, &scope.paths).map(Some),
+        (None, None) => Ok(None),
+    };
+    let opened_origin = match &origin {
+        Ok(origin) => origin.as_ref(),
+        Err(_) => None,
+    };
+    require_named_paths(&mut files, opened_origin)?;
     let origin = origin?;
+
     let mut changes = None;
-    if let Some((before, (_, root))) =
-        origin.as_ref().and_then(|origin| origin.files_before().zip(origin.tree_and_root()))
+    if let Some(origin) = &origin
+        && let Some(before) = origin.files_before()
+        && let Some((_, root)) = origin.tree_and_root()
     {
-        let found = match changed_paths.transpose()? {
-            Some(paths) => Changes::of_paths(paths, [disk, before])?,
-            None => Changes::by_content(root, [disk, before], &mut |path, [own, old]| {
-                classifier.compare_resources(path, own, (before, old))
+        let found = match changed_paths {
+            Some(paths) => Changes::of_paths(paths?, [disk, before])?,
+            None => Changes::by_content(root, [disk, before], &mut |path, [new, old]| {
+                classifier.compare_resources(path, new, (before, old))
             })?,
         };
         classifier.reuse_unchanged(before, &found);
@@ -61,14 +78,15 @@ pub fn open_revisions(
     Ok(Revisions { files, only_ours, origin, changes })
 }
 
-/// Fails with the errors of the working tree. A missing path is none if the change has deleted it.
+/// Fails with the errors of the working tree. A missing path is not an error if the change deletes it.
 fn require_named_paths(files: &mut Inventory, origin: Option<&Origin>) -> Result<(), CommandError> {
-    let was_deleted = |error: &CommandError| match (error, origin.and_then(Origin::files_before)) {
-        (CommandError::Missing(path), Some(before)) => {
-            before.list(path).is_ok_and(|all| all.values().any(|entry| entry.omission.is_none()))
-        }
-        _ => false,
-    };
-    files.errors.retain(|error| !was_deleted(error));
+    files.errors.retain(|error| !is_about_deleted_path(error, origin));
     if files.errors.is_empty() { Ok(()) } else { Err(CommandError::Several(files.take_errors())) }
+}
+
+fn is_about_deleted_path(error: &CommandError, origin: Option<&Origin>) -> bool {
+    let CommandError::Missing(path) = error else { return false };
+    let Some(before) = origin.and_then(Origin::files_before) else { return false };
+    // If the base cannot list the path either, the error stands.
+    before.list(path).is_ok_and(|entries| entries.values().any(|entry| entry.omission.is_none()))
 }

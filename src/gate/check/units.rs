@@ -1,4 +1,7 @@
-//! Completes the resources of an environment, or those outside all of them, with their context and their base.
+//! Builds the units that are judged separately: one for each environment, and one for the files outside all of them.
+//!
+//! A unit has its own resources, its base, and its *context*: the resources elsewhere in the repository that affect its
+//! verdicts. For example, another team's overlay may declare a consumer of one of its subjects.
 
 use std::rc::Rc;
 
@@ -15,6 +18,7 @@ use crate::repository::past::merge;
 use crate::repository::past::origin::Origin;
 use crate::repository::past::revision::Revision;
 use crate::repository::paths;
+use crate::repository::renderers::definition::Environment;
 use crate::repository::resources::context::{Group, related_resources};
 use crate::repository::resources::place::Place;
 use crate::repository::resources::resource::Resource;
@@ -28,7 +32,7 @@ pub struct ReviewUnit {
     /// The working tree as it will be after the merge.
     pub head: Revision,
     pub base: Option<Base>,
-    /// The cluster, if the base is something else.
+    /// The resources in the cluster, if `--cluster` is combined with another base.
     pub deployed: Option<Base>,
     /// Reads its earlier revisions.
     pub loader: Loader,
@@ -36,102 +40,124 @@ pub struct ReviewUnit {
     pub notes: Vec<String>,
 }
 
-/// The resources that units can borrow from each other.
+/// The resources of all units, from which each unit takes its context.
 pub struct Neighbours {
     /// One for each rendered environment.
     environments: Vec<Neighbour>,
     /// The manifests that are in no overlay, because one in an overlay belongs to that overlay's environments alone.
     shared: Group,
-    /// What the files outside the environments borrow, after and before the change.
+    /// The context of the files outside the environments, after and before the change.
     context_of_files: Vec<Rc<Resource>>,
     former_context_of_files: Vec<Rc<Resource>>,
 }
 
 struct Neighbour {
-    /// As it will be after the merge.
+    /// The environment's resources as they will be after the merge.
     current: Group,
+    /// Its resources in the base.
     earlier: Option<Group>,
-    /// An environment that may not be deployed lends nothing.
-    lends: bool,
+    /// False for an environment that may not be deployed.
+    provides_context: bool,
 }
 
 impl Neighbours {
-    /// `outside` is the rest of the projects around the checked paths.
+    /// Groups the resources by unit. `files` are those in no environment, and `outside` those that belong to the same
+    /// projects but lie outside the checked paths.
     pub fn new(rendered: &[RenderedEnvironment], files: &[Rc<Resource>], outside: &[Rc<Resource>]) -> Neighbours {
-        let shared =
-            files.iter().chain(outside).filter(|resource| !rendered.is_empty() && resource.source.overlay.is_none());
-        let shared = Group::new(&shared.cloned().collect::<Vec<_>>(), None);
-        let environments: Vec<_> = rendered.iter().map(Neighbour::new).collect();
-        let (mut context_of_files, mut former) = (Vec::new(), Vec::new());
-        if !rendered.is_empty() || !outside.is_empty() {
-            let (files, outside) = (Group::new(files, None), Group::new(outside, None));
-            let lenders = || environments.iter().filter(|other| other.lends);
-            context_of_files =
-                related_resources(&files, &Vec::from_iter(lenders().map(|other| &other.current).chain([&outside])));
-            former = related_resources(&files, &Vec::from_iter(lenders().filter_map(|other| other.earlier.as_ref())));
+        let mut shared = Vec::new();
+        if !rendered.is_empty() {
+            shared.extend(files.iter().chain(outside).filter(|resource| resource.source.overlay.is_none()).cloned());
         }
-        let former_context_of_files = with_former_texts(&context_of_files, former);
+        let shared = Group::new(&shared, None);
+        let environments: Vec<_> = rendered.iter().map(Neighbour::new).collect();
+
+        let mut context_of_files = Vec::new();
+        let mut context_in_base = Vec::new();
+        if !rendered.is_empty() || !outside.is_empty() {
+            let files = Group::new(files, None);
+            let outside = Group::new(outside, None);
+            let providers = environments.iter().filter(|neighbour| neighbour.provides_context);
+            let current: Vec<_> = providers.clone().map(|neighbour| &neighbour.current).chain([&outside]).collect();
+            let earlier: Vec<_> = providers.filter_map(|neighbour| neighbour.earlier.as_ref()).collect();
+            context_of_files = related_resources(&files, &current);
+            context_in_base = related_resources(&files, &earlier);
+        }
+        let former_context_of_files = with_former_texts(&context_of_files, context_in_base);
         Neighbours { environments, shared, context_of_files, former_context_of_files }
     }
 
-    /// The resources of each unit that is judged, and those that it borrows.
+    /// Yields the resources and the context of each unit that is judged.
     pub fn judged_with_context<'a>(
         &'a self,
         rendered: &'a [RenderedEnvironment],
         files: &'a [Rc<Resource>],
     ) -> impl Iterator<Item = (&'a [Rc<Resource>], Vec<Rc<Resource>>)> {
-        let judged = rendered.iter().enumerate().filter(|(_, one)| one.purpose == Purpose::Judged);
-        let of_environments = judged.map(|(position, one)| (&one.head.resources[..], self.context_of(position)));
-        of_environments.chain([(files, self.context_of_files.clone())])
+        rendered
+            .iter()
+            .enumerate()
+            .filter(|(_, environment)| environment.purpose == Purpose::Judged)
+            .map(|(position, environment)| (environment.head.resources.as_slice(), self.context_of(position)))
+            .chain([(files, self.context_of_files.clone())])
     }
 
+    /// Yields the environments that provide context to the one at `position`.
     fn others(&self, position: usize) -> impl Iterator<Item = &Neighbour> {
         let all = self.environments.iter().enumerate();
-        all.filter(move |(at, other)| *at != position && other.lends).map(|(_, other)| other)
+        all.filter(move |(at, other)| *at != position && other.provides_context).map(|(_, other)| other)
     }
 
     fn context_of(&self, position: usize) -> Vec<Rc<Resource>> {
-        let lenders: Vec<_> = self.others(position).map(|other| &other.current).chain([&self.shared]).collect();
-        related_resources(&self.environments[position].current, &lenders)
+        let groups: Vec<_> = self.others(position).map(|other| &other.current).chain([&self.shared]).collect();
+        related_resources(&self.environments[position].current, &groups)
     }
 
-    /// What an environment borrowed before the change. It keeps the current consumers and settings, and adds the
-    /// SubjectConfigs that are gone, because the registry keeps their levels.
+    /// Returns the context of an environment's base. `current` is its context after the change.
     fn former_context_of(&self, position: usize, current: &[Rc<Resource>]) -> Vec<Rc<Resource>> {
-        let lenders: Vec<_> = self.others(position).filter_map(|other| other.earlier.as_ref()).collect();
-        with_former_texts(current, related_resources(&self.environments[position].current, &lenders))
+        let groups: Vec<_> = self.others(position).filter_map(|other| other.earlier.as_ref()).collect();
+        with_former_texts(current, related_resources(&self.environments[position].current, &groups))
     }
 }
 
+/// Builds the context for a base: the Schemas and ConfigMaps of `former`, with the consumers and settings of `current`.
+///
+/// A SubjectConfig that the change removes is kept too, because the registry keeps its level.
 fn with_former_texts(current: &[Rc<Resource>], mut former: Vec<Rc<Resource>>) -> Vec<Rc<Resource>> {
-    let is_same = |one: &Resource, other: &Resource| one.kind == other.kind && one.key == other.key;
+    let is_same = |left: &Resource, right: &Resource| left.kind == right.kind && left.key == right.key;
     let has_text = |resource: &Resource| matches!(&*resource.kind, "Schema" | "ConfigMap");
-    let is_gone = |old: &Resource| !current.iter().any(|kept| is_same(kept, old) && !kept.source.is_doubtful);
-    former.retain(|old| has_text(old) || (old.config().is_some() && is_gone(old)));
-    let kept = current.iter().filter(|kept| !has_text(kept) || !former.iter().any(|old| is_same(kept, old)));
+
+    let is_removed = |old: &Resource| !current.iter().any(|new| is_same(new, old) && !new.source.is_doubtful);
+    former.retain(|old| has_text(old) || (old.config().is_some() && is_removed(old)));
+
+    let has_former_text = |new: &Resource| has_text(new) && former.iter().any(|old| is_same(new, old));
+    let kept = current.iter().filter(|new| !has_former_text(new));
     former.iter().chain(kept).cloned().collect()
 }
 
 impl Neighbour {
     fn new(rendered: &RenderedEnvironment) -> Neighbour {
-        let cluster = rendered.environment.deployer.as_ref().and_then(|deployer| deployer.route.first());
-        let group = |resources: &[Rc<Resource>]| {
-            Group::new(resources, Some(Place::of_paths(rendered.environment.places()))).in_cluster(cluster.cloned())
+        let environment = &rendered.environment;
+        let (tip, fork) = match &rendered.base {
+            Some((tip, fork)) => (tip.inventory(), fork.as_ref().and_then(Rendering::inventory)),
+            None => (None, None),
         };
-        let tip = rendered.base.as_ref().and_then(|(tip, _)| tip.inventory());
-        let fork = rendered.base.as_ref().and_then(|(_, fork)| fork.as_ref()?.inventory());
-        let current = match tip.zip(fork) {
-            Some((tip, fork)) => {
-                group(&merge::merge_three_way(&rendered.head.resources, &fork.resources, &tip.resources))
-            }
-            None => group(&rendered.head.resources),
+        let current = if let (Some(tip), Some(fork)) = (tip, fork) {
+            let merged = merge::merge_three_way(&rendered.head.resources, &fork.resources, &tip.resources);
+            group_of(environment, &merged)
+        } else {
+            group_of(environment, &rendered.head.resources)
         };
         Neighbour {
             current,
-            earlier: tip.map(|tip| group(&tip.resources)),
-            lends: rendered.purpose != Purpose::Possible,
+            earlier: tip.map(|tip| group_of(environment, &tip.resources)),
+            provides_context: rendered.purpose != Purpose::Possible,
         }
     }
+}
+
+fn group_of(environment: &Environment, resources: &[Rc<Resource>]) -> Group {
+    let place = Place::of_paths(environment.places());
+    let cluster = environment.deployer.as_ref().and_then(|deployer| deployer.route.first());
+    Group::new(resources, Some(place)).in_cluster(cluster.cloned())
 }
 
 pub struct UnitBuilder<'a> {
@@ -141,13 +167,14 @@ pub struct UnitBuilder<'a> {
 }
 
 impl UnitBuilder<'_> {
+    /// Builds the unit of the files that are in no environment.
     pub fn unit_of_files(&self, mut head: Inventory, mut loader: Loader) -> Result<ReviewUnit, CommandError> {
         loader.context = self.neighbours.former_context_of_files.clone();
         head.resources.extend(self.neighbours.context_of_files.iter().cloned());
         self.build_unit(None, head, None, loader)
     }
 
-    /// `position` is that of the environment among the rendered ones.
+    /// Builds the unit of an environment. `position` is its index among the rendered ones.
     pub fn unit_of_environment(
         &self,
         position: usize,
@@ -161,7 +188,8 @@ impl UnitBuilder<'_> {
         let is_guessed_from_copies =
             environment.directory.is_some() && environment.project_file.is_none() && environment.deployer.is_none();
         let place = Place::of_paths(environment.places());
-        Ok(ReviewUnit { place, is_guessed_from_copies, ..self.build_unit(Some(environment.name), head, base, loader)? })
+        let unit = self.build_unit(Some(environment.name), head, base, loader)?;
+        Ok(ReviewUnit { place, is_guessed_from_copies, ..unit })
     }
 
     fn build_unit(
@@ -176,29 +204,36 @@ impl UnitBuilder<'_> {
             head.resources = cluster.apply_cluster_state(&head.resources);
             loader.cluster = Some(Rc::new(cluster));
         }
+
         let mut deployed = loader.cluster.as_ref().map(|cluster| Base::of_cluster(cluster, &head, loader.clone()));
         let mut base = match (self.origin.cloned(), rendered_base) {
             (Some(origin), Some(rendered)) => Some(Base::of_environment(origin, loader.clone(), rendered, &head)?),
             (Some(origin), None) => Some(Base::of_files(origin, loader.clone())?),
             (None, _) => deployed.take(),
         };
+
+        // A file that was already unreadable, with the same content, does not fail this change.
         if let Some(before) = base.as_ref().and_then(Base::inventory_before_change) {
             head.excuse_failures(|path, file| {
                 before.has_failed(path) && before.files[path].digest == file.digest && file.digest != 0
             });
         }
         let mut head = head.require_complete()?;
-        base.iter_mut().try_for_each(|base| base.require_complete(&head, self.options.allow_empty_base))?;
+        if let Some(base) = &mut base {
+            base.require_complete(&head, self.options.allow_empty_base)?;
+        }
+
         if let Some(Base { fork: Some(fork), tip, .. }) = &base {
             head.resources = merge::merge_three_way(&head.resources, &fork.resources, &tip.inventory.resources);
         }
         if let Some(cluster) = &loader.cluster {
             // A consumer that is no longer under the named paths may only have moved, so it does not count as removed.
-            let is_whole = loader.scope.paths.iter().any(|path| paths::current_directory().starts_with(path));
+            let checks_everything = loader.scope.paths.iter().any(|path| paths::current_directory().starts_with(path));
             let before = base.iter().flat_map(|base| &base.tip.inventory.resources);
-            let removed: Vec<_> = before.filter(|old| is_whole || old.consumer().is_none()).cloned().collect();
+            let removed: Vec<_> = before.filter(|old| checks_everything || old.consumer().is_none()).cloned().collect();
             cluster.add_cluster_resources(&mut head.resources, &removed);
         }
+
         let notes = loader.cluster.as_ref().map(|cluster| cluster.notes.clone()).unwrap_or_default();
         Ok(ReviewUnit {
             environment,
@@ -214,11 +249,16 @@ impl UnitBuilder<'_> {
 }
 
 impl ReviewUnit {
-    /// The Schemas of the base whose subject this environment no longer has.
+    /// Yields the Schemas of the base whose subject this environment no longer has. They may have moved to another one.
     pub fn schemas_that_left(&self) -> impl Iterator<Item = Departure> {
-        let base =
-            self.base.iter().filter(|base| self.environment.is_some() && base.inventory_before_change().is_some());
-        base.flat_map(|base| &base.tip.schemas)
+        let old_schemas = match &self.base {
+            Some(base) if self.environment.is_some() && base.inventory_before_change().is_some() => {
+                base.tip.schemas.as_slice()
+            }
+            _ => &[],
+        };
+        old_schemas
+            .iter()
             .filter(|old| self.head.schemas_of_subject(&old.subject).next().is_none())
             .map(|old| Departure { schema: old.clone(), place: self.place.clone(), successor: None })
     }
