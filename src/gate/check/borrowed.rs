@@ -1,4 +1,7 @@
-//! The warnings about what environments take from elsewhere, where that is not compared. No IO.
+//! Warns of dependencies that cross the boundary of an environment, and that the check does not follow. No IO.
+//!
+//! For example, a Schema in an overlay references a Schema whose file is in no environment. When that file changes, the
+//! first Schema is not checked again. Each warning is a [`Doubt`], shown only if a Schema that it concerns changes.
 
 use std::rc::Rc;
 
@@ -14,69 +17,98 @@ use crate::repository::renderers::cached_tree::CachedTree;
 use crate::repository::resources::catalog::Catalog;
 use crate::repository::resources::resource::Resource;
 
-/// The Schemas of an environment whose text depends on a file that no environment has. `files` are such resources.
+/// Warns of each Schema in an environment whose text depends on a file outside all environments.
+///
+/// `own` are the environment's resources, `context` the related ones from elsewhere, and `files` those in no
+/// environment.
 pub fn texts_from_outside(own: &[Rc<Resource>], context: &[Rc<Resource>], files: &[Rc<Resource>]) -> Vec<Doubt> {
-    let schemas = own.iter().filter_map(|resource| Some((resource, &resource.schema()?.spec)));
-    let schemas: Vec<_> =
-        schemas.filter(|(_, spec)| spec.schema_from.is_some() || !spec.references.is_empty()).collect();
-    let catalog = Catalog::new(if schemas.is_empty() { Vec::new() } else { [own, context].concat() });
+    let schemas: Vec<_> = own.iter().filter(|resource| is_schema_with_dependencies(resource)).collect();
+    if schemas.is_empty() {
+        return Vec::new();
+    }
+
+    let catalog = Catalog::new([own, context].concat());
     let mut doubts = Vec::new();
-    for (resource, spec) in schemas {
-        let mut add = |field, message: String, concern| {
-            doubts.push(Doubt {
-                finding: Diagnostic::warning(codes::FILE_SKIPPED, message, resource.document.locate_field(field)),
-                concern,
-            });
-        };
-        let config_map = spec.schema_from.as_ref().map(|from| &from.config_map_key_ref.name);
-        if let Some(name) =
-            config_map.filter(|name| catalog.resources_named("ConfigMap", resource.key.sibling(name)).next().is_none())
-        {
-            let message = format!(
-                "a schema file changed, and this Schema is not checked, because its environment lacks the ConfigMap {name:?}; deploy both from one kustomization"
-            );
-            add("/spec/schemaFrom", message, Concern::PlainFiles);
-        }
-        let followed = spec.references.iter().filter(|reference| reference.follow == Follow::Always);
-        let targets = followed.filter_map(|reference| {
-            catalog.resources_named("Schema", resource.key.sibling(&reference.schema_ref.as_ref()?.name)).next()
-        });
-        for target in targets.filter(|target| files.iter().any(|file| file.source.path == target.source.path)) {
-            let Some(Ok(subject)) = catalog.subject_of(target).filter(|_| !target.is_reported()) else { continue };
-            let message = format!(
-                "this Schema follows {subject:?}, which changed in no environment, so it is not checked again; list that directory under environments in registrar.yaml"
-            );
-            add("/spec/references", message, Concern::NamedIn(subject));
-        }
+    for resource in schemas {
+        doubts.extend(missing_config_map(resource, &catalog));
+        doubts.extend(references_to_outside_files(resource, &catalog, files));
     }
     doubts
 }
 
-/// The levels and consumers that only a possible environment has. They are not applied to the other environments.
+fn is_schema_with_dependencies(resource: &Resource) -> bool {
+    resource.schema().is_some_and(|schema| schema.spec.schema_from.is_some() || !schema.spec.references.is_empty())
+}
+
+/// Warns if a Schema takes its text from a ConfigMap that `catalog` lacks. Any plain file could be that text.
+fn missing_config_map(resource: &Resource, catalog: &Catalog) -> Option<Doubt> {
+    let name = &resource.schema()?.spec.schema_from.as_ref()?.config_map_key_ref.name;
+    if catalog.resources_named("ConfigMap", resource.key.sibling(name)).next().is_some() {
+        return None;
+    }
+    let message = format!(
+        "a schema file changed, and this Schema is not checked, because its environment lacks the ConfigMap {name:?}; deploy both from one kustomization"
+    );
+    let location = resource.document.locate_field("/spec/schemaFrom");
+    Some(Doubt { finding: Diagnostic::warning(codes::FILE_SKIPPED, message, location), concern: Concern::PlainFiles })
+}
+
+/// Warns of each reference with `follow: Always` whose target is among `files`.
+fn references_to_outside_files(resource: &Resource, catalog: &Catalog, files: &[Rc<Resource>]) -> Vec<Doubt> {
+    let Some(schema) = resource.schema() else { return Vec::new() };
+    let mut doubts = Vec::new();
+    for reference in schema.spec.references.iter().filter(|reference| reference.follow == Follow::Always) {
+        let Some(schema_ref) = &reference.schema_ref else { continue };
+        let target_key = resource.key.sibling(&schema_ref.name);
+        let Some(target) = catalog.resources_named("Schema", target_key).next() else { continue };
+        let is_outside = files.iter().any(|file| file.source.path == target.source.path);
+        if !is_outside || target.is_reported() {
+            continue;
+        }
+        // A Schema without a valid subject gets no new version to follow.
+        let Some(Ok(subject)) = catalog.subject_of(target) else { continue };
+
+        let message = format!(
+            "this Schema follows {subject:?}, which changed in no environment, so it is not checked again; list that directory under environments in registrar.yaml"
+        );
+        let location = resource.document.locate_field("/spec/references");
+        let finding = Diagnostic::warning(codes::FILE_SKIPPED, message, location);
+        doubts.push(Doubt { finding, concern: Concern::NamedIn(subject) });
+    }
+    doubts
+}
+
+/// Warns of the SubjectConfigs and consumers that exist only in an environment that may not be deployed, and whose
+/// Schema is elsewhere. The check does not apply them to that Schema.
 pub fn settings_of_possible_environments(
     rendered: &[RenderedEnvironment],
     judged: &[Rc<Resource>],
     head: &CachedTree<'_>,
 ) -> Vec<Doubt> {
     let mut doubts = Vec::new();
-    for one in rendered.iter().filter(|one| one.purpose == Purpose::Possible) {
-        let own = Revision::new(Inventory { resources: one.head.resources.clone(), ..Inventory::default() }, None);
-        let catalogs = own.catalogs_by_resource();
-        for setting in
-            one.head.resources.iter().filter(|resource| resource.consumer().is_some() || resource.config().is_some())
-        {
-            let is_judged = |other: &Rc<Resource>| {
-                other.kind == setting.kind && other.document.value["spec"] == setting.document.value["spec"]
-            };
-            let Some(Ok(subject)) = catalogs.get(&setting.id).and_then(|catalog| catalog.subject_of(setting)) else {
+    for candidate in rendered.iter().filter(|candidate| candidate.purpose == Purpose::Possible) {
+        let resources = &candidate.head.resources;
+        let revision = Revision::new(Inventory { resources: resources.clone(), ..Inventory::default() }, None);
+        let catalogs = revision.catalogs_by_resource();
+
+        let settings = resources.iter().filter(|resource| resource.consumer().is_some() || resource.config().is_some());
+        for setting in settings {
+            let Some(catalog) = catalogs.get(&setting.id) else { continue };
+            // Without a valid subject, it applies to no Schema.
+            let Some(Ok(subject)) = catalog.subject_of(setting) else { continue };
+            let is_judged_elsewhere = judged.iter().any(|other| has_same_kind_and_spec(other, setting));
+            if is_judged_elsewhere || revision.schemas_of_subject(&subject).next().is_some() {
                 continue;
-            };
-            if !judged.iter().any(is_judged) && own.schemas_of_subject(&subject).next().is_none() {
-                let file = unrendered::defining_file(&one.environment, head);
-                let finding = possible::unused_setting(&one.environment.name, &file, setting);
-                doubts.push(Doubt { finding, concern: Concern::NamedIn(subject) });
             }
+
+            let file = unrendered::defining_file(&candidate.environment, head);
+            let finding = possible::unused_setting(&candidate.environment.name, &file, setting);
+            doubts.push(Doubt { finding, concern: Concern::NamedIn(subject) });
         }
     }
     doubts
+}
+
+fn has_same_kind_and_spec(left: &Resource, right: &Resource) -> bool {
+    left.kind == right.kind && left.document.value["spec"] == right.document.value["spec"]
 }

@@ -1,4 +1,7 @@
-//! Turns the result of an environment that may not be deployed into a warning. No IO.
+//! Turns the result of a *possible* environment into a warning. No IO.
+//!
+//! A possible environment may or may not be deployed, such as a chart's values file that no deployer names. Its
+//! problems are therefore not errors.
 
 use std::path::Path;
 
@@ -7,40 +10,49 @@ use crate::gate::report::{Action, Diagnostic, Entry, Report};
 use crate::repository::codes;
 use crate::repository::resources::resource::Resource;
 
-/// The warnings that say that a change takes something away.
+/// The warnings that count as problems, because the change loses a level or a subject.
 const LOSSES: [&str; 3] = [codes::LEVEL_LOOSENED, codes::SUBJECT_DELETED, codes::SUBJECT_CHANGED];
 
 const ADVICE: &str = "list it under environments in registrar.yaml, or this file under exclude";
 
-/// A warning if the environment finds a problem that none of the judged ones has. `file` is what defines it.
+/// Warns of the first problem in the environment's `own` report that the `judged` environments do not share. `file`
+/// defines the environment.
 pub fn unreported_problem(name: &str, file: &Path, own: &Report, judged: &Report) -> Option<Diagnostic> {
-    let problem = |entry: &Entry| match entry.action {
-        Action::Rejected | Action::Unknown => entry.findings.first().map(|finding| finding.message.clone()),
-        _ => entry
-            .findings
-            .iter()
-            .find(|finding| LOSSES.contains(&&*finding.code))
-            .map(|finding| finding.message.clone()),
-    };
-    let is_reported = |entry: &Entry| {
-        let has_the_same =
-            |other: &Entry| other.action == entry.action && other.changes == entry.changes && problem(other).is_some();
-        judged
-            .all_entries()
-            .any(|other| (&other.kind, &other.file) == (&entry.kind, &entry.file) && has_the_same(other))
-    };
-    let mut unreported = own.all_entries().filter(|entry| !is_reported(entry));
-    let (entry, problem) = unreported.find_map(|entry| Some((entry, problem(entry)?)))?;
-    let summary = Some(&entry.summary)
-        .filter(|summary| !summary.is_empty())
-        .map_or(String::new(), |summary| format!(" ({summary})"));
-    let result = format!("{} {:?} has a problem there{summary}: {problem}", entry.kind, entry.name);
-    Some(file_skipped(file, format!("environment {name:?} is not checked; {ADVICE}; {result}")))
+    for entry in own.all_entries() {
+        let Some(problem) = first_problem(entry) else { continue };
+        if is_reported_in(judged, entry) {
+            continue;
+        }
+        let summary = if entry.summary.is_empty() { String::new() } else { format!(" ({})", entry.summary) };
+        let result = format!("{} {:?} has a problem there{summary}: {problem}", entry.kind, entry.name);
+        return Some(file_skipped(file, format!("environment {name:?} is not checked; {ADVICE}; {result}")));
+    }
+    None
 }
 
-/// The warning about a level or a consumer that only such an environment has.
+fn first_problem(entry: &Entry) -> Option<&str> {
+    let finding = match entry.action {
+        Action::Rejected | Action::Unknown => entry.findings.first()?,
+        _ => entry.findings.iter().find(|finding| LOSSES.contains(&finding.code.as_str()))?,
+    };
+    Some(&finding.message)
+}
+
+/// Whether `report` already shows a problem with the same change to the same file.
+fn is_reported_in(report: &Report, entry: &Entry) -> bool {
+    report.all_entries().any(|other| {
+        other.kind == entry.kind
+            && other.file == entry.file
+            && other.action == entry.action
+            && other.changes == entry.changes
+            && first_problem(other).is_some()
+    })
+}
+
+/// Warns of a SubjectConfig or a consumer that only a possible environment has.
 pub fn unused_setting(name: &str, file: &Path, setting: &Resource) -> Diagnostic {
-    let (kind, resource) = (&setting.kind, &setting.key.name);
+    let kind = &setting.kind;
+    let resource = &setting.key.name;
     file_skipped(
         file,
         format!("environment {name:?} is not checked; {ADVICE}; its {kind} {resource:?} concerns a changed Schema"),

@@ -1,4 +1,7 @@
-//! The warnings about environments that are not rendered, or only in part.
+//! Warns of environments that are not rendered, or only in part.
+//!
+//! For example, the command lacks `--render`, or a *deployer* (the Flux or Argo CD resource that applies an
+//! environment) takes values from outside the repository.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -15,20 +18,26 @@ use crate::repository::formats::level_words::find_levels;
 use crate::repository::formats::pinpoint::Location;
 use crate::repository::paths;
 use crate::repository::renderers::cached_tree::CachedTree;
-use crate::repository::renderers::definition::{Environment, Settings};
+use crate::repository::renderers::definition::{Deployer, Environment, Settings};
 use crate::repository::renderers::inputs::Inputs;
 use crate::repository::renderers::selection::inputs_of;
 
 pub const LISTING_ADVICE: &str = "list it under environments in registrar.yaml, and use --render";
 
+/// Builds a `FileSkipped` warning about a whole file.
 pub fn file_skipped(file: &Path, message: String) -> Diagnostic {
     Diagnostic::warning(codes::FILE_SKIPPED, message, Location::start_of(&paths::display(file)))
 }
 
-/// The file that makes something an environment.
+/// Returns the file that defines an environment: its deployer, else its last values file, else its main file.
 pub fn defining_file(environment: &Environment, files: &CachedTree<'_>) -> PathBuf {
-    let deployer = environment.deployer.as_ref().map(|deployer| &deployer.file);
-    deployer.or(environment.values.last()).cloned().unwrap_or_else(|| inputs_of(environment, files).main_file)
+    if let Some(deployer) = &environment.deployer {
+        return deployer.file.clone();
+    }
+    match environment.values.last() {
+        Some(values_file) => values_file.clone(),
+        None => inputs_of(environment, files).main_file,
+    }
 }
 
 /// The inputs that may have a level or a consumer for a Schema elsewhere.
@@ -43,140 +52,174 @@ pub fn has_settings(inputs: &Inputs, files: &CachedTree<'_>) -> bool {
     files_with_settings(inputs, files).next().is_some()
 }
 
+/// Concatenates the input files, so that they can be searched for a subject.
 pub fn all_text(inputs: &Inputs, files: &CachedTree<'_>) -> String {
     inputs.files.iter().fold(String::new(), |all, file| all + &files.text(file))
 }
 
-/// A warning for each environment that the change may affect, in a command without `--render`.
+/// Warns of each environment that the change may affect, in a command without `--render`.
 pub fn warnings_without_rendering(found: &Found, change: &Change<'_>) -> Vec<Diagnostic> {
     let inputs: Vec<_> = found.selected.iter().map(|environment| inputs_of(environment, change.head)).collect();
-    let has_schemas = |inputs: &&Inputs| {
-        inputs
-            .with_our_resources
-            .iter()
-            .any(|file| change.head.text(file).lines().any(|line| line.trim() == "kind: Schema"))
-    };
-    // Unrendered, every level applies to every copy of a Schema.
-    let has_copies = inputs.iter().filter(has_schemas).count() > 1;
-    let has_deployers = found.selected.iter().any(|environment| environment.deployer.is_some());
-    let may_not_apply = |environment: &Environment| has_copies || (has_deployers && environment.deployer.is_none());
-    let doubtful = found.selected.iter().zip(&inputs).filter(|(environment, _)| may_not_apply(environment));
-    let levels: Vec<_> = doubtful.flat_map(|(_, inputs)| files_with_levels(inputs, change.head)).collect();
+    let level_files = files_with_uncertain_levels(&found.selected, &inputs, change.head);
+
     let mut affected: BTreeMap<UncheckedChange, Vec<&str>> = BTreeMap::new();
-    for (environment, inputs) in
-        found.selected.iter().zip(&inputs).filter(|(environment, _)| environment.directory.is_none())
-    {
-        let foreign_level = levels.iter().find(|file| !inputs.files.contains(*file));
+    for (environment, inputs) in found.selected.iter().zip(&inputs) {
+        // A directory of manifests needs no rendering.
+        if environment.directory.is_some() {
+            continue;
+        }
+        let foreign_level = level_files.iter().find(|file| !inputs.files.contains(*file));
         if let Some(unchecked) = find_unchecked_change(environment, change, foreign_level) {
             affected.entry(unchecked).or_default().push(&environment.name);
         }
     }
+
     let mut warnings = unlisted_warnings(&found.possible, change);
-    warnings.extend(affected.into_iter().map(|(unchecked, names)| warning(&names, unchecked, "add --render")));
+    for (unchecked, names) in affected {
+        warnings.push(not_checked_warning(&names, unchecked, "add --render"));
+    }
     warnings
 }
 
-pub fn unlisted_warnings(possible: &[Environment], change: &Change<'_>) -> Vec<Diagnostic> {
-    let of = |environment: &Environment| {
-        Some(warning(&[&environment.name], find_unchecked_change(environment, change, None)?, LISTING_ADVICE))
-    };
-    possible.iter().filter_map(of).collect()
+/// Lists the files whose levels may not apply to every environment. `inputs` has an entry for each environment.
+///
+/// Without rendering, the check applies every level to every copy of a Schema.
+fn files_with_uncertain_levels(
+    environments: &[Environment],
+    inputs: &[Inputs],
+    files: &CachedTree<'_>,
+) -> Vec<PathBuf> {
+    let has_copies = inputs.iter().filter(|inputs| declares_schemas(inputs, files)).count() > 1;
+    let has_deployers = environments.iter().any(|environment| environment.deployer.is_some());
+
+    let mut level_files = Vec::new();
+    for (environment, inputs) in environments.iter().zip(inputs) {
+        let may_be_undeployed = has_deployers && environment.deployer.is_none();
+        if has_copies || may_be_undeployed {
+            level_files.extend(files_with_levels(inputs, files));
+        }
+    }
+    level_files
 }
 
-/// The warning about a possible environment that does not render, so that nothing shows whether it differs.
+fn declares_schemas(inputs: &Inputs, files: &CachedTree<'_>) -> bool {
+    inputs.with_our_resources.iter().any(|file| files.text(file).lines().any(|line| line.trim() == "kind: Schema"))
+}
+
+/// Warns of each environment that the change may affect, but that is not known to be deployed.
+pub fn unlisted_warnings(possible: &[Environment], change: &Change<'_>) -> Vec<Diagnostic> {
+    let mut warnings = Vec::new();
+    for environment in possible {
+        if let Some(unchecked) = find_unchecked_change(environment, change, None) {
+            warnings.push(not_checked_warning(&[&environment.name], unchecked, LISTING_ADVICE));
+        }
+    }
+    warnings
+}
+
+/// Warns of an environment that may be deployed but does not render, so that the effect of the change is unknown.
 pub fn failed_possible_warning(environment: &Environment, inputs: &Inputs, change: &Change<'_>) -> Option<Diagnostic> {
     let own_file = environment.values.last().unwrap_or(&inputs.main_file);
     let unchecked = find_unchecked_change(environment, change, Some(own_file))?;
-    let is_of_another = environment.chart.is_some()
+    let is_other_values_file = environment.chart.is_some()
         && unchecked.changed != *own_file
         && paths::file_name(&unchecked.changed).starts_with("values-");
+    if is_other_values_file {
+        return None;
+    }
+
     let unchecked = UncheckedChange { transformation: own_file.clone(), ..unchecked };
-    (!is_of_another).then(|| {
-        warning(
-            &[&environment.name],
-            unchecked,
-            "list it under environments in registrar.yaml, or this file under exclude",
-        )
-    })
+    let remedy = "list it under environments in registrar.yaml, or this file under exclude";
+    Some(not_checked_warning(&[&environment.name], unchecked, remedy))
 }
 
-fn warning(names: &[&str], UncheckedChange { changed, transformation }: UncheckedChange, remedy: &str) -> Diagnostic {
-    let cause = match changed == transformation {
-        true => "this file changed".to_owned(),
-        false => format!("{} changed, and this file affects what is deployed", paths::display(&changed)),
+fn not_checked_warning(names: &[&str], unchecked: UncheckedChange, remedy: &str) -> Diagnostic {
+    let UncheckedChange { changed, transformation } = unchecked;
+    let cause = if changed == transformation {
+        "this file changed".to_owned()
+    } else {
+        format!("{} changed, and this file affects what is deployed", paths::display(&changed))
     };
-    let environments = match names {
-        [name] => format!("environment {name:?} is"),
-        _ => format!("the environments {} are", listed(&Vec::from_iter(names.iter().map(|name| format!("{name:?}"))))),
+    let environments = if let [name] = names {
+        format!("environment {name:?} is")
+    } else {
+        let quoted: Vec<_> = names.iter().map(|name| format!("{name:?}")).collect();
+        format!("the environments {} are", listed(&quoted))
     };
     file_skipped(&transformation, format!("{cause}, but {environments} not checked; {remedy}"))
 }
 
-/// The warning about a deployer that sets a level, and whose chart was only rendered with other values.
+/// Warns of a deployer that sets a level, and whose chart was only rendered with other values.
 pub fn unapplied_level(environment: &Environment, error: &CommandError) -> Option<Doubt> {
     let deployer = environment.deployer.as_ref()?;
     let Settings { values, parameters, .. } = &environment.settings;
+    let sets_level = values.iter().chain(parameters).any(|text| find_levels(text).next().is_some());
+    if !sets_level {
+        return None;
+    }
     let message = format!("the level in its values is not checked; {error}");
-    let has_own_level = values.iter().chain(parameters).any(|text| find_levels(text).next().is_some());
-    has_own_level.then(|| Doubt { finding: file_skipped(&deployer.file, message), concern: Concern::Any })
+    Some(Doubt { finding: file_skipped(&deployer.file, message), concern: Concern::Any })
 }
 
-/// The warning about a deployer of the base that is still there, while the directory that it applies is gone.
+/// Warns if the change deletes a directory, but leaves the deployer that applies it.
 pub fn missing_directory(former: &Environment, change: &Change<'_>) -> Option<Diagnostic> {
     let deployer = former.deployer.as_ref()?;
-    let is_left_behind =
-        change.head.list(former.root()).is_empty() && !deployer.sources.iter().any(|file| change.changes.has(file));
-    let (kind, name, root) = (&deployer.kind, &deployer.name, paths::display(former.root()));
-    is_left_behind.then(|| {
-        file_skipped(
-            &deployer.file,
-            format!("{kind} {name:?} applies {root}, which no longer exists; correct its path, or remove it"),
-        )
-    })
+    let directory_exists = !change.head.list(former.root()).is_empty();
+    if directory_exists || deployer.sources.iter().any(|file| change.changes.has(file)) {
+        return None;
+    }
+    let Deployer { kind, name, .. } = deployer.as_ref();
+    let root = paths::display(former.root());
+    let message = format!("{kind} {name:?} applies {root}, which no longer exists; correct its path, or remove it");
+    Some(file_skipped(&deployer.file, message))
 }
 
-/// The parts of deployers that could not be applied.
+/// Warns of the deployers that the check could not follow, or could reproduce only in part.
 pub fn deployer_doubts(found: &Found, files: &CachedTree<'_>) -> Vec<Doubt> {
-    let unfollowed = found.deployed.unfollowed.iter().map(|(file, why)| {
+    let mut doubts = Vec::new();
+    for (file, why) in &found.deployed.unfollowed {
         let message = format!(
             "what this deployer applies is not checked, because {why}; list that environment in registrar.yaml"
         );
-        Doubt { finding: file_skipped(file, message), concern: Concern::Any }
-    });
-    let mut doubts: Vec<_> = unfollowed.collect();
-    for (environment, deployer) in found.selected.iter().filter_map(|one| Some((one, one.deployer.as_ref()?))) {
-        let name = &environment.name;
-        let mut add = |file: &Path, message| {
-            doubts.push(Doubt { finding: file_skipped(file, message), concern: Concern::InEnvironment(name.clone()) });
-        };
-        for failure in found.deployed.failures.iter().filter(|failure| failure.leads_to(environment)) {
-            add(
-                &failure.file,
-                format!("its patches of the deployer of environment {name:?} are not checked; {}", failure.why),
-            );
-        }
-        if deployer.has_unapplied_patches {
-            add(
-                &deployer.file,
-                format!(
-                    "the patches that Flux applies to environment {name:?} after rendering are not checked; use values or spec.patches instead"
-                ),
-            );
-        }
-        let takes_level_from_values = || {
-            let templates = inputs_of(environment, files).with_our_resources;
-            templates
-                .iter()
-                .any(|file| files.text(file).lines().any(|line| line.contains("compatibility") && line.contains("{{")))
-        };
-        if let Some(source) = deployer.missing_values.first().filter(|_| takes_level_from_values()) {
-            add(
-                &deployer.file,
-                format!(
-                    "{source} is not in this repository, and may set the level in environment {name:?}; deploy it from here, or write the level into the template"
-                ),
-            );
+        doubts.push(Doubt { finding: file_skipped(file, message), concern: Concern::Any });
+    }
+    for environment in &found.selected {
+        for finding in unapplied_patches_and_values(environment, found, files) {
+            doubts.push(Doubt { finding, concern: Concern::InEnvironment(environment.name.clone()) });
         }
     }
     doubts
+}
+
+/// Warns of the patches and values that an environment gets in the cluster, but not in the check's rendering.
+fn unapplied_patches_and_values(environment: &Environment, found: &Found, files: &CachedTree<'_>) -> Vec<Diagnostic> {
+    let Some(deployer) = &environment.deployer else { return Vec::new() };
+    let name = &environment.name;
+
+    let mut warnings = Vec::new();
+    for failure in found.deployed.failures.iter().filter(|failure| failure.leads_to(environment)) {
+        let message = format!("its patches of the deployer of environment {name:?} are not checked; {}", failure.why);
+        warnings.push(file_skipped(&failure.file, message));
+    }
+    if deployer.has_unapplied_patches {
+        let message = format!(
+            "the patches that Flux applies to environment {name:?} after rendering are not checked; use values or spec.patches instead"
+        );
+        warnings.push(file_skipped(&deployer.file, message));
+    }
+    if let Some(source) = deployer.missing_values.first()
+        && takes_level_from_values(environment, files)
+    {
+        let message = format!(
+            "{source} is not in this repository, and may set the level in environment {name:?}; deploy it from here, or write the level into the template"
+        );
+        warnings.push(file_skipped(&deployer.file, message));
+    }
+    warnings
+}
+
+fn takes_level_from_values(environment: &Environment, files: &CachedTree<'_>) -> bool {
+    let is_templated_level = |line: &str| line.contains("compatibility") && line.contains("{{");
+    let templates = inputs_of(environment, files).with_our_resources;
+    templates.iter().any(|file| files.text(file).lines().any(is_templated_level))
 }
