@@ -1,6 +1,7 @@
 //! `check` and `plan`: validates resources, and compares them with a registry or an earlier revision.
 //!
 //! The input is read as *units*, which are judged separately: each rendered environment, and the remaining files.
+//! `input` reads the units, `review` judges them, and `gaps` reports the changes that got no verdict.
 
 mod borrowed;
 mod doubt;
@@ -28,43 +29,60 @@ use crate::repository::error::CommandError;
 use crate::repository::paths;
 use crate::repository::tree::disk::Disk;
 
+/// Runs `check` or `plan`, and returns its report.
 pub fn run(options: &Options, is_plan: bool, connect: &dyn Connect) -> Result<Report, CommandError> {
     let disk = Disk::excluding_path(options.against.as_deref().map(paths::absolute));
     let input = input::read_input(options, &disk, options.asks_a_registry(is_plan))?;
     let review = Review { options, is_plan, connect, disk: &disk, input: &input };
-    let mut report =
-        Report { fail_on: options.fail_on.clone(), is_verbose: options.verbose, ..review.report_on_all()? };
+    let mut report = review.report_on_all()?;
+    report.fail_on = options.fail_on.clone();
+    report.is_verbose = options.verbose;
+
     let unchecked = unchecked_parts(&review, &report)?;
     file_outcomes::attach_findings(&mut report.files, unchecked);
+
     report.notes.extend(input.notes.iter().cloned());
-    if let Some(gaps) = input.gaps.as_ref().filter(|gaps| !gaps.unread_policies.is_empty()) {
+    if let Some(gaps) = &input.gaps
+        && !gaps.unread_policies.is_empty()
+    {
         let files = listed(&gaps.unread_policies);
-        report
-            .notes
-            .push(format!("the policies in {files} were not applied; if they cover these subjects, add those paths"));
+        let note = format!("the policies in {files} were not applied; if they cover these subjects, add those paths");
+        report.notes.push(note);
     }
+
     if options.against.is_some() || options.against_git.is_some() {
         let mut coverage = report.coverage_of_entries();
-        coverage.compared += input.gaps.as_ref().map_or(0, |gaps| gaps.rejected_texts);
-        coverage.not_checked += input.gaps.as_ref().map_or(0, |gaps| gaps.unchecked_texts);
+        if let Some(gaps) = &input.gaps {
+            coverage.compared += gaps.rejected_texts;
+            coverage.not_checked += gaps.unchecked_texts;
+        }
         report.coverage = Some(coverage);
     }
+
     // The process is about to end, and freeing a large repository piece by piece takes a tenth of the command's time.
     std::mem::forget(input);
     Ok(report)
 }
 
-/// The findings about everything that the verdicts in `report` do not cover, the most exact ones last.
+/// Collects the findings about everything that the verdicts in `report` do not cover.
+///
+/// The most specific ones come last, because a later finding replaces an earlier `FileSkipped` for the same place.
 pub fn unchecked_parts(review: &Review<'_>, report: &Report) -> Result<Vec<Diagnostic>, CommandError> {
     let input = review.input;
-    let mut all = doubt::relevant_findings(&input.doubts, report);
-    all.extend(input.gaps.iter().flat_map(|gaps| doubt::relevant_findings(&gaps.doubts, report)));
-    all.extend(input.warnings.iter().cloned());
-    all.extend(warnings::flux_patch_warnings(&input.flux_kustomizations, &input.applied_deployers, report));
-    for (unit, file) in &input.possible_units {
-        let own = review.report_on(unit, &mut HashSet::new())?;
-        all.extend(possible::unreported_problem(unit.environment.as_deref().unwrap_or_default(), file, &own, report));
+    let mut findings = doubt::relevant_findings(&input.doubts, report);
+    if let Some(gaps) = &input.gaps {
+        findings.extend(doubt::relevant_findings(&gaps.doubts, report));
     }
-    all.extend(input.gaps.iter().flat_map(|gaps| gaps.findings.iter().cloned()));
-    Ok(all)
+    findings.extend(input.warnings.iter().cloned());
+    findings.extend(warnings::flux_patch_warnings(&input.flux_kustomizations, &input.applied_deployers, report));
+
+    for (unit, file) in &input.possible_units {
+        let name = unit.environment.as_deref().unwrap_or_default();
+        let unit_report = review.report_on(unit, &mut HashSet::new())?;
+        findings.extend(possible::unreported_problem(name, file, &unit_report, report));
+    }
+    if let Some(gaps) = &input.gaps {
+        findings.extend(gaps.findings.iter().cloned());
+    }
+    Ok(findings)
 }

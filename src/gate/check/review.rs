@@ -1,4 +1,7 @@
-//! Judges one unit of the input.
+//! Judges the units of the input, and builds their report.
+//!
+//! A *unit* is one environment, or the files outside all environments. A Schema's *past* is what the base knows about
+//! it: its earlier versions, and the Schemas that it *continues*, possibly under another name or in another file.
 
 use std::collections::{HashMap, HashSet};
 use std::path::Path;
@@ -42,84 +45,124 @@ pub struct Review<'a> {
 }
 
 impl Review<'_> {
-    /// The report on all units that are judged.
+    /// Judges every unit, and combines the reports.
     pub fn report_on_all(&self) -> Result<Report, CommandError> {
         let mut continued = HashSet::new();
         let mut reports = Vec::new();
         for unit in &self.input.units {
             reports.push(self.report_on(unit, &mut continued)?);
         }
-        let removed = self.input.removed_environments.iter();
-        reports.extend(removed.map(|(name, revision)| self.report_on_removed_environment(name, revision, &continued)));
+        for (name, revision) in &self.input.removed_environments {
+            reports.push(self.report_on_removed_environment(name, revision, &continued));
+        }
         Ok(combine::combine_reports(reports))
     }
 
-    /// The Schemas of an environment that no longer exists, unless they have moved.
+    /// Reports the Schemas of a deleted environment as removed, unless they have moved.
     fn report_on_removed_environment(&self, name: &str, former: &Revision, continued: &HashSet<ResourceId>) -> Report {
-        let (mut removed, _) = warnings::removed_resources(former, &Revision::new(Inventory::default(), None), &[]);
-        let plain_files =
-            self.input.units.iter().filter(|unit| unit.environment.is_none()).flat_map(|unit| &unit.head.schemas);
-        let is_plain_now = |old: &Resource| {
-            !self.needs_to_be_listed(&old.source.path)
-                && plain_files.clone().any(|placed| placed.path() == old.source.path)
-        };
-        removed.retain(|(old, _)| old.kind == "Schema" && !continued.contains(&old.id) && !is_plain_now(old));
-        let removed = removed.into_iter().map(|(old, entry)| without_acknowledged(former, &old, entry)).collect();
-        let mut report = Report { removed, ..Report::default() };
+        let empty_revision = Revision::new(Inventory::default(), None);
+        let (mut removed, _) = warnings::removed_resources(former, &empty_revision, &[]);
+        removed.retain(|(old, _)| {
+            old.kind == "Schema" && !continued.contains(&old.id) && !self.is_standalone_schema_file(&old.source.path)
+        });
+
+        let mut report = Report { removed: report_entries(former, removed), ..Report::default() };
         combine::label_with_environment(&mut report, name);
         report
     }
 
-    /// Adds the Schemas of the base that the unit continues to `continued`.
+    /// Whether a file has a Schema that is in no environment, and that can reach a cluster without one.
+    fn is_standalone_schema_file(&self, file: &Path) -> bool {
+        if self.needs_to_be_listed(file) {
+            return false;
+        }
+        let outside_environments = self.input.units.iter().filter(|unit| unit.environment.is_none());
+        outside_environments.flat_map(|unit| &unit.head.schemas).any(|placed| placed.path() == file)
+    }
+
+    /// Judges one unit. Also adds the predecessors of its Schemas to `continued`.
     pub fn report_on(&self, unit: &ReviewUnit, continued: &mut HashSet<ResourceId>) -> Result<Report, CommandError> {
-        let (head, base) = (&unit.head, unit.base.as_ref());
+        let head = &unit.head;
+        let base = unit.base.as_ref();
         let mut notes = unit.notes.clone();
         let (pasts, scopes) = self.pasts_and_policies(unit, &mut notes)?;
         continued.extend(pasts.iter().flat_map(|past| &past.predecessors).map(|old| old.resource.id));
-        let mut judge =
-            Judge::new(head, base.map(|base| (&base.tip, &pasts[..])), self.assumptions()).with_policies(&scopes);
-        let (mut checked, of_verdicts) = match self.is_live() {
-            true => block_on(async { judge.check_against_registry(&self.connect.open().await?, self.is_plan).await })?,
-            false => judge.check_offline(),
+
+        let base_with_pasts = base.map(|base| (&base.tip, pasts.as_slice()));
+        let mut judge = Judge::new(head, base_with_pasts, self.assumptions()).with_policies(&scopes);
+        let (mut checked, verdict_notes) = if self.is_live() {
+            block_on(async { judge.check_against_registry(&self.connect.open().await?, self.is_plan).await })?
+        } else {
+            judge.check_offline()
         };
+        notes.extend(verdict_notes);
+
+        // Files that are not deployed, or that were invalid before, should not fail this change.
         let before = base.and_then(Base::inventory_before_change);
         let skipped = undeclared::drop_invalid_undeclared_files(head, before, &judge, &mut checked, self.is_plan);
-        if let Some(base) = base.filter(|_| before.is_some()) {
+        if before.is_some()
+            && let Some(base) = base
+        {
             already_invalid::excuse_unchanged_failures(&mut checked, head, &base.tip, self.assumptions());
         }
-        warnings::warn_of_forced_deletions(&self.input.flux_kustomizations, &mut checked);
-        let (mut removed, renamed) =
-            base.map(|base| warnings::removed_resources(&base.tip, head, &pasts)).unwrap_or_default();
-        removed
-            .retain(|(resource, entry)| unit.environment.is_some() || !self.input.is_in_environment(resource, entry));
-        match unit.environment {
-            Some(_) if unit.is_guessed_from_copies => deployment::warn_of_conflicting_copies(&mut checked),
-            Some(_) => deployment::warn_of_moved_subjects(&mut checked, &removed),
-            None => self.warn_of_undeployed_schemas(&mut checked),
-        }
-        notes.extend(of_verdicts.into_iter().chain(renamed));
+
+        let removed = self.removed_resources(unit, &pasts, &mut notes);
+        self.add_deployment_warnings(unit, &mut checked, &removed);
         if !self.is_live() {
-            notes.extend(note_on_assumptions(unit, &checked).map(str::to_owned));
-            notes
-                .extend((base.is_none() && scopes.iter().any(Scope::may_block)).then(|| POLICIES_ONLY_WARN.to_owned()));
-            notes.extend(head.inventory.projects.all().iter().filter_map(|project| self.level_note(project)));
+            notes.extend(self.offline_notes(unit, &checked, &scopes));
         }
 
         let mut files = file_outcomes::file_entries(head, before, &checked, &removed, &skipped);
         file_outcomes::attach_findings(&mut files, self.unread_level_warnings(head, &pasts, &checked));
         if unit.environment.is_none() {
-            file_outcomes::attach_findings(
-                &mut files,
-                file_outcomes::project_warnings(head, &self.input.rendered_subjects()),
-            );
+            let project_warnings = file_outcomes::project_warnings(head, &self.input.rendered_subjects());
+            file_outcomes::attach_findings(&mut files, project_warnings);
         }
-        let entries = |all: CheckedResources| {
-            all.into_iter().map(|(resource, entry)| without_acknowledged(head, &resource, entry)).collect()
+
+        let mut report = Report {
+            entries: report_entries(head, checked),
+            removed: report_entries(head, removed),
+            files,
+            notes,
+            ..Report::default()
         };
-        let mut report =
-            Report { entries: entries(checked), removed: entries(removed), files, notes, ..Report::default() };
-        unit.environment.iter().for_each(|name| combine::label_with_environment(&mut report, name));
+        if let Some(name) = &unit.environment {
+            combine::label_with_environment(&mut report, name);
+        }
         Ok(report)
+    }
+
+    /// Lists the resources that the change removes from a unit, and adds the notes on renamed Schemas.
+    fn removed_resources(&self, unit: &ReviewUnit, pasts: &[SchemaPast], notes: &mut Vec<String>) -> CheckedResources {
+        let Some(base) = &unit.base else { return CheckedResources::new() };
+        let (mut removed, rename_notes) = warnings::removed_resources(&base.tip, &unit.head, pasts);
+        notes.extend(rename_notes);
+        if unit.environment.is_none() {
+            removed.retain(|(resource, entry)| !self.input.is_in_environment(resource, entry));
+        }
+        removed
+    }
+
+    fn add_deployment_warnings(&self, unit: &ReviewUnit, checked: &mut CheckedResources, removed: &CheckedResources) {
+        warnings::warn_of_forced_deletions(&self.input.flux_kustomizations, checked);
+        match unit.environment {
+            Some(_) if unit.is_guessed_from_copies => deployment::warn_of_conflicting_copies(checked),
+            Some(_) => deployment::warn_of_moved_subjects(checked, removed),
+            None => self.warn_of_undeployed_schemas(checked),
+        }
+    }
+
+    /// Lists what a check without a registry had to assume or leave out.
+    fn offline_notes(&self, unit: &ReviewUnit, checked: &CheckedResources, scopes: &[Scope]) -> Vec<String> {
+        let mut notes = Vec::new();
+        if let Some(note) = note_on_assumptions(unit, checked) {
+            notes.push(note.to_owned());
+        }
+        if unit.base.is_none() && scopes.iter().any(Scope::may_block) {
+            notes.push(POLICIES_ONLY_WARN.to_owned());
+        }
+        notes.extend(unit.head.inventory.projects.all().iter().filter_map(|project| self.level_note(project)));
+        notes
     }
 
     /// Whether a manifest needs a kustomization or a deployer that names it, to reach a cluster.
@@ -131,9 +174,10 @@ impl Review<'_> {
 
     fn warn_of_undeployed_schemas(&self, checked: &mut CheckedResources) {
         let Some(gaps) = &self.input.gaps else { return };
-        for (resource, entry) in
-            checked.iter_mut().filter(|(resource, entry)| resource.kind == "Schema" && entry.action == Action::Create)
-        {
+        for (resource, entry) in checked {
+            if resource.kind != "Schema" || entry.action != Action::Create {
+                continue;
+            }
             let Source { role, overlay, path, .. } = &resource.source;
             let is_unlisted = *role == Role::Manifest && overlay.is_none() && !gaps.deployed_files.contains(path);
             if is_unlisted && self.needs_to_be_listed(path) {
@@ -142,27 +186,32 @@ impl Review<'_> {
         }
     }
 
-    /// A registry knows the real level, so there are none with `--registry`.
+    /// Warns of levels in files that no environment reads, if they could reject an update that passed.
     fn unread_level_warnings(
         &self,
         head: &Revision,
         pasts: &[SchemaPast],
         checked: &CheckedResources,
     ) -> Vec<Diagnostic> {
-        let Some(gaps) = self.input.gaps.as_ref().filter(|gaps| !gaps.unread_levels.is_empty() && !self.is_live())
-        else {
+        let Some(gaps) = &self.input.gaps else { return Vec::new() };
+        // A registry knows the real level.
+        if self.is_live() || gaps.unread_levels.is_empty() {
             return Vec::new();
-        };
-        let updated = checked
+        }
+
+        let updated: HashSet<_> = checked
             .iter()
-            .filter(|(resource, entry)| entry.action == Action::Update && resource.source.role == Role::Manifest);
-        let updated: HashSet<_> = updated.map(|(resource, _)| resource.id).collect();
-        let schemas = head.schemas.iter().zip(pasts).filter(|(placed, _)| updated.contains(&placed.resource.id));
-        schemas
-            .flat_map(|(placed, past)| {
-                deployment::stricter_unread_levels(placed, past, self.assumptions(), &gaps.unread_levels)
-            })
-            .collect()
+            .filter(|(resource, entry)| entry.action == Action::Update && resource.source.role == Role::Manifest)
+            .map(|(resource, _)| resource.id)
+            .collect();
+        let assumptions = self.assumptions();
+        let mut findings = Vec::new();
+        for (placed, past) in head.schemas.iter().zip(pasts) {
+            if updated.contains(&placed.resource.id) {
+                findings.extend(deployment::stricter_unread_levels(placed, past, assumptions, &gaps.unread_levels));
+            }
+        }
+        findings
     }
 
     fn assumptions(&self) -> Assumptions {
@@ -173,41 +222,62 @@ impl Review<'_> {
         self.options.asks_a_registry(self.is_plan)
     }
 
-    /// What the base knows about each Schema, which is nothing without a base, and the policies of each.
+    /// Reads the past and the policies of each Schema, in the order of `unit.head.schemas`. Without a base there are no
+    /// pasts.
     fn pasts_and_policies(
         &self,
         unit: &ReviewUnit,
         notes: &mut Vec<String>,
     ) -> Result<(Vec<SchemaPast>, Vec<Scope>), CommandError> {
-        let (head, base) = (&unit.head, unit.base.as_ref());
-        let read =
-            |base: &Base| base.schema_pasts(head, self.disk, &self.input.departures, self.options.allow_empty_base);
-        let mut pasts = base.map(read).transpose()?.unwrap_or_default();
-        let former = base.map(|base| DeclaredPolicies::new(&base.tip, base.tree()));
-        let declared = Policies::new(DeclaredPolicies::new(head, Some(self.disk)), former);
-        let scopes = head.schemas.iter().enumerate().map(|(at, placed)| declared.scope_of(placed, pasts.get(at)));
-        let mut scopes: Vec<_> = scopes.collect::<Result<_, _>>()?;
-        let Some(base) = base else { return Ok((pasts, scopes)) };
+        let head = &unit.head;
+        let Some(base) = &unit.base else {
+            return Ok((Vec::new(), self.policy_scopes(unit, &[])?));
+        };
+        let mut pasts = base.schema_pasts(head, self.disk, &self.input.departures, self.options.allow_empty_base)?;
+        let mut scopes = self.policy_scopes(unit, &pasts)?;
         notes.extend(base.note.clone());
+
         if !self.is_live() {
-            notes.extend(add_rejections(head, &unit.deployed.as_ref().unwrap_or(base).tip, &mut scopes));
-            let by_id: HashMap<_, _> = head.schemas.iter().map(|placed| placed.resource.id).zip(&scopes).collect();
-            let is_transitive = |placed: &PlacedSchema, past: &SchemaPast| {
-                let for_policies =
-                    || by_id.get(&placed.resource.id).is_some_and(|it| policies::needs_history(placed, it));
-                SchemaReview::new(placed, past, self.assumptions()).is_some_and(|case| case.needs_history(for_policies))
-            };
-            notes.extend(base.add_history(head, &mut pasts, is_transitive)?);
+            let deployed = unit.deployed.as_ref().unwrap_or(base);
+            notes.extend(add_rejections(head, &deployed.tip, &mut scopes));
+
+            let scope_by_id: HashMap<_, _> =
+                head.schemas.iter().map(|placed| placed.resource.id).zip(&scopes).collect();
+            let history_notes = base.add_history(head, &mut pasts, |placed, past| {
+                self.needs_history(placed, past, scope_by_id.get(&placed.resource.id).copied())
+            })?;
+            notes.extend(history_notes);
         }
         if let Some(deployed) = &unit.deployed {
-            deployed.fill_missing_pasts(&unit.head, self.disk, &mut pasts)?;
+            deployed.fill_missing_pasts(head, self.disk, &mut pasts)?;
         }
         Ok((pasts, scopes))
     }
 
+    /// Finds the policies that apply to each Schema of a unit.
+    fn policy_scopes(&self, unit: &ReviewUnit, pasts: &[SchemaPast]) -> Result<Vec<Scope>, CommandError> {
+        let in_base = unit.base.as_ref().map(|base| DeclaredPolicies::new(&base.tip, base.tree()));
+        let declared = Policies::new(DeclaredPolicies::new(&unit.head, Some(self.disk)), in_base);
+        let mut scopes = Vec::new();
+        for (index, placed) in unit.head.schemas.iter().enumerate() {
+            scopes.push(declared.scope_of(placed, pasts.get(index))?);
+        }
+        Ok(scopes)
+    }
+
+    /// Whether a level or a policy compares a Schema with versions that are older than the base.
+    fn needs_history(&self, placed: &PlacedSchema, past: &SchemaPast, scope: Option<&Scope>) -> bool {
+        let Some(review) = SchemaReview::new(placed, past, self.assumptions()) else { return false };
+        review.needs_history(|| scope.is_some_and(|scope| policies::needs_history(placed, scope)))
+    }
+
     /// Says which level applies where `--level` and registrar.yaml differ.
     fn level_note(&self, project: &Rc<Project>) -> Option<String> {
-        let (flag, level) = self.options.level.zip(project.compatibility).filter(|(flag, level)| flag != level)?;
+        let flag = self.options.level?;
+        let level = project.compatibility?;
+        if flag == level {
+            return None;
+        }
         Some(format!(
             "{} sets {level} for its plain files; --level {flag} applies only to resources that declare no level",
             paths::display(&project.file)
@@ -215,7 +285,7 @@ impl Review<'_> {
     }
 }
 
-/// Adds what the operator has rejected to the scope of each Schema. Returns a note for each such Schema.
+/// Copies the policy rejections of each deployed Schema into its scope. Returns a note for each rejected Schema.
 fn add_rejections(head: &Revision, deployed: &Revision, scopes: &mut [Scope]) -> Vec<String> {
     let rejected = deployed.schemas.iter().map(|old| (&old.resource.key, policies::rejections(&old.resource)));
     let rejected: HashMap<_, _> = rejected.filter(|(_, messages)| !messages.is_empty()).collect();
@@ -232,19 +302,31 @@ fn add_rejections(head: &Revision, deployed: &Revision, scopes: &mut [Scope]) ->
 }
 
 fn note_on_assumptions(unit: &ReviewUnit, checked: &CheckedResources) -> Option<&'static str> {
-    let are_all_new = !checked.is_empty() && checked.iter().all(|(_, entry)| entry.action == Action::Create);
-    match &unit.base {
-        None => Some("compatibility was not checked; add --registry, --against or --against-git"),
-        Some(base) if base.inventory_before_change().is_none() => None,
-        Some(_) if checked.iter().any(|(_, entry)| entry.is_incompatible) => Some(
-            "the base's versions are assumed to be registered; if the operator rejected one, check with --registry",
-        ),
-        Some(base) if base.tip.schemas.is_empty() && are_all_new => Some(match unit.environment {
-            Some(_) => "an environment has no Schemas in the base, so each of its Schemas counts as new",
-            None => "the base has no resources at these paths, so every Schema counts as new",
-        }),
-        Some(_) => None,
+    let Some(base) = &unit.base else {
+        return Some("compatibility was not checked; add --registry, --against or --against-git");
+    };
+    let base_is_cluster = base.inventory_before_change().is_none();
+    if base_is_cluster {
+        return None;
     }
+    if checked.iter().any(|(_, entry)| entry.is_incompatible) {
+        return Some(
+            "the base's versions are assumed to be registered; if the operator rejected one, check with --registry",
+        );
+    }
+
+    let are_all_new = !checked.is_empty() && checked.iter().all(|(_, entry)| entry.action == Action::Create);
+    if !are_all_new || !base.tip.schemas.is_empty() {
+        return None;
+    }
+    match unit.environment {
+        Some(_) => Some("an environment has no Schemas in the base, so each of its Schemas counts as new"),
+        None => Some("the base has no resources at these paths, so every Schema counts as new"),
+    }
+}
+
+fn report_entries(revision: &Revision, checked: CheckedResources) -> Vec<Entry> {
+    checked.into_iter().map(|(resource, entry)| without_acknowledged(revision, &resource, entry)).collect()
 }
 
 /// Applies `acknowledge` from registrar.yaml to the warnings that only the command line reports.

@@ -18,10 +18,14 @@ use crate::repository::resources::consumers::NoReader;
 use crate::repository::resources::resource::Resource;
 use crate::schema::Version;
 
-/// The subject's latest version after the change, and its name in messages.
-pub type LatestVersion = (Snapshot, String);
+/// The subject's latest version after the change.
+pub struct LatestVersion {
+    pub snapshot: Snapshot,
+    /// Its name in messages.
+    pub name: String,
+}
 
-/// Checks a consumer without a registry. Returns whether it was compared with all its versions.
+/// Checks a consumer without a registry. Returns false if a registry is needed to complete the check.
 pub fn review_consumer(
     catalog: &Catalog,
     earlier: Option<&Catalog>,
@@ -29,34 +33,37 @@ pub fn review_consumer(
     latest: Option<LatestVersion>,
     entry: &mut Entry,
 ) -> bool {
-    add_advice(catalog, resource, resource.consumer().map(|own| advice::of_spec(&own.spec)).unwrap_or_default(), entry);
-    let latest = latest.filter(|(snapshot, _)| catalog.external_reference(snapshot).is_none());
-    let checked = match catalog.reader_schema(resource, earlier, None) {
-        Err(NoReader::Elsewhere(_)) => return false,
-        Err(NoReader::Invalid(fault)) => Err(fault),
-        Ok(reader) => match latest {
-            Some((snapshot, name)) => {
-                let source = Ok(Source::stored(&snapshot.stored, snapshot.references));
-                readability::check(&reader, &[Writer { version: Version::FIRST, name, source }], &[]).map(Some)
-            }
-            None => parse_reader(&reader, None).map(|_| None),
+    if let Some(consumer) = resource.consumer() {
+        add_advice(catalog, resource, advice::of_spec(&consumer.spec), entry);
+    }
+
+    // A version cannot be parsed if only the registry has one of its references.
+    let latest = latest.filter(|latest| catalog.external_reference(&latest.snapshot).is_none());
+    let result = match (catalog.reader_schema(resource, earlier, None), latest) {
+        (Err(NoReader::Elsewhere(_)), _) => return false,
+        (Err(NoReader::Invalid(fault)), _) => Err(fault),
+        (Ok(reader), Some(LatestVersion { snapshot, name })) => {
+            let source = Ok(Source::stored(&snapshot.stored, snapshot.references));
+            readability::check(&reader, &[Writer { version: Version::FIRST, name, source }], &[])
+        }
+        (Ok(reader), None) => match parse_reader(&reader, None) {
+            // The reader is valid, but there is nothing to compare it with.
+            Ok(_) => return false,
+            Err(fault) => Err(fault),
         },
     };
-    match checked {
-        Ok(None) => return false,
-        Ok(Some(found)) => {
-            found.problems.iter().for_each(|problem| {
-                report_not_ready(
-                    catalog,
-                    resource,
-                    (Reason::Unreadable, &format!("{}; {}", problem.message, problem.fix)),
-                    entry,
-                )
-            });
+
+    match result {
+        Ok(found) => {
+            for problem in &found.problems {
+                let message = format!("{}; {}", problem.message, problem.fix);
+                report_not_ready(catalog, resource, (Reason::Unreadable, &message), entry);
+            }
             add_advice(catalog, resource, found.advice, entry);
         }
         Err(fault) => report_not_ready(catalog, resource, (Fault::reason(&fault), &fault.to_string()), entry),
     }
+    // Only the latest version was compared.
     resource.consumer().is_some_and(|consumer| consumer.spec.oldest_version.is_none())
 }
 
@@ -77,22 +84,39 @@ pub fn report_not_ready(
 }
 
 pub fn add_advice(catalog: &Catalog, resource: &Resource, all: Vec<AdviceStatus>, entry: &mut Entry) {
-    all.into_iter()
-        .for_each(|advice| entry.warn(&advice.code, advice.message, location_in_text(catalog, resource, None)));
+    for advice in all {
+        entry.warn(&advice.code, advice.message, location_in_text(catalog, resource, None));
+    }
 }
 
 /// Warns if `enforcement: Block` would act as Warn.
 pub fn check_enforcement(catalog: &Catalog, resource: &Resource, producer: &Resource, entry: &mut Entry) {
-    let effective = entry
-        .subject
-        .as_ref()
-        .and_then(|subject| catalog.with_effective_enforcement(resource, Some(producer), subject));
-    let declared = resource.consumer().map(|consumer| consumer.spec.enforcement);
-    if declared == Some(Enforcement::Block)
-        && effective.is_some_and(|consumer| consumer.enforcement != Enforcement::Block)
-    {
+    let Some(subject) = &entry.subject else { return };
+    let Some(declared) = resource.consumer() else { return };
+    let Some(effective) = catalog.with_effective_enforcement(resource, Some(producer), subject) else { return };
+    if declared.spec.enforcement == Enforcement::Block && effective.enforcement != Enforcement::Block {
         let AdviceStatus { code, message, .. } = block_not_allowed();
         entry.warn(&code, message, resource.document.locate_field("/spec/enforcement"));
+    }
+}
+
+/// Whether a consumer reads the same versions with the same schema as in the `earlier` catalog.
+pub fn is_unchanged(catalog: &Catalog, earlier: Option<&Catalog>, consumer: &Resource) -> bool {
+    let Some(earlier) = earlier else { return false };
+    let Some(old) = earlier.resources_named(&consumer.kind, consumer.key.clone()).next() else { return false };
+    reads_same_versions(old, consumer) && catalog.has_same_reader(consumer, (earlier, old))
+}
+
+fn reads_same_versions(old: &Resource, new: &Resource) -> bool {
+    match (old.consumer(), new.consumer()) {
+        (Some(old), Some(new)) => {
+            old.spec.registry_ref == new.spec.registry_ref
+                && old.spec.subject == new.spec.subject
+                && old.spec.version == new.spec.version
+                && old.spec.oldest_version == new.spec.oldest_version
+        }
+        (None, None) => true,
+        _ => false,
     }
 }
 
@@ -113,7 +137,8 @@ pub fn downgrade_expected_errors(all: &mut CheckedResources, is_unchanged: impl 
             entry.action = Action::Valid;
             for finding in entry.findings.iter_mut().filter(|finding| finding.severity == Severity::Error) {
                 finding.message = format!("{}: {}", finding.code, finding.message);
-                (finding.severity, finding.code) = (Severity::Warning, codes::CONSUMER_NOT_READY.to_owned());
+                finding.severity = Severity::Warning;
+                finding.code = codes::CONSUMER_NOT_READY.to_owned();
             }
         }
     }

@@ -1,10 +1,14 @@
-//! Gives each resource its entry: validates it, and compares it with the registry or the base.
+//! Gives each resource its entry in the report: validates it, and compares it with the registry or the base.
+//!
+//! Resources are checked by *deployment set*. A set has its own resources, and a *catalog* in which their references
+//! and settings are looked up. An *incidental* file is a plain schema file beside manifests that no project includes.
 
 use std::collections::{HashMap, HashSet};
 use std::rc::Rc;
 use std::sync::mpsc;
 use std::thread;
 
+use super::consumer_entries::LatestVersion;
 use super::details::EntryDetails;
 use super::offline::{self, Assumptions};
 use super::policies::OfflineReview;
@@ -23,7 +27,7 @@ use crate::repository::codes;
 use crate::repository::error::CommandError;
 use crate::repository::formats::validate::Validator;
 use crate::repository::past::merge::Counterparts;
-use crate::repository::past::revision::Revision;
+use crate::repository::past::revision::{PlacedSchema, Revision};
 use crate::repository::past::schema_past::SchemaPast;
 use crate::repository::resources::catalog::Catalog;
 use crate::repository::resources::deployed;
@@ -49,31 +53,45 @@ impl<'a> Judge<'a> {
         base: Option<(&'a Revision, &'a [SchemaPast])>,
         assumptions: Assumptions,
     ) -> Judge<'a> {
-        let positions = head.schemas.iter().enumerate().map(|(at, placed)| (placed.resource.id, at)).collect();
-        let (validator, searches) = (Validator::new(), SearchBudget::default());
+        let positions = head.schemas.iter().enumerate().map(|(index, placed)| (placed.resource.id, index)).collect();
+        let validator = Validator::new();
+        let searches = SearchBudget::default();
         Judge { head, base, assumptions, positions, scopes: &[], validator, searches }
     }
 
-    /// `scopes` has an entry for each Schema.
+    /// Enables the policy checks. `scopes` has an entry for each Schema in `head`.
     pub fn with_policies(self, scopes: &'a [Scope]) -> Judge<'a> {
         Judge { scopes, ..self }
     }
 
+    /// Returns what the base knows about a Schema. None without a base, and for other kinds.
     pub fn past_of(&self, resource: &Rc<Resource>) -> Option<&'a SchemaPast> {
-        self.base?.1.get(*self.positions.get(&resource.id)?)
+        let (_, pasts) = self.base?;
+        pasts.get(*self.positions.get(&resource.id)?)
+    }
+
+    fn placed_schema(&self, resource: &Resource) -> Option<&'a PlacedSchema> {
+        self.head.schemas.get(*self.positions.get(&resource.id)?)
+    }
+
+    fn policy_scope(&self, resource: &Resource) -> Option<&'a Scope> {
+        self.scopes.get(*self.positions.get(&resource.id)?)
     }
 
     /// Checks all resources without a registry. Also returns the notes for the report.
     pub fn check_offline(&mut self) -> (CheckedResources, Vec<String>) {
         let mut all: CheckedResources = self.head.sets.iter().flat_map(|set| self.check_set_offline(set)).collect();
         let unchecked = self.review_consumers(&mut all);
-        let whom = if unchecked == 1 { "1 consumer".to_owned() } else { format!("{unchecked} consumers") };
-        let note = (unchecked > 0)
-            .then(|| format!("the versions that {whom} must read are not all known; add --registry to check them"));
-        (self.add_warnings_and_drop_unreported(all), Vec::from_iter(note))
+
+        let mut notes = Vec::new();
+        if unchecked > 0 {
+            let whom = if unchecked == 1 { "1 consumer".to_owned() } else { format!("{unchecked} consumers") };
+            notes.push(format!("the versions that {whom} must read are not all known; add --registry to check them"));
+        }
+        (self.add_warnings_and_drop_unreported(all), notes)
     }
 
-    /// Checks only these resources, and each for itself.
+    /// Checks only the `wanted` resources, without the later passes over consumers and warnings.
     pub fn validate_only(&mut self, wanted: &HashSet<ResourceId>) -> CheckedResources {
         let mut all = CheckedResources::new();
         for DeploymentSet { catalog, own } in &self.head.sets {
@@ -88,68 +106,83 @@ impl<'a> Judge<'a> {
         let Some(main) = self.head.sets.first() else { return 0 };
         let rejected: HashSet<_> =
             all.iter().filter(|(_, entry)| entry.action == Action::Rejected).map(|(resource, _)| resource.id).collect();
-        let latest = |(catalog, schema): (&Catalog, &Rc<Resource>)| match rejected.contains(&schema.id) {
-            true => self
-                .past_of(schema)?
-                .versions()
-                .last()
-                .map(|latest| (latest.snapshot.clone(), format!("the version in {}", latest.label))),
-            false => {
-                let snapshot = catalog
-                    .snapshot(schema, schema.schema()?)
-                    .ok()
-                    .filter(|_| deployed::why_text_may_be_outdated(schema).is_none())?;
-                Some((snapshot, schema.document.file_name().to_owned()))
-            }
-        };
+
         let mut unchecked = 0;
-        for (resource, entry) in all.iter_mut().filter(|(resource, entry)| {
-            resource.consumer().is_some() && resource.is_reported() && entry.action == Action::Valid
-        }) {
-            let latest = self.producer_schema(resource, entry).and_then(latest);
-            unchecked += usize::from(!consumer_entries::review_consumer(
-                &main.catalog,
-                self.earlier_catalog(),
-                resource,
-                latest,
-                entry,
-            ));
+        for (resource, entry) in all {
+            if resource.consumer().is_none() || !resource.is_reported() || entry.action != Action::Valid {
+                continue;
+            }
+            let latest = self.latest_version_for(resource, entry, &rejected);
+            let is_checked =
+                consumer_entries::review_consumer(&main.catalog, self.earlier_catalog(), resource, latest, entry);
+            if !is_checked {
+                unchecked += 1;
+            }
         }
         unchecked
     }
 
-    /// The Schema of a consumer's subject, with its catalog. A resource takes precedence over a plain file beside it.
+    /// Returns the latest version that a consumer's subject will have after the change, if the files show it.
+    fn latest_version_for(
+        &self,
+        consumer: &Resource,
+        entry: &Entry,
+        rejected: &HashSet<ResourceId>,
+    ) -> Option<LatestVersion> {
+        let (catalog, schema) = self.producer_schema(consumer, entry)?;
+        if rejected.contains(&schema.id) {
+            let latest = self.past_of(schema)?.versions().last()?;
+            return Some(LatestVersion {
+                snapshot: latest.snapshot.clone(),
+                name: format!("the version in {}", latest.label),
+            });
+        }
+        // If the text cannot be resolved, the consumer counts as unchecked.
+        let snapshot = catalog.snapshot(schema, schema.schema()?).ok()?;
+        if deployed::why_text_may_be_outdated(schema).is_some() {
+            return None;
+        }
+        Some(LatestVersion { snapshot, name: schema.document.file_name().to_owned() })
+    }
+
+    /// Finds the Schema of a consumer's subject, with its catalog. A resource takes precedence over an incidental file.
     fn producer_schema(&self, consumer: &Resource, entry: &Entry) -> Option<(&'a Catalog, &'a Rc<Resource>)> {
-        let (subject, main) = (entry.subject.as_ref()?, &*self.head.sets.first()?.catalog);
-        let own =
-            self.head.schemas_of_subject(subject).filter(|placed| placed.resource.source.role != Role::Incidental);
-        let mut all = own
-            .map(|placed| (&*placed.catalog, &placed.resource))
-            .chain(main.of_subject("Schema", subject).map(|schema| (main, schema)));
-        all.find(|(catalog, schema)| catalog.is_consumer_of(consumer, schema, subject))
+        let subject = entry.subject.as_ref()?;
+        let main = &*self.head.sets.first()?.catalog;
+        let reported = self
+            .head
+            .schemas_of_subject(subject)
+            .filter(|placed| placed.resource.source.role != Role::Incidental)
+            .map(|placed| (&*placed.catalog, &placed.resource));
+        let in_main_catalog = main.of_subject("Schema", subject).map(|schema| (main, schema));
+        reported.chain(in_main_catalog).find(|(catalog, schema)| catalog.is_consumer_of(consumer, schema, subject))
     }
 
     fn earlier_catalog(&self) -> Option<&'a Catalog> {
-        Some(&self.base?.0.sets.first()?.catalog)
+        let (base, _) = self.base?;
+        Some(&base.sets.first()?.catalog)
     }
 
-    /// The policies are judged on a second thread, because they compare each change once more.
+    /// Checks a set without a registry. Policies run on a second thread, because they compare each change once more.
     fn check_set_offline(&mut self, set: &DeploymentSet) -> CheckedResources {
         let mut checked = self.preflight(set, &set.own);
         let (sender, receiver) = mpsc::channel::<(usize, OfflineReview<'_>)>();
         let reviews = thread::scope(|threads| {
-            let worker = threads.spawn(|| receiver.into_iter().map(|(at, job)| (at, job.run())).collect::<Vec<_>>());
-            for (at, (resource, entry)) in progress_bar(checked.len()).wrap_iter(checked.iter_mut().enumerate()) {
+            let worker =
+                threads.spawn(|| receiver.into_iter().map(|(index, job)| (index, job.run())).collect::<Vec<_>>());
+            for (index, (resource, entry)) in progress_bar(checked.len()).wrap_iter(checked.iter_mut().enumerate()) {
                 if let Some(job) = self.review_schema(resource, entry) {
                     // This fails only if the worker has panicked, which the join passes on.
-                    let _ = sender.send((at, job));
+                    let _ = sender.send((index, job));
                 }
             }
             drop(sender);
             worker.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic))
         });
-        for (at, (review, needs_registry)) in reviews {
-            let ((resource, entry), searches) = (&mut checked[at], &mut self.searches);
+
+        for (index, (review, needs_registry)) in reviews {
+            let (resource, entry) = &mut checked[index];
+            let searches = &mut self.searches;
             EntryDetails { catalog: &set.catalog, resource, work: None, entry, searches }
                 .add_policy_review(&review, needs_registry);
         }
@@ -158,10 +191,13 @@ impl<'a> Judge<'a> {
 
     /// Judges a valid Schema by its level, and returns the work that its policies need.
     fn review_schema(&mut self, resource: &Rc<Resource>, entry: &mut Entry) -> Option<OfflineReview<'a>> {
-        let at = *self.positions.get(&resource.id).filter(|_| entry.action == Action::Valid)?;
-        let (placed, past) = (&self.head.schemas[at], self.past_of(resource));
+        if entry.action != Action::Valid {
+            return None;
+        }
+        let placed = self.placed_schema(resource)?;
+        let past = self.past_of(resource);
         offline::review_schema(placed, past, self.assumptions, entry, &mut self.searches);
-        OfflineReview::new(placed, past, self.scopes.get(at)?, self.assumptions, entry)
+        OfflineReview::new(placed, past, self.policy_scope(resource)?, self.assumptions, entry)
     }
 
     /// Checks all resources against a registry. Also returns the notes for the report.
@@ -170,81 +206,107 @@ impl<'a> Judge<'a> {
         remote: &RegistryConnection,
         is_plan: bool,
     ) -> Result<(CheckedResources, Vec<String>), CommandError> {
-        let (mut all, mut notes) = (CheckedResources::new(), Vec::new());
-        for set in self.head.sets.iter().filter(|set| set.own.iter().any(|resource| resource.is_reported())) {
-            // These files are not deployed, so compare them with the base. The registry can only add rejections.
-            if self.base.is_some() && set.own.iter().all(|resource| resource.source.role == Role::Incidental) {
-                let mut checked = self.check_set_offline(set);
-                if checked.iter().any(|(_, entry)| matches!(entry.action, Action::Create | Action::Update)) {
-                    let mut asked = self.preflight(set, &set.catalog.resources);
-                    live::review_against_registry(&set.catalog, &mut asked, None, HashMap::new(), remote).await?;
-                    let answers = checked
-                        .iter_mut()
-                        .zip(asked)
-                        .filter(|(own, asked)| asked.1.is_incompatible && own.1.action != Action::Unchanged);
-                    answers.for_each(|(own, asked)| *own = asked);
-                }
-                all.extend(checked);
+        let mut all = CheckedResources::new();
+        let mut notes = Vec::new();
+        for set in &self.head.sets {
+            if !set.own.iter().any(|resource| resource.is_reported()) {
                 continue;
             }
-            let mut checked = self.preflight(set, &set.catalog.resources);
-            let earlier = self.base_catalog(set).map(|catalog| {
-                (preflight::check_resources(&mut self.validator, &catalog, &catalog.resources), catalog)
-            });
-            notes.extend(
-                live::review_against_registry(
-                    &set.catalog,
-                    &mut checked,
-                    earlier.as_ref().map(|(checked, catalog)| (catalog, checked)),
-                    self.given_policies(&set.catalog),
-                    remote,
-                )
-                .await?,
-            );
-            checked
-                .iter_mut()
-                .for_each(|(resource, entry)| self.compare_unregistered_with_base(resource, entry, is_plan));
-            for (resource, entry) in &mut checked {
-                if entry.action == Action::Create
-                    && resource.source.is_only_inlined
-                    && !self.has_generated_file(resource)
-                {
-                    *entry = Entry { action: Action::Unchanged, ..preflight::empty_entry(&set.catalog, resource) };
-                }
+            if self.base.is_some() && set.own.iter().all(|resource| resource.source.role == Role::Incidental) {
+                all.extend(self.check_incidental_files(set, remote).await?);
+            } else {
+                all.extend(self.check_set_against_registry(set, remote, is_plan, &mut notes).await?);
             }
-            let own: HashSet<_> = set.own.iter().map(|resource| resource.id).collect();
-            all.extend(checked.into_iter().filter(|(resource, _)| own.contains(&resource.id)));
         }
         notes.dedup();
         Ok((self.add_warnings_and_drop_unreported(all), notes))
     }
 
-    /// The operator registers every generated Schema, whereas `apply` leaves out a record that is only inlined.
-    fn has_generated_file(&self, resource: &Resource) -> bool {
-        let output = resource.source.project.as_ref().and_then(|project| project.output.as_ref());
-        output.is_some_and(|output| {
-            self.head.inventory.state_of_file(&output.join(resource.generated_file_name())).is_some()
-        })
+    /// Compares files that are not deployed with the base. The registry can only add rejections.
+    async fn check_incidental_files(
+        &mut self,
+        set: &DeploymentSet,
+        remote: &RegistryConnection,
+    ) -> Result<CheckedResources, CommandError> {
+        let mut checked = self.check_set_offline(set);
+        if !checked.iter().any(|(_, entry)| matches!(entry.action, Action::Create | Action::Update)) {
+            return Ok(checked);
+        }
+
+        let mut live_results = self.preflight(set, &set.catalog.resources);
+        live::review_against_registry(&set.catalog, &mut live_results, None, HashMap::new(), remote).await?;
+        for ((resource, entry), (live_resource, live_entry)) in checked.iter_mut().zip(live_results) {
+            if live_entry.is_incompatible && entry.action != Action::Unchanged {
+                *resource = live_resource;
+                *entry = live_entry;
+            }
+        }
+        Ok(checked)
     }
 
-    fn given_policies(&self, catalog: &Catalog) -> HashMap<ObjectKey, GivenPolicies> {
-        let given = |resource: &Rc<Resource>| {
-            let (at, latest) =
-                (*self.positions.get(&resource.id)?, self.past_of(resource).and_then(|it| it.versions().last()));
-            let (scope, stand_in) = (self.scopes.get(at)?.clone(), policies::stand_in(&self.head.schemas[at], latest));
-            Some((resource.key.clone(), GivenPolicies { scope, stand_in }))
+    /// Checks a set's whole catalog against the registry, and returns the results of the set's own resources.
+    async fn check_set_against_registry(
+        &mut self,
+        set: &DeploymentSet,
+        remote: &RegistryConnection,
+        is_plan: bool,
+        notes: &mut Vec<String>,
+    ) -> Result<CheckedResources, CommandError> {
+        let mut checked = self.preflight(set, &set.catalog.resources);
+        let base_catalog = self.base_catalog(set);
+        let checked_base = match &base_catalog {
+            Some(catalog) => preflight::check_resources(&mut self.validator, catalog, &catalog.resources),
+            None => CheckedResources::new(),
         };
-        // A plain copy of a resource may have the same name.
-        let schemas = catalog.of_kind("Schema").filter(|resource| resource.source.role != Role::Incidental);
-        schemas.filter_map(given).collect()
+        let base = base_catalog.as_ref().map(|catalog| (catalog, &checked_base));
+        let policies = self.given_policies(&set.catalog);
+        notes.extend(live::review_against_registry(&set.catalog, &mut checked, base, policies, remote).await?);
+
+        for (resource, entry) in &mut checked {
+            self.compare_unregistered_with_base(resource, entry, is_plan);
+            // The operator registers every generated Schema, whereas `apply` leaves out a record that is only inlined.
+            if entry.action == Action::Create && resource.source.is_only_inlined && !self.has_generated_file(resource) {
+                *entry = Entry { action: Action::Unchanged, ..preflight::empty_entry(&set.catalog, resource) };
+            }
+        }
+
+        let own_ids: HashSet<_> = set.own.iter().map(|resource| resource.id).collect();
+        checked.retain(|(resource, _)| own_ids.contains(&resource.id));
+        Ok(checked)
     }
 
-    /// A registry that lacks a subject accepts any text, but the subject's name may only be wrong. So the base's
-    /// version counts too. `plan` shows what the operator would do, and only warns.
+    /// Whether the project's output directory has a manifest for this plain file.
+    fn has_generated_file(&self, resource: &Resource) -> bool {
+        let Some(project) = &resource.source.project else { return false };
+        let Some(output) = &project.output else { return false };
+        self.head.inventory.state_of_file(&output.join(resource.generated_file_name())).is_some()
+    }
+
+    /// Collects the policies of each Schema, in the form that the reconciler takes.
+    fn given_policies(&self, catalog: &Catalog) -> HashMap<ObjectKey, GivenPolicies> {
+        let mut by_schema = HashMap::new();
+        // A plain copy of a resource may have the same name.
+        for resource in catalog.of_kind("Schema").filter(|resource| resource.source.role != Role::Incidental) {
+            let Some(placed) = self.placed_schema(resource) else { continue };
+            let Some(scope) = self.policy_scope(resource) else { continue };
+            let latest = self.past_of(resource).and_then(|past| past.versions().last());
+            let stand_in = policies::stand_in(placed, latest);
+            by_schema.insert(resource.key.clone(), GivenPolicies { scope: scope.clone(), stand_in });
+        }
+        by_schema
+    }
+
+    /// Compares a Schema with the base if the registry lacks its subject.
+    ///
+    /// The registry would accept any text, but the subject's name may simply be wrong. `check` rejects an incompatible
+    /// change. `plan` shows what the operator would do, and only warns.
     fn compare_unregistered_with_base(&mut self, resource: &Rc<Resource>, entry: &mut Entry, is_plan: bool) {
-        let past = self.past_of(resource).filter(|past| entry.action == Action::Create && !past.versions().is_empty());
-        let Some((at, past)) = self.positions.get(&resource.id).zip(past) else { return };
-        let placed = &self.head.schemas[*at];
+        let Some(placed) = self.placed_schema(resource) else { return };
+        let Some(past) = self.past_of(resource) else { return };
+        if entry.action != Action::Create || past.versions().is_empty() {
+            return;
+        }
+
         let mut compared = preflight::empty_entry(&placed.catalog, resource);
         offline::review_schema(placed, Some(past), self.assumptions, &mut compared, &mut self.searches);
         if !compared.is_incompatible {
@@ -260,22 +322,30 @@ impl<'a> Judge<'a> {
         entry.warn(codes::SUBJECT_NOT_REGISTERED, message, resource.document.locate_field("/spec/subject"));
     }
 
-    /// A catalog of the base: the predecessors of a set's Schemas, and the base's resources of other kinds.
+    /// Builds a catalog of the base: the predecessors of a set's Schemas, the context, and all other kinds.
     fn base_catalog(&self, set: &DeploymentSet) -> Option<Catalog> {
-        let predecessors =
-            set.catalog.resources.iter().filter_map(|resource| self.past_of(resource)?.predecessors.first());
-        let main = self.base?.0.sets.first()?.own.iter().filter(|resource| {
-            resource.kind != "Schema" || matches!(resource.source.role, Role::Shadowed | Role::Cluster | Role::Context)
-        });
-        let (all, mut seen) =
-            (predecessors.flat_map(|old| old.catalog.dependency_closure(&old.resource)), HashSet::new());
-        Some(Catalog::new(
-            all.chain(main.cloned())
-                .filter(|resource| seen.insert((resource.kind.clone(), resource.key.clone())))
-                .collect(),
-        ))
+        let (base, _) = self.base?;
+        let main = base.sets.first()?;
+
+        let mut resources = Vec::new();
+        for resource in &set.catalog.resources {
+            if let Some(old) = self.past_of(resource).and_then(|past| past.predecessors.first()) {
+                resources.extend(old.catalog.dependency_closure(&old.resource));
+            }
+        }
+        for resource in &main.own {
+            let is_context = matches!(resource.source.role, Role::Shadowed | Role::Cluster | Role::Context);
+            if resource.kind != "Schema" || is_context {
+                resources.push(resource.clone());
+            }
+        }
+
+        let mut seen = HashSet::new();
+        resources.retain(|resource| seen.insert((resource.kind.clone(), resource.key.clone())));
+        Some(Catalog::new(resources))
     }
 
+    /// Validates resources. With a base, also rejects edits of immutable fields, and warns of loosened levels.
     fn preflight(&mut self, set: &DeploymentSet, resources: &[Rc<Resource>]) -> CheckedResources {
         let mut checked = preflight::check_resources(&mut self.validator, &set.catalog, resources);
         let Some((base, _)) = self.base else { return checked };
@@ -291,49 +361,46 @@ impl<'a> Judge<'a> {
         checked
     }
 
+    /// Finishes the results: drops the resources that were only context, adds the warnings, and sorts by file.
     pub fn add_warnings_and_drop_unreported(&self, mut all: CheckedResources) -> CheckedResources {
         all.retain(|(resource, _)| resource.is_reported());
         for (resource, entry) in &mut all {
-            if let Some((at, past)) = self.positions.get(&resource.id).zip(self.past_of(resource)) {
-                warnings::add_schema_warnings(&self.head.schemas[*at], past, self.assumptions, entry);
+            if let Some(placed) = self.placed_schema(resource)
+                && let Some(past) = self.past_of(resource)
+            {
+                warnings::add_schema_warnings(placed, past, self.assumptions, entry);
             }
         }
-        if let Some(main) = self.head.sets.first().map(|set| &*set.catalog) {
-            for (resource, entry) in all.iter_mut().filter(|(resource, _)| resource.consumer().is_some()) {
-                if let Some((catalog, schema)) = self.producer_schema(resource, entry) {
-                    consumer_entries::check_enforcement(catalog, resource, schema, entry);
-                }
+        self.finish_consumer_entries(&mut all);
+        all.sort_by(|(left, _), (right, _)| left.source.path.cmp(&right.source.path));
+        self.add_producer_advice(&mut all);
+        all
+    }
+
+    fn finish_consumer_entries(&self, all: &mut CheckedResources) {
+        let Some(main) = self.head.sets.first() else { return };
+        for (resource, entry) in all.iter_mut().filter(|(resource, _)| resource.consumer().is_some()) {
+            if let Some((catalog, schema)) = self.producer_schema(resource, entry) {
+                consumer_entries::check_enforcement(catalog, resource, schema, entry);
             }
-            let spec = |resource: &Resource| {
-                resource.consumer().map(|consumer| {
-                    (
-                        consumer.spec.registry_ref.clone(),
-                        consumer.spec.subject.clone(),
-                        consumer.spec.version,
-                        consumer.spec.oldest_version,
-                    )
-                })
-            };
-            let is_unchanged = |new: &Resource| {
-                let old = self
-                    .earlier_catalog()
-                    .and_then(|base| Some((base, &**base.resources_named(&new.kind, new.key.clone()).next()?)));
-                old.is_some_and(|old| spec(new) == spec(old.1) && main.has_same_reader(new, old))
-            };
-            consumer_entries::drop_known_advice(&mut all, is_unchanged);
-            consumer_entries::downgrade_expected_errors(&mut all, is_unchanged);
         }
-        all.sort_by(|a, b| a.0.source.path.cmp(&b.0.source.path));
+
+        let earlier = self.earlier_catalog();
+        let is_unchanged = |consumer: &Resource| consumer_entries::is_unchanged(&main.catalog, earlier, consumer);
+        consumer_entries::drop_known_advice(all, is_unchanged);
+        consumer_entries::downgrade_expected_errors(all, is_unchanged);
+    }
+
+    fn add_producer_advice(&self, all: &mut CheckedResources) {
         let mut producers = ProducerAdvice::new(self.assumptions.profile);
         // A shared cause is reported on the first Schema that has it, which should be a changed one.
         let (unchanged, changed): (Vec<_>, Vec<_>) =
             all.iter_mut().partition(|(_, entry)| entry.action == Action::Unchanged);
         for (resource, entry) in changed.into_iter().chain(unchanged) {
-            if let Some(at) = self.positions.get(&resource.id) {
-                producers.review(&self.head.schemas[*at], self.past_of(resource), entry);
+            if let Some(placed) = self.placed_schema(resource) {
+                producers.review(placed, self.past_of(resource), entry);
             }
         }
-        producers.report(&mut all);
-        all
+        producers.report(all);
     }
 }

@@ -1,4 +1,7 @@
 //! Gives each resource and each file of a repository its result.
+//!
+//! Start with `judge`. It validates resources (`preflight`), and then compares them with the base (`offline`) or with a
+//! registry (`live`). Most other modules add findings to those results.
 
 pub mod already_invalid;
 pub mod consumer_entries;
