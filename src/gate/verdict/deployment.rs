@@ -1,9 +1,9 @@
-//! The warnings that follow from what the two revisions deploy, and from what may deploy it. No IO.
-
-use std::rc::Rc;
+//! Warns of deployment details that make a passing verdict misleading. No IO.
+//!
+//! For example, a new name prefix in an overlay moves a Schema to an empty subject, where any text is accepted.
 
 use super::levels;
-use super::offline::{Assumptions, SchemaReview};
+use super::offline::{Assumptions, Compatibility, SchemaReview};
 use super::preflight::CheckedResources;
 use crate::gate::report::{Action, Diagnostic, Entry};
 use crate::repository::codes;
@@ -14,15 +14,13 @@ use crate::repository::resources::resource::Resource;
 
 /// Warns of each new Schema of an environment that is a removed one under another subject.
 pub fn warn_of_moved_subjects(checked: &mut CheckedResources, removed: &CheckedResources) {
-    for (new, entry) in checked.iter_mut().filter(|(new, entry)| new.kind == "Schema" && entry.action == Action::Create)
-    {
-        let is_same = |(old, _): &&(Rc<Resource>, Entry)| {
-            let [one, other] = [old, &*new].map(|side| (&side.key.name, side.document.text("/spec/schema")));
-            let has_same_name = one.0.contains(other.0) || other.0.contains(one.0);
-            old.kind == "Schema" && old.source.path == new.source.path && (has_same_name || one.1 == other.1)
-        };
-        let former = removed.iter().find(is_same).and_then(|(_, old)| old.subject.as_ref());
-        if let Some((from, to)) = former.zip(entry.subject.as_ref()).filter(|(from, to)| from != to) {
+    for (new, entry) in checked {
+        if new.kind != "Schema" || entry.action != Action::Create {
+            continue;
+        }
+        let Some((_, old_entry)) = removed.iter().find(|(old, _)| looks_like_same_schema(old, new)) else { continue };
+        let (Some(from), Some(to)) = (&old_entry.subject, &entry.subject) else { continue };
+        if from != to {
             let message = format!(
                 "the subject changes from {from:?} to {to:?}, which starts without versions; to keep the old one, set spec.subject"
             );
@@ -31,11 +29,21 @@ pub fn warn_of_moved_subjects(checked: &mut CheckedResources, removed: &CheckedR
     }
 }
 
-/// Only its folder says that a new, incompatible copy of a Schema goes to another registry.
+/// Whether `old` is a Schema from the same file, with the same text or the same name apart from a prefix or suffix.
+fn looks_like_same_schema(old: &Resource, new: &Resource) -> bool {
+    if old.kind != "Schema" || old.source.path != new.source.path {
+        return false;
+    }
+    let has_similar_name = old.key.name.contains(&new.key.name) || new.key.name.contains(&old.key.name);
+    has_similar_name || old.document.text("/spec/schema") == new.document.text("/spec/schema")
+}
+
+/// Warns of a new, incompatible copy of a Schema that passes only because its folder is taken for another environment.
 pub fn warn_of_conflicting_copies(checked: &mut CheckedResources) {
-    for (resource, entry) in
-        checked.iter_mut().filter(|(_, entry)| entry.findings.iter().any(|found| found.code == codes::SUBJECT_SHARED))
-    {
+    for (resource, entry) in checked {
+        if !entry.findings.iter().any(|finding| finding.code == codes::SUBJECT_SHARED) {
+            continue;
+        }
         let message = "this copy counts as new, because its folder is taken for another environment; if it is one, list it under environments in registrar.yaml";
         entry.warn(codes::FILE_SKIPPED, message.to_owned(), resource.document.locate_field("/metadata/name"));
     }
@@ -46,26 +54,37 @@ pub fn warn_of_undeployed_schema(resource: &Resource, entry: &mut Entry) {
     entry.warn(codes::NOT_DEPLOYED, message.to_owned(), resource.document.locate_field("/metadata/name"));
 }
 
-/// A warning for each level in an unread file at which a change that passed may be rejected.
+/// Warns of each level in an unread file that may reject a change which passed the known levels.
 pub fn stricter_unread_levels(
     placed: &PlacedSchema,
     past: &SchemaPast,
     assumptions: Assumptions,
     unread: &[UnreadLevel],
 ) -> Vec<Diagnostic> {
-    let passed = levels::levels_to_pass(placed, past.predecessors.first(), assumptions.level);
-    let has_history = passed.iter().any(|level| level.is_transitive());
-    let warning = |UnreadLevel { level, location }: &UnreadLevel| {
-        let result = match SchemaReview::new(placed, past, assumptions)?.first_violation(past.versions(), Some(*level))
-        {
-            Some(Some(violation)) => format!("it would reject the change of subject {:?}: {violation}", placed.subject),
-            Some(None) if has_history || !level.is_transitive() => return None,
-            _ => format!("the change of subject {:?} was not checked at it", placed.subject),
+    let passed_levels = levels::levels_to_pass(placed, past.predecessors.first(), assumptions.level);
+    // Without a transitive level, `past` may hold only the latest version.
+    let has_history = passed_levels.iter().any(|level| level.is_transitive());
+    let subject = &placed.subject;
+
+    let mut warnings = Vec::new();
+    for UnreadLevel { level, location } in unread {
+        if passed_levels.iter().any(|passed| passed.implies(*level)) {
+            continue;
+        }
+        let Some(review) = SchemaReview::new(placed, past, assumptions) else { continue };
+        let result = match review.compatibility_with(past.versions(), Some(*level)) {
+            Compatibility::Incompatible { first_violation } => {
+                format!("it would reject the change of subject {subject:?}: {first_violation}")
+            }
+            Compatibility::Compatible if has_history || !level.is_transitive() => continue,
+            Compatibility::Compatible | Compatibility::Unknown => {
+                format!("the change of subject {subject:?} was not checked at it")
+            }
         };
         let message = format!(
             "no environment reads this level {level}, and {result}; if it applies, list its environment in registrar.yaml, and otherwise exclude this file"
         );
-        Some(Diagnostic::warning(codes::FILE_SKIPPED, message, location.clone()))
-    };
-    unread.iter().filter(|unread| !passed.iter().any(|level| level.implies(unread.level))).filter_map(warning).collect()
+        warnings.push(Diagnostic::warning(codes::FILE_SKIPPED, message, location.clone()));
+    }
+    warnings
 }

@@ -1,4 +1,6 @@
-//! Evaluates a Schema against earlier manifests with the operator's functions, and reports the verdict of the rules.
+//! Judges a Schema without a registry, by treating its versions in the base as the subject's history.
+//!
+//! The operator's engine compares the texts, `rules` decides the verdict, and this module records it in the report.
 
 use super::details::{EntryDetails, location_in_text, location_of_reason};
 use super::rules::{self, EarlierVersions, Facts, Obstacle, OverrideEffect, Verdict};
@@ -41,6 +43,13 @@ pub struct SchemaReview<'a> {
     assumptions: Assumptions,
 }
 
+/// The result of a comparison that is made only to explain a warning.
+pub enum Compatibility {
+    Compatible,
+    Incompatible { first_violation: String },
+    Unknown,
+}
+
 /// One run of the engine.
 struct EngineResult<'a> {
     latest: Option<&'a Version>,
@@ -48,6 +57,7 @@ struct EngineResult<'a> {
     evaluation: Evaluation,
 }
 
+/// Judges a Schema, and records the result in `entry`.
 pub fn review_schema(
     placed: &PlacedSchema,
     past: Option<&SchemaPast>,
@@ -66,6 +76,7 @@ pub fn review_schema(
 }
 
 impl<'a> SchemaReview<'a> {
+    /// Returns None if the Schema's text or references cannot be resolved.
     pub fn new(placed: &'a PlacedSchema, past: &'a SchemaPast, assumptions: Assumptions) -> Option<SchemaReview<'a>> {
         Some(SchemaReview {
             placed,
@@ -100,40 +111,53 @@ impl<'a> SchemaReview<'a> {
         (is_transitive || for_policies()) && !self.is_unchanged()
     }
 
-    /// The first violation against these versions, at the given level or else its own. None if there is no verdict.
-    pub fn first_violation(&self, versions: &[Version], level: Option<Level>) -> Option<Option<String>> {
-        let evaluation =
-            self.evaluate_levels(versions, level.map_or_else(|| self.levels_to_pass(), |level| vec![level])).evaluation;
-        matches!(evaluation.answer, Answer::Compatible | Answer::Incompatible)
-            .then(|| evaluation.violations.into_iter().next().map(|violation| violation.message))
+    /// Compares the Schema with `versions`, at the given level or else at its own.
+    pub fn compatibility_with(&self, versions: &[Version], level: Option<Level>) -> Compatibility {
+        let levels = match level {
+            Some(level) => vec![level],
+            None => self.levels_to_pass(),
+        };
+        let evaluation = self.evaluate_levels(versions, levels).evaluation;
+        if !matches!(evaluation.answer, Answer::Compatible | Answer::Incompatible) {
+            return Compatibility::Unknown;
+        }
+        match evaluation.violations.into_iter().next() {
+            Some(violation) => Compatibility::Incompatible { first_violation: violation.message },
+            None => Compatibility::Compatible,
+        }
     }
 
     /// Whether the base declares the Schema under this subject, which implies that the registry has it.
     fn is_registered(&self) -> bool {
-        let is_declared = self
-            .predecessor()
-            .is_some_and(|old| !old.resource.is_outside_project() || self.placed.resource.is_outside_project());
-        is_declared && self.earlier_versions().last().is_some_and(|latest| self.placed.has_subject_of(&latest.snapshot))
+        let Some(old) = self.predecessor() else { return false };
+        let Some(latest) = self.earlier_versions().last() else { return false };
+        let is_newly_declared = old.resource.is_outside_project() && !self.placed.resource.is_outside_project();
+        !is_newly_declared && self.placed.has_subject_of(&latest.snapshot)
     }
 
     fn decide_and_record(&self, entry: &mut Entry, searches: &mut SearchBudget) {
         let PlacedSchema { catalog, resource, .. } = self.placed;
         if self.is_unchanged() {
-            (entry.action, entry.summary) = match self.is_registered() {
-                true => (Action::Unchanged, String::new()),
-                false => self.passing_action_and_summary("the same text"),
+            (entry.action, entry.summary) = if self.is_registered() {
+                (Action::Unchanged, String::new())
+            } else {
+                self.passing_action_and_summary("the same text")
             };
             return;
         }
+
         let external = catalog.external_reference(&self.snapshot);
-        if let Some(invalid) = invalid::find_first_error(&self.snapshot, self.assumptions.profile, external.is_none()) {
+        let has_all_references = external.is_none();
+        if let Some(invalid) = invalid::find_first_error(&self.snapshot, self.assumptions.profile, has_all_references) {
             let location = location_in_text(catalog, resource, invalid.offset);
             if invalid.cause != invalid::SchemaErrorCause::RemoteReference {
-                return entry.reject(Reason::InvalidSchema, invalid.message, location);
+                entry.reject(Reason::InvalidSchema, invalid.message, location);
+                return;
             }
             entry.warn(codes::REMOTE_REFERENCE, invalid.message, location);
         }
-        let EngineResult { latest, work, evaluation } = self.evaluate_each_candidate();
+
+        let EngineResult { latest, work, evaluation } = self.evaluate_against_base();
         let permission = self.override_effect(latest, &work);
         let verdict = rules::decide(&Facts {
             earlier: self.earlier_version_facts(),
@@ -144,17 +168,22 @@ impl<'a> SchemaReview<'a> {
         });
 
         let mut details = EntryDetails { catalog, resource, work: Some(&work), entry, searches };
-        latest.into_iter().for_each(|old| details.add_changes_between(&old.snapshot, &self.snapshot));
+        if let Some(old) = latest {
+            details.add_changes_between(&old.snapshot, &self.snapshot);
+        }
         self.record_verdict(verdict, &work, details.entry);
         match verdict {
             Verdict::OverrideDenied => return,
             Verdict::Incompatible => {
-                latest.into_iter().for_each(|old| self.offer_override(old, &work, details.entry));
+                if let Some(old) = latest {
+                    self.offer_override(old, &work, details.entry);
+                }
                 details.add_violations(evaluation.violations);
             }
             _ => {}
         }
         self.review_consumers(latest, permission, &work, &mut details);
+
         let mut advice: Vec<_> = evaluation.advice.iter().map(advice_status).collect();
         advice.retain(|advice| !self.schema.spec.acknowledge.iter().any(|known| acknowledges(known, advice)));
         details.add_advice(advice);
@@ -172,9 +201,8 @@ impl<'a> SchemaReview<'a> {
 
     fn override_effect(&self, latest: Option<&Version>, work: &Work) -> OverrideEffect {
         let PlacedSchema { catalog, resource, subject, .. } = self.placed;
-        let Some((request, old)) = self.schema.spec.breaking_change.as_ref().zip(latest) else {
-            return OverrideEffect::Absent;
-        };
+        let Some(request) = &self.schema.spec.breaking_change else { return OverrideEffect::Absent };
+        let Some(old) = latest else { return OverrideEffect::Absent };
         match offer::override_names_change(request, &self.snapshot, &old.snapshot, work) {
             None => OverrideEffect::Unknown,
             Some(false) => OverrideEffect::Absent,
@@ -198,11 +226,8 @@ impl<'a> SchemaReview<'a> {
             }
             Verdict::Incompatible => (Action::Rejected, format!("not {level} compatible")),
             Verdict::OverrideDenied => {
-                return entry.reject(
-                    Reason::AccessDenied,
-                    FOREIGN_LEVEL,
-                    resource.document.locate_field("/spec/override"),
-                );
+                entry.reject(Reason::AccessDenied, FOREIGN_LEVEL, resource.document.locate_field("/spec/override"));
+                return;
             }
             Verdict::NotChecked(obstacle) => {
                 entry.reject(
@@ -234,6 +259,7 @@ impl<'a> SchemaReview<'a> {
             .and_then(|pair| offer::build_override_offer(&self.placed.resource, &self.placed.subject, pair));
     }
 
+    /// Reports the consumers that the change affects, and those that cannot be checked.
     fn review_consumers(
         &self,
         latest: Option<&Version>,
@@ -242,15 +268,19 @@ impl<'a> SchemaReview<'a> {
         details: &mut EntryDetails<'_>,
     ) {
         let latest = latest.filter(|old| self.placed.has_subject_of(&old.snapshot));
-        if let Some(old) = latest.filter(|_| details.entry.action != Action::Unknown) {
+        if let Some(old) = latest
+            && details.entry.action != Action::Unknown
+        {
             let verdicts = consumer_impact::judge_change_for_consumers(
                 self.placed,
                 self.predecessor(),
-                (&old.snapshot, &self.snapshot),
+                &old.snapshot,
+                &self.snapshot,
             );
             // An override that only passes consumers lowers no level, so a foreign level does not deny it.
             let is_overridden = matches!(permission, OverrideEffect::Granted | OverrideEffect::Denied);
-            if details.add_consumers(&verdicts.affected, is_overridden) {
+            let is_blocked = details.add_consumers(&verdicts.affected, is_overridden);
+            if is_blocked {
                 self.offer_override(old, work, details.entry);
             }
             details.add_unknown_consumers(&verdicts, is_overridden);
@@ -263,14 +293,18 @@ impl<'a> SchemaReview<'a> {
     }
 
     /// Evaluates against each possible latest version, and stops at the first that the change does not pass.
-    fn evaluate_each_candidate(&self) -> EngineResult<'a> {
-        let mut compared = self.evaluate_levels(self.earlier_versions(), self.levels_to_pass());
-        for rival in self.past.into_iter().flat_map(|past| &past.rivals) {
-            if compared.evaluation.answer == Answer::Compatible {
-                compared = self.evaluate_levels(std::slice::from_ref(rival), self.levels_to_pass());
+    ///
+    /// There are several if the base declares the subject more than once.
+    fn evaluate_against_base(&self) -> EngineResult<'a> {
+        let mut result = self.evaluate_levels(self.earlier_versions(), self.levels_to_pass());
+        let Some(past) = self.past else { return result };
+        for alternative in &past.rivals {
+            if result.evaluation.answer != Answer::Compatible {
+                break;
             }
+            result = self.evaluate_levels(std::slice::from_ref(alternative), self.levels_to_pass());
         }
-        compared
+        result
     }
 
     /// Evaluates at each level, and stops at the first that the change does not pass.
@@ -286,6 +320,8 @@ impl<'a> SchemaReview<'a> {
             level: Level::None,
             profile: self.assumptions.profile,
         };
+
+        // If every level is NONE, the engine still runs once, for its advice.
         let mut levels = levels.into_iter().filter(|level| *level != Level::None).peekable();
         loop {
             work.level = levels.next().unwrap_or(Level::None);
@@ -296,7 +332,7 @@ impl<'a> SchemaReview<'a> {
         }
     }
 
-    /// The versions that the registry would compare this Schema with.
+    /// Builds the history that the registry would compare this Schema with, including its compatibility groups.
     fn registry_history(&self, versions: &[Version]) -> History {
         let settings = levels::subject_settings(self.placed, self.predecessor());
         let property = Comparison::of(&settings).group;
@@ -309,7 +345,9 @@ impl<'a> SchemaReview<'a> {
                 let metadata = version.placed.resource.schema().and_then(declared_metadata);
                 group = next_group(&settings, property, metadata.as_ref(), group.take());
                 stored.properties.remove(property);
-                stored.properties.extend(group.clone().map(|group| (property.clone(), group)));
+                if let Some(group) = &group {
+                    stored.properties.insert(property.clone(), group.clone());
+                }
             }
             (format!("the version in {}", version.label), stored, references)
         });

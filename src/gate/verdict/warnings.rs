@@ -1,9 +1,10 @@
-//! Changes that break nothing by themselves, but that a reviewer has to see. No IO.
+//! Warns of changes that break nothing by themselves, but that a reviewer has to see: a looser level, a new subject for
+//! an existing file, or a deletion. No IO.
 
 use std::collections::HashSet;
 use std::rc::Rc;
 
-use super::offline::{Assumptions, SchemaReview};
+use super::offline::{Assumptions, Compatibility, SchemaReview};
 use super::preflight::{self, CheckedResources};
 use super::producers::is_referenced;
 use super::{details, levels};
@@ -16,72 +17,111 @@ use crate::repository::past::merge::Counterparts;
 use crate::repository::past::revision::{PlacedSchema, Revision};
 use crate::repository::past::schema_past::SchemaPast;
 use crate::repository::resources::flux;
-use crate::repository::resources::resource::{Object, Resource, Role};
+use crate::repository::resources::resource::{Object, Resource, ResourceId, Role};
 
+/// Adds the warnings about a Schema's level and subject.
 pub fn add_schema_warnings(placed: &PlacedSchema, past: &SchemaPast, assumptions: Assumptions, entry: &mut Entry) {
-    let (document, predecessor) = (&placed.resource.document, past.predecessors.first());
-    let case = std::cell::LazyCell::new(|| SchemaReview::new(placed, past, assumptions));
-    if let Some((old, new)) =
-        levels::loosened_level(placed, predecessor, assumptions.level).filter(|_| !past.versions().is_empty())
-        && let Some(case) = &*case
-    {
-        // If another resource loosens the level, the warning goes there, unless this Schema also changes.
-        let own = |side: &PlacedSchema| {
-            (
-                side.resource.schema().and_then(|schema| schema.spec.compatibility),
-                side.project_level,
-                levels::subject_configs_for(side).len(),
-            )
-        };
-        let verdict = match case.is_unchanged() {
-            true => (predecessor.map(own) != Some(own(placed))).then(|| "the schema itself is unchanged".to_owned()),
-            false => Some(match case.first_violation(past.versions(), Some(old)) {
-                Some(Some(violation)) => format!("{old} would reject this change: {violation}"),
-                Some(None) => format!("this change is also {old} compatible"),
-                None => format!("this change cannot be checked at {old}"),
-            }),
-        };
-        verdict.into_iter().for_each(|verdict| {
-            entry.warn(
-                codes::LEVEL_LOOSENED,
-                format!("the level changes from {old} to {new}; {verdict}"),
-                document.locate_field("/spec/compatibility"),
-            )
-        });
+    warn_of_loosened_level(placed, past, assumptions, entry);
+    warn_of_retained_level(placed, past, entry);
+    warn_of_unknown_level(placed, entry);
+    warn_of_changed_subject(placed, past, entry);
+    warn_of_shared_subject(placed, past, assumptions, entry);
+}
+
+fn warn_of_loosened_level(placed: &PlacedSchema, past: &SchemaPast, assumptions: Assumptions, entry: &mut Entry) {
+    if past.versions().is_empty() {
+        return;
     }
-    if let Some(level) = predecessor.and_then(|old| levels::undeclared_level(placed, old)) {
-        let message = format!(
-            "the level {level} is no longer declared, but the registry keeps it; declare the level that the subject should have"
-        );
-        entry.warn(codes::LEVEL_RETAINED, message, document.locate_field("/spec"));
+    let predecessor = past.predecessors.first();
+    let Some((old, new)) = levels::loosened_level(placed, predecessor, assumptions.level) else { return };
+    let Some(review) = SchemaReview::new(placed, past, assumptions) else { return };
+
+    let verdict = if review.is_unchanged() {
+        // If another resource loosens the level, that resource gets the warning.
+        if predecessor.is_some_and(|predecessor| declares_level_alike(predecessor, placed)) {
+            return;
+        }
+        "the schema itself is unchanged".to_owned()
+    } else {
+        match review.compatibility_with(past.versions(), Some(old)) {
+            Compatibility::Incompatible { first_violation } => {
+                format!("{old} would reject this change: {first_violation}")
+            }
+            Compatibility::Compatible => format!("this change is also {old} compatible"),
+            Compatibility::Unknown => format!("this change cannot be checked at {old}"),
+        }
+    };
+    let message = format!("the level changes from {old} to {new}; {verdict}");
+    entry.warn(codes::LEVEL_LOOSENED, message, placed.resource.document.locate_field("/spec/compatibility"));
+}
+
+/// Whether a Schema keeps its own level, its project's level, and its number of SubjectConfigs.
+fn declares_level_alike(old: &PlacedSchema, new: &PlacedSchema) -> bool {
+    let level_in_spec = |placed: &PlacedSchema| placed.resource.schema().and_then(|schema| schema.spec.compatibility);
+    level_in_spec(old) == level_in_spec(new)
+        && old.project_level == new.project_level
+        && levels::subject_configs_for(old).len() == levels::subject_configs_for(new).len()
+}
+
+fn warn_of_retained_level(placed: &PlacedSchema, past: &SchemaPast, entry: &mut Entry) {
+    let Some(old) = past.predecessors.first() else { return };
+    let Some(level) = levels::undeclared_level(placed, old) else { return };
+    let message = format!(
+        "the level {level} is no longer declared, but the registry keeps it; declare the level that the subject should have"
+    );
+    entry.warn(codes::LEVEL_RETAINED, message, placed.resource.document.locate_field("/spec"));
+}
+
+fn warn_of_unknown_level(placed: &PlacedSchema, entry: &mut Entry) {
+    if entry.action != Action::Update {
+        return;
     }
-    if let Some(holder) = levels::resource_with_unknown_level(placed).filter(|_| entry.action == Action::Update) {
-        let message = "this level is a variable without a known value, so the default level was used; \
-                       set it in postBuild or in a ConfigMap of this repository, and check with --render";
-        let field = if holder.registry().is_some() { "/spec/global/compatibility" } else { "/spec/compatibility" };
-        entry.warn(codes::FILE_SKIPPED, message.to_owned(), holder.document.locate_field(field));
+    let Some(resource) = levels::resource_with_unknown_level(placed) else { return };
+    let message = "this level is a variable without a known value, so the default level was used; \
+                   set it in postBuild or in a ConfigMap of this repository, and check with --render";
+    let field = if resource.registry().is_some() { "/spec/global/compatibility" } else { "/spec/compatibility" };
+    entry.warn(codes::FILE_SKIPPED, message.to_owned(), resource.document.locate_field(field));
+}
+
+fn warn_of_changed_subject(placed: &PlacedSchema, past: &SchemaPast, entry: &mut Entry) {
+    let Some(old) = past.predecessors.first() else { return };
+    if keeps_subject(placed, past) {
+        return;
     }
-    let at_text = || details::location_in_text(&placed.catalog, &placed.resource, None);
-    if let Some(old) =
-        predecessor.filter(|_| past.versions().last().is_some_and(|latest| !placed.has_subject_of(&latest.snapshot)))
-        // The subject of an import has to follow its path.
-        && !(is_import_path(&placed.subject) && is_import_path(&old.subject) && is_referenced(placed))
-    {
-        let (from, to, file) = (&old.subject, &placed.subject, old.resource.document.file_name());
-        let message = format!(
-            "the subject of this file changes from {from:?} (in {file}) to {to:?}, which starts without versions; to keep the old one, set it in a rule in registrar.yaml"
-        );
-        entry.warn(codes::SUBJECT_CHANGED, message, at_text());
+    let from = &old.subject;
+    let to = &placed.subject;
+    // The subject of an import has to follow its path.
+    if is_import_path(to) && is_import_path(from) && is_referenced(placed) {
+        return;
     }
-    for other in past.others.iter().filter(|_| past.versions().is_empty()) {
-        if let Some(violation) =
-            case.as_ref().and_then(|case| case.first_violation(std::slice::from_ref(other), None)?)
-        {
+
+    let file = old.resource.document.file_name();
+    let message = format!(
+        "the subject of this file changes from {from:?} (in {file}) to {to:?}, which starts without versions; to keep the old one, set it in a rule in registrar.yaml"
+    );
+    entry.warn(codes::SUBJECT_CHANGED, message, details::location_in_text(&placed.catalog, &placed.resource, None));
+}
+
+fn keeps_subject(placed: &PlacedSchema, past: &SchemaPast) -> bool {
+    past.versions().last().is_none_or(|latest| placed.has_subject_of(&latest.snapshot))
+}
+
+/// Warns if a new Schema is incompatible with another file that declares the same subject.
+fn warn_of_shared_subject(placed: &PlacedSchema, past: &SchemaPast, assumptions: Assumptions, entry: &mut Entry) {
+    if !past.versions().is_empty() || past.others.is_empty() {
+        return;
+    }
+    let Some(review) = SchemaReview::new(placed, past, assumptions) else { return };
+    for other in &past.others {
+        let compatibility = review.compatibility_with(std::slice::from_ref(other), None);
+        if let Compatibility::Incompatible { first_violation } = compatibility {
             let message = format!(
-                "another file declares subject {:?} too, and one registry would not accept both: {violation}",
+                "another file declares subject {:?} too, and one registry would not accept both: {first_violation}",
                 placed.subject
             );
-            return entry.warn(codes::SUBJECT_SHARED, message, at_text());
+            let location = details::location_in_text(&placed.catalog, &placed.resource, None);
+            entry.warn(codes::SUBJECT_SHARED, message, location);
+            return;
         }
     }
 }
@@ -97,26 +137,33 @@ fn declared_level(resource: &Resource) -> Option<(Level, &'static str)> {
     }
 }
 
-pub fn add_setting_warnings(resource: &Resource, old: &Resource, entry: &mut Entry) {
-    if let Some(((new, field), (old, _))) =
-        declared_level(resource).zip(declared_level(old)).filter(|(new, old)| !new.0.implies(old.0))
-    {
+/// Warns if a SubjectConfig or a registry resource loosens its level.
+pub fn add_setting_warnings(resource: &Resource, in_base: &Resource, entry: &mut Entry) {
+    let Some((new, field)) = declared_level(resource) else { return };
+    let Some((old, _)) = declared_level(in_base) else { return };
+    if !new.implies(old) {
         let message = format!("the level changes from {old} to {new}, so changes that {old} rejects can be registered");
         entry.warn(codes::LEVEL_LOOSENED, message, resource.document.locate_field(field));
     }
 }
 
-/// Warns of each deletion policy that a typo could run under Flux. Any Kustomization is assumed to apply any resource.
+/// Warns of each destructive deletion policy that Flux's `force` could trigger.
+///
+/// With `force`, Flux deletes a resource whose edit the API server rejects, so a typo is enough. Any Kustomization in
+/// `input` is assumed to apply any resource.
 pub fn warn_of_forced_deletions(input: &[Rc<Resource>], checked: &mut CheckedResources) {
     let kustomization = input.iter().find(|resource| flux::forces_all(&resource.document));
     for (resource, entry) in checked {
-        // The text is used because a resource with the very typo cannot be decoded.
-        let (document, field) = (&resource.document, "/spec/deletionPolicy");
+        // Read the raw document, because a resource with such a typo cannot be decoded.
+        let document = &resource.document;
+        let field = "/spec/deletionPolicy";
         let policy @ ("SoftDelete" | "HardDelete" | "Reset") = document.text(field) else { continue };
-        let cause = match kustomization {
-            _ if flux::is_forced(&document.value["metadata"]) => "its metadata".to_owned(),
-            Some(flux) => format!("Kustomization {:?} in {}", flux.key.name, flux.document.file_name()),
-            None => continue,
+        let cause = if flux::is_forced(&document.value["metadata"]) {
+            "its metadata".to_owned()
+        } else if let Some(kustomization) = kustomization {
+            format!("Kustomization {:?} in {}", kustomization.key.name, kustomization.document.file_name())
+        } else {
+            continue;
         };
         let message = format!(
             "{cause} enables force, so an invalid edit would make Flux delete this resource and run {policy}; disable force, or set deletionPolicy: Retain"
@@ -128,58 +175,90 @@ pub fn warn_of_forced_deletions(input: &[Rc<Resource>], checked: &mut CheckedRes
 /// Warns of each Flux Kustomization whose patches could give a changed Schema another verdict, unless it is among the
 /// names that were `applied`.
 pub fn flux_patch_warnings(input: &[Rc<Resource>], applied: &HashSet<String>, report: &Report) -> Vec<Diagnostic> {
-    let has_changes = report.count_with_action(Action::Update) > 0;
-    let patching = input.iter().filter(|resource| has_changes && flux::patches_our_resources(&resource.document));
-    let patching = patching.filter(|flux| !applied.contains(&flux.key.name));
+    if report.count_with_action(Action::Update) == 0 {
+        return Vec::new();
+    }
     let message = "Flux applies these patches, but they are not checked; use --render and a path in this repository, or list this file under exclude in registrar.yaml";
-    patching
-        .map(|flux| Diagnostic::warning(codes::FILE_SKIPPED, message, flux.document.locate_field("/spec/patches")))
-        .collect()
+    let mut warnings = Vec::new();
+    for kustomization in input {
+        if flux::patches_our_resources(&kustomization.document) && !applied.contains(&kustomization.key.name) {
+            let location = kustomization.document.locate_field("/spec/patches");
+            warnings.push(Diagnostic::warning(codes::FILE_SKIPPED, message, location));
+        }
+    }
+    warnings
 }
 
-/// The resources of the base that are gone, and notes on renamed ones.
-pub fn removed_resources(
-    base: &Revision,
-    head: &Revision,
-    pasts: &[SchemaPast],
-) -> (Vec<(Rc<Resource>, Entry)>, Vec<String>) {
-    let continued =
-        head.schemas.iter().zip(pasts).filter(|(placed, past)| {
-            past.versions().last().is_none_or(|latest| placed.has_subject_of(&latest.snapshot))
-        });
-    let continued: HashSet<_> = continued.flat_map(|(_, past)| &past.predecessors).map(|old| old.resource.id).collect();
-    let (now, mut all, mut notes) = (Counterparts::new(&head.inventory.resources), Vec::new(), Vec::new());
-    for (set, old) in base.sets.iter().flat_map(|set| set.own.iter().map(move |old| (set, old))) {
-        let is_unreadable = matches!(
-            head.inventory.state_of_file(&old.source.path),
-            Some(FileState::Invalid { .. } | FileState::Incomplete(_))
-        );
-        if !old.is_reported() || is_unreadable || now.counterpart_of(old).is_some() {
-            continue;
-        }
-        let mut entry =
-            Entry { action: Action::Remove, summary: "removed".into(), ..preflight::empty_entry(&set.catalog, old) };
-        if let Some((schema, subject)) = old.schema().zip(entry.subject.clone()) {
-            let policy = schema.spec.deletion_policy.unwrap_or_default();
-            let is_renamed = continued.contains(&old.id)
-                || (old.source.role >= Role::Generated && head.schemas_of_subject(&subject).next().is_some());
-            if is_renamed {
-                let note = format!(
-                    "Schema {:?} is renamed; if it is pruned first, subject {subject:?} will be deleted ({policy:?}), so set Retain in an earlier commit",
-                    old.key.name
-                );
-                notes.extend((policy != DeletionPolicy::Retain).then_some(note));
+/// Returns an entry for each resource that the change removes, and notes on the Schemas that it renames.
+pub fn removed_resources(base: &Revision, head: &Revision, pasts: &[SchemaPast]) -> (CheckedResources, Vec<String>) {
+    let continued = continued_schemas(head, pasts);
+    let in_head = Counterparts::new(&head.inventory.resources);
+
+    let mut removed = CheckedResources::new();
+    let mut notes = Vec::new();
+    for set in &base.sets {
+        for old in &set.own {
+            // A file that has become unreadable may still declare the resource.
+            let state = head.inventory.state_of_file(&old.source.path);
+            let is_unreadable = matches!(state, Some(FileState::Invalid { .. } | FileState::Incomplete(_)));
+            if !old.is_reported() || is_unreadable || in_head.counterpart_of(old).is_some() {
                 continue;
-            } else if policy != DeletionPolicy::Retain {
-                let message = format!(
-                    "when this Schema is pruned, subject {subject:?} will be deleted ({policy:?}); to keep it, set deletionPolicy: Retain in an earlier commit"
-                );
-                entry.warn(codes::SUBJECT_DELETED, message, old.document.locate_field("/spec/deletionPolicy"));
-            } else if old.source.role != Role::Incidental {
-                entry.summary = format!("removed; subject {subject:?} stays in the registry");
             }
+
+            let mut entry = preflight::empty_entry(&set.catalog, old);
+            entry.action = Action::Remove;
+            entry.summary = "removed".to_owned();
+            if let Some(schema) = old.schema()
+                && let Some(subject) = entry.subject.clone()
+            {
+                let policy = schema.spec.deletion_policy.unwrap_or_default();
+                if continued.contains(&old.id) || is_replaced_file(old, &subject, head) {
+                    notes.extend(note_on_rename(old, &subject, policy));
+                    continue;
+                }
+                add_effect_of_removal(old, &subject, policy, &mut entry);
+            }
+            removed.push((old.clone(), entry));
         }
-        all.push((old.clone(), entry));
     }
-    (all, notes)
+    (removed, notes)
+}
+
+/// Collects the Schemas of the base that have a successor with the same subject.
+fn continued_schemas(head: &Revision, pasts: &[SchemaPast]) -> HashSet<ResourceId> {
+    let mut continued = HashSet::new();
+    for (placed, past) in head.schemas.iter().zip(pasts) {
+        if keeps_subject(placed, past) {
+            continued.extend(past.predecessors.iter().map(|old| old.resource.id));
+        }
+    }
+    continued
+}
+
+/// Whether `old` is a generated file or a plain file outside any project, and `head` still declares its subject.
+fn is_replaced_file(old: &Resource, subject: &str, head: &Revision) -> bool {
+    matches!(old.source.role, Role::Generated | Role::Loose | Role::Incidental)
+        && head.schemas_of_subject(subject).next().is_some()
+}
+
+fn note_on_rename(old: &Resource, subject: &str, policy: DeletionPolicy) -> Option<String> {
+    if policy == DeletionPolicy::Retain {
+        return None;
+    }
+    Some(format!(
+        "Schema {:?} is renamed; if it is pruned first, subject {subject:?} will be deleted ({policy:?}), so set Retain in an earlier commit",
+        old.key.name
+    ))
+}
+
+/// Says whether the subject of a removed Schema is deleted or stays.
+fn add_effect_of_removal(old: &Resource, subject: &str, policy: DeletionPolicy, entry: &mut Entry) {
+    if policy != DeletionPolicy::Retain {
+        let message = format!(
+            "when this Schema is pruned, subject {subject:?} will be deleted ({policy:?}); to keep it, set deletionPolicy: Retain in an earlier commit"
+        );
+        entry.warn(codes::SUBJECT_DELETED, message, old.document.locate_field("/spec/deletionPolicy"));
+    } else if old.source.role != Role::Incidental {
+        entry.summary = format!("removed; subject {subject:?} stays in the registry");
+    }
 }
