@@ -10,32 +10,39 @@ use crate::gate::report::{Action, Entry, Severity};
 use crate::repository::codes;
 use crate::repository::past::merge::Counterparts;
 use crate::repository::past::revision::Revision;
-use crate::repository::resources::catalog::Catalog;
 use crate::repository::resources::resource::{Resource, ResourceId};
 
-/// Excuses each resource that fails validation in the base in the same way, with the same inputs.
+/// Downgrades the errors of each resource that fails validation in the base in the same way, with the same inputs.
 pub fn excuse_unchanged_failures(
     checked: &mut CheckedResources,
     head: &Revision,
     base: &Revision,
     assumptions: Assumptions,
 ) {
-    let mut invalid: Vec<_> = checked.iter_mut().filter(|(_, entry)| is_invalid(entry)).collect();
+    let invalid: Vec<_> = checked.iter_mut().filter(|(_, entry)| is_invalid(entry)).collect();
     if invalid.is_empty() {
         return;
     }
+
     let counterparts = Counterparts::new(&base.inventory.resources);
-    let (head_catalogs, base_catalogs) = (head.catalogs_by_resource(), base.catalogs_by_resource());
-    let unchanged = |resource: &Rc<Resource>| {
-        let old = counterparts.counterpart_of(resource)?;
-        let (now, before) = (head_catalogs.get(&resource.id)?, base_catalogs.get(&old.id)?);
-        has_same_inputs((now, resource), (before, old)).then_some(old.id)
-    };
-    let old_ids: HashMap<_, _> = invalid.iter().filter_map(|(new, _)| Some((new.id, unchanged(new)?))).collect();
-    let earlier = Judge::new(base, None, assumptions).validate_only(&old_ids.values().copied().collect());
-    let earlier: HashMap<ResourceId, _> = earlier.iter().map(|(old, entry)| (old.id, error_codes(entry))).collect();
-    for (resource, entry) in &mut invalid {
-        if old_ids.get(&resource.id).and_then(|old| earlier.get(old)) == Some(&error_codes(entry)) {
+    let head_catalogs = head.catalogs_by_resource();
+    let base_catalogs = base.catalogs_by_resource();
+    let mut unchanged = Vec::new();
+    for (new, entry) in invalid {
+        let Some(old) = counterparts.counterpart_of(new) else { continue };
+        let Some(new_catalog) = head_catalogs.get(&new.id) else { continue };
+        let Some(old_catalog) = base_catalogs.get(&old.id) else { continue };
+        if have_same_documents(&new_catalog.dependency_closure(new), &old_catalog.dependency_closure(old)) {
+            unchanged.push((old.id, entry));
+        }
+    }
+
+    let old_ids = unchanged.iter().map(|(old_id, _)| *old_id).collect();
+    let checked_base = Judge::new(base, None, assumptions).validate_only(&old_ids);
+    let errors_in_base: HashMap<ResourceId, _> =
+        checked_base.iter().map(|(old, entry)| (old.id, error_codes(entry))).collect();
+    for (old_id, entry) in unchanged {
+        if errors_in_base.get(&old_id) == Some(&error_codes(entry)) {
             downgrade_errors_to_warnings(entry);
         }
     }
@@ -50,9 +57,8 @@ fn error_codes(entry: &Entry) -> BTreeSet<String> {
     errors.map(|error| error.code.clone()).collect()
 }
 
-fn has_same_inputs((now, new): (&Catalog, &Rc<Resource>), (before, old): (&Catalog, &Rc<Resource>)) -> bool {
-    let (new, old) = (now.dependency_closure(new), before.dependency_closure(old));
-    new.iter().map(|input| &input.document.value).eq(old.iter().map(|input| &input.document.value))
+fn have_same_documents(new: &[Rc<Resource>], old: &[Rc<Resource>]) -> bool {
+    new.iter().map(|resource| &resource.document.value).eq(old.iter().map(|resource| &resource.document.value))
 }
 
 fn downgrade_errors_to_warnings(entry: &mut Entry) {

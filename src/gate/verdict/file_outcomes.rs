@@ -1,7 +1,9 @@
-//! Gives every candidate file an outcome, so that none is skipped silently. No IO.
+//! Gives every file that may hold a schema an outcome, so that none is skipped silently. No IO.
+//!
+//! Also warns of outdated generated files, and of entries in registrar.yaml that match nothing.
 
 use std::collections::{BTreeMap, HashMap, HashSet};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use super::preflight::CheckedResources;
 use crate::api::Reason;
@@ -9,105 +11,158 @@ use crate::gate::manual;
 use crate::gate::report::{Action, Diagnostic, FileEntry, Severity, Status};
 use crate::repository::codes;
 use crate::repository::formats::pinpoint::Location;
-use crate::repository::inventory::{File, FileState, Inventory};
+use crate::repository::inventory::{FileState, Inventory};
 use crate::repository::past::revision::Revision;
 use crate::repository::paths;
 use crate::repository::project::{Project, ShadowedRule};
-use crate::repository::resources::resource::Role;
+use crate::repository::resources::resource::{Resource, Role};
 
 /// The remedy for a template or a patch that is not checked.
 const RENDER_ADVICE: &str = "check its environment with --render";
 
-/// The outcome of each file. `before` has the files without the change. `skipped` has the files whose resources got no
-/// verdict, with the reason.
+/// How a file differs from the base.
+#[derive(Clone, Copy, PartialEq)]
+enum FileChange {
+    NoBase,
+    Unchanged,
+    /// Added or edited.
+    Changed,
+}
+
+/// What the base says about a file.
+struct FileHistory {
+    change: FileChange,
+    was_used: bool,
+    was_plain_schema: bool,
+}
+
+/// The actions of the resources that each file contributes to.
+type ActionsByFile<'a> = HashMap<&'a Path, Vec<Action>>;
+
+/// Builds the report entry of each file.
+///
+/// `before` has the files without the change. `skipped` has the files whose resources got no verdict, with the reason.
 pub fn file_entries(
     head: &Revision,
     before: Option<&Inventory>,
     checked: &CheckedResources,
     removed: &CheckedResources,
-    skipped: &HashMap<std::path::PathBuf, String>,
+    skipped: &HashMap<PathBuf, String>,
 ) -> Vec<FileEntry> {
-    let mut actions: HashMap<&Path, Vec<Action>> = HashMap::new();
-    for (resource, entry) in checked.iter().chain(removed) {
-        resource
-            .source
-            .inputs
-            .iter()
-            .chain([&resource.source.path])
-            .for_each(|input| actions.entry(input).or_default().push(entry.action));
-    }
-    let were_plain: HashSet<_> =
+    let actions = actions_by_file(checked, removed);
+    let plain_in_base: HashSet<_> =
         before.iter().flat_map(|inventory| inventory.plain_files()).map(|plain| &*plain.path).collect();
-    let mut all = BTreeMap::new();
+
+    let mut entries = BTreeMap::new();
     for (path, file) in &head.inventory.files {
         let old = before.and_then(|inventory| inventory.files.get(path));
-        let is_changed = before.is_some() && old.is_none_or(|old| old.digest != file.digest);
-        let mut entry = FileEntry::new(&file.name, Status::Skipped);
-        let state = skipped
-            .get(&**path)
-            .filter(|_| !actions.contains_key(&**path))
-            .map_or(file.state.clone(), |why| FileState::Skipped(why.clone()));
-        match &state {
-            FileState::Used => {
-                entry.status =
-                    file_status(actions.get(&**path).map_or(&[], |actions| actions), before.map(|_| old), is_changed)
-            }
-            FileState::Covered(other) => {
-                entry.status =
-                    file_status(actions.get(&**other).map_or(&[], |actions| actions), before.map(|_| old), is_changed);
-                entry.reason = Some(format!("as {}", paths::display(other)));
-            }
-            FileState::Unrelated(why) => (entry.reason, entry.is_unrelated) = (Some(why.clone()), true),
-            FileState::Excluded(file) => entry.reason = Some(format!("excluded in {file}")),
-            FileState::Incomplete(why) => entry.reason = Some(format!("{why}; {RENDER_ADVICE}")),
-            FileState::Rendered => entry.reason = Some("it is checked in its environments".to_owned()),
-            FileState::AlreadyFailed(why) => entry.reason = Some(why.clone()),
-            FileState::Skipped(why) => entry.reason = Some(why.clone()),
-            FileState::Invalid { error, .. } => entry.reason = Some(error.to_string()),
-            FileState::Omitted(why) => (entry.reason, entry.is_unrelated) = (Some(why.to_string()), true),
-            FileState::Failed(_) => entry.reason = Some("cannot be read".to_owned()),
+        let change = match (before, old) {
+            (None, _) => FileChange::NoBase,
+            (_, Some(old)) if old.digest == file.digest => FileChange::Unchanged,
+            _ => FileChange::Changed,
+        };
+        let history = FileHistory {
+            change,
+            was_used: old.is_some_and(|old| old.state == FileState::Used),
+            was_plain_schema: plain_in_base.contains(path.as_path()),
+        };
+        let state = match skipped.get(path) {
+            Some(why) if !actions.contains_key(path.as_path()) => FileState::Skipped(why.clone()),
+            _ => file.state.clone(),
+        };
+
+        let status = match &state {
+            FileState::Used => status_of_used_file(path, &actions, change),
+            FileState::Covered(other) => status_of_used_file(other, &actions, change),
+            _ => Status::Skipped,
+        };
+        let mut entry = FileEntry::new(&file.name, status);
+        entry.reason = reason_for(&state);
+        entry.is_unrelated = matches!(state, FileState::Unrelated(_) | FileState::Omitted(_));
+        add_finding_if_unchecked(&mut entry, state, &history);
+        entries.insert(path.clone(), entry);
+    }
+
+    if let Some(before) = before {
+        for old in before.resources.iter().filter(|resource| resource.is_reported()) {
+            let name = old.document.file_name();
+            entries.entry(old.source.path.clone()).or_insert_with(|| FileEntry::new(name, Status::Removed));
         }
-        let was_used = old.is_some_and(|old| old.state == FileState::Used);
-        let skipping = |severity, code, lead: &str| {
-            let message = format!("{lead}: {}", entry.reason.as_deref().unwrap_or_default());
-            Some(Diagnostic { severity, ..Diagnostic::warning(code, message, Location::start_of(&file.name)) })
-        };
-        let finding = match state {
-            FileState::Unrelated(_) | FileState::Omitted(_) if were_plain.contains(&**path) => {
-                skipping(Severity::Error, codes::NOT_CHECKED, "this file was a schema in the base, but is now skipped")
-            }
-            FileState::Invalid { error, is_declared }
-                if were_plain.contains(&**path) || (is_declared && (is_changed || before.is_none())) =>
-            {
-                (entry.status, entry.reason) = (Status::Checked, None);
-                Some(Diagnostic {
-                    severity: Severity::Error,
-                    ..Diagnostic::warning(Reason::InvalidSchema, error.why, error.location)
-                })
-            }
-            FileState::Skipped(_) | FileState::Incomplete(_) | FileState::Invalid { .. } if is_changed => {
-                skipping(Severity::Warning, codes::FILE_SKIPPED, "this file changed, but is not checked")
-            }
-            FileState::AlreadyFailed(_) => {
-                skipping(Severity::Warning, codes::ALREADY_INVALID, "this file cannot be read in the base either")
-            }
-            FileState::Excluded(_) if is_changed && was_used => {
-                skipping(Severity::Warning, codes::FILE_SKIPPED, "this file changed, but is no longer checked")
-            }
-            _ => None,
-        };
-        entry.findings.extend(finding);
-        all.insert(path.clone(), entry);
     }
-    let earlier = before
-        .iter()
-        .flat_map(|inventory| &inventory.resources)
-        .filter(|resource| resource.is_reported())
-        .map(|resource| (&resource.source.path, resource.document.file_name()));
-    for (path, name) in earlier {
-        all.entry(path.clone()).or_insert_with(|| FileEntry::new(name, Status::Removed));
+    entries.into_values().collect()
+}
+
+fn actions_by_file<'a>(checked: &'a CheckedResources, removed: &'a CheckedResources) -> ActionsByFile<'a> {
+    let mut actions = ActionsByFile::new();
+    for (resource, entry) in checked.iter().chain(removed) {
+        for file in resource.source.inputs.iter().chain([&resource.source.path]) {
+            actions.entry(file).or_default().push(entry.action);
+        }
     }
-    all.into_values().collect()
+    actions
+}
+
+fn status_of_used_file(path: &Path, actions: &ActionsByFile<'_>, change: FileChange) -> Status {
+    let actions = actions.get(path).map(Vec::as_slice).unwrap_or_default();
+    let all_are = |wanted| !actions.is_empty() && actions.iter().all(|action| *action == wanted);
+    if all_are(Action::Create) {
+        return Status::New;
+    }
+    let is_unchanged = match change {
+        FileChange::NoBase => all_are(Action::Unchanged),
+        FileChange::Unchanged => actions.iter().all(|action| matches!(action, Action::Unchanged | Action::Valid)),
+        FileChange::Changed => false,
+    };
+    if is_unchanged { Status::Unchanged } else { Status::Checked }
+}
+
+/// Says why a file is skipped, or which other file is checked in its place.
+fn reason_for(state: &FileState) -> Option<String> {
+    let reason = match state {
+        FileState::Used => return None,
+        FileState::Covered(other) => format!("as {}", paths::display(other)),
+        FileState::Unrelated(why) | FileState::AlreadyFailed(why) | FileState::Skipped(why) => why.clone(),
+        FileState::Excluded(file) => format!("excluded in {file}"),
+        FileState::Incomplete(why) => format!("{why}; {RENDER_ADVICE}"),
+        FileState::Rendered => "it is checked in its environments".to_owned(),
+        FileState::Invalid { error, .. } => error.to_string(),
+        FileState::Omitted(why) => why.to_string(),
+        FileState::Failed(_) => "cannot be read".to_owned(),
+    };
+    Some(reason)
+}
+
+/// Adds an error or a warning if skipping a file could hide a change to a schema.
+fn add_finding_if_unchecked(entry: &mut FileEntry, state: FileState, history: &FileHistory) {
+    let is_changed = history.change == FileChange::Changed;
+    let may_be_changed = history.change != FileChange::Unchanged;
+    let finding = match state {
+        FileState::Unrelated(_) | FileState::Omitted(_) if history.was_plain_schema => {
+            let message = "this file was a schema in the base, but is now skipped";
+            Diagnostic { severity: Severity::Error, ..warning_with_reason(entry, codes::NOT_CHECKED, message) }
+        }
+        FileState::Invalid { error, is_declared } if history.was_plain_schema || (is_declared && may_be_changed) => {
+            entry.status = Status::Checked;
+            entry.reason = None;
+            Diagnostic::error(Reason::InvalidSchema, error.why, error.location)
+        }
+        FileState::Skipped(_) | FileState::Incomplete(_) | FileState::Invalid { .. } if is_changed => {
+            warning_with_reason(entry, codes::FILE_SKIPPED, "this file changed, but is not checked")
+        }
+        FileState::AlreadyFailed(_) => {
+            warning_with_reason(entry, codes::ALREADY_INVALID, "this file cannot be read in the base either")
+        }
+        FileState::Excluded(_) if is_changed && history.was_used => {
+            warning_with_reason(entry, codes::FILE_SKIPPED, "this file changed, but is no longer checked")
+        }
+        _ => return,
+    };
+    entry.findings.push(finding);
+}
+
+fn warning_with_reason(entry: &FileEntry, code: &str, message: &str) -> Diagnostic {
+    let reason = entry.reason.as_deref().unwrap_or_default();
+    Diagnostic::warning(code, format!("{message}: {reason}"), Location::start_of(&entry.file))
 }
 
 /// The warnings about generated files and project files. `rendered_subjects` are those of the environments.
@@ -120,118 +175,111 @@ pub fn project_warnings(head: &Revision, rendered_subjects: &[String]) -> Vec<Di
 /// Adds findings to the files that they are about. A `FileSkipped` or an error replaces an earlier `FileSkipped` about the
 /// whole file or the same place.
 pub fn attach_findings(files: &mut Vec<FileEntry>, findings: Vec<Diagnostic>) {
-    let mut positions: HashMap<_, _> = files.iter().enumerate().map(|(at, entry)| (entry.file.clone(), at)).collect();
+    let mut positions: HashMap<_, _> =
+        files.iter().enumerate().map(|(index, entry)| (entry.file.clone(), index)).collect();
     for finding in findings {
-        let is_skipped = finding.code == codes::FILE_SKIPPED;
-        let at = *positions.entry(finding.location.file.clone()).or_insert_with(|| {
-            files.push(FileEntry::new(
-                &finding.location.file,
-                if is_skipped { Status::Skipped } else { Status::Checked },
-            ));
-            files.len() - 1
-        });
-        files[at].is_unrelated = false;
-        let is_less_exact = |known: &Diagnostic| {
-            [Location::start_of(&known.location.file).position, finding.location.position]
-                .contains(&known.location.position)
-        };
-        files[at].findings.retain(|known| {
-            known.code != codes::FILE_SKIPPED
-                || !is_less_exact(known)
-                || !(is_skipped || finding.severity == Severity::Error)
-        });
-        files[at].findings.push(finding);
-    }
-}
-
-/// A file's status. `old` is None without a base, and Some(None) if the base lacks the file.
-fn file_status(actions: &[Action], old: Option<Option<&File>>, is_changed: bool) -> Status {
-    let all_are = |action| !actions.is_empty() && actions.iter().all(|own| *own == action);
-    match old {
-        _ if all_are(Action::Create) => Status::New,
-        _ if all_are(Action::Unchanged) && !is_changed => Status::Unchanged,
-        Some(Some(_))
-            if !is_changed && actions.iter().all(|action| matches!(action, Action::Unchanged | Action::Valid)) =>
-        {
-            Status::Unchanged
+        let index = *positions.entry(finding.location.file.clone()).or_insert(files.len());
+        if index == files.len() {
+            let status = if finding.code == codes::FILE_SKIPPED { Status::Skipped } else { Status::Checked };
+            files.push(FileEntry::new(&finding.location.file, status));
         }
-        _ => Status::Checked,
+
+        let entry = &mut files[index];
+        entry.is_unrelated = false;
+        entry.findings.retain(|known| !replaces(&finding, known));
+        entry.findings.push(finding);
     }
 }
 
-/// The generated files that `generate` would change. A project that commits none of its output has none.
+/// Whether `new` makes the `known` finding of the same file redundant.
+fn replaces(new: &Diagnostic, known: &Diagnostic) -> bool {
+    let can_replace = new.code == codes::FILE_SKIPPED || new.severity == Severity::Error;
+    if !can_replace || known.code != codes::FILE_SKIPPED {
+        return false;
+    }
+    let is_about_whole_file = known.location.position == Location::start_of(&known.location.file).position;
+    is_about_whole_file || known.location.position == new.location.position
+}
+
+/// Warns of each file that `generate` would change or add, unless the project commits none of its output.
 fn stale_output(head: &Inventory) -> Vec<Diagnostic> {
-    let remedy = |project: &Project, file: &Path| {
-        let output = paths::parent(file);
-        let flag = match project.output {
-            None => format!(" --dir {}", output.strip_prefix(project.directory()).unwrap_or(output).display()),
-            Some(_) => String::new(),
-        };
-        match project.directory() == paths::current_directory() {
-            true => format!("run schema-registrar generate{flag}"),
-            false => format!("run schema-registrar generate{flag} in {}", paths::display(project.directory())),
-        }
-    };
     // An outer project also generates the files that a nested one owns.
-    let shadowed = head.resources.iter().filter(|resource| resource.source.role == Role::Shadowed);
-    let shadowed: HashMap<_, _> =
-        shadowed.map(|resource| ((resource.deployment_group().1, &resource.key), &resource.document.value)).collect();
-    let generated: HashSet<_> = head
-        .resources
-        .iter()
-        .filter(|resource| resource.source.role == Role::Generated)
-        .map(|resource| &resource.source.path)
-        .collect();
-    let mut all = Vec::new();
+    let mut shadowed = HashMap::new();
+    let mut generated_files = HashSet::new();
     for resource in &head.resources {
-        let (source, file) = (&resource.source, resource.document.file_name());
-        let Some(project) = &source.project else { continue };
-        let is_generated =
-            |path: &Path| matches!(head.state_of_file(path), Some(FileState::Used | FileState::Covered(_)));
-        let has_output = |directory: &&std::path::PathBuf| {
-            head.files
-                .range((*directory).clone()..)
-                .take_while(|(file, _)| file.starts_with(directory))
-                .any(|(path, file)| generated.contains(path) || matches!(file.state, FileState::Covered(_)))
-        };
-        let message = match source.role {
-            Role::Generated if shadowed.get(&(&*project.file, &resource.key)) == Some(&&resource.document.value) => {
-                continue;
-            }
+        if resource.source.role == Role::Shadowed {
+            let (_, project_file) = resource.deployment_group();
+            shadowed.insert((project_file, &resource.key), &resource.document.value);
+        } else if resource.source.role == Role::Generated {
+            generated_files.insert(&resource.source.path);
+        }
+    }
+
+    let mut warnings = Vec::new();
+    for resource in &head.resources {
+        let Some(project) = &resource.source.project else { continue };
+        let problem = match resource.source.role {
             Role::Generated => {
+                let expected = shadowed.get(&(&*project.file, &resource.key)).copied();
+                if expected == Some(&resource.document.value) {
+                    continue;
+                }
                 "this generated file differs from what its sources generate, and it is what gets deployed"
             }
-            Role::Included
-                if project
-                    .output
-                    .as_ref()
-                    .filter(|output| !resource.generated_file_names().any(|name| is_generated(&output.join(name))))
-                    .is_some_and(|output| has_output(&output)) =>
-            {
+            Role::Included => {
+                let Some(output) = &project.output else { continue };
+                if has_generated_file(resource, output, head) || !has_any_output(output, head, &generated_files) {
+                    continue;
+                }
                 "no resource has been generated for this file"
             }
             _ => continue,
         };
-        let message = format!("{message}; {}", remedy(project, &source.path));
-        all.push(Diagnostic::warning(codes::STALE_OUTPUT, message, Location::start_of(file)));
+        let message = format!("{problem}; {}", advice_to_generate(project, &resource.source.path));
+        let location = Location::start_of(resource.document.file_name());
+        warnings.push(Diagnostic::warning(codes::STALE_OUTPUT, message, location));
     }
-    all
+    warnings
 }
 
-/// The entries of a project file that match nothing, which usually means a typo.
+fn has_generated_file(resource: &Resource, output: &Path, head: &Inventory) -> bool {
+    resource
+        .generated_file_names()
+        .any(|name| matches!(head.state_of_file(&output.join(name)), Some(FileState::Used | FileState::Covered(_))))
+}
+
+/// Whether the `output` directory has a generated file, whether outdated or not.
+fn has_any_output(output: &Path, head: &Inventory, generated_files: &HashSet<&PathBuf>) -> bool {
+    let mut files_below = head.files.range(output.to_owned()..).take_while(|(path, _)| path.starts_with(output));
+    files_below.any(|(path, file)| generated_files.contains(path) || matches!(file.state, FileState::Covered(_)))
+}
+
+fn advice_to_generate(project: &Project, file: &Path) -> String {
+    let mut advice = "run schema-registrar generate".to_owned();
+    if project.output.is_none() {
+        let output = paths::parent(file);
+        let relative = output.strip_prefix(project.directory()).unwrap_or(output);
+        advice += &format!(" --dir {}", relative.display());
+    }
+    if project.directory() != paths::current_directory() {
+        advice += &format!(" in {}", paths::display(project.directory()));
+    }
+    advice
+}
+
+/// Warns of the entries of a project file that match nothing, which usually means a typo.
 pub fn unused_entries(project: &Project, head: &Revision, other_subjects: &[String]) -> Vec<Diagnostic> {
-    let own = || {
-        head.inventory
-            .resources
-            .iter()
-            .filter(|resource| resource.source.project.as_ref().is_some_and(|owner| owner.file == project.file))
-    };
-    let files: Vec<_> = own().filter_map(|resource| resource.source.plain.as_deref()).collect();
-    let subjects: Vec<_> = own()
+    let is_in_project =
+        |resource: &Resource| resource.source.project.as_ref().is_some_and(|owner| owner.file == project.file);
+    let resources: Vec<_> = head.inventory.resources.iter().filter(|resource| is_in_project(resource)).collect();
+    let files: Vec<_> = resources.iter().filter_map(|resource| resource.source.plain.as_deref()).collect();
+    let subjects: Vec<_> = resources
+        .iter()
         .map(|resource| resource.document.text("/spec/subject").to_owned())
         .chain(head.schemas.iter().map(|placed| placed.subject.clone()))
         .chain(other_subjects.iter().cloned())
         .collect();
+
     let warning =
         |value: &str, message: String| Diagnostic::warning(codes::UNUSED_RULE, message, project.locate_value(value));
     let unused = |value: &str, why: String| warning(value, format!("{why}; correct or remove the entry"));

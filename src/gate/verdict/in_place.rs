@@ -1,9 +1,11 @@
-//! Compares a changed text that got no verdict with the text that was at its place. No IO.
+//! Compares a changed text that got no verdict with the text that the base has at the same place. No IO.
+//!
+//! This is the fallback for a schema in a file that the check cannot turn into resources, such as a disabled template.
 
 use crate::api::{Level, Reason};
 use crate::compat::model::profile::Profile;
 use crate::compat::verdicts::Answer;
-use crate::gate::report::{Diagnostic, Severity};
+use crate::gate::report::Diagnostic;
 use crate::reconcile::history::History;
 use crate::reconcile::schema::evaluate::Work;
 use crate::reconcile::schema::observed::Explained;
@@ -32,43 +34,39 @@ enum Outcome {
     NotComparable,
 }
 
-/// An error for a break in one of our resources, and otherwise a warning with the result. `file` is the file's text.
-pub fn finding_for_text(text: &UnjudgedText, file: &str, comparison: &InPlaceComparison<'_>) -> Diagnostic {
-    let (declared, is_ours) = match text.current.owner {
+/// Returns an error for a break in a Schema resource, and otherwise a warning with the result of the comparison.
+pub fn finding_for_text(text: &UnjudgedText, file_content: &str, comparison: &InPlaceComparison<'_>) -> Diagnostic {
+    let (declared_level, break_is_error) = match text.current.owner {
         Owner::NestedSchema(level) => (level, true),
         Owner::TemplatedSchema(level) => (level, comparison.renders),
         Owner::Unknown => (None, false),
     };
-    let level = declared.unwrap_or(comparison.default_level);
-    let name = paths::display(&text.file);
-    let original = Some(OriginalText::Rendered(file.into()));
-    let position =
-        SchemaFile { name: name.clone(), text: text.current.text.as_str().into(), original }.start_position();
-    let location = Location { file: name, position };
-    let advice = comparison.advice;
+    let level = declared_level.unwrap_or(comparison.default_level);
+    let location = location_of(text, file_content);
+
     let result = match compare(text, level, comparison.profile) {
-        Outcome::Incompatible(violation) if is_ours => {
-            let message = format!(
-                "this Schema is in no rendering, and its text is not {level} compatible: {}",
-                violation.message
-            );
-            let finding = Diagnostic::warning(
-                violation.rule.unwrap_or_else(|| Reason::Incompatible.to_string()),
-                message,
-                location,
-            );
-            return Diagnostic { severity: Severity::Error, hint: violation.hint, ..finding };
-        }
+        Outcome::Incompatible(violation) if break_is_error => return rejection(violation, level, location),
         Outcome::Incompatible(violation) => format!("it is not {level} compatible: {}", violation.message),
         Outcome::Compatible => format!("it is {level} compatible, but its real level and its consumers are not known"),
         Outcome::New => "the base has no text at this place".to_owned(),
         Outcome::NotComparable => "it cannot be compared as it is written".to_owned(),
     };
-    Diagnostic::warning(
-        codes::FILE_SKIPPED,
-        format!("this schema text changed, but got no verdict; {result}; {advice}"),
-        location,
-    )
+    let message = format!("this schema text changed, but got no verdict; {result}; {}", comparison.advice);
+    Diagnostic::warning(codes::FILE_SKIPPED, message, location)
+}
+
+fn location_of(text: &UnjudgedText, file_content: &str) -> Location {
+    let name = paths::display(&text.file);
+    let original = Some(OriginalText::Rendered(file_content.into()));
+    let schema_file = SchemaFile { name: name.clone(), text: text.current.text.as_str().into(), original };
+    Location { file: name, position: schema_file.start_position() }
+}
+
+fn rejection(violation: Explained, level: Level, location: Location) -> Diagnostic {
+    let code = violation.rule.unwrap_or_else(|| Reason::Incompatible.to_string());
+    let message =
+        format!("this Schema is in no rendering, and its text is not {level} compatible: {}", violation.message);
+    Diagnostic { hint: violation.hint, ..Diagnostic::error(code, message, location) }
 }
 
 fn compare(text: &UnjudgedText, level: Level, profile: &'static Profile) -> Outcome {

@@ -1,4 +1,4 @@
-//! Why a Schema's text is invalid, and where. No IO.
+//! Explains why a Schema's text is invalid, and finds the position of the error. No IO.
 
 use crate::api::SchemaType;
 use crate::compat::formats::Unreadable;
@@ -6,7 +6,7 @@ use crate::compat::model::profile::{CONFLUENT_8_3, Profile};
 use crate::compat::source::path::offset_of_path;
 use crate::reconcile::common::input_error::InputError;
 use crate::reconcile::history::references::borrowed;
-use crate::repository::formats::json_links::Links;
+use crate::repository::formats::json_links::{Link, Links};
 use crate::repository::formats::pinpoint;
 use crate::repository::formats::position::{Lines, Position};
 use crate::repository::resources::catalog::Snapshot;
@@ -35,52 +35,72 @@ pub enum SchemaErrorCause {
 
 /// Finds the first error. Unless `is_complete`, some references are missing and only the syntax is checked.
 pub fn find_first_error(snapshot: &Snapshot, profile: &Profile, is_complete: bool) -> Option<SchemaError> {
-    let (schema_type, text) = (snapshot.stored.schema_type, &*snapshot.stored.text);
+    let schema_type = snapshot.stored.schema_type;
+    let text = &*snapshot.stored.text;
     let invalid = |message: String, offset| SchemaError { message, offset, cause: SchemaErrorCause::Other };
     if schema_type == SchemaType::Protobuf && comment_hides_definitions(text) {
         return Some(invalid(InputError::FoldedComment.to_string(), None));
     }
+
     let profile = if profile.judges(schema_type) { profile } else { &CONFLUENT_8_3 };
-    let error = snapshot.parse(Reading::New, profile).err()?;
-    if let Some(other) = is_plainly_another_type(schema_type, text)
-        .filter(|_| error.is_refusal() && (is_complete || CanonicalForm::read(schema_type, text).is_err()))
+    let Err(error) = snapshot.parse(Reading::New, profile) else { return None };
+
+    // A likely cause is more useful than the parser's message.
+    if let Some(wrong_type) = is_plainly_another_type(schema_type, text)
+        && error.is_refusal()
+        && (is_complete || CanonicalForm::read(schema_type, text).is_err())
     {
-        return Some(invalid(other.to_string(), None));
+        return Some(invalid(wrong_type.to_string(), None));
     }
-    let is_undefined = matches!(error, Unreadable::Undefined(_) | Unreadable::Elsewhere(_));
-    if let Some(missing) =
-        (is_undefined && is_complete).then(|| missing_import(snapshot).or_else(|| missing_document(snapshot))).flatten()
+    if is_complete
+        && matches!(error, Unreadable::Undefined(_) | Unreadable::Elsewhere(_))
+        && let Some(missing) = missing_reference(snapshot)
     {
         return Some(missing);
     }
+
     let message = match error {
         Unreadable::Undefined(why) if is_complete => format!("{why}; define it, or add the schema that does"),
         Unreadable::Invalid(why) if is_complete => why,
-        _ => CanonicalForm::read(schema_type, text).err()?.to_string(),
+        // The registry may still accept this text, so only a syntax error counts.
+        _ => match CanonicalForm::read(schema_type, text) {
+            Ok(_) => return None,
+            Err(syntax_error) => syntax_error.to_string(),
+        },
     };
     Some(invalid(message, error_offset(snapshot, profile)))
 }
 
-/// The imports that no reference provides. They are the likely cause of an unknown type.
+fn missing_reference(snapshot: &Snapshot) -> Option<SchemaError> {
+    match snapshot.stored.schema_type {
+        SchemaType::Protobuf => missing_import(snapshot),
+        SchemaType::Json => missing_document(snapshot),
+        SchemaType::Avro => None,
+    }
+}
+
+/// Whether an import is built into the registry, or is one of the schema's references.
+fn is_import_available(path: &str, snapshot: &Snapshot) -> bool {
+    BUILT_IN.iter().any(|prefix| path.starts_with(prefix))
+        || snapshot.references.iter().any(|reference| reference.name == path)
+}
+
+/// Reports the Protobuf imports that no reference provides. They are the likely cause of an unknown type.
 fn missing_import(snapshot: &Snapshot) -> Option<SchemaError> {
-    let text = Some(&*snapshot.stored.text).filter(|_| snapshot.stored.schema_type == SchemaType::Protobuf)?;
+    let text = &*snapshot.stored.text;
     let outline = protobuf::outline(text).ok()?;
-    let is_missing = |path: &&str| {
-        !BUILT_IN.iter().any(|prefix| path.starts_with(prefix))
-            && snapshot.references.iter().all(|reference| reference.name != *path)
-    };
-    let missing: Vec<_> = outline.main().imports.iter().map(|import| &*import.path).filter(is_missing).collect();
-    let offset = ['"', '\''].iter().find_map(|quote| text.find(&format!("{quote}{}{quote}", missing.first()?)))?;
-    let protobuf::ParseError::Undefined { name, .. } =
-        protobuf::parse(text, &borrowed(&snapshot.references), Reading::New).err()?
-    else {
-        return None;
-    };
-    let remedy = match snapshot.resource.source.plain {
-        Some(_) => {
-            "add the file, or list the directory that the import is relative to in registrar.yaml or in a valid buf.yaml"
-        }
-        None => "add it to spec.references",
+    let import_paths = outline.main().imports.iter().map(|import| &*import.path);
+    let missing: Vec<_> = import_paths.filter(|path| !is_import_available(path, snapshot)).collect();
+    let first = missing.first()?;
+    let offset = text.find(&format!("\"{first}\"")).or_else(|| text.find(&format!("'{first}'")))?;
+
+    let error = protobuf::parse(text, &borrowed(&snapshot.references), Reading::New).err()?;
+    let protobuf::ParseError::Undefined { name, .. } = error else { return None };
+
+    let remedy = if snapshot.resource.source.plain.is_some() {
+        "add the file, or list the directory that the import is relative to in registrar.yaml or in a valid buf.yaml"
+    } else {
+        "add it to spec.references"
     };
     let imports = missing.iter().map(|path| format!("{path:?}")).collect::<Vec<_>>().join(" or ");
     Some(SchemaError {
@@ -90,74 +110,93 @@ fn missing_import(snapshot: &Snapshot) -> Option<SchemaError> {
     })
 }
 
-/// The `$ref` that no reference provides.
+/// Reports the JSON Schema `$ref` that no reference provides.
 fn missing_document(snapshot: &Snapshot) -> Option<SchemaError> {
-    let text = Some(&*snapshot.stored.text).filter(|_| snapshot.stored.schema_type == SchemaType::Json)?;
-    let (name, is_url) = match json::parse(text, &borrowed(&snapshot.references), Reading::New).err()? {
+    let text = &*snapshot.stored.text;
+    let (target, is_url) = match json::parse(text, &borrowed(&snapshot.references), Reading::New).err()? {
         json::ParseError::NotReferred { name, .. } => (name, false),
         json::ParseError::Elsewhere(name) if !name.contains("//json-schema.org/") => {
             (name.clone(), name.starts_with("http"))
         }
         _ => return None,
     };
-    let (name, links) = (uri::without_fragment(&name), Links::of(&Json::read(text).ok()?));
-    let link = links.all.iter().find(|link| name.ends_with(link.document.trim_start_matches(['.', '/'])));
-    let host = |url: &str| url.split('/').nth(2).map(str::to_owned);
+    let target = uri::without_fragment(&target);
+    let links = Links::of(&Json::read(text).ok()?);
+    // None if the `$ref` is in a referenced schema.
+    let link = links.all.iter().find(|link| target.ends_with(link.document.trim_start_matches(['.', '/'])));
+
     // Among plain files, a `$ref` that is relative or names the file's own host refers to another local file.
-    let is_foreign =
-        link.is_none_or(|link| uri::is_absolute(&link.document)) && links.id.as_deref().and_then(host) != host(name);
     let is_plain = snapshot.resource.source.plain.is_some();
-    let own_name = snapshot.resource.source.path.file_name().and_then(|name| name.to_str());
-    let is_own = link.is_some_and(|link| {
-        [own_name, links.id.as_deref(), Some("")].contains(&Some(link.document.trim_start_matches("./")))
-    });
-    let is_remote = is_url && (is_foreign || !is_plain);
-    let written =
-        link.map_or_else(|| format!("{name:?} in a referenced schema"), |link| format!("{:?}", link.document));
+    let is_relative = link.is_some_and(|link| !uri::is_absolute(&link.document));
+    let has_own_host = links.id.as_deref().and_then(host_of) == host_of(target);
+    let is_local_file = is_plain && (is_relative || has_own_host);
+    let cause = if is_url && !is_local_file {
+        SchemaErrorCause::RemoteReference
+    } else if link.is_some_and(|link| refers_to_own_file(link, &links, snapshot)) {
+        SchemaErrorCause::OwnFileReference
+    } else {
+        SchemaErrorCause::Other
+    };
+
+    let written = match link {
+        Some(link) => format!("{:?}", link.document),
+        None => format!("{target:?} in a referenced schema"),
+    };
     let remedy = if is_plain { "add the file that it means" } else { "add it to spec.references" };
-    let message = match is_remote {
-        true => format!(
+    let message = match cause {
+        SchemaErrorCause::RemoteReference => format!(
             "$ref {written} is not among the input, so the registry would fetch it and changes cannot be checked offline; {remedy}"
         ),
-        false if is_own => {
+        SchemaErrorCause::OwnFileReference => {
             format!("$ref {written} means this file, which the registry does not resolve; write only the part from #")
         }
-        false if is_plain => format!("$ref {written} matches no file or $id; correct it, or {remedy}"),
-        false => format!("$ref {written} matches no reference; correct it, or {remedy}"),
-    };
-    let cause = match is_remote {
-        true => SchemaErrorCause::RemoteReference,
-        false if is_own => SchemaErrorCause::OwnFileReference,
-        false => SchemaErrorCause::Other,
+        SchemaErrorCause::Other if is_plain => {
+            format!("$ref {written} matches no file or $id; correct it, or {remedy}")
+        }
+        SchemaErrorCause::Other => format!("$ref {written} matches no reference; correct it, or {remedy}"),
     };
     Some(SchemaError { message, offset: link.map(|link| link.offset), cause })
 }
 
+fn host_of(url: &str) -> Option<&str> {
+    url.split('/').nth(2)
+}
+
+/// Whether a `$ref` names the file that contains it, by file name or by `$id`.
+fn refers_to_own_file(link: &Link, links: &Links, snapshot: &Snapshot) -> bool {
+    let target = link.document.trim_start_matches("./");
+    let file_name = snapshot.resource.source.path.file_name().and_then(|name| name.to_str());
+    target.is_empty() || file_name == Some(target) || links.id.as_deref() == Some(target)
+}
+
+/// Parses the text again with its format's own parser, to find the byte offset of the error.
 fn error_offset(snapshot: &Snapshot, profile: &Profile) -> Option<usize> {
-    let (text, references) = (&*snapshot.stored.text, borrowed(&snapshot.references));
-    let at = |line, column| Lines::of(text).offset_of(Position { line, column });
+    let text = &*snapshot.stored.text;
+    let references = borrowed(&snapshot.references);
+    let offset_at = |line, column| Lines::of(text).offset_of(Position { line, column });
     match snapshot.stored.schema_type {
         SchemaType::Protobuf => match protobuf::parse(text, &references, Reading::New).err()? {
             protobuf::ParseError::Reference { name, .. } => text.find(&name),
             protobuf::ParseError::Invalid { line, column, .. }
             | protobuf::ParseError::Undefined { line, column, .. }
-            | protobuf::ParseError::Unsupported { line, column, .. } => at(line, column),
+            | protobuf::ParseError::Unsupported { line, column, .. } => offset_at(line, column),
         },
         SchemaType::Json => match json::parse(text, &references, Reading::New).err()? {
-            json::ParseError::NotJson { line, column, .. } => at(line, column),
-            json::ParseError::NotASchema { at, .. } | json::ParseError::NotReferred { at, .. } => {
-                // The pointer may continue in another document.
-                let ends = [at.len()].into_iter().chain(at.rmatch_indices('/').map(|slash| slash.0));
-                ends.take(8).find_map(|end| offset_of_path(SchemaType::Json, text, &at[..end]))
+            json::ParseError::NotJson { line, column, .. } => offset_at(line, column),
+            json::ParseError::NotASchema { at: pointer, .. } | json::ParseError::NotReferred { at: pointer, .. } => {
+                // The pointer may continue in another document, so try its parents too.
+                let ends = [pointer.len()].into_iter().chain(pointer.rmatch_indices('/').map(|(index, _)| index));
+                ends.take(8).find_map(|end| offset_of_path(SchemaType::Json, text, &pointer[..end]))
             }
             _ => None,
         },
         SchemaType::Avro => match avro::parse(text, &references, Reading::New, &profile.avro?.parsing).err()? {
-            avro::ParseError::NotJson { line, column, .. } => at(line, column),
+            avro::ParseError::NotJson { line, column, .. } => offset_at(line, column),
             avro::ParseError::Undefined { name }
             | avro::ParseError::Misnamed { word: name, .. }
             | avro::ParseError::InReference { reference: name, .. } => {
-                [&*name, name.rsplit('.').next()?].iter().find_map(|spelling| text.find(&format!("\"{spelling}\"")))
+                let short_name = name.rsplit('.').next()?;
+                text.find(&format!("\"{name}\"")).or_else(|| text.find(&format!("\"{short_name}\"")))
             }
             other => pinpoint::avro_offsets(text, &other).first().copied(),
         },

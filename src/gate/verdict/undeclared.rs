@@ -1,7 +1,7 @@
 //! Removes the report entries for files that are not deployed. No IO.
 //!
-//! A plain file next to resources may be anything, such as a gRPC definition with external imports. Only a breaking
-//! change, or an edit that makes it invalid, is an error.
+//! An *incidental* file is a plain schema file next to resources that no project includes. It may be anything, such as
+//! a gRPC definition with external imports. Only a breaking change, or an edit that makes it invalid, is an error.
 
 use std::collections::HashMap;
 use std::path::PathBuf;
@@ -13,10 +13,12 @@ use crate::compat::model::profile::CONFLUENT_8_3;
 use crate::gate::report::{Action, Entry, Severity};
 use crate::repository::inventory::Inventory;
 use crate::repository::past::revision::Revision;
+use crate::repository::resources::catalog::Snapshot;
 use crate::repository::resources::resource::{Resource, Role};
 use crate::schema::Reading;
 
-/// Returns the reason for each file whose entry was removed because it is invalid.
+/// Removes redundant entries, and those of files that were not usable schemas in the base either. Returns the reason
+/// for each of the latter.
 pub fn drop_invalid_undeclared_files(
     head: &Revision,
     before: Option<&Inventory>,
@@ -24,53 +26,78 @@ pub fn drop_invalid_undeclared_files(
     checked: &mut CheckedResources,
     is_plan: bool,
 ) -> HashMap<PathBuf, String> {
-    let latest = |resource: &Rc<Resource>| judge.past_of(resource)?.versions().last().map(|version| &version.snapshot);
-    let mut declared: HashMap<&str, Vec<_>> = HashMap::new();
-    for placed in head.schemas.iter().filter(|placed| placed.resource.source.role != Role::Incidental) {
-        declared.entry(schema_text(&placed.resource)).or_default().extend(latest(&placed.resource));
-    }
-    // Drop a plain copy of a resource's text: the resource gets the verdict, under its own level and override.
-    let is_copy = |resource: &Rc<Resource>, entry: &Entry| {
-        let mut others = declared.get(schema_text(resource)).into_iter().flatten();
-        others.any(|other| {
-            entry.subject.as_ref() == Some(&other.stored.subject)
-                || latest(resource).is_none_or(|own| own.stored.text.trim() == other.stored.text.trim())
-        })
-    };
-    let is_unchanged_translation = |resource: &Resource| {
-        let digest = |inventory: &Inventory| inventory.files.get(&resource.source.path).map(|file| file.digest);
-        resource.source.plain.as_ref().is_some_and(|plain| plain.body.original.is_some())
-            && before.is_some_and(|before| digest(before) == digest(&head.inventory))
-    };
+    let declared = DeclaredTexts::new(head, judge);
     let mut skipped = HashMap::new();
     checked.retain_mut(|(resource, entry)| {
         let is_incidental = resource.source.role == Role::Incidental;
-        if is_redundant(head, resource, entry) || (is_incidental && is_copy(resource, entry)) {
+        let in_base = version_in_base(judge, resource);
+        // For a copy of a resource's text, the resource gets the verdict, under its own level and override.
+        if is_redundant(head, resource, entry) || (is_incidental && declared.is_copy(resource, entry, in_base)) {
             return false;
         }
-        let was_valid =
-            || latest(resource).is_some_and(|snapshot| snapshot.parse(Reading::New, &CONFLUENT_8_3).is_ok());
-        match entry.action {
-            Action::Rejected | Action::Unknown
-                if (is_incidental || is_unchanged_translation(resource)) && !entry.is_incompatible && !was_valid() =>
-            {
-                let first = entry.findings.iter().find(|finding| finding.severity == Severity::Error);
-                skipped.extend(first.map(|error| {
-                    (
-                        resource.source.path.clone(),
-                        format!("it cannot be used as a schema: {}", error.message_with_hint()),
-                    )
-                }));
-                return false;
+
+        let is_invalid = matches!(entry.action, Action::Rejected | Action::Unknown) && !entry.is_incompatible;
+        let may_be_skipped = is_invalid && (is_incidental || is_unchanged_translation(resource, head, before));
+        if may_be_skipped && !in_base.is_some_and(is_valid) {
+            if let Some(error) = entry.findings.iter().find(|finding| finding.severity == Severity::Error) {
+                let reason = format!("it cannot be used as a schema: {}", error.message_with_hint());
+                skipped.insert(resource.source.path.clone(), reason);
             }
-            Action::Create | Action::Update if is_incidental && is_plan => {
-                (entry.action, entry.summary) = (Action::Valid, "no resource declares it".to_owned());
-            }
-            _ => {}
+            return false;
+        }
+
+        // `plan` shows what the operator would do, and the operator never sees this file.
+        if is_incidental && is_plan && matches!(entry.action, Action::Create | Action::Update) {
+            entry.action = Action::Valid;
+            entry.summary = "no resource declares it".to_owned();
         }
         true
     });
     skipped
+}
+
+/// The texts of the Schemas that are not incidental.
+struct DeclaredTexts<'a> {
+    /// For each current text, the versions that its Schemas have in the base.
+    base_versions: HashMap<&'a str, Vec<&'a Snapshot>>,
+}
+
+impl<'a> DeclaredTexts<'a> {
+    fn new(head: &'a Revision, judge: &Judge<'a>) -> DeclaredTexts<'a> {
+        let mut base_versions: HashMap<&str, Vec<_>> = HashMap::new();
+        for placed in head.schemas.iter().filter(|placed| placed.resource.source.role != Role::Incidental) {
+            let versions = base_versions.entry(schema_text(&placed.resource)).or_default();
+            versions.extend(version_in_base(judge, &placed.resource));
+        }
+        DeclaredTexts { base_versions }
+    }
+
+    /// Whether a file has the text of a Schema that exists in the base. It must also share its subject, be new,
+    /// or have had the same text in the base.
+    fn is_copy(&self, file: &Resource, entry: &Entry, in_base: Option<&Snapshot>) -> bool {
+        let Some(originals) = self.base_versions.get(schema_text(file)) else { return false };
+        originals.iter().any(|original| {
+            entry.subject.as_ref() == Some(&original.stored.subject)
+                || in_base.is_none_or(|old| old.stored.text.trim() == original.stored.text.trim())
+        })
+    }
+}
+
+fn version_in_base<'a>(judge: &Judge<'a>, resource: &Rc<Resource>) -> Option<&'a Snapshot> {
+    let latest = judge.past_of(resource)?.versions().last()?;
+    Some(&latest.snapshot)
+}
+
+fn is_valid(snapshot: &Snapshot) -> bool {
+    snapshot.parse(Reading::New, &CONFLUENT_8_3).is_ok()
+}
+
+/// Whether a schema was converted from another syntax, such as Avro IDL, and its file did not change.
+fn is_unchanged_translation(resource: &Resource, head: &Revision, before: Option<&Inventory>) -> bool {
+    let Some(before) = before else { return false };
+    let is_translated = resource.source.plain.as_ref().is_some_and(|plain| plain.body.original.is_some());
+    let digest_in = |inventory: &Inventory| inventory.files.get(&resource.source.path).map(|file| file.digest);
+    is_translated && digest_in(before) == digest_in(&head.inventory)
 }
 
 fn schema_text(resource: &Resource) -> &str {
@@ -82,6 +109,6 @@ fn schema_text(resource: &Resource) -> &str {
 fn is_redundant(head: &Revision, resource: &Resource, entry: &Entry) -> bool {
     let has_source = resource.source.role == Role::Generated
         && entry.subject.as_ref().is_some_and(|subject| head.schemas_of_subject(subject).count() > 1);
-    let is_uneventful = matches!(entry.action, Action::Unchanged | Action::Valid) && entry.findings.is_empty();
-    is_uneventful && (has_source || !head.inventory.files.contains_key(&resource.source.path))
+    let has_nothing_to_report = matches!(entry.action, Action::Unchanged | Action::Valid) && entry.findings.is_empty();
+    has_nothing_to_report && (has_source || !head.inventory.files.contains_key(&resource.source.path))
 }
