@@ -13,7 +13,7 @@ use crate::compat::model::levels::directions;
 use crate::compat::model::profile::{CONFLUENT_7_9, CONFLUENT_8_3};
 use crate::compat::source::path::offset_of_path;
 use crate::gate::counterexample::{DecodingSide, SearchBudget};
-use crate::gate::report::{Action, Diagnostic, Entry, Severity};
+use crate::gate::report::{Action, Diagnostic, Entry};
 use crate::reconcile::history::references::borrowed;
 use crate::reconcile::schema::evaluate::Work;
 use crate::reconcile::schema::observed::Explained;
@@ -25,79 +25,83 @@ use crate::schema::Version;
 /// The limit on violations of one resource.
 const MAX_LISTED: usize = 50;
 
+/// A resource's report entry, with what is needed to add details to it.
 pub struct EntryDetails<'a> {
     pub catalog: &'a Catalog,
     pub resource: &'a Rc<Resource>,
+    /// The input of the comparison, if there was one.
     pub work: Option<&'a Work>,
     pub entry: &'a mut Entry,
     pub searches: &'a mut SearchBudget,
 }
 
-/// The location of a byte of a Schema's text, or else of the field that holds it.
+/// Locates a byte of a Schema's text. Without an offset, locates the field that holds the text.
 pub fn location_in_text(catalog: &Catalog, resource: &Resource, offset: Option<usize>) -> Location {
-    let (holder, pointer) = catalog.text_holder(resource);
-    offset.map_or_else(
-        || holder.document.locate_field(&pointer),
-        |offset| holder.document.locate_within(&pointer, offset),
-    )
-}
-
-/// The location for an error with this reason.
-pub fn location_of_reason(catalog: &Catalog, resource: &Rc<Resource>, reason: &str) -> Location {
-    let is_about_references = [Reason::ReferenceNotFound, Reason::ReferenceCycle, Reason::DependencyNotReady]
-        .iter()
-        .any(|known| known.as_str() == reason);
-    if is_about_references {
-        resource.document.locate_field("/spec/references")
-    } else {
-        let snapshot = resource.text_and_references().and_then(|body| catalog.snapshot(resource, body).ok());
-        location_in_text(
-            catalog,
-            resource,
-            snapshot.and_then(|snapshot| super::invalid::find_first_error(&snapshot, &CONFLUENT_8_3, true)?.offset),
-        )
+    // The text may be in a ConfigMap.
+    let (owner, pointer) = catalog.text_holder(resource);
+    match offset {
+        Some(offset) => owner.document.locate_within(&pointer, offset),
+        None => owner.document.locate_field(&pointer),
     }
 }
 
+/// Locates the part of a resource that an error with this reason is about.
+pub fn location_of_reason(catalog: &Catalog, resource: &Rc<Resource>, reason: &str) -> Location {
+    let reference_reasons = [Reason::ReferenceNotFound, Reason::ReferenceCycle, Reason::DependencyNotReady];
+    if reference_reasons.iter().any(|known| known.as_str() == reason) {
+        return resource.document.locate_field("/spec/references");
+    }
+    location_in_text(catalog, resource, offset_of_parse_error(catalog, resource))
+}
+
+/// Returns None if the text is valid, or cannot be resolved.
+fn offset_of_parse_error(catalog: &Catalog, resource: &Rc<Resource>) -> Option<usize> {
+    let snapshot = catalog.snapshot(resource, resource.text_and_references()?).ok()?;
+    super::invalid::find_first_error(&snapshot, &CONFLUENT_8_3, true)?.offset
+}
+
 impl EntryDetails<'_> {
+    /// Sets the structural diff from the latest version to the candidate.
     pub fn add_changes(&mut self) {
         self.entry.changes = self.work.and_then(diff_lines).unwrap_or_default();
     }
 
     /// Like [`add_changes`](Self::add_changes), with canonical forms that are already known.
     pub fn add_changes_between(&mut self, old: &Snapshot, new: &Snapshot) {
-        let Some((old_form, new_form)) = old.canonical_form().zip(new.canonical_form()) else { return };
+        let Some(old_form) = old.canonical_form() else { return };
+        let Some(new_form) = new.canonical_form() else { return };
         let old = diff::Side { form: &old_form, references: &old.references };
         let new = diff::Side { form: &new_form, references: &new.references };
         self.entry.changes = diff::diff_between(&old, &new).unwrap_or_default();
     }
 
+    /// Adds an error for each violation, and at most one counterexample for each direction.
     pub fn add_violations(&mut self, all: Vec<Explained>) {
-        let mut shown = Vec::new();
         self.entry.is_incompatible = true;
         if all.len() > MAX_LISTED {
             self.entry.summary += &format!(" (the first {MAX_LISTED} of {} violations)", all.len());
         }
+
+        let mut searched_directions = Vec::new();
         for violation in all.into_iter().take(MAX_LISTED) {
-            let found = self.work.and_then(|work| locate_violation(work, &violation));
-            if let Some((direction, _)) = found.filter(|(direction, _)| !shown.contains(direction))
+            let located = self.work.and_then(|work| locate_violation(work, &violation));
+            if let Some(LocatedViolation { direction, .. }) = located
+                && !searched_directions.contains(&direction)
                 && let Some((old, new)) = self.decoding_sides(violation.version)
             {
-                shown.push(direction);
+                searched_directions.push(direction);
                 self.entry.counterexamples.extend(self.searches.find_undecodable_record(&old, &new, direction));
             }
-            let (Explained { rule, message, hint, .. }, location) =
-                (violation, location_in_text(self.catalog, self.resource, found.and_then(|(_, offset)| offset)));
-            self.entry.action = Action::Rejected;
+
+            let Explained { rule, message, hint, .. } = violation;
             let code = rule.unwrap_or_else(|| Reason::Incompatible.to_string());
-            self.entry.findings.push(Diagnostic {
-                severity: Severity::Error,
-                hint,
-                ..Diagnostic::warning(code, message, location)
-            });
+            let location = location_in_text(self.catalog, self.resource, located.and_then(|located| located.offset));
+            self.entry.action = Action::Rejected;
+            self.entry.findings.push(Diagnostic { hint, ..Diagnostic::error(code, message, location) });
         }
     }
 
+    /// Adds the advice as warnings, with a counterexample if a field is renamed without an alias.
     pub fn add_advice(&mut self, all: Vec<AdviceStatus>) {
         self.entry.is_union = self.work.is_some_and(|work| work.text.trim_start().starts_with('['));
         if all.iter().any(|advice| advice.code == Code::RenameWithoutAlias.as_str())
@@ -106,48 +110,64 @@ impl EntryDetails<'_> {
             self.entry.counterexamples.extend(self.searches.find_lost_value(&old, &new));
         }
         for AdviceStatus { code, message, path } in all.into_iter().take(MAX_LISTED) {
-            let offset = self.resource.schema().and_then(|schema| {
-                offset_of_path(schema.spec.schema_type, &self.catalog.schema_text(self.resource, schema).ok()?, &path?)
-            });
+            let offset = path.and_then(|path| self.offset_in_text(&path));
             let location = location_in_text(self.catalog, self.resource, offset);
             self.entry.warn(&code, message, location);
         }
     }
 
-    /// The given or latest version and the candidate, if both are Avro.
+    /// Finds an element of the schema by its path. None if the text cannot be resolved, or lacks the element.
+    fn offset_in_text(&self, path: &str) -> Option<usize> {
+        let schema = self.resource.schema()?;
+        let text = self.catalog.schema_text(self.resource, schema).ok()?;
+        offset_of_path(schema.spec.schema_type, &text, path)
+    }
+
+    /// Returns the given or latest version and the candidate, if both are Avro.
     fn decoding_sides(&self, version: Option<Version>) -> Option<(DecodingSide, DecodingSide)> {
-        let work = self.work.filter(|work| work.schema_type == SchemaType::Avro)?;
-        let old = work
-            .history
-            .stored(version.or(work.history.numbers().pop())?)
-            .filter(|stored| stored.schema_type == SchemaType::Avro)?;
-        let old = DecodingSide::new(
-            &work.history.name(old.version),
-            &old.text,
-            &borrowed(work.history.references(old.version)),
-        );
-        Some((old, DecodingSide::new("this schema", &work.text, &borrowed(&work.references))))
+        let work = self.work?;
+        let history = &work.history;
+        let stored = history.stored(version.or(history.numbers().pop())?)?;
+        if work.schema_type != SchemaType::Avro || stored.schema_type != SchemaType::Avro {
+            return None;
+        }
+
+        let old_references = borrowed(history.references(stored.version));
+        let old = DecodingSide::new(&history.name(stored.version), &stored.text, &old_references);
+        let new = DecodingSide::new("this schema", &work.text, &borrowed(&work.references));
+        Some((old, new))
     }
 }
 
-/// The direction of a violation, and its offset in the candidate.
-fn locate_violation(work: &Work, violation: &Explained) -> Option<(Direction, Option<usize>)> {
-    let (version, profile) =
-        (violation.version?, if work.profile.judges(work.schema_type) { work.profile } else { &CONFLUENT_7_9 });
+/// The direction in which a violation occurs, and its place.
+struct LocatedViolation {
+    direction: Direction,
+    /// The byte offset in the candidate. None if it has no place there.
+    offset: Option<usize>,
+}
+
+/// Repeats the comparison to find a violation's direction and place. If that fails, it is reported without them.
+fn locate_violation(work: &Work, violation: &Explained) -> Option<LocatedViolation> {
+    let version = violation.version?;
+    let profile = if work.profile.judges(work.schema_type) { work.profile } else { &CONFLUENT_7_9 };
     let old = work.history.parse(version, profile)?.schema.ok()?;
     let new = formats::read(work.schema_type, &work.text, &borrowed(&work.references), work.reading, profile).ok()?;
-    directions(work.level).iter().chain(directions(Level::Full)).find_map(|&direction| {
+    let rule = violation.rule.as_deref();
+    let path = violation.path.as_deref().unwrap_or_default();
+
+    // Try the level's own directions first, and then both.
+    for &direction in directions(work.level).iter().chain(directions(Level::Full)) {
         let (reader, writer) = if direction == Direction::Backward { (&new, &old) } else { (&old, &new) };
-        let all = formats::differences(reader, writer, profile, work.history.policy).ok()?;
-        let finding = all.iter().find(|finding| {
-            Some(finding.rule.name()) == violation.rule.as_deref()
-                && finding.path == violation.path.as_deref().unwrap_or_default()
-        })?;
-        let place = locate_all(work.schema_type, work.history.text(version)?, &work.text, &[(direction, finding)])
-            .pop()
-            .flatten();
-        Some((direction, place.filter(|place| place.side == Side::New).map(|place| place.span.start)))
-    })
+        let Ok(findings) = formats::differences(reader, writer, profile, work.history.policy) else { continue };
+        let matching = findings.iter().find(|finding| Some(finding.rule.name()) == rule && finding.path == path);
+        let Some(finding) = matching else { continue };
+
+        let old_text = work.history.text(version)?;
+        let place = locate_all(work.schema_type, old_text, &work.text, &[(direction, finding)]).pop().flatten();
+        let offset = place.filter(|place| place.side == Side::New).map(|place| place.span.start);
+        return Some(LocatedViolation { direction, offset });
+    }
+    None
 }
 
 fn diff_lines(work: &Work) -> Option<Vec<String>> {

@@ -18,19 +18,27 @@ pub struct Side<'a> {
     pub references: &'a [Named],
 }
 
-/// The elements that were added (+), removed (-) or changed (~), and the references whose text changed.
+/// Lists the elements that were added (+), removed (-) or changed (~), and the references whose text changed.
 pub fn diff_between(old: &Side<'_>, new: &Side<'_>) -> Option<Vec<String>> {
-    let (before, after) = (old.comparable_content(new)?, new.comparable_content(old)?);
+    let before = old.comparable_content(new)?;
+    let after = new.comparable_content(old)?;
     let changes = before.changes_to(&after);
-    let signed = [('+', changes.added), ('-', changes.removed), ('~', before.changed_values(&after))];
-    let mut lines: Vec<_> =
-        signed.iter().flat_map(|(sign, elements)| elements.iter().map(move |name| format!("{sign} {name}"))).collect();
-    if let Some(more @ 1..) = lines.len().checked_sub(MAX_LINES) {
-        lines.splice(MAX_LINES.., [format!("~ and {more} more")]);
+
+    let mut lines = Vec::new();
+    lines.extend(changes.added.iter().map(|name| format!("+ {name}")));
+    lines.extend(changes.removed.iter().map(|name| format!("- {name}")));
+    lines.extend(before.changed_values(&after).iter().map(|name| format!("~ {name}")));
+    if lines.len() > MAX_LINES {
+        let more = lines.len() - MAX_LINES;
+        lines.truncate(MAX_LINES);
+        lines.push(format!("~ and {more} more"));
     }
-    let is_edited =
-        |named: &&Named| old.reference_named(&named.name).is_some_and(|old| old.stored.text != named.stored.text);
-    lines.extend(new.references.iter().filter(is_edited).map(|named| format!("~ reference {:?}", named.name)));
+
+    for reference in new.references {
+        if old.reference_named(&reference.name).is_some_and(|earlier| earlier.stored.text != reference.stored.text) {
+            lines.push(format!("~ reference {:?}", reference.name));
+        }
+    }
     Some(lines)
 }
 
@@ -56,17 +64,24 @@ impl Side<'_> {
         self.references.iter().find(|named| named.name == name)
     }
 
+    /// Returns the elements to compare with `other`.
+    ///
     /// An Avro type that only this side references is inlined, so that moving it to a file of its own is no change.
     fn comparable_content(&self, other: &Side<'_>) -> Option<Content> {
-        let mut definitions: HashMap<_, _> = (self.references.iter())
-            .filter(|named| {
-                named.stored.schema_type == SchemaType::Avro && other.reference_named(&named.name).is_none()
-            })
-            .filter_map(|named| Some((named.name.as_str(), serde_json::from_str(&named.stored.text).ok()?)))
-            .collect();
+        let mut definitions = HashMap::new();
+        for reference in self.references {
+            if reference.stored.schema_type != SchemaType::Avro || other.reference_named(&reference.name).is_some() {
+                continue;
+            }
+            // A type whose text is not JSON stays a name.
+            if let Ok(definition) = serde_json::from_str(&reference.stored.text) {
+                definitions.insert(reference.name.as_str(), definition);
+            }
+        }
         if definitions.is_empty() {
             return Content::of(self.form);
         }
+
         let mut schema = self.form.canonical_json()?;
         inline_named_types(&mut schema, "", &mut definitions);
         Content::of(&CanonicalForm::read(SchemaType::Avro, &schema.to_string()).ok()?)
@@ -86,9 +101,11 @@ fn inline_named_types(node: &mut Value, namespace: &str, definitions: &mut HashM
         Value::Array(items) => items.iter_mut().for_each(|item| inline_named_types(item, namespace, definitions)),
         Value::Object(members) => {
             let namespace = members.get("namespace").and_then(Value::as_str).unwrap_or(namespace).to_owned();
-            let types =
-                members.iter_mut().filter(|(key, _)| matches!(key.as_str(), "type" | "fields" | "items" | "values"));
-            types.for_each(|(_, inner)| inline_named_types(inner, &namespace, definitions));
+            for (key, child) in members {
+                if matches!(key.as_str(), "type" | "fields" | "items" | "values") {
+                    inline_named_types(child, &namespace, definitions);
+                }
+            }
         }
         _ => {}
     }

@@ -1,12 +1,16 @@
-//! The override that permits a rejected change. No IO.
+//! Builds the override that would permit a rejected change, and checks whether an existing one does. No IO.
+//!
+//! An override names one change by the fingerprints of the new and the old schema. The usual fingerprint includes the
+//! version numbers of references, which only a registry knows. A *content fingerprint* covers their texts instead.
 
-use crate::api::Override;
+use crate::api::{Override, SchemaSpec};
 use crate::compat::assess::Versions;
 use crate::gate::report::OverrideOffer;
-use crate::reconcile::history::references::{Named, borrowed};
+use crate::reconcile::history::references::borrowed;
 use crate::reconcile::schema::contract;
 use crate::reconcile::schema::evaluate::Work;
 use crate::repository::paths;
+use crate::repository::project::Project;
 use crate::repository::resources::catalog::Snapshot;
 use crate::repository::resources::resource::{Resource, Role};
 use crate::schema::{CanonicalForm, Fingerprint};
@@ -14,43 +18,48 @@ use crate::schema::{CanonicalForm, Fingerprint};
 /// The fingerprints of the new schema and of the one that it replaces.
 pub type Fingerprints = (String, String);
 
-/// The canonical form. None if there are references, because the operator's fingerprint includes their version numbers.
-fn canonical_form(of: &Snapshot) -> Option<CanonicalForm> {
-    let form = CanonicalForm::read(of.stored.schema_type, &of.stored.text).ok()?;
-    of.references.is_empty().then_some(form.with_contract(contract::declared(&of.resource.schema()?.spec)))
+/// Returns the form that the usual fingerprint is computed from. None if the text is invalid or has references.
+fn canonical_form(snapshot: &Snapshot) -> Option<CanonicalForm> {
+    if !snapshot.references.is_empty() {
+        return None;
+    }
+    let form = CanonicalForm::read(snapshot.stored.schema_type, &snapshot.stored.text).ok()?;
+    Some(form.with_contract(contract::declared(&snapshot.resource.schema()?.spec)))
 }
 
 /// The content fingerprints of the candidate and the latest version of a comparison.
 fn content_fingerprints(work: &Work) -> Option<Fingerprints> {
-    let hash = |schema_type, text, references: &[Named]| {
-        Some(CanonicalForm::content_fingerprint(schema_type, text, &borrowed(references))?.as_str().to_owned())
-    };
-    let old = work.history.stored(work.history.numbers().pop()?)?;
-    hash(work.schema_type, &work.text, &work.references).zip(hash(
-        old.schema_type,
-        &old.text,
-        work.history.references(old.version),
-    ))
+    let latest = work.history.stored(work.history.numbers().pop()?)?;
+    let latest_references = borrowed(work.history.references(latest.version));
+    let new = CanonicalForm::content_fingerprint(work.schema_type, &work.text, &borrowed(&work.references))?;
+    let old = CanonicalForm::content_fingerprint(latest.schema_type, &latest.text, &latest_references)?;
+    Some((new.as_str().to_owned(), old.as_str().to_owned()))
 }
 
-/// The content fingerprints, if either schema has references. Unlike the usual ones, they contain no version numbers.
+/// Returns the content fingerprints, if either schema has references.
 pub fn fingerprints_with_references(work: &Work) -> Option<Fingerprints> {
-    let has_references =
-        !work.references.is_empty() || !work.history.references(work.history.numbers().pop()?).is_empty();
-    has_references.then(|| content_fingerprints(work))?
+    let latest = work.history.numbers().pop()?;
+    if work.references.is_empty() && work.history.references(latest).is_empty() {
+        return None;
+    }
+    content_fingerprints(work)
 }
 
+/// Returns the fingerprints that an override for this change has to name.
 pub fn fingerprints_of_change(new: &Snapshot, old: &Snapshot, work: &Work) -> Option<Fingerprints> {
-    let own = |snapshot| Some(canonical_form(snapshot)?.fingerprint().as_str().to_owned());
-    fingerprints_with_references(work).or_else(|| own(new).zip(own(old)))
+    if let Some(fingerprints) = fingerprints_with_references(work) {
+        return Some(fingerprints);
+    }
+    let new = canonical_form(new)?.fingerprint().as_str().to_owned();
+    let old = canonical_form(old)?.fingerprint().as_str().to_owned();
+    Some((new, old))
 }
 
 /// Whether an override names this change. None if only the registry can tell.
 pub fn override_names_change(request: &Override, new: &Snapshot, old: &Snapshot, work: &Work) -> Option<bool> {
     if Fingerprint::is_by_content(&request.fingerprint) {
-        return Some(
-            content_fingerprints(work)? == (request.fingerprint.clone(), request.replaces_fingerprint.clone()),
-        );
+        let (of_new, of_old) = content_fingerprints(work)?;
+        return Some(of_new == request.fingerprint && of_old == request.replaces_fingerprint);
     }
     Some(
         canonical_form(new)?.has_fingerprint(&request.fingerprint)
@@ -64,35 +73,37 @@ pub fn build_override_offer(
     subject: &str,
     (fingerprint, replaces_fingerprint): Fingerprints,
 ) -> Option<OverrideOffer> {
+    if resource.source.role == Role::Generated {
+        return None;
+    }
     let fields = format!(
         "fingerprint: {fingerprint:?}, replacesFingerprint: {replaces_fingerprint:?}, reason: \"WHY THIS IS SAFE\""
     );
-    let has_one = resource.schema()?.spec.breaking_change.is_some();
-    let (place, block) = match (&resource.source.project, resource.source.role) {
-        (_, Role::Generated) => return None,
-        (None, _) if has_one => {
-            ("replace the override in spec, which is for another change".to_owned(), format!("override: {{{fields}}}"))
-        }
-        (None, _) => ("add to spec".to_owned(), format!("override: {{{fields}}}")),
-        (Some(project), _) => {
-            let file = if project.file.as_os_str().is_empty() {
-                "registrar.yaml".to_owned()
-            } else {
-                paths::display(&project.file)
-            };
-            let verb = if has_one { "replace this subject's entry" } else { "add" };
-            let has_level = resource.schema()?.spec.compatibility.is_some();
-            let level = if has_level { "" } else { " (for apply, also declare the subject's compatibility there)" };
-            (
-                format!("{verb} under \"overrides:\" in {file}{level}"),
-                format!("- {{subject: {}, {fields}}}", serde_json::json!(subject)),
-            )
-        }
+    let block = match &resource.source.project {
+        Some(_) => format!("- {{subject: {}, {fields}}}", serde_json::json!(subject)),
+        None => format!("override: {{{fields}}}"),
     };
-    Some(OverrideOffer {
-        fingerprint,
-        replaces_fingerprint,
-        instruction: format!("to register it anyway, {place}:"),
-        block,
-    })
+
+    let spec = &resource.schema()?.spec;
+    let edit = match &resource.source.project {
+        Some(project) => edit_in_project_file(project, spec),
+        None if spec.breaking_change.is_some() => {
+            "replace the override in spec, which is for another change".to_owned()
+        }
+        None => "add to spec".to_owned(),
+    };
+    let instruction = format!("to register it anyway, {edit}:");
+    Some(OverrideOffer { fingerprint, replaces_fingerprint, instruction, block })
+}
+
+/// Says where in registrar.yaml the override of a plain file belongs.
+fn edit_in_project_file(project: &Project, spec: &SchemaSpec) -> String {
+    let file =
+        if project.file.as_os_str().is_empty() { "registrar.yaml".to_owned() } else { paths::display(&project.file) };
+    let verb = if spec.breaking_change.is_some() { "replace this subject's entry" } else { "add" };
+    let mut edit = format!("{verb} under \"overrides:\" in {file}");
+    if spec.compatibility.is_none() {
+        edit += " (for apply, also declare the subject's compatibility there)";
+    }
+    edit
 }
