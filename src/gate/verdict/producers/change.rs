@@ -1,4 +1,7 @@
-//! What a change does to the producers that were built from the base.
+//! Predicts how a change breaks the schema lookups of producers, by comparing a Schema with the base.
+//!
+//! A version is *hidden* if it is still registered, but a lookup of its text no longer finds it. That can happen when
+//! normalization is switched on, or when the *contract* (the metadata and rules of a version) changes.
 
 use serde_json::Value;
 
@@ -20,6 +23,7 @@ use crate::repository::past::schema_past::SchemaPast;
 use crate::repository::resources::catalog::{Snapshot, is_same_stored_schema};
 use crate::schema::spelling::{depends_on_normalization, is_spelled_alike};
 
+/// One Schema before and after the change.
 pub struct Change<'a> {
     old: Side<'a>,
     new: Side<'a>,
@@ -53,7 +57,7 @@ impl Side<'_> {
 }
 
 impl<'a> Change<'a> {
-    /// None if the base has no version of this subject.
+    /// Pairs a Schema with its latest version in the base. None if the base has no version of this subject.
     pub fn since(past: &'a SchemaPast, placed: &'a PlacedSchema, snapshot: &'a Snapshot) -> Option<Change<'a>> {
         let latest: &Version = past.versions().last().filter(|latest| placed.has_subject_of(&latest.snapshot))?;
         let old = Side {
@@ -69,6 +73,7 @@ impl<'a> Change<'a> {
         })
     }
 
+    /// Whether nothing that affects a lookup has changed.
     pub fn is_empty(&self) -> bool {
         let Change { old, new, .. } = self;
         old.spec == new.spec
@@ -78,17 +83,18 @@ impl<'a> Change<'a> {
     }
 
     pub fn obstacles(&self) -> Vec<Obstacle> {
-        let [old_has_them, new_has_them] = [&self.old, &self.new].map(|side| side.texts().any(has_java_strings));
-        let all = [
-            self.respelled(),
-            self.hidden_by_contract(),
-            self.hidden_by_setting(),
-            change_of_java_strings(old_has_them, new_has_them),
-        ];
-        all.into_iter().flatten().collect()
+        let had_java_strings = self.old.texts().any(has_java_strings);
+        let now_has_java_strings = self.new.texts().any(has_java_strings);
+
+        let mut obstacles = Vec::new();
+        obstacles.extend(self.respelled());
+        obstacles.extend(self.hidden_by_contract());
+        obstacles.extend(self.hidden_by_setting());
+        obstacles.extend(change_of_java_strings(had_java_strings, now_has_java_strings));
+        obstacles
     }
 
-    /// Another order of keys or fields registers no version, but changes the lookup.
+    /// Detects an edit that registers no version but changes the text that is looked up, such as reordered keys.
     fn respelled(&self) -> Option<Obstacle> {
         let Change { old, new, .. } = self;
         let format = new.spec.schema_type;
@@ -99,13 +105,16 @@ impl<'a> Change<'a> {
         is_respelled.then_some(Obstacle::Respelled { format, normalizing_helps: true })
     }
 
+    /// Detects a change to an existing contract.
     fn hidden_by_contract(&self) -> Option<Obstacle> {
         let Change { old, new, label } = self;
-        let mut next = contract::declared(old.spec);
-        next.extend(contract::completed(&contract::declared(new.spec), &next, &[]));
-        if old.contract().is_null() || old.contract() == normalized(&next.into()) {
+        // The parts that the new spec does not declare are inherited from the old contract.
+        let mut next_contract = contract::declared(old.spec);
+        next_contract.extend(contract::completed(&contract::declared(new.spec), &next_contract, &[]));
+        if old.contract().is_null() || old.contract() == normalized(&next_contract.into()) {
             return None;
         }
+
         let keeps_text = old.snapshot.has_same_text(new.snapshot) && old.snapshot.has_same_references(new.snapshot);
         if keeps_text && is_import_path(&new.snapshot.stored.subject) {
             return Some(Obstacle::ImportRenumbered);
@@ -114,15 +123,17 @@ impl<'a> Change<'a> {
         Some(Obstacle::HiddenByContract { format: new.spec.schema_type, versions })
     }
 
+    /// Detects a change of `normalize`, or of a setting that adds to the contract.
     fn hidden_by_setting(&self) -> Option<Obstacle> {
         let Change { old, new, label } = self;
         let hidden_by = |setting| Obstacle::HiddenBySetting { setting, versions: format!("the version in {label}") };
-        let matters = || old.texts().any(|text| depends_on_normalization(old.spec.schema_type, text));
+        let normalization_matters = || old.texts().any(|text| depends_on_normalization(old.spec.schema_type, text));
         match (normalizes(&old.settings), normalizes(&new.settings)) {
-            (_, Some(true)) if !old.is_normalized() && matters() => return Some(hidden_by(NORMALIZE)),
-            (Some(true), Some(false) | None) if matters() => return Some(Obstacle::NormalizationEnds),
+            (_, Some(true)) if !old.is_normalized() && normalization_matters() => return Some(hidden_by(NORMALIZE)),
+            (Some(true), Some(false) | None) if normalization_matters() => return Some(Obstacle::NormalizationEnds),
             _ => {}
         }
+
         // A version without a contract is found under any of these settings.
         if old.contract().is_null() && contract_setting(&old.settings).is_none() {
             return None;
@@ -132,7 +143,7 @@ impl<'a> Change<'a> {
         CONTRACT_SETTINGS.into_iter().find(is_changed).map(hidden_by)
     }
 
-    /// For a Schema that gets no new version: the advice on each reference whose text changes.
+    /// Warns of each unpinned reference whose target changes. Only for a Schema that gets no new version itself.
     pub fn references_left_behind(&self) -> Vec<AdviceStatus> {
         let mut all = Vec::new();
         for reference in self.new.spec.references.iter().filter(|reference| pinned_version(reference).is_none()) {

@@ -1,4 +1,4 @@
-//! The obstacles that the files of one revision show.
+//! Predicts from the files of one revision why a producer's lookup of its schema would fail.
 
 use crate::api::{Schema, SchemaType};
 use crate::gate::verdict::levels;
@@ -16,36 +16,42 @@ use crate::repository::resources::catalog::Snapshot;
 use crate::repository::resources::resource::Role;
 use crate::schema::spelling::depends_on_normalization;
 
+/// Compares the lookups that a serializer would send with what the resources would register.
 pub fn predicted_obstacles(placed: &PlacedSchema, snapshot: &Snapshot, is_on_confluent: bool) -> Vec<Obstacle> {
-    let is_normalized = |schema: &Schema| schema.spec.normalize == Some(true);
-    let own_is_normalized = placed.resource.schema().is_some_and(is_normalized);
+    let schema_is_normalized = placed.resource.schema().is_some_and(is_normalized);
     // Most Avro and JSON texts can have no obstacle, and are not parsed again.
-    let is_alone = snapshot.stored.schema_type != SchemaType::Protobuf && snapshot.references.is_empty();
-    if is_alone && !own_is_normalized && !has_java_strings(&snapshot.stored.text) {
+    let is_self_contained = snapshot.stored.schema_type != SchemaType::Protobuf && snapshot.references.is_empty();
+    if is_self_contained && !schema_is_normalized && !has_java_strings(&snapshot.stored.text) {
         return Vec::new();
     }
+
     let schema_of = |subject: &str| placed.catalog.of_subject("Schema", subject).find_map(|resource| resource.schema());
-    let linked = |Named { name, stored }: &Named| Named {
-        name: name.clone(),
-        stored: with_references(stored, schema_of(&stored.subject), snapshot),
-    };
-    let referenced: Vec<_> = snapshot.references.iter().map(linked).collect();
+    let mut referenced = Vec::new();
+    for Named { name, stored } in &snapshot.references {
+        let stored = with_references(stored, schema_of(&stored.subject), snapshot);
+        referenced.push(Named { name: name.clone(), stored });
+    }
     let requests = Requests::of(&with_references(&snapshot.stored, placed.resource.schema(), snapshot), &referenced);
 
-    let mut all = requests.obstacles();
+    let mut obstacles = requests.obstacles();
     if is_on_confluent && normalizes(&declared_settings(placed, None)) != Some(true) {
-        all.extend(requests.normalization_obstacle(own_is_normalized));
+        obstacles.extend(requests.normalization_obstacle(schema_is_normalized));
+        // A producer that normalizes its schema also normalizes the imports that it looks up.
         for import in requests.imports.iter().filter(|import| import.depends_on_normalization) {
-            if own_is_normalized && !schema_of(&import.expected.subject).is_some_and(is_normalized) {
-                all.push(Obstacle::ImportNotFound { import: import.name.clone() });
+            if schema_is_normalized && !schema_of(&import.expected.subject).is_some_and(is_normalized) {
+                obstacles.push(Obstacle::ImportNotFound { import: import.name.clone() });
             }
         }
     }
-    all.extend(requests.messages_without_subject(|subject| schema_of(subject).is_some()));
-    all
+    obstacles.extend(requests.messages_without_subject(|subject| schema_of(subject).is_some()));
+    obstacles
 }
 
-/// A text with the references that its Schema declares. Only a registry knows their versions.
+fn is_normalized(schema: &Schema) -> bool {
+    schema.spec.normalize == Some(true)
+}
+
+/// Copies a text, and adds the references that its Schema declares. Only a registry knows their versions.
 fn with_references(stored: &Stored, schema: Option<&Schema>, snapshot: &Snapshot) -> Stored {
     let mut references = Vec::new();
     for reference in schema.iter().flat_map(|schema| &schema.spec.references) {
@@ -65,7 +71,7 @@ pub fn declared_settings(placed: &PlacedSchema, predecessor: Option<&PlacedSchem
     all
 }
 
-/// Adds what only a plain file and its registrar.yaml show, and removes what they show to be intended.
+/// Adds the obstacles that only a plain file has, and removes those that its registrar.yaml shows to be intended.
 pub fn adjust_for_plain_file(placed: &PlacedSchema, obstacles: &mut Vec<Obstacle>, is_new_on_confluent: bool) {
     let source = &placed.resource.source;
     let (Some(plain), Some(project)) = (&source.plain, &source.project) else { return };
@@ -73,6 +79,7 @@ pub fn adjust_for_plain_file(placed: &PlacedSchema, obstacles: &mut Vec<Obstacle
         obstacles.push(Obstacle::CrlfInComment);
     }
     match project.normalize {
+        // An explicit list of formats shows that normalization is intended.
         Some(Normalize::Formats(_)) => obstacles.retain(|obstacle| *obstacle != Obstacle::StoredNormalized),
         Some(Normalize::All(true)) if is_new_on_confluent && plain.body.schema_type == SchemaType::Json => {
             let mut schemas = placed.catalog.of_kind("Schema").filter_map(|resource| resource.schema());
@@ -92,9 +99,9 @@ pub fn is_referenced(placed: &PlacedSchema) -> bool {
     targets.any(|target| target.name == placed.resource.key.name)
 }
 
-/// The obstacle of a project's file whose subject is only its path.
+/// Reports a project's file whose subject defaults to its path, unless another Schema references it.
 pub fn unnamed_subject(placed: &PlacedSchema) -> Option<Obstacle> {
     let source = &placed.resource.source;
     let is_unnamed = source.role == Role::Included && source.has_default_subject && !source.is_only_inlined;
-    (is_unnamed && !is_referenced(placed)).then_some(Obstacle::UnnamedSubject)
+    if is_unnamed && !is_referenced(placed) { Some(Obstacle::UnnamedSubject) } else { None }
 }

@@ -1,4 +1,8 @@
-//! Warns of producers that would not find their schema: for what a change touches, and once for each cause. No IO.
+//! Warns of producers that would not find their schema in the registry. No IO.
+//!
+//! A producer with `auto.register.schemas=false` looks up the text that it was built with. An *obstacle* makes
+//! that lookup fail although the schema is registered, such as a Protobuf import under an unexpected subject. Only
+//! the Schemas that a change touches get warnings, and each cause is reported once.
 
 mod change;
 mod files;
@@ -20,32 +24,40 @@ use crate::reconcile::producer::obstacle::Obstacle;
 use crate::reconcile::schema::report::advice::{REFERENCE_BEHIND, acknowledges, is_about_a_gap};
 use crate::repository::past::revision::PlacedSchema;
 use crate::repository::past::schema_past::SchemaPast;
-use crate::repository::resources::resource::{ResourceId, Role};
+use crate::repository::resources::catalog::Snapshot;
+use crate::repository::resources::resource::{Resource, ResourceId, Role};
 
+/// Collects the warnings: call `review` for each Schema, and then `report`.
 pub struct ProducerAdvice {
     profile: &'static Profile,
     /// The warnings of the first Schema that has each cause.
     warnings: HashMap<ResourceId, Vec<Diagnostic>>,
     /// The subjects that share each message.
     subjects: HashMap<String, Vec<String>>,
-    /// What each SubjectConfig's settings hide, as far as the files show.
-    of_configs: HashMap<ResourceId, Vec<Obstacle>>,
+    /// The obstacles that each SubjectConfig causes, as far as the files show.
+    obstacles_by_config: HashMap<ResourceId, Vec<Obstacle>>,
 }
 
 impl ProducerAdvice {
     pub fn new(profile: &'static Profile) -> ProducerAdvice {
-        ProducerAdvice { profile, warnings: HashMap::new(), subjects: HashMap::new(), of_configs: HashMap::new() }
+        ProducerAdvice {
+            profile,
+            warnings: HashMap::new(),
+            subjects: HashMap::new(),
+            obstacles_by_config: HashMap::new(),
+        }
     }
 
+    /// Collects the warnings for one Schema, and removes the advice that does not apply to it from `entry`.
     pub fn review(&mut self, placed: &PlacedSchema, past: Option<&SchemaPast>, entry: &mut Entry) {
-        let PlacedSchema { catalog, resource, .. } = placed;
-        // Files outside a project may be meant for gRPC, or for another tool.
-        let is_for_a_registry = !resource.is_outside_project() || entry.obstacles.is_some();
+        let resource = &placed.resource;
         if matches!(entry.action, Action::Rejected | Action::Unknown) || resource.source.role == Role::Generated {
             return;
         }
-        let (Some(schema), Some(snapshot)) = (resource.schema(), placed.snapshot()) else { return };
-        // The files of one commit always move together, so nobody has to confirm that.
+        let Some(schema) = resource.schema() else { return };
+        let Some(snapshot) = placed.snapshot() else { return };
+
+        // The plain files of one commit always move together, so a reference's new version needs no confirmation.
         if resource.source.plain.is_some() {
             entry.findings.retain(|finding| finding.code != Code::ReferenceBump.as_str());
         }
@@ -54,17 +66,48 @@ impl ProducerAdvice {
             entry.findings.retain(|finding| !is_about_a_gap(&finding.code));
             return;
         }
+
+        let obstacles = self.find_obstacles(placed, &snapshot, change.as_ref(), entry);
+        self.record_for_configs(placed, &obstacles);
+
+        let mut all_advice: Vec<_> = obstacles.iter().map(|obstacle| remedies::advice(obstacle, placed)).collect();
+        if let Some(change) = &change
+            && entry.action == Action::Unchanged
+            && entry.findings.iter().all(|finding| finding.code != REFERENCE_BEHIND)
+        {
+            all_advice.extend(change.references_left_behind());
+        }
+        for advice in all_advice {
+            if !schema.spec.acknowledge.iter().any(|known| acknowledges(known, &advice)) {
+                self.record_warning(placed, advice);
+            }
+        }
+    }
+
+    /// Takes the obstacles that a registry has shown out of `entry`, or else predicts them from the files.
+    fn find_obstacles(
+        &self,
+        placed: &PlacedSchema,
+        snapshot: &Snapshot,
+        change: Option<&Change<'_>>,
+        entry: &mut Entry,
+    ) -> Vec<Obstacle> {
+        // Files outside a project may be meant for gRPC, or for another tool.
+        let is_for_a_registry = !placed.resource.is_outside_project() || entry.obstacles.is_some();
         let is_on_confluent = self.is_on_confluent(placed);
-        let mut obstacles = entry.obstacles.take().unwrap_or_else(|| {
-            let mut predicted = Vec::new();
+
+        let mut obstacles = Vec::new();
+        if let Some(observed) = entry.obstacles.take() {
+            obstacles = observed;
+        } else {
             if is_for_a_registry {
-                predicted.extend(files::predicted_obstacles(placed, &snapshot, is_on_confluent));
+                obstacles.extend(files::predicted_obstacles(placed, snapshot, is_on_confluent));
             }
-            if let Some(change) = change.as_ref().filter(|_| is_on_confluent) {
-                predicted.extend(change.obstacles());
+            if is_on_confluent && let Some(change) = change {
+                obstacles.extend(change.obstacles());
             }
-            predicted
-        });
+        }
+
         if is_for_a_registry {
             let is_new_on_confluent =
                 is_on_confluent && matches!(entry.action, Action::Create | Action::Update | Action::Valid);
@@ -73,21 +116,18 @@ impl ProducerAdvice {
         if entry.action == Action::Create {
             obstacles.extend(files::unnamed_subject(placed));
         }
-        self.record_for_configs(placed, &obstacles);
+        obstacles
+    }
 
-        let mut all: Vec<AdviceStatus> = obstacles.iter().map(|obstacle| remedies::advice(obstacle, placed)).collect();
-        if entry.action == Action::Unchanged && entry.findings.iter().all(|finding| finding.code != REFERENCE_BEHIND) {
-            all.extend(change.iter().flat_map(Change::references_left_behind));
+    /// Records a warning for the first Schema with this message, and only the subject of each later one.
+    fn record_warning(&mut self, placed: &PlacedSchema, advice: AdviceStatus) {
+        let subjects = self.subjects.entry(advice.message.clone()).or_default();
+        if subjects.is_empty() {
+            let location = location_in_text(&placed.catalog, &placed.resource, None);
+            let warning = Diagnostic::warning(advice.code, advice.message, location);
+            self.warnings.entry(placed.resource.id).or_default().push(warning);
         }
-        all.retain(|advice| !schema.spec.acknowledge.iter().any(|known| acknowledges(known, advice)));
-        for AdviceStatus { code, message, .. } in all {
-            let subjects = self.subjects.entry(message.clone()).or_default();
-            if subjects.is_empty() {
-                let warning = Diagnostic::warning(code, message, location_in_text(catalog, resource, None));
-                self.warnings.entry(resource.id).or_default().push(warning);
-            }
-            subjects.push(format!("{:?}", placed.subject));
-        }
+        subjects.push(format!("{:?}", placed.subject));
     }
 
     fn is_on_confluent(&self, placed: &PlacedSchema) -> bool {
@@ -97,12 +137,13 @@ impl ProducerAdvice {
         }
     }
 
+    /// Attributes each obstacle that a setting causes to the SubjectConfigs that declare the setting.
     fn record_for_configs(&mut self, placed: &PlacedSchema, obstacles: &[Obstacle]) {
         for obstacle in obstacles {
             let Obstacle::HiddenBySetting { setting, .. } = obstacle else { continue };
             for config in levels::config_resources(placed) {
                 if !config.document.value["spec"][setting].is_null() {
-                    self.of_configs.entry(config.id).or_default().push(obstacle.clone());
+                    self.obstacles_by_config.entry(config.id).or_default().push(obstacle.clone());
                 }
             }
         }
@@ -111,22 +152,32 @@ impl ProducerAdvice {
     /// Adds the warnings to the entries of the Schemas, and of the SubjectConfigs that cause them.
     pub fn report(mut self, all: &mut CheckedResources) {
         for (resource, entry) in all {
-            for mut warning in self.warnings.remove(&resource.id).unwrap_or_default() {
-                if let Some([_, others @ ..]) = self.subjects.get(&warning.message).map(Vec::as_slice)
-                    && !others.is_empty()
-                {
-                    warning.message += &format!(" (also for {})", listed(others));
-                }
-                entry.findings.push(warning);
+            self.report_on_schema(resource, entry);
+            if resource.config().is_some() && entry.action != Action::Unchanged {
+                self.report_on_config(resource, entry);
             }
-            if resource.config().is_none() || entry.action == Action::Unchanged {
-                continue;
-            }
-            for obstacle in entry.obstacles.take().or_else(|| self.of_configs.remove(&resource.id)).unwrap_or_default()
+        }
+    }
+
+    fn report_on_schema(&mut self, schema: &Resource, entry: &mut Entry) {
+        for mut warning in self.warnings.remove(&schema.id).unwrap_or_default() {
+            if let Some([_own, others @ ..]) = self.subjects.get(&warning.message).map(Vec::as_slice)
+                && !others.is_empty()
             {
-                let field = format!("/spec/{}", obstacle.path().unwrap_or_default());
-                entry.warn(obstacle.code(), obstacle.advice().message, resource.document.locate_field(&field));
+                warning.message += &format!(" (also for {})", listed(others));
             }
+            entry.findings.push(warning);
+        }
+    }
+
+    fn report_on_config(&mut self, config: &Resource, entry: &mut Entry) {
+        let obstacles = match entry.obstacles.take() {
+            Some(observed) => observed,
+            None => self.obstacles_by_config.remove(&config.id).unwrap_or_default(),
+        };
+        for obstacle in obstacles {
+            let field = format!("/spec/{}", obstacle.path().unwrap_or_default());
+            entry.warn(obstacle.code(), obstacle.advice().message, config.document.locate_field(&field));
         }
     }
 }

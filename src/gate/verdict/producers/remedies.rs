@@ -1,4 +1,6 @@
-//! A plain file has no spec, so its remedies name the lines of registrar.yaml.
+//! Says how to fix a producer's failing lookup.
+//!
+//! The operator's advice names fields of a Schema's spec. A plain file has no spec, so its advice names registrar.yaml.
 
 use crate::api::{AdviceStatus, SchemaType};
 use crate::reconcile::producer::obstacle::Obstacle;
@@ -13,6 +15,7 @@ pub fn advice(obstacle: &Obstacle, placed: &PlacedSchema) -> AdviceStatus {
     }
 }
 
+/// Returns the edit of registrar.yaml that removes an obstacle. None if the operator's advice applies.
 fn remedy_in_project(obstacle: &Obstacle, placed: &PlacedSchema) -> Option<String> {
     let file = placed.resource.source.plain.as_ref()?;
     let project = placed.resource.source.project.as_ref()?;
@@ -21,15 +24,16 @@ fn remedy_in_project(obstacle: &Obstacle, placed: &PlacedSchema) -> Option<Strin
         Obstacle::ImportUnderOtherSubject { import, subject } => {
             let imported = placed.catalog.of_subject("Schema", subject).find_map(|schema| schema.source.plain.as_ref());
             let is_declared = project.references_of(file).iter().any(|reference| reference.name == *import);
-            let Some(imported) = imported.filter(|_| !is_declared) else {
-                return Some(format!("in registrar.yaml, give that file and its reference the subject {import:?}"));
-            };
-            let others = subjects_of(imported, project).into_iter().filter(|subject| subject != import);
-            start_the_rules(imported, project, [import.clone()].into_iter().chain(others))
+            if !is_declared && let Some(imported) = imported {
+                let others = subjects_of(imported, project).into_iter().filter(|subject| subject != import);
+                suggest_rules(imported, project, [import.clone()].into_iter().chain(others))
+            } else {
+                format!("in registrar.yaml, give that file and its reference the subject {import:?}")
+            }
         }
         Obstacle::MessageWithoutSubject { subject, .. } => {
             let subjects = subjects_of(file, project).into_iter().chain([subject.clone()]);
-            format!("if it is sent, {}", start_the_rules(file, project, subjects))
+            format!("if it is sent, {}", suggest_rules(file, project, subjects))
         }
         Obstacle::ImportWithoutReference { .. } => {
             "copy the file that your build uses to that path, below a directory of include in registrar.yaml".to_owned()
@@ -59,7 +63,8 @@ fn subjects_of(file: &PlainFile, project: &Project) -> Vec<String> {
     project.placements(file).into_iter().filter_map(|placement| placement.subject).collect()
 }
 
-fn start_the_rules(file: &PlainFile, project: &Project, subjects: impl Iterator<Item = String>) -> String {
+/// Suggests the rules that register a file under each of `subjects`.
+fn suggest_rules(file: &PlainFile, project: &Project, subjects: impl Iterator<Item = String>) -> String {
     let files = project.name_in_rules(file);
     let rules: Vec<_> = subjects.map(|subject| format!("{{files: {files:?}, subject: {subject:?}}}")).collect();
     format!("start the rules in registrar.yaml with these, in this order: {}", rules.join(", "))
