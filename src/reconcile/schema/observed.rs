@@ -104,7 +104,7 @@ pub struct ConsumerVerdicts {
 impl Consumers {
     /// The consumers that block the change, unless an override bypasses them.
     pub(crate) fn blocking(&self) -> impl Iterator<Item = &Affected> + Clone {
-        self.verdicts.iter().flat_map(|it| &it.affected).filter(|it| it.blocks())
+        self.verdicts.iter().flat_map(|verdicts| &verdicts.affected).filter(|affected| affected.blocks())
     }
 
     /// Whether a consumer holds the change, or one that cannot be listed might.
@@ -113,7 +113,7 @@ impl Consumers {
     }
 
     pub(crate) fn is_risky(&self) -> bool {
-        self.verdicts.as_ref().is_some_and(|it| it.is_risky)
+        self.verdicts.as_ref().is_some_and(|verdicts| verdicts.is_risky)
     }
 }
 
@@ -436,6 +436,13 @@ pub enum Answer {
     Away(RegistryFailure),
 }
 
+impl Answer {
+    /// Whether the registry rejected the candidate itself, as opposed to being read-only or unavailable.
+    pub(crate) fn is_rejection(&self) -> bool {
+        matches!(self, Answer::Incompatible { .. } | Answer::Invalid { .. } | Answer::Refused { .. })
+    }
+}
+
 impl Inputs {
     /// Whether a `follow: Always` reference has yet to move.
     pub(crate) fn is_following(&self) -> bool {
@@ -509,9 +516,9 @@ impl Observed {
 
     /// Whether only the register call can decide: the engine does not accept the change, and the registry's check cannot be used.
     pub(crate) fn is_unverified(&self) -> bool {
-        let is_undecided = self.judged.as_ref().is_some_and(|it| it.answer != EngineAnswer::Compatible)
+        let is_undecided = self.judged.as_ref().is_some_and(|evaluation| evaluation.answer != EngineAnswer::Compatible)
             && self.known_level() != Some(Level::None);
-        is_undecided && (self.has_planned_level() || self.reading().is_some_and(|it| !it.can_check))
+        is_undecided && (self.has_planned_level() || self.reading().is_some_and(|reading| !reading.can_check))
     }
 
     /// Whether the level is only planned, because of `management: Observe`.
@@ -521,9 +528,11 @@ impl Observed {
 
     /// The fingerprints that an override of the pending change must name: the spec's and the latest version's.
     pub(crate) fn override_pair(&self) -> Option<(&str, &str)> {
-        let latest = self.reading()?.latest.as_ref()?;
-        let applied = self.last_applied.as_ref().filter(|it| (it.version, it.id) == (latest.version, latest.id));
-        let replaced = applied.map(|it| &it.fingerprint).or(latest.stored.as_ref())?;
+        let latest = self.latest()?;
+        let replaced = match &self.last_applied {
+            Some(applied) if applied.version == latest.version && applied.id == latest.id => &applied.fingerprint,
+            _ => latest.stored.as_ref()?,
+        };
         Some((self.spec.fingerprint.as_ref().ok()?.as_str(), replaced.as_str()))
     }
 
@@ -541,7 +550,7 @@ impl Observed {
     /// Whether status has the record from `override_journal`, ignoring its list of consumers.
     pub(crate) fn has_override_journal(&self) -> bool {
         let without_consumers =
-            |it: OverrideStatus| OverrideStatus { consumers: Vec::new(), consumer_count: None, ..it };
+            |record: OverrideStatus| OverrideStatus { consumers: Vec::new(), consumer_count: None, ..record };
         self.override_journal() == self.settings.override_record.clone().map(without_consumers)
     }
 
@@ -552,7 +561,8 @@ impl Observed {
 
     /// Whether an override names the spec, by the current algorithm or the former one.
     pub(crate) fn is_override_of_spec(&self, request: &Override) -> bool {
-        self.spec.fingerprint.iter().chain(&self.provenance.former.spec).any(|it| it.as_str() == request.fingerprint)
+        let is_named = |fingerprint: &Fingerprint| fingerprint.as_str() == request.fingerprint;
+        self.spec.fingerprint.as_ref().is_ok_and(is_named) || self.provenance.former.spec.as_ref().is_some_and(is_named)
     }
 
     /// Whether the spec has another format than the subject, on a registry that allows that at no level.
@@ -570,22 +580,28 @@ impl Observed {
     pub(crate) fn consumer_beyond_override(&self) -> Option<&Affected> {
         let record = self.settings.override_record.as_ref()?;
         let was_used = record.version.is_some() && Some(&record.request) == self.settings.requested_override.as_ref();
-        let is_new = |affected: &&Affected| !record.consumers.contains(&affected.consumer.key.qualified());
-        self.consumers.blocking().find(is_new).filter(|_| was_used && self.override_names_change())
+        if !was_used || !self.override_names_change() {
+            return None;
+        }
+        self.consumers.blocking().find(|affected| !record.consumers.contains(&affected.consumer.key.qualified()))
     }
 
     /// Whether `spec.override` names the pending change. It may identify the latest version by the fingerprint of the
     /// spec that registered it, or by that of the stored text, which is the only one that the `plan` command knows.
     fn override_names_change(&self) -> bool {
-        let Some((request, (_, replaced))) = self.settings.requested_override.as_ref().zip(self.override_pair()) else {
+        let Some(request) = &self.settings.requested_override else { return false };
+        let Some((_, replaced)) = self.override_pair() else { return false };
+        if !self.is_override_of_spec(request) {
             return false;
-        };
+        }
+
         let former = &self.provenance.former;
-        let kept = former.kept.iter().filter(|(current, _)| current.as_str() == replaced).map(|(_, kept)| kept);
-        let stored = self.reading().and_then(|reading| reading.latest.as_ref()?.stored.as_ref());
-        let replaced = Fingerprint::from_status(replaced);
-        let mut names = [&replaced].into_iter().chain(stored).chain(&former.latest).chain(kept);
-        self.is_override_of_spec(request) && names.any(|name| name.has_same_hash(&request.replaces_fingerprint))
+        let stored = self.latest().and_then(|latest| latest.stored.as_ref());
+        let is_named = |fingerprint: &Fingerprint| fingerprint.has_same_hash(&request.replaces_fingerprint);
+        is_named(&Fingerprint::from_status(replaced))
+            || stored.is_some_and(is_named)
+            || former.latest.as_ref().is_some_and(is_named)
+            || former.kept.as_ref().is_some_and(|(current, old)| current.as_str() == replaced && is_named(old))
     }
 
     /// Whether the spec differs from the last applied schema.

@@ -1,10 +1,11 @@
 //! Decides what to do about one `Schema`.
 //!
-//! A total function of [`Observed`], without IO or clock. The first matching rule wins. [`CHANGE_RULES`] apply only
-//! when a change is pending.
+//! A total function of [`Observed`], without IO or clock. A rule returns None if it does not apply, and the first one
+//! that applies wins. [`RULES`] compare the spec with the subject. If a version has to be registered, [`CHANGE_RULES`]
+//! look for an obstacle. If the subject is in sync, [`SETTINGS_RULES`] look for a setting to write.
 
 use super::decision::RevertHindrance;
-use super::observed::{Latest, Sameness, SubjectSnapshot, Unread};
+use super::observed::{Latest, Sameness, SubjectSnapshot};
 use super::{
     Answer, Blocked, Change, ConfigView, EngineAnswer, InSync, Observed, Plan, Refused, RegistryView, Step, Wait,
 };
@@ -21,9 +22,10 @@ pub const REVERTS_AN_HOUR: usize = 3;
 
 /// Returns the next step or the final result for a Schema.
 pub fn plan(observed: &Observed) -> Plan {
-    match first(RULES, observed).unwrap_or_else(|| make(observed, next_version(observed))) {
-        plan @ Plan::InSync(_) => first(SETTINGS_RULES, observed).unwrap_or(plan),
-        plan => plan,
+    let plan = first_match(RULES, observed).unwrap_or_else(|| plan_change(observed, next_version(observed)));
+    match plan {
+        Plan::InSync(_) => first_match(SETTINGS_RULES, observed).unwrap_or(plan),
+        _ => plan,
     }
 }
 
@@ -75,25 +77,40 @@ const CHANGE_RULES: &[ChangeRule] = &[
 /// Settings are written only for a subject that this resource has adopted.
 const SETTINGS_RULES: &[Rule] = &[set_level, normalize];
 
-fn first(rules: &[Rule], observed: &Observed) -> Option<Plan> {
+fn first_match(rules: &[Rule], observed: &Observed) -> Option<Plan> {
     rules.iter().find_map(|rule| rule(observed))
 }
 
 /// Returns the first obstacle to a change, or else the step that registers it.
-fn make(observed: &Observed, change: Change) -> Plan {
+fn plan_change(observed: &Observed, change: Change) -> Plan {
     let plan = CHANGE_RULES.iter().find_map(|rule| rule(observed, change)).unwrap_or(Plan::Act(Step::Register(change)));
     let is_rejected = matches!(plan, Plan::Refused(Refused::Incompatible { .. } | Refused::ByEngine));
-    overridden(observed, change).filter(|_| is_rejected).unwrap_or(plan)
+    if is_rejected {
+        return overridden(observed, change).unwrap_or(plan);
+    }
+    plan
+}
+
+/// Delays a rejection until the grace period is over, because the rest of the same apply may remove its cause.
+fn after_grace(observed: &Observed, rejection: Plan) -> Plan {
+    match observed.grace_left {
+        Some(left) => Plan::Wait(Wait::Grace { left }),
+        None => rejection,
+    }
 }
 
 /// `spec.override` names exactly this change.
 fn overridden(observed: &Observed, change: Change) -> Option<Plan> {
-    let reading = observed.reading().filter(|it| it.level_is_known)?;
-    let applies = observed.is_overridden()
+    let reading = observed.reading()?;
+    let applies = reading.level_is_known
+        && observed.is_overridden()
         && observed.is_pending()
         && !observed.settings.override_failed
         && !observed.changes_fixed_type();
-    applies.then(|| match (&observed.settings.override_denied, reading.management) {
+    if !applies {
+        return None;
+    }
+    Some(match (&observed.settings.override_denied, reading.management) {
         (Some(denied), _) => Plan::Blocked(Blocked::RegistryTrouble(denied.clone())),
         (None, Management::Observe) => Plan::Planned(Step::Register(change)),
         (None, Management::Full) if observed.has_override_journal() => Plan::Override(change),
@@ -108,7 +125,10 @@ fn restoring_level(observed: &Observed) -> Option<Plan> {
 
 /// A replica is in sync once it has the version, even if newer ones have arrived too.
 fn replica(observed: &Observed) -> Option<Plan> {
-    let has_version = observed.reading().filter(|_| observed.settings.is_replica)?.spec_at.is_some();
+    if !observed.settings.is_replica {
+        return None;
+    }
+    let has_version = observed.reading()?.spec_at.is_some();
     Some(if has_version { Plan::InSync(InSync::Superseded) } else { Plan::Wait(Wait::Replication) })
 }
 
@@ -150,12 +170,13 @@ fn input_unavailable(observed: &Observed) -> Option<Plan> {
 
 /// The subject name or the schema text is invalid.
 fn invalid_text(observed: &Observed) -> Option<Plan> {
-    // An unparsable text leaves a derived subject empty.
-    let is_own_error = |error: &&SubjectError| **error != SubjectError::Empty || observed.spec.fingerprint.is_ok();
-    let subject =
-        observed.spec.subject.as_ref().err().filter(is_own_error).map(|error| Refused::Subject(error.to_string()));
-    let text = observed.spec.fingerprint.as_ref().err().map(|error| Refused::Text(error.to_string()));
-    subject.or(text).map(Plan::Refused)
+    let rejection = match (&observed.spec.subject, &observed.spec.fingerprint) {
+        (Ok(_), Ok(_)) => return None,
+        // An unparsable text leaves a derived subject empty, so the text is the cause.
+        (Ok(_) | Err(SubjectError::Empty), Err(error)) => Refused::Text(error.to_string()),
+        (Err(error), _) => Refused::Subject(error.to_string()),
+    };
+    Some(Plan::Refused(rejection))
 }
 
 /// The registry is unavailable. A converged resource keeps its status, unless the error is specific to its subject.
@@ -180,47 +201,69 @@ fn unavailable(failure: RegistryFailure) -> Plan {
 
 /// A write has not been read back, or reads contradict each other: never write twice.
 fn awaiting_readback(observed: &Observed) -> Option<Plan> {
-    let lags = observed.reading().is_some_and(|reading| reading.lags);
-    let is_looked_for = |unread: &Unread| {
-        !observed.latest().is_some_and(Latest::is_spec) && unread.lasted < observed.timings.readback_timeout
-    };
-    let unread = observed.unread_write.as_ref().is_some_and(is_looked_for);
+    if observed.reading().is_some_and(|reading| reading.lags) {
+        return Some(Plan::Wait(Wait::Readback));
+    }
+    let unread = observed.unread_write.as_ref()?;
+    if observed.latest().is_some_and(Latest::is_spec) || unread.lasted >= observed.timings.readback_timeout {
+        return None;
+    }
     // A retry keeps reporting the earlier failure until it is read back.
-    let failed = observed.failed.as_ref().filter(|_| unread && !lags).map(|before| failed(observed, before));
-    failed.or_else(|| (lags || unread).then_some(Plan::Wait(Wait::Readback)))
+    match &observed.failed {
+        Some(earlier) => Some(failed(observed, earlier)),
+        None => Some(Plan::Wait(Wait::Readback)),
+    }
 }
 
 /// The latest version is older than at the last read. Wait, because a lagging node gives the same result.
 fn went_backwards(observed: &Observed) -> Option<Plan> {
-    (observed.provenance.regressed_for? < observed.timings.readback_timeout).then_some(Plan::Wait(Wait::Confirmation))
+    let is_recent = observed.provenance.regressed_for? < observed.timings.readback_timeout;
+    is_recent.then_some(Plan::Wait(Wait::Confirmation))
 }
 
 /// `spec.compatibility` is not the subject's level yet. A looser level waits for a SubjectConfig in the same apply.
 fn set_level(observed: &Observed) -> Option<Plan> {
-    let (level, reading) = (observed.settings.levels.due?, observed.reading()?);
-    Some(match (&observed.settings.levels.error, observed.may_be_tightened) {
-        (Some(error), _) if error.passes => Plan::Wait(Wait::Level(error.clone())),
-        (Some(error), _) => Plan::Blocked(Blocked::RegistryTrouble(error.clone())),
-        _ if reading.management == Management::Observe => Plan::PlannedLevel(level),
-        (None, Some(left)) if !level.implies(reading.level.level) => Plan::Wait(Wait::Grace { left }),
-        _ => Plan::SetLevel(level),
-    })
+    let level = observed.settings.levels.due?;
+    let reading = observed.reading()?;
+    match &observed.settings.levels.error {
+        Some(error) if error.passes => return Some(Plan::Wait(Wait::Level(error.clone()))),
+        Some(error) => return Some(Plan::Blocked(Blocked::RegistryTrouble(error.clone()))),
+        None => {}
+    }
+    if reading.management == Management::Observe {
+        return Some(Plan::PlannedLevel(level));
+    }
+    let is_looser = !level.implies(reading.level.level);
+    if is_looser && let Some(left) = observed.may_be_tightened {
+        return Some(Plan::Wait(Wait::Grace { left }));
+    }
+    Some(Plan::SetLevel(level))
 }
 
 /// `normalize` was turned on after the latest version was registered.
 fn normalize(observed: &Observed) -> Option<Plan> {
-    let management = observed.reading().filter(|_| observed.settings.normalize_due)?.management;
-    let obstacle = waiting_for_config(observed, Change::Next).or_else(|| read_only(observed, Change::Next));
-    Some(obstacle.unwrap_or(match (management, &observed.answer) {
-        (_, Some(Answer::Away(failure))) => unavailable(failure.clone()),
-        (Management::Full, _) => Plan::Normalize,
-        (Management::Observe, _) => Plan::Planned(Step::Register(Change::Next)),
-    }))
+    if !observed.settings.normalize_due {
+        return None;
+    }
+    let management = observed.reading()?.management;
+    if let Some(obstacle) = waiting_for_config(observed, Change::Next).or_else(|| read_only(observed, Change::Next)) {
+        return Some(obstacle);
+    }
+    if let Some(Answer::Away(failure)) = &observed.answer {
+        return Some(unavailable(failure.clone()));
+    }
+    match management {
+        Management::Full => Some(Plan::Normalize),
+        Management::Observe => Some(Plan::Planned(Step::Register(Change::Next))),
+    }
 }
 
 /// The level is set before a change, but after a first version: some registries accept no level before that.
 fn level_first(observed: &Observed, change: Change) -> Option<Plan> {
-    set_level(observed).filter(|plan| change != Change::First && !matches!(plan, Plan::PlannedLevel(_)))
+    if change == Change::First {
+        return None;
+    }
+    set_level(observed).filter(|plan| !matches!(plan, Plan::PlannedLevel(_)))
 }
 
 /// The latest version is the spec.
@@ -234,7 +277,8 @@ fn in_sync(observed: &Observed) -> Option<Plan> {
 
 /// `apply` writes only on top of the version that its plan saw, because a later one may come from a newer commit.
 fn changed_since_plan(observed: &Observed) -> Option<Plan> {
-    let (planned_on, latest) = (observed.provenance.planned_on?, observed.latest()?.version);
+    let planned_on = observed.provenance.planned_on?;
+    let latest = observed.latest()?.version;
     let is_own = observed.last_applied.as_ref().is_some_and(|applied| applied.version == latest);
     (latest.number() > planned_on && !is_own).then_some(Plan::Blocked(Blocked::ChangedSincePlan { latest }))
 }
@@ -249,41 +293,53 @@ fn version_missing(observed: &Observed) -> Option<Plan> {
     if observed.missing.is_some_and(|missing| missing < observed.timings.readback_timeout) {
         return Some(Plan::Wait(Wait::Readback));
     }
-    let change = match observed.reading()? {
-        SubjectSnapshot { spec_at: Some(version), can_make_latest, .. } => {
-            can_make_latest.then_some(Change::Revert(*version))
-        }
-        // An edit must not skip the review of an external version.
-        _ if observed.is_pending() && observed.latest().is_some_and(|it| it.version >= applied.version) => None,
-        _ => Some(next_version(observed)),
-    };
-    Some(match change.filter(|_| observed.replaces_missing_version() && observed.reverts.len() < REVERTS_AN_HOUR) {
-        Some(change) => make(observed, change),
-        None if corrects_deleted_version(observed, applied.version) => return None,
-        None => Plan::Blocked(Blocked::VersionMissing { applied: applied.version }),
-    })
+
+    let may_replace = observed.replaces_missing_version() && observed.reverts.len() < REVERTS_AN_HOUR;
+    if may_replace && let Some(change) = replacement(observed, applied.version) {
+        return Some(plan_change(observed, change));
+    }
+    if corrects_deleted_version(observed, applied.version) {
+        return None;
+    }
+    Some(Plan::Blocked(Blocked::VersionMissing { applied: applied.version }))
+}
+
+/// Returns the change that would replace the deleted version, if there is one.
+fn replacement(observed: &Observed, deleted: Version) -> Option<Change> {
+    let reading = observed.reading()?;
+    if let Some(version) = reading.spec_at {
+        return reading.can_make_latest.then_some(Change::Revert(version));
+    }
+    // An edit must not skip the review of an external version.
+    if observed.is_pending() && observed.latest().is_some_and(|latest| latest.version >= deleted) {
+        return None;
+    }
+    Some(next_version(observed))
 }
 
 /// The spec was edited, and the deleted version's id still stands for its schema. So nothing needs a restore.
 fn corrects_deleted_version(observed: &Observed, deleted: Version) -> bool {
-    let ids = observed.provenance.recorded_ids.as_ref().filter(|_| !observed.settings.is_disposable);
     observed.is_pending()
-        && ids.is_some_and(|ids| !ids.is_applied_id_gone)
+        && !observed.settings.is_disposable
+        && observed.provenance.recorded_ids.as_ref().is_some_and(|ids| !ids.is_applied_id_gone)
         && observed.latest().is_none_or(|latest| latest.version != deleted)
 }
 
 /// The spec is unchanged, and another client registered a newer version.
 fn drifted(observed: &Observed) -> Option<Plan> {
-    let applied = observed.last_applied.as_ref().filter(|_| !observed.is_pending())?.version;
-    let latest = observed.latest().map(|latest| latest.version).filter(|latest| *latest > applied)?;
-    let hindrance = match observed.spec.drift_policy {
+    let applied = observed.last_applied.as_ref()?.version;
+    let latest = observed.latest()?.version;
+    if observed.is_pending() || latest <= applied {
+        return None;
+    }
+    let obstacle = match observed.spec.drift_policy {
         DriftPolicy::Ignore => return Some(Plan::InSync(InSync::Superseded)),
         DriftPolicy::Report => RevertHindrance::NotAsked,
         DriftPolicy::Revert if !observed.reading()?.can_make_latest => RevertHindrance::CannotMakeLatest,
         DriftPolicy::Revert if observed.reverts.len() >= REVERTS_AN_HOUR => RevertHindrance::TooOften,
-        DriftPolicy::Revert => return Some(make(observed, Change::Revert(applied))),
+        DriftPolicy::Revert => return Some(plan_change(observed, Change::Revert(applied))),
     };
-    Some(Plan::Blocked(Blocked::Drifted { latest, revert: hindrance }))
+    Some(Plan::Blocked(Blocked::Drifted { latest, revert: obstacle }))
 }
 
 /// No client could use a schema with an undefined name, even if the registry accepts it.
@@ -315,10 +371,13 @@ fn overwrites_foreign(observed: &Observed) -> Option<Plan> {
     let applied = observed.last_applied.as_ref()?.version;
     let latest = observed.latest()?.version;
     let SubjectSnapshot { lost, spec_at, can_make_latest, .. } = observed.reading()?;
-    let keeps_all = lost.as_ref().is_some_and(Changes::is_empty) && observed.contract.lost.is_empty();
-    let may_go_over = spec_at.is_none_or(|spec_at| spec_at <= applied && *can_make_latest);
-    let foreign = latest > applied && observed.spec.adoption != Adoption::Update && !keeps_all && may_go_over;
-    foreign.then_some(Plan::Blocked(Blocked::OverwritesForeign { latest }))
+    if latest <= applied || observed.spec.adoption == Adoption::Update {
+        return None;
+    }
+    let keeps_external_changes = lost.as_ref().is_some_and(Changes::is_empty) && observed.contract.lost.is_empty();
+    let can_become_latest = spec_at.is_none_or(|spec_at| spec_at <= applied && *can_make_latest);
+    let would_overwrite = can_become_latest && !keeps_external_changes;
+    would_overwrite.then_some(Plan::Blocked(Blocked::OverwritesForeign { latest }))
 }
 
 /// The spec is an older version than the last applied one: make it the latest, if the registry can.
@@ -327,7 +386,7 @@ fn rollback(observed: &Observed) -> Option<Plan> {
     let latest = observed.latest()?.version;
     let was_ours = observed.last_applied.as_ref().is_some_and(|applied| spec_at < applied.version);
     Some(if was_ours && observed.reading()?.can_make_latest {
-        make(observed, Change::Rollback(spec_at))
+        plan_change(observed, Change::Rollback(spec_at))
     } else {
         not_latest(observed, spec_at, latest)
     })
@@ -347,7 +406,7 @@ fn waiting_for_config(observed: &Observed, _: Change) -> Option<Plan> {
 fn violates_policy(observed: &Observed, _: Change) -> Option<Plan> {
     observed.blocking_violations().next()?;
     // The same apply may add an exception.
-    Some(observed.grace_left.map_or(Plan::Blocked(Blocked::ByPolicy), |left| Plan::Wait(Wait::Grace { left })))
+    Some(after_grace(observed, Plan::Blocked(Blocked::ByPolicy)))
 }
 
 /// Only READWRITE accepts an ordinary new version.
@@ -356,19 +415,22 @@ fn read_only(observed: &Observed, _: Change) -> Option<Plan> {
         return Some(Plan::Blocked(Blocked::ReadOnly(message.clone())));
     }
     let mode = observed.reading()?.mode;
-    (!mode.takes_writes()).then(|| Plan::Blocked(Blocked::ReadOnly(format!("the mode is {mode}"))))
+    if mode.takes_writes() {
+        return None;
+    }
+    Some(Plan::Blocked(Blocked::ReadOnly(format!("the mode is {mode}"))))
 }
 
 /// Even under NONE, some registries reject another format, or serve it as the first format.
 fn type_is_fixed(observed: &Observed, _: Change) -> Option<Plan> {
-    let (reading, latest) = (observed.reading()?, observed.latest()?);
-    let (from, to) = (latest.schema_type, observed.spec.schema_type);
-    let changes = observed.changes_fixed_type() && reading.level.level == Level::None;
-    changes.then(|| {
-        Plan::Refused(Refused::NotTaken(format!(
-            "the schema type changes from {from} to {to}, and this registry keeps one type for a subject, whatever the level; register it as another subject"
-        )))
-    })
+    if !observed.changes_fixed_type() || observed.reading()?.level.level != Level::None {
+        return None;
+    }
+    let from = observed.latest()?.schema_type;
+    let to = observed.spec.schema_type;
+    Some(Plan::Refused(Refused::NotTaken(format!(
+        "the schema type changes from {from} to {to}, and this registry keeps one type for a subject, whatever the level; register it as another subject"
+    ))))
 }
 
 /// Requests with this candidate timed out twice, and may block the registry for everyone.
@@ -378,8 +440,8 @@ fn times_out(observed: &Observed, _: Change) -> Option<Plan> {
 
 /// The registry returned an error for this candidate, and the backoff has not expired.
 fn failing(observed: &Observed, _: Change) -> Option<Plan> {
-    let resting = observed.failed.as_ref().filter(|failed| failed.rest.is_some())?;
-    Some(failed(observed, resting))
+    let in_backoff = observed.failed.as_ref().filter(|failed| failed.rest.is_some())?;
+    Some(failed(observed, in_backoff))
 }
 
 /// The engine runs before any write. A first version needs it only for consumers, in case the subject has had others.
@@ -387,31 +449,35 @@ fn evaluate_first(observed: &Observed, change: Change) -> Option<Plan> {
     let consumers = &observed.consumers;
     let may_have_consumers = consumers.count > Some(0) || consumers.are_hidden || consumers.has_recorded_hold;
     let is_needed = change != Change::First || (observed.is_pending() && may_have_consumers);
-    (is_needed && observed.judged.is_none() && observed.answer.is_none()).then_some(Plan::Act(Step::Judge(change)))
+    let is_due = is_needed && observed.judged.is_none() && observed.answer.is_none();
+    is_due.then_some(Plan::Act(Step::Judge(change)))
 }
 
 /// The registry does not enforce the declared level. The engine decides; if it cannot, nothing is registered.
 fn level_not_held(observed: &Observed, change: Change) -> Option<Plan> {
-    let declared = observed.unheld_level().filter(|_| change != Change::First)?;
+    if change == Change::First {
+        return None;
+    }
+    let declared = observed.unheld_level()?;
     let answer = observed.judged.as_ref()?.answer;
     let can_decide = observed.reading()?.engine_binds || observed.settings.required_by.is_some();
-    let hindrance = match answer {
+    let obstacle = match answer {
         EngineAnswer::Compatible if can_decide => return None,
         EngineAnswer::Incompatible if can_decide => Plan::Refused(Refused::ByEngine),
         _ => Plan::Blocked(Blocked::LevelNotHeld { demanded: declared }),
     };
-    Some(observed.grace_left.map_or(hindrance, |left| Plan::Wait(Wait::Grace { left })))
+    Some(after_grace(observed, obstacle))
 }
 
 /// The engine rejects the change. The registry's check is called too, so that both verdicts are reported.
 fn check_if_engine_rejects(observed: &Observed, change: Change) -> Option<Plan> {
-    let asks = observed.engine_refuses() && observed.answer.is_none() && !observed.has_planned_level();
-    asks.then_some(Plan::Act(Step::Check(change)))
+    let needs_check = observed.engine_refuses() && observed.answer.is_none() && !observed.has_planned_level();
+    needs_check.then_some(Plan::Act(Step::Check(change)))
 }
 
 /// Whether neither the engine nor the registry has rejected the change. A violation of the level is reported first.
 fn passes_so_far(observed: &Observed) -> bool {
-    !observed.engine_refuses() && observed.answer.as_ref().is_none_or(|it| matches!(it, Answer::WouldTake))
+    !observed.engine_refuses() && observed.answer.as_ref().is_none_or(|answer| matches!(answer, Answer::WouldTake))
 }
 
 /// A blocked change that the engine cannot clear is checked by the registry. Otherwise an override that is offered for
@@ -419,9 +485,9 @@ fn passes_so_far(observed: &Observed) -> bool {
 fn check_before_consumers(observed: &Observed, change: Change) -> Option<Plan> {
     let is_unanalysed = observed.consumers.blocking().any(|affected| affected.gap() == Some(Gap::OF_CHANGE));
     let is_undecided = is_unanalysed || observed.judged.as_ref()?.answer != EngineAnswer::Compatible;
-    let asks =
+    let needs_check =
         observed.consumers.may_hold() && is_undecided && observed.answer.is_none() && !observed.has_planned_level();
-    asks.then_some(Plan::Act(Step::Check(change)))
+    needs_check.then_some(Plan::Act(Step::Check(change)))
 }
 
 /// The change breaks a blocking consumer, or may break one whose code is unknown. `spec.override` bypasses both, once
@@ -432,7 +498,7 @@ fn held_by_consumers(observed: &Observed, _: Change) -> Option<Plan> {
     }
     if !(observed.is_overridden() && observed.is_pending()) {
         // The same apply may update the consumer.
-        return Some(observed.grace_left.map_or_else(|| hold(observed), |left| Plan::Wait(Wait::Grace { left })));
+        return Some(after_grace(observed, hold(observed)));
     }
     let is_recorded = observed.settings.override_record.as_ref().is_some_and(|record| {
         record.version.is_none() && Some(&record.request) == observed.settings.requested_override.as_ref()
@@ -440,6 +506,7 @@ fn held_by_consumers(observed: &Observed, _: Change) -> Option<Plan> {
     (!is_recorded && observed.reading()?.management == Management::Full).then_some(Plan::RecordConsumers)
 }
 
+/// Chooses how to report a change that consumers block. A proven break takes precedence over a possible one.
 fn hold(observed: &Observed) -> Plan {
     let mut blocking = observed.consumers.blocking();
     if blocking.clone().any(Affected::is_evaluated) {
@@ -461,11 +528,10 @@ fn observed_only(observed: &Observed, change: Change) -> Option<Plan> {
     let nothing_to_ask = change != Change::First && reading.level.level == Level::None;
     if observed.has_planned_level() && change != Change::First {
         // The registry cannot check at a level that is not set yet.
-        return Some(match (observed.engine_refuses(), observed.grace_left) {
-            (true, Some(left)) => Plan::Wait(Wait::Grace { left }),
-            (true, None) => Plan::Refused(Refused::ByEngine),
-            (false, _) => Plan::Planned(Step::Register(change)),
-        });
+        if observed.engine_refuses() {
+            return Some(after_grace(observed, Plan::Refused(Refused::ByEngine)));
+        }
+        return Some(Plan::Planned(Step::Register(change)));
     }
     match &observed.answer {
         None if nothing_to_ask => Some(Plan::Planned(Step::Register(change))),
@@ -477,12 +543,15 @@ fn observed_only(observed: &Observed, change: Change) -> Option<Plan> {
 
 /// A rejection right after a change of spec or level is checked again before it is reported.
 fn grace(observed: &Observed, _: Change) -> Option<Plan> {
-    let is_refused = match observed.answer {
+    let is_rejected = match observed.answer {
         Some(Answer::Incompatible { .. }) => true,
         Some(Answer::WouldTake) => observed.engine_refuses(),
         _ => false,
     };
-    let left = observed.grace_left.filter(|_| is_refused)?;
+    if !is_rejected {
+        return None;
+    }
+    let left = observed.grace_left?;
     Some(Plan::Wait(Wait::Grace { left }))
 }
 
@@ -511,7 +580,10 @@ fn awaits_replacement(observed: &Observed, _: Change) -> Option<Plan> {
 /// A change that some level would reject, or that could break a consumer, waits briefly. The same commit may tighten the
 /// level or add that consumer.
 fn may_be_tightened(observed: &Observed, change: Change) -> Option<Plan> {
-    let left = observed.may_be_tightened.filter(|_| change != Change::First)?;
+    if change == Change::First {
+        return None;
+    }
+    let left = observed.may_be_tightened?;
     let passes_all = observed.judged.as_ref()?.levels.is_some_and(LevelVerdicts::pass_all);
     (!passes_all || observed.consumers.is_risky()).then_some(Plan::Wait(Wait::Grace { left }))
 }
@@ -531,7 +603,8 @@ fn failed(observed: &Observed, failed: &Failed) -> Plan {
 
 /// Only NONE allows another schema type. Apicurio returns 500 or 422 for it instead of a verdict.
 fn another_type(observed: &Observed) -> Option<Plan> {
-    let (latest, level) = (observed.latest()?, observed.reading()?.level.level);
+    let latest = observed.latest()?;
+    let level = observed.reading()?.level.level;
     if latest.schema_type == observed.spec.schema_type || level == Level::None {
         return None;
     }

@@ -15,7 +15,7 @@ use crate::compat::consumer::{Problem, breaks, parse};
 use crate::reconcile::ObjectKey;
 use crate::reconcile::Timings;
 use crate::reconcile::consumer::impact::{Consumer, Harm, Loss, Outdated};
-use crate::reconcile::schema::observed::{Applied, EngineAnswer, Evaluation, Spec};
+use crate::reconcile::schema::observed::{Applied, EngineAnswer, Evaluation, Spec, Unread};
 use crate::reconcile::schema::report::status::status;
 use crate::registry::{LevelInForce, LevelSource};
 use crate::schema::{
@@ -374,7 +374,9 @@ fn in_sync() -> Scenario {
 /// A rejected change to B, with an override that names `text`.
 fn overriding(text: Text) -> Scenario {
     let request = serde_json::json!({"fingerprint": text.fingerprint().as_str(), "replacesFingerprint": A.fingerprint().as_str(), "reason": "agreed"});
-    changed().answer(incompatible()).with(|it| it.settings.requested_override = serde_json::from_value(request).ok())
+    changed()
+        .answer(incompatible())
+        .with(|observed| observed.settings.requested_override = serde_json::from_value(request).ok())
 }
 
 fn recorded(observed: &mut Observed) {
@@ -412,14 +414,14 @@ fn regressed(seconds: u64) -> impl FnOnce(&mut Observed) {
 #[case::recorded_override(overriding(B).with(recorded), Plan::Override(Change::Next))]
 #[case::level_changed_since_the_record(overriding(B).with(recorded).level(Level::Full), Plan::RecordOverride)]
 #[case::override_of_another_text(overriding(C), refused())]
-#[case::override_that_failed(overriding(B).with(|it| it.settings.override_failed = true), refused())]
-#[case::override_of_an_unknown_level(overriding(B).reading(|it| it.level_is_known = false), refused())]
+#[case::override_that_failed(overriding(B).with(|observed| observed.settings.override_failed = true), refused())]
+#[case::override_of_an_unknown_level(overriding(B).reading(|reading| reading.level_is_known = false), refused())]
 #[case::planned_override(overriding(B).observe_only(), Plan::Planned(Step::Register(Change::Next)))]
 #[case::denied_override_also_in_a_dry_run(
-    overriding(B).observe_only().with(|it| it.settings.override_denied = Some(of_subject())), blocked(Blocked::RegistryTrouble(of_subject()))
+    overriding(B).observe_only().with(|observed| observed.settings.override_denied = Some(of_subject())), blocked(Blocked::RegistryTrouble(of_subject()))
 )]
 #[case::restoring_precedes_everything(
-    changed().with(input_error(99)).with(|it| it.settings.restoring = Some(failure(true))), Plan::Wait(Wait::Level(failure(true)))
+    changed().with(input_error(99)).with(|observed| observed.settings.restoring = Some(failure(true))), Plan::Wait(Wait::Level(failure(true)))
 )]
 #[case::replica_has_the_version(given().history([A, B]).with(replica), Plan::InSync(InSync::Superseded))]
 #[case::replica_lacks_the_version(given().history([B]).with(replica), Plan::Wait(Wait::Replication))]
@@ -430,25 +432,25 @@ fn regressed(seconds: u64) -> impl FnOnce(&mut Observed) {
 #[case::looser_level_waits(in_sync().with(level_due(Level::None)).with(passes_some_levels), GRACE)]
 #[case::planned_level(in_sync().with(level_due(Level::Full)).observe_only(), Plan::PlannedLevel(Level::Full))]
 #[case::level_write_is_retried(
-    changed().with(level_due(Level::Full)).with(|it| it.settings.levels.error = Some(failure(true))), Plan::Wait(Wait::Level(failure(true)))
+    changed().with(level_due(Level::Full)).with(|observed| observed.settings.levels.error = Some(failure(true))), Plan::Wait(Wait::Level(failure(true)))
 )]
 #[case::level_cannot_be_written(
-    in_sync().with(level_due(Level::Full)).observe_only().with(|it| it.settings.levels.error = Some(of_subject())),
+    in_sync().with(level_due(Level::Full)).observe_only().with(|observed| observed.settings.levels.error = Some(of_subject())),
     blocked(Blocked::RegistryTrouble(of_subject()))
 )]
 #[case::normalize(in_sync().with(normalize_due), Plan::Normalize)]
 #[case::planned_normalize(in_sync().with(normalize_due).observe_only(), Plan::Planned(Step::Register(Change::Next)))]
-#[case::normalize_waits_for_the_config(in_sync().with(normalize_due).with(|it| it.config = ConfigView::Unsettled), Plan::Wait(Wait::Config))]
+#[case::normalize_waits_for_the_config(in_sync().with(normalize_due).with(|observed| observed.config = ConfigView::Unsettled), Plan::Wait(Wait::Config))]
 #[case::normalize_while_read_only(in_sync().with(normalize_due).mode(Mode::Readonly), blocked(Blocked::ReadOnly("the mode is READONLY".into())))]
 #[case::normalize_in_an_outage(in_sync().with(normalize_due).answer(Answer::Away(failure(true))), Plan::Wait(Wait::RegistryAway(failure(true))))]
 #[case::input_missing_at_first(given().with(input_error(29)), Plan::Wait(Wait::Input(no_config_map())))]
 #[case::input_missing(given().with(input_error(30)), blocked(Blocked::Input(no_config_map())))]
-#[case::references_may_still_change(given().with(|it| it.inputs.settling = Some(Duration::from_secs(3))), GRACE)]
+#[case::references_may_still_change(given().with(|observed| observed.inputs.settling = Some(Duration::from_secs(3))), GRACE)]
 #[case::older_latest_version_awaits_confirmation(in_sync().with(regressed(9)), Plan::Wait(Wait::Confirmation))]
 #[case::older_latest_version_is_confirmed(in_sync().with(regressed(10)), Plan::InSync(InSync::Latest))]
-#[case::undefined_name(changed().with(|it| it.undefined = Some("Money".into())), Plan::Refused(Refused::Undefined("Money".into())))]
-#[case::text_exists_in_another_format(given().with(|it| it.inputs.type_clash = Some(SchemaType::Json)), Plan::Refused(Refused::TypeClash(SchemaType::Json)))]
-#[case::text_keeps_timing_out(changed().with(|it| it.inputs.times_out = true), blocked(Blocked::TimesOut))]
+#[case::undefined_name(changed().with(|observed| observed.undefined = Some("Money".into())), Plan::Refused(Refused::Undefined("Money".into())))]
+#[case::text_exists_in_another_format(given().with(|observed| observed.inputs.type_clash = Some(SchemaType::Json)), Plan::Refused(Refused::TypeClash(SchemaType::Json)))]
+#[case::text_keeps_timing_out(changed().with(|observed| observed.inputs.times_out = true), blocked(Blocked::TimesOut))]
 fn planner_handles_overrides_levels_and_inputs(#[case] given: Scenario, #[case] expected: Plan) {
     assert_eq!(given.plan(), expected);
 }
@@ -817,14 +819,14 @@ fn held() -> Scenario {
 
 /// Like `held`, with an override that names `text`.
 fn held_with_override(text: Text) -> Scenario {
-    overriding(text).with(|it| it.answer = None).breaking(Enforcement::Block)
+    overriding(text).with(|observed| observed.answer = None).breaking(Enforcement::Block)
 }
 
 /// Stores the record that the current plan writes to status.
 fn consumers_recorded(scenario: Scenario) -> Scenario {
     let observed = scenario.clone().observed();
     let record = status(&observed, &plan(&observed), &SchemaStatus::default()).unwrap().last_override;
-    scenario.with(|it| it.settings.override_record = record)
+    scenario.with(|observed| observed.settings.override_record = record)
 }
 
 impl Scenario {
@@ -838,7 +840,7 @@ impl Scenario {
             is_of_former_policy: false,
             is_assumed: false,
         };
-        self.with(|it| it.policies.get_or_insert_default().violations.push(violation))
+        self.with(|observed| observed.policies.get_or_insert_default().violations.push(violation))
     }
 }
 
@@ -877,8 +879,8 @@ const HELD: Plan = Plan::Blocked(Blocked::BreaksConsumers);
 #[case::unanalysed_change_is_held(
     changed().consumer(Enforcement::Block, UNANALYSED).answer(Answer::WouldTake), Plan::Blocked(Blocked::UnevaluatedConsumers)
 )]
-#[case::override_passes_a_gap(overriding(B).with(|it| it.answer = None).unevaluated(true), Plan::RecordConsumers)]
-#[case::override_passes_hidden_consumers(overriding(B).with(|it| it.answer = None).with(hidden).with(risky), Plan::RecordConsumers)]
+#[case::override_passes_a_gap(overriding(B).with(|observed| observed.answer = None).unevaluated(true), Plan::RecordConsumers)]
+#[case::override_passes_hidden_consumers(overriding(B).with(|observed| observed.answer = None).with(hidden).with(risky), Plan::RecordConsumers)]
 #[case::any_change_waits_for_a_recreated_consumer(changed().with(consumer_just_deleted), GRACE)]
 #[case::override_records_the_consumers_first(held_with_override(B), Plan::RecordConsumers)]
 #[case::override_registers_without_lowering_the_level(
@@ -886,7 +888,7 @@ const HELD: Plan = Plan::Blocked(Blocked::BreaksConsumers);
     register(Change::Next)
 )]
 #[case::record_of_a_finished_override_is_replaced(
-    consumers_recorded(held_with_override(B)).with(|it| it.settings.override_record.as_mut().unwrap().version = Some(1)),
+    consumers_recorded(held_with_override(B)).with(|observed| observed.settings.override_record.as_mut().unwrap().version = Some(1)),
     Plan::RecordConsumers
 )]
 #[case::override_of_another_text_holds(held_with_override(C), HELD)]
@@ -899,7 +901,7 @@ const HELD: Plan = Plan::Blocked(Blocked::BreaksConsumers);
 )]
 #[case::hidden_consumers_hold_a_risky_change(changed().with(hidden).with(risky), Plan::Wait(Wait::Consumers))]
 #[case::hidden_consumers_pass_a_harmless_change(changed().with(hidden), register(Change::Next))]
-#[case::first_version_is_never_held(given().with(hidden).with(just_edited).with(|it| it.consumers.count = Some(1)), register(Change::First))]
+#[case::first_version_is_never_held(given().with(hidden).with(just_edited).with(|observed| observed.consumers.count = Some(1)), register(Change::First))]
 #[case::hold_is_reported_after_the_grace_period(held().with(just_edited), GRACE)]
 #[case::risky_change_waits_for_a_new_consumer(changed().with(risky).with(just_edited), GRACE)]
 #[case::risky_change_registers_after_the_grace_period(changed().with(risky), register(Change::Next))]
@@ -928,7 +930,8 @@ fn assert_conditions_follow_flux_rules(plan: &Plan, status: &SchemaStatus) {
     let is_true =
         |condition_type| find_condition(&status.conditions, condition_type).is_some_and(|c| c.status == "True");
     let ready = find_condition(&status.conditions, condition::READY).expect("Ready is always there");
-    let (stalled, reconciling) = (is_true(condition::STALLED), is_true(condition::RECONCILING));
+    let stalled = is_true(condition::STALLED);
+    let reconciling = is_true(condition::RECONCILING);
     assert!(!(stalled && reconciling), "never both");
     assert!(!stalled || ready.status == "False", "stalled is not ready");
     assert!(!reconciling || ready.status != "True", "under way is not ready");
@@ -1018,7 +1021,8 @@ fn paused_status_keeps_its_observed_generation() {
         move |before: &SchemaStatus| status(&edited, &Plan::Paused, before).unwrap()
     };
     let previous = paused(2)(&before);
-    let (frozen, ready) = (&previous.conditions, find_condition(&previous.conditions, condition::READY).unwrap());
+    let frozen = &previous.conditions;
+    let ready = find_condition(&previous.conditions, condition::READY).unwrap();
     assert_eq!((ready.status.as_str(), ready.reason.as_str()), ("Unknown", "Paused"));
     assert!(frozen.iter().all(|condition| condition.observed_generation == Some(1)), "{frozen:?}");
     assert_eq!(

@@ -8,13 +8,13 @@ use crate::schema::{Fingerprint, SchemaId, Version};
 
 #[derive(Debug)]
 pub struct CachedRejection {
-    circumstances: Circumstances,
+    cache_key: CacheKey,
     answer: Answer,
 }
 
 /// All observable inputs that the registry's answer depends on.
 #[derive(Debug, PartialEq)]
-struct Circumstances {
+struct CacheKey {
     generation: i64,
     candidate: Fingerprint,
     registry: (RegistryId, Option<String>),
@@ -27,21 +27,23 @@ struct Circumstances {
 impl CachedRejection {
     /// Caches a rejection. None for any other answer, or if a change of its inputs could go unnoticed.
     pub async fn of(answer: &Answer, observed: &Observed, target: &Target) -> Option<CachedRejection> {
-        if !matches!(answer, Answer::Incompatible { .. } | Answer::Invalid { .. } | Answer::Refused { .. }) {
+        if !answer.is_rejection() {
             return None;
         }
-        Some(CachedRejection { circumstances: circumstances(observed, target).await?, answer: answer.clone() })
+        Some(CachedRejection { cache_key: cache_key(observed, target).await?, answer: answer.clone() })
     }
 
     /// The cached answer, if it still applies.
     pub async fn answer(&self, observed: &Observed, target: &Target) -> Option<Answer> {
-        (circumstances(observed, target).await? == self.circumstances).then(|| self.answer.clone())
+        let current = cache_key(observed, target).await?;
+        if current == self.cache_key { Some(self.answer.clone()) } else { None }
     }
 }
 
-async fn circumstances(observed: &Observed, target: &Target) -> Option<Circumstances> {
+/// Reads the inputs. None if one of them cannot be read; the cache is then bypassed.
+async fn cache_key(observed: &Observed, target: &Target) -> Option<CacheKey> {
     let connection = &target.session.connection;
-    Some(Circumstances {
+    Some(CacheKey {
         generation: observed.generation,
         candidate: observed.spec.fingerprint.clone().ok()?,
         registry: (target.session.registry_id(), target.session.server.version.clone()),

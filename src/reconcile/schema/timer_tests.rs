@@ -29,8 +29,9 @@ async fn plans(has_registry: bool, delays: [u64; 3]) -> Vec<Plan> {
     }
     let env = Arc::new(Env::new(objects, Connections::new(false, |_, _| Box::pin(async {})), RunMode::Continuous));
     let spec = json!({"schemaFrom": {"configMapKeyRef": {"name": "absent", "key": "a"}}});
-    let (schema, mut state, mut all): (Schema, _, _) =
-        (from_value(json!({"metadata": metadata, "spec": spec})).unwrap(), ObjectState::default(), Vec::new());
+    let schema: Schema = from_value(json!({"metadata": metadata, "spec": spec})).unwrap();
+    let mut state = ObjectState::default();
+    let mut all = Vec::new();
     for seconds in delays {
         advance(Duration::from_secs(seconds)).await;
         all.push(drive(&schema, &env, &mut state).await.plan);
@@ -56,9 +57,9 @@ async fn a_missing_config_map_stalls_after_thirty_seconds() {
 /// Plans after the same read has been repeated this many seconds later.
 async fn read_again(observed: &Observed, seconds: u64, state: &mut SchemaState) -> Plan {
     advance(Duration::from_secs(seconds)).await;
-    let (mut next, RegistryView::Read(snapshot), now) = (observed.clone(), &observed.registry, Instant::now()) else {
-        panic!("not read")
-    };
+    let RegistryView::Read(snapshot) = &observed.registry else { panic!("not read") };
+    let now = Instant::now();
+    let mut next = observed.clone();
     next.unread_write = state.unread(observed, snapshot, now);
     next.missing = state.missing_for(snapshot, now);
     next.provenance.regressed_for = state.regressed_for(snapshot, observed.provenance.last_read, now);
@@ -78,7 +79,8 @@ async fn assert_waits(observed: Observed, mut state: SchemaState, waiting: Wait,
 
 #[tokio::test(start_paused = true)]
 async fn an_unanswered_write_is_not_repeated_for_ten_seconds() {
-    let (observed, mut state) = (timed::new_subject(), SchemaState::default());
+    let observed = timed::new_subject();
+    let mut state = SchemaState::default();
     let fingerprint = observed.spec.fingerprint.clone().unwrap();
     state.unread_write = Some(UnreadWrite {
         fingerprint,
