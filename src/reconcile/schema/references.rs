@@ -55,6 +55,13 @@ impl Declared {
         self.current().ok().filter(|current| *current > used && self.lookup_version != Some(used))
     }
 
+    /// Whether `registered`, a reference of a version of `subject`, is the one that is declared here.
+    fn matches(&self, registered: &ReferenceStatus, subject: &Subject) -> bool {
+        self.name == registered.name
+            && subject.qualify(&self.subject) == subject.qualify(&registered.subject)
+            && (!self.is_pinned() || self.available == Available::Pinned(registered.version))
+    }
+
     pub fn is_pinned(&self) -> bool {
         matches!(self.available, Available::Pinned(_))
     }
@@ -80,37 +87,43 @@ pub fn tracks_latest(spec: &SchemaSpec) -> bool {
 
 /// Whether the references of a registered version of `subject` are what the spec declares.
 pub fn satisfies(subject: &Subject, declared: &[Declared], registered: &[ReferenceStatus]) -> bool {
-    let matches = |declared: &Declared, registered: &ReferenceStatus| {
-        declared.name == registered.name
-            && subject.qualify(&declared.subject) == subject.qualify(&registered.subject)
-            && (!declared.is_pinned() || declared.available == Available::Pinned(registered.version))
-    };
-    declared.len() == registered.len() && declared.iter().all(|one| registered.iter().any(|other| matches(one, other)))
+    let is_registered = |declared: &Declared| registered.iter().any(|reference| declared.matches(reference, subject));
+    declared.len() == registered.len() && declared.iter().all(is_registered)
 }
 
 /// The version for each reference. `unchanged` holds the registered references, if the schema itself has not changed.
 pub fn choose(declared: &[Declared], unchanged: Option<&[ReferenceStatus]>) -> Result<Vec<i64>, InputError> {
     // Followed references are updated together. Otherwise a diamond dependency would mix old and new versions.
     let may_follow = !declared.iter().any(Declared::is_awaited);
-    let registered = |one: &Declared| unchanged.into_iter().flatten().find(|reference| reference.name == one.name);
-    let version = |one: &Declared| match registered(one) {
-        None => one.current(),
-        Some(registered) if one.follow == Follow::Always && may_follow => {
-            Ok(one.newer_than(registered.version).unwrap_or(registered.version))
-        }
-        Some(registered) => Ok(registered.version),
-    };
-    let chosen = declared.iter().map(version).collect::<Result<Vec<_>, _>>()?;
-    let stays = |(one, version): (&Declared, &i64)| registered(one).is_some_and(|used| used.version == *version);
-    if declared.iter().zip(&chosen).all(stays) {
+    let registered = unchanged.unwrap_or_default();
+
+    let mut chosen = Vec::new();
+    let mut has_changed = false;
+    for reference in declared {
+        let used = registered.iter().find(|used| used.name == reference.name).map(|used| used.version);
+        let version = match used {
+            None => reference.current()?,
+            Some(used) if reference.follow == Follow::Always && may_follow => {
+                reference.newer_than(used).unwrap_or(used)
+            }
+            Some(used) => used,
+        };
+        has_changed |= used != Some(version);
+        chosen.push(version);
+    }
+    if !has_changed {
         return Ok(chosen);
     }
+
     // A version is registered anyway, so it takes the versions that producers send.
-    let as_producers_send = |(one, version): (&Declared, i64)| match one.lookup_version {
-        Some(older) if one.available == Available::Current(version) => older,
-        _ => version,
-    };
-    Ok(declared.iter().zip(chosen).map(as_producers_send).collect())
+    for (reference, version) in declared.iter().zip(&mut chosen) {
+        if let Some(older) = reference.lookup_version
+            && reference.available == Available::Current(*version)
+        {
+            *version = older;
+        }
+    }
+    Ok(chosen)
 }
 
 /// Fails if one name stands for two versions of a subject: registries silently use whichever they reach first.
@@ -120,7 +133,8 @@ pub fn reject_mixed_versions(used: &[(&str, ReferenceStatus)]) -> Result<(), Inp
     for (user, reference) in used {
         let this = (reference.version, *user);
         let other = *first.entry((&reference.name, &reference.subject)).or_insert(this);
-        let ((older, user), (newer, _)) = (this.min(other), this.max(other));
+        let (older, user) = this.min(other);
+        let (newer, _) = this.max(other);
         if older != newer {
             return Err(InputError::MixedVersions {
                 subject: reference.subject.clone(),
@@ -149,10 +163,10 @@ pub fn find_path(
                 path.reverse();
                 return Some(path);
             }
-            parents.entry(next.clone()).or_insert_with(|| {
+            if !parents.contains_key(&next) {
+                parents.insert(next.clone(), Some(node.clone()));
                 queue.push_back(next);
-                Some(node.clone())
-            });
+            }
         }
     }
     None

@@ -9,22 +9,37 @@ use crate::schema::Subject;
 /// The references of a Schema. Fails if a `schemaRef` is missing or part of a cycle.
 pub fn declared(schema: &Schema, subject: &Subject, env: &Env) -> Result<Vec<Declared>, InputError> {
     let key = key_of(schema);
-    let edges = |name: &str| env.with_schema(&key.sibling(name), |it| targets(it, |_| true)).unwrap_or_default();
-    if let Some(cycle) = find_path(&key.name, edges, |name| name == key.name) {
+    if let Some(cycle) = find_schema_path(&key, env, schema_refs, |name| name == key.name) {
         return Err(InputError::Cycle(cycle));
     }
-    let declare = |reference: &SchemaReference| {
+
+    let mut all = Vec::new();
+    for reference in &schema.spec.references {
         let (subject, available) = match &reference.schema_ref {
             Some(target) => referent((&key, &schema.spec.registry_ref), subject, &reference.name, &target.name, env)?,
-            None => (
-                reference.subject.clone().unwrap_or_default(),
-                pinned_version(reference).map_or_else(|| latest(schema, reference, env), Available::Pinned),
-            ),
+            None => (reference.subject.clone().unwrap_or_default(), state_by_subject(schema, reference, env)),
         };
         let lookup_version = lookup_version(&key, reference, env);
-        Ok(Declared { name: reference.name.clone(), subject, follow: reference.follow, available, lookup_version })
-    };
-    schema.spec.references.iter().map(declare).collect()
+        all.push(Declared {
+            name: reference.name.clone(),
+            subject,
+            follow: reference.follow,
+            available,
+            lookup_version,
+        });
+    }
+    Ok(all)
+}
+
+/// Finds a path among the Schemas in the namespace of `start`. `successors` names the Schemas that one leads to.
+fn find_schema_path(
+    start: &ObjectKey,
+    env: &Env,
+    successors: impl Fn(&Schema) -> Vec<String>,
+    is_goal: impl Fn(&str) -> bool,
+) -> Option<Vec<String>> {
+    let edges = |name: &str| env.with_schema(&start.sibling(name), &successors).unwrap_or_default();
+    find_path(&start.name, edges, is_goal)
 }
 
 /// `status.lookupVersion` of the Schema that a `schemaRef` names.
@@ -33,17 +48,25 @@ fn lookup_version(from: &ObjectKey, reference: &SchemaReference, env: &Env) -> O
     env.with_schema(&key, |target| target.status.as_ref()?.lookup_version)?
 }
 
-/// The state of a `latest` reference. It waits for a Schema that is about to register a version of that subject, unless
-/// that Schema depends on `from`.
-fn latest(from: &Schema, reference: &SchemaReference, env: &Env) -> Available {
-    let key = key_of(from);
-    let Some(name) = owner(from, reference, env) else { return Available::Unknown };
-    let owners = |it: &Schema| it.spec.references.iter().filter_map(|one| owner(it, one, env)).collect();
-    let edges = |name: &str| env.with_schema(&key.sibling(name), owners).unwrap_or_default();
-    match env.with_schema(&key.sibling(&name), |it| reported(it, env)) {
-        Some(pending @ Available::Pending { .. }) if find_path(&name, edges, |it| it == key.name).is_none() => pending,
-        _ => Available::Unknown,
+/// Returns the state of a reference that names a subject. `latest` waits for a Schema that is about to register a
+/// version of that subject, unless that Schema depends on `from`.
+fn state_by_subject(from: &Schema, reference: &SchemaReference, env: &Env) -> Available {
+    if let Some(version) = pinned_version(reference) {
+        return Available::Pinned(version);
     }
+    let key = key_of(from);
+    let Some(owner_name) = owner(from, reference, env) else { return Available::Unknown };
+    let owner_key = key.sibling(&owner_name);
+    let owner_state = env.with_schema(&owner_key, |owner| reported_state(owner, env));
+    let Some(pending @ Available::Pending { .. }) = owner_state else { return Available::Unknown };
+
+    let path_back = find_schema_path(&owner_key, env, |schema| dependencies(schema, env), |name| name == key.name);
+    if path_back.is_some() { Available::Unknown } else { pending }
+}
+
+/// Lists the Schemas that this one references, by name or by subject.
+fn dependencies(schema: &Schema, env: &Env) -> Vec<String> {
+    schema.spec.references.iter().filter_map(|reference| owner(schema, reference, env)).collect()
 }
 
 /// The name of the Schema in the same namespace that a reference points to, by name or by subject.
@@ -54,25 +77,29 @@ fn owner(from: &Schema, reference: &SchemaReference, env: &Env) -> Option<String
     // Use the subject from the claim, which includes the registry's context even before the first status is written.
     let claimed = env.index().schemas.claimant(&key_of(from)).and_then(|claim| Subject::parse(&claim.subject).ok());
     let subject = claimed.or_else(|| subject_of(from))?.qualify(reference.subject.as_ref()?);
-    let (claimants, namespace) = (env.index().schemas.of_subject(&subject), key_of(from).namespace);
+    let claimants = env.index().schemas.of_subject(&subject);
+    let namespace = key_of(from).namespace;
     let owns = |key: &ObjectKey| {
-        key.namespace == namespace && env.with_schema(key, |it| share_registry(from, it, env)) == Some(true)
+        key.namespace == namespace && env.with_schema(key, |claimant| share_registry(from, claimant, env)) == Some(true)
     };
     claimants.into_iter().find(owns).map(|key| key.name)
 }
 
 /// Whether two Schemas use the same registry, possibly through different SchemaRegistry resources.
 pub fn share_registry(one: &Schema, other: &Schema, env: &Env) -> bool {
-    let [one, other] = [one, other].map(|schema| key_of(schema).registry(&schema.spec.registry_ref));
+    let one = key_of(one).registry(&one.spec.registry_ref);
+    let other = key_of(other).registry(&other.spec.registry_ref);
     is_same_registry(&one, &other, env)
 }
 
 fn is_same_registry(one: &ObjectKey, other: &ObjectKey, env: &Env) -> bool {
-    one == other
-        || match (env.registry_id_at(one), env.registry_id_at(other)) {
-            (Some(one), Some(other)) => one.is_same(&other),
-            (one, other) => one == other,
-        }
+    if one == other {
+        return true;
+    }
+    match (env.registry_id_at(one), env.registry_id_at(other)) {
+        (Some(one), Some(other)) => one.is_same(&other),
+        (one, other) => one == other,
+    }
 }
 
 /// The subject and the state of the Schema `name`, for the resource `from` that uses `registry`.
@@ -83,7 +110,8 @@ pub fn referent(
     name: &str,
     env: &Env,
 ) -> Result<(String, Available), InputError> {
-    let (reference, schema) = (reference.to_owned(), name.to_owned());
+    let reference = reference.to_owned();
+    let schema = name.to_owned();
     let found = env.resources.schema(&from.sibling(name));
     let Some(target) = found.as_ref().and_then(|found| found.0.as_ref().ok()) else {
         return Err(InputError::SchemaNotFound { reference, schema });
@@ -94,9 +122,10 @@ pub fn referent(
     let Some(subject) = subject_of(target) else {
         return Err(InputError::NotReady { reference, schema, reason: Some(Reason::InvalidSubject.to_string()) });
     };
+
     // Without the `:.:` prefix, the registry would look the subject up in the context of the referring subject.
     let prefix = if from_subject.context().is_some() && subject.context().is_none() { ":.:" } else { "" };
-    let available = match reported(target, env) {
+    let available = match reported_state(target, env) {
         Available::Current(_) if is_about_to_follow(target, env) => Available::Pending { schema },
         available => available,
     };
@@ -104,21 +133,25 @@ pub fn referent(
 }
 
 /// The state of a Schema according to status. One that waits for a stuck Schema is stuck too.
-fn reported(target: &Schema, env: &Env) -> Available {
-    let (key, reason) = (key_of(target), Reason::DependencyNotReady);
-    let waits = |it: &Schema| {
-        let status = it.status.as_ref().filter(|status| status.observed_generation == it.metadata.generation);
-        status.is_some_and(|status| has_reason(&status.conditions, reason))
-    };
-    let awaited = |it: &Schema| targets(it, |_| waits(it));
-    let edges = |name: &str| env.with_schema(&key.sibling(name), awaited).unwrap_or_default();
-    let state = |name: &str| env.with_schema(&key.sibling(name), |it| own_state(it, env));
-    match find_path(&key.name, edges, |name| matches!(state(name), Some(Available::Stuck { .. }))) {
-        Some(_) => Available::Stuck { schema: key.name, reason: reason.to_string() },
-        None => own_state(target, env),
+fn reported_state(target: &Schema, env: &Env) -> Available {
+    let key = key_of(target);
+    let state_of = |name: &str| env.with_schema(&key.sibling(name), |schema| own_state(schema, env));
+    let is_stuck = |name: &str| matches!(state_of(name), Some(Available::Stuck { .. }));
+    if find_schema_path(&key, env, awaited_schemas, is_stuck).is_some() {
+        return Available::Stuck { schema: key.name, reason: Reason::DependencyNotReady.to_string() };
     }
+    own_state(target, env)
 }
 
+/// Lists the `schemaRef` targets of a Schema whose current status says that it waits for a dependency.
+fn awaited_schemas(schema: &Schema) -> Vec<String> {
+    let Some(status) = &schema.status else { return Vec::new() };
+    let is_waiting = status.observed_generation == schema.metadata.generation
+        && has_reason(&status.conditions, Reason::DependencyNotReady);
+    if is_waiting { schema_refs(schema) } else { Vec::new() }
+}
+
+/// Returns the state of a Schema according to its own status, ignoring the Schemas that it waits for.
 fn own_state(target: &Schema, env: &Env) -> Available {
     let schema = key_of(target).name;
     let Some(status) = &target.status else { return Available::Pending { schema } };
@@ -130,10 +163,11 @@ fn own_state(target: &Schema, env: &Env) -> Available {
         && config_map_of(target).is_some_and(|key| !env.resources.is_config_map_current(&key, version));
     let is_outdated = has_new_text || status.observed_generation != target.metadata.generation;
     let is_reconciling = find_condition(&status.conditions, condition::RECONCILING).is_some();
+    if (is_outdated || is_reconciling) && ready.reason != Reason::Paused.as_str() {
+        return Available::Pending { schema };
+    }
+
     match &status.last_applied {
-        _ if (is_outdated || is_reconciling) && ready.reason != Reason::Paused.as_str() => {
-            Available::Pending { schema }
-        }
         Some(applied) if ready.status == "True" => Available::Current(applied.version),
         _ => Available::Stuck { schema, reason: ready.reason.clone() },
     }
@@ -141,31 +175,53 @@ fn own_state(target: &Schema, env: &Env) -> Available {
 
 /// Whether a change is still propagating to a Ready Schema through `follow: Always`.
 fn is_about_to_follow(target: &Schema, env: &Env) -> bool {
+    if lags_behind(target, env) {
+        return true;
+    }
     let key = key_of(target);
-    let is_ready = |schema: &Schema| matches!(reported(schema, env), Available::Current(_));
-    let followed = |schema: &Schema| targets(schema, |it| it.follow == Follow::Always && is_ready(schema));
-    let edges = |name: &str| env.with_schema(&key.sibling(name), followed).unwrap_or_default();
-    let lags = |name: &str| env.with_schema(&key.sibling(name), |it| is_ready(it) && lags_behind(it, env));
-    lags_behind(target, env) || find_path(&key.name, edges, |name| lags(name) == Some(true)).is_some()
+    let is_ready_but_behind = |schema: &Schema| is_ready(schema, env) && lags_behind(schema, env);
+    let will_change = |name: &str| env.with_schema(&key.sibling(name), is_ready_but_behind) == Some(true);
+    find_schema_path(&key, env, |schema| followed_schemas(schema, env), will_change).is_some()
+}
+
+fn is_ready(schema: &Schema, env: &Env) -> bool {
+    matches!(reported_state(schema, env), Available::Current(_))
+}
+
+/// Lists the `schemaRef` targets with `follow: Always`, if the Schema is Ready.
+fn followed_schemas(schema: &Schema, env: &Env) -> Vec<String> {
+    let names: Vec<_> = following(schema).filter_map(schema_ref_name).collect();
+    if names.is_empty() || is_ready(schema, env) { names } else { Vec::new() }
 }
 
 /// Whether a directly followed Schema has, or may soon have, a version that this one does not use.
 fn lags_behind(schema: &Schema, env: &Env) -> bool {
-    let used = schema.status.iter().flat_map(|status| &status.references);
-    schema.spec.references.iter().filter(|reference| reference.follow == Follow::Always).any(|reference| {
-        let key = reference.schema_ref.as_ref().map(|target| key_of(schema).sibling(&target.name));
-        match key.and_then(|key| env.with_schema(&key, |target| reported(target, env))) {
-            Some(Available::Current(version)) => {
-                let same_text = lookup_version(&key_of(schema), reference, env);
-                let is_behind = |used: i64| used < version && Some(used) != same_text;
-                used.clone().any(|used| used.name == reference.name && is_behind(used.version))
-            }
-            other => matches!(other, Some(Available::Pending { .. })),
-        }
-    })
+    following(schema).any(|reference| is_reference_behind(schema, reference, env))
 }
 
-fn targets(schema: &Schema, include: impl Fn(&SchemaReference) -> bool) -> Vec<String> {
-    let included = schema.spec.references.iter().filter(|reference| include(reference));
-    included.filter_map(|reference| Some(reference.schema_ref.as_ref()?.name.clone())).collect()
+fn is_reference_behind(schema: &Schema, reference: &SchemaReference, env: &Env) -> bool {
+    let Some(target) = &reference.schema_ref else { return false };
+    let key = key_of(schema);
+    let current = match env.with_schema(&key.sibling(&target.name), |target| reported_state(target, env)) {
+        Some(Available::Current(version)) => version,
+        Some(Available::Pending { .. }) => return true,
+        _ => return false,
+    };
+
+    let Some(status) = &schema.status else { return false };
+    let same_text = lookup_version(&key, reference, env);
+    let is_behind = |used: i64| used < current && Some(used) != same_text;
+    status.references.iter().any(|used| used.name == reference.name && is_behind(used.version))
+}
+
+fn following(schema: &Schema) -> impl Iterator<Item = &SchemaReference> {
+    schema.spec.references.iter().filter(|reference| reference.follow == Follow::Always)
+}
+
+fn schema_refs(schema: &Schema) -> Vec<String> {
+    schema.spec.references.iter().filter_map(schema_ref_name).collect()
+}
+
+fn schema_ref_name(reference: &SchemaReference) -> Option<String> {
+    reference.schema_ref.as_ref().map(|target| target.name.clone())
 }

@@ -19,6 +19,7 @@ use crate::schema::{CanonicalForm, Fingerprint, Subject, Version};
 enum Unresolved {
     Input(InputError),
     Registry(RegistryFailure),
+    /// The spec was just edited, and the same apply may change a referenced Schema within this time.
     Settling(Duration),
 }
 
@@ -44,7 +45,10 @@ pub fn estimate_fingerprint(
     let form = if satisfies(subject, declared, applied) {
         with_references(form.clone(), subject, applied)
     } else {
-        form.clone().with_references(subject, declared.iter().map(|it| (it.name.as_str(), it.subject.as_str(), 0)))
+        form.clone().with_references(
+            subject,
+            declared.iter().map(|reference| (reference.name.as_str(), reference.subject.as_str(), 0)),
+        )
     };
     form.fingerprint()
 }
@@ -78,22 +82,24 @@ async fn are_intact(target: &Target, references: &[ReferenceStatus]) -> Result<b
     for reference in references {
         let subject = Subject::parse(&target.subject.qualify(&reference.subject));
         let (Ok(subject), Some(version)) = (subject, Version::new(reference.version)) else { continue };
-        if target.session.connection.version(&subject, version).await?.is_none_or(|stored| stored.id.0 != reference.id)
-        {
+        let stored = target.session.connection.version(&subject, version).await?;
+        if stored.is_none_or(|stored| stored.id.0 != reference.id) {
             return Ok(false);
         }
     }
     Ok(true)
 }
 
+/// Chooses a version for each reference, stores the choice in `resolution` and `target`, and validates it.
 async fn choose_versions(
-    Resolution { declared, resolved, .. }: &mut Resolution,
+    resolution: &mut Resolution,
     observed: &Observed,
     target: &mut Target,
     applied: &[ReferenceStatus],
     age: Option<Duration>,
     is_pending: bool,
 ) -> Result<(), Unresolved> {
+    let Resolution { declared, resolved, .. } = resolution;
     if declared.is_empty() {
         *resolved = observed.spec.fingerprint.clone().ok().map(|fingerprint| (Vec::new(), fingerprint));
         return Ok(());
@@ -104,44 +110,79 @@ async fn choose_versions(
     {
         return Err(Unresolved::Settling(left));
     }
+
     for reference in declared.iter_mut().filter(|reference| reference.available == Available::Unknown) {
         let latest = fetch(target, reference, None).await?;
         reference.available = Available::Current(latest.version.number());
         reference.lookup_version = lookup_version(target, latest).await?;
     }
+
+    // The registered references, if the schema itself has not changed.
     let unchanged = if is_pending { adoptable(target, declared).await? } else { Some(applied.to_vec()) };
-    // Adopt the registered version as it is; `follow: Always` applies from the next reconcile on.
-    let adopted = unchanged.as_ref().filter(|_| is_pending);
-    for (reference, version) in declared.iter().zip(choose(declared, unchanged.as_deref())?) {
-        let version =
-            adopted.into_iter().flatten().find(|it| it.name == reference.name).map_or(version, |it| it.version);
-        let id = match applied.iter().find(|it| !is_pending && it.name == reference.name && it.version == version) {
-            Some(known) => known.id,
-            None if adopted.is_some() => adopted_id(target, reference, version).await?,
-            None => fetch(target, reference, Some(version)).await?.id.0,
+    let is_adopting = is_pending && unchanged.is_some();
+    let registered = unchanged.as_deref().unwrap_or_default();
+    let versions = choose(declared, unchanged.as_deref())?;
+    for (reference, version) in declared.iter().zip(versions) {
+        let status = if is_adopting {
+            adopted_reference(target, reference, version, registered).await?
+        } else {
+            chosen_reference(target, reference, version, registered).await?
         };
-        let Declared { name, subject, .. } = reference.clone();
-        target.references.push(ReferenceStatus { name, subject, version, id });
+        target.references.push(status);
     }
-    spell_imports(target, unchanged.as_deref().unwrap_or_default());
-    let follows = declared.iter().any(|reference| reference.follow == Follow::Always && !reference.is_pinned());
+    spell_imports(target, registered);
+
     target.form = Arc::new(with_references((*target.form).clone(), &target.subject, &target.references));
-    let (_, fingerprint) = resolved.insert((target.references.clone(), target.form.fingerprint()));
-    if observed.last_applied.as_ref().is_some_and(|applied| applied.fingerprint == *fingerprint) {
+    let fingerprint = target.form.fingerprint();
+    let is_applied = observed.last_applied.as_ref().is_some_and(|applied| applied.fingerprint == fingerprint);
+    *resolved = Some((target.references.clone(), fingerprint));
+    if is_applied {
         return Ok(());
     }
+
+    // If an indirect reference cannot be resolved, only the direct ones are validated.
     let referenced = target.referenced().await?.unwrap_or_default();
+    let follows = declared.iter().any(|reference| reference.follow == Follow::Always && !reference.is_pinned());
     if follows {
         reject_cycle(target, &referenced)?;
     }
-    if adopted.is_none() {
+    if !is_adopting {
         reject_mixed_texts(target, all_references(target, &referenced)).await?;
     }
     Ok(())
 }
 
-/// A serializer names an import's subject without its context, and the lookup compares that spelling. So a new version
-/// uses it, and one with the `registered` references keeps its own.
+/// Returns a reference as the adopted version has it. `follow: Always` applies from the next reconcile on.
+async fn adopted_reference(
+    target: &Target,
+    declared: &Declared,
+    chosen: i64,
+    registered: &[ReferenceStatus],
+) -> Result<ReferenceStatus, Unresolved> {
+    let existing = registered.iter().find(|reference| reference.name == declared.name);
+    let version = existing.map_or(chosen, |reference| reference.version);
+    let id = adopted_id(target, declared, version).await?;
+    Ok(ReferenceStatus { name: declared.name.clone(), subject: declared.subject.clone(), version, id })
+}
+
+/// Returns a reference to `version`. Reads its id from the registry, unless `applied` has it.
+async fn chosen_reference(
+    target: &Target,
+    declared: &Declared,
+    version: i64,
+    applied: &[ReferenceStatus],
+) -> Result<ReferenceStatus, Unresolved> {
+    let id = match applied.iter().find(|reference| reference.name == declared.name && reference.version == version) {
+        Some(known) => known.id,
+        None => fetch(target, declared, Some(version)).await?.id.0,
+    };
+    Ok(ReferenceStatus { name: declared.name.clone(), subject: declared.subject.clone(), version, id })
+}
+
+/// Chooses whether the subject of each Protobuf import is written with its context.
+///
+/// A serializer omits the context, and the lookup compares that spelling. So a new version omits it too, while a
+/// version with the `registered` references keeps its spelling.
 fn spell_imports(target: &mut Target, registered: &[ReferenceStatus]) {
     if !target.references_by_lookup() {
         return;
@@ -178,7 +219,7 @@ async fn lookup_version(target: &Target, import: Stored) -> Result<Option<i64>> 
     }
 }
 
-/// Two versions of one import do not conflict if a lookup takes one for the other.
+/// Fails if two versions of one import are used, unless the registry's lookup treats them as the same text.
 async fn reject_mixed_texts(target: &Target, mut used: Vec<(&str, ReferenceStatus)>) -> Result<(), Unresolved> {
     for (user, reference) in &mut used {
         if let Ok(user) = Subject::parse(user) {
@@ -205,9 +246,17 @@ async fn referenced_version(target: &Target, reference: &ReferenceStatus) -> Res
 
 /// The direct and indirect references that have a version number, each with the subject that declares it.
 fn all_references<'a>(target: &'a Target, referenced: &'a [Named]) -> Vec<(&'a str, ReferenceStatus)> {
-    let indirect = referenced.iter().map(|it| (it.stored.subject.as_str(), references_of(&it.stored)));
-    let all = indirect.chain([(target.subject.as_str(), target.references.clone())]);
-    all.flat_map(|(user, used)| used.into_iter().filter(|it| it.version > 0).map(move |it| (user, it))).collect()
+    let mut all = Vec::new();
+    for Named { stored, .. } in referenced {
+        for reference in references_of(stored) {
+            all.push((stored.subject.as_str(), reference));
+        }
+    }
+    for reference in &target.references {
+        all.push((target.subject.as_str(), reference.clone()));
+    }
+    all.retain(|(_, reference)| reference.version > 0);
+    all
 }
 
 /// The references of the subject's latest version, if that version is this spec. Without this, a recreated resource
@@ -225,7 +274,10 @@ async fn adoptable(target: &Target, declared: &[Declared]) -> Result<Option<Vec<
         None => false,
     };
     // The texts may differ in a way that the registry ignores, so ask its lookup too.
-    Ok((is_same || target.lookup(&references).await? == Some(latest.version)).then_some(references))
+    if is_same || target.lookup(&references).await? == Some(latest.version) {
+        return Ok(Some(references));
+    }
+    Ok(None)
 }
 
 /// The id of a version that a registered one refers to. A restore may have put it under a soft-deleted spare number.
@@ -241,7 +293,7 @@ async fn adopted_id(target: &Target, declared: &Declared, version: i64) -> Resul
 
 async fn fetch(target: &Target, declared: &Declared, version: Option<i64>) -> Result<Stored, Unresolved> {
     let from = (&target.subject, target.candidate.schema_type);
-    Ok(fetch_referenced(&target.session.connection, from, declared, version).await??)
+    fetch_referenced(&target.session.connection, from, declared, version).await?.map_err(Unresolved::Input)
 }
 
 /// Reads a referenced version, or the latest one, for a schema of this subject and format.
@@ -255,19 +307,15 @@ pub async fn fetch_referenced(
     let missing =
         InputError::VersionNotFound { reference: reference.clone(), subject: declared.subject.clone(), version };
     let Ok(subject) = Subject::parse(&from.qualify(&declared.subject)) else { return Ok(Err(missing)) };
-    let planned =
-        connection.versions.planned(&subject).filter(|it| version.is_none_or(|number| number == it.version.number()));
-    let result = match version.map(Version::new) {
-        _ if planned.is_some() => Ok(planned),
-        Some(Some(version)) => connection.version(&subject, version).await,
-        Some(None) => Ok(None),
-        None => connection.latest(&subject).await,
+
+    let stored = match planned_or_stored(connection, &subject, version).await {
+        Ok(Some(stored)) => stored,
+        Ok(None) => return Ok(Err(missing)),
+        Err(failure) => {
+            let message = format!("reference {reference:?}: {}", failure.message);
+            return Err(RegistryFailure { message, ..failure });
+        }
     };
-    let named = |error: RegistryFailure| RegistryFailure {
-        message: format!("reference {reference:?}: {}", error.message),
-        ..error
-    };
-    let Some(stored) = result.map_err(named)? else { return Ok(Err(missing)) };
     if stored.schema_type != expected {
         return Ok(Err(InputError::OtherType { reference, found: stored.schema_type, expected }));
     }
@@ -275,17 +323,38 @@ pub async fn fetch_referenced(
     Ok(Ok(stored))
 }
 
-/// Subjects that follow each other's `latest` would register versions forever.
+/// Reads the version with this number, or the latest one. A version that a dry run has planned takes precedence.
+async fn planned_or_stored(connection: &Connection, subject: &Subject, number: Option<i64>) -> Result<Option<Stored>> {
+    if let Some(planned) = connection.versions.planned(subject)
+        && number.is_none_or(|number| number == planned.version.number())
+    {
+        return Ok(Some(planned));
+    }
+    let Some(number) = number else { return connection.latest(subject).await };
+    match Version::new(number) {
+        Some(version) => connection.version(subject, version).await,
+        None => Ok(None),
+    }
+}
+
+/// Fails if the references lead back to the subject. Subjects that follow each other would register versions forever.
 fn reject_cycle(target: &Target, referenced: &[Named]) -> Result<(), Unresolved> {
     let own = target.subject.without_default_context();
-    let edges = |from: &str| {
-        let versions = referenced.iter().filter(|it| it.stored.subject == from);
-        let direct = if from == own {
-            target.stored_references()
-        } else {
-            versions.flat_map(|it| it.stored.references.clone()).collect()
-        };
-        direct.iter().filter_map(|it| Some(Subject::parse(from).ok()?.qualify(&it.subject))).collect()
+    let edges = |from: &str| referenced_subjects(from, target, referenced);
+    match find_path(own, edges, |subject| subject == own) {
+        Some(cycle) => Err(InputError::Cycle(cycle).into()),
+        None => Ok(()),
+    }
+}
+
+/// Lists the subjects that the subject `from` references directly.
+fn referenced_subjects(from: &str, target: &Target, referenced: &[Named]) -> Vec<String> {
+    let Ok(subject) = Subject::parse(from) else { return Vec::new() };
+    let direct = if from == target.subject.without_default_context() {
+        target.stored_references()
+    } else {
+        let versions = referenced.iter().filter(|named| named.stored.subject == from);
+        versions.flat_map(|named| named.stored.references.clone()).collect()
     };
-    find_path(own, edges, |subject| subject == own).map_or(Ok(()), |cycle| Err(InputError::Cycle(cycle).into()))
+    direct.iter().map(|reference| subject.qualify(&reference.subject)).collect()
 }
