@@ -6,7 +6,7 @@ use sha2::{Digest, Sha256};
 use tokio::time::Instant;
 
 use super::state::ReadForm;
-use super::{SchemaState, Target};
+use super::{SchemaState, Target, contract};
 use crate::api::{ReferenceStatus, SchemaSpec, SchemaType};
 use crate::reconcile::{Env, ObjectState};
 use crate::registry::Stored;
@@ -24,19 +24,24 @@ pub async fn form_of(
     state: &mut ObjectState<SchemaState>,
 ) -> ReadForm {
     let schema_type = spec.schema_type;
-    let digest = Sha256::digest(text).into();
-    let is_same_text = std::mem::replace(&mut state.own.text_digest, digest) == digest;
+    let digest: [u8; 32] = Sha256::digest(text).into();
+    let is_same_text = state.own.text_digest == digest;
+    state.own.text_digest = digest;
     match &state.own.form {
         Some((known, form)) if *known == generation && is_same_text => return form.clone(),
         Some(_) => state.mark_edited(Instant::now()),
         None => {}
     }
-    let form = read_form(schema_type, text, env).await;
-    let form = form.map_err(|error| is_plainly_another_type(schema_type, text).unwrap_or(error)).map(|form| {
-        let form = form.with_contract(crate::reconcile::schema::contract::declared(spec));
-        let fingerprint = form.fingerprint();
-        (Arc::new(form), fingerprint)
-    });
+
+    let form = match read_form(schema_type, text, env).await {
+        Ok(form) => {
+            let form = form.with_contract(contract::declared(spec));
+            let fingerprint = form.fingerprint();
+            Ok((Arc::new(form), fingerprint))
+        }
+        // A wrong `schemaType` explains the failure better than a syntax error.
+        Err(error) => Err(is_plainly_another_type(schema_type, text).unwrap_or(error)),
+    };
     state.own.form = Some((generation, form.clone()));
     form
 }
@@ -46,7 +51,7 @@ pub async fn read_form(schema_type: SchemaType, text: &str, env: &Env) -> Result
     if text.len() <= PARSE_IN_PLACE {
         return CanonicalForm::read(schema_type, text);
     }
-    let _few_at_once = env.parsers.acquire().await;
+    let _permit = env.parsers.acquire().await;
     let owned = text.to_owned();
     let parsed = tokio::task::spawn_blocking(move || CanonicalForm::read(schema_type, &owned)).await;
     // If the parse panicked, repeat it on this task, where the panic is logged with the object's name.
@@ -61,16 +66,19 @@ pub async fn form_in(target: &Target, stored: &Stored) -> Option<CanonicalForm> 
 
 /// Makes references part of a form, and so of its fingerprint.
 pub fn with_references(form: CanonicalForm, subject: &Subject, references: &[ReferenceStatus]) -> CanonicalForm {
-    form.with_references(subject, references.iter().map(|it| (it.name.as_str(), it.subject.as_str(), it.version)))
+    form.with_references(
+        subject,
+        references.iter().map(|reference| (reference.name.as_str(), reference.subject.as_str(), reference.version)),
+    )
 }
 
 /// The references of a stored version. The registry does not return their ids.
 pub fn references_of(stored: &Stored) -> Vec<ReferenceStatus> {
     let all = stored.references.iter().cloned();
-    all.map(|it| ReferenceStatus {
-        name: it.name,
-        subject: it.subject,
-        version: it.version.map_or(-1, Version::number),
+    all.map(|reference| ReferenceStatus {
+        name: reference.name,
+        subject: reference.subject,
+        version: reference.version.map_or(-1, Version::number),
         id: 0,
     })
     .collect()

@@ -15,6 +15,7 @@ use crate::registry::settings::Settings;
 /// Confluent derives these rule parameters from `encrypt.kms.key.id`, unless they are given.
 const DERIVED_PARAMS: [&str; 2] = ["encrypt.kek.name", "encrypt.kms.type"];
 
+/// Returns the contract in a spec: its `metadata` and `ruleSet`, where they are set.
 pub fn declared(spec: &SchemaSpec) -> Contract {
     let all = [("metadata", json!(spec.metadata)), ("ruleSet", json!(spec.rule_set))];
     all.into_iter().filter(|(_, value)| !value.is_null()).map(|(key, value)| (key.to_owned(), value)).collect()
@@ -52,7 +53,7 @@ impl Entry {
 
     /// A rule's executor, such as CEL.
     pub fn rule_type(&self) -> Option<&str> {
-        self.value["type"].as_str().filter(|_| self.is_rule())
+        if self.is_rule() { self.value["type"].as_str() } else { None }
     }
 
     /// The entry's name in messages. Omits the value of a property, which may be sensitive.
@@ -66,8 +67,13 @@ impl Entry {
         }
     }
 
+    /// Whether both are the same property, tag or rule, whatever their values.
+    fn has_same_key(&self, other: &Entry) -> bool {
+        self.name == other.name && self.part == other.part
+    }
+
     fn find_in<'a>(&self, all: &'a [Entry]) -> Option<&'a Entry> {
-        all.iter().find(|other| (&other.name, &other.part) == (&self.name, &self.part))
+        all.iter().find(|other| self.has_same_key(other))
     }
 
     /// Whether the registry stores `self` as `stored`.
@@ -83,42 +89,58 @@ impl Entry {
     fn add_to(&self, contract: &mut Contract) {
         let Some(part) = contract.get_mut(&self.field).and_then(|field| field.get_mut(&self.part)) else { return };
         match part {
-            Value::Object(members) => drop(members.insert(self.name.clone(), self.value.clone())),
+            Value::Object(members) => {
+                members.insert(self.name.clone(), self.value.clone());
+            }
             Value::Array(items) => items.push(self.value.clone()),
             _ => {}
         }
     }
 }
 
+/// Splits a contract into its entries. Omits empty ones, and the property `confluent:version`.
 fn entries(contract: &Contract) -> Vec<Entry> {
     let mut all = Vec::new();
     for (field, parts) in contract {
-        for (part, content) in parts.as_object().into_iter().flatten() {
-            let named: Vec<(&str, &Value)> = match content {
-                Value::Object(members) => members.iter().map(|(name, value)| (name.as_str(), value)).collect(),
-                Value::Array(items) => {
-                    items.iter().filter_map(|item| Some((item.get("name").unwrap_or(item).as_str()?, item))).collect()
+        let Some(parts) = parts.as_object() else { continue };
+        for (part, content) in parts {
+            for (name, value) in named_values(content) {
+                let value = normalized(value);
+                if name != "confluent:version" && !value.is_null() {
+                    all.push(Entry { field: field.clone(), part: part.clone(), name: name.to_owned(), value });
                 }
-                _ => Vec::new(),
-            };
-            let entry = |(name, value): (&str, &Value)| Entry {
-                field: field.clone(),
-                part: part.clone(),
-                name: name.to_owned(),
-                value: normalized(value),
-            };
-            all.extend(named.into_iter().filter(|(name, _)| *name != "confluent:version").map(entry));
+            }
         }
     }
-    all.retain(|entry| !entry.value.is_null());
     all
+}
+
+/// Lists the values in one part of a contract, each with its name.
+fn named_values(part: &Value) -> Vec<(&str, &Value)> {
+    match part {
+        Value::Object(members) => members.iter().map(|(name, value)| (name.as_str(), value)).collect(),
+        // A rule has a `name` field, and an item of `sensitive` is a name itself.
+        Value::Array(items) => {
+            items.iter().filter_map(|item| Some((item.get("name").unwrap_or(item).as_str()?, item))).collect()
+        }
+        _ => Vec::new(),
+    }
+}
+
+/// Whether the spec declares the part that contains this entry. An empty field (`metadata: {}`) declares all parts.
+fn declares_part(declared: &Contract, entry: &Entry) -> bool {
+    declared.get(&entry.field).is_some_and(|field| field.get(&entry.part).is_some() || *field == json!({}))
 }
 
 /// The entries of the `default…` or `override…` settings.
 fn configured(settings: &Settings, prefix: &str) -> Vec<Entry> {
-    let setting =
-        |(field, suffix): (&str, &str)| Some((field.to_owned(), settings.get(&format!("{prefix}{suffix}"))?.clone()));
-    entries(&[("metadata", "Metadata"), ("ruleSet", "RuleSet")].into_iter().filter_map(setting).collect())
+    let mut contract = Contract::new();
+    for (field, suffix) in [("metadata", "Metadata"), ("ruleSet", "RuleSet")] {
+        if let Some(value) = settings.get(&format!("{prefix}{suffix}")) {
+            contract.insert(field.to_owned(), value.clone());
+        }
+    }
+    entries(&contract)
 }
 
 /// How a stored contract differs from the declared one.
@@ -134,30 +156,38 @@ pub struct Difference {
 
 impl Difference {
     pub fn of(declared: &Contract, stored: &Contract, settings: &Settings) -> Difference {
-        let (defaults, overrides) = (configured(settings, "default"), configured(settings, "override"));
-        let (ours, mut theirs) = (entries(declared), entries(stored));
-        let is_declared = |field: &Value, part| field.get(part).is_some() || *field == json!({});
-        theirs.retain(|entry| declared.get(&entry.field).is_some_and(|field| is_declared(field, entry.part.clone())));
+        let defaults = configured(settings, "default");
+        let overrides = configured(settings, "override");
+        let declared_entries = entries(declared);
+        let mut stored_entries = entries(stored);
+        stored_entries.retain(|entry| declares_part(declared, entry));
+
         // Skip entries that an `override…` setting replaces: their declared value never reaches a version.
-        let compared: Vec<_> = ours.iter().filter(|entry| entry.find_in(&overrides).is_none()).collect();
+        let compared: Vec<_> = declared_entries.iter().filter(|entry| entry.find_in(&overrides).is_none()).collect();
         let mut difference = Difference::default();
+        // The part and stored position of the previous entry. Rules run in order, so a moved rule is a change.
         let mut previous: Option<(&str, usize)> = None;
         for entry in compared {
-            let Some(at) = theirs.iter().position(|it| (&it.name, &it.part) == (&entry.name, &entry.part)) else {
+            let Some(position) = stored_entries.iter().position(|stored| entry.has_same_key(stored)) else {
                 difference.missing.push(entry.clone());
                 continue;
             };
-            let is_moved = entry.is_rule() && previous.is_some_and(|(part, before)| part == entry.part && before > at);
-            if is_moved || !entry.is_stored_as(&theirs[at]) {
-                difference.changed.push(theirs[at].clone());
+            let is_moved =
+                entry.is_rule() && previous.is_some_and(|(part, before)| part == entry.part && before > position);
+            if is_moved || !entry.is_stored_as(&stored_entries[position]) {
+                difference.changed.push(stored_entries[position].clone());
             }
-            previous = Some((&entry.part, at));
+            previous = Some((&entry.part, position));
         }
-        let is_configured = |entry: &Entry| {
-            entry.find_in(&overrides).or(entry.find_in(&defaults)).is_some_and(|setting| setting.is_stored_as(entry))
-        };
-        theirs.retain(|entry| entry.find_in(&ours).is_none() && !is_configured(entry));
-        Difference { extra: theirs, ..difference }
+
+        for entry in stored_entries {
+            let setting = entry.find_in(&overrides).or(entry.find_in(&defaults));
+            let is_configured = setting.is_some_and(|setting| setting.is_stored_as(&entry));
+            if entry.find_in(&declared_entries).is_none() && !is_configured {
+                difference.extra.push(entry);
+            }
+        }
+        difference
     }
 
     pub fn is_empty(&self) -> bool {
@@ -202,17 +232,23 @@ impl Difference {
 
     /// The spec fields that differ, for messages.
     pub fn fields(&self) -> &'static str {
-        match (self.entries().any(|entry| !entry.is_rule()), self.entries().any(Entry::is_rule)) {
-            (true, true) => "spec.metadata and spec.ruleSet",
-            (false, true) => "spec.ruleSet",
-            _ => "spec.metadata",
+        if !self.entries().any(Entry::is_rule) {
+            "spec.metadata"
+        } else if self.entries().all(Entry::is_rule) {
+            "spec.ruleSet"
+        } else {
+            "spec.metadata and spec.ruleSet"
         }
     }
 }
 
 /// The value of `status.declaredEntries` for a declared contract.
 pub fn record(declared: &Contract) -> Option<String> {
-    (!declared.is_empty()).then(|| entries(declared).iter().map(Entry::digest).collect::<Vec<_>>().join(" "))
+    if declared.is_empty() {
+        return None;
+    }
+    let digests: Vec<_> = entries(declared).iter().map(Entry::digest).collect();
+    Some(digests.join(" "))
 }
 
 /// Keeps the `undeclared` entries that the applied version also had without its spec declaring them. `record` is that
@@ -256,10 +292,14 @@ pub(crate) fn accepted(declared: &Contract, contracts: Contracts) -> Contract {
 /// from `stored`.
 pub fn completed(declared: &Contract, stored: &Contract, kept: &[Entry]) -> Contract {
     let mut contract = declared.clone();
-    kept.iter().for_each(|entry| entry.add_to(&mut contract));
+    for entry in kept {
+        entry.add_to(&mut contract);
+    }
     for (field, value) in &mut contract {
-        if let (Some(parts), Some(Value::Object(stored))) =
-            (value.as_object_mut().filter(|parts| !parts.is_empty()), stored.get(field))
+        // An empty field clears the stored one, so nothing is copied into it.
+        if let Value::Object(parts) = value
+            && !parts.is_empty()
+            && let Some(Value::Object(stored)) = stored.get(field)
         {
             for (part, value) in stored {
                 parts.entry(part).or_insert_with(|| value.clone());

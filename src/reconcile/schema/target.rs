@@ -19,6 +19,10 @@ use crate::schema::{CanonicalForm, Subject, Version};
 /// The metadata property that lists the field names which `validateFields` forbids.
 pub const RESERVED: &str = "confluent:reserved";
 
+fn reserved_names(contract: &Contract) -> Option<String> {
+    contract.get("metadata")?["properties"][RESERVED].as_str().map(str::to_owned)
+}
+
 /// Where and what to register.
 pub struct Target {
     pub session: Session,
@@ -27,6 +31,7 @@ pub struct Target {
     /// The declared metadata and rule set.
     pub contract: Contract,
     pub is_key: bool,
+    /// Whether a manifest without a status is assumed to have registered the latest version.
     pub is_assumed_owner: bool,
     /// The settings that a dry run would write first.
     pub planned: Settings,
@@ -79,14 +84,19 @@ impl Target {
         if settings.get("validateFields") != Some(&true.into()) {
             return Ok(None);
         }
-        let of = |contract: &Contract| Some(contract.get("metadata")?["properties"][RESERVED].as_str()?.to_owned());
+
         let stored = match observed.latest() {
-            Some(latest) => of(&self.stored_contract(latest.version).await?),
+            Some(latest) => reserved_names(&self.stored_contract(latest.version).await?),
             None => None,
         };
         let sent = self.contract_to_send(observed).await?;
-        let own = if sent.contains_key("metadata") { of(&sent) } else { stored.clone() };
-        Ok(next_property(&settings, RESERVED, own).or(stored.map(|_| String::new())))
+        // A request without metadata inherits that of the latest version.
+        let own = if sent.contains_key("metadata") { reserved_names(&sent) } else { stored.clone() };
+        match next_property(&settings, RESERVED, own) {
+            // The next version drops all reserved names.
+            None if stored.is_some() => Ok(Some(String::new())),
+            names => Ok(names),
+        }
     }
 
     /// Asks the registry which version equals the candidate with these references.
@@ -103,8 +113,8 @@ impl Target {
         if !self.may_send {
             return Ok(None);
         }
-        let (connection, submission) =
-            (&self.session.connection, Submission { references, contract, ..self.submission() });
+        let connection = &self.session.connection;
+        let submission = Submission { references, contract, ..self.submission() };
         let normalize = self.candidate.normalize.unwrap_or(false);
         // Try both normalize settings, because a lookup with one can miss a version that was stored with the other.
         for normalize in [normalize, !normalize] {
@@ -140,7 +150,7 @@ impl Target {
 
     /// Whether it references a version that a dry run only planned. The registry can neither look it up nor check it.
     pub fn has_planned_reference(&self) -> bool {
-        self.references.iter().any(|it| it.id == PLANNED_ID.0)
+        self.references.iter().any(|reference| reference.id == PLANNED_ID.0)
     }
 
     /// The versions that the candidate is compared with.
@@ -169,8 +179,12 @@ impl Target {
     /// The direct references, as the registry would store them.
     pub fn stored_references(&self) -> Vec<StoredReference> {
         let all = self.references.iter().cloned();
-        all.map(|it| StoredReference { name: it.name, subject: it.subject, version: Version::new(it.version) })
-            .collect()
+        all.map(|reference| StoredReference {
+            name: reference.name,
+            subject: reference.subject,
+            version: Version::new(reference.version),
+        })
+        .collect()
     }
 
     /// Every version that the candidate references, directly or indirectly.

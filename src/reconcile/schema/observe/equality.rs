@@ -53,6 +53,7 @@ impl Equality {
 }
 
 impl ContractMatch {
+    /// Whether the contracts are equal, apart from entries that the registry cannot store.
     pub fn holds(&self) -> bool {
         self.difference.is_empty() || self.is_dropped
     }
@@ -87,7 +88,8 @@ pub async fn is_same_schema(
     if !ours.may_equal_when_linked(theirs) {
         return Ok(ours == theirs);
     }
-    let (ours, theirs) = (linked(target, ours.clone(), stored).await?, linked(target, theirs.clone(), stored).await?);
+    let ours = linked(target, ours.clone(), stored).await?;
+    let theirs = linked(target, theirs.clone(), stored).await?;
     Ok(ours == theirs)
 }
 
@@ -97,7 +99,8 @@ pub async fn linked(target: &Target, form: CanonicalForm, stored: &Stored) -> Re
         return Ok(form);
     }
     let referenced = references::resolve(&stored.subject, &stored.references, &target.session.connection, None).await?;
-    let (referenced, unlinked) = (referenced.unwrap_or_default(), form.clone());
+    let referenced = referenced.unwrap_or_default();
+    let unlinked = form.clone();
     Ok(target.session.blocking(move || form.linked_with(&borrowed(&referenced))).await.unwrap_or(unlinked))
 }
 
@@ -106,11 +109,13 @@ pub async fn linked(target: &Target, form: CanonicalForm, stored: &Stored) -> Re
 /// An entry that the spec lacks counts if an edit removed it, or another client added it after the applied version.
 pub async fn compare_contract(baseline: &Baseline<'_>, version: Version) -> Result<ContractMatch> {
     let target = baseline.target;
-    let (declared, connection) = (&target.contract, &target.session.connection);
+    let declared = &target.contract;
+    let connection = &target.session.connection;
     if declared.is_empty() || connection.contracts() == Contracts::None {
         let difference = Difference::of(declared, &Contract::new(), &Settings::new());
         return Ok(ContractMatch { difference, is_dropped: true, undeclared: Vec::new() });
     }
+
     let stored = target.stored_contract(version).await?;
     let settings = connection.effective_settings(&target.subject).await?;
     let is_manifest = baseline.applied.is_none() && target.is_assumed_owner;
@@ -122,16 +127,11 @@ pub async fn compare_contract(baseline: &Baseline<'_>, version: Version) -> Resu
         None if is_manifest && baseline.observed.spec.drift_policy != DriftPolicy::Ignore => Vec::new(),
         _ => undeclared,
     };
+
     let mut difference = Difference::of(declared, &stored, &settings);
     difference.extra.retain(|entry| !undeclared.contains(entry));
-    match &baseline.applied {
-        None => difference.ignore_outdated_settings(&settings),
-        Some(applied) if !baseline.is_pending() && applied.version == version => difference.extra.clear(),
-        Some(applied) if !baseline.is_pending() && !difference.extra.is_empty() => {
-            difference.ignore_extras_of(&target.stored_contract(applied.version).await?);
-        }
-        Some(_) => {}
-    }
+    ignore_accepted_extras(&mut difference, baseline, version, &settings).await?;
+
     let is_dropped = !difference.is_empty() && difference.is_unavoidable(connection.contracts());
     let mut found = ContractMatch { difference, is_dropped, undeclared };
     // Only a write would show whether the registry drops rules, and adopting must not write.
@@ -143,6 +143,29 @@ pub async fn compare_contract(baseline: &Baseline<'_>, version: Version) -> Resu
     Ok(found)
 }
 
+/// Drops the extra entries of `version` that are no reason for a new version. After an edit, all of them count.
+async fn ignore_accepted_extras(
+    difference: &mut Difference,
+    baseline: &Baseline<'_>,
+    version: Version,
+    settings: &Settings,
+) -> Result<()> {
+    let Some(applied) = &baseline.applied else {
+        difference.ignore_outdated_settings(settings);
+        return Ok(());
+    };
+    if baseline.is_pending() || difference.extra.is_empty() {
+        return Ok(());
+    }
+    // The spec is unchanged, so the entries of the last applied version were accepted with it.
+    if applied.version == version {
+        difference.extra.clear();
+    } else {
+        difference.ignore_extras_of(&baseline.target.stored_contract(applied.version).await?);
+    }
+    Ok(())
+}
+
 /// Keeps the `undeclared` entries that were already in the subject and that this resource never declared.
 async fn inherited(baseline: &Baseline<'_>, applied: &Applied, undeclared: Vec<Entry>) -> Result<Vec<Entry>> {
     let record = baseline.observed.contract.recorded.as_deref();
@@ -150,17 +173,15 @@ async fn inherited(baseline: &Baseline<'_>, applied: &Applied, undeclared: Vec<E
     if !is_known {
         return Ok(Vec::new());
     }
-    Ok(contract::inherited(
-        undeclared,
-        &baseline.target.stored_contract(applied.version).await?,
-        record.unwrap_or_default(),
-    ))
+    let applied_contract = baseline.target.stored_contract(applied.version).await?;
+    Ok(contract::inherited(undeclared, &applied_contract, record.unwrap_or_default()))
 }
 
 /// Whether the applied spec had the same contract as the current one, or none.
 async fn removes_nothing(target: &Target, applied: &Applied) -> Result<bool> {
     let Some(stored) = target.version(applied.version).await? else { return Ok(false) };
     let Some(form) = form_in(target, &stored).await else { return Ok(false) };
-    let was = |contract| form.clone().with_contract(contract).has_fingerprint(applied.fingerprint.as_str());
-    Ok(was(target.contract.clone()) || was(Contract::new()))
+    let was_applied_with =
+        |contract| form.clone().with_contract(contract).has_fingerprint(applied.fingerprint.as_str());
+    Ok(was_applied_with(target.contract.clone()) || was_applied_with(Contract::new()))
 }

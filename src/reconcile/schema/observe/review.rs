@@ -4,19 +4,22 @@ use super::equality::{self, Baseline};
 use crate::compat::diff::{Changes, Content};
 use crate::reconcile::Result;
 use crate::reconcile::schema::contract::Difference;
-use crate::reconcile::schema::{Applied, Target, form_in};
+use crate::reconcile::schema::{Target, form_in};
 use crate::registry::Stored;
 use crate::schema::CanonicalForm;
 
 #[derive(Default)]
 pub struct Review {
+    /// The changes from the latest version to the spec, if they are known.
     pub from_latest: Option<Changes>,
     /// The external changes to the schema that the spec would undo, if they are known.
     pub lost: Option<Changes>,
+    /// The external changes to the data contract that the spec would undo.
     pub lost_contract: Difference,
 }
 
-/// The differences between the spec and an external latest version, and the external changes that would be lost.
+/// Lists the differences between the spec and the latest version, and the external changes that would be lost.
+/// `is_ignored` means that the registry treats the two as one schema despite their differences.
 pub async fn review(
     baseline: &Baseline<'_>,
     latest: &Stored,
@@ -25,33 +28,41 @@ pub async fn review(
 ) -> Result<Review> {
     let target = baseline.target;
     let mut review = Review::default();
-    let is_foreign = |applied: &Applied| latest.version > applied.version && baseline.is_pending();
-    let base = match &baseline.applied {
-        _ if is_ignored => None,
-        Some(applied) if is_foreign(applied) => {
-            let Some(stored) = target.version(applied.version).await? else { return Ok(review) };
-            if !contract.is_empty() {
-                review.lost_contract = contract.since(&target.stored_contract(stored.version).await?);
-            }
-            linked_form(target, &stored).await?
+
+    // The last applied version is the common ancestor of the edited spec and the external version.
+    let mut base = None;
+    if !is_ignored && let Some(applied) = &baseline.applied {
+        let have_both_changed = latest.version > applied.version && baseline.is_pending();
+        if !have_both_changed {
+            return Ok(review);
         }
-        Some(_) => return Ok(review),
-        None => None,
-    };
+        let Some(stored) = target.version(applied.version).await? else { return Ok(review) };
+        if !contract.is_empty() {
+            review.lost_contract = contract.since(&target.stored_contract(stored.version).await?);
+        }
+        base = linked_form(target, &stored).await?;
+    }
+
     let Some(theirs) = linked_form(target, latest).await? else { return Ok(review) };
     let ours = equality::linked(target, (*target.form).clone(), &target.as_stored()).await?;
-    let diff = target.session.blocking(move || {
-        let (their_content, our_content) = (Content::of(&theirs)?, Content::of(&ours)?);
-        let lost = base.and_then(|base| match base == theirs {
-            // The other client changed only the contract.
-            true => Some(Changes::default()),
-            false => their_content.changes_that_are_not_in(&Content::of(&base)?, &our_content),
-        });
-        Some((diff_references(their_content.changes_to(&our_content), &theirs, &ours), lost))
-    });
-    (review.from_latest, review.lost) =
-        diff.await.flatten().map_or((None, None), |(from_latest, lost)| (Some(from_latest), lost));
-    Ok(review)
+    match target.session.blocking(move || diff_schemas(base, &theirs, &ours)).await.flatten() {
+        Some(diff) => Ok(Review { lost_contract: review.lost_contract, ..diff }),
+        None => Ok(review),
+    }
+}
+
+/// Makes a three-way comparison of the schemas, without their contracts. None if they cannot be compared.
+fn diff_schemas(base: Option<CanonicalForm>, theirs: &CanonicalForm, ours: &CanonicalForm) -> Option<Review> {
+    let their_content = Content::of(theirs)?;
+    let our_content = Content::of(ours)?;
+    let lost = match base {
+        None => None,
+        // The other client changed only the contract.
+        Some(base) if base == *theirs => Some(Changes::default()),
+        Some(base) => Content::of(&base).and_then(|base| their_content.changes_that_are_not_in(&base, &our_content)),
+    };
+    let from_latest = diff_references(their_content.changes_to(&our_content), theirs, ours);
+    Some(Review { from_latest: Some(from_latest), lost, ..Review::default() })
 }
 
 async fn linked_form(target: &Target, stored: &Stored) -> Result<Option<CanonicalForm>> {

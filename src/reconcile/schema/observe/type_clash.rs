@@ -17,12 +17,14 @@ pub async fn find(target: &Target, latest: Option<&Stored>) -> Option<SchemaType
     if !target.session.quirks().one_type_a_text {
         return None;
     }
-    let is_shared = |ours: &Value| ours["type"].as_str().is_some_and(|name| SHARED_TYPES.contains(&name));
-    let parse = |text: &str| serde_json::from_str::<Value>(text).ok();
-    let ours = parse(&target.candidate.text).filter(|ours| is_shared(ours) && ours.get("$schema").is_none())?;
-    let clashes = |other: &&Stored| {
-        other.schema_type != target.candidate.schema_type && parse(&other.text).as_ref() == Some(&ours)
-    };
+    let ours: Value = serde_json::from_str(&target.candidate.text).ok()?;
+    let has_shared_type = ours["type"].as_str().is_some_and(|name| SHARED_TYPES.contains(&name));
+    if !has_shared_type || ours.get("$schema").is_some() {
+        return None;
+    }
+
+    let is_same_json = |text: &str| serde_json::from_str::<Value>(text).is_ok_and(|theirs| theirs == ours);
+    let clashes = |other: &&Stored| other.schema_type != target.candidate.schema_type && is_same_json(&other.text);
     if let Some(latest) = latest.filter(clashes) {
         return Some(latest.schema_type);
     }
