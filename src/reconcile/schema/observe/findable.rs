@@ -1,5 +1,8 @@
-//! Finds out whether producers find the spec: by asking as they do, or from the texts if it is not registered yet.
-//! Reads only.
+//! Checks whether a producer that is built from the spec would find its schema in the registry. Reads only.
+//!
+//! With `auto.register.schemas=false`, a serializer looks its schema up, and fails on a miss. That can happen
+//! although the schema is registered, for example if it was stored normalized. For a registered spec, this module sends
+//! the serializer's requests. For a pending one, it predicts the result from the texts.
 
 use super::hidden_versions;
 use crate::api::{ManagedKind, Schema, SchemaType};
@@ -14,6 +17,7 @@ use crate::reconcile::{key_of, settings};
 use crate::registry::Stored;
 use crate::registry::settings::Settings;
 
+/// Lists the obstacles that would make a producer's lookup fail.
 pub async fn observe(
     schema: &Schema,
     observed: &Observed,
@@ -26,9 +30,9 @@ pub async fn observe(
     let producer = Producer { target, requests, declared: declared_settings(schema, target) };
     let mut found = match observed.latest() {
         Some(latest) if latest.is_spec() && !observed.settings.normalize_due => {
-            producer.of_registered(latest, was_just_registered).await?
+            producer.check_registered(latest, was_just_registered).await?
         }
-        latest => producer.of_candidate(latest).await?,
+        latest => producer.check_candidate(latest).await?,
     };
     let is_declared =
         |subject: &str| !session.env.claimants(ManagedKind::Schema, subject, &session.registry_id()).is_empty();
@@ -55,21 +59,22 @@ struct Producer<'a> {
 }
 
 impl Producer<'_> {
-    async fn of_candidate(&self, latest: Option<&Latest>) -> Asked<Findability> {
+    /// Predicts the obstacles for a spec that is not registered yet.
+    async fn check_candidate(&self, latest: Option<&Latest>) -> Asked<Findability> {
         let mut obstacles = self.requests.obstacles();
         obstacles.extend(self.predicted_normalization().await?);
         if obstacles.is_empty() {
-            obstacles.extend(self.of_registered_imports().await?);
+            obstacles.extend(self.check_imports().await?);
         }
         if let Some(latest) = latest {
-            let has_them = has_java_strings(&self.target.candidate.text);
-            obstacles.extend(change_of_java_strings(latest.has_java_strings, has_them));
+            let candidate_has_java_strings = has_java_strings(&self.target.candidate.text);
+            obstacles.extend(change_of_java_strings(latest.has_java_strings, candidate_has_java_strings));
         }
         Ok(Findability { obstacles, ..Findability::default() })
     }
 
-    /// The imports of a new text can be looked up already, unless a dry run has only planned one.
-    async fn of_registered_imports(&self) -> Asked<Option<Obstacle>> {
+    /// Looks up the imports of a new text, unless a dry run has only planned one of them.
+    async fn check_imports(&self) -> Asked<Option<Obstacle>> {
         if self.requests.imports.is_empty() || self.target.has_planned_reference() || !self.is_on_confluent() {
             return Ok(None);
         }
@@ -79,7 +84,8 @@ impl Producer<'_> {
         }
     }
 
-    async fn of_registered(&self, latest: &Latest, was_just_registered: bool) -> Asked<Findability> {
+    /// Finds the obstacles for a spec that is the latest version.
+    async fn check_registered(&self, latest: &Latest, was_just_registered: bool) -> Asked<Findability> {
         let mut found = Findability { obstacles: self.requests.obstacles(), ..Findability::default() };
         let is_worth_asking = found.obstacles.is_empty() && self.may_miss(latest, was_just_registered);
         // Our lookup sends the file's own spelling, so it cannot show what a Protobuf serializer would get.
@@ -105,7 +111,7 @@ impl Producer<'_> {
         Ok(found)
     }
 
-    /// False where the answer is known without a request.
+    /// Whether the lookup could miss, and so is worth a request.
     fn may_miss(&self, latest: &Latest, was_just_registered: bool) -> bool {
         if !self.is_on_confluent() {
             // Some registries compare the comments and the white space of Protobuf too.
@@ -123,26 +129,27 @@ impl Producer<'_> {
         }
     }
 
+    /// Predicts a miss that depends on normalization, unless the registry normalizes every request.
     async fn predicted_normalization(&self) -> Asked<Option<Obstacle>> {
         let obstacle = self.requests.normalization_obstacle(self.spec_normalizes());
         if obstacle.is_none() || !self.is_on_confluent() {
             return Ok(None);
         }
-        let by_registry = match normalizes(&self.declared) {
+        let registry_normalizes = match normalizes(&self.declared) {
             Some(is_on) => is_on,
             None => normalizes(&self.effective_settings().await?) == Some(true),
         };
-        Ok(if by_registry { None } else { obstacle })
+        Ok(if registry_normalizes { None } else { obstacle })
     }
 
-    /// Most Avro texts are found with either setting, so their producers rarely have it.
+    /// Checks whether a normalized Avro schema is found without `normalize.schemas`, which Avro producers rarely set.
     async fn avro_without_normalization(&self) -> Asked<Option<Obstacle>> {
         let is_normalized_avro = self.format() == SchemaType::Avro && self.spec_normalizes();
         let is_missed = is_normalized_avro && self.send(false).await? == Answer::Absent;
         Ok(is_missed.then_some(Obstacle::StoredNormalized))
     }
 
-    /// A lookup that succeeds now may rely on a setting that is about to be turned off.
+    /// Checks whether a successful lookup relies on a `normalize` setting that is about to be turned off.
     async fn ending_normalization(&self) -> Asked<Option<Obstacle>> {
         let is_ending = normalizes(&self.declared) == Some(false)
             && self.requests.own.depends_on_normalization
@@ -150,12 +157,14 @@ impl Producer<'_> {
         Ok(is_ending.then_some(Obstacle::NormalizationEnds))
     }
 
+    /// Finds the reason why the lookup misses a registered schema.
     async fn explain_miss(&self, latest: &Latest) -> Asked<Option<Obstacle>> {
         let format = self.format();
         if !self.is_on_confluent() {
             let is_missed = self.send(!self.normalizes_lookups()).await? == Answer::Absent;
             return Ok(is_missed.then_some(Obstacle::Respelled { format, normalizing_helps: false }));
         }
+
         let effective = self.effective_settings().await?;
         let hidden_by =
             |setting| Obstacle::HiddenBySetting { setting, versions: format!("version {}", latest.version) };
@@ -166,6 +175,7 @@ impl Producer<'_> {
                 return Ok(Some(hidden_by(setting)));
             }
         }
+
         Ok(match (normalizes(&self.declared), normalizes(&effective)) {
             // The setting is about to be turned off.
             (Some(false), Some(true)) => None,

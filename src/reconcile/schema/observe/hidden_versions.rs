@@ -1,9 +1,12 @@
 //! Finds the earlier versions that the spec's data contract hides from their producers. Reads only.
+//!
+//! The registry's lookup compares metadata and rules too. After a version with another contract is registered, a
+//! producer that was built from an earlier version may no longer find it. Such a version is called hidden.
 
 use std::hash::{DefaultHasher, Hash, Hasher};
 
 use crate::reconcile::RunMode;
-use crate::reconcile::history::references::{self, borrowed};
+use crate::reconcile::history::references::{self, Named, borrowed};
 use crate::reconcile::producer::lookup::{Asked, Unanswered};
 use crate::reconcile::producer::obstacle::Obstacle;
 use crate::reconcile::producer::running_builds::{
@@ -40,6 +43,7 @@ fn as_obstacles(hidden: &[String], target: &Target) -> Vec<Obstacle> {
     vec![Obstacle::HiddenByContract { format: target.candidate.schema_type, versions: hidden.join(" or ") }]
 }
 
+/// Predicts the versions that registering the pending change would hide.
 async fn hidden_by_candidate(
     observed: &Observed,
     latest: &Latest,
@@ -58,8 +62,9 @@ async fn hidden_by_candidate(
             return Ok(Vec::new());
         }
     }
+
     contract.extend(target.contract_to_send(observed).await?);
-    let next = as_compared(target.as_stored(), contract, target).await?;
+    let next = lookup_identity(target.as_stored(), contract, target).await?;
     let versions = recent_versions(latest, target, state).await?;
     let mut all = as_obstacles(&newly_hidden_versions(&versions, next.clone()), target);
     if is_import_path(target.subject.as_str()) && is_renumbered(&versions, &next) {
@@ -78,31 +83,36 @@ async fn recent_versions(latest: &Latest, target: &Target, state: &mut SchemaSta
     {
         return Ok(known.versions.clone());
     }
+
     let mut versions = Vec::new();
     for &number in &numbers {
         let stored = target.version(number).await?.ok_or(Unanswered::NotAskable)?;
-        versions.push(as_compared(stored, target.stored_contract(number).await?, target).await?);
+        versions.push(lookup_identity(stored, target.stored_contract(number).await?, target).await?);
     }
     state.recent_versions =
         Some(Box::new(RecentVersions { latest_id: latest.id, numbers, versions: versions.clone() }));
     Ok(versions)
 }
 
-async fn as_compared(stored: Stored, contract: Contract, target: &Target) -> Asked<Registered> {
+/// Reduces a version to the parts that a lookup compares: its content with all references, and its contract.
+async fn lookup_identity(stored: Stored, contract: Contract, target: &Target) -> Asked<Registered> {
     let resolved = references::resolve(&stored.subject, &stored.references, &target.session.connection, None).await?;
     let mut referenced = resolved.map_err(|_| Unanswered::NotAskable)?;
     referenced.sort_by(|one, other| one.name.cmp(&other.name));
     let name = format!("version {} (id {})", stored.version, stored.id.0);
-    let hash_texts = move || {
-        let mut hasher = DefaultHasher::new();
-        for part in referenced.iter().map(|named| &named.stored).chain([&stored]) {
-            match CanonicalForm::read(part.schema_type, &part.text) {
-                Ok(form) => form.linked_with(&borrowed(&referenced)).canonical().hash(&mut hasher),
-                Err(_) => part.text.hash(&mut hasher),
-            }
-        }
-        hasher.finish()
-    };
-    let content = target.session.blocking(hash_texts).await.ok_or(Unanswered::NotAskable)?;
+    let content =
+        target.session.blocking(move || content_hash(&stored, &referenced)).await.ok_or(Unanswered::NotAskable)?;
     Ok(Registered { name, content, contract: normalized(&contract.into()) })
+}
+
+/// Hashes the canonical forms of a version and its references. A text that does not parse is hashed as it is.
+fn content_hash(stored: &Stored, referenced: &[Named]) -> u64 {
+    let mut hasher = DefaultHasher::new();
+    for part in referenced.iter().map(|named| &named.stored).chain([stored]) {
+        match CanonicalForm::read(part.schema_type, &part.text) {
+            Ok(form) => form.linked_with(&borrowed(referenced)).canonical().hash(&mut hasher),
+            Err(_) => part.text.hash(&mut hasher),
+        }
+    }
+    hasher.finish()
 }

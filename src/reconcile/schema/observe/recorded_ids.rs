@@ -1,4 +1,7 @@
 //! Checks the ids in a Schema's status before that status is replaced, so that no record of a missing id is lost.
+//!
+//! For example, status records id 42, and the registry is then restored from an older backup. Kafka records still carry
+//! that id, so it is kept in `status.missingVersions`.
 
 use crate::api::{MissingVersion, Schema, SchemaStatus};
 use crate::ids::account::Served;
@@ -11,44 +14,57 @@ use crate::reconcile::{Result, RunMode};
 /// The CRD's limit for `status.missingVersions`.
 const MAX_MISSING: usize = 32;
 
-/// Fails if the registry turns out to have lost data.
+/// Checks that the registry still serves each recorded id. Fails if the registry turns out to have lost data.
 pub async fn observe(schema: &Schema, before: &SchemaStatus, observed: &Observed, target: &Target) -> Result<Update> {
-    let (connection, env) = (&target.session.connection, &target.session.env);
+    let connection = &target.session.connection;
+    let env = &target.session.env;
     let mut found = RecordedIds::default();
     // A dry run has no status to keep, and only has to notice a loss.
-    let is_dry_run_in_order =
+    let is_dry_run_without_loss =
         env.mode == RunMode::OneShot && observed.reading().is_some_and(|reading| reading.applied_is_there);
-    if observed.settings.is_replica || observed.settings.is_disposable || is_dry_run_in_order {
+    if observed.settings.is_replica || observed.settings.is_disposable || is_dry_run_without_loss {
         return Ok(Update::RecordedIds(found));
     }
+
     let annotations = evidence::annotations(connection, env);
     let findings = connection.ledger.findings();
     let records: Vec<_> = in_status(schema, before, connection.reader().has_contexts()).collect();
     for known in records {
-        let served = match is_confirmed(&known, before, observed) {
-            true => Served::Same,
-            false => read::served(connection, &known).await?,
+        let served = if is_confirmed(&known, before, observed) {
+            Served::Same
+        } else {
+            read::served(connection, &known).await?
         };
         let is_gone = served != Served::Same;
         let is_last_applied = before.last_applied.as_ref().is_some_and(|applied| applied.id == known.id.number);
         found.is_applied_id_gone |= is_gone && is_last_applied;
+
+        // A user has accepted a new registry identity since this status was written.
         if !annotations.counts(before) {
             continue;
         }
+        // A user has declared the id deleted, so it only matters if the registry serves it after all.
         if annotations.deleted_ids.contains(known.id) {
             let was_found_in_use = findings.as_ref().is_some_and(|findings| findings.exempt_in_use.contains(known.id));
             connection.ledger.state().wants_comparison |= !is_gone && !was_found_in_use;
             continue;
         }
+
         match served {
             Served::OtherSchema => {
                 compare::compare_unless_suspended(connection, env).await?;
                 guard::expect_ready(connection).await?;
             }
-            Served::Nothing => _ = guard::check_highest(connection, env, known.id.context).await?,
+            Served::Nothing => {
+                guard::check_highest(connection, env, known.id.context).await?;
+            }
             _ => {}
         }
-        found.missing_versions.extend(known.status_record().filter(|_| is_gone));
+        if is_gone {
+            found.missing_versions.extend(known.status_record());
+        }
+
+        // Request a comparison of all ids if the last one disagrees with this read.
         let was_found_gone = findings.as_ref().is_some_and(|findings| findings.lacks(known.id));
         connection.ledger.state().wants_comparison |= is_gone != was_found_gone;
     }
