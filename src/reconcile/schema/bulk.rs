@@ -12,7 +12,7 @@ use crate::api::{Follow, Level, ManagedKind, RECONCILE_ANNOTATION, Schema, Schem
 use crate::ids::known::Annotations;
 use crate::reconcile::connection::Listing;
 use crate::reconcile::subject_config::readiness;
-use crate::reconcile::{Claim, Env, key_of, subject_of};
+use crate::reconcile::{Claim, Connection, Env, key_of, subject_of};
 use crate::registry::{RegistryError, Stored};
 use crate::schema::{CanonicalForm, Fingerprint, Subject};
 
@@ -22,28 +22,44 @@ const PAGE: usize = 256;
 /// For how long a listing counts as current.
 const MAX_AGE: Duration = Duration::from_secs(30);
 
-/// Returns Some if the bulk read confirms the status. A changed subject level is left to the first drift check.
+/// Returns Some if the bulk read confirms the status. If not, and after any error, the Schema needs a full reconcile.
+/// A changed subject level is left to the first drift check.
 pub async fn verify(schema: &Schema, env: &Env) -> Option<()> {
-    let (key, subject) = (key_of(schema), subject_of(schema)?);
-    let status = verifiable_status(schema).filter(|_| env.paused_by(schema, &schema.spec.registry_ref).is_none())?;
-    let registry = env.registry(&key.namespace, &schema.spec.registry_ref)?;
-    // Only a full reconcile moves a status into the current epoch.
-    Annotations::of(registry.0.as_ref().ok()?).counts(status).then_some(())?;
-    let connection = env.connect(registry.0.as_ref().ok()?).ok().filter(|it| !it.is_swept.load(Ordering::Relaxed))?;
-    let server = connection.server().await.ok().filter(|it| it.dialect().listing.lists_latest_versions)?;
-    let read = || async {
-        let count = env.index().schemas.of_registry(&connection.registry).count();
-        let listing = list(count, |offset, limit| connection.latest_page(offset, limit)).await;
-        (Instant::now(), listing)
-    };
-    let (time, listing) = connection.listing.get_or_init(read).await;
+    let key = key_of(schema);
+    let subject = subject_of(schema)?;
+    let status = verifiable_status(schema)?;
+    if env.paused_by(schema, &schema.spec.registry_ref).is_some() {
+        return None;
+    }
+
+    let cached_registry = env.registry(&key.namespace, &schema.spec.registry_ref)?;
+    let registry = cached_registry.0.as_ref().ok()?;
+    // Only a full reconcile records that a user has accepted a new registry identity.
+    if !Annotations::of(registry).counts(status) {
+        return None;
+    }
+    let connection = env.connect(registry).ok()?;
+    if connection.is_swept.load(Ordering::Relaxed) {
+        return None;
+    }
+    let server = connection.server().await.ok()?;
+    if !server.dialect().listing.lists_latest_versions {
+        return None;
+    }
+
+    let (read_at, listing) = connection.listing.get_or_init(|| read_listing(&connection, env)).await;
     let (version, id, fingerprint) = listing.get(subject.without_default_context())?;
     let current = Current {
         latest: (*version, *id, fingerprint.as_str()),
-        age: time.elapsed(),
+        age: read_at.elapsed(),
         level: match env.config_of(&key) {
-            Some(config) => {
-                env.with_config(&config, |it| readiness::is_converged(it).then_some(it.spec.compatibility))??
+            Some(config_key) => {
+                let cached_config = env.resources.config(&config_key)?;
+                let config = cached_config.0.as_ref().ok()?;
+                if !readiness::is_converged(config) {
+                    return None;
+                }
+                config.spec.compatibility
             }
             None => schema.spec.compatibility.or(server.global.level),
         },
@@ -54,17 +70,31 @@ pub async fn verify(schema: &Schema, env: &Env) -> Option<()> {
     current.confirms(status).then_some(())
 }
 
+/// Reads the listing that all Schemas of a connection share, and notes when it was read.
+async fn read_listing(connection: &Connection, env: &Env) -> (Instant, Listing) {
+    let count = env.index().schemas.of_registry(&connection.registry).count();
+    let listing = list(count, |offset, limit| connection.latest_page(offset, limit)).await;
+    (Instant::now(), listing)
+}
+
 /// The status, if it is the Schema's own, is Ready, and depends on nothing that a listing cannot show.
 fn verifiable_status(schema: &Schema) -> Option<&SchemaStatus> {
-    let status = schema.status.as_ref().filter(|it| is_converged(schema) && it.observed_uid == schema.metadata.uid)?;
+    let status = schema.status.as_ref()?;
+    if !is_converged(schema) || status.observed_uid != schema.metadata.uid {
+        return None;
+    }
     let has_other_inputs = schema.spec.schema_from.is_some()
-        || schema.spec.references.iter().any(|it| it.follow == Follow::Always)
+        || schema.spec.references.iter().any(|reference| reference.follow == Follow::Always)
         || status.last_override.is_some()
         || !status.missing_versions.is_empty()
         || !status.broken_dependents.is_empty()
         || names_consumers(status)
-        || schema.metadata.annotations.as_ref().is_some_and(|it| it.contains_key(RECONCILE_ANNOTATION));
-    (!has_other_inputs).then_some(status)
+        || schema
+            .metadata
+            .annotations
+            .as_ref()
+            .is_some_and(|annotations| annotations.contains_key(RECONCILE_ANNOTATION));
+    if has_other_inputs { None } else { Some(status) }
 }
 
 /// What the listing and the caches say about a Schema's subject.
@@ -83,7 +113,7 @@ struct Current<'a> {
 impl Current<'_> {
     fn confirms(&self, status: &SchemaStatus) -> bool {
         let (Some(applied), Some(reported)) = (&status.last_applied, &status.compatibility) else { return false };
-        let consumers = status.consumers.as_ref().map_or(0, |it| it.count);
+        let consumers = status.consumers.as_ref().map_or(0, |consumers| consumers.count);
         self.age < MAX_AGE
             && self.latest == (applied.version, applied.id, applied.stored.as_ref().unwrap_or(&applied.fingerprint))
             && status.latest_version == Some(applied.version)
@@ -99,17 +129,19 @@ async fn list<F>(count: usize, mut page: impl FnMut(usize, usize) -> F) -> Listi
 where
     F: Future<Output = Result<Vec<Stored>, RegistryError>>,
 {
-    let (mut all, mut offset, mut limit) = (Listing::new(), 0, PAGE);
+    let mut all = Listing::new();
+    let mut offset = 0;
+    let mut limit = PAGE;
     // Reading all of a registry that mostly has other subjects would cost more than it saves.
     while count >= MIN_SCHEMAS && offset < count * 10 {
         match page(offset, limit).await {
             Ok(page) if !page.is_empty() => {
                 offset += page.len();
-                all.extend(
-                    tokio::task::spawn_blocking(|| page.into_iter().filter_map(entry).collect::<Vec<_>>())
-                        .await
-                        .unwrap_or_default(),
-                );
+                let parse = || page.into_iter().filter_map(entry).collect::<Vec<_>>();
+                // If the parser panics, the subjects of this page stay unlisted.
+                if let Ok(entries) = tokio::task::spawn_blocking(parse).await {
+                    all.extend(entries);
+                }
             }
             Err(RegistryError::ReplyTooLarge { .. }) if limit > 4 => limit /= 4,
             _ => break,
@@ -118,6 +150,7 @@ where
     all
 }
 
+/// Converts a version to an entry of the [`Listing`]. None if its text or subject does not parse.
 fn entry(stored: Stored) -> Option<(String, (i64, i64, Fingerprint))> {
     let form = CanonicalForm::read(stored.schema_type, &stored.text).ok()?;
     let fingerprint =

@@ -15,7 +15,7 @@ use crate::reconcile::common::messages::versions;
 use crate::reconcile::connection::id_check::read;
 use crate::reconcile::consumer::fault::hidden_consumers;
 use crate::reconcile::consumer::impact::Consumer;
-use crate::reconcile::{Env, ObjectState, RegistryFailure, Result, Session, Timings, subject_of};
+use crate::reconcile::{Env, ObjectState, RegistryFailure, Result, Session, Timings, Writer, subject_of};
 use crate::registry::admin::Written;
 use crate::registry::referrers::Referrers;
 use crate::schema::Subject;
@@ -52,36 +52,63 @@ enum Plan {
     Write(Delete),
     /// Read again later, because a node that is still loading its storage also reports the subject as missing.
     ConfirmAbsence,
+    /// The latest version, which has this number, is not the one that the resource applied.
     Foreign(i64),
+    /// Another schema references the subject.
     Referenced,
+    /// A blocking consumer reads or references the subject.
     Consumed,
+    /// The operator may not list all consumers.
     ConsumersHidden,
+    /// A blocking consumer was just deleted, and may be created again.
     AwaitReplacement,
 }
 
 fn plan(observed: &Observed) -> Plan {
-    let Observed { is_hard, is_live, version, accepted, .. } = *observed;
-    let is_referenced = observed.referrers.as_ref().is_some_and(|it| *it != Referrers::default());
-    match (version, accepted) {
-        (Some(version), _) if !observed.is_applied => Plan::Foreign(version),
-        _ if is_referenced => Plan::Referenced,
-        _ if is_live && !observed.consumers.is_empty() => Plan::Consumed,
-        _ if is_live && observed.hides_consumers => Plan::ConsumersHidden,
-        _ if is_live && observed.awaits_replacement => Plan::AwaitReplacement,
-        _ if is_live && observed.referrers.is_none() => Plan::ConfirmAbsence,
-        _ if is_live => Plan::Write(Delete::Soft),
-        (Some(_), _) => Plan::Write(Delete::Permanent),
-        (None, Some(Delete::Soft)) if is_hard => Plan::Write(Delete::Permanent),
-        (None, Some(_)) => Plan::Deleted,
-        (None, None) if observed.absent_for < observed.timings.readback_timeout => Plan::ConfirmAbsence,
-        (None, None) => Plan::AlreadyDeleted,
+    if let Some(version) = observed.version
+        && !observed.is_applied
+    {
+        return Plan::Foreign(version);
+    }
+    if observed.referrers.as_ref().is_some_and(|referrers| *referrers != Referrers::default()) {
+        return Plan::Referenced;
+    }
+    if observed.is_live {
+        return plan_soft_delete(observed);
+    }
+    // Only soft-deleted versions are left.
+    if observed.version.is_some() {
+        return Plan::Write(Delete::Permanent);
+    }
+    match observed.accepted {
+        // Some registries do not list soft-deleted versions.
+        Some(Delete::Soft) if observed.is_hard => Plan::Write(Delete::Permanent),
+        Some(_) => Plan::Deleted,
+        None if observed.absent_for < observed.timings.readback_timeout => Plan::ConfirmAbsence,
+        None => Plan::AlreadyDeleted,
+    }
+}
+
+/// Plans for a subject with live versions. A hard delete starts with a soft delete too.
+fn plan_soft_delete(observed: &Observed) -> Plan {
+    if !observed.consumers.is_empty() {
+        Plan::Consumed
+    } else if observed.hides_consumers {
+        Plan::ConsumersHidden
+    } else if observed.awaits_replacement {
+        Plan::AwaitReplacement
+    } else if observed.referrers.is_none() {
+        Plan::ConfirmAbsence
+    } else {
+        Plan::Write(Delete::Soft)
     }
 }
 
 /// Deletes the subject of a Schema that was read from the API server. Returns the event message.
 pub async fn drive(schema: &Schema, env: &Arc<Env>, state: &mut ObjectState<SchemaState>) -> Result<String, Obstacle> {
     let status = schema.status.as_ref().filter(|status| status.observed_uid == schema.metadata.uid);
-    let (Some(applied), Some(subject)) = (status.and_then(|it| it.last_applied.as_ref()), subject_of(schema)) else {
+    let applied = status.and_then(|status| status.last_applied.as_ref());
+    let (Some(applied), Some(subject)) = (applied, subject_of(schema)) else {
         return Err(Obstacle::Keep("this resource has no record of registering or adopting it".into()));
     };
     let (session, mut writer, _guard) = open_as_owner(env, schema, &subject, state.deleting_since).await?;
@@ -105,28 +132,40 @@ pub async fn drive(schema: &Schema, env: &Arc<Env>, state: &mut ObjectState<Sche
                     "its latest version ({version}) is not the one that this resource applied"
                 )));
             }
-            Plan::Consumed => return Err(Obstacle::Blocked(consumed(&observed.consumers))),
+            Plan::Consumed => return Err(Obstacle::Blocked(consumed_message(&observed.consumers))),
             Plan::AwaitReplacement => {
                 return Err(Obstacle::Blocked(
                     "a blocking consumer was just deleted; waiting a few seconds in case it is created again".into(),
                 ));
             }
             Plan::ConsumersHidden => return Err(hidden_consumers().into()),
-            Plan::Referenced => return Err(Obstacle::Blocked(referenced(&observed.referrers.unwrap_or_default()))),
+            Plan::Referenced => {
+                return Err(Obstacle::Blocked(referenced_message(&observed.referrers.unwrap_or_default())));
+            }
         };
         sent.push(step);
-        let action =
-            if step == Delete::Permanent { "permanently delete the soft-deleted subject" } else { "delete it" };
-        let cannot = |why: &str| format!("registry {:?} cannot {action}: {why}", session.connection.registry.name);
-        match writer.delete(&subject, step == Delete::Permanent).await? {
-            Written::Done => state.own.deleted = Some(step),
-            Written::Absent => state.own.deleted = None,
-            Written::Referenced => {
-                return Err(Obstacle::Unable(cannot("another schema references it, possibly a soft-deleted one")));
-            }
-            Written::ReadOnly(why) | Written::Rejected(why) | Written::Failed(why) => {
-                return Err(RegistryFailure::transient(Reason::RegistryError, cannot(&why)).into());
-            }
+        state.own.deleted = send(step, &subject, &session, &mut writer).await?;
+    }
+}
+
+/// Sends one delete. Returns it if the registry accepted it, and None if the registry does not know the subject.
+async fn send(
+    step: Delete,
+    subject: &Subject,
+    session: &Session,
+    writer: &mut Writer,
+) -> Result<Option<Delete>, Obstacle> {
+    let is_permanent = step == Delete::Permanent;
+    let action = if is_permanent { "permanently delete the soft-deleted subject" } else { "delete it" };
+    let cannot = |why: &str| format!("registry {:?} cannot {action}: {why}", session.connection.registry.name);
+    match writer.delete(subject, is_permanent).await? {
+        Written::Done => Ok(Some(step)),
+        Written::Absent => Ok(None),
+        Written::Referenced => {
+            Err(Obstacle::Unable(cannot("another schema references it, possibly a soft-deleted one")))
+        }
+        Written::ReadOnly(why) | Written::Rejected(why) | Written::Failed(why) => {
+            Err(RegistryFailure::transient(Reason::RegistryError, cannot(&why)).into())
         }
     }
 }
@@ -148,15 +187,20 @@ async fn observe(
         None if is_hard => connection.highest_version(subject).await?,
         None => None,
     };
+
+    let was_deleted_by_us = latest.is_none() && state.deleted.is_some();
     let is_applied = version == Some(applied.version)
-        && latest.as_ref().is_none_or(|it| it.id.0 == applied.id)
-        && ((latest.is_none() && state.deleted.is_some()) || has_applied_schema(schema, applied, session).await?);
+        && latest.as_ref().is_none_or(|latest| latest.id.0 == applied.id)
+        && (was_deleted_by_us || has_applied_schema(schema, applied, session).await?);
     let referrers = match &latest {
         Some(latest) => connection.referrers(subject, latest.version).await?,
         None => None,
     };
     let consumers = consumers::blocking(schema, subject, session);
-    state.absent_since = version.is_none().then(|| absent_since.unwrap_or_else(Instant::now));
+
+    if version.is_none() {
+        state.absent_since = Some(absent_since.unwrap_or_else(Instant::now));
+    }
     let absent_for = state.absent_since.map(|since| since.elapsed()).unwrap_or_default();
     Ok(Observed {
         is_hard,
@@ -183,23 +227,24 @@ async fn has_applied_schema(schema: &Schema, applied: &LastApplied, session: &Se
     }
 }
 
-fn consumed(all: &[Consumer]) -> String {
+fn consumed_message(all: &[Consumer]) -> String {
     const LISTED: usize = 3;
     let names: Vec<_> = all.iter().take(LISTED).map(Consumer::name).collect();
     let more = if all.len() > LISTED { format!(" and {} more", all.len() - LISTED) } else { String::new() };
     format!("it is read by {}{more}, and is deleted once no consumer with enforcement: Block remains", names.join(", "))
 }
 
-fn referenced(Referrers { live, hidden }: &Referrers) -> String {
-    let live = live.iter().map(|(subject, all)| {
-        let all: Vec<_> = all.iter().copied().collect();
-        format!("version{} {} of subject {subject:?}", if all.len() > 1 { "s" } else { "" }, versions(&all))
-    });
-    let hidden = hidden.iter().map(|id| format!("the schema with id {id}, which this account cannot read"));
-    format!(
-        "it is referenced by {}, and is deleted once no live version references it",
-        live.chain(hidden).collect::<Vec<_>>().join(" and ")
-    )
+fn referenced_message(referrers: &Referrers) -> String {
+    let mut names = Vec::new();
+    for (subject, numbers) in &referrers.live {
+        let numbers: Vec<_> = numbers.iter().copied().collect();
+        let noun = if numbers.len() > 1 { "versions" } else { "version" };
+        names.push(format!("{noun} {} of subject {subject:?}", versions(&numbers)));
+    }
+    for id in &referrers.hidden {
+        names.push(format!("the schema with id {id}, which this account cannot read"));
+    }
+    format!("it is referenced by {}, and is deleted once no live version references it", names.join(" and "))
 }
 
 #[cfg(test)]

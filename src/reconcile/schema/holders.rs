@@ -1,17 +1,23 @@
-//! The recorded hold: the consumers that a Schema's status names as holding its change. Pure.
+//! Reads from a Schema's status which consumers block its pending change. Pure.
+//!
+//! A consumer with `enforcement: Block` holds back a change that would break it. Status lists those consumers, so the
+//! change stays blocked after a restart, even before the operator has seen them again.
 
 use super::report::status::is_ready;
 use crate::api::{BrokenConsumer, Enforcement, Reason, SchemaConsumer, SchemaStatus};
 use crate::reconcile::{ObjectKey, has_reason};
 
-/// The entries of the consumers that hold the change in this status.
+/// Lists the entries of the consumers that block the change in this status.
 fn entries(status: &SchemaStatus) -> impl Iterator<Item = &BrokenConsumer> {
     // In a status that is Ready, the list describes a change that is registered.
-    let all = status.consumers.iter().filter(|_| !is_ready(status)).flat_map(|consumers| &consumers.broken);
-    all.filter(|entry| entry.enforcement == Enforcement::Block)
+    let broken = match &status.consumers {
+        Some(consumers) if !is_ready(status) => consumers.broken.as_slice(),
+        _ => &[],
+    };
+    broken.iter().filter(|entry| entry.enforcement == Enforcement::Block)
 }
 
-/// Each holder with its contact.
+/// Lists the key and the contact of each blocking consumer.
 pub fn recorded(status: &SchemaStatus) -> impl Iterator<Item = (ObjectKey, Option<&str>)> {
     entries(status).filter_map(|entry| {
         let (namespace, name) = entry.consumer.split_once('/')?;
@@ -19,16 +25,20 @@ pub fn recorded(status: &SchemaStatus) -> impl Iterator<Item = (ObjectKey, Optio
     })
 }
 
-/// Whether the status says that this consumer holds its change. If the list is cut among the holders, any may be one.
+/// Whether this consumer may block the change: status lists it, or omits some blocking consumers.
 pub fn may_include(status: &SchemaStatus, consumer: &ObjectKey) -> bool {
-    let is_cut = status.consumers.as_ref().is_some_and(|consumers| {
-        let listed = consumers.broken.len();
-        entries(status).count() == listed && consumers.broken_count > i64::try_from(listed).ok()
-    });
-    is_cut || recorded(status).any(|(key, _)| key == *consumer)
+    may_omit_blockers(status) || recorded(status).any(|(key, _)| key == *consumer)
 }
 
-/// What a holder's own status says about the subject that it reads.
+/// Whether the list is truncated, and has only blocking consumers. Those are listed first, so there may be more.
+fn may_omit_blockers(status: &SchemaStatus) -> bool {
+    let Some(consumers) = &status.consumers else { return false };
+    let listed = consumers.broken.len();
+    let is_truncated = consumers.broken_count > i64::try_from(listed).ok();
+    is_truncated && entries(status).count() == listed
+}
+
+/// Whether a consumer's own status shows which subject it reads.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Identification {
     Known,

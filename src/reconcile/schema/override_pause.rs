@@ -1,4 +1,6 @@
-//! Rests an override after a failure that only a user can end. Each attempt leaves the subject unprotected for a moment.
+//! Pauses `spec.override` after a failure that a user has to fix, such as a missing permission.
+//!
+//! Each attempt sets the subject's level to NONE for a moment, so frequent retries would leave it unprotected.
 
 use std::time::Duration;
 

@@ -31,7 +31,8 @@ impl TimedOut {
     }
 }
 
-/// Decides whether the spec may be sent. An edit of it or of its registry resource, or a user's request, always permits it.
+/// Returns whether the spec is no longer sent, and the time until it is sent again. An edit of the spec or of its
+/// registry resource, or a user's request, ends the pause.
 pub fn observe(observed: &Observed, quirks: Quirks, state: &SchemaState) -> (bool, Option<Duration>) {
     let key = (state.text_digest, observed.generation);
     let since_last = state.timeouts.elapsed(&key, MAX_TIMEOUTS, Instant::now());
@@ -42,8 +43,12 @@ pub fn observe(observed: &Observed, quirks: Quirks, state: &SchemaState) -> (boo
 /// Whether to stop sending a text, and for how long. A text that may freeze Karapace is never sent again. On other
 /// registries the cause is more often an outage, so the text is retried after a pause.
 fn pause(since_last: Option<Duration>, may_freeze: bool) -> (bool, Option<Duration>) {
-    let left = since_last.filter(|_| !may_freeze).and_then(|elapsed| PAUSE.checked_sub(elapsed));
-    (since_last.is_some() && (may_freeze || left.is_some()), left)
+    let Some(elapsed) = since_last else { return (false, None) };
+    if may_freeze {
+        return (true, None);
+    }
+    let left = PAUSE.checked_sub(elapsed);
+    (left.is_some(), left)
 }
 
 /// Counts a timeout of this reconcile. A final result without a timeout resets the count.
