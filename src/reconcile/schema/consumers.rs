@@ -27,12 +27,13 @@ const BATCH: usize = 32;
 
 /// The consumers of a Schema's subject, each with a hash that changes when its verdict may change.
 fn find(schema: &Schema, subject: &Subject, session: &Session) -> Vec<(Consumer, u64)> {
-    let (env, producer) = (&session.env, producer(schema, subject, session));
-    let describe = |key: ObjectKey| {
-        let stamp = env.with_consumer(&key, stamp).unwrap_or_default();
-        (as_seen_by(&producer, key, session), stamp)
-    };
-    env.consumers(&producer).into_iter().map(describe).collect()
+    let producer = producer(schema, subject, session);
+    let mut found = Vec::new();
+    for key in session.env.consumers(&producer) {
+        let stamp = session.env.with_consumer(&key, stamp).unwrap_or_default();
+        found.push((as_seen_by(&producer, key, session), stamp));
+    }
+    found
 }
 
 /// The consumers with `enforcement: Block` that read or reference a subject, whether or not they can be evaluated.
@@ -47,6 +48,7 @@ pub fn producer<'a>(schema: &Schema, subject: &'a Subject, session: &'a Session)
     Producer { key: key_of(schema), registry: &session.connection.resource, subject: subject.without_default_context() }
 }
 
+/// Describes a consumer, with the enforcement that it has for this producer.
 fn as_seen_by(producer: &Producer<'_>, key: ObjectKey, session: &Session) -> Consumer {
     let enforcement = session.env.enforcement_of(&key, producer);
     let cached = session.env.resources.consumer(&key);
@@ -58,15 +60,16 @@ fn as_seen_by(producer: &Producer<'_>, key: ObjectKey, session: &Session) -> Con
 #[derive(Default)]
 struct Readers {
     present: Vec<Consumer>,
-    /// The recorded holders that are gone, although nobody was seen to delete them.
+    /// The consumers that block the change according to status, and are gone although no deletion was observed.
     missing: Vec<Consumer>,
-    /// When to look again, because no watch shows the change that a recorded holder waits for.
+    /// When to look again, because no watch shows the change that a blocking consumer waits for.
     recheck_in: Option<Duration>,
 }
 
 /// Judges the pending change. `before` is the Schema's status.
 pub async fn of_candidate(
-    (schema, before): (&Schema, &SchemaStatus),
+    schema: &Schema,
+    before: &SchemaStatus,
     observed: &Observed,
     target: &Target,
     state: &mut SchemaState,
@@ -75,26 +78,16 @@ pub async fn of_candidate(
     let present = find(schema, &target.subject, &target.session).into_iter().map(|(consumer, _)| consumer).collect();
     let mut readers = Readers { present, ..Readers::default() };
     if env.mode == RunMode::Continuous {
-        add_recorded_holders(&mut readers, (schema, before), observed, target, state);
+        add_recorded_blockers(&mut readers, schema, before, observed, target, state);
     }
+
     // A consumer can be recreated during the judging, or deleted during it, so the wait is read on both sides.
     let earlier_wait = env.replacement_wait(&target.subject);
     let needs_risk = observed.may_be_tightened.is_some() || observed.consumers.are_hidden;
     let mut verdicts = ConsumerVerdicts::default();
     if needs_risk || !readers.present.is_empty() || !readers.missing.is_empty() {
-        let applied = observed.last_applied.as_ref().map(|applied| applied.version);
         let predecessors = match observed.latest() {
-            Some(latest) => {
-                let mut found = predecessors(Some(latest.version), applied, target, &mut state.texts).await?;
-                if applied.is_none_or(|applied| applied > latest.version) {
-                    match highest_after(Some(latest.version), target).await? {
-                        // The live versions alone do not show what producers write.
-                        Some(None) => found = Predecessors::default(),
-                        deleted => found.applied = deleted.flatten(),
-                    }
-                }
-                Some(found)
-            }
+            Some(latest) => Some(live_predecessors(latest.version, observed, target, &mut state.texts).await?),
             None => deleted_predecessors(&mut readers, observed, target).await?,
         };
         if let Some(predecessors) = predecessors {
@@ -104,15 +97,19 @@ pub async fn of_candidate(
     Ok(ConsumerVerdicts { replacement_wait: earlier_wait.max(env.replacement_wait(&target.subject)), ..verdicts })
 }
 
-/// Applies the record in status: a hold lasts until something releases it.
-fn add_recorded_holders(
+/// Adds the consumers that block the change according to status, but that the index does not list for the subject.
+///
+/// For example, a restore of the cluster may create the Schema before its consumers. The change must stay blocked.
+fn add_recorded_blockers(
     readers: &mut Readers,
-    (schema, before): (&Schema, &SchemaStatus),
+    schema: &Schema,
+    before: &SchemaStatus,
     observed: &Observed,
     target: &Target,
     state: &mut SchemaState,
 ) {
-    let (session, timings) = (&target.session, &observed.timings);
+    let session = &target.session;
+    let timings = &observed.timings;
     let producer = producer(schema, &target.subject, session);
     let mut waits = Vec::new();
     for (key, contact) in holders::recorded(before) {
@@ -137,16 +134,19 @@ fn add_recorded_holders(
             waits.push(wait);
         }
     }
+
+    // A missing consumer blocks only for a limited time.
     if readers.missing.is_empty() {
-        state.holder_missing_since = None;
+        state.blocker_missing_since = None;
     } else {
-        let missing_for = state.holder_missing_since.get_or_insert_with(Instant::now).elapsed();
+        let missing_for = state.blocker_missing_since.get_or_insert_with(Instant::now).elapsed();
         match timings.missing_holder.checked_sub(missing_for) {
             Some(left) => waits.push(left),
             None => readers.missing.clear(),
         }
     }
     readers.recheck_in = waits.into_iter().min();
+
     // After an invalid edit, the status no longer says which change was held.
     let own = observed.spec.fingerprint.as_ref().ok().map(|own| own.as_str());
     let is_same_change = before.candidate.as_deref().is_none_or(|held| Some(held) == own);
@@ -155,35 +155,65 @@ fn add_recorded_holders(
     }
 }
 
-/// What a first version is compared with. None if nothing shows that the subject has had versions.
+/// Loads the versions that a change is compared with, for a subject that has live versions.
+async fn live_predecessors(
+    latest: Version,
+    observed: &Observed,
+    target: &Target,
+    texts: &mut Texts,
+) -> Result<Predecessors> {
+    let applied = observed.last_applied.as_ref().map(|applied| applied.version);
+    let live = predecessors(latest, applied, target, texts).await?;
+    if applied.is_some_and(|applied| applied <= latest) {
+        return Ok(live);
+    }
+
+    let Some(number) = highest_deleted_after(Some(latest), target).await? else { return Ok(live) };
+    match load_deleted(number, target).await? {
+        Some(deleted) => Ok(Predecessors { applied: Some(deleted), ..live }),
+        // The live versions alone do not show what producers write.
+        None => Ok(Predecessors::default()),
+    }
+}
+
+/// Loads the deleted version that a first version is compared with. None if nothing shows that the subject has had
+/// versions. After a permanent delete, drops the readers that cannot have read any.
 async fn deleted_predecessors(
     readers: &mut Readers,
     observed: &Observed,
     target: &Target,
 ) -> Result<Option<Predecessors>> {
-    if let Some(latest) = highest_after(None, target).await? {
-        return Ok(Some(Predecessors { latest, applied: None }));
+    if let Some(number) = highest_deleted_after(None, target).await? {
+        return Ok(Some(Predecessors { latest: load_deleted(number, target).await?, applied: None }));
     }
-    let (session, has_applied) = (&target.session, observed.last_applied.is_some());
+
+    let has_applied = observed.last_applied.is_some();
     // The text that was lost is registered again, so nothing changes for its readers.
     if has_applied && !observed.is_pending() {
         return Ok(None);
     }
-    // After a permanent delete, only the statuses know.
-    let has_read = |own: &SchemaConsumer| own.status.as_ref().is_some_and(|status| status.latest_version.is_some());
-    let counts = |consumer: &Consumer| {
-        has_applied || consumer.has_held || session.env.with_consumer(&consumer.key, has_read) == Some(true)
-    };
-    readers.present.retain(counts);
-    Ok((has_applied || !readers.present.is_empty() || !readers.missing.is_empty()).then(Predecessors::default))
+
+    if !has_applied {
+        // After a permanent delete, only the consumers' statuses show that there were versions.
+        let env = &target.session.env;
+        readers
+            .present
+            .retain(|consumer| consumer.has_held || env.with_consumer(&consumer.key, has_read_a_version) == Some(true));
+        if readers.present.is_empty() && readers.missing.is_empty() {
+            return Ok(None);
+        }
+    }
+    Ok(Some(Predecessors::default()))
 }
 
-/// The highest soft-deleted version after `latest`, which producers may still write. The inner None cannot be loaded.
-async fn highest_after(latest: Option<Version>, target: &Target) -> Result<Option<Option<Source>>> {
-    let (connection, subject) = (&target.session.connection, &target.subject);
-    let highest = connection.highest_version(subject).await?;
-    let Some(number) = highest.filter(|highest| Some(*highest) > latest.map(Version::number)) else { return Ok(None) };
-    source(connection.version_even_if_deleted(subject, number).await?, target).await.map(Some)
+fn has_read_a_version(consumer: &SchemaConsumer) -> bool {
+    consumer.status.as_ref().is_some_and(|status| status.latest_version.is_some())
+}
+
+/// Returns the number of the highest soft-deleted version after `latest`, which producers may still write.
+async fn highest_deleted_after(latest: Option<Version>, target: &Target) -> Result<Option<i64>> {
+    let highest = target.session.connection.highest_version(&target.subject).await?;
+    Ok(highest.filter(|highest| latest.is_none_or(|latest| *highest > latest.number())))
 }
 
 /// Checks the latest version, which equals the spec, against its predecessors. Cached until an input changes.
@@ -196,84 +226,134 @@ pub async fn of_latest(
     let all = find(schema, &target.subject, &target.session);
     let latest = observed.latest().map(|latest| (latest.version, latest.id));
     let key = (latest, all.clone());
-    if let Some((_, known)) = state.consumers.as_deref().filter(|(known, _)| *known == key) {
+    if let Some((cached_key, known)) = state.consumers.as_deref()
+        && *cached_key == key
+    {
         return Ok(known.clone());
     }
+
     let is_earlier = |version: &Version| latest.is_some_and(|(latest, _)| *version < latest);
     let Some(previous) = target.versions().await?.into_iter().rfind(is_earlier) else {
         return Ok(ConsumerVerdicts::default());
     };
-    let predecessors = predecessors(Some(previous), state.applied_before, target, &mut Texts::default()).await?;
+    let predecessors = predecessors(previous, state.applied_before, target, &mut Texts::default()).await?;
     let readers = Readers { present: all.into_iter().map(|(consumer, _)| consumer).collect(), ..Readers::default() };
     let verdicts = judge(readers, predecessors, Reading::Stored, target).await?;
-    state.consumers = (!verdicts.affected.is_empty()).then(|| Box::new((key, verdicts.clone())));
+    state.consumers = if verdicts.affected.is_empty() { None } else { Some(Box::new((key, verdicts.clone()))) };
     Ok(verdicts)
 }
 
+/// Loads the version `latest`, and the last applied one if that is older.
 async fn predecessors(
-    latest: Option<Version>,
+    latest: Version,
     applied: Option<Version>,
     target: &Target,
     texts: &mut Texts,
 ) -> Result<Predecessors> {
-    let applied = applied.filter(|applied| Some(*applied) < latest);
-    Ok(Predecessors { latest: load(latest, target, texts).await?, applied: load(applied, target, texts).await? })
+    let mut found = Predecessors { latest: load(latest, target, texts).await?, applied: None };
+    if let Some(applied) = applied
+        && applied < latest
+    {
+        found.applied = load(applied, target, texts).await?;
+    }
+    Ok(found)
 }
 
 /// Loads a version with its references. None if any of them is gone.
-async fn load(version: Option<Version>, target: &Target, texts: &mut Texts) -> Result<Option<Source>> {
-    let (Some(version), connection) = (version, &target.session.connection) else { return Ok(None) };
-    source(history::stored(connection, &target.subject, version, texts).await?, target).await
+async fn load(version: Version, target: &Target, texts: &mut Texts) -> Result<Option<Source>> {
+    let stored = history::stored(&target.session.connection, &target.subject, version, texts).await?;
+    load_references(stored, target).await
 }
 
-async fn source(stored: Option<Stored>, target: &Target) -> Result<Option<Source>> {
-    let (Some(stored), connection) = (stored, &target.session.connection) else { return Ok(None) };
+/// Like [`load`], for a soft-deleted version.
+async fn load_deleted(number: i64, target: &Target) -> Result<Option<Source>> {
+    let stored = target.session.connection.version_even_if_deleted(&target.subject, number).await?;
+    load_references(stored, target).await
+}
+
+async fn load_references(stored: Option<Stored>, target: &Target) -> Result<Option<Source>> {
+    let Some(stored) = stored else { return Ok(None) };
+    let connection = &target.session.connection;
     let references = references::resolve(&stored.subject, &stored.references, connection, None).await?;
     Ok(references.ok().map(|references| Source::stored(&stored, references)))
 }
 
+/// Judges the change from `predecessors` to the spec for each reader. If a comparison cannot run, the change counts as
+/// risky and its consumers as not analysed.
 async fn judge(
-    Readers { present: all, missing, recheck_in }: Readers,
+    readers: Readers,
     predecessors: Predecessors,
     reading: Reading,
     target: &Target,
 ) -> Result<ConsumerVerdicts> {
+    let Readers { present, missing, recheck_in } = readers;
     let Target { session, subject, candidate, .. } = target;
-    let unanalysed = |batch: &[Consumer]| batch.iter().cloned().map(Affected::unanalysed).collect::<Vec<_>>();
     let mut verdicts = ConsumerVerdicts { is_risky: true, recheck_in, ..ConsumerVerdicts::default() };
     let Ok(references) = target.referenced().await? else {
-        verdicts.affected = unanalysed(&[all, missing].concat());
+        verdicts.affected = unanalysed(&[present, missing].concat());
         impact::sort(&mut verdicts.affected);
         return Ok(verdicts);
     };
+
     let new = Source { schema_type: candidate.schema_type, text: candidate.text.clone(), references, reading };
-    let sources = Arc::new((predecessors, new));
-    let shared = sources.clone();
-    verdicts.is_risky = session.blocking(move || Change::new(&shared.0, &shared.1).is_risky()).await.unwrap_or(true);
+    let schemas = Arc::new(ComparedSchemas { predecessors, new });
+    let shared = schemas.clone();
+    verdicts.is_risky = session.blocking(move || shared.is_risky()).await.unwrap_or(true);
+
     if !missing.is_empty() {
-        let (shared, holders) = (sources.clone(), missing.clone());
-        let work = move || {
-            let change = Change::new(&shared.0, &shared.1);
-            holders.into_iter().filter_map(|holder| change.judge_missing(holder)).collect::<Vec<_>>()
-        };
-        verdicts.affected = session.blocking(work).await.unwrap_or_else(|| unanalysed(&missing));
+        let shared = schemas.clone();
+        let consumers = missing.clone();
+        let affected = session.blocking(move || shared.judge_missing(consumers)).await;
+        verdicts.affected = affected.unwrap_or_else(|| unanalysed(&missing));
     }
-    let mut loader = Loader::new(session, subject, sources.0.latest.as_ref(), reading == Reading::New);
-    for batch in all.chunks(BATCH) {
-        let (readers, shared) = (loader.load(batch).await?, sources.clone());
-        verdicts.is_provisional |= readers.iter().any(|(_, reader)| match reader {
-            Ok(reader) => reader.is_provisional,
-            Err(gap) => gap.reason == Some(Reason::DependencyNotReady),
-        });
-        let work = move || {
-            let change = Change::new(&shared.0, &shared.1);
-            let judge = |(consumer, reader): Loaded| {
-                change.judge(consumer, reader.as_ref().map(|reader| &reader.source).map_err(|gap| *gap))
-            };
-            readers.into_iter().filter_map(judge).collect::<Vec<_>>()
-        };
-        verdicts.affected.extend(session.blocking(work).await.unwrap_or_else(|| unanalysed(batch)));
+
+    let mut loader = Loader::new(session, subject, schemas.predecessors.latest.as_ref(), reading == Reading::New);
+    for batch in present.chunks(BATCH) {
+        let loaded = loader.load(batch).await?;
+        verdicts.is_provisional |= loaded.iter().any(is_provisional);
+        let shared = schemas.clone();
+        let affected = session.blocking(move || shared.judge_loaded(loaded)).await;
+        verdicts.affected.extend(affected.unwrap_or_else(|| unanalysed(batch)));
     }
     impact::sort(&mut verdicts.affected);
     Ok(verdicts)
+}
+
+fn unanalysed(consumers: &[Consumer]) -> Vec<Affected> {
+    consumers.iter().cloned().map(Affected::unanalysed).collect()
+}
+
+/// Whether a Schema that the consumer references may be about to change.
+fn is_provisional((_, reader): &Loaded) -> bool {
+    match reader {
+        Ok(reader) => reader.is_provisional,
+        Err(gap) => gap.reason == Some(Reason::DependencyNotReady),
+    }
+}
+
+/// Both sides of a change, owned so that blocking threads can share them.
+struct ComparedSchemas {
+    predecessors: Predecessors,
+    new: Source,
+}
+
+impl ComparedSchemas {
+    fn is_risky(&self) -> bool {
+        Change::new(&self.predecessors, &self.new).is_risky()
+    }
+
+    fn judge_missing(&self, consumers: Vec<Consumer>) -> Vec<Affected> {
+        let change = Change::new(&self.predecessors, &self.new);
+        consumers.into_iter().filter_map(|consumer| change.judge_missing(consumer)).collect()
+    }
+
+    fn judge_loaded(&self, loaded: Vec<Loaded>) -> Vec<Affected> {
+        let change = Change::new(&self.predecessors, &self.new);
+        let mut affected = Vec::new();
+        for (consumer, reader) in loaded {
+            let source = reader.as_ref().map(|reader| &reader.source).map_err(|gap| *gap);
+            affected.extend(change.judge(consumer, source));
+        }
+        affected
+    }
 }

@@ -1,7 +1,7 @@
 //! Finds the Schemas that could not move to this Schema's new version. Reads only, and never blocks a change.
 
 use super::observe::referents::share_registry;
-use super::state::{Cache, Query};
+use super::state::{DependentKey, DependentVerdicts};
 use super::{Observed, Target, evaluate};
 use crate::api::{BrokenDependent, Schema};
 use crate::reconcile::history::{self, Texts, references};
@@ -13,38 +13,49 @@ pub async fn broken(
     schema: &Schema,
     observed: &Observed,
     target: &Target,
-    cache: &mut Cache,
+    cache: &mut DependentVerdicts,
 ) -> Result<Vec<BrokenDependent>> {
     let env = &target.session.env;
     let dependents = env.index().dependencies.dependents(schema);
-    let (mut previous, mut broken) = (std::mem::take(cache), Vec::new());
+    let mut previous = std::mem::take(cache);
+    let mut broken = Vec::new();
     for key in dependents {
-        let query_for =
-            |dependent: &Schema| query(dependent, observed, target).filter(|_| share_registry(schema, dependent, env));
-        let Some(query) = env.with_schema(&key, query_for).flatten() else { continue };
-        let violation = match previous.remove(&query) {
-            Some(cached) => cached,
-            None => evaluate(&query, target).await?,
+        let Some(cache_key) =
+            env.with_schema(&key, |dependent| cache_key(dependent, schema, observed, target)).flatten()
+        else {
+            continue;
         };
-        broken.extend(violation.as_ref().map(|violation| BrokenDependent {
-            message: one_line(&format!("would violate {}: {violation}", query.level), 300),
-            name: (key.namespace == key_of(schema).namespace).then_some(key.name),
-            subject: query.subject.to_string(),
-        }));
-        cache.insert(query, violation);
+        let violation = match previous.remove(&cache_key) {
+            Some(cached) => cached,
+            None => evaluate(&cache_key, target).await?,
+        };
+        if let Some(violation) = &violation {
+            let is_same_namespace = key.namespace == key_of(schema).namespace;
+            broken.push(BrokenDependent {
+                message: one_line(&format!("would violate {}: {violation}", cache_key.level), 300),
+                name: is_same_namespace.then_some(key.name),
+                subject: cache_key.subject.to_string(),
+            });
+        }
+        cache.insert(cache_key, violation);
     }
     Ok(broken)
 }
 
-/// The cache key for one dependent. None if it is not registered, or already references the schema in the spec.
-fn query(dependent: &Schema, observed: &Observed, target: &Target) -> Option<Query> {
-    let (status, subject) = (dependent.status.as_ref()?, subject_of(dependent)?);
-    let used =
-        status.references.iter().find(|it| subject.qualify(&it.subject) == target.subject.without_default_context())?;
+/// Builds the cache key for one dependent. None if it is not registered in the same registry, or already references the
+/// schema in the spec.
+fn cache_key(dependent: &Schema, schema: &Schema, observed: &Observed, target: &Target) -> Option<DependentKey> {
+    let status = dependent.status.as_ref()?;
+    let subject = subject_of(dependent)?;
+    let own_subject = target.subject.without_default_context();
+    let used = status.references.iter().find(|reference| subject.qualify(&reference.subject) == own_subject)?;
     if !observed.is_pending() && observed.last_applied.as_ref()?.version.number() <= used.version {
         return None;
     }
-    Some(Query {
+    if !share_registry(schema, dependent, &target.session.env) {
+        return None;
+    }
+    Some(DependentKey {
         candidate: observed.spec.fingerprint.clone().ok()?,
         subject,
         version: Version::new(status.latest_version?)?,
@@ -52,18 +63,25 @@ fn query(dependent: &Schema, observed: &Observed, target: &Target) -> Option<Que
     })
 }
 
-async fn evaluate(query: &Query, target: &Target) -> Result<Option<String>> {
+/// Returns the dependent's first violation. None if it has none, or if it or one of its references is gone.
+async fn evaluate(cache_key: &DependentKey, target: &Target) -> Result<Option<String>> {
     let session = &target.session;
-    let history = if query.level.is_transitive() {
-        history::read(session, &query.subject, Default::default(), &mut Texts::default()).await?
+    let history = if cache_key.level.is_transitive() {
+        history::read(session, &cache_key.subject, Default::default(), &mut Texts::default()).await?
     } else {
-        history::read_listed(session, &query.subject, Default::default(), &[query.version], &mut Texts::default())
-            .await?
+        history::read_listed(
+            session,
+            &cache_key.subject,
+            Default::default(),
+            &[cache_key.version],
+            &mut Texts::default(),
+        )
+        .await?
     };
-    let Some(dependent) = history.stored(query.version).cloned() else { return Ok(None) };
+    let Some(dependent) = history.stored(cache_key.version).cloned() else { return Ok(None) };
     let candidate = target.as_stored();
     let referenced =
         references::resolve(&dependent.subject, &dependent.references, &session.connection, Some(&candidate));
     let Ok(referenced) = referenced.await? else { return Ok(None) };
-    Ok(evaluate::first_violation(target, dependent, referenced, history, query.level).await)
+    Ok(evaluate::first_violation(target, dependent, referenced, history, cache_key.level).await)
 }

@@ -16,12 +16,12 @@ use super::{
 };
 use crate::api::{Schema, SchemaStatus};
 use crate::reconcile::connection::shared_check::SharedCheck;
-use crate::reconcile::{Env, ObjectState, RunMode, newest};
+use crate::reconcile::{Env, ObjectState, RunMode, Writer, newest};
 use crate::registry::Stored;
 use crate::schema::Version;
 
 /// The step limit of one reconcile: set the level, evaluate, check, register. Anything further is requeued.
-const STEPS: usize = 4;
+const MAX_STEPS: usize = 4;
 
 /// The result of one reconcile, ready to be reported.
 pub struct Outcome {
@@ -47,69 +47,85 @@ impl Outcome {
 
 /// Brings the subject in line with the resource. Releases the subject lock and the connection permit on return.
 pub async fn drive(schema: &Schema, env: &Arc<Env>, state: &mut ObjectState<SchemaState>) -> Outcome {
+    let resource_version = schema.metadata.resource_version.as_deref();
     let before =
-        newest(schema.status.as_ref(), schema.metadata.resource_version.as_deref(), state.own.written.as_ref());
-    let before = before.cloned().unwrap_or_default();
+        newest(schema.status.as_ref(), resource_version, state.own.written.as_ref()).cloned().unwrap_or_default();
     state.own.record_rejection(&before);
-    let restoring = overrides::recover(schema, &before, env, &mut state.own).await.err();
-    let (mut observed, opened) = observe::observe(schema, &before, restoring, env, state).await;
+
+    let restore_error = overrides::recover(schema, &before, env, &mut state.own).await.err();
+    let (mut observed, opened) = observe::observe(schema, &before, restore_error, env, state).await;
     let Some((target, mut writer)) = opened else {
         return Outcome { before, plan: plan(&observed), observed, registered: None, compared: None, check: None };
     };
-    let (state, mut steps) = (&mut state.own, 0);
-    let plan = loop {
-        observed.update(Update::Attempts(state.failed(&observed, Instant::now()), state.unread_write.is_some()));
-        let plan = plan(&observed);
-        // Write a registered version to status before registering another one.
-        let is_second_write = state.shown.is_some() && matches!(plan, Plan::Act(Step::Register(_)) | Plan::Override(_));
-        if !plan.is_step() || plan.is_record() || is_second_write || steps == STEPS {
-            break plan;
-        }
-        if !matches!(plan, Plan::Act(Step::Judge(_) | Step::Check(_)))
-            && !target.session.may_write(schema, &target.subject)
-        {
-            break Plan::Keep;
-        }
-        steps += 1;
-        let step =
-            Application { schema, before: &before, observed: &observed, target: &target, writer: &mut writer, state };
-        for update in step.apply(&plan).await {
-            observed.update(update);
-        }
-    };
+
+    let state = &mut state.own;
+    let plan = run_steps(schema, &before, &mut observed, &target, &mut writer, state).await;
     if plan == Plan::RecordOverride {
         state.journal = Journal::Closed;
     }
     timeouts::count(&target.timed_out, &observed, &plan, state);
+
     let registered = state.shown.take();
-    for update in review(schema, &before, &observed, (&plan, registered), &target, state).await {
+    for update in observe_for_status(schema, &before, &observed, &plan, registered, &target, state).await {
         observed.update(update);
     }
+
     // Free the canonical form, which is as large as the text. With a ConfigMap it is needed to detect edits.
-    state.form.take_if(|_| matches!(plan, Plan::InSync(_)) && schema.spec.schema_from.is_none());
+    if matches!(plan, Plan::InSync(_)) && schema.spec.schema_from.is_none() {
+        state.form = None;
+    }
     // Versions stay cached only while a change is pending.
     if observed.judged.is_none() {
         state.texts.forget();
     }
+
     if matches!(plan, Plan::Planned(_)) && env.mode == RunMode::OneShot {
         publish_planned(&observed, &target);
     }
-    Outcome {
-        before,
-        observed,
-        plan,
-        registered,
-        compared: target.compared.into_inner().filter(|_| env.mode.has_fixed_input()),
-        check: writer.into_check(),
+    let compared = if env.mode.has_fixed_input() { target.compared.into_inner() } else { None };
+    Outcome { before, observed, plan, registered, compared, check: writer.into_check() }
+}
+
+/// Plans and applies steps until the plan is a final result, or has to wait for the next reconcile. Returns that plan.
+async fn run_steps(
+    schema: &Schema,
+    before: &SchemaStatus,
+    observed: &mut Observed,
+    target: &Target,
+    writer: &mut Writer,
+    state: &mut SchemaState,
+) -> Plan {
+    let mut steps = 0;
+    loop {
+        let last_failure = state.failed(observed, Instant::now());
+        observed.update(Update::Attempts { last_failure, has_unread_write: state.unread_write.is_some() });
+        let plan = plan(observed);
+
+        // Write a registered version to status before registering another one.
+        let is_second_write = state.shown.is_some() && matches!(plan, Plan::Act(Step::Register(_)) | Plan::Override(_));
+        if !plan.is_step() || plan.is_record() || is_second_write || steps == MAX_STEPS {
+            return plan;
+        }
+        let is_write = !matches!(plan, Plan::Act(Step::Judge(_) | Step::Check(_)));
+        if is_write && !target.session.may_write(schema, &target.subject) {
+            return Plan::Keep;
+        }
+
+        steps += 1;
+        let step = Application { schema, before, observed, target, writer, state };
+        for update in step.apply(&plan).await {
+            observed.update(update);
+        }
     }
 }
 
 /// Reads the data that only the status needs. After an error, the next reconcile retries.
-async fn review(
+async fn observe_for_status(
     schema: &Schema,
     before: &SchemaStatus,
     observed: &Observed,
-    (plan, registered): (&Plan, Option<Change>),
+    plan: &Plan,
+    registered: Option<Change>,
     target: &Target,
     state: &mut SchemaState,
 ) -> Vec<Update> {
@@ -128,6 +144,7 @@ async fn review(
             updates.extend(normalize::observe(observed, target, false).await);
         }
     }
+
     let is_or_may_become_latest = matches!(
         plan,
         Plan::InSync(InSync::Latest | InSync::LatestToRegistry)
@@ -141,9 +158,11 @@ async fn review(
     {
         updates.push(Update::Findability(found));
     }
-    if let Plan::InSync(_) | Plan::Planned(_) | Plan::Refused(_) = plan {
-        updates
-            .extend(dependents::broken(schema, observed, target, &mut state.dependents).await.map(Update::Dependents));
+
+    if matches!(plan, Plan::InSync(_) | Plan::Planned(_) | Plan::Refused(_))
+        && let Ok(broken) = dependents::broken(schema, observed, target, &mut state.dependents).await
+    {
+        updates.push(Update::Dependents(broken));
     }
     updates
 }
@@ -156,15 +175,20 @@ async fn evaluate_in_sync(
     target: &Target,
     state: &mut SchemaState,
 ) -> Option<Update> {
-    let (latest, previous) = (observed.latest()?.version, before.compatibility.as_ref());
+    let latest = observed.latest()?.version;
+    let has_verdicts = before.compatibility.as_ref().is_some_and(|reported| {
+        reported.level == observed.known_level() && (latest == Version::FIRST || reported.levels.is_some())
+    });
     let is_reported = before.observed_generation == Some(observed.generation)
         && status::has_applied(before, observed)
         && before.latest_version == Some(latest.number())
-        && previous
-            .is_some_and(|it| it.level == observed.known_level() && (latest == Version::FIRST || it.levels.is_some()));
+        && has_verdicts;
+
     let live = if latest == Version::FIRST { Vec::new() } else { target.versions().await.ok()? };
-    let is_same = state.came_after.replace(live.clone()).is_none_or(|before| before == live);
-    if observed.judged.is_some() || (is_reported && is_same) {
+    let has_same_versions = state.came_after.as_ref().is_none_or(|previous| *previous == live);
+    state.came_after = Some(live);
+
+    if observed.judged.is_some() || (is_reported && has_same_versions) {
         return None;
     }
     evaluate::evaluate_latest(observed, target, state).await.ok()
@@ -179,7 +203,8 @@ async fn consumers_in_sync(
     target: &Target,
     state: &mut SchemaState,
 ) -> Option<Update> {
-    let (latest, applied) = (observed.latest()?.version.number(), before.last_applied.as_ref()?.version);
+    let latest = observed.latest()?.version.number();
+    let applied = before.last_applied.as_ref()?.version;
     let is_due = latest > applied || names_consumers(before);
     if !is_due || observed.consumers.verdicts.is_some() || observed.consumers.count == Some(0) {
         return None;
@@ -189,15 +214,19 @@ async fn consumers_in_sync(
 
 /// The number that a pending change is expected to get.
 pub fn next_version(observed: &Observed) -> Version {
-    observed.reading().and_then(|it| Version::new(it.latest.as_ref()?.version.number() + 1)).unwrap_or(Version::FIRST)
+    observed.latest().and_then(|latest| Version::new(latest.version.number() + 1)).unwrap_or(Version::FIRST)
 }
 
 /// Lets the other Schemas of a dry run reference this one's next version.
 fn publish_planned(observed: &Observed, target: &Target) {
     let stored = Stored { version: next_version(observed), ..target.as_stored() };
-    let (env, id) = (&target.session.env, target.session.registry_id());
-    let all = env.connections.all();
-    all.iter().filter(|it| env.registry_id(&it.resource).is_same(&id)).for_each(|it| it.versions.plan(stored.clone()));
+    let env = &target.session.env;
+    let registry_id = target.session.registry_id();
+    for connection in env.connections.all() {
+        if env.registry_id(&connection.resource).is_same(&registry_id) {
+            connection.versions.plan(stored.clone());
+        }
+    }
 }
 
 #[cfg(test)]

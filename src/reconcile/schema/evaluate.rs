@@ -1,10 +1,10 @@
 //! Runs the engine on a schema and the subject's live versions. Reads only.
 
 use super::report::advice::fetched_url;
-use super::state::EvaluationKey;
+use super::state::{EvaluationKey, LevelToCheck};
 use super::update::Update;
 use super::{EngineAnswer, Evaluation, Explained, Observed, SchemaState, Target};
-use crate::api::{Level, LevelVerdict, LevelVerdicts, SchemaType};
+use crate::api::{Level, LevelVerdict, SchemaType};
 use crate::compat::advice::{self, Code};
 use crate::compat::assess::{Assessed, Detail, Request, Versions, assess};
 use crate::compat::formats::{self, Unreadable};
@@ -25,21 +25,23 @@ const MAX_HINTS: usize = 20;
 const ABOUT_DATA: [Code; 5] =
     [Code::RenameWithoutAlias, Code::FullNameChanged, Code::EnumGrew, Code::InvalidElsewhere, Code::FieldsShift];
 
-/// The level of one comparison, and whether only the operator enforces it.
-type Demand = (Level, bool);
-
 /// Evaluates the candidate at each declared level that the registry does not enforce, stopping at the first failure,
 /// and then at the registry's level.
 pub async fn evaluate(observed: &Observed, target: &Target, state: &mut SchemaState) -> Result<Update> {
     let enforced = observed.known_level().unwrap_or(Level::None);
-    let required = observed.settings.levels.required.iter().cloned();
-    for (level, declarer) in required.filter(|(level, _)| needs_own_comparison(*level, enforced)) {
-        let evaluation = cached((level, true), observed, target, state).await?;
+    for (level, declarer) in &observed.settings.levels.required {
+        if !needs_own_comparison(*level, enforced) {
+            continue;
+        }
+        let to_check = LevelToCheck { level: *level, is_operator_only: true };
+        let evaluation = cached(to_check, observed, target, state).await?;
         if evaluation.answer != EngineAnswer::Compatible {
-            return Ok(Update::Evaluation(evaluation, Some((level, declarer))));
+            return Ok(Update::Evaluation { evaluation, unenforced_level: Some((*level, declarer.clone())) });
         }
     }
-    Ok(Update::Evaluation(cached(effective(observed), observed, target, state).await?, None))
+
+    let evaluation = cached(effective_level(observed), observed, target, state).await?;
+    Ok(Update::Evaluation { evaluation, unenforced_level: None })
 }
 
 /// Whether a declared level rejects something that the registry's level accepts.
@@ -49,42 +51,58 @@ pub fn needs_own_comparison(declared: Level, enforced: Level) -> bool {
 
 /// Evaluates the latest version, which is the spec, against its predecessors.
 pub async fn evaluate_latest(observed: &Observed, target: &Target, state: &mut SchemaState) -> Result<Update> {
-    let history = match observed.latest().map(|it| it.version).filter(|it| *it != Version::FIRST) {
-        Some(latest) => target.history(&mut state.texts).await?.before(latest),
-        None => History::default(),
+    let history = match observed.latest() {
+        Some(latest) if latest.version != Version::FIRST => {
+            target.history(&mut state.texts).await?.before(latest.version)
+        }
+        _ => History::default(),
     };
     state.texts.forget();
-    Ok(Update::Evaluation(compare(effective(observed), observed, target, history).await?, None))
+    let evaluation = compare(effective_level(observed), observed, target, history).await?;
+    Ok(Update::Evaluation { evaluation, unenforced_level: None })
 }
 
-fn effective(observed: &Observed) -> Demand {
-    (observed.judged_level().unwrap_or(Level::None), false)
+fn effective_level(observed: &Observed) -> LevelToCheck {
+    LevelToCheck { level: observed.judged_level().unwrap_or(Level::None), is_operator_only: false }
 }
 
 /// Evaluates the candidate at one level. The result is cached, because a rejected change is retried at every drift
 /// check.
-async fn cached(demand: Demand, observed: &Observed, target: &Target, state: &mut SchemaState) -> Result<Evaluation> {
+async fn cached(
+    to_check: LevelToCheck,
+    observed: &Observed,
+    target: &Target,
+    state: &mut SchemaState,
+) -> Result<Evaluation> {
     let history = target.history(&mut state.texts).await?;
-    let (candidate, profile) = (observed.spec.fingerprint.clone().ok(), profile(target).name);
-    let key = EvaluationKey { candidate, history: history.key(), demand, policy: history.policy, profile };
-    let evaluation = match state.judged.take().filter(|(known, _)| *known == key) {
-        Some((_, known)) => known,
-        None => compare(demand, observed, target, history).await?,
+    let key = EvaluationKey {
+        candidate: observed.spec.fingerprint.clone().ok(),
+        history: history.key(),
+        to_check,
+        policy: history.policy,
+        profile: profile(target).name,
     };
-    Ok(state.judged.insert((key, evaluation)).1.clone())
+    let evaluation = match state.judged.take() {
+        Some((cached_key, evaluation)) if cached_key == key => evaluation,
+        _ => compare(to_check, observed, target, history).await?,
+    };
+    state.judged = Some((key, evaluation.clone()));
+    Ok(evaluation)
 }
 
 fn profile(target: &Target) -> &'static Profile {
     target.session.profile().profile
 }
 
-async fn compare(demand: Demand, observed: &Observed, target: &Target, history: History) -> Result<Evaluation> {
-    let (level, is_required) = demand;
-    let reading = if observed.latest().is_some_and(|it| it.is_spec()) { Reading::Stored } else { Reading::New };
+/// Compares the spec with `history` on a blocking thread.
+async fn compare(to_check: LevelToCheck, observed: &Observed, target: &Target, history: History) -> Result<Evaluation> {
+    let LevelToCheck { level, is_operator_only } = to_check;
+    let reading = if observed.latest().is_some_and(|latest| latest.is_spec()) { Reading::Stored } else { Reading::New };
     let Ok(references) = target.referenced().await? else { return Ok(unknown()) };
     let changed = history.changed_references(&references);
     let has_same_text = observed.latest().is_some_and(|latest| latest.has_same_text);
-    let bump = advice::reference_bump(&changed).filter(|_| has_same_text && reading == Reading::New);
+    let bump = if has_same_text && reading == Reading::New { advice::reference_bump(&changed) } else { None };
+
     let is_unchecked = !changed.is_empty() && target.session.quirks().ignores_referenced_changes;
     let work = Work {
         references,
@@ -93,13 +111,14 @@ async fn compare(demand: Demand, observed: &Observed, target: &Target, history: 
         reading,
         history,
         level,
-        profile: if is_unchecked || is_required { profile_or_confluent(target) } else { profile(target) },
+        profile: if is_unchecked || is_operator_only { profile_or_confluent(target) } else { profile(target) },
         is_key: target.is_key,
     };
     let work = std::sync::Arc::new(work);
     if reading == Reading::New {
-        let _ = target.compared.set(work.clone());
+        target.compared.get_or_init(|| work.clone());
     }
+
     let evaluate = move || Evaluation {
         remote_reference: fetched_url(work.schema_type, &work.text, &borrowed(&work.references)),
         ..work.evaluate()
@@ -117,54 +136,66 @@ pub async fn first_violation(
     history: History,
     level: Level,
 ) -> Option<String> {
-    let (Stored { schema_type, text, .. }, profile) = (dependent, profile_or_confluent(target));
+    let Stored { schema_type, text, .. } = dependent;
+    let profile = profile_or_confluent(target);
     let work = Work { schema_type, text, references, reading: Reading::New, history, level, profile, is_key: false };
-    let first = move || match formats::read(schema_type, &work.text, &borrowed(&work.references), Reading::New, profile)
-    {
-        Err(Unreadable::Undefined(why)) => Some(why),
-        _ => work.evaluate().violations.into_iter().next().map(|violation| violation.message),
-    };
-    target.session.blocking(first).await.flatten()
+    target.session.blocking(move || work.first_violation()).await.flatten()
 }
 
 /// The registry's rules, or Confluent's if the registry's are unknown for this format.
 fn profile_or_confluent(target: &Target) -> &'static Profile {
-    Some(profile(target)).filter(|own| own.judges(target.candidate.schema_type)).unwrap_or(&CONFLUENT_8_3)
+    let own = profile(target);
+    if own.judges(target.candidate.schema_type) { own } else { &CONFLUENT_8_3 }
 }
 
 /// The candidate's parse error under the registry's rules or Confluent's. Detects a wrong `schemaType`.
 pub async fn why_invalid(target: &Target) -> Option<String> {
-    let (schema_type, text, own) = (target.candidate.schema_type, target.candidate.text.clone(), profile(target));
-    let references = target.referenced().await.ok()?.ok()?;
-    let read = move || {
-        [own, &CONFLUENT_8_3].into_iter().find_map(|profile| {
-            let error = formats::read(schema_type, &text, &borrowed(&references), Reading::New, profile).err()?;
-            let of_another_type = || is_plainly_another_type(schema_type, &text).map(|error| error.to_string());
-            error.is_refusal().then(|| of_another_type().unwrap_or_else(|| error.to_string()))
-        })
-    };
-    target.session.blocking(read).await.flatten()
+    let schema_type = target.candidate.schema_type;
+    let text = target.candidate.text.clone();
+    let profiles = [profile(target), &CONFLUENT_8_3];
+    // Without its references the text cannot be parsed, so no error is known.
+    let Ok(Ok(references)) = target.referenced().await else { return None };
+    let parse = move || profiles.into_iter().find_map(|profile| parse_error(schema_type, &text, &references, profile));
+    target.session.blocking(parse).await.flatten()
+}
+
+fn parse_error(schema_type: SchemaType, text: &str, references: &[Named], profile: &Profile) -> Option<String> {
+    let error = formats::read(schema_type, text, &borrowed(references), Reading::New, profile).err()?;
+    if !error.is_refusal() {
+        return None;
+    }
+    match is_plainly_another_type(schema_type, text) {
+        Some(wrong_type) => Some(wrong_type.to_string()),
+        None => Some(error.to_string()),
+    }
 }
 
 /// The first name that the candidate uses but does not define. A URL counts as undefined if the latest version has
 /// references (`refers`), or on Apicurio, which never fetches URLs.
 pub async fn undefined(target: &Target, refers: bool) -> Result<Option<String>> {
-    let (schema_type, text) = (target.candidate.schema_type, target.candidate.text.clone());
+    let schema_type = target.candidate.schema_type;
+    let text = target.candidate.text.clone();
     let profile = profile_or_confluent(target);
     let Ok(references) = target.referenced().await? else { return Ok(None) };
     let counts_urls = refers || target.session.quirks().rejects_dangling_urls;
-    let read = move || {
-        if schema_type == SchemaType::Json {
-            let mut dangling = json::dangling(&text).into_iter().filter(|one| !one.may_be_in(&borrowed(&references)));
-            let first = dangling.find(|one| counts_urls || !one.is_url)?;
-            return Some(format!("\"$ref\": \"{}\" does not resolve in this schema", first.reference));
-        }
-        let error = formats::read(schema_type, &text, &borrowed(&references), Reading::New, profile).err()?;
-        let is_undefined =
-            matches!(error, Unreadable::Undefined(_)) && is_plainly_another_type(schema_type, &text).is_none();
-        is_undefined.then(|| error.to_string())
+    let find = move || match schema_type {
+        SchemaType::Json => dangling_ref(&text, &references, counts_urls),
+        _ => undefined_name(schema_type, &text, &references, profile),
     };
-    Ok(target.session.blocking(read).await.flatten())
+    Ok(target.session.blocking(find).await.flatten())
+}
+
+fn dangling_ref(text: &str, references: &[Named], counts_urls: bool) -> Option<String> {
+    let mut unresolved = json::dangling(text).into_iter().filter(|dangling| !dangling.may_be_in(&borrowed(references)));
+    let first = unresolved.find(|dangling| counts_urls || !dangling.is_url)?;
+    Some(format!("\"$ref\": \"{}\" does not resolve in this schema", first.reference))
+}
+
+fn undefined_name(schema_type: SchemaType, text: &str, references: &[Named], profile: &Profile) -> Option<String> {
+    let error = formats::read(schema_type, text, &borrowed(references), Reading::New, profile).err()?;
+    let is_undefined =
+        matches!(error, Unreadable::Undefined(_)) && is_plainly_another_type(schema_type, text).is_none();
+    if is_undefined { Some(error.to_string()) } else { None }
 }
 
 /// The owned inputs of a comparison on a blocking thread.
@@ -186,7 +217,8 @@ impl Work {
         if !self.profile.judges(self.schema_type) {
             // Use Confluent 7.9's rules, so that no hint suggests the LENIENT policy, which that release lacks.
             let mut estimate = self.evaluate_with(&CONFLUENT_7_9);
-            (evaluation.violations, evaluation.order) = (estimate.violations, estimate.order);
+            evaluation.violations = estimate.violations;
+            evaluation.order = estimate.order;
             if self.schema_type != SchemaType::Protobuf {
                 estimate.advice.retain(|advice| ABOUT_DATA.contains(&advice.code));
                 evaluation.advice = estimate.advice;
@@ -195,6 +227,7 @@ impl Work {
             && self.schema_type == SchemaType::Json
             && is_recursive_in_newer_draft(&self.text)
         {
+            // The engine is inexact for such schemas, so it leaves a rejection to the registry.
             let unless_rejected =
                 |verdict| if verdict == LevelVerdict::Incompatible { LevelVerdict::Unknown } else { verdict };
             evaluation.answer = EngineAnswer::Unknown;
@@ -204,8 +237,18 @@ impl Work {
         evaluation
     }
 
+    /// Returns the message for an undefined name, or else for the first violation.
+    fn first_violation(&self) -> Option<String> {
+        match formats::read(self.schema_type, &self.text, &borrowed(&self.references), self.reading, self.profile) {
+            Err(Unreadable::Undefined(why)) => Some(why),
+            _ => self.evaluate().violations.into_iter().next().map(|violation| violation.message),
+        }
+    }
+
     fn evaluate_with(&self, profile: &Profile) -> Evaluation {
-        let (level, policy, live) = (self.level, self.history.policy, self.history.numbers());
+        let level = self.level;
+        let policy = self.history.policy;
+        let live = self.history.numbers();
         let mut assessment = assess(&Request {
             candidate: Candidate {
                 schema_type: self.schema_type,
@@ -219,10 +262,12 @@ impl Work {
             detail: Detail::Violations,
             max_hints: MAX_HINTS,
         });
-        let causes = assessment.findings.into_iter().filter(|one| !one.violation.difference.is_duplicate());
+
+        let causes = assessment.findings.into_iter().filter(|finding| !finding.violation.difference.is_duplicate());
         let mut violations: Vec<Explained> = causes.map(explained).collect();
         // Tell the author if the existing versions conflict with each other, so that no schema could pass.
-        if let Some(first) = violations.first_mut().filter(|_| level.is_transitive())
+        if level.is_transitive()
+            && let Some(first) = violations.first_mut()
             && let Some(frozen) = advice::frozen(level, &self.history.parse_all(profile), profile, policy)
         {
             first.hint = frozen.remedy.clone();
@@ -232,7 +277,7 @@ impl Work {
             violations,
             compared: compared(level, &live),
             advice: assessment.advice,
-            levels: (!live.is_empty()).then(|| LevelVerdicts::from(assessment.levels.map(level_verdict))),
+            levels: if live.is_empty() { None } else { Some(assessment.levels.map(level_verdict).into()) },
             answer: EngineAnswer::from(&assessment.verdict),
             order: assessment.order,
             remote_reference: None,

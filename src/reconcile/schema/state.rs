@@ -40,13 +40,13 @@ pub struct SchemaState {
     /// The current input error, and when it first occurred.
     pub(crate) input_error: Option<(InputError, Instant)>,
     /// Cached verdicts on the Schemas that reference this one.
-    pub(crate) dependents: Cache,
+    pub(crate) dependents: DependentVerdicts,
     /// The verdicts on the consumers that the latest version affects.
     pub(crate) consumers: Option<Box<(ConsumersKey, ConsumerVerdicts)>>,
     /// The version that this resource had applied before the latest one.
     pub(crate) applied_before: Option<Version>,
-    /// Since when a consumer that the status names as a holder has been missing.
-    pub(crate) holder_missing_since: Option<Instant>,
+    /// Since when a consumer that blocks the change, according to status, has been missing.
+    pub(crate) blocker_missing_since: Option<Instant>,
     /// Since when reads have returned an older latest version than the status has.
     regressed_since: Option<Instant>,
     /// The candidate and level of the last reported rejection.
@@ -123,6 +123,7 @@ pub struct UnreadWrite {
     pub fingerprint: Fingerprint,
     /// The id in the response, if there was one.
     pub id: Option<SchemaId>,
+    /// The request's error. None if the registry accepted it.
     pub said: Option<String>,
     /// Whether the request timed out.
     pub(crate) timed_out: bool,
@@ -140,59 +141,66 @@ impl SchemaState {
         now: Instant,
     ) -> Option<Duration> {
         let is_older = reading.latest.as_ref().map(|latest| latest.version) < last_read;
-        self.regressed_since = is_older.then(|| self.regressed_since.unwrap_or(now));
-        self.regressed_since.map(|since| now.duration_since(since))
+        if !is_older {
+            self.regressed_since = None;
+            return None;
+        }
+        Some(now.duration_since(*self.regressed_since.get_or_insert(now)))
     }
 
     /// Remembers a reported rejection, which later statuses may overwrite before the change is registered.
     pub(crate) fn record_rejection(&mut self, status: &SchemaStatus) {
-        let level = status.compatibility.as_ref().filter(|it| it.compatible == Some(false)).and_then(|it| it.level);
-        let rejected = status.candidate.as_deref().map(Fingerprint::from_status).zip(level);
-        self.rejected_under = rejected.or(self.rejected_under.take());
+        if let Some(compatibility) = &status.compatibility
+            && compatibility.compatible == Some(false)
+            && let Some(level) = compatibility.level
+            && let Some(candidate) = &status.candidate
+        {
+            self.rejected_under = Some((Fingerprint::from_status(candidate), level));
+        }
     }
 
     /// Forgets the writes that a saved status now records. `reported` is its `lastApplied`.
     pub(crate) fn confirm_reported(&mut self, reported: Option<&Applied>) {
         self.reverts.clear();
-        let is_reported = |applied: &mut Applied| {
-            reported.is_some_and(|reported| (reported.version, reported.id) == (applied.version, applied.id))
-        };
-        self.unreported.take_if(is_reported);
+        if let Some(reported) = reported {
+            self.unreported.take_if(|applied| applied.version == reported.version && applied.id == reported.id);
+        }
     }
 
     /// How long the same input error has been observed.
     pub(crate) fn input_error_age(&mut self, error: &InputError, mode: RunMode) -> Duration {
         let now = Instant::now();
-        let since = self.input_error.take().filter(|(known, _)| known == error).map_or(now, |(_, since)| since);
+        let since = match &self.input_error {
+            Some((previous, since)) if previous == error => *since,
+            _ => now,
+        };
         self.input_error = Some((error.clone(), since));
         if mode.has_fixed_input() { Duration::MAX } else { now.duration_since(since) }
     }
 
     /// The registry's last error for the current spec.
     pub fn failed(&self, observed: &Observed, now: Instant) -> Option<Failed> {
-        self.failures.of(&asked(observed)?, now)
+        self.failures.of(&failure_key(observed)?, now)
     }
 
     /// Records a registry error for the current spec.
     pub fn fail(&mut self, observed: &Observed, message: String, now: Instant) {
-        if let Some(asked) = asked(observed) {
-            self.failures.add(asked, message, now, fastrand::f64());
+        if let Some(key) = failure_key(observed) {
+            self.failures.add(key, message, now, fastrand::f64());
         }
     }
 
     /// Marks the latest version as equal to the spec if the register call returned its id. Some lookups do not show
     /// that.
     pub fn as_taken(&mut self, observed: &Observed, mut reading: SubjectSnapshot) -> SubjectSnapshot {
-        let is_taken = |(candidate, id): &mut (Fingerprint, SchemaId)| match &reading.latest {
-            Some(latest) => observed.spec.fingerprint.as_ref() == Ok(candidate) && latest.id == *id,
-            None => false,
-        };
-        if self.taken_as.take_if(is_taken).is_some()
-            && let Some(latest) = reading
-                .latest
-                .as_mut()
-                .filter(|latest| latest.sameness == Sameness::Other && latest.schema_type == observed.spec.schema_type)
-        {
+        let Some((candidate, id)) = &self.taken_as else { return reading };
+        let Some(latest) = &mut reading.latest else { return reading };
+        if observed.spec.fingerprint.as_ref() != Ok(candidate) || latest.id != *id {
+            return reading;
+        }
+
+        self.taken_as = None;
+        if latest.sameness == Sameness::Other && latest.schema_type == observed.spec.schema_type {
             latest.sameness = Sameness::SameToRegistry;
         }
         reading
@@ -205,28 +213,28 @@ impl SchemaState {
 
     /// If the latest version is that earlier write, records and returns it.
     pub(crate) fn confirm_earlier_write(&mut self, latest: &Stored, form: Option<&CanonicalForm>) -> Option<Applied> {
-        let shows = |write: &mut UnreadWrite| {
+        let write = self.unread_write.take_if(|write| {
             write.id == Some(latest.id) || form.is_some_and(|form| form.fingerprint() == write.fingerprint)
-        };
-        let write = self.unread_write.take_if(shows)?;
+        })?;
         let stored = form.map(CanonicalForm::fingerprint).filter(|stored| *stored != write.fingerprint);
         self.unreported =
             Some(Applied { fingerprint: write.fingerprint, version: latest.version, id: latest.id, stored });
         self.unreported.clone()
     }
 
-    /// The pending write, unless this snapshot confirms it.
+    /// Returns the pending write. If this snapshot confirms it, moves it to `shown` instead.
     pub fn unread(&mut self, observed: &Observed, reading: &SubjectSnapshot, now: Instant) -> Option<Unread> {
         let is_earlier = self.has_earlier_write(observed);
         let write = self.unread_write.as_mut()?;
         let is_latest = reading.latest.as_ref().is_some_and(|latest| latest.is_spec());
-        let shows =
+        let is_confirmed =
             is_latest || (write.change.placement() == Placement::Append && reading.spec_at.is_some() && !reading.lags);
         let absent = now.duration_since(*write.absent_since.get_or_insert(now));
         // `confirm_earlier_write` confirms a write of an earlier spec. Here it can only time out.
-        let is_settled = if is_earlier { absent >= observed.timings.readback_timeout } else { shows };
+        let is_settled = if is_earlier { absent >= observed.timings.readback_timeout } else { is_confirmed };
         if is_settled {
-            self.shown = self.unread_write.take().map(|write| write.change).filter(|_| !is_earlier);
+            self.shown = if is_earlier { None } else { Some(write.change) };
+            self.unread_write = None;
             return None;
         }
         Some(Unread { lasted: absent, said: write.said.clone() })
@@ -277,8 +285,16 @@ impl SchemaState {
 }
 
 /// The key under which failures are counted. Includes the level, because the same schema may succeed under another one.
-fn asked(observed: &Observed) -> Option<(Fingerprint, Level)> {
+fn failure_key(observed: &Observed) -> Option<(Fingerprint, Level)> {
     Some((observed.spec.fingerprint.as_ref().ok()?.clone(), observed.reading()?.level.level))
+}
+
+/// The level of one comparison.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) struct LevelToCheck {
+    pub level: Level,
+    /// Whether only the operator enforces it, and the registry does not.
+    pub is_operator_only: bool,
 }
 
 /// The cache key of an engine result.
@@ -286,7 +302,7 @@ fn asked(observed: &Observed) -> Option<(Fingerprint, Level)> {
 pub struct EvaluationKey {
     pub(crate) candidate: Option<Fingerprint>,
     pub(crate) history: Vec<(Version, Option<SchemaId>)>,
-    pub(crate) demand: (Level, bool),
+    pub(crate) to_check: LevelToCheck,
     pub(crate) policy: Policy,
     pub(crate) profile: &'static str,
 }
@@ -295,22 +311,31 @@ pub struct EvaluationKey {
 pub(crate) type ConsumersKey = (Option<(Version, SchemaId)>, Vec<(Consumer, u64)>);
 
 /// A search of the history: its inputs and its result.
-pub type Search = ((Fingerprint, SchemaId, Vec<Version>), Found);
+pub type Search = (SearchKey, Found);
+
+/// Everything that a search of the history depends on.
+#[derive(Debug, PartialEq)]
+pub struct SearchKey {
+    pub spec: Fingerprint,
+    pub latest_id: SchemaId,
+    pub versions: Vec<Version>,
+}
 
 /// The newest older versions that match the spec.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Found {
+    /// The newest version with the spec's schema and contract.
     pub spec: Option<Version>,
     /// The newest version with the spec's schema, ignoring its contract.
     pub schema: Option<Version>,
 }
 
 /// The first violation of each dependent, if it has one.
-pub type Cache = HashMap<Query, Option<String>>;
+pub type DependentVerdicts = HashMap<DependentKey, Option<String>>;
 
 /// Everything that the verdict on one dependent depends on.
 #[derive(Debug, PartialEq, Eq, Hash)]
-pub struct Query {
+pub struct DependentKey {
     pub(crate) candidate: Fingerprint,
     pub(crate) subject: Subject,
     pub(crate) version: Version,

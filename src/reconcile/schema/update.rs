@@ -6,7 +6,7 @@ use super::contract::{Difference, Entry};
 use super::observed::{ConsumerVerdicts, Findability, Levels, RecordedIds, SubjectSnapshot, Unread};
 use super::references::Declared;
 use super::{Answer, Applied, ConfigView, Declarer, Evaluation, Observed, RegistryView};
-use crate::api::{AdviceStatus, BrokenDependent, DriftPolicy, Level, Mode, ReferenceStatus, SchemaType};
+use crate::api::{AdviceStatus, BrokenDependent, DriftPolicy, Level, Mode, Reason, ReferenceStatus, SchemaType};
 use crate::policy::PolicyReview;
 use crate::reconcile::{Failed, InputError, NoSession, RegistryFailure};
 use crate::registry::{LevelInForce, LevelSource};
@@ -19,27 +19,46 @@ pub enum Update {
     References(Resolution),
     Subject(Box<SubjectRead>),
     RecordedIds(RecordedIds),
-    /// A read failed. Includes the write that is still waiting to be read back, if any.
-    Unavailable(RegistryFailure, Option<Unread>),
+    /// A read failed.
+    Unavailable {
+        failure: RegistryFailure,
+        /// The write that is still waiting to be read back, if any.
+        unread_write: Option<Unread>,
+    },
     Assumed(Assumed),
     /// The declared levels, the SubjectConfig's state, the effective level if known, and the remaining grace period.
     Levels(Box<Levels>, ConfigView, Option<LevelInForce>, Option<Duration>),
     /// `spec.compatibility` could not be written or read back.
     LevelFailed(RegistryFailure),
-    /// The advice on normalization, and whether a normalized version is due.
-    Normalization(Vec<AdviceStatus>, bool),
+    Normalization {
+        advice: Vec<AdviceStatus>,
+        /// Whether the latest version has to be registered again, normalized.
+        is_due: bool,
+    },
     Findability(Findability),
-    /// The engine's result. If it is for a declared level that the registry does not enforce, also that level.
-    Evaluation(Evaluation, Option<(Level, Declarer)>),
+    /// The engine's result.
+    Evaluation {
+        evaluation: Evaluation,
+        /// The level that was evaluated, if it is declared but the registry does not enforce it.
+        unenforced_level: Option<(Level, Declarer)>,
+    },
     Answer(Answer),
     /// The registry's check cannot be used for this subject.
     NoCheck,
-    /// The last failure of the candidate, and whether a write is still to be read back.
-    Attempts(Option<Failed>, bool),
+    /// The outcome of earlier requests with the candidate.
+    Attempts {
+        last_failure: Option<Failed>,
+        has_unread_write: bool,
+    },
     /// A revert was sent.
     Reverted,
-    /// An override was tried: whether it failed, and the error if its level may not be restored yet.
-    Overridden(bool, Option<RegistryFailure>),
+    /// An override was tried.
+    Overridden {
+        /// Whether the registry rejected the candidate even at the level NONE.
+        was_rejected: bool,
+        /// Why the original level may not be restored yet.
+        restore_error: Option<RegistryFailure>,
+    },
     Dependents(Vec<BrokenDependent>),
     Consumers(ConsumerVerdicts),
     Policies(PolicyReview),
@@ -49,8 +68,10 @@ pub enum Update {
 pub struct SessionFacts {
     pub is_replica: bool,
     pub is_disposable: bool,
-    /// Whether the text is held back after timeouts, and for how long.
-    pub timeouts: (bool, Option<Duration>),
+    /// Whether the text is no longer sent, because requests with it keep timing out.
+    pub times_out: bool,
+    /// The time until such a text is sent again, if it ever is.
+    pub timeout_pause: Option<Duration>,
     pub has_unsupported_draft: bool,
     pub override_denied: Option<RegistryFailure>,
     pub consumer_count: usize,
@@ -65,10 +86,11 @@ pub struct Resolution {
     pub resolved: Option<(Vec<ReferenceStatus>, Fingerprint)>,
     /// Why a reference cannot be resolved, and how long that has lasted.
     pub error: Option<(InputError, Duration)>,
+    /// How much longer to wait for referenced Schemas from the same apply.
     pub settling: Option<Duration>,
 }
 
-/// One read of the subject.
+/// One read of the subject. The fields are documented where [`Observed`] stores them.
 pub struct SubjectRead {
     pub snapshot: SubjectSnapshot,
     pub last_applied: Option<Applied>,
@@ -77,11 +99,17 @@ pub struct SubjectRead {
     pub undeclared: Vec<Entry>,
     pub type_clash: Option<SchemaType>,
     pub undefined: Option<String>,
-    /// The fingerprints of the spec and of the latest version under the former algorithm.
-    pub former: (Option<Fingerprint>, Option<Fingerprint>),
+    pub override_fingerprints: OverrideFingerprints,
     pub unread_write: Option<Unread>,
     pub regressed_for: Option<Duration>,
     pub missing: Option<Duration>,
+}
+
+/// Other fingerprints by which an `override` block may name the spec and the latest version.
+#[derive(Default)]
+pub struct OverrideFingerprints {
+    pub spec: Option<Fingerprint>,
+    pub latest: Option<Fingerprint>,
 }
 
 /// The effect of the settings that a dry run would write before the Schema.
@@ -91,92 +119,176 @@ pub struct Assumed {
     pub mode: Option<Mode>,
     /// Whether other settings change, so that the registry's check would use the wrong ones.
     pub changes_check: bool,
+    /// Whether the engine may reject the change in place of that check.
     pub engine_binds: bool,
+    /// Why the dry run cannot predict the registry's answer.
     pub caveat: Option<&'static str>,
 }
 
+/// An update amends the snapshot of a subject that has not been read.
+#[derive(Debug, thiserror::Error)]
+#[error("a reconcile step ran before the subject was read, which is a bug in schema-registrar")]
+struct SubjectNotRead;
+
 impl Observed {
+    /// Merges an update. One that cannot be merged counts as a failed read, so the planner reports it and retries.
     pub(crate) fn update(&mut self, update: Update) {
-        let reading = if let RegistryView::Read(reading) = &mut self.registry { Some(reading) } else { None };
-        let (inputs, settings) = (&mut self.inputs, &mut self.settings);
-        match (update, reading) {
-            (Update::NoSession(NoSession::Conflict(claim)), _) => self.claim = claim,
-            (Update::NoSession(NoSession::NotFound { missed_for }), _) => {
-                self.registry = RegistryView::NotFound { missed_for }
+        let Err(error) = self.try_update(update) else { return };
+        tracing::error!("{error}");
+        // An earlier failure is the more useful one to report.
+        if matches!(self.registry, RegistryView::NotLooked) {
+            self.registry = RegistryView::Away(RegistryFailure::transient(Reason::RegistryError, error.to_string()));
+        }
+    }
+
+    fn try_update(&mut self, update: Update) -> Result<(), SubjectNotRead> {
+        match update {
+            Update::NoSession(cause) => self.merge_no_session(cause),
+            Update::Session(facts) => self.merge_session(facts),
+            Update::References(resolution) => self.merge_references(resolution),
+            Update::Subject(read) => self.merge_subject(*read),
+            Update::RecordedIds(ids) => self.provenance.recorded_ids = Some(ids),
+            Update::Unavailable { failure, unread_write } => {
+                self.registry = RegistryView::Away(failure);
+                self.unread_write = unread_write;
             }
-            (Update::NoSession(NoSession::Unavailable(failure)), _) => self.registry = RegistryView::Away(failure),
-            (Update::Session(facts), _) => {
-                (inputs.times_out, inputs.timeout_pause) = facts.timeouts;
-                (inputs.has_unsupported_draft, settings.override_denied) =
-                    (facts.has_unsupported_draft, facts.override_denied);
-                (self.consumers.count, self.consumers.are_hidden) = (Some(facts.consumer_count), facts.hides_consumers);
-                settings.is_disposable = facts.is_disposable;
-                // The version is looked up in every reconcile, as for a new resource.
-                if facts.is_replica {
-                    (settings.is_replica, self.spec.drift_policy, self.last_applied) =
-                        (true, DriftPolicy::Ignore, None);
+            Update::Assumed(assumed) => self.merge_assumed(assumed)?,
+            Update::Levels(levels, config, level, grace_left) => {
+                let snapshot = self.snapshot_mut()?;
+                snapshot.level_is_known = level.is_some();
+                snapshot.level = level.unwrap_or(snapshot.level);
+                self.settings.levels = *levels;
+                self.config = config;
+                self.grace_left = self.grace_left.max(grace_left);
+            }
+            Update::LevelFailed(failure) => self.settings.levels.error = Some(failure),
+            Update::Normalization { advice, is_due } => {
+                self.settings.normalize_advice = advice;
+                self.settings.normalize_due = is_due;
+            }
+            Update::Findability(findability) => self.settings.findability = Some(findability),
+            Update::Evaluation { evaluation, unenforced_level } => {
+                if let Some((level, _)) = &unenforced_level {
+                    self.config = ConfigView::NotHeld { demanded: *level };
+                }
+                self.judged = Some(evaluation);
+                self.settings.required_by = unenforced_level.map(|(_, declarer)| declarer);
+            }
+            Update::Answer(answer) => self.answer = Some(answer),
+            Update::NoCheck => self.snapshot_mut()?.can_check = false,
+            Update::Attempts { last_failure, has_unread_write } => {
+                self.failed = last_failure;
+                if !has_unread_write {
+                    self.unread_write = None;
                 }
             }
-            (Update::References(Resolution { declared, resolved, error, settling }), _) => {
-                (inputs.declared, inputs.settling) = (declared, settling);
-                (inputs.error, inputs.error_age) = error.map(|(error, age)| (Some(error), age)).unwrap_or_default();
-                if let Some((references, fingerprint)) = resolved {
-                    (inputs.resolved, self.spec.fingerprint) = (Some(references), Ok(fingerprint));
-                }
-            }
-            (Update::Subject(read), _) => {
-                (self.registry, self.last_applied) = (RegistryView::Read(Box::new(read.snapshot)), read.last_applied);
-                (self.contract.difference, self.contract.lost) = (read.difference, read.lost);
-                (self.contract.undeclared, inputs.type_clash, self.undefined) =
-                    (read.undeclared, read.type_clash, read.undefined);
-                (self.provenance.former.spec, self.provenance.former.latest) = read.former;
-                (self.unread_write, self.provenance.regressed_for, self.missing) =
-                    (read.unread_write, read.regressed_for, read.missing);
-            }
-            (Update::RecordedIds(ids), _) => self.provenance.recorded_ids = Some(ids),
-            (Update::Unavailable(failure, unread), _) => {
-                (self.registry, self.unread_write) = (RegistryView::Away(failure), unread)
-            }
-            (Update::Assumed(assumed), Some(reading)) => {
-                let planned =
-                    assumed.level.map(|level| LevelInForce { level, source: LevelSource::Planned, ..reading.level });
-                (reading.level, reading.mode) =
-                    (planned.unwrap_or(reading.level), assumed.mode.unwrap_or(reading.mode));
-                reading.level_is_known |= planned.is_some();
-                reading.can_check &= !assumed.changes_check;
-                reading.engine_binds |= assumed.engine_binds;
-                settings.caveat = assumed.caveat;
-            }
-            (Update::Levels(levels, config, level, grace_left), Some(reading)) => {
-                (reading.level_is_known, reading.level) = (level.is_some(), level.unwrap_or(reading.level));
-                (settings.levels, self.config, self.grace_left) = (*levels, config, self.grace_left.max(grace_left));
-            }
-            (Update::LevelFailed(failure), _) => settings.levels.error = Some(failure),
-            (Update::Normalization(advice, is_due), _) => {
-                (settings.normalize_advice, settings.normalize_due) = (advice, is_due)
-            }
-            (Update::Findability(found), _) => settings.findability = Some(found),
-            (Update::Evaluation(evaluation, required), _) => {
-                self.config =
-                    required.as_ref().map_or(self.config, |(demanded, _)| ConfigView::NotHeld { demanded: *demanded });
-                (self.judged, settings.required_by) = (Some(evaluation), required.map(|(_, declarer)| declarer));
-            }
-            (Update::Answer(answer), _) => self.answer = Some(answer),
-            (Update::NoCheck, Some(reading)) => reading.can_check = false,
-            (Update::Attempts(failed, has_unread), _) => {
-                (self.failed, self.unread_write) = (failed, self.unread_write.take().filter(|_| has_unread));
-            }
-            (Update::Reverted, _) => self.reverts.push(self.now.clone()),
-            (Update::Overridden(has_failed, restoring), _) => {
-                (settings.override_failed, settings.restoring) = (has_failed, restoring);
+            Update::Reverted => self.reverts.push(self.now.clone()),
+            Update::Overridden { was_rejected, restore_error } => {
+                self.settings.override_failed = was_rejected;
+                self.settings.restoring = restore_error;
                 // The engine's rejection is expected, and not a disagreement with the registry.
-                self.judged.iter_mut().for_each(|evaluation| evaluation.is_of_candidate = false);
+                if let Some(evaluation) = &mut self.judged {
+                    evaluation.is_of_candidate = false;
+                }
                 self.answer = None;
             }
-            (Update::Consumers(verdicts), _) => self.consumers.verdicts = Some(verdicts),
-            (Update::Policies(review), _) => self.policies = Some(review),
-            (Update::Dependents(broken), _) => inputs.broken_dependents = Some(broken),
-            (Update::NoSession(NoSession::Outdated), _) | (_, None) => {}
+            Update::Consumers(verdicts) => self.consumers.verdicts = Some(verdicts),
+            Update::Policies(review) => self.policies = Some(review),
+            Update::Dependents(broken) => self.inputs.broken_dependents = Some(broken),
         }
+        Ok(())
+    }
+
+    fn snapshot_mut(&mut self) -> Result<&mut SubjectSnapshot, SubjectNotRead> {
+        match &mut self.registry {
+            RegistryView::Read(snapshot) => Ok(snapshot),
+            _ => Err(SubjectNotRead),
+        }
+    }
+
+    fn merge_no_session(&mut self, cause: NoSession) {
+        match cause {
+            NoSession::Conflict(claim) => self.claim = claim,
+            NoSession::NotFound { missed_for } => self.registry = RegistryView::NotFound { missed_for },
+            NoSession::Unavailable(failure) => self.registry = RegistryView::Away(failure),
+            // Another reconcile is queued, so this one leaves the status as it is.
+            NoSession::Outdated => {}
+        }
+    }
+
+    fn merge_session(&mut self, facts: SessionFacts) {
+        self.inputs.times_out = facts.times_out;
+        self.inputs.timeout_pause = facts.timeout_pause;
+        self.inputs.has_unsupported_draft = facts.has_unsupported_draft;
+        self.settings.override_denied = facts.override_denied;
+        self.settings.is_disposable = facts.is_disposable;
+        self.consumers.count = Some(facts.consumer_count);
+        self.consumers.are_hidden = facts.hides_consumers;
+
+        // On a replica, the version is looked up in every reconcile, as for a new resource.
+        if facts.is_replica {
+            self.settings.is_replica = true;
+            self.spec.drift_policy = DriftPolicy::Ignore;
+            self.last_applied = None;
+        }
+    }
+
+    fn merge_references(&mut self, resolution: Resolution) {
+        self.inputs.declared = resolution.declared;
+        self.inputs.settling = resolution.settling;
+        self.inputs.error_age = resolution.error.as_ref().map_or(Duration::ZERO, |(_, age)| *age);
+        self.inputs.error = resolution.error.map(|(error, _)| error);
+        if let Some((references, fingerprint)) = resolution.resolved {
+            self.inputs.resolved = Some(references);
+            self.spec.fingerprint = Ok(fingerprint);
+        }
+    }
+
+    fn merge_subject(&mut self, read: SubjectRead) {
+        self.registry = RegistryView::Read(Box::new(read.snapshot));
+        self.last_applied = read.last_applied;
+        self.unread_write = read.unread_write;
+        self.missing = read.missing;
+        self.undefined = read.undefined;
+        self.inputs.type_clash = read.type_clash;
+
+        self.contract.difference = read.difference;
+        self.contract.lost = read.lost;
+        self.contract.undeclared = read.undeclared;
+
+        self.provenance.former.spec = read.override_fingerprints.spec;
+        self.provenance.former.latest = read.override_fingerprints.latest;
+        self.provenance.regressed_for = read.regressed_for;
+    }
+
+    fn merge_assumed(&mut self, assumed: Assumed) -> Result<(), SubjectNotRead> {
+        let snapshot = self.snapshot_mut()?;
+        if let Some(level) = assumed.level {
+            snapshot.level = LevelInForce { level, source: LevelSource::Planned, ..snapshot.level };
+            snapshot.level_is_known = true;
+        }
+        if let Some(mode) = assumed.mode {
+            snapshot.mode = mode;
+        }
+        snapshot.can_check &= !assumed.changes_check;
+        snapshot.engine_binds |= assumed.engine_binds;
+        self.settings.caveat = assumed.caveat;
+        Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::reconcile::schema::plan::{plan, tests::timed};
+    use crate::reconcile::schema::{Plan, Wait};
+
+    #[test]
+    fn update_of_an_unread_subject_is_reported_as_an_error() {
+        let mut observed = Observed { registry: RegistryView::NotLooked, ..timed::new_subject() };
+        observed.update(Update::NoCheck);
+
+        let failure = RegistryFailure::transient(Reason::RegistryError, SubjectNotRead.to_string());
+        assert_eq!(plan(&observed), Plan::Wait(Wait::RegistryAway(failure)));
     }
 }

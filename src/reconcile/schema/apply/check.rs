@@ -4,43 +4,43 @@ use serde_json::json;
 use tokio::time::Instant;
 
 use super::Application;
-use crate::api::SchemaType;
+use crate::api::{Level, SchemaType};
 use crate::reconcile::schema::target::RESERVED;
 use crate::reconcile::schema::{Answer, Change, EngineAnswer, Observed, Target, Update, evaluate};
 use crate::reconcile::{Result, one_line};
 use crate::registry::contract::Contract;
+use crate::registry::settings::Settings;
 use crate::registry::{Candidate, Check, Comparison, Rejection, Submission};
 use crate::schema::Version;
 
 impl Application<'_> {
+    /// Asks whether the registry would accept the candidate, without registering it.
     pub(super) async fn check(&mut self, change: Change, updates: &mut Vec<Update>) -> Result<()> {
-        let (observed, target, connection) = (self.observed, self.target, &self.target.session.connection);
-        // Registries cannot check a first version, so only its text is validated.
-        let Some(reading) = observed.reading().filter(|_| change != Change::First) else {
-            let invalid = evaluate::why_invalid(target).await;
-            updates.push(self.answered(invalid.map_or(Answer::WouldTake, |message| Answer::Invalid { message })));
-            return Ok(());
+        let Self { observed, target, .. } = *self;
+        let reading = match observed.reading() {
+            Some(reading) if change != Change::First => reading,
+            // Registries cannot check a first version, so only its text is validated.
+            _ => {
+                let answer = match evaluate::why_invalid(target).await {
+                    Some(message) => Answer::Invalid { message },
+                    None => Answer::WouldTake,
+                };
+                updates.push(self.answered(answer));
+                return Ok(());
+            }
         };
+
         // Unlike register, Confluent's check does not inherit metadata, so it would compare with the wrong
-        // compatibility group and miss reserved fields.
-        let settings = connection.effective_settings(&target.subject).await.unwrap_or_default();
+        // compatibility group and miss reserved fields. Settings that cannot be read count as unset.
+        let settings = target.session.connection.effective_settings(&target.subject).await.unwrap_or_default();
         let check = if !reading.can_check || Comparison::of(&settings).group.is_some() {
             updates.push(Update::NoCheck);
             let unexplained = Check::Incompatible(Rejection { message: String::new(), violations: Vec::new() });
             if observed.engine_refuses() { unexplained } else { Check::Unavailable }
         } else {
-            let reserved = if settings.contains_key("validateFields") {
-                target.reserved_fields(observed, &target.planned).await?
-            } else {
-                None
-            };
-            let metadata = |names| ("metadata".to_owned(), json!({"properties": {RESERVED: names}}));
-            let contract: Contract = reserved.filter(|names| !names.is_empty()).map(metadata).into_iter().collect();
-            let submission = Submission { contract: Some(&contract), ..target.submission() };
-            let result = connection.check(&target.subject, submission, reading.level.level).await;
-            target.timed_out.record(&result);
-            result.map_err(|error| connection.describe(&error))?
+            send_check(observed, target, reading.level.level, &settings).await?
         };
+
         let answer = match check {
             // Without that endpoint, the register call decides.
             Check::Compatible | Check::Unavailable => Answer::WouldTake,
@@ -49,7 +49,7 @@ impl Application<'_> {
             }
             Check::Invalid { message } => invalid(message, target).await,
             Check::CandidateFailed { message } => {
-                self.state.fail(observed, failure(message, target), Instant::now());
+                self.state.fail(observed, explain_failure(message, target), Instant::now());
                 return Ok(());
             }
         };
@@ -74,6 +74,23 @@ impl Application<'_> {
     }
 }
 
+/// Calls the compatibility endpoint, with the reserved field names that the next version would have.
+async fn send_check(observed: &Observed, target: &Target, level: Level, settings: &Settings) -> Result<Check> {
+    let mut contract = Contract::new();
+    if settings.contains_key("validateFields")
+        && let Some(names) = target.reserved_fields(observed, &target.planned).await?
+        && !names.is_empty()
+    {
+        contract.insert("metadata".to_owned(), json!({"properties": {RESERVED: names}}));
+    }
+
+    let connection = &target.session.connection;
+    let submission = Submission { contract: Some(&contract), ..target.submission() };
+    let result = connection.check(&target.subject, submission, level).await;
+    target.timed_out.record(&result);
+    result.map_err(|error| connection.describe(&error))
+}
+
 /// The answer for an invalid schema. Starts with our parser's error, because the registry's is often unclear.
 pub async fn invalid(message: String, target: &Target) -> Answer {
     let message = match evaluate::why_invalid(target).await {
@@ -96,11 +113,11 @@ pub async fn invalid(message: String, target: &Target) -> Answer {
 }
 
 /// Adds a known cause to the registry's error message.
-pub fn failure(message: String, target: &Target) -> String {
-    match target.has_unsupported_draft() {
-        true => format!("it compares JSON Schema only up to draft 7; registry message: {message}"),
-        false => message,
+pub fn explain_failure(message: String, target: &Target) -> String {
+    if target.has_unsupported_draft() {
+        return format!("it compares JSON Schema only up to draft 7; registry message: {message}");
     }
+    message
 }
 
 /// Whether the registry's checker failed on a `$ref` to another subject.
@@ -111,16 +128,17 @@ fn is_unfollowed_reference(message: &str, target: &Target) -> bool {
 /// Whether the registry fails to detect the format.
 fn is_unrecognised(target: &Target) -> bool {
     let Candidate { schema_type, text, .. } = &target.candidate;
-    let finds_out = target.session.quirks().guesses_schema_type;
-    finds_out && *schema_type == SchemaType::Json && !text.contains("\"$schema\"")
+    let guesses_format = target.session.quirks().guesses_schema_type;
+    guesses_format && *schema_type == SchemaType::Json && !text.contains("\"$schema\"")
 }
 
-/// If a rejection has no details, gets them from a verbose check.
+/// Builds the answer for an incompatible schema. If the rejection has no details, gets them from a verbose check.
 pub async fn incompatible(mut rejection: Rejection, observed: &Observed, target: &Target) -> Answer {
     let connection = &target.session.connection;
     let level = observed.reading().map(|reading| reading.level.level);
-    if let (true, true, Some(level)) =
-        (rejection.violations.is_empty(), connection.capabilities().check_gives_reasons, level)
+    if rejection.violations.is_empty()
+        && connection.capabilities().check_gives_reasons
+        && let Some(level) = level
         && let Ok(Check::Incompatible(explained)) = connection.check(&target.subject, target.submission(), level).await
         && !explained.violations.is_empty()
     {

@@ -3,7 +3,7 @@
 use tokio::time::Instant;
 
 use super::Application;
-use super::check::{failure, incompatible, invalid};
+use super::check::{explain_failure, incompatible, invalid};
 use crate::reconcile::Result;
 use crate::reconcile::schema::rejection::CachedRejection;
 use crate::reconcile::schema::state::UnreadWrite;
@@ -11,10 +11,18 @@ use crate::reconcile::schema::{Answer, Change, Target, Update};
 use crate::registry::{Cause, Register, RegistryError, Stored, Submission, Unknown};
 use crate::schema::SchemaId;
 
+/// Whether the subject has to be read again, because the registry may have accepted a write.
+pub(super) enum ReadBack {
+    Needed,
+    NotNeeded,
+}
+
 impl Application<'_> {
     /// Registers the candidate. Returns whether the subject has to be read back.
-    pub(super) async fn register(&mut self, change: Change, updates: &mut Vec<Update>) -> Result<bool> {
-        let (observed, target, connection) = (self.observed, self.target, &self.target.session.connection);
+    pub(super) async fn register(&mut self, change: Change, updates: &mut Vec<Update>) -> Result<ReadBack> {
+        let Self { observed, target, .. } = *self;
+        let connection = &target.session.connection;
+
         // The read-back timed out, so the write counts as failed and is retried with backoff.
         if let Some(write) = self.state.unread_write.take() {
             if write.timed_out {
@@ -25,28 +33,29 @@ impl Application<'_> {
                 None => "it accepts the schema but does not return it".to_owned(),
             };
             self.state.fail(observed, message, Instant::now());
-            return Ok(false);
+            return Ok(ReadBack::NotNeeded);
         }
         if let Some(rejection) = &self.state.rejection
             && let Some(answer) = rejection.answer(observed, target).await
         {
             updates.push(self.answered(answer));
-            return Ok(false);
+            return Ok(ReadBack::NotNeeded);
         }
+
         let contract = target.contract_to_send(observed).await?;
         let submission = Submission { contract: Some(&contract), ..target.submission() };
         let answer = match self.writer.register(&target.subject, submission, change.placement()).await? {
             Ok(Register::Accepted { id }) if ignored_make_latest(change, id, target).await => {
                 connection.disable_make_latest();
-                return Ok(true);
+                return Ok(ReadBack::Needed);
             }
             Ok(Register::Accepted { id }) => {
                 self.record_write(change, Ok(id), updates);
-                return Ok(true);
+                return Ok(ReadBack::Needed);
             }
             Err(RegistryError::OutcomeUnknown { why, .. }) => {
                 self.record_write(change, Err(why), updates);
-                return Ok(true);
+                return Ok(ReadBack::Needed);
             }
             Ok(Register::Incompatible(rejection)) => incompatible(rejection, observed, target).await,
             Ok(Register::Invalid { message }) => invalid(message, target).await,
@@ -56,14 +65,15 @@ impl Application<'_> {
             },
             Ok(Register::Refused { message }) => Answer::Refused { message },
             Ok(Register::CandidateFailed { message }) => {
-                self.state.fail(observed, failure(message, target), Instant::now());
-                return Ok(false);
+                self.state.fail(observed, explain_failure(message, target), Instant::now());
+                return Ok(ReadBack::NotNeeded);
             }
             Err(error) => return Err(connection.describe(&error)),
         };
+
         self.state.rejection = CachedRejection::of(&answer, observed, target).await.map(Box::new);
         updates.push(self.answered(answer));
-        Ok(false)
+        Ok(ReadBack::NotNeeded)
     }
 
     /// Records a write that was or may have been accepted. Both count towards the revert limit.
@@ -73,14 +83,18 @@ impl Application<'_> {
         answer: Result<SchemaId, Unknown>,
         updates: &mut Vec<Update>,
     ) {
-        if matches!(change, Change::Revert(_)) || self.observed.reading().is_some_and(|it| !it.applied_is_there) {
+        let replaces_missing_version = self.observed.reading().is_some_and(|snapshot| !snapshot.applied_is_there);
+        if matches!(change, Change::Revert(_)) || replaces_missing_version {
             self.state.reverts.push(self.observed.now.clone());
             updates.push(Update::Reverted);
         }
         let Ok(fingerprint) = self.observed.spec.fingerprint.clone() else { return };
         let timed_out = answer == Err(Unknown::NoAnswer(Cause::Timeout));
-        let (id, said) = (answer.as_ref().ok().copied(), answer.err().map(|why| why.to_string()));
-        self.state.taken_as = id.map(|id| (fingerprint.clone(), id)).or(self.state.taken_as.take());
+        let id = answer.as_ref().ok().copied();
+        let said = answer.err().map(|why| why.to_string());
+        if let Some(id) = id {
+            self.state.taken_as = Some((fingerprint.clone(), id));
+        }
         self.state.unread_write = Some(UnreadWrite { fingerprint, id, said, timed_out, change, absent_since: None });
     }
 }

@@ -6,7 +6,7 @@ use crate::reconcile::Result;
 use crate::reconcile::history::{self, MAX_VERSIONS};
 use crate::reconcile::schema::canonical::references_of;
 use crate::reconcile::schema::references::satisfies;
-use crate::reconcile::schema::state::Found;
+use crate::reconcile::schema::state::{Found, SearchKey};
 use crate::reconcile::schema::{Applied, SchemaState, form_in};
 use crate::registry::Stored;
 use crate::schema::{CanonicalForm, Version};
@@ -18,12 +18,16 @@ pub async fn find_in_history(baseline: &Baseline<'_>, latest: &Stored, state: &m
     if latest.version == Version::FIRST {
         return Ok(found);
     }
-    let inputs = (target.form.fingerprint(), latest.id, target.versions().await?);
-    if let Some((_, found)) = state.search.as_ref().filter(|(known, _)| *known == inputs) {
+
+    let key = SearchKey { spec: target.form.fingerprint(), latest_id: latest.id, versions: target.versions().await? };
+    if let Some((cached_key, found)) = &state.search
+        && *cached_key == key
+    {
         return Ok(*found);
     }
+
     let connection = &target.session.connection;
-    for &version in inputs.2.iter().rev().take(MAX_VERSIONS).filter(|version| **version < latest.version) {
+    for &version in key.versions.iter().rev().take(MAX_VERSIONS).filter(|version| **version < latest.version) {
         let Some(stored) = history::stored(connection, &target.subject, version, &mut state.texts).await? else {
             continue;
         };
@@ -31,13 +35,15 @@ pub async fn find_in_history(baseline: &Baseline<'_>, latest: &Stored, state: &m
         // An older version's text does not count as a new schema just because its references now have newer versions.
         let is_older_text = satisfies(&target.subject, &baseline.observed.inputs.declared, &references_of(&stored))
             && form_in(target, &stored).await.is_some_and(|form| form.has_same_text(&target.form));
-        found.schema = found.schema.or((equality.has_schema || is_older_text).then_some(version));
+        if found.schema.is_none() && (equality.has_schema || is_older_text) {
+            found.schema = Some(version);
+        }
         if equality.holds() || (equality.has_schema && equality.contract.lacks_only_rules()) {
             found.spec = Some(version);
             break;
         }
     }
-    state.search = Some((inputs, found));
+    state.search = Some((key, found));
     Ok(found)
 }
 
@@ -47,15 +53,20 @@ pub async fn recover_interrupted(
     latest: &Stored,
     form: &CanonicalForm,
 ) -> Result<Option<Applied>> {
+    let Some(fingerprint) = baseline.observed.provenance.interrupted.clone() else { return Ok(None) };
     let is_newer = baseline.applied.as_ref().is_none_or(|applied| latest.version > applied.version);
-    let is_earlier_spec = |candidate: &_| is_newer && baseline.observed.spec.fingerprint.as_ref() != Ok(candidate);
-    let Some(fingerprint) = baseline.observed.provenance.interrupted.clone().filter(is_earlier_spec) else {
+    let is_current_spec = baseline.observed.spec.fingerprint.as_ref() == Ok(&fingerprint);
+    if !is_newer || is_current_spec {
         return Ok(None);
-    };
+    }
+
     let is_ours = form.clone().with_contract(baseline.target.contract.clone()).has_fingerprint(fingerprint.as_str())
         && equality::compare_contract(baseline, latest.version).await?.holds();
+    if !is_ours {
+        return Ok(None);
+    }
     let stored = Some(form.fingerprint()).filter(|stored| *stored != fingerprint);
-    Ok(is_ours.then_some(Applied { fingerprint, version: latest.version, id: latest.id, stored }))
+    Ok(Some(Applied { fingerprint, version: latest.version, id: latest.id, stored }))
 }
 
 /// Determines the last applied version if status may be lost or restored from a backup, and the spec is not the latest
@@ -66,19 +77,25 @@ pub async fn recover_applied(
     spec_at: Option<Version>,
 ) -> Result<Option<Applied>> {
     let target = baseline.target;
-    // Newer versions may be this resource's own, so a restored status must not justify a rollback or revert.
-    let is_outdated =
-        |applied: &Applied| baseline.observed.provenance.is_restored && (spec_at.is_some() || latest > applied.version);
-    if let Some(applied) = baseline.applied.clone().filter(|applied| !is_outdated(applied)) {
-        return Ok(Some(applied));
+    if let Some(applied) = &baseline.applied {
+        // Newer versions may be this resource's own, so a restored status must not justify a rollback or revert.
+        let is_outdated = baseline.observed.provenance.is_restored && (spec_at.is_some() || latest > applied.version);
+        if !is_outdated {
+            return Ok(Some(applied.clone()));
+        }
     }
-    if let (DriftPolicy::Ignore, Some(version)) = (baseline.observed.spec.drift_policy, spec_at)
+
+    // `driftPolicy: Ignore` accepts newer versions, so an older one that equals the spec can be adopted.
+    if baseline.observed.spec.drift_policy == DriftPolicy::Ignore
+        && let Some(version) = spec_at
         && let Some(stored) = target.version(version).await?
     {
         let fingerprint = target.form.fingerprint();
-        let other = form_in(target, &stored).await.map(|form| form.fingerprint()).filter(|it| *it != fingerprint);
+        let stored_as = form_in(target, &stored).await.map(|form| form.fingerprint());
+        let other = stored_as.filter(|stored_as| *stored_as != fingerprint);
         return Ok(Some(Applied { fingerprint, version, id: stored.id, stored: other }));
     }
+
     // A manifest has no status. Without this assumption, every edit would be reported as NotAdopted.
     if target.is_assumed_owner
         && let Some(stored) = target.version(latest).await?

@@ -8,7 +8,7 @@ use tokio::time::Instant;
 
 use super::{migrate, referents, resolve};
 use crate::api::{
-    DeletionPolicy, ManagedKind, Schema, SchemaSpec, SchemaStatus, SchemaType, condition, find_condition,
+    AdviceStatus, DeletionPolicy, ManagedKind, Schema, SchemaSpec, SchemaStatus, SchemaType, condition, find_condition,
 };
 use crate::ids::known::Annotations;
 use crate::reconcile::common::naming::{NamingError, schema_subject};
@@ -23,7 +23,7 @@ use crate::reconcile::{
 use crate::schema::{CanonicalForm, Fingerprint, Subject, Version, comment_hides_definitions};
 
 /// The schema text of a spec that is valid enough to send to a registry.
-pub struct Source {
+pub struct ValidSpec {
     pub subject: Subject,
     pub text: Arc<str>,
     pub form: Arc<CanonicalForm>,
@@ -38,49 +38,71 @@ pub async fn observe(
     restoring: Option<RegistryFailure>,
     env: &Env,
     state: &mut ObjectState<SchemaState>,
-) -> (Observed, Option<Source>) {
-    let (key, spec, generation) = (key_of(schema), &schema.spec, schema.metadata.generation.unwrap_or_default());
-    let (text, config_map_version, error) = read_text(schema, env).await;
+) -> (Observed, Option<ValidSpec>) {
+    let key = key_of(schema);
+    let spec = &schema.spec;
+    let generation = schema.metadata.generation.unwrap_or_default();
+    let SchemaText { text, config_map_version, mut error } = read_text(schema, env).await;
     let form = form_of(spec, &text, generation, env, state).await;
-    let age = state
-        .generation_age(generation, before.observed_generation, Instant::now())
-        .filter(|_| env.mode == RunMode::Continuous);
+    let generation_age = state.generation_age(generation, before.observed_generation, Instant::now());
+    let age = if env.mode == RunMode::Continuous { generation_age } else { None };
+
     let mut provenance = provenance(schema, before, env, &state.own);
     let is_edited = before.observed_generation != Some(generation);
     state.own.has_pending_edit |= before.last_applied.is_some() && is_edited && !provenance.is_restored;
     state.own.override_failed.take_if(|failed| state.is_requested || *failed != generation);
+
     let (name, naming_error) = subject_name(schema, before, &text, env);
+    let subject = Subject::parse(&name);
     // A syntax error explains a missing record name better.
-    let mut error = error.or(naming_error.filter(|_| form.is_ok()).map(InputError::Naming));
-    let (paused_by, claim) = (env.paused_by(schema, &spec.registry_ref), env.claim(ManagedKind::Schema, &key));
+    if error.is_none() && form.is_ok() {
+        error = naming_error.map(InputError::Naming);
+    }
+
+    let paused_by = env.paused_by(schema, &spec.registry_ref);
+    let claim = env.claim(ManagedKind::Schema, &key);
     let is_active = paused_by.is_none() && claim == Claim::Owner;
-    let registry = match env.registry(&key.namespace, &spec.registry_ref) {
-        None if is_active => RegistryView::NotFound { missed_for: state.missed_for(Instant::now(), env.mode) },
-        found => {
-            state.missed_since.take_if(|_| found.is_some());
-            RegistryView::NotLooked
-        }
-    };
-    let (subject, mut last_applied) =
-        (Subject::parse(&name), state.own.unreported.clone().or_else(|| applied_from(before)));
-    let (mut fingerprint, mut declared, mut source) =
-        (form.clone().map(|(_, fingerprint)| fingerprint), Vec::new(), None);
-    if let (Ok((form, _)), Ok(subject), None, RegistryView::NotLooked, true) =
-        (form, subject.clone(), &error, &registry, is_active)
+    let has_registry = env.registry(&key.namespace, &spec.registry_ref).is_some();
+    let mut registry = RegistryView::NotLooked;
+    if has_registry {
+        state.missed_since = None;
+    } else if is_active {
+        registry = RegistryView::NotFound { missed_for: state.missed_for(Instant::now(), env.mode) };
+    }
+
+    let mut last_applied = state.own.unreported.clone().or_else(|| applied_from(before));
+    let mut fingerprint = form.clone().map(|(_, fingerprint)| fingerprint);
+    let mut declared = Vec::new();
+    let mut valid_spec = None;
+    if is_active
+        && has_registry
+        && error.is_none()
+        && let Ok((form, _)) = form
+        && let Ok(subject) = subject.clone()
     {
-        let as_applied = || with_references((*form).clone(), &subject, &before.references);
-        (last_applied, provenance.former.kept) = migrate::by_spec(last_applied, as_applied);
+        let with_applied_references = || with_references((*form).clone(), &subject, &before.references);
+        if let Some(applied) = &mut last_applied {
+            provenance.former.kept = migrate::by_spec(applied, with_applied_references);
+        }
         match referents::declared(schema, &subject, env) {
-            Ok(all) => {
-                (fingerprint, declared) =
-                    (Ok(resolve::estimate_fingerprint(&all, &subject, &form, &before.references)), all);
-                source = restoring.is_none().then_some(Source { subject, text, form, age });
+            Ok(references) => {
+                declared = references;
+                fingerprint = Ok(resolve::estimate_fingerprint(&declared, &subject, &form, &before.references));
+                if restoring.is_none() {
+                    valid_spec = Some(ValidSpec { subject, text, form, age });
+                }
             }
-            Err(unresolved) => (fingerprint, error) = (Ok(as_applied().fingerprint()), Some(unresolved)),
+            Err(unresolved) => {
+                fingerprint = Ok(with_applied_references().fingerprint());
+                error = Some(unresolved);
+            }
         }
     }
-    let error_age = error.as_ref().map(|it| state.own.input_error_age(it, env.mode)).unwrap_or_default();
-    let has_deletion_policy = spec.deletion_policy.unwrap_or_default() != DeletionPolicy::Retain;
+
+    let error_age = match &error {
+        Some(error) => state.own.input_error_age(error, env.mode),
+        None => Duration::ZERO,
+    };
     let SchemaSpec { schema_type, adoption, drift_policy, .. } = *spec;
     let timings = Timings::of(&schema.metadata);
     let observed = Observed {
@@ -102,16 +124,12 @@ pub async fn observe(
         settings: SettingsState {
             requested_override: spec.breaking_change.clone(),
             override_failed: state.own.override_failed.is_some(),
-            advice: env.installation.finalizer_advice().filter(|_| has_deletion_policy).into_iter().collect(),
+            advice: finalizer_advice(spec, env).into_iter().collect(),
             override_record: before.last_override.clone(),
             restoring,
             ..SettingsState::default()
         },
-        contract: ContractState {
-            recorded: before.declared_entries.clone().or(before.last_applied.is_none().then(String::new)),
-            declared: contract::record(&contract::declared(spec)),
-            ..ContractState::default()
-        },
+        contract: contract_state(spec, before),
         provenance,
         unread_write: None,
         missing: None,
@@ -123,33 +141,59 @@ pub async fn observe(
         consumers: Consumers { has_recorded_hold: holders::recorded(before).next().is_some(), ..Consumers::default() },
         policies: None,
     };
-    (observed, source)
+    (observed, valid_spec)
 }
 
-/// The schema text, the resourceVersion of its ConfigMap if it has one, and any read error. On error the text is empty.
-async fn read_text(schema: &Schema, env: &Env) -> (Arc<str>, Option<String>, Option<InputError>) {
-    let (text, version): (Arc<str>, _) = match &schema.spec.schema_from {
+/// Returns the installation's advice on finalizers, if the deletion policy needs one.
+fn finalizer_advice(spec: &SchemaSpec, env: &Env) -> Option<AdviceStatus> {
+    if spec.deletion_policy.unwrap_or_default() == DeletionPolicy::Retain {
+        return None;
+    }
+    env.installation.finalizer_advice()
+}
+
+fn contract_state(spec: &SchemaSpec, before: &SchemaStatus) -> ContractState {
+    let mut recorded = before.declared_entries.clone();
+    // A new resource is known to have declared no entries so far.
+    if recorded.is_none() && before.last_applied.is_none() {
+        recorded = Some(String::new());
+    }
+    ContractState { recorded, declared: contract::record(&contract::declared(spec)), ..ContractState::default() }
+}
+
+struct SchemaText {
+    /// Empty if the ConfigMap cannot be read.
+    text: Arc<str>,
+    /// The resourceVersion of the ConfigMap, if the text is in one.
+    config_map_version: Option<String>,
+    error: Option<InputError>,
+}
+
+/// Reads the text from `spec.schema`, or from the ConfigMap in `spec.schemaFrom`.
+async fn read_text(schema: &Schema, env: &Env) -> SchemaText {
+    let (text, config_map_version): (Arc<str>, _) = match &schema.spec.schema_from {
         None => (schema.spec.schema.trim_start_matches('\u{feff}').into(), None),
         Some(source) => match env.resources.schema_text(&key_of(schema).namespace, &source.config_map_key_ref).await {
             Ok((text, version)) => (text.into(), version),
-            Err(error) => return ("".into(), None, Some(error)),
+            Err(error) => return SchemaText { text: "".into(), config_map_version: None, error: Some(error) },
         },
     };
     let is_folded = schema.spec.schema_type == SchemaType::Protobuf && comment_hides_definitions(&text);
-    (text, version, is_folded.then_some(InputError::FoldedComment))
+    SchemaText { text, config_map_version, error: is_folded.then_some(InputError::FoldedComment) }
 }
 
 /// The subject name for status, and an error if the spec yields no name or not the one that is already registered.
 fn subject_name(schema: &Schema, before: &SchemaStatus, text: &str, env: &Env) -> (String, Option<NamingError>) {
-    let (key, reference) = (key_of(schema), &schema.spec.registry_ref);
-    let registered = before.subject.clone().filter(|_| before.last_applied.is_some());
+    let key = key_of(schema);
+    let reference = &schema.spec.registry_ref;
+    let registered = if before.last_applied.is_some() { before.subject.clone() } else { None };
     match (schema_subject(schema, text, env.context(&key, reference).as_deref()), registered) {
         (Ok(to), Some(from)) if to != from => (from.clone(), Some(NamingError::Moved { from, to })),
         (Ok(name), _) => {
             // The watch cannot derive a subject from the text in a ConfigMap, so the claim is updated here.
             let claims = &mut env.index().schemas;
             if schema.spec.schema_from.is_some()
-                && claims.claimant(&key).is_some_and(|it| it.uid == schema.uid().unwrap_or_default())
+                && claims.claimant(&key).is_some_and(|claim| claim.uid == schema.uid().unwrap_or_default())
             {
                 claims.set(claimant(schema, reference, &name));
             }
@@ -163,9 +207,12 @@ fn subject_name(schema: &Schema, before: &SchemaStatus, text: &str, env: &Env) -
 /// replaced one that this process wrote.
 fn provenance(schema: &Schema, before: &SchemaStatus, env: &Env, state: &SchemaState) -> Provenance {
     let is_replaced = state.unreported.is_none()
-        && state.written.as_ref().is_some_and(|it| it.status().last_applied != before.last_applied);
+        && state.written.as_ref().is_some_and(|written| written.status().last_applied != before.last_applied);
     let has_other_uid = before.observed_uid.is_some() && before.observed_uid != schema.uid();
     let registry = key_of(schema).registry(&schema.spec.registry_ref);
+    let was_reconciling = find_condition(&before.conditions, condition::RECONCILING).is_some();
+    let interrupted = if was_reconciling { before.candidate.as_deref().map(Fingerprint::from_status) } else { None };
+
     Provenance {
         uid: schema.uid(),
         is_restored: is_replaced || has_other_uid || before.observed_generation > schema.metadata.generation,
@@ -173,8 +220,7 @@ fn provenance(schema: &Schema, before: &SchemaStatus, env: &Env, state: &SchemaS
         recorded_ids: None,
         last_read: before.latest_version.and_then(Version::new),
         regressed_for: None,
-        interrupted: (before.candidate.as_deref().map(Fingerprint::from_status))
-            .filter(|_| find_condition(&before.conditions, condition::RECONCILING).is_some()),
+        interrupted,
         former: Default::default(),
         planned_on: env.planned_on.get(&key_of(schema)).copied(),
     }

@@ -3,30 +3,37 @@
 use std::sync::Arc;
 
 use super::equality::Baseline;
-use crate::api::Override;
+use crate::api::{Override, SchemaType};
 use crate::reconcile::Result;
 use crate::reconcile::history::references::{self, Named, borrowed};
+use crate::reconcile::schema::update::OverrideFingerprints;
 use crate::reconcile::schema::{Applied, Observed, Target, form_in};
 use crate::registry::Stored;
 use crate::schema::{CanonicalForm, Fingerprint};
 
-/// Migrates the record without a request if the spec is unchanged. `form` is the spec with the references in status.
-/// Also returns the new and the old fingerprint if status has to keep the old one.
-pub fn by_spec(
-    applied: Option<Applied>,
-    form: impl FnOnce() -> CanonicalForm,
-) -> (Option<Applied>, Option<(Fingerprint, Fingerprint)>) {
-    let outdated = applied.clone().filter(|it| !it.fingerprint.is_of_present_algorithm()).map(|it| (it, form()));
-    let Some((old, form)) = outdated.filter(|(it, form)| form.has_fingerprint(it.fingerprint.as_str())) else {
-        return (applied, None);
-    };
-    let (former, fingerprint) = (old.fingerprint.clone(), form.fingerprint());
+/// Migrates the record in place, without a request, if the spec is unchanged. `form` is the spec with the references
+/// in status. Returns the new and the old fingerprint if status has to keep the old one.
+pub fn by_spec(applied: &mut Applied, form: impl FnOnce() -> CanonicalForm) -> Option<(Fingerprint, Fingerprint)> {
+    if applied.fingerprint.is_of_present_algorithm() {
+        return None;
+    }
+    let form = form();
+    if !form.has_fingerprint(applied.fingerprint.as_str()) {
+        return None;
+    }
+
+    let former = applied.fingerprint.clone();
+    let current = form.fingerprint();
     // An override block may name the old fingerprint. Status keeps it, unless it can be derived from the new
     // fingerprint or from the stored text.
-    let is_kept = former.algorithm() == Some(2) && old.stored.is_some() && !fingerprint.has_same_hash(former.as_str());
-    let kept = is_kept.then(|| (fingerprint.clone(), former.clone()));
+    let is_kept = former.algorithm() == Some(2) && applied.stored.is_some() && !current.has_same_hash(former.as_str());
+
+    applied.fingerprint = current.clone();
     // The stored text matched the spec under the old algorithm, but may not match under the current one.
-    (Some(Applied { fingerprint, stored: old.stored.or(Some(former)), ..old }), kept)
+    if applied.stored.is_none() {
+        applied.stored = Some(former.clone());
+    }
+    is_kept.then_some((current, former))
 }
 
 /// Fingerprints the last applied version again from its stored text. Returns the new record if it differs.
@@ -36,17 +43,20 @@ pub async fn by_stored(baseline: &Baseline<'_>, latest: Option<&Stored>) -> Resu
     if recorded.is_of_present_algorithm() {
         return Ok(None);
     }
+
     let stored = match latest.filter(|latest| latest.version == applied.version) {
         Some(latest) => Some(latest.clone()),
         None => baseline.target.version(applied.version).await?,
     };
     let Some(stored) = stored.filter(|stored| stored.id == applied.id) else { return Ok(None) };
+    let Some(form) = form_in(baseline.target, &stored).await else { return Ok(None) };
     // Fingerprints of older algorithms can be verified. For one from a newer release, a matching id must suffice.
-    let is_recorded = |form: &CanonicalForm| recorded.algorithm() > Some(2) || form.has_fingerprint(recorded.as_str());
-    let Some(current) = form_in(baseline.target, &stored).await.filter(is_recorded).map(|form| form.fingerprint())
-    else {
+    let is_recorded = recorded.algorithm() > Some(2) || form.has_fingerprint(recorded.as_str());
+    if !is_recorded {
         return Ok(None);
-    };
+    }
+
+    let current = form.fingerprint();
     let is_named_by_overrides = applied.fingerprint.algorithm() == Some(2) && applied.stored.is_some();
     // An edit that only the old algorithm detects stays pending. Otherwise the upgrade could trigger a revert.
     let hides_edit =
@@ -58,29 +68,49 @@ pub async fn by_stored(baseline: &Baseline<'_>, latest: Option<&Stored>) -> Resu
     Ok(Some(applied))
 }
 
-/// Alternative fingerprints of the spec and of the latest version, if an `override` block names them: those of
-/// algorithm 2, or those computed from the content.
+/// Computes other fingerprints of the spec and of the latest version, if an `override` block uses their kind: those
+/// of algorithm 2, or those computed from the content.
 pub async fn for_override(
     observed: &Observed,
     target: &Target,
-    latest: Option<(&Stored, &CanonicalForm)>,
-) -> Result<(Option<Fingerprint>, Option<Fingerprint>)> {
+    latest: Option<&Stored>,
+    latest_form: Option<&CanonicalForm>,
+) -> Result<OverrideFingerprints> {
     let recorded = observed.settings.override_record.iter().map(|record| &record.request);
-    let written = |it: &&Override| {
-        Fingerprint::is_by_content(&it.fingerprint) || Fingerprint::from_status(&it.fingerprint).algorithm() == Some(2)
-    };
-    let Some(request) = observed.settings.requested_override.iter().chain(recorded).find(written) else {
-        return Ok((None, None));
+    let mut requests = observed.settings.requested_override.iter().chain(recorded);
+    let Some(request) = requests.find(|request| uses_other_algorithm(request)) else {
+        return Ok(OverrideFingerprints::default());
     };
     if !Fingerprint::is_by_content(&request.fingerprint) {
-        return Ok((Some(target.form.former_fingerprint()), latest.map(|it| it.1.former_fingerprint())));
+        return Ok(OverrideFingerprints {
+            spec: Some(target.form.former_fingerprint()),
+            latest: latest_form.map(CanonicalForm::former_fingerprint),
+        });
     }
-    let hash = async |schema_type, text: Arc<str>, referenced: Option<Vec<Named>>| {
-        let hash = move || CanonicalForm::content_fingerprint(schema_type, &text, &borrowed(&referenced?));
-        target.session.blocking(hash).await.flatten()
+
+    // A schema with an unresolved reference has no content fingerprint, so the override does not match it.
+    let referenced = target.referenced().await?.ok();
+    let spec =
+        content_fingerprint(target, target.candidate.schema_type, target.candidate.text.clone(), referenced).await;
+    let (Some(stored), Some(_)) = (latest, latest_form) else {
+        return Ok(OverrideFingerprints { spec, latest: None });
     };
-    let spec = hash(target.candidate.schema_type, target.candidate.text.clone(), target.referenced().await?.ok()).await;
-    let Some((stored, _)) = latest else { return Ok((spec, None)) };
     let referenced = references::resolve(&stored.subject, &stored.references, &target.session.connection, None).await?;
-    Ok((spec, hash(stored.schema_type, stored.text.clone(), referenced.ok()).await))
+    let latest = content_fingerprint(target, stored.schema_type, stored.text.clone(), referenced.ok()).await;
+    Ok(OverrideFingerprints { spec, latest })
+}
+
+fn uses_other_algorithm(request: &Override) -> bool {
+    Fingerprint::is_by_content(&request.fingerprint)
+        || Fingerprint::from_status(&request.fingerprint).algorithm() == Some(2)
+}
+
+async fn content_fingerprint(
+    target: &Target,
+    schema_type: SchemaType,
+    text: Arc<str>,
+    referenced: Option<Vec<Named>>,
+) -> Option<Fingerprint> {
+    let hash = move || CanonicalForm::content_fingerprint(schema_type, &text, &borrowed(&referenced?));
+    target.session.blocking(hash).await.flatten()
 }

@@ -20,8 +20,9 @@ pub mod subject;
 pub mod type_clash;
 
 use std::sync::Arc;
+use std::time::Duration;
 
-use self::inputs::Source;
+use self::inputs::ValidSpec;
 use super::update::SessionFacts;
 use super::{Observed, SchemaState, Target, Update, consumers, contract, overrides, timeouts};
 use crate::api::{ManagedKind, Reason, Schema, SchemaStatus};
@@ -29,11 +30,11 @@ use crate::reconcile::common::naming::is_key;
 use crate::reconcile::common::object::key_of;
 use crate::reconcile::connection::id_check::evidence::is_disposable;
 use crate::reconcile::connection::session;
-use crate::reconcile::{Env, NoSession, ObjectState, RegistryFailure, Writer, has_reason};
+use crate::reconcile::{Env, NoSession, ObjectState, RegistryFailure, Result, Writer, has_reason};
 use crate::registry::settings::Settings;
 use crate::registry::{Candidate, Priority};
 
-/// Reads a Schema's inputs and subject. If the subject was read, also returns the target and writer for the apply step.
+/// Reads a Schema's inputs and subject. If a session was opened, also returns the target and writer for the apply step.
 pub async fn observe(
     schema: &Schema,
     before: &SchemaStatus,
@@ -41,8 +42,9 @@ pub async fn observe(
     env: &Arc<Env>,
     state: &mut ObjectState<SchemaState>,
 ) -> (Observed, Option<(Target, Writer)>) {
-    let (mut observed, source) = inputs::observe(schema, before, restoring, env, state).await;
-    let Some(Source { subject, text, form, age }) = source else { return (observed, None) };
+    let (mut observed, valid_spec) = inputs::observe(schema, before, restoring, env, state).await;
+    let Some(ValidSpec { subject, text, form, age }) = valid_spec else { return (observed, None) };
+
     let priority = if observed.is_pending() { Priority::Change } else { Priority::Drift };
     let (session, writer, guard) = match session::begin(env, schema, &subject, priority, state).await {
         Ok(opened) => opened,
@@ -54,13 +56,18 @@ pub async fn observe(
             return (observed, None);
         }
     };
-    let (is_requested, state) = (state.is_requested, &mut state.own);
+
+    let is_requested = state.is_requested;
+    let state = &mut state.own;
     state.failures.begin(&session.connection, is_requested);
     state.settings.begin(&session.connection, is_requested);
     state.timeouts.begin(&session.connection, is_requested);
-    state.rejection.take_if(|_| is_requested);
+    if is_requested {
+        state.rejection = None;
+    }
     state.override_pause.take_if(|pause| is_requested || pause.is_over(observed.generation));
-    let timeouts = timeouts::observe(&observed, session.quirks(), state);
+
+    let (times_out, timeout_pause) = timeouts::observe(&observed, session.quirks(), state);
     let is_key = is_key(schema, subject.as_str());
     let mut target = Target {
         session,
@@ -74,52 +81,70 @@ pub async fn observe(
         form,
         spelling: Default::default(),
         compared: Default::default(),
-        may_send: !timeouts.0,
+        may_send: !times_out,
         timed_out: Default::default(),
         _lock: guard,
     };
+
     let is_replica = target.session.connection.is_replica();
     observed.update(Update::Session(SessionFacts {
         is_replica,
         is_disposable: is_disposable(&target.session.connection, env),
-        timeouts,
+        times_out,
+        timeout_pause,
         has_unsupported_draft: !is_replica && target.has_unsupported_draft(),
         override_denied: overrides::denial(schema, &target.session)
             .or_else(|| Some(state.override_pause.as_ref()?.failure())),
         consumer_count: env.consumers(&consumers::producer(schema, &target.subject, &target.session)).len(),
         hides_consumers: env.resources.hides_consumers(),
     }));
-    let stages = async {
-        let resolution = resolve::resolve(&observed, &mut target, &before.references, age, state).await?;
-        let is_resolved = resolution.error.is_none() && resolution.settling.is_none();
-        observed.update(Update::References(resolution));
-        if is_resolved {
-            let was_read_only = has_reason(&before.conditions, Reason::RegistryReadOnly);
-            observed.update(subject::read(&observed, &target, was_read_only, state).await?);
-            observed.update(recorded_ids::observe(schema, before, &observed, &target).await?);
-            let (planned, assumed) = planned::observe(schema, &observed, &target).await?;
-            target.planned = planned;
-            observed.update(Update::Assumed(assumed));
-            observed.update(levels::observe(schema, before, &observed, &target, state).await?);
-            // Without a lasting status, nothing shows whether the spec was edited.
-            let may_be_edited = state.has_pending_edit || target.session.env.has_volatile_statuses;
-            // A reference that is about to move brings a normalized version anyway.
-            let may_register = may_be_edited && !observed.inputs.is_following();
-            observed.update(normalize::observe(&observed, &target, may_register).await?);
-            if let Some(review) = policies::observe(schema, &observed, &target, state).await? {
-                observed.update(review);
-            }
-        }
-        Ok(())
-    };
-    if let Err(failure) = stages.await {
+
+    if let Err(failure) = read_registry(schema, before, age, &mut observed, &mut target, state).await {
         observed.update(unavailable(failure, &target, state).await);
     }
     (observed, Some((target, writer)))
 }
 
-/// The result of a read that failed.
+/// Runs the stages that read the registry. Each one uses the results of those before it.
+async fn read_registry(
+    schema: &Schema,
+    before: &SchemaStatus,
+    since_edit: Option<Duration>,
+    observed: &mut Observed,
+    target: &mut Target,
+    state: &mut SchemaState,
+) -> Result<()> {
+    let resolution = resolve::resolve(observed, target, &before.references, since_edit, state).await?;
+    let is_resolved = resolution.error.is_none() && resolution.settling.is_none();
+    observed.update(Update::References(resolution));
+    if !is_resolved {
+        return Ok(());
+    }
+
+    let was_read_only = has_reason(&before.conditions, Reason::RegistryReadOnly);
+    observed.update(subject::read(observed, target, was_read_only, state).await?);
+    observed.update(recorded_ids::observe(schema, before, observed, target).await?);
+
+    let (planned, assumed) = planned::observe(schema, observed, target).await?;
+    target.planned = planned;
+    observed.update(Update::Assumed(assumed));
+    observed.update(levels::observe(schema, before, observed, target, state).await?);
+
+    // Without a lasting status, nothing shows whether the spec was edited.
+    let may_be_edited = state.has_pending_edit || target.session.env.has_volatile_statuses;
+    // A reference that is about to move brings a normalized version anyway.
+    let may_register = may_be_edited && !observed.inputs.is_following();
+    observed.update(normalize::observe(observed, target, may_register).await?);
+
+    if let Some(review) = policies::observe(schema, observed, target, state).await? {
+        observed.update(review);
+    }
+    Ok(())
+}
+
+/// Records a failed read, and returns the update that reports it.
 pub async fn unavailable(failure: RegistryFailure, target: &Target, state: &mut SchemaState) -> Update {
     state.nothing_was_read();
-    Update::Unavailable(target.session.connection.classify(failure).await, state.still_unread())
+    let failure = target.session.connection.classify(failure).await;
+    Update::Unavailable { failure, unread_write: state.still_unread() }
 }

@@ -11,21 +11,29 @@ use crate::registry::Lookup;
 const IGNORED: &str =
     "normalize: false has no effect, because the registry's config has normalize: true; remove one of them";
 
+const NOTHING_TO_DO: Update = Update::Normalization { advice: Vec::new(), is_due: false };
+
 /// Requests a normalized version only if the spec `was_edited`, so that adoption and upgrades register nothing.
 pub async fn observe(observed: &Observed, target: &Target, was_edited: bool) -> Result<Update> {
     let connection = &target.session.connection;
     let is_registered = observed.latest().is_some_and(Latest::is_spec) && !observed.settings.is_replica;
     if !is_registered || !target.session.quirks().normalizes_like_confluent {
-        return Ok(Update::Normalization(Vec::new(), false));
+        return Ok(NOTHING_TO_DO);
     }
-    Ok(match target.candidate.normalize {
-        Some(false) if normalizes(&connection.effective_settings(&target.subject).await?) == Some(true) => {
-            Update::Normalization(vec![plain(NORMALIZE_IGNORED, IGNORED.to_owned())], false)
+
+    match target.candidate.normalize {
+        Some(false) => {
+            let settings = connection.effective_settings(&target.subject).await?;
+            if normalizes(&settings) != Some(true) {
+                return Ok(NOTHING_TO_DO);
+            }
+            Ok(Update::Normalization { advice: vec![plain(NORMALIZE_IGNORED, IGNORED.to_owned())], is_due: false })
         }
         Some(true) if was_edited && target.candidate.schema_type != SchemaType::Avro => {
-            let lookup = connection.lookup(&target.subject, target.submission(), true).await;
-            Update::Normalization(Vec::new(), lookup.map_err(|error| connection.describe(&error))? == Lookup::Absent)
+            let result = connection.lookup(&target.subject, target.submission(), true).await;
+            let normalized = result.map_err(|error| connection.describe(&error))?;
+            Ok(Update::Normalization { advice: Vec::new(), is_due: normalized == Lookup::Absent })
         }
-        _ => Update::Normalization(Vec::new(), false),
-    })
+        _ => Ok(NOTHING_TO_DO),
+    }
 }

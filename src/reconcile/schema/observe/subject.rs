@@ -31,23 +31,17 @@ pub async fn read(
     state: &mut SchemaState,
 ) -> Result<Update> {
     let Target { session, subject, .. } = target;
-    let (connection, server) = (&session.connection, &session.server);
+    let connection = &session.connection;
     let stored = connection.latest(subject).await?;
     let form = match &stored {
         Some(stored) => form_in(target, stored).await,
         None => None,
     };
-    let mut baseline = Baseline { observed, target, applied: observed.last_applied.clone() };
-    if let Some(stored) = stored.as_ref().filter(|_| state.has_earlier_write(observed)) {
-        baseline.applied = state.confirm_earlier_write(stored, form.as_ref()).or(baseline.applied);
-    }
-    baseline.applied = migrate::by_stored(&baseline, stored.as_ref()).await?.or(baseline.applied);
-    if let (Some(stored), Some(form)) = (&stored, &form)
-        && let Some(own) = identify::recover_interrupted(&baseline, stored, form).await?
-    {
-        (state.unreported, baseline.applied) = (Some(own.clone()), Some(own));
-    }
-    let (mut latest, mut spec_at, mut contract) = (None, None, ContractMatch::default());
+    let mut baseline = correct_last_applied(observed, target, stored.as_ref(), form.as_ref(), state).await?;
+
+    let mut latest = None;
+    let mut spec_at = None;
+    let mut contract = ContractMatch::default();
     if let Some(stored) = &stored {
         let located = locate(&baseline, stored, form.as_ref(), state).await?;
         if !located.latest.is_spec() {
@@ -56,9 +50,14 @@ pub async fn read(
         // For a new resource, an older version that differs only in its contract counts as the spec, so stale YAML is
         // not registered again.
         let is_stale = baseline.applied.is_none() && !located.has_schema && !observed.settings.is_replica;
-        spec_at = located.older.spec.or(located.older.schema.filter(|_| is_stale));
-        (latest, contract) = (Some(located.latest), located.contract);
+        spec_at = located.older.spec;
+        if spec_at.is_none() && is_stale {
+            spec_at = located.older.schema;
+        }
+        latest = Some(located.latest);
+        contract = located.contract;
     }
+
     let is_spec = latest.as_ref().is_some_and(Latest::is_spec);
     if is_spec || latest.is_none() {
         state.texts.forget();
@@ -70,23 +69,18 @@ pub async fn read(
     if !is_spec {
         guard::expect_ready(connection).await?;
     }
-    // If the write itself would report a read-only mode, skip reading the mode unless it is likely to be read-only.
-    let is_writable = target.session.quirks().reports_read_only_mode && server.global.mode.takes_writes();
-    let is_direct = latest.is_none() && is_writable && connection.management == Management::Full;
-    let needs_mode = was_read_only || !(is_spec || is_direct);
-    let (level, mode) = match observed.reading() {
-        Some(before) if before.level_is_known => (Some(before.level), before.mode),
-        // Karapace shows an inherited level only once the subject exists.
-        Some(before) => (level(target).await?, before.mode),
-        None => (level(target).await?, if needs_mode { connection.mode(subject).await? } else { Mode::Readwrite }),
-    };
+    let needs_mode = was_read_only || needs_mode(latest.as_ref(), target);
+    let (level, mode) = level_and_mode(observed, target, needs_mode).await?;
+
     let is_ignored = latest.as_ref().is_some_and(|latest| latest.sameness == Sameness::SameToRegistry);
-    let review =
-        match stored.as_ref().filter(|_| is_ignored || (is_new_text && observed.spec.adoption == Adoption::IfLatest)) {
-            Some(stored) => review(&baseline, stored, &contract.difference, is_ignored).await?,
-            None => Review::default(),
-        };
+    let needs_review = is_ignored || (is_new_text && observed.spec.adoption == Adoption::IfLatest);
+    let review = match &stored {
+        Some(stored) if needs_review => review(&baseline, stored, &contract.difference, is_ignored).await?,
+        _ => Review::default(),
+    };
+
     let has_references = !target.references.is_empty() || latest.as_ref().is_some_and(|latest| latest.refers);
+    let check_would_fail = has_references && session.quirks().check_fails_on_references;
     let snapshot = SubjectSnapshot {
         management: connection.management,
         lags: spec_at > latest.as_ref().map(|latest| latest.version),
@@ -95,8 +89,7 @@ pub async fn read(
         applied_is_there,
         level: level.unwrap_or(UNKNOWN_LEVEL),
         level_is_known: level.is_some(),
-        can_check: !(has_references && target.session.quirks().check_fails_on_references
-            || target.has_planned_reference()),
+        can_check: !check_would_fail && !target.has_planned_reference(),
         mode,
         can_make_latest: connection.capabilities().make_latest,
         one_type_a_subject: connection.capabilities().one_type_a_subject,
@@ -105,19 +98,24 @@ pub async fn read(
         lost: review.lost,
     };
     let snapshot = state.as_taken(observed, snapshot);
+
     let is_candidate = is_new_text && baseline.is_pending() && !snapshot.latest.as_ref().is_some_and(Latest::is_spec);
-    let (type_clash, undefined) = match is_candidate {
-        true => (type_clash::find(target, stored.as_ref()).await, undefined(snapshot.latest.as_ref(), target).await?),
-        false => (None, None),
-    };
-    let former = migrate::for_override(observed, target, stored.as_ref().zip(form.as_ref())).await?;
+    let type_clash = if is_candidate { type_clash::find(target, stored.as_ref()).await } else { None };
+    let undefined = if is_candidate { undefined(snapshot.latest.as_ref(), target).await? } else { None };
+    let override_fingerprints = migrate::for_override(observed, target, stored.as_ref(), form.as_ref()).await?;
+
     let now = Instant::now();
+    // This needs the pending write, which `unread` clears.
+    let last_applied = own_write(observed, &snapshot, state).or(baseline.applied);
+    let unread_write = state.unread(observed, &snapshot, now);
+    let regressed_for = state.regressed_for(&snapshot, observed.provenance.last_read, now);
+    let missing_for = state.missing_for(&snapshot, now);
     Ok(Update::Subject(Box::new(SubjectRead {
-        last_applied: own_write(observed, &snapshot, state).or(baseline.applied),
-        unread_write: state.unread(observed, &snapshot, now),
-        regressed_for: state.regressed_for(&snapshot, observed.provenance.last_read, now),
-        missing: state.missing_for(&snapshot, now).filter(|_| session.env.mode == RunMode::Continuous),
-        former,
+        last_applied,
+        unread_write,
+        regressed_for,
+        missing: if session.env.mode == RunMode::Continuous { missing_for } else { None },
+        override_fingerprints,
         difference: contract.difference,
         undeclared: contract.undeclared,
         lost: review.lost_contract,
@@ -127,35 +125,103 @@ pub async fn read(
     })))
 }
 
-/// The version that an accepted write of the spec became, if this read shows it.
+/// Corrects the last applied version for writes that status does not record, and for old fingerprint algorithms.
+async fn correct_last_applied<'a>(
+    observed: &'a Observed,
+    target: &'a Target,
+    latest: Option<&Stored>,
+    latest_form: Option<&CanonicalForm>,
+    state: &mut SchemaState,
+) -> Result<Baseline<'a>> {
+    let mut baseline = Baseline { observed, target, applied: observed.last_applied.clone() };
+    if let Some(latest) = latest
+        && state.has_earlier_write(observed)
+        && let Some(confirmed) = state.confirm_earlier_write(latest, latest_form)
+    {
+        baseline.applied = Some(confirmed);
+    }
+    if let Some(migrated) = migrate::by_stored(&baseline, latest).await? {
+        baseline.applied = Some(migrated);
+    }
+    if let (Some(latest), Some(form)) = (latest, latest_form)
+        && let Some(recovered) = identify::recover_interrupted(&baseline, latest, form).await?
+    {
+        state.unreported = Some(recovered.clone());
+        baseline.applied = Some(recovered);
+    }
+    Ok(baseline)
+}
+
+/// Whether the subject's mode is worth a request.
+fn needs_mode(latest: Option<&Latest>, target: &Target) -> bool {
+    if let Some(latest) = latest {
+        return !latest.is_spec();
+    }
+    // A first version is sent without asking, if a read-only mode is unlikely and the write itself would report it.
+    let session = &target.session;
+    let can_try_write = session.quirks().reports_read_only_mode
+        && session.server.global.mode.takes_writes()
+        && session.connection.management == Management::Full;
+    !can_try_write
+}
+
+/// Reads the level and the mode, unless this reconcile has read them already.
+async fn level_and_mode(
+    observed: &Observed,
+    target: &Target,
+    needs_mode: bool,
+) -> Result<(Option<LevelInForce>, Mode)> {
+    let level = match observed.reading() {
+        Some(earlier) if earlier.level_is_known => Some(earlier.level),
+        // An unknown level is read again: Karapace shows an inherited one only once the subject exists.
+        _ => level(target).await?,
+    };
+    let mode = match observed.reading() {
+        Some(earlier) => earlier.mode,
+        None if needs_mode => target.session.connection.mode(&target.subject).await?,
+        None => Mode::Readwrite,
+    };
+    Ok((level, mode))
+}
+
+/// Records and returns the version that an accepted write of the spec became, if this read shows it.
 fn own_write(observed: &Observed, snapshot: &SubjectSnapshot, state: &mut SchemaState) -> Option<Applied> {
-    let write =
-        state.unread_write.as_ref().filter(|write| observed.spec.fingerprint.as_ref() == Ok(&write.fingerprint))?;
-    let (fingerprint, id) = (write.fingerprint.clone(), write.id?);
-    state.unreported = Some(match snapshot.latest.as_ref().filter(|latest| latest.is_spec()) {
-        Some(latest) => latest.applied(fingerprint),
+    let write = state.unread_write.as_ref()?;
+    if observed.spec.fingerprint.as_ref() != Ok(&write.fingerprint) {
+        return None;
+    }
+    let id = write.id?;
+    let fingerprint = write.fingerprint.clone();
+
+    let applied = match &snapshot.latest {
+        Some(latest) if latest.is_spec() => latest.applied(fingerprint),
         // Another client may have registered a newer version immediately after ours.
-        None => Applied {
-            fingerprint,
-            version: snapshot.spec_at.filter(|_| write.change.placement() == Placement::Append)?,
-            id,
-            stored: None,
-        },
-    });
-    state.unreported.clone()
+        _ if write.change.placement() == Placement::Append => {
+            Applied { fingerprint, version: snapshot.spec_at?, id, stored: None }
+        }
+        _ => return None,
+    };
+    state.unreported = Some(applied.clone());
+    Some(applied)
 }
 
 /// Finds undefined names in a new text. Some registries accept them, but no client could use such a version.
 async fn undefined(latest: Option<&Latest>, target: &Target) -> Result<Option<String>> {
-    let referring = latest.filter(|latest| latest.refers && target.references.is_empty());
-    if referring.is_none() && target.session.verdict == VerdictChoice::Registry {
+    let drops_references = target.references.is_empty() && latest.is_some_and(|latest| latest.refers);
+    if !drops_references && target.session.verdict == VerdictChoice::Registry {
         return Ok(None);
     }
-    let undefined = evaluate::undefined(target, referring.is_some()).await?;
+    if let Some(message) = evaluate::undefined(target, drops_references).await? {
+        return Ok(Some(message));
+    }
     // Registering the same text again would only drop its references.
-    let again = referring.filter(|latest| latest.has_same_text);
-    Ok(undefined
-        .or_else(|| again.map(|latest| format!("version {} has the same text with references", latest.version))))
+    if drops_references
+        && let Some(latest) = latest
+        && latest.has_same_text
+    {
+        return Ok(Some(format!("version {} has the same text with references", latest.version)));
+    }
+    Ok(None)
 }
 
 /// Where the spec appears among the versions of its subject.
@@ -175,15 +241,18 @@ async fn locate(
     state: &mut SchemaState,
 ) -> Result<Located> {
     let target = baseline.target;
-    let stored_as =
-        form.map(CanonicalForm::fingerprint).filter(|it| baseline.observed.spec.fingerprint.as_ref() != Ok(it));
+    let stored_as = form
+        .map(CanonicalForm::fingerprint)
+        .filter(|fingerprint| baseline.observed.spec.fingerprint.as_ref() != Ok(fingerprint));
     let was_registered =
-        was_registered_as(baseline.applied.as_ref().filter(|_| !baseline.is_pending()), stored, stored_as.as_ref());
+        !baseline.is_pending() && was_registered_as(baseline.applied.as_ref(), stored, stored_as.as_ref());
     let mut has_schema = match form {
         Some(form) => equality::is_same_schema(target, &target.form, form, stored).await?,
         None => false,
     };
     let contract = equality::compare_contract(baseline, stored.version).await?;
+
+    // The texts may differ in a way that the registry ignores, so ask its lookup too.
     let is_known = has_schema || was_registered || target.has_planned_reference();
     let looked_up = if is_known { None } else { target.lookup(&target.references).await? };
     if spelling::is_exact(target) {
@@ -192,14 +261,18 @@ async fn locate(
         }
         has_schema |= was_registered || form.is_some_and(|form| target.spelling.get() == Some(form));
     }
+    let lookup_finds_latest = || looked_up == Some(stored.version) && is_lookup_reliable(target, stored);
     if spelling::may_inline_types(target) {
-        has_schema |= was_registered || (looked_up == Some(stored.version) && may_be_taken_for(target, stored));
+        has_schema |= was_registered || lookup_finds_latest();
     }
-    let is_taken_for_schema = has_schema || (looked_up == Some(stored.version) && may_be_taken_for(target, stored));
-    let sameness = match is_taken_for_schema && contract.holds() {
-        true if has_schema && contract.difference.is_empty() => Sameness::Same,
-        is_taken if is_taken || was_registered => Sameness::SameToRegistry,
-        _ => Sameness::Other,
+    let registry_sees_same_schema = has_schema || lookup_finds_latest();
+
+    let sameness = if has_schema && contract.difference.is_empty() {
+        Sameness::Same
+    } else if was_registered || (registry_sees_same_schema && contract.holds()) {
+        Sameness::SameToRegistry
+    } else {
+        Sameness::Other
     };
     let latest = Latest {
         version: stored.version,
@@ -213,25 +286,37 @@ async fn locate(
         has_java_strings: has_java_strings(&stored.text),
         stored: stored_as,
     };
-    if sameness != Sameness::Other {
-        return Ok(Located { latest, has_schema: is_taken_for_schema, contract, older: Found::default() });
-    }
-    state.texts.keep(stored);
-    let mut found = Found { spec: None, schema: looked_up.filter(|version| *version != stored.version) };
+
+    let older =
+        if latest.is_spec() { Found::default() } else { find_older(baseline, stored, looked_up, state).await? };
+    Ok(Located { latest, has_schema: registry_sees_same_schema, contract, older })
+}
+
+/// Searches the versions before `latest` for the spec, starting with the one that the registry's lookup returned.
+async fn find_older(
+    baseline: &Baseline<'_>,
+    latest: &Stored,
+    looked_up: Option<Version>,
+    state: &mut SchemaState,
+) -> Result<Found> {
+    state.texts.keep(latest);
+    let mut found = Found { spec: None, schema: looked_up.filter(|version| *version != latest.version) };
     // The lookup ignores the contract.
     if let Some(version) = found.schema {
         let contract = equality::compare_contract(baseline, version).await?;
-        found.spec = (contract.holds() || contract.lacks_only_rules()).then_some(version);
+        if contract.holds() || contract.lacks_only_rules() {
+            found.spec = Some(version);
+        }
     }
     if found.spec.is_none() && (baseline.is_pending() || baseline.observed.provenance.is_restored) {
-        let Found { spec, schema } = identify::find_in_history(baseline, stored, state).await?;
+        let Found { spec, schema } = identify::find_in_history(baseline, latest, state).await?;
         found = Found { spec, schema: schema.or(found.schema) };
     }
-    Ok(Located { latest, has_schema: is_taken_for_schema, contract, older: found })
+    Ok(found)
 }
 
 /// Whether to trust a match from the registry's lookup, which may ignore the format or the references.
-fn may_be_taken_for(target: &Target, stored: &Stored) -> bool {
+fn is_lookup_reliable(target: &Target, stored: &Stored) -> bool {
     let registered = with_references((*target.form).clone(), &target.subject, &references_of(stored));
     stored.schema_type == target.candidate.schema_type
         && (target.references.is_empty() || registered.references() == target.form.references())
@@ -310,7 +395,7 @@ mod tests {
                     id: SchemaId(7),
                     stored: applied.cloned(),
                 };
-                was_registered_as(Some(&applied).filter(|it| it.fingerprint == *spec), &latest, stored_as)
+                was_registered_as(Some(&applied).filter(|applied| applied.fingerprint == *spec), &latest, stored_as)
             };
         assert!(is_taken(&int, Some(&long), stored(2, 7), Some(&long)));
         assert!(!is_taken(&int, None, stored(2, 7), Some(&long)), "it was never taken for it");
