@@ -1,4 +1,7 @@
-//! What was applied before: git history, or the manifests of `--against`.
+//! Tells `apply` what was applied before, from git history or from the manifests of `--against`.
+//!
+//! A *line* is the list of one Schema's versions along a chain of commits. The main line leads to HEAD, and each
+//! merged branch has its own.
 
 use std::cell::OnceCell;
 use std::collections::{BTreeMap, BTreeSet, HashSet};
@@ -17,22 +20,23 @@ use crate::repository::project::Project;
 use crate::repository::resources::resource::Role;
 use crate::repository::tree::git;
 
-/// The versions of each of some Schemas along one line of history, newest first.
+/// One line for each Schema that was asked for, in the same order. Each line starts with the newest version.
 pub type Lines = Vec<Vec<Version>>;
 
+/// The earlier revisions of the input.
 pub struct Earlier<'a> {
     unit: &'a ReviewUnit,
     /// The first path of the command.
     path: PathBuf,
-    source: Source,
+    source: HistorySource,
     /// Opened on first use, so that a run without changes needs no git.
     ancestry: OnceCell<Result<Option<Ancestry>, String>>,
 }
 
-pub enum Source {
-    /// With the value of `--against-git`.
+pub enum HistorySource {
+    /// Git history, with the value of `--against-git`.
     Git(Option<String>),
-    /// The unit's base.
+    /// The files of `--against`, which are loaded as the unit's base.
     Directory,
 }
 
@@ -48,23 +52,28 @@ const NO_HISTORY: &str = "these files have no git history; name the last applied
 const SHALLOW: &str = "this shallow clone lacks the earlier commits";
 
 impl<'a> Earlier<'a> {
-    pub fn new(unit: &'a ReviewUnit, path: PathBuf, source: Source) -> Earlier<'a> {
+    pub fn new(unit: &'a ReviewUnit, path: PathBuf, source: HistorySource) -> Earlier<'a> {
         Earlier { unit, path, source, ancestry: OnceCell::new() }
     }
 
+    /// Opens git history once. Returns None if the files have none.
     fn ancestry(&self) -> Result<Option<&Ancestry>, &str> {
         let open = || Ancestry::open(&self.path, &self.unit.loader).map_err(|error| error.to_string());
         self.ancestry.get_or_init(open).as_ref().map(Option::as_ref).map_err(String::as_str)
     }
 
+    /// Returns git history if it is the source and can be read. Use `ancestry` where the error matters.
     fn git_history(&self) -> Option<&Ancestry> {
-        self.ancestry().ok().flatten().filter(|_| matches!(self.source, Source::Git(_)))
+        match (&self.source, self.ancestry()) {
+            (HistorySource::Git(_), Ok(ancestry)) => ancestry,
+            (HistorySource::Directory, _) | (_, Err(_)) => None,
+        }
     }
 
     /// Why a subject's latest version does not count as ours, and what to do. `reason` is NotAdopted or NotLatest.
     pub fn remedy(&self, reason: Reason) -> String {
         let cause = match (&self.source, self.ancestry()) {
-            (Source::Directory, _) => "--against does not have that version; name what was last applied".into(),
+            (HistorySource::Directory, _) => "--against does not have that version; name what was last applied".into(),
             (_, Err(why)) => format!("git history cannot be read ({why}); correct that"),
             (_, Ok(None)) => NO_HISTORY.into(),
             (_, Ok(Some(ancestry))) if ancestry.is_shallow => format!("{SHALLOW}; run git fetch --unshallow"),
@@ -82,7 +91,7 @@ impl<'a> Earlier<'a> {
     /// The name and the hash of the default branch, if this checkout is behind it. Fails if git cannot tell.
     fn branch_ahead(&self) -> Result<Option<(String, String)>, CommandError> {
         let found = match (&self.source, self.ancestry()) {
-            (Source::Directory, _) | (_, Ok(None)) => return Ok(None),
+            (HistorySource::Directory, _) | (_, Ok(None)) => return Ok(None),
             (_, Ok(Some(ancestry))) => ancestry.branch_ahead().map_err(|error| error.to_string()),
             (_, Err(why)) => Err(why.to_owned()),
         };
@@ -91,7 +100,8 @@ impl<'a> Earlier<'a> {
 
     /// The default branch and its files, if this checkout is behind it.
     pub fn later_revision(&self) -> Result<Option<(String, Revision)>, CommandError> {
-        let Some(((name, hash), ancestry)) = self.branch_ahead()?.zip(self.git_history()) else { return Ok(None) };
+        let Some((name, hash)) = self.branch_ahead()? else { return Ok(None) };
+        let Some(ancestry) = self.git_history() else { return Ok(None) };
         Ok(Some((name, ancestry.revision(&hash)?)))
     }
 
@@ -99,14 +109,16 @@ impl<'a> Earlier<'a> {
     pub fn later_lines(&self, schemas: &[&PlacedSchema], main_lines: &Lines) -> Result<Lines, CommandError> {
         let Some((_, hash)) = self.branch_ahead()? else { return Ok(Vec::new()) };
         let mut lines = self.lines_from(&hash, schemas)?;
-        lines.iter_mut().zip(main_lines).for_each(|(line, own)| line.truncate(line.len().saturating_sub(own.len())));
+        for (line, main_line) in lines.iter_mut().zip(main_lines) {
+            line.truncate(line.len().saturating_sub(main_line.len()));
+        }
         Ok(lines)
     }
 
-    /// The main line of history.
+    /// Returns the main line of each Schema, or None if the files have no history.
     pub fn main_lines(&self, schemas: &[&PlacedSchema]) -> Result<Option<Lines>, CommandError> {
         match (&self.source, self.ancestry()) {
-            (Source::Directory, _) => Ok(Some(self.in_base(schemas))),
+            (HistorySource::Directory, _) => Ok(Some(self.in_base(schemas))),
             (_, Ok(Some(ancestry))) => {
                 ancestry.versions(&ancestry.head, &self.unit.head, schemas, HistoryDepth::File).map(Some)
             }
@@ -117,67 +129,85 @@ impl<'a> Earlier<'a> {
 
     /// The commits that start further lines of history, because they were merged.
     pub fn merged_commits(&self, schemas: &[&PlacedSchema]) -> Result<Vec<String>, CommandError> {
-        let ancestry = self.git_history().filter(|_| !schemas.is_empty());
-        ancestry.map_or(Ok(Vec::new()), |ancestry| ancestry.merged_commits(schemas))
+        match self.git_history() {
+            Some(ancestry) if !schemas.is_empty() => ancestry.merged_commits(schemas),
+            _ => Ok(Vec::new()),
+        }
     }
 
+    /// Returns the versions of each Schema from `commit` backwards.
     pub fn lines_from(&self, commit: &str, schemas: &[&PlacedSchema]) -> Result<Lines, CommandError> {
-        let ancestry = self.git_history();
-        ancestry
-            .map_or(Ok(Vec::new()), |ancestry| ancestry.versions(commit, &self.unit.head, schemas, HistoryDepth::File))
+        let Some(ancestry) = self.git_history() else { return Ok(Lines::new()) };
+        ancestry.versions(commit, &self.unit.head, schemas, HistoryDepth::File)
     }
 
+    /// Returns the version that `--against` has of each Schema, as a line of at most one version.
     fn in_base(&self, schemas: &[&PlacedSchema]) -> Lines {
         let Some(base) = &self.unit.base else { return Vec::new() };
         let pair = RevisionPair { earlier: &base.tip, later: &self.unit.head, later_tree: None };
-        let found = schemas.iter().zip(pair.relatives(schemas, |_| false));
-        let versions = |placed, old: &[PlacedSchema]| {
-            old.iter().take(1).filter_map(|old| Version::declared_by(old, placed, "--against")).collect()
-        };
-        found.map(|(placed, relatives)| versions(placed, &relatives.predecessors)).collect()
+        let mut lines = Lines::new();
+        for (placed, relatives) in schemas.iter().zip(pair.relatives(schemas, |_| false)) {
+            let version = relatives.predecessors.first().and_then(|old| Version::declared_by(old, placed, "--against"));
+            lines.push(Vec::from_iter(version));
+        }
+        lines
     }
 
-    /// Those subjects of `missing` that an earlier revision had, and that revision's subjects beside them.
+    /// Returns the subjects that the registry should have already: those of `missing` that the last applied revision
+    /// declared, and the others that it declared in the same directories and projects.
     pub fn subjects(&self, missing: &[&PlacedSchema]) -> Result<EarlierSubjects, CommandError> {
         let unknown = |why: String| Ok(EarlierSubjects::Unknown(why));
         let (ancestry, applied) = match (&self.source, self.ancestry()) {
-            (Source::Directory, _) => return Ok(EarlierSubjects::Known(subjects_in(missing, &self.in_base(missing)))),
+            (HistorySource::Directory, _) => {
+                return Ok(EarlierSubjects::Known(subjects_in(missing, &self.in_base(missing))));
+            }
             (_, Err(why)) => return unknown(format!("git history cannot be read ({why}); correct that")),
             (_, Ok(None)) => return unknown(NO_HISTORY.to_owned()),
-            (Source::Git(applied), Ok(Some(ancestry))) => (ancestry, applied),
+            (HistorySource::Git(applied), Ok(Some(ancestry))) => (ancestry, applied),
         };
         let directories: BTreeSet<_> = missing.iter().map(|placed| paths::parent(placed.path())).collect();
         if self.unit.environment.is_none() && directories.iter().any(|directory| git::is_ignored(directory)) {
             return unknown(NO_HISTORY.to_owned());
         }
         let Some(commit) = self.applied_commit(ancestry, applied.as_deref())? else {
-            return match ancestry.is_shallow {
-                true => unknown(format!("{SHALLOW}; run git fetch --unshallow")),
-                false => Ok(EarlierSubjects::Known(BTreeMap::new())),
-            };
-        };
-        let mut lines = ancestry.versions(&commit, &self.unit.head, missing, HistoryDepth::Latest)?;
-        for (placed, line) in missing.iter().zip(&mut lines) {
-            // Commits from before the project file are read with today's rules, so they seem to have today's subjects.
-            if let Some(project) = &placed.resource.source.project
-                && line.iter().any(|version| is_named_by(project, version))
-                && ancestry.has_file(&commit, &project.file)?
-            {
-                line.retain(|version| !is_named_by(project, version));
+            if ancestry.is_shallow {
+                return unknown(format!("{SHALLOW}; run git fetch --unshallow"));
             }
-        }
-        let mut subjects = subjects_in(missing, &lines);
+            return Ok(EarlierSubjects::Known(BTreeMap::new()));
+        };
+
+        let mut subjects = self.subjects_at(ancestry, &commit, missing)?;
         if self.unit.environment.is_none() {
             // A command that names only the new files must notice a wipe too.
             let around = ancestry.revision_around(&commit, directories.into_iter().map(Path::to_owned).collect())?;
             let registries: HashSet<_> = missing.iter().map(|placed| placed.resource.registry_key()).collect();
-            let beside = around
-                .schemas
-                .iter()
-                .filter(|old| registries.contains(&old.resource.registry_key()) && is_still_declared(old));
-            subjects.extend(beside.map(|old| (old.subject.clone(), format!("commit {commit:.8}"))));
+            for old in &around.schemas {
+                if registries.contains(&old.resource.registry_key()) && is_still_declared(old) {
+                    subjects.insert(old.subject.clone(), format!("commit {commit:.8}"));
+                }
+            }
         }
         Ok(EarlierSubjects::Known(subjects))
+    }
+
+    /// Returns the subjects of `schemas` that `commit` already declared, each with its revision.
+    fn subjects_at(
+        &self,
+        ancestry: &Ancestry,
+        commit: &str,
+        schemas: &[&PlacedSchema],
+    ) -> Result<BTreeMap<String, String>, CommandError> {
+        let mut lines = ancestry.versions(commit, &self.unit.head, schemas, HistoryDepth::Latest)?;
+        for (placed, line) in schemas.iter().zip(&mut lines) {
+            // Commits from before the project file are read with today's rules, so they seem to have today's subjects.
+            if let Some(project) = &placed.resource.source.project
+                && line.iter().any(|version| is_named_by(project, version))
+                && ancestry.has_file(commit, &project.file)?
+            {
+                line.retain(|version| !is_named_by(project, version));
+            }
+        }
+        Ok(subjects_in(schemas, &lines))
     }
 
     /// The commit that was last applied, if there is an earlier one. `named` is the value of `--against-git`.
@@ -191,21 +221,21 @@ impl<'a> Earlier<'a> {
 
     /// Whether a flag names what was last applied.
     pub fn is_named(&self) -> bool {
-        !matches!(self.source, Source::Git(None))
+        !matches!(self.source, HistorySource::Git(None))
     }
 
     /// The version of each Schema in the revision that was last applied. Empty if that is not known.
     pub fn last_applied(&self, schemas: &[&PlacedSchema]) -> Result<Lines, CommandError> {
-        let (Source::Git(named), Some(ancestry)) = (&self.source, self.git_history()) else {
-            return Ok(self.in_base(schemas));
-        };
-        let commit = self.applied_commit(ancestry, named.as_deref())?;
-        commit.map_or(Ok(Lines::new()), |it| ancestry.versions(&it, &self.unit.head, schemas, HistoryDepth::Latest))
+        let history = self.git_history();
+        let HistorySource::Git(named) = &self.source else { return Ok(self.in_base(schemas)) };
+        let Some(ancestry) = history else { return Ok(self.in_base(schemas)) };
+        let Some(commit) = self.applied_commit(ancestry, named.as_deref())? else { return Ok(Lines::new()) };
+        ancestry.versions(&commit, &self.unit.head, schemas, HistoryDepth::Latest)
     }
 
     /// Fails if `--against-git` names no revision that shares history with HEAD.
     pub fn require_named_revision(&self) -> Result<(), CommandError> {
-        let Source::Git(Some(revision)) = &self.source else { return Ok(()) };
+        let HistorySource::Git(Some(revision)) = &self.source else { return Ok(()) };
         match self.ancestry() {
             Err(why) => Err(CommandError::Usage(why.to_owned())),
             Ok(None) => Err(CommandError::Usage("these paths have no git history; remove --against-git".into())),

@@ -15,7 +15,7 @@ mod unnamed;
 
 use std::collections::HashSet;
 
-use self::earlier::{Earlier, Source};
+use self::earlier::{Earlier, HistorySource};
 use self::permissions::Permissions;
 use self::planning::Planner;
 use self::refusals::refuse;
@@ -47,20 +47,27 @@ use crate::signals;
 
 const UNFINISHED: &str = "not everything was applied; correct the cause, and the same command continues";
 
+/// Runs `apply`. An ambiguous or incomplete input is refused before the registry is contacted.
 pub fn run(mut options: Options, permissions: Permissions, connect: &dyn Connect) -> Result<Report, CommandError> {
     // Without this revision as a base, the input is the working tree, and not its merge with another branch.
     let applied_revision = options.against_git.take();
     let disk = Disk::excluding_path(options.against.as_deref().map(paths::absolute));
     let input = read_input(&options, &disk, true)?;
-    let (unit, named) = (refusals::only_unit(&input.units)?, Scope::new(&options.paths, None)?.paths);
-    let selection = Selection::of(&unit.head, unit.environment.is_none().then_some(&named));
+    let unit = refusals::only_unit(&input.units)?;
+    let named = Scope::new(&options.paths, None)?.paths;
+    let selection = match unit.environment {
+        Some(_) => Selection::of(&unit.head, None),
+        None => Selection::of(&unit.head, Some(&named)),
+    };
+
     let mut reasons = refusals::of_resources(&selection);
     if unit.environment.is_none() {
         reasons.extend(refusals::of_unrendered_files(&unit.head.inventory, &selection, &named, &disk));
     }
     refuse(reasons)?;
 
-    let source = if options.against.is_some() { Source::Directory } else { Source::Git(applied_revision) };
+    let source =
+        if options.against.is_some() { HistorySource::Directory } else { HistorySource::Git(applied_revision) };
     let earlier = Earlier::new(unit, named.first().cloned().unwrap_or_default(), source);
     earlier.require_named_revision()?;
     let review = Review { options: &options, is_plan: true, connect, disk: &disk, input: &input };
@@ -72,6 +79,7 @@ pub fn run(mut options: Options, permissions: Permissions, connect: &dyn Connect
     })
 }
 
+/// One run of `apply`, from the moment that the registry is connected.
 struct Apply<'a> {
     permissions: Permissions,
     review: &'a Review<'a>,
@@ -82,8 +90,10 @@ struct Apply<'a> {
 }
 
 impl Apply<'_> {
+    /// Plans, checks that the whole plan may be carried out, and only then writes.
     async fn run(&self) -> Result<Report, CommandError> {
-        let (catalog, remote) = (&self.selection.catalog, self.remote);
+        let catalog = &self.selection.catalog;
+        let remote = self.remote;
         let mut checked = check_resources(&mut Validator::new(), catalog, &catalog.resources);
         let mut manifests = live::valid_manifests(catalog, &checked, remote);
         let withheld = global::withhold_unless_asked(
@@ -94,14 +104,8 @@ impl Apply<'_> {
             remote,
         )
         .await?;
-        let schemas = self.selection.schemas(&self.unit.head);
-        let policies = Policies::new(DeclaredPolicies::new(&self.unit.head, Some(self.review.disk)), None);
-        for placed in &schemas {
-            let given = GivenPolicies { scope: policies.scope_of(placed, None)?, stand_in: None };
-            manifests.policies.insert(placed.resource.key.clone(), given);
-        }
-        let planner = Planner { permissions: self.permissions, schemas: &schemas, earlier: self.earlier, remote };
-        let mut planned = planner.plan(&mut manifests).await?;
+
+        let mut planned = self.plan(&mut manifests).await?;
         withheld.add_rejections(&manifests, &mut planned, remote).await?;
         outcome::reword_adoption_problems(&mut planned.predictions, |reason| self.earlier.remedy(reason));
         live::report_predictions(catalog, &mut checked, &planned.predictions);
@@ -109,8 +113,11 @@ impl Apply<'_> {
         if !self.permissions.adopt {
             old_levels::reject(&mut checked, &self.unit.head, self.earlier, remote).await?;
         }
+
         // These come first, because they may be the cause of a rejection.
-        refuse([refusals::of_unwritten, unnamed::refusals].map(|of| of(self.selection, &checked)).concat())?;
+        let mut reasons = refusals::of_unwritten(self.selection, &checked);
+        reasons.extend(unnamed::refusals(self.selection, &checked));
+        refuse(reasons)?;
 
         let mut notes = Vec::from_iter(withheld.note());
         notes.extend(unnamed::note(self.selection, &checked));
@@ -121,7 +128,7 @@ impl Apply<'_> {
         }
         let mut reasons = refusals::of_unchecked_parts(&unchecked_parts(self.review, &plan)?);
         if !self.permissions.new_registry {
-            reasons.extend(self.doubt_of_registry(&checked).await?);
+            reasons.extend(self.possible_data_loss(&checked).await?);
         }
         refuse(reasons)?;
 
@@ -133,19 +140,40 @@ impl Apply<'_> {
         let is_unfinished = checked.iter().any(|(resource, entry)| {
             resource.consumer().is_none() && matches!(entry.action, Action::Rejected | Action::Unknown)
         });
-        notes.extend(is_unfinished.then(|| UNFINISHED.to_owned()));
+        if is_unfinished {
+            notes.push(UNFINISHED.to_owned());
+        }
         Ok(self.report(&checked, &notes))
     }
 
-    async fn doubt_of_registry(&self, checked: &CheckedResources) -> Result<Option<String>, CommandError> {
-        let (created, found): (Vec<_>, Vec<_>) = (checked.iter())
-            .filter(|(resource, _)| resource.schema().is_some())
-            .partition(|(_, entry)| entry.action == Action::Create);
-        let created: HashSet<_> = created.iter().map(|(resource, _)| resource.id).collect();
+    /// Adds the policies of each Schema to `manifests`, and runs the dry run.
+    async fn plan(&self, manifests: &mut Manifests) -> Result<Planned, CommandError> {
+        let schemas = self.selection.schemas(&self.unit.head);
+        let policies = Policies::new(DeclaredPolicies::new(&self.unit.head, Some(self.review.disk)), None);
+        for placed in &schemas {
+            let given = GivenPolicies { scope: policies.scope_of(placed, None)?, stand_in: None };
+            manifests.policies.insert(placed.resource.key.clone(), given);
+        }
+
+        let planner =
+            Planner { permissions: self.permissions, schemas: &schemas, earlier: self.earlier, remote: self.remote };
+        planner.plan(manifests).await
+    }
+
+    /// Returns a reason to refuse the plan if the subjects that it creates may have been lost instead of being new.
+    async fn possible_data_loss(&self, checked: &CheckedResources) -> Result<Option<String>, CommandError> {
+        let mut created = HashSet::new();
+        let mut present = Vec::new();
+        for (resource, entry) in checked.iter().filter(|(resource, _)| resource.schema().is_some()) {
+            if entry.action == Action::Create {
+                created.insert(resource.id);
+            } else if let Some(subject) = entry.subject.as_deref() {
+                present.push(subject);
+            }
+        }
         let missing: Vec<_> =
             self.unit.head.schemas.iter().filter(|placed| created.contains(&placed.resource.id)).collect();
-        let present: Vec<_> = found.iter().filter_map(|(_, entry)| entry.subject.as_deref()).collect();
-        new_registry::doubt(&missing, &present, self.earlier, self.remote).await
+        new_registry::possible_data_loss(&missing, &present, self.earlier, self.remote).await
     }
 
     async fn write(
@@ -163,12 +191,13 @@ impl Apply<'_> {
         Ok(run.converge(&|| bar.inc(1), signals::stop_requested()?).await)
     }
 
+    /// Builds the report on the resources that this run writes.
     fn report(&self, checked: &CheckedResources, notes: &[String]) -> Report {
         let head = &self.unit.head;
         let options = self.review.options;
         let mut own: CheckedResources =
             checked.iter().filter(|(resource, _)| self.selection.writes(resource)).cloned().collect();
-        // A consumer causes no write, so only its hold on a Schema stops one.
+        // A consumer causes no write, so it stops the run only if it blocks the change of a Schema.
         consumer_entries::downgrade_expected_errors(&mut own, |_| true);
         let judge = Judge::new(head, None, Assumptions { level: None, profile: options.profile });
         let own = judge.add_warnings_and_drop_unreported(own);

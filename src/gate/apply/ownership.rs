@@ -1,6 +1,8 @@
-//! Lets history stand in for status: finds the earlier version of a Schema that its subject's latest version is.
+//! Decides whether the latest version of a subject came from this repository.
 //!
-//! The operator's own dry run compares the two, so there is one meaning of "the same schema".
+//! The operator knows that from `status.lastApplied`. `apply` keeps no status, so it searches git history for the
+//! version of the Schema that the registry has, and rebuilds the status from it. The operator's own dry run compares
+//! the two, so there is one meaning of "the same schema".
 
 use std::collections::{HashMap, HashSet};
 
@@ -53,25 +55,35 @@ struct InSync<'a> {
     status: SchemaStatus,
 }
 
+/// A Schema for which no version in sync has been found yet.
+struct Unmatched<'a> {
+    placed: &'a PlacedSchema,
+    line: &'a [Version],
+    /// The references of its subject's latest version.
+    references: Vec<StoredReference>,
+}
+
 impl OwnershipSearch<'_> {
+    /// Searches the main line of history, then the merged branches, then the commits after HEAD.
     pub async fn find(&self, schemas: &[&PlacedSchema]) -> Result<Ownership, CommandError> {
-        let Some(lines) = self.earlier.main_lines(schemas)? else { return Ok(Ownership::default()) };
-        let mut records = self.records(schemas, &lines).await?;
-        let unresolved = |records: &HashMap<_, _>| -> Vec<_> {
-            schemas.iter().copied().filter(|placed| !records.contains_key(&placed.resource.key)).collect()
-        };
-        for commit in self.earlier.merged_commits(&unresolved(&records))? {
-            let schemas = unresolved(&records);
-            if !schemas.is_empty() {
-                records.extend(self.records(&schemas, &self.earlier.lines_from(&commit, &schemas)?).await?);
+        let Some(main_lines) = self.earlier.main_lines(schemas)? else { return Ok(Ownership::default()) };
+        let mut records = self.records(schemas, &main_lines).await?;
+
+        for commit in self.earlier.merged_commits(&without_record(schemas, &records))? {
+            let remaining = without_record(schemas, &records);
+            if !remaining.is_empty() {
+                let merged_lines = self.earlier.lines_from(&commit, &remaining)?;
+                records.extend(self.records(&remaining, &merged_lines).await?);
             }
         }
-        let later = self.earlier.later_lines(schemas, &lines)?;
-        let outdated =
-            self.newest_in_sync(schemas, &later).await?.iter().map(|it| it.placed.resource.key.clone()).collect();
+
+        let later_lines = self.earlier.later_lines(schemas, &main_lines)?;
+        let applied_later = self.newest_in_sync(schemas, &later_lines).await?;
+        let outdated = applied_later.iter().map(|found| found.placed.resource.key.clone()).collect();
         Ok(Ownership { records, outdated })
     }
 
+    /// Rebuilds the status of each Schema whose line of history has its subject's latest version.
     async fn records(
         &self,
         schemas: &[&PlacedSchema],
@@ -80,13 +92,17 @@ impl OwnershipSearch<'_> {
         let mut records = HashMap::new();
         for InSync { placed, line, age, status } in self.newest_in_sync(schemas, lines).await? {
             let in_history = Returns::in_history(line, &line[age].snapshot);
+            let in_registry = Returns::in_registry(placed, line, &self.remote.session.connection).await?;
             // If the registry has returned to this version more often than history has, a newer commit did that.
-            if Returns::in_registry(placed, line, &self.remote.session.connection).await?.are_within(in_history) {
-                let current = placed.snapshot();
-                let is_current = |old: &Version| current.as_ref().is_some_and(|it| is_same_version(it, &old.snapshot));
-                let allows_rollback = line[age + 1..].iter().any(is_current);
-                records.insert(placed.resource.key.clone(), Record { status, allows_rollback });
+            if !in_registry.are_within(in_history) {
+                continue;
             }
+
+            let older = &line[age + 1..];
+            let allows_rollback = placed
+                .snapshot()
+                .is_some_and(|current| older.iter().any(|old| is_same_version(&current, &old.snapshot)));
+            records.insert(placed.resource.key.clone(), Record { status, allows_rollback });
         }
         Ok(records)
     }
@@ -97,16 +113,20 @@ impl OwnershipSearch<'_> {
         schemas: &[&'a PlacedSchema],
         lines: &'a Lines,
     ) -> Result<Vec<InSync<'a>>, CommandError> {
-        let (mut open, mut found) = (Vec::new(), Vec::new());
+        let mut unmatched = Vec::new();
         for (placed, line) in schemas.iter().zip(lines).filter(|(_, line)| !line.is_empty()) {
-            open.push((*placed, line, self.registered_references(placed, line).await?));
+            let references = self.registered_references(placed, line).await?;
+            unmatched.push(Unmatched { placed, line, references });
         }
+
+        let mut found = Vec::new();
         for age in 0..MAX_EARLIER_VERSIONS {
-            open.retain(|(_, line, _)| age < line.len());
-            let tried =
-                open.iter().filter_map(|(placed, line, references)| earlier_schema(placed, &line[age], references));
+            unmatched.retain(|schema| age < schema.line.len());
+            let tried = unmatched
+                .iter()
+                .filter_map(|schema| earlier_schema(schema.placed, &schema.line[age], &schema.references));
             let mut statuses = self.statuses_if_in_sync(tried.collect()).await?;
-            open.retain(|(placed, line, _)| {
+            unmatched.retain(|Unmatched { placed, line, .. }| {
                 let Some(status) = statuses.remove(&placed.resource.key) else { return true };
                 found.push(InSync { placed, line, age, status });
                 false
@@ -122,12 +142,15 @@ impl OwnershipSearch<'_> {
         line: &[Version],
     ) -> Result<Vec<StoredReference>, CommandError> {
         let has_references = line.iter().any(|version| !version.snapshot.references.is_empty());
-        let Some(subject) = Subject::parse(&placed.subject).ok().filter(|_| has_references) else {
+        if !has_references {
             return Ok(Vec::new());
-        };
-        Ok(self.remote.session.connection.latest(&subject).await?.map(|latest| latest.references).unwrap_or_default())
+        }
+        let Ok(subject) = Subject::parse(&placed.subject) else { return Ok(Vec::new()) };
+        let latest = self.remote.session.connection.latest(&subject).await?;
+        Ok(latest.map(|latest| latest.references).unwrap_or_default())
     }
 
+    /// Plans `schemas`, and returns the statuses of those that need no change.
     async fn statuses_if_in_sync(
         &self,
         schemas: Vec<Schema>,
@@ -151,30 +174,31 @@ impl OwnershipSearch<'_> {
     }
 }
 
-/// An earlier version as a Schema that needs no other resource. None if it is the current one.
+fn without_record<'a>(schemas: &[&'a PlacedSchema], records: &HashMap<ObjectKey, Record>) -> Vec<&'a PlacedSchema> {
+    schemas.iter().copied().filter(|placed| !records.contains_key(&placed.resource.key)).collect()
+}
+
+/// Builds a Schema for an earlier version that can be planned without any other resource.
+/// Returns None if that version equals the current one, or the subject of a reference is unknown.
 fn earlier_schema(current: &PlacedSchema, earlier: &Version, registered: &[StoredReference]) -> Option<Schema> {
-    let (schema, old) = (current.resource.schema()?, &earlier.placed.resource.schema()?.spec);
-    let snapshot = current.snapshot()?;
-    let declared = |spec: &SchemaSpec| (spec.references.clone(), spec.metadata.clone(), spec.rule_set.clone());
-    let is_current = snapshot.has_same_text(&earlier.snapshot) && declared(old) == declared(&schema.spec);
-    // A referenced file may have been registered under another subject than it had in that revision.
-    let by_subject = |reference: &SchemaReference| {
-        let named = registered.iter().find(|stored| stored.name == reference.name);
-        let subject = reference.subject.clone().or_else(|| Some(named?.subject.clone()))?;
-        Some(SchemaReference {
-            schema_ref: None,
-            subject: Some(subject),
-            follow: Follow::OnOwnChange,
-            ..reference.clone()
-        })
-    };
+    let schema = current.resource.schema()?;
+    let old = &earlier.placed.resource.schema()?.spec;
+    let is_current = current.snapshot()?.has_same_text(&earlier.snapshot)
+        && old.references == schema.spec.references
+        && old.metadata == schema.spec.metadata
+        && old.rule_set == schema.spec.rule_set;
+    if is_current {
+        return None;
+    }
+
+    let references = old.references.iter().map(|reference| reference_by_subject(reference, registered));
     let spec = SchemaSpec {
         subject: Some(current.subject.clone()),
         subject_naming: None,
         schema_type: old.schema_type,
         schema: earlier.snapshot.stored.text.to_string(),
         schema_from: None,
-        references: old.references.iter().map(by_subject).collect::<Option<_>>()?,
+        references: references.collect::<Option<_>>()?,
         metadata: old.metadata.clone(),
         rule_set: old.rule_set.clone(),
         compatibility: None,
@@ -185,5 +209,20 @@ fn earlier_schema(current: &PlacedSchema, earlier: &Version, registered: &[Store
     };
     let mut earlier = Schema::new(&current.resource.key.name, spec);
     earlier.metadata.namespace = Some(current.resource.key.namespace.clone());
-    (!is_current).then_some(earlier)
+    Some(earlier)
+}
+
+/// Makes a reference name a subject instead of another Schema resource.
+fn reference_by_subject(reference: &SchemaReference, registered: &[StoredReference]) -> Option<SchemaReference> {
+    let subject = match &reference.subject {
+        Some(subject) => subject,
+        // A referenced file may have been registered under another subject than it had in that revision.
+        None => &registered.iter().find(|stored| stored.name == reference.name)?.subject,
+    };
+    Some(SchemaReference {
+        schema_ref: None,
+        subject: Some(subject.clone()),
+        follow: Follow::OnOwnChange,
+        ..reference.clone()
+    })
 }

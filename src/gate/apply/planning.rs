@@ -1,4 +1,7 @@
-//! The dry run that decides whether `apply` writes anything.
+//! Runs the dry run that decides whether `apply` writes anything.
+//!
+//! The first dry run has no statuses. If it finds Schemas that may have been edited, their statuses are rebuilt from
+//! git history (see `ownership`), and the dry run is repeated.
 
 use std::collections::HashSet;
 
@@ -30,8 +33,27 @@ fn prediction_of<'a>(planned: &'a Planned, key: &ObjectKey) -> Option<&'a Predic
 }
 
 impl Planner<'_> {
-    /// Plans `manifests`, and leaves them as they were planned.
+    /// Plans `manifests`, and leaves them with the statuses and settings of the last dry run.
     pub async fn plan(&self, manifests: &mut Manifests) -> Result<Planned, CommandError> {
+        self.prepare(manifests);
+        let mut planned = self.dry_run(manifests).await?;
+        if self.add_policy_baselines(manifests, &planned).await? {
+            planned = self.dry_run(manifests).await?;
+        }
+
+        let edited: Vec<_> = self.schemas.iter().copied().filter(|placed| may_be_edited(placed, &planned)).collect();
+        // History was not consulted for a Schema without a verdict, so a later plan must not pass it.
+        if edited.is_empty() || self.schemas.iter().any(|placed| has_no_verdict(placed, &planned)) {
+            return Ok(planned);
+        }
+
+        let search = OwnershipSearch { earlier: self.earlier, manifests, remote: self.remote };
+        let ownership = search.find(&edited).await?;
+        self.plan_with_history(manifests, &ownership).await
+    }
+
+    /// Removes the statuses of the Schemas to write, and applies `--adopt`.
+    fn prepare(&self, manifests: &mut Manifests) {
         let written: HashSet<_> = self.schemas.iter().map(|placed| &placed.resource.key).collect();
         manifests.is_for_apply = true;
         for schema in manifests.schemas.iter_mut().filter(|schema| written.contains(&key_of(*schema))) {
@@ -41,61 +63,59 @@ impl Planner<'_> {
                 schema.spec.adoption = Adoption::Update;
             }
         }
-        let mut planned = self.dry_run(manifests).await?;
-        if self.add_stand_ins(manifests, &planned).await? {
-            planned = self.dry_run(manifests).await?;
-        }
-        let edited: Vec<_> = self.schemas.iter().copied().filter(|placed| may_be_edited(placed, &planned)).collect();
-        // History was not consulted for a Schema without a verdict, so a later plan must not pass it.
-        let has_no_verdict = |placed: &&PlacedSchema| {
-            prediction_of(&planned, &placed.resource.key)
-                .is_some_and(|prediction| prediction.expected == Expected::Unknown)
-        };
-        if edited.is_empty() || self.schemas.iter().any(has_no_verdict) {
-            return Ok(planned);
-        }
-        let search = OwnershipSearch { earlier: self.earlier, manifests, remote: self.remote };
-        let Ownership { records, outdated } = search.find(&edited).await?;
+    }
+
+    /// Plans with the statuses that were rebuilt from history.
+    async fn plan_with_history(
+        &self,
+        manifests: &mut Manifests,
+        ownership: &Ownership,
+    ) -> Result<Planned, CommandError> {
         for schema in &mut manifests.schemas {
             let key = key_of(schema);
-            schema.status = records.get(&key).map(|record| record.status.clone()).or(schema.status.take());
-            if outdated.contains(&key) {
+            if let Some(record) = ownership.records.get(&key) {
+                schema.status = Some(record.status.clone());
+            }
+            if ownership.outdated.contains(&key) {
                 schema.spec.adoption = Adoption::IfLatest;
             }
         }
+
         loop {
             let planned = self.dry_run(manifests).await?;
-            let is_unproven_rollback = |schema: &&mut Schema| {
-                let key = key_of(&**schema);
-                schema.status.is_some()
-                    && records.get(&key).is_some_and(|record| !record.allows_rollback || outdated.contains(&key))
-                    && prediction_of(&planned, &key).is_some_and(|prediction| prediction.is_rollback)
-            };
-            let stale: Vec<_> = manifests.schemas.iter_mut().filter(is_unproven_rollback).collect();
-            if stale.is_empty() {
+            let mut is_final = true;
+            for schema in &mut manifests.schemas {
+                if schema.status.is_some() && is_unproven_rollback(&key_of(schema), ownership, &planned) {
+                    // A Schema without a status never rolls its subject back.
+                    schema.status = None;
+                    is_final = false;
+                }
+            }
+            if is_final {
                 return Ok(planned);
             }
-            stale.into_iter().for_each(|schema| schema.status = None);
         }
     }
 
-    /// Where the registry lacks a subject, the text that was last applied shows which violations of a policy are old.
-    /// Returns whether there is such a text.
-    async fn add_stand_ins(&self, manifests: &mut Manifests, planned: &Planned) -> Result<bool, CommandError> {
+    /// Gives the policies the last applied text of each subject that the registry lacks, so that they can tell old
+    /// violations from new ones. Returns whether there is such a text.
+    async fn add_policy_baselines(&self, manifests: &mut Manifests, planned: &Planned) -> Result<bool, CommandError> {
         let is_absent = |schema: &&Schema| schema.status.as_ref().is_some_and(|status| status.latest_version.is_none());
         let absent: HashSet<_> = planned.schemas.iter().filter(is_absent).map(key_of).collect();
-        let needs_one = |placed: &&PlacedSchema| {
-            let key = &placed.resource.key;
-            absent.contains(key) && prediction_of(planned, key).is_some_and(|it| !it.policies.violations.is_empty())
-        };
-        let schemas: Vec<_> = self.schemas.iter().copied().filter(needs_one).collect();
-        // An earlier commit may have been rejected, so it counts unasked only where nothing has been applied yet.
-        let is_empty = async || {
-            self.remote.session.connection.subjects().await.is_ok_and(|all| all.is_some_and(|it| it.is_empty()))
-        };
-        if schemas.is_empty() || !(self.earlier.is_named() || is_empty().await) {
+        let schemas: Vec<_> = self
+            .schemas
+            .iter()
+            .copied()
+            .filter(|placed| absent.contains(&placed.resource.key) && violates_a_policy(placed, planned))
+            .collect();
+        if schemas.is_empty() {
             return Ok(false);
         }
+        // An earlier commit may have been rejected. Unless a flag names it, it counts only for an empty registry.
+        if !self.earlier.is_named() && !self.is_registry_known_to_be_empty().await {
+            return Ok(false);
+        }
+
         let lines = self.earlier.last_applied(&schemas)?;
         for (placed, line) in schemas.iter().zip(&lines) {
             if let Some(given) = manifests.policies.get_mut(&placed.resource.key) {
@@ -103,6 +123,14 @@ impl Planner<'_> {
             }
         }
         Ok(lines.iter().any(|line| !line.is_empty()))
+    }
+
+    async fn is_registry_known_to_be_empty(&self) -> bool {
+        match self.remote.session.connection.subjects().await {
+            Ok(Some(subjects)) => subjects.is_empty(),
+            // The list is too long, or cannot be read.
+            Ok(None) | Err(_) => false,
+        }
     }
 
     async fn dry_run(&self, manifests: &Manifests) -> Result<Planned, CommandError> {
@@ -121,4 +149,19 @@ fn may_be_edited(placed: &PlacedSchema, without_status: &Planned) -> bool {
         Expected::Unchanged => has_contract || prediction.verdict.reason == Reason::Superseded,
         _ => true,
     }
+}
+
+fn has_no_verdict(placed: &PlacedSchema, planned: &Planned) -> bool {
+    prediction_of(planned, &placed.resource.key).is_some_and(|prediction| prediction.expected == Expected::Unknown)
+}
+
+fn violates_a_policy(placed: &PlacedSchema, planned: &Planned) -> bool {
+    prediction_of(planned, &placed.resource.key).is_some_and(|prediction| !prediction.policies.violations.is_empty())
+}
+
+/// Whether the plan rolls a subject back, although history shows no revert or the checkout is behind.
+fn is_unproven_rollback(key: &ObjectKey, ownership: &Ownership, planned: &Planned) -> bool {
+    let Some(record) = ownership.records.get(key) else { return false };
+    let is_rollback = prediction_of(planned, key).is_some_and(|prediction| prediction.is_rollback);
+    is_rollback && (!record.allows_rollback || ownership.outdated.contains(key))
 }

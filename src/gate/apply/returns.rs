@@ -1,9 +1,14 @@
 //! Counts how often a subject has returned to a version, in git history and in the registry.
+//!
+//! Suppose that this checkout's history is A, B, and the registry has A, B, A. Its latest version is in our history,
+//! but a newer commit has reverted B. Only the counts show that B must not be registered again.
 
 use crate::api::SchemaSpec;
 use crate::reconcile::Connection;
 use crate::reconcile::history::MAX_VERSIONS;
 use crate::reconcile::schema::references::pinned_version;
+use crate::registry::StoredReference;
+use crate::registry::contract::Contract;
 use crate::repository::error::CommandError;
 use crate::repository::past::lineage::Version;
 use crate::repository::past::revision::PlacedSchema;
@@ -31,41 +36,69 @@ impl Returns {
         }
     }
 
-    /// The returns to the latest version of a Schema's subject. `line` is the Schema's history.
+    /// Counts the returns to the latest version of a Schema's subject. `line` is the Schema's history.
     pub async fn in_registry(
         placed: &PlacedSchema,
         line: &[Version],
         connection: &Connection,
     ) -> Result<Returns, CommandError> {
-        let subject = Subject::parse(&placed.subject).map_err(|error| CommandError::Usage(error.to_string()))?;
-        let has_contract = placed.resource.schema().is_some_and(|schema| has_contract(&schema.spec));
-        let revisions = line.iter().map(|version| &version.placed).chain([placed]);
-        let declared =
-            revisions.filter_map(|placed| placed.resource.schema()).flat_map(|schema| &schema.spec.references);
-        let pinned: Vec<_> = declared.filter(|reference| pinned_version(reference).is_some()).collect();
-        let mut versions = Vec::new();
-        for version in connection.versions(&subject).await?.into_iter().rev().take(MAX_VERSIONS) {
-            let Some(mut stored) = connection.version(&subject, version).await? else { continue };
-            // A followed import returns to an older version when its own file is reverted, which is no commit of this one.
-            for reference in &mut stored.references {
-                reference.subject = subject.qualify(&reference.subject);
-                if pinned.iter().all(|pin| pin.name != reference.name) {
-                    reference.version = None;
-                }
-            }
-            let contract =
-                if has_contract { connection.contract(&subject, version).await? } else { Default::default() };
-            versions.push((CanonicalForm::read(stored.schema_type, &stored.text).ok(), (stored.references, contract)));
-        }
-        let Some((Some(latest), latest_rest)) = versions.first() else {
+        let versions = registered_versions(placed, line, connection).await?;
+        let Some(latest @ RegisteredVersion { form: Some(latest_form), .. }) = versions.first() else {
             return Ok(Returns { to_text: 1, to_version: 1 });
         };
-        let has_text = |form: &Option<CanonicalForm>| form.as_ref().is_some_and(|form| form.has_same_text(latest));
         Ok(Returns {
-            to_text: count_runs(versions.iter().map(|(form, _)| has_text(form))),
-            to_version: count_runs(versions.iter().map(|(form, rest)| has_text(form) && rest == latest_rest)),
+            to_text: count_runs(versions.iter().map(|version| version.has_text(latest_form))),
+            to_version: count_runs(versions.iter().map(|version| {
+                version.has_text(latest_form)
+                    && version.references == latest.references
+                    && version.contract == latest.contract
+            })),
         })
     }
+}
+
+/// The parts of a version in the registry that are compared.
+struct RegisteredVersion {
+    /// None if the text cannot be parsed. It then equals no other text.
+    form: Option<CanonicalForm>,
+    /// Only a pinned reference keeps its version number.
+    references: Vec<StoredReference>,
+    contract: Contract,
+}
+
+impl RegisteredVersion {
+    fn has_text(&self, other: &CanonicalForm) -> bool {
+        self.form.as_ref().is_some_and(|form| form.has_same_text(other))
+    }
+}
+
+/// Reads up to [`MAX_VERSIONS`] versions of a Schema's subject, newest first.
+async fn registered_versions(
+    placed: &PlacedSchema,
+    line: &[Version],
+    connection: &Connection,
+) -> Result<Vec<RegisteredVersion>, CommandError> {
+    let subject = Subject::parse(&placed.subject).map_err(|error| CommandError::Usage(error.to_string()))?;
+    let has_contract = placed.resource.schema().is_some_and(|schema| has_contract(&schema.spec));
+    let revisions = line.iter().map(|version| &version.placed).chain([placed]);
+    let declared = revisions.filter_map(|placed| placed.resource.schema()).flat_map(|schema| &schema.spec.references);
+    let pinned: Vec<_> = declared.filter(|reference| pinned_version(reference).is_some()).collect();
+
+    let mut versions = Vec::new();
+    for version in connection.versions(&subject).await?.into_iter().rev().take(MAX_VERSIONS) {
+        let Some(mut stored) = connection.version(&subject, version).await? else { continue };
+        // An unpinned reference moves when the referenced file is reverted, which this Schema's history does not show.
+        for reference in &mut stored.references {
+            reference.subject = subject.qualify(&reference.subject);
+            if pinned.iter().all(|pin| pin.name != reference.name) {
+                reference.version = None;
+            }
+        }
+        let contract = if has_contract { connection.contract(&subject, version).await? } else { Default::default() };
+        let form = CanonicalForm::read(stored.schema_type, &stored.text).ok();
+        versions.push(RegisteredVersion { form, references: stored.references, contract });
+    }
+    Ok(versions)
 }
 
 pub fn has_contract(spec: &SchemaSpec) -> bool {
@@ -74,12 +107,21 @@ pub fn has_contract(spec: &SchemaSpec) -> bool {
 
 /// Whether two Schemas declare the same text, pinned references and data contract.
 pub fn is_same_version(one: &Snapshot, other: &Snapshot) -> bool {
-    let [own, others] = [one, other].map(|snapshot| {
-        let spec = &snapshot.resource.schema()?.spec;
-        let pins: Vec<_> = spec.references.iter().filter_map(|it| Some((&it.name, pinned_version(it)?))).collect();
-        Some((pins, &spec.metadata, &spec.rule_set))
-    });
-    own == others && one.has_same_text(other)
+    let declares_the_same = match (one.resource.schema(), other.resource.schema()) {
+        (Some(one), Some(other)) => {
+            pins(&one.spec) == pins(&other.spec)
+                && one.spec.metadata == other.spec.metadata
+                && one.spec.rule_set == other.spec.rule_set
+        }
+        (None, None) => true,
+        _ => false,
+    };
+    declares_the_same && one.has_same_text(other)
+}
+
+/// Returns the name and version of each reference that is pinned to a version number.
+fn pins(spec: &SchemaSpec) -> Vec<(&String, i64)> {
+    spec.references.iter().filter_map(|reference| Some((&reference.name, pinned_version(reference)?))).collect()
 }
 
 /// The number of unbroken sequences of `true`.
