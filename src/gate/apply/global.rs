@@ -1,4 +1,6 @@
-//! `spec.global` concerns subjects that the input does not have, so it is written only when asked.
+//! Decides whether `apply` writes a registry's global settings.
+//!
+//! `spec.global` also affects subjects that are not in the input, so it is withheld unless `--global` is given.
 
 use std::collections::HashSet;
 
@@ -30,11 +32,14 @@ pub async fn withhold_unless_asked(
     manifests: &mut Manifests,
     remote: &RegistryConnection,
 ) -> Result<Withheld, CommandError> {
-    let (declared, mut changes) = (manifests.registries.clone(), Vec::new());
-    let (used, mut written): (HashSet<_>, _) = (declared.iter().map(key_of).collect(), HashSet::new());
-    for (resource, entry) in checked.iter_mut().filter(|(resource, entry)| {
-        resource.registry().is_some() && entry.action == Action::Valid && used.contains(&resource.key)
-    }) {
+    let declared = manifests.registries.clone();
+    let used: HashSet<_> = declared.iter().map(key_of).collect();
+    let mut written = HashSet::new();
+    let mut changes = Vec::new();
+    for (resource, entry) in checked.iter_mut() {
+        if resource.registry().is_none() || entry.action != Action::Valid || !used.contains(&resource.key) {
+            continue;
+        }
         if is_asked && selection.writes(resource) {
             report_global_settings(&selection.catalog, resource, entry, remote).await?;
             written.insert(resource.key.clone());
@@ -44,6 +49,7 @@ pub async fn withhold_unless_asked(
             changes.extend(unwritten.changes.iter().map(|change| change.trim_start_matches("~ ").to_owned()));
         }
     }
+
     for registry in manifests.registries.iter_mut().filter(|registry| !written.contains(&key_of(*registry))) {
         registry.spec.global = None;
     }
@@ -51,7 +57,7 @@ pub async fn withhold_unless_asked(
 }
 
 impl Withheld {
-    /// A change has to pass the declared global level too, because the operator would set that first.
+    /// Rejects the changes that do not pass the declared global level, because the operator would set that first.
     pub async fn add_rejections(
         &self,
         manifests: &Manifests,
@@ -73,17 +79,19 @@ impl Withheld {
 
     pub fn note(&self) -> Option<String> {
         let changes = self.changes.join(", ");
-        (!changes.is_empty())
-            .then(|| format!("the registry lacks the declared global settings ({changes}); only --global writes them"))
+        if changes.is_empty() {
+            return None;
+        }
+        Some(format!("the registry lacks the declared global settings ({changes}); only --global writes them"))
     }
 }
 
 /// Updates the entries of the registry resources whose global settings were written.
 pub fn mark_applied(checked: &mut CheckedResources) {
-    for (_, entry) in
-        checked.iter_mut().filter(|(resource, entry)| resource.registry().is_some() && entry.action == Action::Update)
-    {
-        entry.summary = "applied the global settings".to_owned();
-        entry.applied = Some(AppliedState { written: true, version: None, id: None });
+    for (resource, entry) in checked {
+        if resource.registry().is_some() && entry.action == Action::Update {
+            entry.summary = "applied the global settings".to_owned();
+            entry.applied = Some(AppliedState { written: true, version: None, id: None });
+        }
     }
 }

@@ -1,4 +1,4 @@
-//! Turns the entries of the plan into those of what was done. No IO.
+//! Updates the report after the writes, so that each entry says what was done instead of what was planned. No IO.
 
 use std::collections::HashMap;
 
@@ -36,17 +36,18 @@ impl Before {
         let is_planned = status.latest_version.is_some() && source == Some(LevelSource::Planned.to_string());
         Some(Before {
             version_and_id: status.last_applied.as_ref().map(|applied| (applied.version, applied.id)),
-            replaced_level: level.filter(|_| status.candidate.is_none()),
-            planned_level: level.filter(|_| is_planned),
+            replaced_level: if status.candidate.is_none() { level } else { None },
+            planned_level: if is_planned { level } else { None },
         })
     }
 }
 
-/// `planned` has the Schemas with the statuses of the dry run.
+/// Saves the state of each subject before the writes. `planned` has the Schemas with the statuses of the dry run.
 pub fn seen_by_plan(planned: &[Schema]) -> HashMap<ObjectKey, Before> {
     planned.iter().filter_map(|schema| Some((key_of(schema), Before::of(schema)?))).collect()
 }
 
+/// Puts the result of each Schema and SubjectConfig into its entry.
 pub fn report_outcome(
     catalog: &Catalog,
     checked: &mut CheckedResources,
@@ -59,10 +60,15 @@ pub fn report_outcome(
     for (resource, entry) in checked.iter_mut() {
         let Some(kind) = resource.managed_kind().filter(|kind| *kind != ManagedKind::SchemaConsumer) else { continue };
         let key = (kind, resource.key.clone());
-        let before = before.get(&resource.key).filter(|_| kind == ManagedKind::Schema).cloned().unwrap_or_default();
-        let level = resource
-            .schema()
-            .map_or(resource.config().and_then(|it| it.spec.compatibility), |it| it.spec.compatibility);
+        let before = match before.get(&resource.key) {
+            Some(before) if kind == ManagedKind::Schema => before.clone(),
+            _ => Before::default(),
+        };
+        let level = match resource.schema() {
+            Some(schema) => schema.spec.compatibility,
+            None => resource.config().and_then(|config| config.spec.compatibility),
+        };
+
         // A resource that the plan would not change has no ending.
         let Some(ending) = endings.remove(&key) else {
             mark_in_sync(entry, &before, before.version_and_id, level);
@@ -104,32 +110,47 @@ fn add_later_advice(entry: &mut Entry, after: Registration, is_new_version: bool
     }
 }
 
-/// `after` is a Schema's version and id, and `level` the declared level.
+/// Reports a resource as in sync. `after` is a Schema's version and id, and `level` the declared level.
 fn mark_in_sync(entry: &mut Entry, before: &Before, after: Option<(i64, i64)>, level: Option<Level>) {
-    let done = match (after, before.replaced_level.zip(level)) {
-        _ if entry.action == Action::Unchanged => None,
-        (None, _) => Some(level.map_or("applied".to_owned(), |level| format!("applied, with the level {level}"))),
-        _ if after != before.version_and_id => Some(
-            before
-                .planned_level
-                .map_or("registered".to_owned(), |level| format!("changed the level to {level}, and registered")),
-        ),
-        (_, Some((old, new))) if old != new => Some(format!("changed the level from {old} to {new}")),
-        (_, Some((_, new))) => Some(format!("set the level {new}")),
-        // The registry took the text for the version that it has already.
-        (_, None) => None,
-    };
-    let written = done.is_some();
+    let write = if entry.action == Action::Unchanged { None } else { describe_write(before, after, level) };
+    let written = write.is_some();
     if !written {
-        (entry.action, entry.changes) = (Action::Unchanged, Vec::new());
+        entry.action = Action::Unchanged;
+        entry.changes = Vec::new();
     }
-    let place = after.map(|(version, id)| format!(": version {version}, id {id}")).unwrap_or_default();
-    entry.summary = done.unwrap_or_else(|| "unchanged".to_owned()) + &place;
+
+    entry.summary = write.unwrap_or_else(|| "unchanged".to_owned());
+    if let Some((version, id)) = after {
+        entry.summary += &format!(": version {version}, id {id}");
+    }
     let (version, id) = after.unzip();
     entry.applied = Some(AppliedState { written, version, id });
 }
 
-/// The operator's remedies name `spec.adoption` and new resources. This replaces them with those of the command line.
+/// Describes what was written for a planned change. Returns None if the registry stored nothing.
+fn describe_write(before: &Before, after: Option<(i64, i64)>, level: Option<Level>) -> Option<String> {
+    // A SubjectConfig has no version.
+    if after.is_none() {
+        return Some(match level {
+            Some(level) => format!("applied, with the level {level}"),
+            None => "applied".to_owned(),
+        });
+    }
+    if after != before.version_and_id {
+        return Some(match before.planned_level {
+            Some(level) => format!("changed the level to {level}, and registered"),
+            None => "registered".to_owned(),
+        });
+    }
+    match (before.replaced_level, level) {
+        (Some(old), Some(new)) if old != new => Some(format!("changed the level from {old} to {new}")),
+        (Some(_), Some(new)) => Some(format!("set the level {new}")),
+        // The registry treats the text as the version that it has already.
+        _ => None,
+    }
+}
+
+/// Replaces the operator's remedies, which name `spec.adoption` and new resources, with those of the command line.
 pub fn reword_adoption_problems(predictions: &mut Predictions, remedy: impl Fn(Reason) -> String) {
     for Prediction { verdict, adoption_problem, .. } in predictions.values_mut() {
         if let Some(problem) = adoption_problem {

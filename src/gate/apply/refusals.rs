@@ -1,8 +1,9 @@
-//! Refuses an input that does not say exactly what belongs into this registry.
+//! Finds the reasons to refuse an input that does not say exactly what belongs in this registry.
+//!
+//! Examples are resources for several registries, a variable without a value, and a template that was not rendered.
 
 use std::collections::{BTreeSet, HashSet};
 use std::path::PathBuf;
-use std::rc::Rc;
 
 use super::selection::Selection;
 use crate::api::{ManagedKind, Management, Role as RegistryRole, SchemaRegistry};
@@ -43,16 +44,18 @@ pub fn refuse(reasons: impl IntoIterator<Item = String>) -> Result<(), CommandEr
     Err(CommandError::Several(lines.into_iter().map(CommandError::Usage).collect()))
 }
 
-/// The one unit that has resources.
+/// Returns the one review unit that declares resources. Fails if there are several.
 pub fn only_unit(units: &[ReviewUnit]) -> Result<&ReviewUnit, CommandError> {
     let is_declared = |resource: &Resource| resource.is_reported() && resource.source.role != Role::Incidental;
-    let filled: Vec<_> =
-        units.iter().filter(|unit| unit.head.inventory.resources.iter().any(|one| is_declared(one))).collect();
-    match filled[..] {
+    let with_resources: Vec<_> = units
+        .iter()
+        .filter(|unit| unit.head.inventory.resources.iter().any(|resource| is_declared(resource)))
+        .collect();
+    match with_resources[..] {
         [] => units.first().ok_or_else(|| CommandError::Usage("found nothing to apply; check the paths".into())),
         [unit] => Ok(unit),
         _ => {
-            let name = filled.iter().find_map(|unit| unit.environment.as_deref()).unwrap_or_default();
+            let name = with_resources.iter().find_map(|unit| unit.environment.as_deref()).unwrap_or_default();
             Err(CommandError::Usage(format!(
                 "the paths have environment {name:?} and resources outside it; add --environment, or name only their paths"
             )))
@@ -60,11 +63,14 @@ pub fn only_unit(units: &[ReviewUnit]) -> Result<&ReviewUnit, CommandError> {
     }
 }
 
-/// The reasons that the resources themselves show.
+/// Returns the reasons that can be seen in the resources, without asking the registry.
 pub fn of_resources(selection: &Selection) -> Vec<String> {
     let catalog = &selection.catalog;
-    let mut reasons = Vec::from_iter(several_registries(selection).into_iter().chain(several_global_levels(selection)));
+    let mut reasons = Vec::new();
+    reasons.extend(several_registries(selection));
+    reasons.extend(several_global_levels(selection));
     reasons.extend(nothing_selected(selection));
+
     let registries = selection.written().flat_map(|resource| catalog.registries_of(resource));
     for resource in selection.written().chain(registries) {
         let file = resource.document.file_name();
@@ -81,13 +87,15 @@ pub fn of_resources(selection: &Selection) -> Vec<String> {
     }
     for resource in selection.written().flat_map(|resource| catalog.registries_of(resource)) {
         let Some(why) = resource.registry().and_then(why_not_written) else { continue };
-        let (file, kind, name) = (resource.document.file_name(), &resource.kind, &resource.key.name);
+        let file = resource.document.file_name();
+        let kind = &resource.kind;
+        let name = &resource.key.name;
         reasons.push(format!("{file}: {kind} {name:?} {why}, so its registry is not written to; use plan instead"));
     }
     reasons
 }
 
-/// A pipeline would take a run without resources for a success.
+/// Refuses a run without resources, which a pipeline would take for a success.
 fn nothing_selected(selection: &Selection) -> Option<String> {
     if selection.written().next().is_some() {
         return None;
@@ -129,8 +137,10 @@ fn why_not_written(registry: &SchemaRegistry) -> Option<&'static str> {
         Some("has role: Replica")
     } else if registry.spec.management == Management::Observe {
         Some("has management: Observe")
+    } else if is_paused(registry) {
+        Some("is paused")
     } else {
-        is_paused(registry).then_some("is paused")
+        None
     }
 }
 
@@ -148,7 +158,7 @@ fn decides_a_write(resource: &Resource, pointer: &str) -> bool {
     }
 }
 
-/// The templates and patches among the files, and those that change the named manifests.
+/// Returns a reason for each template or patch in the input, or else for the files that change it on deployment.
 pub fn of_unrendered_files(
     inventory: &Inventory,
     selection: &Selection,
@@ -166,34 +176,42 @@ pub fn of_unrendered_files(
         for environment in found.selected.iter().chain(&found.possible) {
             let is_named = named.iter().any(|path| paths::one_contains_the_other(path, environment.root()));
             let transforming = transforming_files(environment, &inputs_of(environment, &files), &files);
-            let file = transforming.first().filter(|_| is_named).map(|file| paths::display(file));
-            reasons.extend(file.map(|file| format!("{file} changes the resources when they are deployed; {RENDER}")));
+            if is_named && let Some(file) = transforming.first() {
+                let file = paths::display(file);
+                reasons.push(format!("{file} changes the resources when they are deployed; {RENDER}"));
+            }
         }
     }
     reasons
 }
 
-/// The parts of an environment that could not be rendered as its deployer would.
+/// Returns a reason for each part of an environment that could not be rendered as its deployer would.
 pub fn of_unchecked_parts(findings: &[Diagnostic]) -> Vec<String> {
     let skipped = findings.iter().filter(|finding| finding.code == codes::FILE_SKIPPED);
     skipped.map(|finding| format!("{}: {}", finding.location.file, finding.message)).collect()
 }
 
-/// The resources that are needed to judge the written ones, and that are invalid or not in the registry.
+/// Returns a reason for each resource that the plan needs but does not write, if it is invalid or out of sync.
 pub fn of_unwritten(selection: &Selection, planned: &CheckedResources) -> Vec<String> {
-    let reason = |(resource, entry): &(Rc<Resource>, Entry)| {
-        let (file, title) = (&entry.file, entry.title());
-        let why = selection.skipped.get(&resource.source.path).map_or("it is outside the named paths", |why| why);
-        match resource.managed_kind() {
-            Some(ManagedKind::Schema | ManagedKind::SubjectConfig) => (entry.action != Action::Unchanged)
-                .then(|| format!("{file}: {title} is needed and differs from the registry, but {why}; apply it too")),
-            // A Schema that is needed makes its users fail. Any other resource may hold a level or a consumer.
-            _ if resource.kind == "Schema" || entry.is_unready => None,
-            _ => (entry.action == Action::Rejected).then(|| {
-                let problem = entry.findings.first().map_or("", |finding| &finding.message);
-                format!("{file}: {title} may concern the applied subjects, but is invalid: {problem}")
-            }),
+    let unwritten = planned.iter().filter(|(resource, _)| !selection.writes(resource));
+    unwritten.filter_map(|(resource, entry)| problem_of_unwritten(selection, resource, entry)).collect()
+}
+
+fn problem_of_unwritten(selection: &Selection, resource: &Resource, entry: &Entry) -> Option<String> {
+    let file = &entry.file;
+    let title = entry.title();
+    if matches!(resource.managed_kind(), Some(ManagedKind::Schema | ManagedKind::SubjectConfig)) {
+        if entry.action == Action::Unchanged {
+            return None;
         }
-    };
-    planned.iter().filter(|(resource, _)| !selection.writes(resource)).filter_map(reason).collect()
+        let why = selection.skipped.get(&resource.source.path).map_or("it is outside the named paths", String::as_str);
+        return Some(format!("{file}: {title} is needed and differs from the registry, but {why}; apply it too"));
+    }
+
+    // An invalid Schema makes its users fail anyway. Any other invalid resource may declare a level or a consumer.
+    if resource.kind == "Schema" || entry.is_unready || entry.action != Action::Rejected {
+        return None;
+    }
+    let problem = entry.findings.first().map_or("", |finding| &finding.message);
+    Some(format!("{file}: {title} may concern the applied subjects, but is invalid: {problem}"))
 }

@@ -25,42 +25,29 @@ pub struct Selection {
 }
 
 impl Selection {
-    /// `named` has the paths of the command. It is None for a rendered environment, which is applied as a whole.
+    /// Selects the resources below the `named` paths. None stands for a rendered environment, which is applied whole.
     pub fn of(head: &Revision, named: Option<&[PathBuf]>) -> Selection {
-        let is_named = |path: &Path| named.is_none_or(|named| named.iter().any(|one| path.starts_with(one)));
-        let named_files = head.inventory.files.iter().filter(|(path, _)| is_named(path));
-        let covered: HashSet<_> = (named_files.map(|(_, file)| &file.state))
-            .filter_map(|state| if let FileState::Covered(source) = state { Some(source) } else { None })
-            .collect();
-        let why_skipped = |resource: &Resource| {
-            let source = &resource.source;
-            let project_file = source.project.as_ref().map(|project| &project.file);
-            let is_wanted = is_named(&source.path)
-                || covered.contains(&source.path)
-                || project_file.is_some_and(|file| is_named(file));
-            match source.role {
-                Role::Incidental => Some("no resource or registrar.yaml declares it"),
-                _ if !is_wanted => Some("it is outside the named paths"),
-                _ if is_paused_resource(resource) => Some("it is paused"),
-                _ => None,
-            }
-        };
-        let (mut written, mut skipped) = (HashSet::new(), HashMap::new());
+        let originals = originals_of_named_files(head, named);
+        let mut written = HashSet::new();
+        let mut skipped = HashMap::new();
         for resource in head.inventory.resources.iter().filter(|resource| resource.is_reported()) {
-            match why_skipped(resource) {
-                Some(why) => _ = skipped.insert(resource.source.path.clone(), why.to_owned()),
-                None => _ = written.insert(resource.id),
+            if let Some(why) = why_skipped(resource, named, &originals) {
+                skipped.insert(resource.source.path.clone(), why.to_owned());
+            } else {
+                written.insert(resource.id);
             }
         }
+
         let needed = needed_for(head, &written);
         let is_kept = |resource: &&Rc<Resource>| resource.managed_kind().is_none() || needed.contains(&resource.id);
         let mut resources: Vec<_> = head.inventory.resources.iter().filter(is_kept).cloned().collect();
-        let of_projects = registries_with_global_levels(head, &written);
-        written.extend(of_projects.values().map(|registry| registry.id));
-        resources.retain(|resource| resource.registry().is_none() || !of_projects.contains_key(&resource.key));
-        resources.extend(of_projects.into_values());
-        let catalog = Catalog::new(resources);
-        Selection { catalog, written, skipped }
+
+        // These replace the declared registry resources of the same name.
+        let registries = registries_with_global_levels(head, &written);
+        written.extend(registries.values().map(|registry| registry.id));
+        resources.retain(|resource| resource.registry().is_none() || !registries.contains_key(&resource.key));
+        resources.extend(registries.into_values());
+        Selection { catalog: Catalog::new(resources), written, skipped }
     }
 
     pub fn writes(&self, resource: &Resource) -> bool {
@@ -76,31 +63,73 @@ impl Selection {
     }
 }
 
+fn is_named(path: &Path, named: Option<&[PathBuf]>) -> bool {
+    named.is_none_or(|named| named.iter().any(|root| path.starts_with(root)))
+}
+
+/// Returns the files that the named files link to, or were generated from.
+fn originals_of_named_files<'a>(head: &'a Revision, named: Option<&[PathBuf]>) -> HashSet<&'a PathBuf> {
+    let mut originals = HashSet::new();
+    for (path, file) in &head.inventory.files {
+        if let FileState::Covered(original) = &file.state
+            && is_named(path, named)
+        {
+            originals.insert(original);
+        }
+    }
+    originals
+}
+
+fn why_skipped(resource: &Resource, named: Option<&[PathBuf]>, originals: &HashSet<&PathBuf>) -> Option<&'static str> {
+    let source = &resource.source;
+    let is_wanted = is_named(&source.path, named)
+        || originals.contains(&source.path)
+        || source.project.as_ref().is_some_and(|project| is_named(&project.file, named));
+    if source.role == Role::Incidental {
+        Some("no resource or registrar.yaml declares it")
+    } else if !is_wanted {
+        Some("it is outside the named paths")
+    } else if is_paused_resource(resource) {
+        Some("it is paused")
+    } else {
+        None
+    }
+}
+
 /// Puts the `globalCompatibility` of registrar.yaml into the registry resources that declare no global level.
 fn registries_with_global_levels(head: &Revision, written: &HashSet<ResourceId>) -> BTreeMap<ObjectKey, Rc<Resource>> {
     let mut registries = BTreeMap::new();
-    for PlacedSchema { resource, catalog, .. } in head.schemas.iter().filter(|it| written.contains(&it.resource.id)) {
+    for PlacedSchema { resource, catalog, .. } in &head.schemas {
+        if !written.contains(&resource.id) {
+            continue;
+        }
         let nearest = || head.inventory.projects.nearest_project(&resource.source.path);
         let project = resource.source.project.as_ref().unwrap_or_else(nearest);
-        let Some((key, level)) = resource.registry_key().zip(project.global_compatibility) else { continue };
+        let Some(level) = project.global_compatibility else { continue };
+        let Some(key) = resource.registry_key() else { continue };
+
         let declared = catalog.registries_of(resource).next();
-        let has_level =
-            |registry: &SchemaRegistry| registry.spec.global.as_ref().is_some_and(|it| it.compatibility.is_some());
         // An invalid resource is reported as it is.
-        if declared.is_some_and(|declared| declared.registry().is_none_or(has_level)) {
+        if declared.is_some_and(|declared| declared.registry().is_none_or(has_global_level)) {
             continue;
         }
         registries.entry(key.clone()).or_insert_with(|| {
-            let mut value = declared.map_or_else(|| placeholder_registry(&key), |it| it.document.value.clone());
+            let (mut value, source) = match declared {
+                Some(declared) => (declared.document.value.clone(), declared.source.clone()),
+                None => (placeholder_registry(&key), Source::new(&project.file, Role::Manifest)),
+            };
             value["spec"]["global"]["compatibility"] = json!(level);
-            let source = declared.map_or_else(|| Source::new(&project.file, Role::Manifest), |it| it.source.clone());
             Resource::new(Document::without_file(value, paths::display(&source.path)), source)
         });
     }
     registries
 }
 
-/// The manifest of a registry resource that the input does not have. The flags replace its URL.
+fn has_global_level(registry: &SchemaRegistry) -> bool {
+    registry.spec.global.as_ref().is_some_and(|global| global.compatibility.is_some())
+}
+
+/// Builds the manifest of a registry resource that the input does not have. The flags replace its URL.
 fn placeholder_registry(key: &ObjectKey) -> Value {
     let mut spec = json!({"urls": ["http://registry"]});
     let kind = if key.is_cluster_scoped() { "ClusterSchemaRegistry" } else { "SchemaRegistry" };
@@ -120,12 +149,19 @@ fn needed_for(head: &Revision, written: &HashSet<ResourceId>) -> HashSet<Resourc
     let mut needed = HashSet::new();
     for set in &head.sets {
         for resource in set.own.iter().filter(|resource| written.contains(&resource.id)) {
-            let subject = resource.schema().and_then(|_| set.catalog.subject_of(resource)?.ok()).unwrap_or_default();
-            let related = ["SubjectConfig", "SchemaConsumer"].map(|kind| set.catalog.of_subject(kind, &subject));
-            for one in related.into_iter().flatten().chain([resource]) {
-                needed.extend(set.catalog.dependency_closure(one).iter().map(|needed| needed.id));
+            let subject = schema_subject(&set.catalog, resource).unwrap_or_default();
+            let configs = set.catalog.of_subject("SubjectConfig", &subject);
+            let consumers = set.catalog.of_subject("SchemaConsumer", &subject);
+            for related in configs.chain(consumers).chain([resource]) {
+                needed.extend(set.catalog.dependency_closure(related).iter().map(|dependency| dependency.id));
             }
         }
     }
     needed
+}
+
+/// Returns the subject of a Schema. None for other kinds, and if the subject cannot be derived.
+fn schema_subject(catalog: &Catalog, resource: &Resource) -> Option<String> {
+    resource.schema()?;
+    catalog.subject_of(resource)?.ok()
 }

@@ -1,7 +1,9 @@
-//! Finds the new subjects that are only the path of a file, which no serializer looks for.
+//! Finds the new subjects whose name is only the path of a file.
+//!
+//! Without a rule in registrar.yaml, `order.avsc` gets the subject "order.avsc". Serializers look for TOPIC-value by
+//! default, so they would not find it.
 
 use std::collections::HashMap;
-use std::rc::Rc;
 
 use super::selection::Selection;
 use crate::compat::diff::listed;
@@ -35,49 +37,57 @@ pub fn leave_out_inlined_records(checked: &mut CheckedResources, planned: &mut P
     });
 }
 
-/// A reason to refuse each such subject that no rule or template names.
+/// Returns a reason to refuse each new subject that no rule or template names.
 pub fn refusals(selection: &Selection, planned: &CheckedResources) -> Vec<String> {
     let referenced = reference_names(selection);
-    let reason = |(resource, entry): &(Rc<Resource>, Entry)| {
-        let (file, subject) = (&entry.file, entry.subject.as_deref()?);
-        // Clients find a referenced schema through its referrer, so its subject only has to stay the same.
-        let depends_on_paths =
-            |names: &[&str]| resource.is_outside_project() && subject.contains('/') && !names.contains(&subject);
-        match referenced.get(&resource.key.name) {
-            None => Some(format!(
+    let mut reasons = Vec::new();
+    for (resource, entry) in planned {
+        if !resource.source.has_default_subject || !creates_subject(selection, resource, entry) {
+            continue;
+        }
+        let Some(subject) = entry.subject.as_deref() else { continue };
+        let file = &entry.file;
+        let Some(names) = referenced.get(&resource.key.name) else {
+            reasons.push(format!(
                 "{file}: nothing names its subject, and serializers would not look for {subject:?}; rename the file to \
                  TOPIC-value, or give it a subject in registrar.yaml"
-            )),
-            Some(names) => depends_on_paths(names).then(|| {
-                format!(
-                    "{file}: its subject {subject:?} would depend on the path that you name; name the directory of \
-                     the schemas, or run schema-registrar init"
-                )
-            }),
+            ));
+            continue;
+        };
+
+        // Clients find a referenced schema through its referrer, so its subject only has to stay the same.
+        if resource.is_outside_project() && subject.contains('/') && !names.contains(&subject) {
+            reasons.push(format!(
+                "{file}: its subject {subject:?} would depend on the path that you name; name the directory of \
+                 the schemas, or run schema-registrar init"
+            ));
         }
-    };
-    let is_unnamed = |(resource, entry): &&(Rc<Resource>, Entry)| {
-        resource.source.has_default_subject && entry.action == Action::Create && selection.writes(resource)
-    };
-    planned.iter().filter(is_unnamed).filter_map(reason).collect()
+    }
+    reasons
 }
 
-/// A note on those that a rule names. They may be meant, or be left over from `init`.
+/// Returns a note on the new subjects that a rule names after their file. That may be meant, or left over from `init`.
 pub fn note(selection: &Selection, planned: &CheckedResources) -> Option<String> {
     let referenced = reference_names(selection);
-    let quoted_subject = |(resource, entry): &(Rc<Resource>, Entry)| {
-        let plain = resource.source.plain.as_ref()?;
+    let mut subjects = Vec::new();
+    for (resource, entry) in planned {
+        let Some(plain) = &resource.source.plain else { continue };
         let path = plain.part.as_ref().unwrap_or(&plain.name);
-        let is_new = entry.action == Action::Create && selection.writes(resource);
         let is_path = entry.subject.as_ref() == Some(path) && !names_a_subject(path);
-        (is_new && is_path && !referenced.contains_key(&resource.key.name)).then(|| format!("{path:?}"))
-    };
-    let subjects: Vec<_> = planned.iter().filter_map(quoted_subject).collect();
-    (!subjects.is_empty()).then(|| {
-        format!(
-            "serializers do not look for the subject {} by default; if producers write such a schema, give it the \
-             subject TOPIC-value in registrar.yaml",
-            listed(&subjects)
-        )
-    })
+        if is_path && creates_subject(selection, resource, entry) && !referenced.contains_key(&resource.key.name) {
+            subjects.push(format!("{path:?}"));
+        }
+    }
+    if subjects.is_empty() {
+        return None;
+    }
+    Some(format!(
+        "serializers do not look for the subject {} by default; if producers write such a schema, give it the \
+         subject TOPIC-value in registrar.yaml",
+        listed(&subjects)
+    ))
+}
+
+fn creates_subject(selection: &Selection, resource: &Resource, entry: &Entry) -> bool {
+    entry.action == Action::Create && selection.writes(resource)
 }
