@@ -1,4 +1,4 @@
-//! One resource of an apply, and one reconcile of it.
+//! Tracks one resource during an apply: reconciles it, and decides whether it needs another reconcile.
 
 use std::sync::Arc;
 
@@ -39,6 +39,7 @@ pub enum Ending {
     Left(Option<String>),
 }
 
+/// How far a resource has come in this run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Stage {
     New,
@@ -54,15 +55,17 @@ pub enum Stage {
 
 impl Stage {
     fn of(verdict: &Verdict) -> Stage {
-        match (verdict.progress, verdict.reason) {
-            _ if verdict.ready == Truth::True => Stage::InSync,
-            (_, Reason::DependencyNotReady | Reason::WaitingForConfig | Reason::SubjectMissing) => Stage::Waiting,
-            (Progress::Reconciling, _) => Stage::Retrying,
+        if verdict.ready == Truth::True {
+            return Stage::InSync;
+        }
+        match verdict.reason {
+            Reason::DependencyNotReady | Reason::WaitingForConfig | Reason::SubjectMissing => Stage::Waiting,
+            _ if verdict.progress == Progress::Reconciling => Stage::Retrying,
             _ => Stage::Failed,
         }
     }
 
-    /// After a failure, only the resources that may have begun to write go on.
+    /// Whether the next pass reconciles the resource. After a failure, only those that may have begun to write go on.
     pub fn is_due(self, has_failure: bool) -> bool {
         match self {
             Stage::Retrying => true,
@@ -72,6 +75,7 @@ impl Stage {
     }
 }
 
+/// A resource of kind `K`, with the state `S` that its reconciler keeps between reconciles.
 pub struct Job<K, S> {
     pub object: K,
     pub stage: Stage,
@@ -105,7 +109,7 @@ impl<K: Managed, S: Default> Job<K, S> {
 
     fn record(&mut self, result: Prediction) {
         self.stage = Stage::of(&result.verdict);
-        self.problem = (self.stage != Stage::InSync).then(|| Box::new(result));
+        self.problem = if self.stage == Stage::InSync { None } else { Some(Box::new(result)) };
     }
 }
 
@@ -124,7 +128,9 @@ impl Job<SubjectConfig, ConfigState> {
 impl Job<Schema, SchemaState> {
     pub async fn reconcile(&mut self, env: &Arc<Env>, objects: &MemoryStore) {
         // An interrupt may end this reconcile after its write.
-        (self.stage, self.problem) = (Stage::Retrying, None);
+        self.stage = Stage::Retrying;
+        self.problem = None;
+
         let outcome = schema::drive::drive(&self.object, env, self.state.get_or_insert_default()).await;
         let status = status(&outcome.observed, &outcome.plan, &outcome.before);
         self.record(Prediction::of_schema(&outcome, status.as_ref()));
@@ -140,6 +146,7 @@ impl Job<Schema, SchemaState> {
                 store(&objects.schemas, self.object.clone().into());
             }
         }
+
         if let Err(failure) = expect_no_version_between(&self.object, &outcome, env).await {
             self.record(Prediction::of(Verdict::of(&RegistryFailure { passes: false, ..failure }), None));
         } else if self.stage == Stage::InSync && outcome.observed.inputs.is_following() {
@@ -150,22 +157,33 @@ impl Job<Schema, SchemaState> {
     }
 }
 
-/// No registry can make a write depend on the latest version, so a write may land just after another client's.
+/// Fails if another client registered a different schema between the version that was planned on and ours.
+///
+/// No registry can make a write depend on the latest version, so this race can only be detected afterwards.
 async fn expect_no_version_between(schema: &Schema, outcome: &Outcome, env: &Env) -> Result<()> {
-    let (observed, key) = (&outcome.observed, key_of(schema));
-    let own = observed.latest().filter(|latest| latest.is_spec() && outcome.registered.is_some());
-    let (Some(own), Ok(subject)) = (own, &observed.spec.subject) else { return Ok(()) };
+    let observed = &outcome.observed;
+    if outcome.registered.is_none() {
+        return Ok(());
+    }
+    let Some(own) = observed.latest().filter(|latest| latest.is_spec()) else { return Ok(()) };
+    let Ok(subject) = &observed.spec.subject else { return Ok(()) };
+
+    let registry_key = key_of(schema).registry(&schema.spec.registry_ref);
+    let Some(connection) = env.with_registry(&registry_key, |registry| env.connect(registry)) else { return Ok(()) };
     let applied = outcome.before.last_applied.as_ref().map(|applied| applied.version);
-    let known = observed.provenance.planned_on.max(applied).unwrap_or(0);
-    let registry = env.with_registry(&key.registry(&schema.spec.registry_ref), |registry| env.connect(registry));
-    let Some(connection) = registry.filter(|_| own.version.number() > known + 1) else { return Ok(()) };
-    let (connection, is_between) =
-        (connection?, |version: &Version| version.number() > known && *version < own.version);
+    let last_known = observed.provenance.planned_on.max(applied).unwrap_or(0);
+    if own.version.number() <= last_known + 1 {
+        return Ok(());
+    }
+
+    let connection = connection?;
+    let is_between = |version: &Version| version.number() > last_known && *version < own.version;
     let Some(other) = connection.versions(subject).await?.into_iter().rfind(is_between) else { return Ok(()) };
+
     // Two runs of one revert may each register its text.
-    let content =
-        async |version| Result::Ok(connection.version(subject, version).await?.map(|it| (it.text, it.references)));
-    if content(other).await? == content(own.version).await? {
+    let other_content = connection.version(subject, other).await?.map(|stored| (stored.text, stored.references));
+    let own_content = connection.version(subject, own.version).await?.map(|stored| (stored.text, stored.references));
+    if other_content == own_content {
         return Ok(());
     }
     let message = format!(

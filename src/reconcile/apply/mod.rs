@@ -26,12 +26,13 @@ use crate::reconcile::{Env, RegistryFailure, RunMode, key_of};
 use crate::registry::credentials::Objects;
 
 /// For how long errors are retried after a resource has last settled. An override's late request may arrive for 30 s.
-const PATIENCE: Duration = Duration::from_secs(45);
+const RETRY_TIMEOUT: Duration = Duration::from_secs(45);
 const FIRST_PAUSE: Duration = Duration::from_millis(10);
 const LONGEST_PAUSE: Duration = Duration::from_secs(1);
 /// Adopting a version and following a reference take one pass each.
 const MAX_IDLE_PASSES: u32 = 3;
 
+/// The resources of one apply, and the environment in which they are reconciled.
 pub struct Run {
     env: Arc<Env>,
     objects: Arc<MemoryStore>,
@@ -40,7 +41,7 @@ pub struct Run {
 }
 
 impl Run {
-    /// `planned` is the dry run of `manifests`. Only the resources that it would change are reconciled.
+    /// Loads `manifests` for writing. Only the resources that their dry run, `planned`, would change are reconciled.
     pub async fn prepare(mut manifests: Manifests, planned: Planned, secrets: Objects) -> Result<Run, Duplicate> {
         let Planned { configs: planned_configs, schemas, predictions, .. } = planned;
         let is_unchanged = |kind, key| {
@@ -51,9 +52,11 @@ impl Run {
         // Loading resets a status, but other Schemas need the whole status of one that is not reconciled.
         let unchanged = schemas.iter().filter(|schema| is_unchanged(ManagedKind::Schema, key_of(*schema)));
         let mut statuses: HashMap<_, _> = unchanged.map(|schema| (key_of(schema), schema.status.clone())).collect();
+
         manifests.schemas = schemas;
         let adjust = |env, _: &Manifests| Env { mode: RunMode::Apply, planned_on, ..env };
         let Loaded { env, objects, configs, schemas, .. } = load(manifests, secrets, adjust).await?;
+
         let mut run = Run { env, objects, configs: Vec::new(), schemas: Vec::new() };
         for (config, as_planned) in configs.into_iter().zip(planned_configs) {
             if is_unchanged(ManagedKind::SubjectConfig, key_of(&config)) {
@@ -86,7 +89,7 @@ impl Run {
 
     /// Reconciles until every resource has settled, or one has failed. Calls `progress` for each that has settled.
     ///
-    /// If `interrupt` completes first, it only waits until no override has a level lowered.
+    /// If `interrupt` completes first, it stops as soon as no override is holding a level lowered.
     pub async fn converge(mut self, progress: &dyn Fn(), interrupt: impl Future<Output = ()>) -> Vec<Applied> {
         let env = self.env.clone();
         let interrupted = async {
@@ -101,37 +104,52 @@ impl Run {
         configs.chain(self.schemas.into_iter().map(Job::into_applied)).collect()
     }
 
+    /// Runs passes until nothing is due, the remaining resources only wait for others, or the retries time out.
     async fn reconcile_all(&mut self, progress: &dyn Fn()) {
         let has_failed = Cell::new(false);
-        let (mut last_progress, mut idle_passes) = (Instant::now(), 0);
+        let mut last_progress = Instant::now();
+        let mut idle_passes = 0;
         loop {
             if self.pass(&has_failed, progress).await > 0 {
-                (last_progress, idle_passes) = (Instant::now(), 0);
+                last_progress = Instant::now();
+                idle_passes = 0;
                 continue;
             }
+
             idle_passes += 1;
-            let mut stages = self.configs.iter().map(|job| job.stage).chain(self.schemas.iter().map(|job| job.stage));
-            let can_end = stages.clone().all(|stage| !stage.is_due(has_failed.get()));
-            let is_stuck = idle_passes >= MAX_IDLE_PASSES && stages.all(|stage| stage != Stage::Retrying);
-            if can_end || is_stuck || last_progress.elapsed() > PATIENCE {
+            let is_done = self.stages().all(|stage| !stage.is_due(has_failed.get()));
+            let is_stuck = idle_passes >= MAX_IDLE_PASSES && self.stages().all(|stage| stage != Stage::Retrying);
+            if is_done || is_stuck || last_progress.elapsed() > RETRY_TIMEOUT {
                 return;
             }
-            tokio::time::sleep((FIRST_PAUSE * 2_u32.pow(idle_passes.min(10))).min(LONGEST_PAUSE)).await;
+
+            let backoff = FIRST_PAUSE * 2_u32.pow(idle_passes.min(10));
+            tokio::time::sleep(backoff.min(LONGEST_PAUSE)).await;
             self.try_unavailable_registries().await;
         }
+    }
+
+    fn stages(&self) -> impl Iterator<Item = Stage> {
+        let configs = self.configs.iter().map(|job| job.stage);
+        configs.chain(self.schemas.iter().map(|job| job.stage))
     }
 
     /// Reconciles each resource that is due, levels first. Returns the number that have settled.
     async fn pass(&mut self, has_failed: &Cell<bool>, progress: &dyn Fn()) -> usize {
         self.wake_awaited_configs();
-        let (env, objects, settled) = (&self.env, &*self.objects, Cell::new(0));
+        let env = &self.env;
+        let objects = &*self.objects;
+        let settled = Cell::new(0);
         let record = |stage: Stage, is_first_result: bool| {
-            has_failed.set(has_failed.get() || stage == Stage::Failed);
+            if stage == Stage::Failed {
+                has_failed.set(true);
+            }
             if is_first_result && matches!(stage, Stage::InSync | Stage::Failed) {
                 settled.set(settled.get() + 1);
                 progress();
             }
         };
+
         let configs = stream::iter(self.configs.iter_mut().filter(|job| job.stage.is_due(has_failed.get())));
         let reconcile = async |job: &mut Job<SubjectConfig, ConfigState>| {
             let is_first_result = job.stage != Stage::Woken;
@@ -139,6 +157,7 @@ impl Run {
             record(job.stage, is_first_result);
         };
         configs.for_each_concurrent(CONCURRENCY, &reconcile).await;
+
         let schemas = stream::iter(self.schemas.iter_mut().filter(|job| job.stage.is_due(has_failed.get())));
         let reconcile = async |job: &mut Job<Schema, SchemaState>| {
             job.reconcile(env, objects).await;
@@ -148,7 +167,7 @@ impl Run {
         settled.get()
     }
 
-    /// A Schema waits for a SubjectConfig that is in sync if another client has changed the level since.
+    /// Schedules the SubjectConfigs that were in sync but that a Schema waits for: another client changed the level.
     fn wake_awaited_configs(&mut self) {
         let waiting = self.schemas.iter().filter(|job| job.reason() == Some(Reason::WaitingForConfig));
         let awaited: HashSet<_> = waiting.filter_map(|job| self.env.config_of(&key_of(&job.object))).collect();
@@ -159,7 +178,8 @@ impl Run {
         }
     }
 
-    /// Does what the operator's monitor does for an open circuit breaker, or after a failed probe.
+    /// Probes each registry whose probe failed, and pings each whose circuit breaker is open, as the operator's monitor
+    /// does. Errors are left to the next reconcile to report.
     async fn try_unavailable_registries(&self) {
         for connection in self.env.connections.all() {
             if connection.cached_server().is_none() {

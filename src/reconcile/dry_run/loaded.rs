@@ -55,6 +55,7 @@ pub async fn load(
         ..environment(objects.clone(), secrets)
     };
     let env = Arc::new(adjust(env, &manifests));
+
     let Manifests { registries, mut configs, mut schemas, mut consumers, unedited, is_for_apply, .. } = manifests;
     for mut registry in registries {
         registry.spec.management = if env.mode == RunMode::Apply { Management::Full } else { Management::Observe };
@@ -67,9 +68,13 @@ pub async fn load(
             }
         }
     }
+
     for config in &mut configs {
         config.metadata.generation = Some(1);
-        config.status.iter_mut().for_each(|it| (it.observed_generation, it.conditions) = (None, Vec::new()));
+        if let Some(status) = &mut config.status {
+            status.observed_generation = None;
+            status.conditions.clear();
+        }
         claim(ManagedKind::SubjectConfig, env.config_claimant(config), &env)?;
         store(&objects.configs, config.clone());
     }
@@ -92,7 +97,8 @@ pub async fn load(
 fn keep_applied_record(schema: &mut Schema, unedited: &HashSet<ObjectKey>) {
     let SchemaStatus { last_applied, references, declared_entries, registry_epoch, .. } =
         schema.status.take().unwrap_or_default();
-    let observed_generation = unedited.contains(&key_of(schema)).then_some(1);
+    // An observed generation that equals the generation marks the spec as not edited.
+    let observed_generation = if unedited.contains(&key_of(schema)) { Some(1) } else { None };
     let kept = SchemaStatus { last_applied, references, declared_entries, registry_epoch, ..SchemaStatus::default() };
     schema.status = Some(SchemaStatus { observed_generation, ..kept });
     schema.metadata.generation = Some(1);
@@ -103,25 +109,36 @@ fn keep_read_record(consumer: &mut SchemaConsumer, env: &Env) {
     let SchemaConsumerStatus { subject, alias_of, fingerprint, references, latest_version, .. } =
         consumer.status.take().unwrap_or_default();
     // After a permanent delete, only this shows that the subject has had versions.
-    let latest_version = latest_version.filter(|_| subject == env.consumer_subject(consumer).ok());
-    let subject = subject.filter(|_| alias_of.is_some());
+    let latest_version = match latest_version {
+        Some(version) if subject == env.consumer_subject(consumer).ok() => Some(version),
+        _ => None,
+    };
+    let subject = if alias_of.is_some() { subject } else { None };
     consumer.status =
         Some(SchemaConsumerStatus { subject, alias_of, fingerprint, references, latest_version, ..Default::default() });
 }
 
+/// Adds a resource's claim on its subject to the index. Fails if that subject or the resource's name is taken.
 fn claim(kind: ManagedKind, claimant: Claimant, env: &Env) -> Result<(), Duplicate> {
-    let (own, claims) = (env.registry_id_at(&claimant.registry), &mut *env.index());
-    let is_same =
-        |it: &Claimant| env.registry_id_at(&it.registry).zip(own.as_ref()).is_some_and(|it| it.0.is_same(it.1));
-    let owner = claims.claims(kind).claims_on(&claimant.subject).into_iter().find(is_same);
-    if let Some(first) = owner.as_ref().or(claims.claims(kind).claimant(&claimant.object)) {
+    let own_registry = env.registry_id_at(&claimant.registry);
+    let mut index = env.index();
+    let claims = index.claims(kind);
+
+    let same_subject = claims.claims_on(&claimant.subject).into_iter().find(|other| {
+        match (env.registry_id_at(&other.registry), &own_registry) {
+            (Some(other_registry), Some(own_registry)) => other_registry.is_same(own_registry),
+            _ => false,
+        }
+    });
+    let same_name = claims.claimant(&claimant.object);
+    if let Some(first) = same_subject.as_ref().or(same_name) {
         return Err(Duplicate { kind, first: first.object.clone(), second: claimant.object });
     }
-    claims.claims(kind).set(claimant);
+    claims.set(claimant);
     Ok(())
 }
 
-/// Probes a new connection once.
+/// Gives a new connection its credentials, and probes the registry.
 fn probe(connection: Arc<Connection>, spec: &SchemaRegistrySpec, secrets: &Objects) -> BoxFuture<'static, ()> {
     connection.set_credentials(credentials::build(spec, secrets).map_err(|error| {
         RegistryFailure::of_registry(

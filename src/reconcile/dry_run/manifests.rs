@@ -47,7 +47,9 @@ impl Manifests {
             .chain(self.schemas.iter_mut().map(|schema| &mut schema.metadata))
             .chain(self.consumers.iter_mut().map(|consumer| &mut consumer.metadata))
             .chain(self.config_maps.iter_mut().map(|config_map| &mut config_map.metadata));
-        all.for_each(|metadata| _ = metadata.namespace.get_or_insert_with(|| "default".to_owned()));
+        for metadata in all {
+            metadata.namespace.get_or_insert_with(|| "default".to_owned());
+        }
     }
 }
 

@@ -19,9 +19,13 @@ use crate::registry::credentials::Objects;
 pub use super::loaded::Duplicate;
 pub use super::manifests::Manifests;
 
-pub(crate) type Predictions = HashMap<(ManagedKind, ObjectKey), Prediction>;
+type PredictionKey = (ManagedKind, ObjectKey);
+pub(crate) type Predictions = HashMap<PredictionKey, Prediction>;
 
 pub(crate) const CONCURRENCY: usize = 16;
+
+/// Adopting a version and following a reference take one pass each.
+const MAX_IDLE_PASSES: u32 = 2;
 
 /// The resources in their input order, each with the status that `management: Observe` would give it.
 #[non_exhaustive]
@@ -49,32 +53,45 @@ pub(crate) async fn plan_with(
     let adjust =
         |env, manifests: &Manifests| Env { assumed_owners: assumed_owners(manifests, assumes_ownership), ..env };
     let Loaded { env, objects, mut configs, mut schemas, mut consumers } = load(manifests, secrets, adjust).await?;
+
     // Levels first: a Schema is evaluated at the level that its SubjectConfig would set.
-    let plan_config = |config| async {
-        let config: &mut SubjectConfig = config;
-        let outcome = subject_config::drive::drive(config, &env, &mut ObjectState::default()).await;
-        config.status = subject_config::status::status(&outcome);
-        store(&objects.configs, config.clone());
-        progress();
-        ((ManagedKind::SubjectConfig, key_of(config)), Prediction::of_config(&outcome, config.status.as_ref()))
-    };
-    let mut predictions: Predictions =
-        stream::iter(&mut configs).map(plan_config).buffer_unordered(CONCURRENCY).collect().await;
+    let of_configs = stream::iter(&mut configs).map(|config| plan_config(config, &objects, &env, progress));
+    let mut predictions: Predictions = of_configs.buffer_unordered(CONCURRENCY).collect().await;
+
     predictions.extend(plan_schemas(&mut schemas, &objects, &env, progress).await);
+
     // Consumers last: they read the versions that would be registered.
-    let plan_consumer = |consumer| async {
-        let consumer: &mut SchemaConsumer = consumer;
-        let (before, observed) = consumer::drive::drive(consumer, &env, &mut ObjectState::default()).await;
-        consumer.status = consumer::status::status(&observed, &before);
-        progress();
-        ((ManagedKind::SchemaConsumer, key_of(consumer)), Prediction::of_consumer(&observed, consumer.status.as_ref()))
-    };
-    let of_consumers = stream::iter(&mut consumers).map(plan_consumer).buffer_unordered(CONCURRENCY);
-    predictions.extend(of_consumers.collect::<Vec<_>>().await);
+    let of_consumers = stream::iter(&mut consumers).map(|consumer| plan_consumer(consumer, &env, progress));
+    predictions.extend(of_consumers.buffer_unordered(CONCURRENCY).collect::<Vec<_>>().await);
     Ok(Planned { configs, schemas, consumers, predictions })
 }
 
-/// The resources without a status. Schemas count only if `includes_schemas`.
+async fn plan_config(
+    config: &mut SubjectConfig,
+    objects: &MemoryStore,
+    env: &Arc<Env>,
+    progress: &(dyn Fn() + Sync),
+) -> (PredictionKey, Prediction) {
+    let outcome = subject_config::drive::drive(config, env, &mut ObjectState::default()).await;
+    config.status = subject_config::status::status(&outcome);
+    store(&objects.configs, config.clone());
+    progress();
+    ((ManagedKind::SubjectConfig, key_of(config)), Prediction::of_config(&outcome, config.status.as_ref()))
+}
+
+async fn plan_consumer(
+    consumer: &mut SchemaConsumer,
+    env: &Arc<Env>,
+    progress: &(dyn Fn() + Sync),
+) -> (PredictionKey, Prediction) {
+    let (before, observed) = consumer::drive::drive(consumer, env, &mut ObjectState::default()).await;
+    consumer.status = consumer::status::status(&observed, &before);
+    progress();
+    ((ManagedKind::SchemaConsumer, key_of(consumer)), Prediction::of_consumer(&observed, consumer.status.as_ref()))
+}
+
+/// Returns the resources that have no status, and so are assumed to own their subject.
+/// Schemas count only if `includes_schemas`.
 fn assumed_owners(manifests: &Manifests, includes_schemas: bool) -> HashSet<(ManagedKind, ObjectKey)> {
     let is_unknown = |schema: &&Schema| schema.status.as_ref().is_none_or(|status| status.conditions.is_empty());
     let schemas = manifests.schemas.iter().filter(|schema| includes_schemas && is_unknown(schema));
@@ -83,8 +100,7 @@ fn assumed_owners(manifests: &Manifests, includes_schemas: bool) -> HashSet<(Man
     schemas.map(|schema| (ManagedKind::Schema, key_of(schema))).chain(configs).collect()
 }
 
-/// Plans the Schemas in passes, retrying those that wait for another Schema. Adopting a version and following a
-/// reference take one pass each, so it stops after two passes without progress.
+/// Plans the Schemas in passes, retrying those that wait for another Schema until the passes make no progress.
 async fn plan_schemas(
     schemas: &mut [Schema],
     objects: &MemoryStore,
@@ -93,10 +109,11 @@ async fn plan_schemas(
 ) -> Predictions {
     // The first pass replaces the statuses that show this.
     let edited: &HashSet<_> = &schemas.iter().filter(|schema| may_be_edited(schema, env)).map(key_of).collect();
-    let (mut waiting, mut predictions, mut idle): (Vec<&mut Schema>, _, _) =
-        (schemas.iter_mut().collect(), HashMap::new(), 0);
-    while idle < 2 {
-        idle += 1;
+    let mut waiting: Vec<&mut Schema> = schemas.iter_mut().collect();
+    let mut predictions = Predictions::new();
+    let mut idle_passes = 0;
+    while idle_passes < MAX_IDLE_PASSES {
+        idle_passes += 1;
         let drive = |schema| async move {
             let schema: &mut Schema = schema;
             let mut state = ObjectState::<SchemaState>::default();
@@ -109,20 +126,13 @@ async fn plan_schemas(
             if !outcome.is_provisional() {
                 store(&objects.schemas, as_applied(schema.clone(), &outcome).into());
             }
-            predictions
-                .insert((ManagedKind::Schema, key_of(schema)), Prediction::of_schema(&outcome, schema.status.as_ref()));
-            let inputs = &outcome.observed.inputs;
-            // Even a reference that does not follow needs its target's plan, to say that it falls behind.
-            let awaits_target =
-                inputs.declared.iter().any(|reference| matches!(reference.available, Available::Pending { .. }));
-            if inputs.is_following()
-                || awaits_target
-                || outcome.observed.consumers.verdicts.as_ref().is_some_and(|it| it.is_provisional)
-                || matches!(inputs.error, Some(InputError::NotReady { .. } | InputError::VersionNotFound { .. }))
-            {
+            let prediction = Prediction::of_schema(&outcome, schema.status.as_ref());
+            predictions.insert((ManagedKind::Schema, key_of(schema)), prediction);
+
+            if needs_another_pass(&outcome) {
                 waiting.push(schema);
             } else {
-                idle = 0;
+                idle_passes = 0;
                 progress();
             }
         }
@@ -130,7 +140,19 @@ async fn plan_schemas(
     predictions
 }
 
-/// Without a base revision or a status, any manifest may have been edited.
+/// Whether the plan of a Schema may change once other Schemas have been planned.
+fn needs_another_pass(outcome: &Outcome) -> bool {
+    let inputs = &outcome.observed.inputs;
+    // Even a reference that does not follow needs its target's plan, to say that it falls behind.
+    let awaits_target =
+        inputs.declared.iter().any(|reference| matches!(reference.available, Available::Pending { .. }));
+    inputs.is_following()
+        || awaits_target
+        || outcome.observed.consumers.verdicts.as_ref().is_some_and(|verdicts| verdicts.is_provisional)
+        || matches!(inputs.error, Some(InputError::NotReady { .. } | InputError::VersionNotFound { .. }))
+}
+
+/// Whether the spec may differ from the last applied one. Without a base revision or a status, any spec may.
 fn may_be_edited(schema: &Schema, env: &Env) -> bool {
     let is_edited = schema.status.as_ref().is_some_and(|status| {
         status.last_applied.is_some() && status.observed_generation != schema.metadata.generation
@@ -140,16 +162,24 @@ fn may_be_edited(schema: &Schema, env: &Env) -> bool {
 
 /// A Schema as its dependents would see it once its plan is carried out.
 fn as_applied(mut schema: Schema, outcome: &Outcome) -> Schema {
-    if let (Plan::Planned(_) | Plan::PlannedLevel(_), Some(status)) = (&outcome.plan, &mut schema.status) {
-        status.conditions.retain(|it| it.type_ == condition::READY);
-        status.conditions.iter_mut().for_each(|it| it.status = "True".into());
-        // A normalized version has the fingerprint of the one before it.
-        let applied = status.last_applied.as_ref().map(|applied| applied.fingerprint.clone());
-        if let (Plan::Planned(_), Some(fingerprint)) = (&outcome.plan, status.candidate.take().or(applied)) {
-            let version = schema::drive::next_version(&outcome.observed).number();
-            status.last_applied = Some(LastApplied { fingerprint, version, id: PLANNED_ID.0, stored: None });
-            status.references = outcome.observed.inputs.resolved.clone().unwrap_or_default();
-        }
+    if !matches!(outcome.plan, Plan::Planned(_) | Plan::PlannedLevel(_)) {
+        return schema;
+    }
+    let Some(status) = &mut schema.status else { return schema };
+    status.conditions.retain(|condition| condition.type_ == condition::READY);
+    for ready in &mut status.conditions {
+        ready.status = "True".into();
+    }
+
+    // A normalized version has the fingerprint of the one before it.
+    let applied = status.last_applied.as_ref().map(|applied| applied.fingerprint.clone());
+    let fingerprint = status.candidate.take().or(applied);
+    if let Some(fingerprint) = fingerprint
+        && matches!(outcome.plan, Plan::Planned(_))
+    {
+        let version = schema::drive::next_version(&outcome.observed).number();
+        status.last_applied = Some(LastApplied { fingerprint, version, id: PLANNED_ID.0, stored: None });
+        status.references = outcome.observed.inputs.resolved.clone().unwrap_or_default();
     }
     schema
 }

@@ -61,6 +61,7 @@ pub struct Prediction {
 }
 
 impl Prediction {
+    /// Builds a prediction that has only the verdict and the plan.
     pub fn of(verdict: Verdict, plan: Option<String>) -> Prediction {
         let expected = match verdict.reason {
             _ if verdict.ready == Truth::True => Expected::Unchanged,
@@ -95,55 +96,65 @@ impl Prediction {
         }
     }
 
-    fn unread() -> Prediction {
+    fn registry_unreadable() -> Prediction {
         let message = "the registry could not be read".to_owned();
         Prediction::of(Verdict::new(Truth::False, Progress::Reconciling, Reason::RegistryUnavailable, message), None)
     }
 
     /// The prediction for a Schema. `status` is the status that `outcome` would produce.
     pub fn of_schema(outcome: &schema::drive::Outcome, status: Option<&SchemaStatus>) -> Prediction {
-        let (Some(status), observed) = (status, &outcome.observed) else { return Prediction::unread() };
-        let is_gap = |advice: &&AdviceStatus| status.candidate.is_none() && is_about_a_gap(&advice.code);
-        let is_planned = matches!(outcome.plan, Plan::Planned(_));
-        let base = Prediction::of(status::verdict(observed, &outcome.plan), status.plan.clone());
-        Prediction {
-            expected: if is_planned && observed.latest().is_none() { Expected::Create } else { base.expected },
-            violations: status.compatibility.iter().flat_map(|it| it.violations.clone()).collect(),
-            advice: status.candidate.as_ref().map(|_| status.advice.clone()),
+        let Some(status) = status else { return Prediction::registry_unreadable() };
+        let observed = &outcome.observed;
+        let plan = &outcome.plan;
+        let mut prediction = Prediction {
             obstacles: observed.settings.findability.as_ref().map(|found| found.obstacles.clone()),
-            gaps: status.advice.iter().filter(is_gap).cloned().collect(),
-            caveat: observed.settings.caveat.filter(|_| is_planned),
-            is_unverified: is_planned && observed.is_unverified(),
-            is_rollback: matches!(outcome.plan, Plan::Planned(Step::Register(Change::Rollback(_)))),
-            adoption_problem: external::adoption_problem(observed, &outcome.plan),
+            is_rollback: matches!(plan, Plan::Planned(Step::Register(Change::Rollback(_)))),
+            adoption_problem: external::adoption_problem(observed, plan),
             compared: outcome.compared.clone(),
             policies: observed.policies.clone().unwrap_or_default(),
-            consumers: observed
-                .consumers
-                .verdicts
-                .iter()
-                .filter(|_| !matches!(outcome.plan, Plan::InSync(_)))
-                .flat_map(|it| it.affected.clone())
-                .collect(),
-            offer: observed
-                .override_pair()
-                .filter(|_| observed.is_pending() && !observed.is_overridden())
-                .map(|(new, old)| ((new.to_owned(), old.to_owned()), verdicts::how_to_override(observed))),
-            ..base
+            ..Prediction::of(status::verdict(observed, plan), status.plan.clone())
+        };
+
+        if matches!(plan, Plan::Planned(_)) {
+            prediction.caveat = observed.settings.caveat;
+            prediction.is_unverified = observed.is_unverified();
+            if observed.latest().is_none() {
+                prediction.expected = Expected::Create;
+            }
         }
+        if let Some(compatibility) = &status.compatibility {
+            prediction.violations = compatibility.violations.clone();
+        }
+        if status.candidate.is_some() {
+            prediction.advice = Some(status.advice.clone());
+        } else {
+            prediction.gaps = status.advice.iter().filter(|advice| is_about_a_gap(&advice.code)).cloned().collect();
+        }
+        if let Some(verdicts) = &observed.consumers.verdicts
+            && !matches!(plan, Plan::InSync(_))
+        {
+            prediction.consumers = verdicts.affected.clone();
+        }
+        if let Some((new, old)) = observed.override_pair()
+            && observed.is_pending()
+            && !observed.is_overridden()
+        {
+            prediction.offer = Some(((new.to_owned(), old.to_owned()), verdicts::how_to_override(observed)));
+        }
+        prediction
     }
 
     pub fn of_config(outcome: &subject_config::drive::Outcome, status: Option<&SubjectConfigStatus>) -> Prediction {
-        status.map_or_else(Prediction::unread, |status| Prediction {
-            obstacles: outcome.obstacles.clone(),
-            ..Prediction::of(subject_config::status::verdict(outcome), status.plan.clone())
-        })
+        let Some(status) = status else { return Prediction::registry_unreadable() };
+        let base = Prediction::of(subject_config::status::verdict(outcome), status.plan.clone());
+        Prediction { obstacles: outcome.obstacles.clone(), ..base }
     }
 
     /// The prediction for a consumer. `status` is the status that `observed` would produce.
     pub fn of_consumer(observed: &consumer::observed::Observed, status: Option<&SchemaConsumerStatus>) -> Prediction {
-        let Some((verdict, status)) = consumer::status::verdict(observed, &Default::default()).zip(status) else {
-            return Prediction::unread();
+        let Some(status) = status else { return Prediction::registry_unreadable() };
+        let Some(verdict) = consumer::status::verdict(observed, &Default::default()) else {
+            return Prediction::registry_unreadable();
         };
         let base = Prediction::of(verdict, None);
         // A consumer causes no write, not even for a subject that is missing.

@@ -1,4 +1,6 @@
 //! Plans one resource that is not stored yet, among the operator's live resources.
+//!
+//! The plan runs in a temporary environment with a read-only connection, so the live index does not change.
 
 use std::sync::Arc;
 
@@ -14,26 +16,39 @@ use crate::reconcile::schema::report::status;
 use crate::reconcile::{Env, ObjectState, Result, RunMode, key_of};
 use crate::schema::Subject;
 
-/// What the operator would do with the Schema.
+/// Predicts what the operator would do with the Schema.
 pub async fn preview(schema: &Schema, subject: &Subject, registry: &SchemaRegistry, live: &Env) -> Result<Prediction> {
     let env = read_only(registry, live).await?;
-    let undecodable = live.index().consumers.undecodable.clone();
-    env.index().consumers.undecodable = undecodable;
-    for key in live.consumers(&Producer { key: key_of(schema), registry, subject: subject.without_default_context() }) {
-        let Some(claim) = live.index().consumers.subjects.claimant(&key).cloned() else { continue };
-        // These consumers use the same registry. Point them at this registry resource, the only one that was probed.
-        env.index().consumers.subjects.set(Claimant { registry: key_of(registry), ..claim });
-    }
-    for kind in [ManagedKind::Schema, ManagedKind::SubjectConfig] {
-        for key in live.claimants(kind, subject.without_default_context(), &live.registry_id(registry)) {
-            let claim = live.index().claims(kind).claimant(&key).cloned();
-            claim.into_iter().for_each(|it| drop(env.index().claims(kind).set(it)));
-        }
-    }
+    let producer = Producer { key: key_of(schema), registry, subject: subject.without_default_context() };
+    copy_consumers(&producer, live, &env);
+    copy_claims(subject, registry, live, &env);
     let own = env.schema_claimant(&schema.clone().into());
     env.index().schemas.set(own);
+
     let outcome = drive::drive(schema, &env, &mut ObjectState::default()).await;
-    Ok(Prediction::of_schema(&outcome, status::status(&outcome.observed, &outcome.plan, &outcome.before).as_ref()))
+    let status = status::status(&outcome.observed, &outcome.plan, &outcome.before);
+    Ok(Prediction::of_schema(&outcome, status.as_ref()))
+}
+
+/// Copies the consumers of a Schema from the live index.
+fn copy_consumers(producer: &Producer<'_>, live: &Env, preview: &Env) {
+    let undecodable = live.index().consumers.undecodable.clone();
+    preview.index().consumers.undecodable = undecodable;
+    for key in live.consumers(producer) {
+        let Some(claim) = live.index().consumers.subjects.claimant(&key).cloned() else { continue };
+        // These consumers use the same registry. Point them at this registry resource, the only one that was probed.
+        preview.index().consumers.subjects.set(Claimant { registry: key_of(producer.registry), ..claim });
+    }
+}
+
+/// Copies the claims of Schemas and SubjectConfigs on a subject from the live index.
+fn copy_claims(subject: &Subject, registry: &SchemaRegistry, live: &Env, preview: &Env) {
+    for kind in [ManagedKind::Schema, ManagedKind::SubjectConfig] {
+        for key in live.claimants(kind, subject.without_default_context(), &live.registry_id(registry)) {
+            let Some(claim) = live.index().claims(kind).claimant(&key).cloned() else { continue };
+            preview.index().claims(kind).set(claim);
+        }
+    }
 }
 
 /// The status that a SchemaConsumer would get, if it can be determined.
