@@ -11,6 +11,7 @@ use crate::registry::admin::{LEVEL, MODE, Scope, Section, level_of, mode_of};
 use crate::registry::contract::normalized;
 use crate::registry::settings::{INHERITABLE, Settings};
 use crate::registry::{GlobalSettings, LevelInForce, LevelSource};
+use crate::schema::Subject;
 
 /// The settings of one scope, as read.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -45,9 +46,11 @@ impl Found {
 
     /// The level in force now, if it is known.
     pub fn level(&self) -> Option<LevelInForce> {
-        let own = self.own.as_ref().and_then(level_of);
-        let source = if own.is_some() { LevelSource::Subject } else { LevelSource::Global };
-        Some(LevelInForce { level: own.or_else(|| level_of(self.parent.as_ref()?))?, source, own })
+        if let Some(level) = self.own.as_ref().and_then(level_of) {
+            return Some(LevelInForce { level, source: LevelSource::Subject, own: Some(level) });
+        }
+        let level = level_of(self.parent.as_ref()?)?;
+        Some(LevelInForce { level, source: LevelSource::Global, own: None })
     }
 
     pub fn alias(&self) -> Option<&str> {
@@ -56,33 +59,60 @@ impl Found {
 
     /// Whether the registry applies a setting. Some registries store or echo settings that have no effect.
     pub fn supports(&self, name: &str) -> bool {
-        name == LEVEL || if name == MODE { self.has_modes } else { self.has_settings }
+        match name {
+            LEVEL => true,
+            MODE => self.has_modes,
+            _ => self.has_settings,
+        }
     }
 }
 
 /// Reads a scope's config.
 pub async fn read(connection: &Connection, scope: Scope<'_>) -> Result<Found> {
     let capabilities = connection.capabilities();
-    let (has_settings, hides_unset) = (connection.has_settings(), capabilities.unset_level_reads_none);
-    let mut found = Found { has_settings, hides_unset, has_modes: capabilities.enforces_mode, ..Found::default() };
-    let Scope::Subject(subject) = scope else {
-        (found.own, found.parent) = own_or_inherited(connection, Section::Config, scope).await?;
-        return Ok(found);
+    let found = Found {
+        has_settings: connection.has_settings(),
+        has_modes: capabilities.enforces_mode,
+        hides_unset: capabilities.unset_level_reads_none,
+        ..Found::default()
     };
-    if has_settings {
-        found.own = Some(connection.read_settings(Section::Config, scope, false).await?).filter(|own| !own.is_empty());
+    if let Scope::Subject(subject) = scope {
+        return with_subject_config(connection, subject, found).await;
     }
-    // An account that may read only its subjects still sees what they inherit.
-    let above = subject.context().filter(|_| connection.has_contexts()).map_or(Scope::Global, Scope::Context);
-    let above = if has_settings && found.own.is_none() { scope } else { above };
-    found.parent = connection.inherited(Section::Config, above).await?.map(inheritable);
-    let may_be_unset =
-        hides_unset && found.own.as_ref().is_some_and(|own| own.len() == 1 && level_of(own) == Some(Level::None));
-    if !has_settings || may_be_unset {
+    let (own, parent) = own_or_inherited(connection, Section::Config, scope).await?;
+    Ok(Found { own, parent, ..found })
+}
+
+/// Adds a subject's own config, and the one that it would inherit.
+async fn with_subject_config(connection: &Connection, subject: &Subject, mut found: Found) -> Result<Found> {
+    if found.has_settings {
+        let own = connection.read_settings(Section::Config, Scope::Subject(subject), false).await?;
+        if !own.is_empty() {
+            found.own = Some(own);
+        }
+    }
+
+    let inherited_at = if found.has_settings && found.own.is_none() {
+        // An account that may read only its subjects still sees what they inherit.
+        Scope::Subject(subject)
+    } else if let Some(context) = subject.context()
+        && connection.has_contexts()
+    {
+        Scope::Context(context)
+    } else {
+        Scope::Global
+    };
+    found.parent = connection.inherited(Section::Config, inherited_at).await?.map(inheritable);
+
+    // Read the level by itself if the registry has no other settings, or if NONE may mean "unset".
+    let is_only_none = found.own.as_ref().is_some_and(|own| own.len() == 1 && level_of(own) == Some(Level::None));
+    if !found.has_settings || (found.hides_unset && is_only_none) {
         let global = GlobalSettings { level: found.parent.as_ref().and_then(level_of), mode: Mode::Readwrite };
         let level = connection.level(subject, &global).await?;
         found.own = level.and_then(|level| level.own).map(only_level);
-        if let (None, Some(inherited)) = (&found.own, level) {
+        if found.own.is_none()
+            && let Some(inherited) = level
+        {
             found.parent = Some(only_level(inherited.level));
         }
     }
@@ -96,8 +126,9 @@ pub async fn with_modes(connection: &Connection, scope: Scope<'_>, found: Found,
         Err(failure) if failure.reason == Reason::RegistryUnauthorized && !is_managed => (None, None),
         result => result?,
     };
-    let [own_mode, inherited] = [own, inherited].map(|settings| mode_of(&settings?));
-    Ok(Found { own_mode, mode: own_mode.or(mode_of(&found.planned)).or(inherited), ..found })
+    let own_mode = own.as_ref().and_then(mode_of);
+    let inherited_mode = inherited.as_ref().and_then(mode_of);
+    Ok(Found { own_mode, mode: own_mode.or(mode_of(&found.planned)).or(inherited_mode), ..found })
 }
 
 /// Returns the scope's own settings or else its inherited ones, never both. The global scope returns the server's
@@ -112,7 +143,8 @@ async fn own_or_inherited(
     let effective = if may_inherit { connection.inherited(section, scope).await? } else { None };
     Ok(match effective {
         Some(effective) if effective != own => (None, Some(inheritable(effective))),
-        _ => (Some(own).filter(|own| !own.is_empty()), None),
+        _ if own.is_empty() => (None, None),
+        _ => (Some(own), None),
     })
 }
 
@@ -127,9 +159,14 @@ pub fn only_level(level: Level) -> Settings {
 
 /// The settings in a spec, under the registry's names. An empty string becomes null, which removes the setting.
 pub fn declared(spec: &impl serde::Serialize) -> Settings {
+    // A spec that is `None` serializes to null, which is not a map and declares nothing.
     let mut all: Settings = serde_json::to_value(spec).and_then(serde_json::from_value).unwrap_or_default();
     all.retain(|name, _| !["registryRef", "subject", "deletionPolicy"].contains(&name.as_str()));
-    all.values_mut().filter(|value| *value == "").for_each(|value| *value = Value::Null);
+    for value in all.values_mut() {
+        if *value == "" {
+            *value = Value::Null;
+        }
+    }
     all
 }
 

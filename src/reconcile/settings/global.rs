@@ -1,4 +1,4 @@
-//! Applies `spec.global`.
+//! Applies `spec.global`, and decides which registry resource may do so if several point at one registry.
 
 use std::sync::Arc;
 
@@ -21,6 +21,7 @@ pub fn task<'a>(session: &'a Session, spec: &'a SchemaRegistrySpec) -> Result<Ta
     Ok(Task { session, scope, goal: Goal::Declared(declared(&spec.global), None), planned_mode: None })
 }
 
+/// Writes the `spec.global` of a connection's registry resource, and reads it back.
 pub async fn drive(connection: &Arc<Connection>, env: &Arc<Env>, tracker: &mut Tracker) -> Result<()> {
     check_owner(&connection.resource, env)?;
     let (session, mut writer) = Session::open(env, connection.clone(), Priority::Change).await?;
@@ -31,29 +32,41 @@ pub async fn drive(connection: &Arc<Connection>, env: &Arc<Env>, tracker: &mut T
 /// Fails unless this resource may manage the global settings. Only the oldest resource may, and never one that is
 /// subject to a ClusterSchemaRegistry.
 pub fn check_owner(registry: &SchemaRegistry, env: &Env) -> Result<()> {
-    let (address, id) = (env.address(registry), env.registry_id(registry));
-    let all = env.resources.registries();
-    let all = all.iter().flat_map(|it| &it.0);
-    let shared =
-        all.clone().filter(|it| key_of(*it).is_cluster_scoped() && env.address(it).has_global_settings_of(&address));
-    if let Some(shared) = shared.map(key_of).min().filter(|_| !key_of(registry).is_cluster_scoped()) {
+    let address = env.address(registry);
+    let id = env.registry_id(registry);
+    let cached = env.resources.registries();
+    // A resource that cannot be decoded is left out, because its registry is unknown.
+    let all: Vec<&SchemaRegistry> = cached.iter().filter_map(|guarded| guarded.0.as_ref().ok()).collect();
+
+    let cluster_scoped = all.iter().copied().filter(|other| key_of(*other).is_cluster_scoped());
+    let shared = cluster_scoped.filter(|other| env.address(other).has_global_settings_of(&address)).map(key_of).min();
+    if let Some(shared) = shared
+        && !key_of(registry).is_cluster_scoped()
+    {
         let message = format!("this registry is managed by {}; remove spec.global", registry_name(&shared));
         return Err(RegistryFailure::permanent(Reason::AccessDenied, message));
     }
-    let rank =
-        |it: &SchemaRegistry| (!key_of(it).is_cluster_scoped(), it.metadata.creation_timestamp.clone(), key_of(it));
-    let outranks = |it: &SchemaRegistry| {
-        it.spec.global.is_some()
-            && it.spec.global != registry.spec.global
-            && it.spec.management == Management::Full
-            && rank(it) < rank(registry)
-            && context_of(&it.spec) == context_of(&registry.spec)
-            && env.registry_id(it).is_same(&id)
-    };
-    if !all.into_iter().any(outranks) {
+
+    let is_overruled = all.iter().any(|other| overrules(other, registry) && env.registry_id(other).is_same(&id));
+    if !is_overruled {
         return Ok(());
     }
     let message =
         "an older resource declares other global settings for this registry; remove spec.global from one of them";
     Err(RegistryFailure::permanent(Reason::SubjectConflict, message.to_owned()))
+}
+
+/// Whether `other` writes different global settings to the same context, and takes precedence.
+fn overrules(other: &SchemaRegistry, registry: &SchemaRegistry) -> bool {
+    other.spec.global.is_some()
+        && other.spec.global != registry.spec.global
+        && other.spec.management == Management::Full
+        && rank(other) < rank(registry)
+        && context_of(&other.spec) == context_of(&registry.spec)
+}
+
+/// Sorts cluster-scoped resources first, then older ones, then by namespace and name.
+fn rank(registry: &SchemaRegistry) -> impl Ord + use<> {
+    let key = key_of(registry);
+    (!key.is_cluster_scoped(), registry.metadata.creation_timestamp.clone(), key)
 }

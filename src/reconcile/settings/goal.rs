@@ -56,67 +56,93 @@ impl Goal {
     }
 }
 
+/// Returns the step that writes `settings`, unless there are none.
 fn set(section: Section, settings: Settings) -> Option<Step> {
-    (!settings.is_empty()).then_some(Step::Set(section, settings))
+    if settings.is_empty() { None } else { Some(Step::Set(section, settings)) }
 }
 
 /// The scope's own settings of both sections.
-fn own(found: &Found) -> Settings {
+fn own_settings(found: &Found) -> Settings {
     let mode = found.own_mode.map(|mode| (MODE.to_owned(), mode.to_string().into()));
     found.own.clone().into_iter().flatten().chain(mode).collect()
 }
 
+/// The writes that give a scope the declared settings, without changing the others that are in force.
 fn declare(settings: &Settings, copying: Option<&Copying>, found: &Found) -> Changes {
     let (declared, mut unsupported): (Settings, Settings) =
         settings.clone().into_iter().partition(|(name, _)| found.supports(name));
     // Turning off a setting that the registry does not have is not an error.
     unsupported.retain(|_, value| !(normalized(value).is_null() || *value == false || *value == "READWRITE"));
-    let requested = differing(&declared, &own(found));
+    let requested = differing(&declared, &own_settings(found));
     let (mode, mut config): (Settings, Settings) = requested.clone().into_iter().partition(|(name, _)| name == MODE);
+
     let needs_config = declared.iter().any(|(name, value)| name != MODE && !normalized(value).is_null());
-    let inheritance = copying
-        .filter(|it| needs_config || (it.recorded.is_some() && found.own.is_some()))
-        .map(|copying| Inheritance::of(found, &declared, copying));
-    config.extend(inheritance.iter().flat_map(|it| it.changes.clone()));
+    let has_copies = found.own.is_some() && copying.is_some_and(|copying| copying.recorded.is_some());
+    let inheritance = match copying {
+        Some(copying) if needs_config || has_copies => Some(Inheritance::of(found, &declared, copying)),
+        _ => None,
+    };
+    if let Some(inheritance) = &inheritance {
+        config.extend(inheritance.changes.clone());
+    }
+
     // A scope's first config hides all inherited settings, so copy them into the same request.
     if found.own.is_none() && found.has_settings && !config.is_empty() {
         config.extend(found.effective().into_iter().filter(|(name, _)| !declared.contains_key(name)));
     }
-    let (config, mode) = (set(Section::Config, config), set(Section::Mode, mode));
-    Changes { config, mode, requested, unsupported: unsupported.into_keys().collect(), inheritance }
+    Changes {
+        config: set(Section::Config, config),
+        mode: set(Section::Mode, mode),
+        requested,
+        unsupported: unsupported.into_keys().collect(),
+        inheritance,
+    }
 }
 
+/// The writes that make a scope inherit the `declared` settings again.
 fn reset(declared: &Settings, copies: &[String], found: &Found) -> Changes {
-    let (mut own, parent) = (own(found), found.next_parent());
-    let changed = differing(declared, &own);
-    let is_half_removed =
-        found.hides_unset && level_of(declared) == Some(Level::None) && level_of(&own) == level_of(&parent);
-    let is_ours = |name: &String| {
-        found.supports(name)
-            && declared.contains_key(name)
-            && (!changed.contains_key(name) || (name == LEVEL && is_half_removed))
-    };
-    let inherited = |name: &String| (name.clone(), parent.get(name).cloned().unwrap_or_default());
-    let requested: Settings = own.keys().filter(|name| is_ours(name)).map(inherited).collect();
-    let mode = mode_of(&own).filter(|_| requested.contains_key(MODE)).map(|_| Step::Remove(Section::Mode));
+    let mut own = own_settings(found);
+    let requested = settings_to_reset(declared, &own, found);
+    let resets_mode = mode_of(&own).is_some() && requested.contains_key(MODE);
+    let mode = if resets_mode { Some(Step::Remove(Section::Mode)) } else { None };
+
     own.remove(MODE);
-    let ours: Settings = requested.clone().into_iter().filter(|(name, _)| name != MODE).collect();
+    let mut ours = requested.clone();
+    ours.remove(MODE);
     let has_others =
         own.iter().any(|(name, value)| !ours.contains_key(name) && !is_unchanged_copy(copies, name, value));
-    let config = match has_others {
-        _ if ours.is_empty() => None,
+    let config = if ours.is_empty() {
+        None
+    } else if has_others {
         // Removing the config would also remove another client's settings.
-        true => set(Section::Config, differing(&ours, &own)),
-        false => Some(remove_config(found, Level::Backward)),
+        set(Section::Config, differing(&ours, &own))
+    } else {
+        Some(remove_config(found, Level::Backward))
     };
     Changes { config, mode, requested, ..Changes::default() }
+}
+
+/// Returns the declared settings that no other client has changed, each with the parent's value or null.
+fn settings_to_reset(declared: &Settings, own: &Settings, found: &Found) -> Settings {
+    let parent = found.next_parent();
+    let mut changed_by_others = differing(declared, own);
+    // The first step of `remove_config` replaces NONE with the parent's level. That change is ours.
+    if found.hides_unset && level_of(declared) == Some(Level::None) && level_of(own) == level_of(&parent) {
+        changed_by_others.remove(LEVEL);
+    }
+
+    own.keys()
+        .filter(|name| found.supports(name) && declared.contains_key(*name) && !changed_by_others.contains_key(*name))
+        .map(|name| (name.clone(), parent.get(name).cloned().unwrap_or_default()))
+        .collect()
 }
 
 /// The writes that undo an override. Keeps another client's changes: a level that is neither NONE nor the saved one,
 /// and any setting that the parent does not have.
 fn restore(saved: Level, was_inherited: bool, found: &Found) -> Changes {
-    let (own, parent) = (found.own.clone().unwrap_or_default(), found.parent.as_ref());
-    let level = parent.and_then(level_of).filter(|_| was_inherited).unwrap_or(saved);
+    let own = found.own.clone().unwrap_or_default();
+    let parent = found.parent.as_ref();
+    let level = if was_inherited { parent.and_then(level_of).unwrap_or(saved) } else { saved };
     let has_others = parent.is_some_and(|parent| differing(&own, parent).keys().any(|name| name != LEVEL));
     let config = match level_of(&own) {
         Some(now) if was_inherited && !has_others && [Level::None, saved, level].contains(&now) => {
@@ -131,8 +157,11 @@ fn restore(saved: Level, was_inherited: bool, found: &Found) -> Changes {
 /// The next step towards having no config. `assumed` stands in for a parent that cannot be read.
 fn remove_config(found: &Found, assumed: Level) -> Step {
     let inherited = found.parent.as_ref().and_then(level_of).unwrap_or(assumed);
-    match found.hides_unset && found.own.as_ref().and_then(level_of) == Some(Level::None) && inherited != Level::None {
-        true => Step::Set(Section::Config, only_level(inherited)),
-        false => Step::Remove(Section::Config),
+    let own_level = found.own.as_ref().and_then(level_of);
+    // Such a registry ignores the deletion of NONE, so another level has to be set first.
+    if found.hides_unset && own_level == Some(Level::None) && inherited != Level::None {
+        Step::Set(Section::Config, only_level(inherited))
+    } else {
+        Step::Remove(Section::Config)
     }
 }

@@ -1,4 +1,10 @@
-//! Decides which inherited settings to copy into a subject's config, so that setting a level changes nothing else. Pure.
+//! Decides which inherited settings to copy into a subject's config, so that a level changes nothing else. Pure.
+//!
+//! In Confluent, a subject with its own config inherits nothing. Setting its level would turn off a global
+//! `normalize: true`, for example. So the operator writes a *copy* of each inherited setting, records the copies in
+//! status, and updates them when the parent scope changes.
+
+use std::collections::BTreeSet;
 
 use serde_json::Value;
 use sha2::{Digest, Sha256};
@@ -46,80 +52,131 @@ pub struct Inheritance {
 impl Inheritance {
     /// Decides which undeclared settings are copies of the parent's, and which of those copies to update.
     pub(crate) fn of(found: &Found, declared: &Settings, copying: &Copying) -> Inheritance {
-        let copies = copying.recorded.as_deref();
-        let Some(parent) = found.parent.clone().filter(|_| found.has_settings) else {
-            return Inheritance { copies: copying.recorded.clone(), ..Inheritance::default() };
+        let parent = match &found.parent {
+            Some(parent) if found.has_settings => parent.clone(),
+            _ => return Inheritance { copies: copying.recorded.clone(), ..Inheritance::default() },
         };
-        let undeclared = |mut all: Settings| {
-            all.retain(|name, _| !declared.contains_key(name) && !copying.reserved.contains_key(name));
-            all
-        };
-        let (own, parent, next) =
-            (found.own.clone().map(undeclared), undeclared(parent), undeclared(found.next_parent()));
-        // An undeclared level may have been set by hand, even if it equals the parent's.
-        let is_new = copying.is_new && declared.contains_key(LEVEL);
-        // A recreated resource recognises its predecessor's copies by their values.
-        let has_copies = |own: &Settings| {
-            *own == parent
-                || parent.keys().all(|name| own.contains_key(name))
-                    && parent.iter().any(|(name, value)| own.get(name) == Some(value))
-        };
-        let starts_copying = own.as_ref().is_none_or(|own| is_new && copies.is_none() && has_copies(own));
-        let own = own.unwrap_or_default();
-        let is_equal = |name: &str| own.get(name) == parent.get(name);
-        let mut names: Vec<String> = next
-            .keys()
-            .filter(|name| (starts_copying && is_equal(name)) || !own.contains_key(*name))
-            .cloned()
-            .collect();
-        let levels = level_of(&own).zip(level_of(&parent)).filter(|(own, parent)| own != parent);
-        // The config has no known copies. Producers may depend on it as it is, so only report the difference.
-        if !starts_copying && copies.is_none() {
-            return Inheritance { lost: names, pinned: levels, ..Inheritance::default() };
+        let mut configs =
+            Configs { own: found.own.clone().unwrap_or_default(), parent, next_parent: found.next_parent() };
+        configs.remove_all(declared);
+        configs.remove_all(&copying.reserved);
+
+        let is_first = found.own.is_none();
+        // A recreated resource recognises its predecessor's copies by their values. It has to declare the level,
+        // because an undeclared one may have been set by hand, even if it equals the parent's.
+        let may_be_recreated = copying.is_new && copying.recorded.is_none() && declared.contains_key(LEVEL);
+        let starts_copying = is_first || (may_be_recreated && configs.looks_copied());
+        if !starts_copying && copying.recorded.is_none() {
+            // The config has no known copies. Producers may depend on it as it is, so only report the difference.
+            let lost = configs.missing().map(str::to_owned).collect();
+            return Inheritance { lost, pinned: configs.differing_levels(), ..Inheritance::default() };
         }
-        // A copy that was changed on the subject has become the subject's own setting.
-        names.extend(copies.into_iter().flatten().filter_map(|copy| {
-            let name = copy.split('@').next()?;
-            (entry(name, own.get(name)?) == *copy || is_equal(name)).then(|| name.to_owned())
-        }));
-        names.sort();
-        names.dedup();
-        let outdated = names.iter().filter(|name| own.get(*name) != next.get(*name));
-        let changes: Settings =
-            outdated.map(|name| (name.clone(), next.get(name).cloned().unwrap_or(Value::Null))).collect();
-        // Until a write is read back, a copy may have the old value or the new one.
-        let values = own.iter().filter(|(name, _)| names.contains(name)).chain(&changes).filter(|it| !it.1.is_null());
-        let copies: Vec<_> = values.map(|(name, value)| entry(name, value)).take(MAX_COPIES).collect();
-        let pinned = levels.filter(|_| !names.iter().any(|name| name == LEVEL));
-        Inheritance { copies: Some(copies), changes, is_first: found.own.is_none(), lost: Vec::new(), pinned }
+
+        let mut copied: BTreeSet<&str> = configs.missing().collect();
+        if starts_copying {
+            copied.extend(configs.next_parent.keys().map(String::as_str).filter(|name| configs.equals_parent(name)));
+        }
+        for copy in copying.recorded.iter().flatten() {
+            if configs.is_still_a_copy(copy) {
+                copied.insert(name_in_entry(copy));
+            }
+        }
+
+        let changes = configs.updates_of(&copied);
+        let copies = configs.status_entries(&copied, &changes);
+        let pinned = if copied.contains(LEVEL) { None } else { configs.differing_levels() };
+        Inheritance { copies: Some(copies), changes, is_first, lost: Vec::new(), pinned }
     }
 
     /// Whether the level is a copy that `recorded` does not list. Without that record it would look like the subject's
     /// own.
     pub(crate) fn has_unrecorded_level(&self, recorded: &Option<Vec<String>>) -> bool {
-        let has_level = |all: &Option<Vec<String>>| all.iter().flatten().any(|it| it.split('@').next() == Some(LEVEL));
+        let has_level = |all: &Option<Vec<String>>| all.iter().flatten().any(|copy| name_in_entry(copy) == LEVEL);
         has_level(&self.copies) && !has_level(recorded)
     }
 
     pub(crate) fn advice(&self) -> Vec<AdviceStatus> {
-        let lost = Some(self.lost.join(", ")).filter(|names| !names.is_empty());
-        let lost = lost
-            .map(|names| (SETTINGS_LOST, format!("the subject has its own config, so it does not inherit {names}; ")));
-        let pinned = self.pinned.map(|(own, parent)| {
-            (
-                LEVEL_PINNED,
-                format!(
-                    "the subject keeps its own level {own} instead of inheriting {parent}; set spec.compatibility, or "
-                ),
-            )
-        });
-        let remedy = "to inherit again, send DELETE /config/{subject} to the registry, and the operator recreates the config with copies (save it first: the subject's own settings are deleted too)";
-        let advice = |(code, problem): (&str, String)| AdviceStatus {
-            code: code.to_owned(),
-            message: problem + remedy,
-            path: None,
-        };
-        pinned.into_iter().chain(lost).map(advice).collect()
+        let remedy = "to inherit again, send DELETE /config/{subject} to the registry, and the operator recreates the \
+                      config with copies (save it first: the subject's own settings are deleted too)";
+        let mut advice = Vec::new();
+        if let Some((own, parent)) = self.pinned {
+            let message = format!(
+                "the subject keeps its own level {own} instead of inheriting {parent}; set spec.compatibility, or \
+                 {remedy}"
+            );
+            advice.push(AdviceStatus { code: LEVEL_PINNED.to_owned(), message, path: None });
+        }
+        let lost = self.lost.join(", ");
+        if !lost.is_empty() {
+            let message = format!("the subject has its own config, so it does not inherit {lost}; {remedy}");
+            advice.push(AdviceStatus { code: SETTINGS_LOST.to_owned(), message, path: None });
+        }
+        advice
+    }
+}
+
+/// The configs of a subject and its parent scope.
+struct Configs {
+    own: Settings,
+    parent: Settings,
+    /// The parent's config after the writes that a dry run has planned.
+    next_parent: Settings,
+}
+
+impl Configs {
+    fn remove_all(&mut self, settings: &Settings) {
+        for config in [&mut self.own, &mut self.parent, &mut self.next_parent] {
+            config.retain(|name, _| !settings.contains_key(name));
+        }
+    }
+
+    fn equals_parent(&self, name: &str) -> bool {
+        self.own.get(name) == self.parent.get(name)
+    }
+
+    /// Whether the subject's config equals the parent's, or has all its settings and at least one of its values.
+    fn looks_copied(&self) -> bool {
+        let has_all_names = self.parent.keys().all(|name| self.own.contains_key(name));
+        let shares_a_value = self.parent.keys().any(|name| self.equals_parent(name));
+        self.own == self.parent || (has_all_names && shares_a_value)
+    }
+
+    /// Returns the names of the parent's settings that the subject lacks.
+    fn missing(&self) -> impl Iterator<Item = &str> {
+        self.next_parent.keys().map(String::as_str).filter(|name| !self.own.contains_key(*name))
+    }
+
+    /// Whether a status entry still describes a copy. One that was changed on the subject has become its own setting.
+    fn is_still_a_copy(&self, recorded: &str) -> bool {
+        let name = name_in_entry(recorded);
+        let Some(value) = self.own.get(name) else { return false };
+        entry(name, value) == recorded || self.equals_parent(name)
+    }
+
+    /// Returns the subject's level and the parent's, if they differ.
+    fn differing_levels(&self) -> Option<(Level, Level)> {
+        let own = level_of(&self.own)?;
+        let parent = level_of(&self.parent)?;
+        if own == parent { None } else { Some((own, parent)) }
+    }
+
+    /// Returns the new values of the copies that are out of date. Null removes a copy.
+    fn updates_of(&self, copied: &BTreeSet<&str>) -> Settings {
+        let mut updates = Settings::new();
+        for &name in copied {
+            let inherited = self.next_parent.get(name);
+            if self.own.get(name) != inherited {
+                updates.insert(name.to_owned(), inherited.cloned().unwrap_or(Value::Null));
+            }
+        }
+        updates
+    }
+
+    /// Lists both the old and the new value of each copy, because it may have either until a write is read back.
+    fn status_entries(&self, copied: &BTreeSet<&str>, updates: &Settings) -> Vec<String> {
+        let current = self.own.iter().filter(|(name, _)| copied.contains(name.as_str()));
+        let values = current.chain(updates).filter(|(_, value)| !value.is_null());
+        values.map(|(name, value)| entry(name, value)).take(MAX_COPIES).collect()
     }
 }
 
@@ -134,6 +191,10 @@ fn entry(name: &str, value: &Value) -> String {
     value.sort_all_objects();
     let digest: String = Sha256::digest(value.to_string()).iter().take(4).map(|byte| format!("{byte:02x}")).collect();
     format!("{name}@{digest}")
+}
+
+fn name_in_entry(entry: &str) -> &str {
+    entry.split_once('@').map_or(entry, |(name, _digest)| name)
 }
 
 #[cfg(test)]
@@ -174,7 +235,7 @@ mod tests {
         let declared = crate::reconcile::settings::found::only_level(Level::Full);
         let found = Inheritance::of(&scopes, &declared, &Copying { recorded: copies, is_new, ..Copying::default() });
         let names: Option<std::collections::BTreeSet<_>> =
-            found.copies.as_ref().map(|all| all.iter().map(|it| &it[..1]).collect());
+            found.copies.as_ref().map(|all| all.iter().map(|copy| &copy[..1]).collect());
         assert_eq!(json!([names, found.changes, found.lost]), expected);
     }
 

@@ -1,4 +1,7 @@
-//! Levels, modes and other settings, at every scope.
+//! Levels, modes and other settings of a *scope*: a subject, a context or the whole registry.
+//!
+//! `found` reads a scope, `goal` works out the writes that it needs, and `plan` chooses the next one. `task` runs
+//! these steps and sends the write, which `tracker` remembers until a read confirms it.
 
 pub mod found;
 pub mod global;

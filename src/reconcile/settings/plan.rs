@@ -20,6 +20,7 @@ pub enum Attempt {
     Failed(Failed),
 }
 
+/// What to do next about a scope.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Decision {
     /// The goal is reached, apart from these copies of inherited settings, which the registry ignored.
@@ -29,49 +30,73 @@ pub enum Decision {
     Planned,
     /// The effective mode forbids changing the config.
     ReadOnly(Mode),
+    /// A write was accepted, and reads do not show it yet.
     Readback,
+    /// A write failed, and its backoff has not expired.
     Failing(Failed),
     /// The registry does not apply these requested settings.
     NotHeld(Vec<String>),
 }
 
+/// Decides on the first step of `changes` that is still pending. `attempt` says what became of a step so far.
 pub fn plan(changes: &Changes, found: &Found, management: Management, attempt: impl Fn(&Step) -> Attempt) -> Decision {
-    let looks_set =
-        |step: &Step| *step == Step::Remove(Section::Config) && found.hides_unset && found.own == found.parent;
-    let all = changes.config.iter().chain(&changes.mode).map(|step| (step, attempt(step)));
-    let all = all.filter(|(step, attempt)| !(looks_set(step) && matches!(attempt, Attempt::Unread | Attempt::Ignored)));
-    let (ignored, mut pending): (Vec<_>, Vec<_>) = all.partition(|(_, attempt)| *attempt == Attempt::Ignored);
+    let mut pending = Vec::new();
+    let mut ignored = Vec::new();
+    for step in changes.config.iter().chain(&changes.mode) {
+        match attempt(step) {
+            // The registry accepted the step, and no read can say more.
+            Attempt::Unread | Attempt::Ignored if is_invisible_removal(step, found) => {}
+            Attempt::Ignored => ignored.push(step),
+            attempt => pending.push((step, attempt)),
+        }
+    }
+
     // Write the config before switching to a read-only mode, but after switching to a writable one.
-    let has_config = pending.first().is_some_and(|(step, _)| Some(*step) == changes.config.as_ref());
-    if let Some(mode) = found.mode.filter(|mode| has_config && is_read_only(*mode)) {
+    let is_config_next = pending.first().is_some_and(|(step, _)| Some(*step) == changes.config.as_ref());
+    if is_config_next
+        && let Some(mode) = found.mode
+        && is_read_only(mode)
+    {
         pending.retain(|(step, _)| may_unlock(step));
         if pending.is_empty() {
             return Decision::ReadOnly(mode);
         }
     }
-    match pending.into_iter().next() {
-        Some(_) if management == Management::Observe => Decision::Planned,
-        Some((_, Attempt::Unread)) => Decision::Readback,
-        Some((_, Attempt::Failed(failed))) => Decision::Failing(failed),
-        Some((step, _)) => Decision::Write(step.clone()),
-        None => {
-            let names = ignored.into_iter().flat_map(|(step, _)| match step {
-                Step::Set(_, settings) => settings.keys().cloned().collect(),
-                Step::Remove(Section::Mode) => vec![MODE.to_owned()],
-                Step::Remove(Section::Config) => changes.requested.keys().cloned().collect(),
-            });
-            let (mut not_held, copies): (Vec<_>, Vec<_>) = names.partition(|name| changes.requested.contains_key(name));
-            not_held.extend(changes.unsupported.iter().cloned());
-            if not_held.is_empty() { Decision::InSync(copies) } else { Decision::NotHeld(not_held) }
-        }
+
+    let Some((step, attempt)) = pending.into_iter().next() else { return final_decision(changes, &ignored) };
+    if management == Management::Observe {
+        return Decision::Planned;
+    }
+    match attempt {
+        Attempt::Unread => Decision::Readback,
+        Attempt::Failed(failed) => Decision::Failing(failed),
+        Attempt::Due | Attempt::Ignored => Decision::Write(step.clone()),
     }
 }
 
-/// IMPORT and FORWARD allow config writes.
+/// Whether the step removes a config that reads the same before and after. See [`Found::hides_unset`].
+fn is_invisible_removal(step: &Step, found: &Found) -> bool {
+    *step == Step::Remove(Section::Config) && found.hides_unset && found.own == found.parent
+}
+
+/// Decides whether the goal is reached, once nothing is left to write. The registry did not apply the `ignored` steps.
+fn final_decision(changes: &Changes, ignored: &[&Step]) -> Decision {
+    let names = ignored.iter().flat_map(|step| match step {
+        Step::Set(_, settings) => settings.keys().cloned().collect(),
+        Step::Remove(Section::Mode) => vec![MODE.to_owned()],
+        Step::Remove(Section::Config) => changes.requested.keys().cloned().collect(),
+    });
+    let (mut not_held, copies): (Vec<_>, Vec<_>) = names.partition(|name| changes.requested.contains_key(name));
+    not_held.extend(changes.unsupported.iter().cloned());
+    if not_held.is_empty() { Decision::InSync(copies) } else { Decision::NotHeld(not_held) }
+}
+
+/// Whether a mode forbids config writes. IMPORT and FORWARD allow them.
 fn is_read_only(mode: Mode) -> bool {
     matches!(mode, Mode::Readonly | Mode::ReadonlyOverride)
 }
 
+/// Whether a step may make a read-only scope writable.
 fn may_unlock(step: &Step) -> bool {
     match step {
         Step::Set(_, settings) => mode_of(settings).is_some_and(|mode| !is_read_only(mode)),

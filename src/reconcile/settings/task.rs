@@ -47,11 +47,14 @@ impl<'a> Task<'a> {
             found = found::with_modes(connection, self.scope, found, self.goal.has_mode()).await?;
         }
         found.mode = self.planned_mode.or(found.mode);
+
         let mut changes = self.goal.changes(&found);
         tracker.confirm(&changes);
         let attempt = |step: &Step| tracker.attempt(step, connection.timings.readback_timeout);
         let decision = plan(&changes, &found, connection.management, attempt);
-        if let (Decision::InSync(not_copied), Some(inheritance)) = (&decision, &mut changes.inheritance) {
+        if let Decision::InSync(not_copied) = &decision
+            && let Some(inheritance) = &mut changes.inheritance
+        {
             inheritance.lost.extend(not_copied.iter().cloned());
         }
         Ok(Assessment { found, changes, decision })
@@ -64,7 +67,8 @@ impl<'a> Task<'a> {
             Step::Remove(section) => (*section, None),
         };
         let guard = if matches!(self.goal, Goal::Restored { .. }) { Guard::Waived } else { Guard::Required };
-        let (registry, scope) = (&self.session.connection.registry.name, self.scope);
+        let registry = &self.session.connection.registry.name;
+        let scope = self.scope;
         match writer.settings((section, scope), settings, guard).await? {
             Written::Absent if settings.is_some() => {
                 let message = format!(
@@ -96,88 +100,86 @@ impl<'a> Task<'a> {
             self.apply(step, writer, tracker).await?;
             assessment = self.assess(tracker).await?;
         }
-        self.obstacle(&assessment).map_or(Ok(()), Err)
+        match self.obstacle(&assessment) {
+            Some(failure) => Err(failure),
+            None => Ok(()),
+        }
     }
 
     /// The error to report for any decision except `InSync`.
     pub fn obstacle(&self, Assessment { found, changes, decision }: &Assessment) -> Option<RegistryFailure> {
-        let (registry, scope) = (&self.session.connection.registry.name, self.scope);
-        let level = level_of(&changes.requested);
-        let what = match changes.requested.keys().map(String::as_str).collect::<Vec<_>>()[..] {
-            [] => "the inherited settings".to_owned(),
-            [LEVEL] => "the level".to_owned(),
-            ref names => names.join(", "),
-        };
-        let (reason, passes, message) = match decision {
+        let registry = &self.session.connection.registry.name;
+        let scope = self.scope;
+        let what = describe(&changes.requested);
+        Some(match decision {
             Decision::InSync(_) => return None,
-            Decision::Write(_) => (Reason::Progressing, true, format!("setting {what} of {scope}")),
+            Decision::Write(_) => RegistryFailure::transient(Reason::Progressing, format!("setting {what} of {scope}")),
             Decision::Planned | Decision::ReadOnly(_) if self.session.connection.is_replica() => {
-                (Reason::AwaitingReplication, true, format!("waiting for {what} of {scope} to be replicated"))
+                let message = format!("waiting for {what} of {scope} to be replicated");
+                RegistryFailure::transient(Reason::AwaitingReplication, message)
             }
-            Decision::ReadOnly(mode) => return Some(self.read_only(&format!("the mode is {mode}"))),
-            Decision::Planned => (
-                Reason::Planned,
-                false,
-                match level.filter(|_| changes.requested.len() == 1) {
-                    Some(level) => format!("would set the level of {scope} to {level}"),
-                    None => format!(
-                        "would set {what} of {scope}{}",
-                        level.map(|it| format!(", with the level {it}")).unwrap_or_default()
-                    ),
-                },
-            ),
-            Decision::Readback => (
-                Reason::AwaitingReadback,
-                true,
-                format!("registry {registry:?} accepted {what} for {scope} but does not return it yet"),
-            ),
-            Decision::Failing(Failed { times, message, .. }) if *times < FAILURE_TRIES => (
-                Reason::RegistryError,
-                true,
-                format!("registry {registry:?} did not confirm {what} of {scope} ({message})"),
-            ),
-            Decision::Failing(Failed { message, .. }) => (
-                Reason::RegistryError,
-                false,
-                format!(
+            Decision::ReadOnly(mode) => self.read_only(&format!("the mode is {mode}")),
+            Decision::Planned => {
+                let message = match level_of(&changes.requested) {
+                    Some(level) if changes.requested.len() == 1 => format!("would set the level of {scope} to {level}"),
+                    Some(level) => format!("would set {what} of {scope}, with the level {level}"),
+                    None => format!("would set {what} of {scope}"),
+                };
+                RegistryFailure::permanent(Reason::Planned, message)
+            }
+            Decision::Readback => {
+                let message = format!("registry {registry:?} accepted {what} for {scope} but does not return it yet");
+                RegistryFailure::transient(Reason::AwaitingReadback, message)
+            }
+            Decision::Failing(Failed { times, message, .. }) if *times < FAILURE_TRIES => {
+                let message = format!("registry {registry:?} did not confirm {what} of {scope} ({message})");
+                RegistryFailure::transient(Reason::RegistryError, message)
+            }
+            Decision::Failing(Failed { message, .. }) => {
+                let message = format!(
                     "registry {registry:?} repeatedly fails to set {what} of {scope} ({message}); see the registry's log"
-                ),
+                );
+                RegistryFailure::permanent(Reason::RegistryError, message)
+            }
+            Decision::NotHeld(names) => {
+                RegistryFailure::permanent(Reason::NotHeld, self.not_held_message(names, found))
+            }
+        })
+    }
+
+    /// Explains that the registry does not apply the settings with these names.
+    fn not_held_message(&self, names: &[String], found: &Found) -> String {
+        let registry = &self.session.connection.registry.name;
+        let product = self.session.server.implementation;
+        let scope = self.scope;
+        let listed = names.join(", ");
+        if matches!(self.goal, Goal::Reset(..)) {
+            return format!(
+                "registry {registry:?} accepted the reset but kept {listed}, as Confluent does before 7.7.4, 7.8.3 and \
+                 7.9.2; to finish it, delete the subject's config in the registry and set its other settings again"
+            );
+        }
+
+        let enforced_instead = if names.iter().any(|name| name == LEVEL) { found.level() } else { None };
+        match enforced_instead {
+            Some(LevelInForce { own: None, .. }) if self.session.quirks().hides_level_of_deleted_subject => format!(
+                "registry {registry:?} accepted the level for {scope} but does not return it; {product} hides the \
+                 level of a soft-deleted subject until it has a new version"
             ),
-            Decision::NotHeld(names) if matches!(self.goal, Goal::Reset(..)) => (
-                Reason::NotHeld,
-                false,
-                format!(
-                    "registry {registry:?} accepted the reset but kept {}, as Confluent does before 7.7.4, 7.8.3 and \
-                     7.9.2; to finish it, delete the subject's config in the registry and set its other settings again",
-                    names.join(", ")
-                ),
+            Some(LevelInForce { level, .. }) => format!(
+                "registry {registry:?} accepted the level for {scope} but still enforces {level}; change the global \
+                 level or this spec"
             ),
-            Decision::NotHeld(names) => (
-                Reason::NotHeld,
-                false,
-                match found.level().filter(|_| names.iter().any(|name| name == LEVEL)) {
-                    Some(LevelInForce { own: None, .. }) if self.session.quirks().hides_level_of_deleted_subject => {
-                        let product = self.session.server.implementation;
-                        format!(
-                            "registry {registry:?} accepted the level for {scope} but does not return it; {product} hides the level of a soft-deleted subject until it has a new version"
-                        )
-                    }
-                    Some(LevelInForce { level, .. }) => format!(
-                        "registry {registry:?} accepted the level for {scope} but still enforces {level}; change the global level or this spec"
-                    ),
-                    None => format!(
-                        "registry {registry:?} ({}) ignores {}; the other settings are applied, so remove these from the spec",
-                        self.session.server.implementation,
-                        names.join(", ")
-                    ),
-                },
+            None => format!(
+                "registry {registry:?} ({product}) ignores {listed}; the other settings are applied, so remove these \
+                 from the spec"
             ),
-        };
-        Some(RegistryFailure { reason, message, passes, is_of_subject: true })
+        }
     }
 
     fn read_only(&self, why: &str) -> RegistryFailure {
-        let (registry, scope) = (&self.session.connection.registry.name, self.scope);
+        let registry = &self.session.connection.registry.name;
+        let scope = self.scope;
         let place = if matches!(scope, Scope::Subject(_)) { "its SubjectConfig" } else { "spec.global" };
         let remedy = format!(
             ", or set mode: READWRITE in {place} and afterwards READONLY (removing the field would leave READWRITE)"
@@ -189,12 +191,27 @@ impl<'a> Task<'a> {
     }
 }
 
-/// `spec.global`, if it is only planned and the scope is a subject that inherits from it.
+/// Names the requested settings in a message.
+fn describe(requested: &Settings) -> String {
+    let names: Vec<_> = requested.keys().map(String::as_str).collect();
+    match names[..] {
+        [] => "the inherited settings".to_owned(),
+        [LEVEL] => "the level".to_owned(),
+        _ => names.join(", "),
+    }
+}
+
+/// Returns `spec.global`, if it is only planned and the scope is a subject that inherits from it.
 pub fn planned_parent(Session { connection, env, .. }: &Session, scope: Scope<'_>) -> Settings {
-    let (spec, Scope::Subject(subject)) = (&connection.resource.spec, scope) else { return Settings::new() };
+    let Scope::Subject(subject) = scope else { return Settings::new() };
+    let spec = &connection.resource.spec;
+    let Some(global) = &spec.global else { return Settings::new() };
+
     let is_planned = spec.management == Management::Observe && !connection.is_replica();
     let inherits = !connection.has_contexts() || subject.context() == context_of(spec);
-    found::declared(
-        &spec.global.as_ref().filter(|_| is_planned && inherits && check_owner(&connection.resource, env).is_ok()),
-    )
+    if is_planned && inherits && check_owner(&connection.resource, env).is_ok() {
+        found::declared(global)
+    } else {
+        Settings::new()
+    }
 }

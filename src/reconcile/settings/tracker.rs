@@ -13,21 +13,30 @@ use crate::registry::admin::LEVEL;
 
 #[derive(Debug, Default)]
 pub struct Tracker {
-    /// The accepted steps that reads do not show yet, each with the times at which it was first and last sent.
-    accepted: Vec<(Step, Instant, Instant)>,
+    accepted: Vec<AcceptedWrite>,
     failures: Failures<Step>,
+}
+
+/// A step that the registry has accepted, but that reads do not show yet.
+#[derive(Debug)]
+struct AcceptedWrite {
+    step: Step,
+    first_sent: Instant,
+    last_sent: Instant,
 }
 
 impl Tracker {
     /// Starts afresh if the connection was replaced or a user requested a reconcile.
     pub fn begin(&mut self, connection: &Arc<Connection>, is_requested: bool) {
         self.failures.begin(connection, is_requested);
-        self.accepted.retain(|_| !is_requested);
+        if is_requested {
+            self.accepted.clear();
+        }
     }
 
     /// Forgets the writes that a read has confirmed, or that are no longer wanted.
     pub fn confirm(&mut self, pending: &Changes) {
-        self.accepted.retain(|(sent, ..)| pending.config.iter().chain(&pending.mode).any(|step| covers(sent, step)));
+        self.accepted.retain(|write| pending.config.iter().chain(&pending.mode).any(|step| covers(&write.step, step)));
         if pending.config.is_none() && pending.mode.is_none() {
             self.failures.forget();
         }
@@ -37,24 +46,27 @@ impl Tracker {
         !self.accepted.is_empty()
     }
 
+    /// Returns what became of the last attempt at a step, and so whether it may be sent now.
     pub fn attempt(&self, step: &Step, readback_timeout: Duration) -> Attempt {
         if let Some(failed) = self.failures.of(step, Instant::now()).filter(|failed| failed.rest.is_some()) {
             return Attempt::Failed(failed);
         }
-        // A level protects data, so it is sent again in later reconciles. Anything else is sent once.
-        let is_repeated = !matches!(step, Step::Set(_, settings) if !settings.contains_key(LEVEL));
-        match self.accepted.iter().find(|(sent, ..)| covers(sent, step)) {
-            Some((_, first, _)) if first.elapsed() < readback_timeout => Attempt::Unread,
-            Some((.., last)) if !is_repeated || last.elapsed() < readback_timeout => Attempt::Ignored,
-            _ => Attempt::Due,
+        let Some(write) = self.accepted.iter().find(|write| covers(&write.step, step)) else { return Attempt::Due };
+        if write.first_sent.elapsed() < readback_timeout {
+            Attempt::Unread
+        } else if may_be_resent(step) && write.last_sent.elapsed() >= readback_timeout {
+            Attempt::Due
+        } else {
+            Attempt::Ignored
         }
     }
 
     pub fn accept(&mut self, step: &Step) {
         self.failures.forget();
-        match self.accepted.iter_mut().find(|(sent, ..)| covers(sent, step)) {
-            Some((.., last)) => *last = Instant::now(),
-            None => self.accepted.push((step.clone(), Instant::now(), Instant::now())),
+        let now = Instant::now();
+        match self.accepted.iter_mut().find(|write| covers(&write.step, step)) {
+            Some(write) => write.last_sent = now,
+            None => self.accepted.push(AcceptedWrite { step: step.clone(), first_sent: now, last_sent: now }),
         }
     }
 
@@ -68,6 +80,14 @@ fn covers(sent: &Step, step: &Step) -> bool {
     match (sent, step) {
         (Step::Set(_, sent), Step::Set(_, step)) => step.iter().all(|(name, value)| sent.get(name) == Some(value)),
         _ => sent == step,
+    }
+}
+
+/// Whether a step is sent again if the registry ignored it. A level protects data, so it is; other settings are not.
+fn may_be_resent(step: &Step) -> bool {
+    match step {
+        Step::Set(_, settings) => settings.contains_key(LEVEL),
+        Step::Remove(_) => true,
     }
 }
 
@@ -88,17 +108,21 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn unconfirmed_write_is_awaited_for_ten_seconds_and_only_a_level_is_resent() {
-        let (mut tracker, level, other) =
-            (Tracker::default(), step(json!({LEVEL: "FULL"})), step(json!({"normalize": true})));
+        let mut tracker = Tracker::default();
+        let level = step(json!({LEVEL: "FULL"}));
+        let other = step(json!({"normalize": true}));
         tracker.accept(&step(json!({LEVEL: "FULL", "normalize": true})));
         advance(Duration::from_secs(9)).await;
         assert_eq!(
-            [&level, &other].map(|it| tracker.attempt(it, READBACK_TIMEOUT)),
+            [&level, &other].map(|step| tracker.attempt(step, READBACK_TIMEOUT)),
             [Attempt::Unread, Attempt::Unread]
         );
         assert_eq!(tracker.attempt(&step(json!({LEVEL: "NONE"})), READBACK_TIMEOUT), Attempt::Due);
         advance(Duration::from_secs(1)).await;
-        assert_eq!([&level, &other].map(|it| tracker.attempt(it, READBACK_TIMEOUT)), [Attempt::Due, Attempt::Ignored]);
+        assert_eq!(
+            [&level, &other].map(|step| tracker.attempt(step, READBACK_TIMEOUT)),
+            [Attempt::Due, Attempt::Ignored]
+        );
         tracker.accept(&level);
         assert_eq!(tracker.attempt(&level, READBACK_TIMEOUT), Attempt::Ignored);
         tracker.confirm(&Changes::default());
@@ -111,7 +135,8 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn a_failed_write_is_due_again_after_its_backoff() {
-        let (mut tracker, level) = (Tracker::default(), step(json!({LEVEL: "FULL"})));
+        let mut tracker = Tracker::default();
+        let level = step(json!({LEVEL: "FULL"}));
         for (times, seconds) in [(1, 1), (2, 2), (3, 4)] {
             tracker.fail(&level, "500".into());
             advance(Duration::from_millis(seconds * 700)).await;
