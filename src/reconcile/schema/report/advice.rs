@@ -68,47 +68,66 @@ pub fn advice(
     before: &SchemaStatus,
     previous: Option<&SchemaStatus>,
 ) -> Vec<AdviceStatus> {
-    let is_ignored = *plan == Plan::InSync(InSync::LatestToRegistry);
-    let mut all =
-        Vec::from_iter(is_ignored.then(|| plain(REGISTRY_IGNORED_CHANGE, one_line(&ignored_change(observed), 500))));
-    match (&observed.judged, previous) {
-        (Some(evaluation), _) => {
-            all.extend(disagreement(observed, plan).map(|message| plain(VERDICTS_DIFFER, message)));
-            all.extend(evaluation.remote_reference.as_deref().map(remote_reference));
-            all.extend(evaluation.advice.iter().map(advice_status));
-        }
-        // No new comparison ran, so the previous advice still applies.
-        (None, Some(previous)) => {
-            all.extend(previous.advice.iter().filter(|advice| is_of_change(&advice.code)).cloned())
-        }
-        (None, None) => {}
-    }
     let is_new = |advice: &AdviceStatus| !observed.acknowledged.iter().any(|known| acknowledges(known, advice));
-    all.retain(is_new);
-    all.splice(0..0, policies::advice(observed, before, is_new));
+    let mut all = consumers::advice(observed, plan, previous, is_new);
+
+    let mut on_change = policies::advice(observed, before, is_new);
+    on_change.extend(change_advice(observed, plan, previous).into_iter().filter(is_new));
+    all.extend(truncated(on_change));
+
+    all.extend(settings_advice(observed).into_iter().filter(is_new));
+    all.extend(lookup_advice(observed, previous).into_iter().filter(is_new).take(MAX_LOOKUP_ADVICE));
+    all.extend(unsupported_draft(observed).filter(is_new));
+    all.extend(undeclared_none(observed).filter(is_new));
+    all.extend(not_replicated(observed).filter(is_new));
+    all.extend(reference_advice(observed).filter(is_new).take(MAX_REFERENCE_ADVICE));
+
+    let mut seen_codes = HashSet::new();
+    let acknowledged = observed.acknowledged.iter().filter(|known| seen_codes.insert(&known.code));
+    all.extend(acknowledged.filter_map(unknown).take(MAX_UNKNOWN));
+    all
+}
+
+/// Returns the advice that comes from comparing the spec with the registered versions.
+fn change_advice(observed: &Observed, plan: &Plan, previous: Option<&SchemaStatus>) -> Vec<AdviceStatus> {
+    let mut all = Vec::new();
+    if *plan == Plan::InSync(InSync::LatestToRegistry) {
+        all.push(plain(REGISTRY_IGNORED_CHANGE, one_line(&ignored_change(observed), 500)));
+    }
+    if let Some(evaluation) = &observed.judged {
+        all.extend(disagreement(observed, plan).map(|message| plain(VERDICTS_DIFFER, message)));
+        all.extend(evaluation.remote_reference.as_deref().map(remote_reference));
+        all.extend(evaluation.advice.iter().map(advice_status));
+    } else if let Some(previous) = previous {
+        // No new comparison ran, so the previous advice still applies.
+        all.extend(previous.advice.iter().filter(|advice| is_of_change(&advice.code)).cloned());
+    }
+    all
+}
+
+/// Replaces the entries beyond [`MAX_ADVICE`] with one that counts them.
+fn truncated(mut all: Vec<AdviceStatus>) -> Vec<AdviceStatus> {
     let more = all.len().saturating_sub(MAX_ADVICE);
     if more > 0 {
         all.truncate(MAX_ADVICE);
         let pieces = if more == 1 { "piece" } else { "pieces" };
         all.push(plain(MORE, format!("and {more} {pieces} of advice more; schema-registrar compare lists all")));
     }
-    all.splice(0..0, consumers::advice(observed, plan, previous, is_new));
-    let settings = &observed.settings;
-    let derived = settings.advice.iter().cloned().chain(settings.levels.inheritance.iter().flat_map(|it| it.advice()));
-    let derived = derived
-        .chain(settings.normalize_advice.iter().cloned())
-        .chain(lookup_advice(observed, previous).into_iter().filter(is_new).take(MAX_LOOKUP_ADVICE))
-        .chain(unsupported_draft(observed));
-    all.extend(derived.chain(undeclared_none(observed)).chain(not_replicated(observed)).filter(is_new));
-    all.extend(reference_advice(observed).filter(is_new).take(MAX_REFERENCE_ADVICE));
-    let mut previous = HashSet::new();
-    all.extend(
-        observed.acknowledged.iter().filter(|known| previous.insert(&known.code)).filter_map(unknown).take(MAX_UNKNOWN),
-    );
     all
 }
 
-/// Without a new answer from the registry, the previous advice stays.
+fn settings_advice(observed: &Observed) -> Vec<AdviceStatus> {
+    let settings = &observed.settings;
+    let mut all = Vec::new();
+    all.extend(settings.advice.iter().cloned());
+    if let Some(inheritance) = &settings.levels.inheritance {
+        all.extend(inheritance.advice());
+    }
+    all.extend(settings.normalize_advice.iter().cloned());
+    all
+}
+
+/// Returns why producers may not find the version. Without a new answer from the registry, the previous advice stays.
 fn lookup_advice(observed: &Observed, previous: Option<&SchemaStatus>) -> Vec<AdviceStatus> {
     match (&observed.settings.findability, previous) {
         (Some(found), _) => found.obstacles.iter().map(Obstacle::advice).collect(),
@@ -119,7 +138,7 @@ fn lookup_advice(observed: &Observed, previous: Option<&SchemaStatus>) -> Vec<Ad
     }
 }
 
-/// Whether the advice code says that the registry does not hold all that the files do, although nothing is to be written.
+/// Whether the advice code reports a *gap*: the registry differs from the files, although there is nothing to write.
 pub(crate) fn is_about_a_gap(code: &str) -> bool {
     [REGISTRY_IGNORED_CHANGE, REFERENCE_BEHIND, NORMALIZE_IGNORED].contains(&code)
 }
@@ -149,8 +168,11 @@ fn reference_advice(observed: &Observed) -> impl Iterator<Item = AdviceStatus> {
 
 /// The advice for a reference that does not use the newest version.
 fn reference_behind(declared: &Declared, used: &ReferenceStatus) -> Option<AdviceStatus> {
+    if declared.follow != Follow::OnOwnChange {
+        return None;
+    }
     let ReferenceStatus { name, subject, version, .. } = used;
-    let newer = declared.newer_than(*version).filter(|_| declared.follow == Follow::OnOwnChange)?;
+    let newer = declared.newer_than(*version)?;
     let message = format!(
         "reference {name:?} uses version {version} of subject {subject:?}, but version {newer} exists; \
          {BEHIND_EFFECT}"
@@ -164,18 +186,23 @@ pub(crate) fn acknowledges(known: &Acknowledgement, advice: &AdviceStatus) -> bo
 
 /// Reports a misspelt code, which would otherwise silently have no effect.
 fn unknown(known: &Acknowledgement) -> Option<AdviceStatus> {
-    let is_known = DERIVED.iter().chain(&impact_messages::CODES).any(|it| *it == known.code)
+    let is_known = DERIVED.iter().chain(&impact_messages::CODES).any(|code| *code == known.code)
         || known.code.parse::<Code>().is_ok()
         || is_of_change(&known.code)
         || policies::is_own_code(&known.code);
-    let message = || format!("spec.acknowledge has the unknown advice code {:?}; correct or remove it", known.code);
-    (!is_known).then(|| plain(UNKNOWN_CODE, message()))
+    if is_known {
+        return None;
+    }
+    let message = format!("spec.acknowledge has the unknown advice code {:?}; correct or remove it", known.code);
+    Some(plain(UNKNOWN_CODE, message))
 }
 
 /// The first URL that Confluent would fetch to parse a schema. It has the JSON Schema drafts built in.
 pub fn fetched_url(schema_type: SchemaType, text: &str, references: &[Reference<'_>]) -> Option<String> {
-    let parsed = (schema_type == SchemaType::Json).then(|| json::parse(text, references, Reading::New))?;
-    let Err(json::ParseError::Elsewhere(url)) = parsed else { return None };
+    if schema_type != SchemaType::Json {
+        return None;
+    }
+    let Err(json::ParseError::Elsewhere(url)) = json::parse(text, references, Reading::New) else { return None };
     let is_fetched = matches!(json::uri::scheme(&url), Some("http" | "https")) && !url.contains("//json-schema.org/");
     is_fetched.then_some(url)
 }
@@ -190,30 +217,39 @@ pub fn remote_reference(url: &str) -> AdviceStatus {
 }
 
 fn undeclared_none(observed: &Observed) -> Option<AdviceStatus> {
-    let is_undeclared = observed.settings.levels.owner.is_none() && observed.settings.levels.required.is_empty();
+    let levels = &observed.settings.levels;
+    let is_declared = levels.owner.is_some() || !levels.required.is_empty();
+    if is_declared || observed.known_level() != Some(Level::None) {
+        return None;
+    }
     let message =
         "the level is NONE and no resource declares it, so breaking changes are accepted; set spec.compatibility";
-    (is_undeclared && observed.known_level()? == Level::None).then(|| plain(UNDECLARED_NONE, message.to_owned()))
+    Some(plain(UNDECLARED_NONE, message.to_owned()))
 }
 
 fn unsupported_draft(observed: &Observed) -> Option<AdviceStatus> {
-    let message = "Apicurio compares JSON Schema only up to draft 7, so any change fails unless the level is NONE; use draft-07 in $schema";
-    observed.inputs.has_unsupported_draft.then(|| plain(UNSUPPORTED_DRAFT, message.to_owned()))
+    if !observed.inputs.has_unsupported_draft {
+        return None;
+    }
+    let message = "Apicurio compares JSON Schema only up to draft 7, so any change fails unless the level is NONE; use \
+                   draft-07 in $schema";
+    Some(plain(UNSUPPORTED_DRAFT, message.to_owned()))
 }
 
 fn not_replicated(observed: &Observed) -> Option<AdviceStatus> {
-    let (level, settings) = (observed.known_level()?, &observed.settings);
-    let (declared, _) = settings
-        .levels
-        .required
-        .iter()
-        .find(|(declared, by)| settings.is_replica && *by == Declarer::Schema && *declared != level)?;
+    if !observed.settings.is_replica {
+        return None;
+    }
+    let level = observed.known_level()?;
+    let required = &observed.settings.levels.required;
+    let (declared, _) = required.iter().find(|(declared, by)| *by == Declarer::Schema && *declared != level)?;
     let message = format!(
         "the replica has the level {level}, and spec.compatibility is not written to it; set {declared} on the primary, and replicate its config"
     );
     Some(plain(LEVEL_NOT_REPLICATED, message))
 }
 
+/// Builds advice that has no path.
 pub fn plain(code: &str, message: String) -> AdviceStatus {
     AdviceStatus { code: code.to_owned(), message, path: None }
 }

@@ -1,6 +1,6 @@
 //! Builds `status.compatibility`. Pure.
 
-use super::verdicts::{by_engine, explained, findings, incompatible};
+use super::verdicts::{by_engine, engine_compared_versions, engine_violations, explained, incompatible};
 use crate::api::{CompatibilityStatus, LevelVerdict, LevelVerdicts, ViolationStatus};
 use crate::reconcile::common::messages::versions;
 use crate::reconcile::one_line;
@@ -10,58 +10,95 @@ use crate::schema::Version;
 /// How many violations are listed; the summary counts them all.
 pub const MAX_VIOLATIONS: usize = 10;
 
-/// Builds the compatibility status. If `is_same`, `before` is for the same schema and versions, so its results still
-/// apply.
+/// Builds the compatibility status.
+/// If `is_same_change`, `before` is for the same schema and versions, so its results still apply.
 pub fn compatibility(
     observed: &Observed,
     plan: &Plan,
     before: Option<&CompatibilityStatus>,
-    is_same: bool,
+    is_same_change: bool,
 ) -> Option<CompatibilityStatus> {
-    let declared = observed.unheld_level().filter(|_| *plan == Plan::Refused(Refused::ByEngine));
-    let declarer = if observed.settings.required_by == Some(Declarer::Schema) { "Schema" } else { "SubjectConfig" };
-    let (level, level_source) = match observed.reading() {
-        _ if declared.is_some() => (declared, Some(declarer.to_owned())),
-        Some(reading) if reading.level_is_known => (Some(reading.level.level), Some(reading.level.source.to_string())),
-        Some(_) => (None, Some("Unknown".to_owned())),
-        None => (before?.level, before?.level_source.clone()),
-    };
-    let (levels, upgrade_order) = match &observed.judged {
-        Some(it) => (it.levels.map(|all| with_answer(all, observed, plan)), it.order.map(|it| it.as_str().to_owned())),
-        None => before.filter(|_| is_same).map(|it| (it.levels, it.upgrade_order.clone())).unwrap_or_default(),
-    };
-    let status = CompatibilityStatus { level, level_source, levels, upgrade_order, ..CompatibilityStatus::default() };
-    let (compared, summary, violations) = match plan {
+    let mut status = level_and_source(observed, plan, before)?;
+    if let Some(evaluation) = &observed.judged {
+        status.levels = evaluation.levels.map(|levels| with_answer(levels, observed, plan));
+        status.upgrade_order = evaluation.order.map(|order| order.as_str().to_owned());
+    } else if is_same_change && let Some(before) = before {
+        status.levels = before.levels;
+        status.upgrade_order = before.upgrade_order.clone();
+    }
+
+    match plan {
         // A level that was set later may reject the registered version. Report that only if the engine may decide.
         Plan::InSync(_) => {
-            let is_rejected = levels.zip(level).is_some_and(|(all, level)| all.of(level) == LevelVerdict::Incompatible);
             let can_decide = observed.reading().is_some_and(|reading| reading.engine_binds);
-            return Some(CompatibilityStatus { compatible: Some(!(is_rejected && can_decide)), ..status });
+            status.compatible = Some(!(can_decide && violates_level(&status)));
         }
-        Plan::Refused(Refused::Incompatible { refusal, compared }) => (
-            &compared[..],
-            incompatible(observed, refusal, compared),
-            violations(&explained(observed, refusal), compared),
-        ),
+        Plan::Refused(Refused::Incompatible { refusal, compared }) => {
+            status.compatible = Some(false);
+            status.compared_versions = version_list(compared);
+            status.summary = Some(incompatible(observed, refusal, compared));
+            status.violations = violations(&explained(observed, refusal), compared);
+        }
         Plan::Refused(Refused::ByEngine) => {
-            (findings(observed).1, by_engine(observed), violations(findings(observed).0, &[]))
+            status.compatible = Some(false);
+            status.compared_versions = version_list(engine_compared_versions(observed));
+            status.summary = Some(by_engine(observed));
+            status.violations = violations(engine_violations(observed), &[]);
         }
-        _ => return Some(status),
-    };
-    let compared_versions = Some(versions(compared)).filter(|all| !all.is_empty());
-    Some(CompatibilityStatus {
-        compatible: Some(false),
-        compared_versions,
-        summary: Some(summary),
-        violations,
-        ..status
-    })
+        _ => {}
+    }
+    Some(status)
+}
+
+/// Starts a status with the level and where it comes from. None if there is no reading and no earlier status.
+fn level_and_source(
+    observed: &Observed,
+    plan: &Plan,
+    before: Option<&CompatibilityStatus>,
+) -> Option<CompatibilityStatus> {
+    let mut status = CompatibilityStatus::default();
+    if *plan == Plan::Refused(Refused::ByEngine)
+        && let Some(declared) = observed.unheld_level()
+    {
+        // The engine rejected the change at a declared level that the registry does not enforce.
+        let declarer = if observed.settings.required_by == Some(Declarer::Schema) { "Schema" } else { "SubjectConfig" };
+        status.level = Some(declared);
+        status.level_source = Some(declarer.to_owned());
+        return Some(status);
+    }
+
+    match observed.reading() {
+        Some(reading) if reading.level_is_known => {
+            status.level = Some(reading.level.level);
+            status.level_source = Some(reading.level.source.to_string());
+        }
+        Some(_) => status.level_source = Some("Unknown".to_owned()),
+        None => {
+            let before = before?;
+            status.level = before.level;
+            status.level_source = before.level_source.clone();
+        }
+    }
+    Some(status)
+}
+
+fn violates_level(status: &CompatibilityStatus) -> bool {
+    match (status.levels, status.level) {
+        (Some(verdicts), Some(level)) => verdicts.of(level) == LevelVerdict::Incompatible,
+        _ => false,
+    }
+}
+
+fn version_list(compared: &[Version]) -> Option<String> {
+    Some(versions(compared)).filter(|list| !list.is_empty())
 }
 
 /// Fills unknown verdicts from the registry's answer at the effective level.
 fn with_answer(levels: LevelVerdicts, observed: &Observed, plan: &Plan) -> LevelVerdicts {
     let answer = match plan {
-        Plan::InSync(_) if observed.judged.as_ref().is_some_and(|it| it.is_of_candidate) => LevelVerdict::Compatible,
+        Plan::InSync(_) if observed.judged.as_ref().is_some_and(|evaluation| evaluation.is_of_candidate) => {
+            LevelVerdict::Compatible
+        }
         Plan::Refused(Refused::Incompatible { .. }) => LevelVerdict::Incompatible,
         _ => return levels,
     };
@@ -70,7 +107,10 @@ fn with_answer(levels: LevelVerdicts, observed: &Observed, plan: &Plan) -> Level
 
 fn violations(all: &[Explained], compared: &[Version]) -> Vec<ViolationStatus> {
     // Not every registry names the version of a violation.
-    let only = compared.first().filter(|_| compared.len() == 1);
+    let only = match compared {
+        [only] => Some(*only),
+        _ => None,
+    };
     let listed = all.iter().take(MAX_VIOLATIONS);
     listed
         .map(|violation| ViolationStatus {
@@ -78,7 +118,7 @@ fn violations(all: &[Explained], compared: &[Version]) -> Vec<ViolationStatus> {
             message: one_line(&violation.message, 300),
             path: violation.path.as_deref().map(|path| one_line(path, 200)),
             rule: violation.rule.as_deref().map(|rule| one_line(rule, 100)),
-            version: violation.version.or(only.copied()).map(Version::number),
+            version: violation.version.or(only).map(Version::number),
         })
         .collect()
 }

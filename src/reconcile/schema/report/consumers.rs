@@ -1,4 +1,6 @@
 //! The consumers in a Schema's status and messages. Pure.
+//!
+//! A consumer *holds* a change if the change is not registered because it breaks that consumer, or may do so.
 
 use crate::api::{AdviceStatus, ConsumersStatus, Reason, SchemaStatus};
 use crate::reconcile::consumer::impact::Affected;
@@ -28,7 +30,7 @@ pub fn summary(
             let broken = || verdicts.affected.iter().filter(|affected| affected.is_listed());
             ConsumersStatus {
                 broken: broken().take(MAX_LISTED).map(Affected::status).collect(),
-                broken_count: i64::try_from(broken().count()).ok().filter(|it| *it > 0),
+                broken_count: i64::try_from(broken().count()).ok().filter(|count| *count > 0),
                 count,
             }
         }
@@ -36,7 +38,7 @@ pub fn summary(
             // Only a verdict ends a hold, so its record outlasts an outage and an invalid edit.
             let keeps_hold = observed.consumers.has_recorded_hold && !is_registered;
             let describes_change = previous.is_some() && count > 0;
-            let kept = before.consumers.clone().filter(|_| keeps_hold || describes_change);
+            let kept = if keeps_hold || describes_change { before.consumers.clone() } else { None };
             ConsumersStatus { count, ..kept.unwrap_or_default() }
         }
     };
@@ -45,11 +47,16 @@ pub fn summary(
 
 /// Drops listed consumers until the status fits its size limit. The count is unchanged.
 pub fn within_limit(mut status: SchemaStatus) -> SchemaStatus {
-    let is_too_large = |status: &SchemaStatus| serde_json::to_vec(status).is_ok_and(|it| it.len() > MAX_STATUS_BYTES);
-    while status.consumers.as_ref().is_some_and(|it| !it.broken.is_empty()) && is_too_large(&status) {
-        status.consumers.as_mut().and_then(|it| it.broken.pop());
+    while status.consumers.as_ref().is_some_and(|consumers| !consumers.broken.is_empty()) && is_too_large(&status) {
+        if let Some(consumers) = &mut status.consumers {
+            consumers.broken.pop();
+        }
     }
     status
+}
+
+fn is_too_large(status: &SchemaStatus) -> bool {
+    serde_json::to_vec(status).is_ok_and(|json| json.len() > MAX_STATUS_BYTES)
 }
 
 /// The advice on affected consumers that do not block the change. `is_new` is false for acknowledged advice.
@@ -59,20 +66,18 @@ pub fn advice(
     previous: Option<&SchemaStatus>,
     is_new: impl Fn(&AdviceStatus) -> bool,
 ) -> Vec<AdviceStatus> {
-    let is_registered = matches!(plan, Plan::InSync(_));
-    match (&observed.consumers.verdicts, previous) {
-        _ if observed.consumers.count == Some(0) => Vec::new(),
-        (Some(verdicts), _) => {
-            let all = verdicts.affected.iter().filter(|it| is_registered || !it.blocks());
-            all.map(|it| it.advice(is_registered)).filter(is_new).take(MAX_ADVICE).collect()
-        }
-        (None, previous) => previous
-            .iter()
-            .flat_map(|it| &it.advice)
-            .filter(|it| is_about_consumer(it) && is_new(it))
-            .cloned()
-            .collect(),
+    if observed.consumers.count == Some(0) {
+        return Vec::new();
     }
+    let Some(verdicts) = &observed.consumers.verdicts else {
+        // The consumers were not checked again, so the previous advice still applies.
+        let earlier = previous.iter().flat_map(|status| &status.advice);
+        return earlier.filter(|advice| is_about_consumer(advice) && is_new(advice)).cloned().collect();
+    };
+
+    let is_registered = matches!(plan, Plan::InSync(_));
+    let not_blocking = verdicts.affected.iter().filter(|affected| is_registered || !affected.blocks());
+    not_blocking.map(|affected| affected.advice(is_registered)).filter(is_new).take(MAX_ADVICE).collect()
 }
 
 fn is_about_consumer(advice: &AdviceStatus) -> bool {
@@ -87,7 +92,8 @@ pub fn is_held(status: &SchemaStatus) -> bool {
 
 /// Whether a status mentions a particular consumer, and so may be outdated when that consumer changes.
 pub fn names_consumers(status: &SchemaStatus) -> bool {
-    status.consumers.as_ref().is_some_and(|it| it.broken_count.is_some()) || status.advice.iter().any(is_about_consumer)
+    status.consumers.as_ref().is_some_and(|consumers| consumers.broken_count.is_some())
+        || status.advice.iter().any(is_about_consumer)
 }
 
 /// The first of these consumers with the remedy, and the number of others.

@@ -19,7 +19,7 @@ pub fn adoption_problem(observed: &Observed, plan: &Plan) -> Option<String> {
 }
 
 fn not_among_versions(observed: &Observed, Names { subject, latest, .. }: &Names) -> String {
-    let difference = from_latest(observed);
+    let difference = difference_from_latest(observed);
     format!("subject {subject} already has version {latest}, and this schema is not among its versions{difference}")
 }
 
@@ -27,34 +27,46 @@ fn older_version(Names { subject, latest, .. }: &Names, spec_at: Version) -> Str
     format!("this schema is version {spec_at} of subject {subject}, and version {latest} is the latest")
 }
 
+/// The message for a subject that has versions, none of which is the spec.
 pub fn not_adopted(observed: &Observed, names: &Names) -> String {
-    let (what, adopt) = (not_among_versions(observed, names), copy(observed, &format!("version {}", names.latest)));
+    let what = not_among_versions(observed, names);
+    let adopt = how_to_copy(observed, &format!("version {}", names.latest));
     format!("{what}; {adopt} to adopt it, or set adoption: Update to register this schema as the next version")
 }
 
+/// The message for an edit that would undo another client's changes.
 pub fn overwritten(observed: &Observed, Names { subject, latest, .. }: &Names) -> String {
-    let (own, lost, fields) = (may_be_own(observed), lost(observed), to_merge(observed));
+    let own = own_edit_note(observed);
+    let lost = undone_changes(observed);
+    let fields = fields_to_merge(observed);
     format!(
         "another client registered version {latest} of subject {subject}{own}{lost}; merge its changes into {fields}, \
          or set adoption: Update to overwrite them"
     )
 }
 
+/// The message for another client's version after the last applied one. `revert` says why it is not reverted.
 pub fn drifted(
     observed: &Observed,
     Names { registry, subject, latest, .. }: &Names,
     revert: RevertHindrance,
 ) -> String {
-    let ours = observed.last_applied.as_ref().map(|it| format!(" after version {}", it.version)).unwrap_or_default();
-    let what = format!("another client registered version {latest} of subject {subject}{ours}{}", may_be_own(observed));
-    let undo = if observed.reading().is_some_and(|it| it.can_make_latest) { "Revert to undo it or " } else { "" };
+    let ours =
+        observed.last_applied.as_ref().map(|applied| format!(" after version {}", applied.version)).unwrap_or_default();
+    let what =
+        format!("another client registered version {latest} of subject {subject}{ours}{}", own_edit_note(observed));
+    let can_revert = observed.reading().is_some_and(|reading| reading.can_make_latest);
+    let undo = if can_revert { "Revert to undo it or " } else { "" };
     match revert {
         RevertHindrance::NotAsked => {
-            format!("{what}; {} to adopt it, or set driftPolicy to {undo}Ignore to accept it", copy(observed, "it"))
+            format!(
+                "{what}; {} to adopt it, or set driftPolicy to {undo}Ignore to accept it",
+                how_to_copy(observed, "it")
+            )
         }
         RevertHindrance::CannotMakeLatest => format!(
             "{what}, and registry {registry} cannot make an older version the latest again; {} to adopt it",
-            copy(observed, &format!("version {latest}"))
+            how_to_copy(observed, &format!("version {latest}"))
         ),
         RevertHindrance::TooOften => format!(
             "{what}, and it was already reverted 3 times within an hour; stop that client, or set driftPolicy to \
@@ -63,9 +75,11 @@ pub fn drifted(
     }
 }
 
+/// The message for a spec that equals the older version `spec_at`.
 pub fn not_latest(observed: &Observed, names: &Names, spec_at: Version, can_make_latest: bool) -> String {
-    let (Names { registry, latest, .. }, what) = (names, older_version(names, spec_at));
-    let put_latest = copy(observed, &format!("version {latest}"));
+    let Names { registry, latest, .. } = names;
+    let what = older_version(names, spec_at);
+    let put_latest = how_to_copy(observed, &format!("version {latest}"));
     match observed.last_applied {
         None => format!("{what}; a new resource never rolls a subject back, so {put_latest}"),
         Some(_) if can_make_latest => format!("{what}; another client registered both, so {put_latest}"),
@@ -78,9 +92,11 @@ pub fn not_latest(observed: &Observed, names: &Names, spec_at: Version, can_make
 
 /// Advice for an edit that the registry did not store.
 pub fn ignored_change(observed: &Observed) -> String {
-    let (Names { registry, latest, .. }, difference) = (Names::of(observed), &observed.contract.difference);
+    let Names { registry, latest, .. } = Names::of(observed);
+    let difference = &observed.contract.difference;
     if !difference.is_empty() {
-        let (entries, fields) = (entries(difference), difference.fields());
+        let entries = entries(difference);
+        let fields = difference.fields();
         return format!(
             "the latest version lacks {entries} of {fields}, because registry {registry} dropped that or the version \
              was adopted without it; it is sent with the next version; metadata needs Confluent 7.4 (or Redpanda \
@@ -90,17 +106,21 @@ pub fn ignored_change(observed: &Observed) -> String {
     format!(
         "registry {registry} treats this schema as version {latest} and did not store the difference{}; it is stored \
          only together with a change that the registry recognises",
-        from_latest(observed)
+        difference_from_latest(observed)
     )
 }
 
 /// How to copy the latest version into the spec, with its references and contract.
-fn copy(observed: &Observed, version: &str) -> String {
-    let has_references = observed.latest().is_some_and(|latest| latest.refers);
-    let references = if has_references { " and its references in spec.references" } else { "" };
+fn how_to_copy(observed: &Observed, version: &str) -> String {
+    let mut remedy = format!("put {version} in spec.schema");
+    if observed.latest().is_some_and(|latest| latest.refers) {
+        remedy += " and its references in spec.references";
+    }
     let theirs = Difference { missing: Vec::new(), ..observed.contract.difference.clone() };
-    let contract = (!theirs.is_empty()).then(|| format!(" and its {} in {}", entries(&theirs), theirs.fields()));
-    format!("put {version} in spec.schema{references}{}", contract.unwrap_or_default())
+    if !theirs.is_empty() {
+        remedy += &format!(" and its {} in {}", entries(&theirs), theirs.fields());
+    }
+    remedy
 }
 
 fn entries(difference: &Difference) -> String {
@@ -108,7 +128,7 @@ fn entries(difference: &Difference) -> String {
 }
 
 /// How the spec differs from the latest version.
-fn from_latest(observed: &Observed) -> String {
+fn difference_from_latest(observed: &Observed) -> String {
     let schema = observed.reading().and_then(|reading| reading.from_latest.clone()).unwrap_or_default();
     let contract = observed.contract.difference.changes();
     let phrases = phrases([
@@ -120,7 +140,7 @@ fn from_latest(observed: &Observed) -> String {
 }
 
 /// The external changes that the spec would undo.
-fn lost(observed: &Observed) -> String {
+fn undone_changes(observed: &Observed) -> String {
     let schema = observed.reading().and_then(|reading| reading.lost.clone()).unwrap_or_default();
     let contract = observed.contract.lost.changes();
     let phrases = phrases([
@@ -141,20 +161,23 @@ fn phrases(all: [(&str, [Vec<String>; 2]); 3]) -> Vec<String> {
 }
 
 /// The spec fields into which the user has to merge the external changes.
-fn to_merge(observed: &Observed) -> String {
-    let has_schema = observed.reading().is_some_and(|reading| reading.lost.as_ref().is_some_and(|it| it.is_empty()));
-    match &observed.contract.lost {
-        lost if lost.is_empty() => "spec.schema".to_owned(),
-        lost if has_schema => lost.fields().to_owned(),
-        lost => format!("spec.schema and {}", lost.fields()),
+fn fields_to_merge(observed: &Observed) -> String {
+    let lost_in_schema = observed.reading().and_then(|reading| reading.lost.as_ref());
+    let lost_in_contract = &observed.contract.lost;
+    if lost_in_contract.is_empty() {
+        "spec.schema".to_owned()
+    } else if lost_in_schema.is_some_and(|changes| changes.is_empty()) {
+        lost_in_contract.fields().to_owned()
+    } else {
+        format!("spec.schema and {}", lost_in_contract.fields())
     }
 }
 
 /// A note for the message if the external version may be this resource's own: a write that never reached status looks
 /// external once the spec is edited again.
-fn may_be_own(observed: &Observed) -> &'static str {
-    let versions = observed.last_applied.as_ref().zip(observed.latest());
-    let is_next = versions.is_some_and(|(applied, latest)| latest.version.number() == applied.version.number() + 1);
+fn own_edit_note(observed: &Observed) -> &'static str {
+    let Some(applied) = &observed.last_applied else { return "" };
+    let is_next = observed.latest().is_some_and(|latest| latest.version.number() == applied.version.number() + 1);
     let had_two_edits = observed.generation > 2 || observed.inputs.config_map_version.is_some();
     let aside = " (or it is this resource's own earlier edit, if the operator restarted then)";
     if is_next && had_two_edits { aside } else { "" }

@@ -10,12 +10,14 @@ use crate::reconcile::common::messages::{
 use crate::reconcile::consumer::fault::hidden_consumers;
 use crate::reconcile::one_line;
 use crate::reconcile::schema::{Blocked, Change, InSync, Observed, Plan, Refused, Step, Wait};
+use crate::schema::Version;
 
 const OBSERVE: &str = "management is Observe, nothing was written";
 
 /// The message of Ready.
 pub fn message(observed: &Observed, plan: &Plan) -> String {
-    let names @ Names { subject, .. } = &Names::of(observed);
+    let names = &Names::of(observed);
+    let subject = &names.subject;
     match plan {
         Plan::Paused | Plan::Keep => paused_message(observed.paused_by.as_deref()),
         Plan::InSync(why) => in_sync(observed, names, *why),
@@ -78,12 +80,15 @@ pub fn planned(observed: &Observed, step: Step) -> String {
             format!("would revert version {latest} and make version {old} of subject {subject} the latest again")
         }
     };
-    let caveat = observed.settings.caveat.map(|why| format!("; cannot predict whether it is accepted, because {why}"));
-    plan + &caveat.unwrap_or_default()
+    match observed.settings.caveat {
+        Some(why) => format!("{plan}; cannot predict whether it is accepted, because {why}"),
+        None => plan,
+    }
 }
 
 fn in_sync(observed: &Observed, Names { registry, subject, version, .. }: &Names, why: InSync) -> String {
-    let (difference, fields) = (&observed.contract.difference, observed.contract.difference.fields());
+    let difference = &observed.contract.difference;
+    let fields = difference.fields();
     match (why, observed.last_applied.as_ref().map(|applied| applied.version)) {
         (InSync::Superseded, Some(own)) if observed.settings.is_replica => {
             format!("replicated as version {own} of subject {subject}; {version} is the latest")
@@ -138,13 +143,14 @@ fn waiting(observed: &Observed, Names { registry, subject, .. }: &Names, wait: &
 }
 
 fn refused(observed: &Observed, names: &Names, refused: &Refused) -> String {
-    let Names { registry, subject, latest, level, judged, declarer, .. } = names;
-    let (finding, format) = (by_engine(observed), observed.spec.schema_type);
+    let Names { registry, subject, latest, level, engine_level, declarer, .. } = names;
+    let finding = by_engine(observed);
+    let format = observed.spec.schema_type;
     match refused {
         Refused::Incompatible { refusal, compared } => {
             format!("rejected: {}", incompatible(observed, refusal, compared))
         }
-        Refused::ByEngine if !declarer.is_empty() => format!("rejected: {finding}; {declarer} requires {judged}"),
+        Refused::ByEngine if !declarer.is_empty() => format!("rejected: {finding}; {declarer} requires {engine_level}"),
         Refused::ByEngine if observed.has_planned_level() => {
             format!("would be rejected: {finding}; the level would be set to {level} first ({OBSERVE})")
         }
@@ -157,15 +163,11 @@ fn refused(observed: &Observed, names: &Names, refused: &Refused) -> String {
         ),
         Refused::Subject(why) | Refused::Text(why) => why.clone(),
         Refused::Undefined(why) => {
-            let example = observed
-                .latest()
-                .filter(|it| it.refers)
-                .map(|_| format!(" (version {latest} in the registry has references)"));
-            format!(
-                "{}; define it in the schema, or add it to spec.references{}",
-                one_line(why, 400),
-                example.unwrap_or_default()
-            )
+            let mut message = format!("{}; define it in the schema, or add it to spec.references", one_line(why, 400));
+            if observed.latest().is_some_and(|latest| latest.refers) {
+                message += &format!(" (version {latest} in the registry has references)");
+            }
+            message
         }
         Refused::TypeClash(other) => type_clash(observed, names, *other),
         Refused::Invalid(message) => format!("registry {registry} cannot parse this {format} schema: {message}"),
@@ -185,7 +187,7 @@ fn type_clash(observed: &Observed, Names { registry, latest, .. }: &Names, other
     let also = format!(
         "; version {latest} is {other}, so also set adoption: Update and compatibility: NONE for that one change"
     );
-    let also = if observed.latest().is_some_and(|it| it.schema_type == other) { &also } else { "" };
+    let also = if observed.latest().is_some_and(|latest| latest.schema_type == other) { &also } else { "" };
     format!(
         "registry {registry} has the same text as {other}, and Karapace stores a text in only one format; add \
          {addition} to this schema{also}"
@@ -199,16 +201,7 @@ fn blocked(observed: &Observed, names: &Names, blocked: &Blocked) -> String {
         Blocked::RegistryNotFound => registry_not_found(&observed.registry_name),
         Blocked::Input(error) => error.to_string(),
         Blocked::RegistryTrouble(failure) => failure.message.clone(),
-        Blocked::VersionMissing { applied } => {
-            let (refilled, how) =
-                if latest.is_empty() { ("", "") } else { (" and refilled", " with adoption: Update") };
-            let what = if observed.is_pending() { "the earlier text of this resource" } else { "this schema" };
-            format!(
-                "registry {registry} no longer has {what} as version {applied} of subject {subject}: it was \
-                 deleted, or the registry was wiped{refilled}; schema-registrar restore brings its id back; to register it again, set driftPolicy: Revert, or \
-                 recreate this resource{how} after setting deletionPolicy: Retain"
-            )
-        }
+        Blocked::VersionMissing { applied } => version_missing(observed, names, *applied),
         Blocked::Drifted { revert, .. } => external::drifted(observed, names, *revert),
         Blocked::NotLatest { spec_at, can_make_latest, .. } => {
             external::not_latest(observed, names, *spec_at, *can_make_latest)
@@ -224,14 +217,7 @@ fn blocked(observed: &Observed, names: &Names, blocked: &Blocked) -> String {
         Blocked::BreaksConsumers | Blocked::UnevaluatedConsumers => {
             consumers::first_of(observed.consumers.blocking(), false).unwrap_or_default()
         }
-        Blocked::TimesOut => format!(
-            "registry {registry} timed out twice on this schema and stored nothing, so {}, or set the annotation \
-             schemaregistrar.dev/reconcile-requested-at to retry now",
-            match observed.inputs.timeout_pause {
-                Some(_) => "it is sent again only every 5 minutes; check the registry's log",
-                None => "it is not sent again; remove any escaped quote from its options, on which Karapace hangs",
-            }
-        ),
+        Blocked::TimesOut => times_out(observed, names),
         Blocked::LevelNotHeld { demanded } if !declarer.is_empty() => format!(
             "{declarer} requires {demanded}, but the registry enforces {level} and the operator cannot check this \
              change itself; make the two levels equal"
@@ -240,21 +226,7 @@ fn blocked(observed: &Observed, names: &Names, blocked: &Blocked) -> String {
             "registry {registry} checks subject {subject} at {level}, but its SubjectConfig declares {demanded} and \
              the operator cannot check this change itself; see the SubjectConfig"
         ),
-        Blocked::ReadOnly(why) => format!(
-            "registry {registry} is read-only for subject {subject} ({}); the change is registered once the mode is \
-             READWRITE{}",
-            one_line(why, 300),
-            match observed.reading().map(|reading| reading.mode) {
-                Some(Mode::Import) => {
-                    "; if a restore was interrupted, run it again; only if nothing is left to restore, and no \
-                     resource declares this mode, set the mode to READWRITE with PUT /mode"
-                }
-                _ if latest.is_empty() => {
-                    "; if a SubjectConfig sets this mode, change it to READWRITE until the first version exists"
-                }
-                _ => "",
-            }
-        ),
+        Blocked::ReadOnly(why) => read_only(observed, names, why),
         Blocked::RegistryFails { message } if is_compared(observed) => format!(
             "registry {registry} repeatedly fails to compare this schema with version {latest} ({message}); see the \
              registry's log, change the schema, or set NONE for this one change"
@@ -264,6 +236,44 @@ fn blocked(observed: &Observed, names: &Names, blocked: &Blocked) -> String {
              change the schema"
         ),
     }
+}
+
+fn version_missing(observed: &Observed, Names { registry, subject, latest, .. }: &Names, applied: Version) -> String {
+    let what = if observed.is_pending() { "the earlier text of this resource" } else { "this schema" };
+    let refilled = if latest.is_empty() { "" } else { " and refilled" };
+    let how = if latest.is_empty() { "" } else { " with adoption: Update" };
+    format!(
+        "registry {registry} no longer has {what} as version {applied} of subject {subject}: it was deleted, or the \
+         registry was wiped{refilled}; schema-registrar restore brings its id back; to register it again, set \
+         driftPolicy: Revert, or recreate this resource{how} after setting deletionPolicy: Retain"
+    )
+}
+
+fn times_out(observed: &Observed, Names { registry, .. }: &Names) -> String {
+    let consequence = match observed.inputs.timeout_pause {
+        Some(_) => "it is sent again only every 5 minutes; check the registry's log",
+        None => "it is not sent again; remove any escaped quote from its options, on which Karapace hangs",
+    };
+    format!(
+        "registry {registry} timed out twice on this schema and stored nothing, so {consequence}, or set the \
+         annotation schemaregistrar.dev/reconcile-requested-at to retry now"
+    )
+}
+
+fn read_only(observed: &Observed, Names { registry, subject, latest, .. }: &Names, why: &str) -> String {
+    let why = one_line(why, 300);
+    let remedy = if observed.reading().is_some_and(|reading| reading.mode == Mode::Import) {
+        "; if a restore was interrupted, run it again; only if nothing is left to restore, and no resource declares \
+         this mode, set the mode to READWRITE with PUT /mode"
+    } else if latest.is_empty() {
+        "; if a SubjectConfig sets this mode, change it to READWRITE until the first version exists"
+    } else {
+        ""
+    };
+    format!(
+        "registry {registry} is read-only for subject {subject} ({why}); the change is registered once the mode is \
+         READWRITE{remedy}"
+    )
 }
 
 /// Whether the registry runs a compatibility check on the schema.

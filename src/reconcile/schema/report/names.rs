@@ -5,14 +5,17 @@ use crate::reconcile::schema::Observed;
 pub struct Names {
     /// The name of the registry resource, in quotes.
     pub registry: String,
+    /// The subject, in quotes.
     pub subject: String,
     /// The number of the latest version.
     pub latest: String,
     /// The latest version with its id.
     pub version: String,
+    /// The level in force, or "the subject's level" if it is unknown.
     pub level: String,
-    /// The level that the engine checks, and the resource that requires it.
-    pub judged: String,
+    /// The level that the engine checks.
+    pub engine_level: String,
+    /// The resource that requires `engine_level`.
     pub declarer: String,
 }
 
@@ -20,11 +23,19 @@ impl Names {
     pub fn of(observed: &Observed) -> Names {
         Names {
             registry: format!("{:?}", observed.registry_name),
-            subject: observed.spec.subject.as_ref().map(|it| format!("{:?}", it.as_str())).unwrap_or_default(),
-            latest: observed.latest().map(|it| it.version.to_string()).unwrap_or_default(),
-            version: observed.latest().map(|it| format!("version {} (id {})", it.version, it.id)).unwrap_or_default(),
+            subject: observed
+                .spec
+                .subject
+                .as_ref()
+                .map(|subject| format!("{:?}", subject.as_str()))
+                .unwrap_or_default(),
+            latest: observed.latest().map(|latest| latest.version.to_string()).unwrap_or_default(),
+            version: observed
+                .latest()
+                .map(|latest| format!("version {} (id {})", latest.version, latest.id))
+                .unwrap_or_default(),
             level: observed.known_level().map_or_else(|| "the subject's level".to_owned(), |level| level.to_string()),
-            judged: observed.judged_level().map(|level| level.to_string()).unwrap_or_default(),
+            engine_level: observed.judged_level().map(|level| level.to_string()).unwrap_or_default(),
             declarer: observed.settings.required_by.as_ref().map(ToString::to_string).unwrap_or_default(),
         }
     }

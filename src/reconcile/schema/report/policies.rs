@@ -30,20 +30,37 @@ pub fn rejection(observed: &Observed) -> String {
 /// `is_new` is false for acknowledged advice, which hides no blocking violation.
 pub fn advice(observed: &Observed, before: &SchemaStatus, is_new: impl Fn(&AdviceStatus) -> bool) -> Vec<AdviceStatus> {
     let Some(review) = &observed.policies else {
-        let described = before.candidate.as_deref().or(before.last_applied.as_ref().map(|it| &*it.fingerprint));
-        let is_same_text = observed.spec.fingerprint.as_ref().is_ok_and(|own| Some(own.as_str()) == described);
-        let kept = before.advice.iter().filter(|advice| is_same_text && is_own_code(&advice.code) && is_new(advice));
-        return kept.cloned().collect();
+        if !describes_same_text(before, observed) {
+            return Vec::new();
+        }
+        return before.advice.iter().filter(|advice| is_own_code(&advice.code) && is_new(advice)).cloned().collect();
     };
-    let shown = |violation: &Violation| Some(violation_advice(violation)).filter(|it| violation.blocks() || is_new(it));
-    let violations = review.violations.iter().filter_map(shown).take(MAX_LISTED);
-    violations.chain(review.trap.as_ref().map(trap_advice).filter(&is_new)).collect()
+
+    let mut entries = Vec::new();
+    for violation in &review.violations {
+        let advice = violation_advice(violation);
+        if violation.blocks() || is_new(&advice) {
+            entries.push(advice);
+        }
+        if entries.len() == MAX_LISTED {
+            break;
+        }
+    }
+    entries.extend(review.trap.as_ref().map(trap_advice).filter(is_new));
+    entries
+}
+
+fn describes_same_text(status: &SchemaStatus, observed: &Observed) -> bool {
+    let applied = status.last_applied.as_ref().map(|applied| applied.fingerprint.as_str());
+    let described = status.candidate.as_deref().or(applied);
+    observed.spec.fingerprint.as_ref().is_ok_and(|own| Some(own.as_str()) == described)
 }
 
 pub fn violation_advice(violation: &Violation) -> AdviceStatus {
     entry(Reason::PolicyViolation.as_str(), &violation.to_string(), &violation.problem)
 }
 
+/// Builds the advice on a first version.
 pub fn trap_advice(Trap { code, problem, .. }: &Trap) -> AdviceStatus {
     entry(code, &format!("{}; {}", problem.message, problem.fix), problem)
 }

@@ -5,10 +5,10 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::Condition;
 use super::compatibility::{MAX_VIOLATIONS, compatibility};
 use super::{advice, consumers, messages, verdicts};
 use crate::api::{
-    CompatibilityStatus, LastApplied, Management, OverrideStatus, Reason, Schema, SchemaStatus, condition,
-    find_condition,
+    BrokenDependent, CompatibilityStatus, LastApplied, Management, OverrideStatus, Reason, Schema, SchemaStatus,
+    condition, find_condition,
 };
-use crate::reconcile::schema::observed::Provenance;
+use crate::reconcile::schema::observed::{Provenance, SubjectSnapshot};
 use crate::reconcile::schema::{Applied, Blocked, InSync, Observed, Plan, Refused, RegistryView, Wait};
 use crate::reconcile::{Progress, Truth, Verdict, conditions, frozen, has_reason, one_line};
 use crate::schema::{Fingerprint, SchemaId, Version};
@@ -27,7 +27,7 @@ pub fn status(observed: &Observed, plan: &Plan, before: &SchemaStatus) -> Option
             None
         }
         (Plan::Paused, _) => Some(paused(observed, before)),
-        _ => Some(consumers::within_limit(reported(observed, plan, before))),
+        _ => Some(consumers::within_limit(new_status(observed, plan, before))),
     }
 }
 
@@ -40,73 +40,60 @@ fn paused(observed: &Observed, before: &SchemaStatus) -> SchemaStatus {
     SchemaStatus { conditions: all, ..before.clone() }
 }
 
-fn reported(observed: &Observed, plan: &Plan, before: &SchemaStatus) -> SchemaStatus {
-    let last_applied = last_applied(observed, plan);
+fn new_status(observed: &Observed, plan: &Plan, before: &SchemaStatus) -> SchemaStatus {
+    let applied = last_applied(observed, plan);
+    let last_applied = applied.as_ref().map(|applied| applied_status(applied, &observed.provenance));
+    let is_same_applied = last_applied == before.last_applied;
     let fingerprint = observed.spec.fingerprint.as_ref().ok();
-    let is_applied = fingerprint == last_applied.as_ref().map(|applied| &applied.fingerprint);
-    let is_confirmed = *plan != Plan::Wait(Wait::Confirmation);
-    let reading = observed.reading().filter(|_| is_confirmed);
-    let latest = observed.latest().map(|latest| (latest.version.number(), latest.id.0));
-    let (latest_version, id) = if reading.is_some() { latest.unzip() } else { (before.latest_version, before.id) };
-    let provenance = &observed.provenance;
-    let last_applied_status = last_applied.as_ref().map(|applied| applied_status(applied, provenance));
-    // Earlier results stay valid while the schema and the versions are unchanged.
-    let candidate = fingerprint.filter(|_| !is_applied).map(|fingerprint| fingerprint.as_str().to_owned());
-    let is_reported = candidate == before.candidate
-        && (fingerprint.is_some() || before.last_applied.is_none())
-        && before.last_applied == last_applied_status
-        && (is_applied || before.latest_version == latest_version);
-    let previous = is_reported.then_some(before);
-    let compatibility = compatibility(observed, plan, before.compatibility.as_ref(), is_reported);
-    let mut verdict = verdict(observed, plan);
-    if let (Plan::InSync(_), Some(CompatibilityStatus { compatible: Some(false), level: Some(level), .. })) =
-        (plan, &compatibility)
-    {
-        let message = format!("this schema is registered, but violates {level}, which applies to the next version");
-        verdict.compatible = Some((Truth::False, Reason::Incompatible, message));
-    }
-    let (broken_dependents, broken_dependent_count) = match &observed.inputs.broken_dependents {
-        Some(all) => {
-            (all.iter().take(MAX_VIOLATIONS).cloned().collect(), all.len().try_into().ok().filter(|it| *it > 0))
-        }
-        None => previous.map(|it| (it.broken_dependents.clone(), it.broken_dependent_count)).unwrap_or_default(),
+    let is_spec_applied = fingerprint == applied.as_ref().map(|applied| &applied.fingerprint);
+    let candidate = if is_spec_applied { None } else { fingerprint.map(|fingerprint| fingerprint.as_str().to_owned()) };
+    let (latest_version, id) = match confirmed_reading(observed, plan) {
+        Some(_) => observed.latest().map(|latest| (latest.version.number(), latest.id.0)).unzip(),
+        None => (before.latest_version, before.id),
     };
-    let is_sent = matches!(plan, Plan::Wait(Wait::Level(_)));
-    let inheritance = observed.settings.levels.inheritance.as_ref().filter(|it| !it.is_first || is_sent);
-    // If the registry rewrote the text, the fingerprint cannot later prove that the spec had no contract. Record an
-    // empty value instead.
-    let is_respelled = last_applied.as_ref().is_some_and(|it| it.stored.is_some());
-    let declared = observed.contract.declared.clone().or(is_respelled.then(String::new));
-    let is_unchecked = provenance.is_restored && reading.is_none();
-    let recorded_ids = provenance.recorded_ids.as_ref();
-    let keeps_gone_id =
-        recorded_ids.is_some_and(|ids| ids.is_applied_id_gone) && last_applied_status == before.last_applied;
-    let is_found = reading.is_some_and(|it| it.applied_is_there) && !keeps_gone_id;
+
+    // Earlier results stay valid while the schema and the versions are unchanged.
+    let is_same_change = candidate == before.candidate
+        && (fingerprint.is_some() || before.last_applied.is_none())
+        && is_same_applied
+        && (is_spec_applied || before.latest_version == latest_version);
+    let previous = if is_same_change { Some(before) } else { None };
+
+    let compatibility = compatibility(observed, plan, before.compatibility.as_ref(), is_same_change);
+    let verdict = verdict_at_current_level(observed, plan, compatibility.as_ref());
+    let (broken_dependents, broken_dependent_count) = broken_dependents(observed, previous);
     SchemaStatus {
         observed_generation: Some(observed.generation),
-        references: observed.inputs.resolved.as_ref().filter(|_| is_applied).unwrap_or(&before.references).clone(),
+        references: match &observed.inputs.resolved {
+            Some(resolved) if is_spec_applied => resolved.clone(),
+            _ => before.references.clone(),
+        },
         broken_dependents,
         broken_dependent_count,
         consumers: consumers::summary(observed, plan, before, previous),
-        // A restored status stays marked until it has been checked against the registry.
-        observed_uid: if is_unchecked { Some("restored".to_owned()) } else { provenance.uid.clone() },
-        registry_epoch: if is_found { &provenance.epoch } else { &before.registry_epoch }.clone(),
-        inherited_settings: match reading.filter(|it| it.management == Management::Full) {
-            Some(_) => inheritance.and_then(|it| it.copies.clone()),
-            None => before.inherited_settings.clone(),
+        observed_uid: observed_uid(observed, plan),
+        registry_epoch: registry_epoch(observed, plan, before, last_applied.as_ref()),
+        inherited_settings: inherited_settings(observed, plan, before),
+        declared_entries: if is_spec_applied {
+            declared_entries(observed, applied.as_ref())
+        } else {
+            before.declared_entries.clone()
         },
-        declared_entries: if is_applied { declared } else { before.declared_entries.clone() },
         config_map_version: observed.inputs.config_map_version.clone(),
         subject: observed.spec.subject.as_ref().ok().map(ToString::to_string),
         latest_version,
         lookup_version: match &observed.settings.findability {
             Some(found) => found.older_version.map(Version::number),
-            None => before.lookup_version.filter(|_| before.last_applied == last_applied_status),
+            None if is_same_applied => before.lookup_version,
+            None => None,
         },
         id,
-        last_override: override_record(observed, plan, last_applied.as_ref()),
-        last_applied: last_applied_status,
-        missing_versions: recorded_ids.map_or(&before.missing_versions, |ids| &ids.missing_versions).clone(),
+        last_override: override_record(observed, plan, applied.as_ref()),
+        last_applied,
+        missing_versions: match &observed.provenance.recorded_ids {
+            Some(ids) => ids.missing_versions.clone(),
+            None => before.missing_versions.clone(),
+        },
         candidate,
         compatibility,
         plan: match plan {
@@ -120,17 +107,91 @@ fn reported(observed: &Observed, plan: &Plan, before: &SchemaStatus) -> SchemaSt
     }
 }
 
+/// Returns what was read from the registry, unless the plan waits for another read to confirm it.
+fn confirmed_reading<'a>(observed: &'a Observed, plan: &Plan) -> Option<&'a SubjectSnapshot> {
+    if *plan == Plan::Wait(Wait::Confirmation) { None } else { observed.reading() }
+}
+
+/// Like [`verdict`], but Compatible is False for a registered schema that violates the level now in force.
+fn verdict_at_current_level(observed: &Observed, plan: &Plan, compatibility: Option<&CompatibilityStatus>) -> Verdict {
+    let mut verdict = verdict(observed, plan);
+    if matches!(plan, Plan::InSync(_))
+        && let Some(CompatibilityStatus { compatible: Some(false), level: Some(level), .. }) = compatibility
+    {
+        let message = format!("this schema is registered, but violates {level}, which applies to the next version");
+        verdict.compatible = Some((Truth::False, Reason::Incompatible, message));
+    }
+    verdict
+}
+
+/// Returns the broken dependents to list, and their total number.
+fn broken_dependents(observed: &Observed, previous: Option<&SchemaStatus>) -> (Vec<BrokenDependent>, Option<i64>) {
+    match (&observed.inputs.broken_dependents, previous) {
+        (Some(all), _) => (all.iter().take(MAX_VIOLATIONS).cloned().collect(), nonzero_count(all.len())),
+        (None, Some(previous)) => (previous.broken_dependents.clone(), previous.broken_dependent_count),
+        (None, None) => (Vec::new(), None),
+    }
+}
+
+fn nonzero_count(count: usize) -> Option<i64> {
+    i64::try_from(count).ok().filter(|count| *count > 0)
+}
+
+fn observed_uid(observed: &Observed, plan: &Plan) -> Option<String> {
+    // A restored status stays marked until it has been checked against the registry.
+    if observed.provenance.is_restored && confirmed_reading(observed, plan).is_none() {
+        return Some("restored".to_owned());
+    }
+    observed.provenance.uid.clone()
+}
+
+/// Returns the registry's current epoch once the last applied version was found there, and the recorded one until then.
+fn registry_epoch(
+    observed: &Observed,
+    plan: &Plan,
+    before: &SchemaStatus,
+    last_applied: Option<&LastApplied>,
+) -> Option<String> {
+    let provenance = &observed.provenance;
+    let is_id_gone = provenance.recorded_ids.as_ref().is_some_and(|ids| ids.is_applied_id_gone);
+    let keeps_gone_id = is_id_gone && last_applied == before.last_applied.as_ref();
+    let is_found = confirmed_reading(observed, plan).is_some_and(|reading| reading.applied_is_there);
+    if is_found && !keeps_gone_id { provenance.epoch.clone() } else { before.registry_epoch.clone() }
+}
+
+fn inherited_settings(observed: &Observed, plan: &Plan, before: &SchemaStatus) -> Option<Vec<String>> {
+    let is_managed = confirmed_reading(observed, plan).is_some_and(|reading| reading.management == Management::Full);
+    if !is_managed {
+        return before.inherited_settings.clone();
+    }
+    let inheritance = observed.settings.levels.inheritance.as_ref()?;
+    // The copies in a subject's first config exist only once it is sent.
+    let is_sent = matches!(plan, Plan::Wait(Wait::Level(_)));
+    if inheritance.is_first && !is_sent { None } else { inheritance.copies.clone() }
+}
+
+/// Returns the record of the data contract that the applied spec declares.
+fn declared_entries(observed: &Observed, applied: Option<&Applied>) -> Option<String> {
+    let was_rewritten = applied.is_some_and(|applied| applied.stored.is_some());
+    match &observed.contract.declared {
+        // If the registry rewrote the text, the fingerprint cannot later prove that the spec had no contract.
+        None if was_rewritten => Some(String::new()),
+        declared => declared.clone(),
+    }
+}
+
 /// The latest version if it is the spec, and otherwise the previous record.
 fn last_applied(observed: &Observed, plan: &Plan) -> Option<Applied> {
     let is_confirmed = !matches!(plan, Plan::Wait(Wait::Confirmation | Wait::Readback));
-    let latest = observed.latest().filter(|it| is_confirmed && it.is_spec());
-    match (latest, &observed.spec.fingerprint) {
-        (Some(latest), Ok(fingerprint)) => Some(latest.applied(fingerprint.clone())),
+    match (observed.latest(), &observed.spec.fingerprint) {
+        (Some(latest), Ok(fingerprint)) if is_confirmed && latest.is_spec() => {
+            Some(latest.applied(fingerprint.clone()))
+        }
         _ => observed.last_applied.clone(),
     }
 }
 
-/// Adds the version once it is registered, and drops an override that was withdrawn before that.
+/// Builds `status.lastOverride`. Adds the version once it is registered, and drops an override withdrawn before that.
 fn override_record(observed: &Observed, plan: &Plan, applied: Option<&Applied>) -> Option<OverrideStatus> {
     match plan {
         Plan::RecordOverride | Plan::Override(_) => {
@@ -142,44 +203,59 @@ fn override_record(observed: &Observed, plan: &Plan, applied: Option<&Applied>) 
         }
         _ => {}
     }
+
     let mut record = observed.settings.override_record.clone()?;
     if record.version.is_none() && observed.is_override_of_spec(&record.request) {
         record = with_consumers(record, observed);
     }
     if observed.settings.restoring.is_none() {
-        (record.restore_level, record.inherited) = (None, None);
+        record.restore_level = None;
+        record.inherited = None;
     }
-    let is_requested = |applied: &&Applied| {
-        let is_spec = observed.spec.fingerprint.as_ref() == Ok(&applied.fingerprint);
-        applied.fingerprint.as_str() == record.request.fingerprint
-            || (is_spec && observed.is_override_of_spec(&record.request))
-    };
-    record.version = record.version.or(applied.filter(is_requested).map(|applied| applied.version.number()));
-    Some(record).filter(|it| {
-        it.version.is_some()
-            || it.restore_level.is_some()
-            || observed.settings.requested_override.as_ref() == Some(&it.request)
-    })
+    if record.version.is_none()
+        && let Some(applied) = applied
+        && is_override_for(&record, applied, observed)
+    {
+        record.version = Some(applied.version.number());
+    }
+
+    let is_used = record.version.is_some() || record.restore_level.is_some();
+    let is_still_requested = observed.settings.requested_override.as_ref() == Some(&record.request);
+    if is_used || is_still_requested { Some(record) } else { None }
+}
+
+/// Whether an override names the applied version.
+fn is_override_for(record: &OverrideStatus, applied: &Applied, observed: &Observed) -> bool {
+    let is_spec = observed.spec.fingerprint.as_ref() == Ok(&applied.fingerprint);
+    applied.fingerprint.as_str() == record.request.fingerprint
+        || (is_spec && observed.is_override_of_spec(&record.request))
 }
 
 /// Adds the blocking consumers that the override bypasses, if consumers were checked.
 fn with_consumers(record: OverrideStatus, observed: &Observed) -> OverrideStatus {
-    let passed = observed.consumers.blocking();
-    match observed.consumers.verdicts {
-        Some(_) => OverrideStatus {
-            consumers: passed.clone().take(MAX_VIOLATIONS).map(|it| it.consumer.key.qualified()).collect(),
-            consumer_count: i64::try_from(passed.count()).ok().filter(|it| *it > 0),
-            ..record
-        },
-        None => record,
+    if observed.consumers.verdicts.is_none() {
+        return record;
+    }
+    let bypassed = observed.consumers.blocking();
+    OverrideStatus {
+        consumers: bypassed.clone().take(MAX_VIOLATIONS).map(|affected| affected.consumer.key.qualified()).collect(),
+        consumer_count: nonzero_count(bypassed.count()),
+        ..record
     }
 }
 
+/// Builds `status.lastApplied`. A fingerprint that an earlier release recorded for the same spec is kept.
 fn applied_status(applied: &Applied, provenance: &Provenance) -> LastApplied {
-    let kept = provenance.former.kept.as_ref().filter(|(current, _)| *current == applied.fingerprint);
-    let stored = applied.stored.as_ref().or(kept.map(|(current, _)| current));
+    let mut fingerprint = &applied.fingerprint;
+    let mut stored = applied.stored.as_ref();
+    if let Some((current, former)) = &provenance.former.kept
+        && *current == applied.fingerprint
+    {
+        fingerprint = former;
+        stored = stored.or(Some(current));
+    }
     LastApplied {
-        fingerprint: kept.map_or(&applied.fingerprint, |(_, former)| former).as_str().to_owned(),
+        fingerprint: fingerprint.as_str().to_owned(),
         version: applied.version.number(),
         id: applied.id.0,
         stored: stored.map(|stored| stored.as_str().to_owned()),
@@ -292,5 +368,6 @@ fn refused_reason(refused: &Refused) -> Reason {
 
 /// Whether the Schema is Ready at its current generation.
 pub fn is_converged(schema: &Schema) -> bool {
-    schema.status.as_ref().is_some_and(|it| it.observed_generation == schema.metadata.generation && is_ready(it))
+    let Some(status) = &schema.status else { return false };
+    status.observed_generation == schema.metadata.generation && is_ready(status)
 }

@@ -13,15 +13,21 @@ const LOGICALLY_INVALID: &str = "not valid under compatibilityPolicy: LOGICAL";
 
 /// The message of Compatible: only the verdict, because Ready has the details.
 pub fn compatible(observed: &Observed, plan: &Plan) -> String {
-    let (Names { level, judged, .. }, offer) = (Names::of(observed), how_to_override(observed));
+    let Names { level, engine_level, .. } = Names::of(observed);
+    let offer = how_to_override(observed);
     // Mention the consumers, because the offered override would bypass them too.
-    let also = match observed.consumers.blocking().any(Affected::is_broken) {
-        true => ", and it breaks consumers",
-        false if observed.consumers.may_hold() => ", and it may break consumers",
-        false => "",
+    let breaks_consumers = observed.consumers.blocking().any(Affected::is_broken);
+    let also = if breaks_consumers {
+        ", and it breaks consumers"
+    } else if observed.consumers.may_hold() {
+        ", and it may break consumers"
+    } else {
+        ""
     };
-    let is_unchecked =
-        observed.reading().is_some_and(|it| it.latest.is_some() && !it.can_check) && !is_known_to_pass(observed);
+    let registry_cannot_check =
+        observed.reading().is_some_and(|reading| reading.latest.is_some() && !reading.can_check);
+    let is_unchecked = registry_cannot_check && !is_known_to_pass(observed);
+
     match plan {
         Plan::InSync(InSync::Superseded) => "this schema is registered, but is not the latest version".to_owned(),
         Plan::InSync(_) => "this schema is the latest version".to_owned(),
@@ -36,9 +42,9 @@ pub fn compatible(observed: &Observed, plan: &Plan) -> String {
             format!("not {level} compatible{}{also}{offer}", against(compared))
         }
         Plan::Refused(Refused::ByEngine) => {
-            format!("not {judged} compatible, according to the operator's check{also}{offer}")
+            format!("not {engine_level} compatible, according to the operator's check{also}{offer}")
         }
-        Plan::Blocked(Blocked::BreaksConsumers) if observed.consumers.blocking().any(Affected::is_broken) => {
+        Plan::Blocked(Blocked::BreaksConsumers) if breaks_consumers => {
             format!("no known violation of {level}, but the change breaks consumers{offer}")
         }
         _ if plan.is_held() => {
@@ -56,15 +62,19 @@ pub fn compatible(observed: &Observed, plan: &Plan) -> String {
 }
 
 fn is_about_reserved_fields(rejection: &Rejection) -> bool {
-    let mut messages = rejection.violations.iter().map(|it| &it.message).chain([&rejection.message]);
+    let mut messages = rejection.violations.iter().map(|violation| &violation.message).chain([&rejection.message]);
     messages.any(|message| message.contains("reserved field"))
 }
 
+/// Returns the end of the Compatible message: the `spec.override` block for this change, or why none would help.
 pub fn how_to_override(observed: &Observed) -> String {
     if observed.changes_fixed_type() {
         return "; this registry keeps one type for a subject at every level, so register it as another subject".into();
     }
-    let Some((new, old)) = observed.override_pair().filter(|_| observed.is_pending()) else { return String::new() };
+    let Some((new, old)) = observed.override_pair() else { return String::new() };
+    if !observed.is_pending() {
+        return String::new();
+    }
     if let Some(affected) = observed.consumer_beyond_override() {
         let name = affected.consumer.key.qualified();
         return format!(
@@ -87,8 +97,10 @@ pub fn incompatible(observed: &Observed, rejection: &Rejection, compared: &[Vers
     if let Some(reason) = rejection.logical_invalidity() {
         return format!("{LOGICALLY_INVALID}: {reason}");
     }
-    let (level, against, all) = (Names::of(observed).level, against(compared), explained(observed, rejection));
-    let line = match all.as_slice() {
+    let level = Names::of(observed).level;
+    let against = against(compared);
+    let violations = explained(observed, rejection);
+    let line = match violations.as_slice() {
         [theirs, ours, ..] if has_estimate(observed) => {
             let hint = ours.hint.as_ref().map(|hint| format!("; {hint}")).unwrap_or_default();
             format!("not {level} compatible{against}: {}; {}{hint}", one_line(&theirs.message, 250), ours.message)
@@ -102,7 +114,8 @@ pub fn incompatible(observed: &Observed, rejection: &Rejection, compared: &[Vers
 
 /// Whether the operator has findings, but by rules that may not be this registry's.
 fn has_estimate(observed: &Observed) -> bool {
-    observed.judged.as_ref().is_some_and(|it| it.answer == EngineAnswer::Unknown && !it.violations.is_empty())
+    let Some(evaluation) = &observed.judged else { return false };
+    evaluation.answer == EngineAnswer::Unknown && !evaluation.violations.is_empty()
 }
 
 pub fn is_known_to_pass(observed: &Observed) -> bool {
@@ -112,49 +125,70 @@ pub fn is_known_to_pass(observed: &Observed) -> bool {
 /// The violations to report: the engine's if it knows this registry's rules. Otherwise the registry's, with the
 /// engine's inserted after the first.
 pub fn explained(observed: &Observed, rejection: &Rejection) -> Vec<Explained> {
-    let (ours, registry) = (findings(observed).0, &observed.registry_name);
-    if !ours.is_empty() && !has_estimate(observed) {
+    let ours = engine_violations(observed);
+    if ours.is_empty() {
+        return registry_violations(observed, rejection);
+    }
+    if !has_estimate(observed) {
         return ours.to_vec();
     }
-    // In a forward check, the registry calls the older schema the new one.
-    let is_swapped = matches!(observed.known_level(), Some(Level::Forward | Level::ForwardTransitive));
-    let from = if is_swapped { " (with the old schema as the reader)" } else { "" };
-    let reported = |Violation { rule, path, version, message, .. }| Explained {
-        rule,
-        path,
-        version,
-        message: format!("registry {registry:?} reports{from}: {message}"),
-        hint: None,
-    };
-    let mut all: Vec<_> = rejection.violations.iter().cloned().map(reported).collect();
-    if !ours.is_empty() && all.is_empty() {
-        let reason = if rejection.message.is_empty() {
-            "gives no reason".into()
-        } else {
-            format!("reports: {}", rejection.message)
-        };
-        all.push(Explained { message: format!("registry {registry:?} {reason}"), ..Explained::default() });
+
+    let mut theirs = registry_violations(observed, rejection).into_iter();
+    let mut all = vec![theirs.next().unwrap_or_else(|| rejection_as_violation(observed, rejection))];
+    for violation in ours {
+        all.push(Explained { message: format!("the operator finds: {}", violation.message), ..violation.clone() });
     }
-    let marked = |one: &Explained| Explained { message: format!("the operator finds: {}", one.message), ..one.clone() };
-    let at = all.len().min(1);
-    all.splice(at..at, ours.iter().map(marked));
+    all.extend(theirs);
     all
 }
 
-/// The violations that the engine found, and the versions that it compared with.
-pub fn findings(observed: &Observed) -> (&[Explained], &[Version]) {
-    observed.judged.as_ref().map(|it| (&it.violations[..], &it.compared[..])).unwrap_or_default()
+fn registry_violations(observed: &Observed, rejection: &Rejection) -> Vec<Explained> {
+    let registry = &observed.registry_name;
+    // In a forward check, the registry calls the older schema the new one.
+    let is_swapped = matches!(observed.known_level(), Some(Level::Forward | Level::ForwardTransitive));
+    let direction = if is_swapped { " (with the old schema as the reader)" } else { "" };
+
+    let mut all = Vec::new();
+    for Violation { rule, path, version, message, .. } in rejection.violations.iter().cloned() {
+        let message = format!("registry {registry:?} reports{direction}: {message}");
+        all.push(Explained { rule, path, version, message, hint: None });
+    }
+    all
+}
+
+/// Describes a rejection that lists no violations.
+fn rejection_as_violation(observed: &Observed, rejection: &Rejection) -> Explained {
+    let registry = &observed.registry_name;
+    let message = if rejection.message.is_empty() {
+        format!("registry {registry:?} gives no reason")
+    } else {
+        format!("registry {registry:?} reports: {}", rejection.message)
+    };
+    Explained { message, ..Explained::default() }
+}
+
+/// The violations that the engine found. Empty if it did not run.
+pub fn engine_violations(observed: &Observed) -> &[Explained] {
+    observed.judged.as_ref().map_or(&[], |evaluation| &evaluation.violations)
+}
+
+/// The versions that the engine compared with. Empty if it did not run.
+pub fn engine_compared_versions(observed: &Observed) -> &[Version] {
+    observed.judged.as_ref().map_or(&[], |evaluation| &evaluation.compared)
 }
 
 /// The engine's verdict in one line.
 pub fn by_engine(observed: &Observed) -> String {
-    let (level, (violations, compared)) = (Names::of(observed).judged, findings(observed));
-    one_line(&format!("not {level} compatible{}{}", against(compared), first_violation(violations)), 700)
+    let level = Names::of(observed).engine_level;
+    let against = against(engine_compared_versions(observed));
+    let violation = first_violation(engine_violations(observed));
+    one_line(&format!("not {level} compatible{against}{violation}"), 700)
 }
 
 /// Reports that the registry decided alone, and the engine disagrees.
 pub fn disagreement(observed: &Observed, plan: &Plan) -> Option<String> {
-    let (Names { registry, level, .. }, against) = (Names::of(observed), against(findings(observed).1));
+    let Names { registry, level, .. } = Names::of(observed);
+    let against = against(engine_compared_versions(observed));
     match (plan, observed.judged_like_registry()?.answer) {
         (Plan::InSync(_), EngineAnswer::Incompatible) => Some(format!(
             "registry {registry} accepted this schema, but the operator finds it {}; set verdict: Both on \
