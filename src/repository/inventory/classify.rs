@@ -22,6 +22,12 @@ use crate::schema::json_text::Json;
 /// Files of other tools that are shaped like a JSON Schema, or may be.
 const OTHER_TOOLS_FILES: [&str; 3] = ["package.json", "package-lock.json", "values.schema.json"];
 
+/// A file with one of these words may hold a resource that matters, even if it does not name our API group.
+const RESOURCE_WORDS: [&str; 5] = ["ConfigMap", "Namespace", "Schema", "SubjectConfig", flux::GROUP];
+
+/// A YAML file with one of these words may be a JSON Schema. `Of:` is the end of `allOf:`, `anyOf:` and `oneOf:`.
+const JSON_SCHEMA_WORDS: [&str; 5] = ["$schema", "properties", "definitions", "$defs", "Of:"];
+
 pub const NOT_A_SCHEMA: &str = "neither a schema nor a resource";
 
 pub const OTHER_KINDS: &str = "only other kinds of resource";
@@ -67,18 +73,13 @@ pub fn classify_file(path: &Path, name: &str, bytes: &[u8], hint: Hint) -> FileC
         "jsonschema" => Some(SchemaType::Json),
         _ => None,
     });
-    let is_yaml = matches!(&*extension, "yaml" | "yml");
     let mib = if declared.is_some() { source::MAX_MIB } else { MAX_MIB };
     let text = match decode_text(name.to_owned(), bytes, mib) {
         Ok(text) => text,
         Err(error) if declared.is_some() => return FileContent::InvalidSchema(error.to_string()),
         Err(error) => {
-            return classify_undecodable(
-                &String::from_utf8_lossy(bytes),
-                bytes.len() as u64 > mib << 20,
-                error.to_string(),
-                hint,
-            );
+            let is_too_large = bytes.len() as u64 > mib << 20;
+            return classify_undecodable(&String::from_utf8_lossy(bytes), is_too_large, error.to_string(), hint);
         }
     };
     match declared {
@@ -86,12 +87,12 @@ pub fn classify_file(path: &Path, name: &str, bytes: &[u8], hint: Hint) -> FileC
             FileContent::Unsupported("an Avro protocol is not read; save each of its types as an .avsc file")
         }
         Some(_) if extension == "avdl" => FileContent::Idl,
-        Some(_) if is_yaml => yaml_schema(name, &text, true),
+        Some(_) if is_yaml(path) => yaml_schema(name, &text, Format::Declared),
         Some(schema_type) => schema_content(schema_type, &text),
         None if !hint.is_named && OTHER_TOOLS_FILES.contains(&paths::file_name(path)) => {
             FileContent::Other(NOT_A_SCHEMA.into())
         }
-        None => classify_by_content(path, name, &text, is_yaml, hint.is_named),
+        None => classify_by_content(path, name, &text, hint),
     }
 }
 
@@ -109,39 +110,18 @@ fn classify_undecodable(lossy: &str, is_too_large: bool, error: String, hint: Hi
     }
 }
 
-fn classify_by_content(path: &Path, name: &str, text: &str, is_yaml: bool, is_named: bool) -> FileContent {
-    let is_small = text.len() as u64 <= source::MAX_MIB << 20;
-    let may_be_plain = !is_yaml && !source::is_standard_input(path);
-    let json = (may_be_plain && is_small).then(|| Json::read(text).ok()).flatten();
-    if let Some(schema_type) = json.as_ref().and_then(shape::schema_type) {
-        return schema_content(schema_type, text);
+/// Classifies a file whose format neither its extension nor a rule gives.
+fn classify_by_content(path: &Path, name: &str, text: &str, hint: Hint) -> FileContent {
+    if let Some(content) = as_plain_schema(path, name, text, hint) {
+        return content;
     }
-    let is_ours = text.contains(API_GROUP_PREFIX);
-    if may_be_plain && json.is_none() && !is_ours {
-        let stem = path.file_stem().unwrap_or_default().to_string_lossy();
-        let is_json_schema = extension(path) == "json"
-            && is_small
-            && (is_named || ["-value", "-key", ".schema"].iter().any(|suffix| stem.ends_with(suffix)));
-        let is_protobuf =
-            || is_named && text.lines().any(|line| line.starts_with("syntax") || line.starts_with("message "));
-        let start = if is_small { text } else { text.get(..1_000).unwrap_or_default() };
-        match shape::intended_type(start).or(is_json_schema.then_some(SchemaType::Json)) {
-            Some(_) if !is_small => {
-                return FileContent::InvalidSchema(format!("{name}: larger than the limit of {} MiB", source::MAX_MIB));
-            }
-            Some(schema_type) => return schema_content(schema_type, text),
-            None if is_protobuf() => return schema_content(SchemaType::Protobuf, text),
-            None => {}
-        }
-    }
-    let (is_wanted, mut why) = (is_named || is_ours, NOT_A_SCHEMA);
-    if is_wanted
-        || ["ConfigMap", "Namespace", "Schema", "SubjectConfig", flux::GROUP].iter().any(|word| text.contains(word))
-    {
+
+    let must_parse = hint.is_named || text.contains(API_GROUP_PREFIX);
+    let mut has_other_kinds = false;
+    if must_parse || RESOURCE_WORDS.iter().any(|word| text.contains(word)) {
         match document::parse(name, text) {
             Ok(documents) => {
-                why =
-                    if documents.iter().all(|document| document.text("/kind").is_empty()) { why } else { OTHER_KINDS };
+                has_other_kinds = documents.iter().any(|document| !document.text("/kind").is_empty());
                 let is_only_ours = documents.iter().all(|document| document.is_ours());
                 let all: Vec<_> =
                     documents.into_iter().filter_map(|document| Resource::of_manifest(document, path)).collect();
@@ -149,44 +129,111 @@ fn classify_by_content(path: &Path, name: &str, text: &str, is_yaml: bool, is_na
                     return FileContent::Resources { all, is_only_ours, is_generated: project::is_generated(text) };
                 }
             }
-            Err(error) if is_wanted => return FileContent::Invalid(error.to_string()),
+            Err(error) if must_parse => return FileContent::Invalid(error.to_string()),
+            // The file does not mention our API group, so it may be another tool's template.
             Err(_) => {}
         }
     }
-    let is_pointer = text.match_indices("/spec/schema").any(|(at, found)| {
-        text[..at].trim_end_matches([' ', ':', '"', '\'']).ends_with("path")
-            && !text[at + found.len()..].starts_with(char::is_alphanumeric)
-    });
-    let is_inline = paths::file_name(path).starts_with("kustomization.") && is_ours && text.contains(" schema:");
-    if is_small && (is_pointer || is_inline) {
-        return FileContent::Patch;
-    }
-    let has_keyword =
-        || ["$schema", "properties", "definitions", "$defs", "Of:"].iter().any(|keyword| text.contains(keyword));
-    if is_yaml && is_small && why == NOT_A_SCHEMA && has_keyword() {
-        yaml_schema(name, text, false)
+
+    if fits_schema_limit(text) && patches_schema_text(path, text) {
+        FileContent::Patch
+    } else if has_other_kinds {
+        FileContent::Other(OTHER_KINDS.into())
+    } else if is_yaml(path) && fits_schema_limit(text) && JSON_SCHEMA_WORDS.iter().any(|word| text.contains(word)) {
+        yaml_schema(name, text, Format::Guessed)
     } else {
-        FileContent::Other(why.into())
+        FileContent::Other(NOT_A_SCHEMA.into())
     }
 }
 
+fn is_yaml(path: &Path) -> bool {
+    matches!(&*extension(path), "yaml" | "yml")
+}
+
+fn fits_schema_limit(text: &str) -> bool {
+    text.len() as u64 <= source::MAX_MIB << 20
+}
+
+/// Recognises a schema in JSON or Protobuf, even one that is broken or too large. Returns None for any other file.
+fn as_plain_schema(path: &Path, name: &str, text: &str, hint: Hint) -> Option<FileContent> {
+    if is_yaml(path) || source::is_standard_input(path) {
+        return None;
+    }
+    let is_small = fits_schema_limit(text);
+    if is_small && let Ok(json) = Json::read(text) {
+        return shape::schema_type(&json).map(|schema_type| schema_content(schema_type, text));
+    }
+    if text.contains(API_GROUP_PREFIX) {
+        return None;
+    }
+
+    // The text is invalid JSON or too large to parse, so guess what it is meant to be.
+    let start = if is_small { text } else { text.get(..1_000).unwrap_or_default() };
+    let schema_type = match shape::intended_type(start) {
+        Some(_) if !is_small => {
+            let why = format!("{name}: larger than the limit of {} MiB", source::MAX_MIB);
+            return Some(FileContent::InvalidSchema(why));
+        }
+        Some(schema_type) => schema_type,
+        None if is_small && is_json_schema_path(path, hint) => SchemaType::Json,
+        None if hint.is_named && looks_like_protobuf(text) => SchemaType::Protobuf,
+        None => return None,
+    };
+    Some(schema_content(schema_type, text))
+}
+
+fn is_json_schema_path(path: &Path, hint: Hint) -> bool {
+    let stem = path.file_stem().unwrap_or_default().to_string_lossy();
+    let has_schema_suffix = ["-value", "-key", ".schema"].iter().any(|suffix| stem.ends_with(suffix));
+    extension(path) == "json" && (hint.is_named || has_schema_suffix)
+}
+
+fn looks_like_protobuf(text: &str) -> bool {
+    text.lines().any(|line| line.starts_with("syntax") || line.starts_with("message "))
+}
+
+/// Whether a file has a JSON patch with `path: /spec/schema`, or is a kustomization that patches that field inline.
+fn patches_schema_text(path: &Path, text: &str) -> bool {
+    let has_json_patch = text.match_indices("/spec/schema").any(|(at, pointer)| {
+        let before = text[..at].trim_end_matches([' ', ':', '"', '\'']);
+        let after = &text[at + pointer.len()..];
+        before.ends_with("path") && !after.starts_with(char::is_alphanumeric)
+    });
+    let is_kustomization = paths::file_name(path).starts_with("kustomization.");
+    has_json_patch || (is_kustomization && text.contains(API_GROUP_PREFIX) && text.contains(" schema:"))
+}
+
+/// Why a YAML file is read as a JSON Schema.
+#[derive(Clone, Copy, PartialEq)]
+enum Format {
+    /// A project rule or a `$ref` says so.
+    Declared,
+    /// It has one of [`JSON_SCHEMA_WORDS`].
+    Guessed,
+}
+
 /// Classifies YAML that may be a JSON Schema. Converts it, because registries accept only JSON.
-fn yaml_schema(name: &str, text: &str, is_certain: bool) -> FileContent {
+fn yaml_schema(name: &str, text: &str, format: Format) -> FileContent {
     // Unlike Kubernetes, JSON Schema tools read YAML 1.2, in which `NO` is a string.
     let documents = serde_saphyr::from_multiple_with_options(text, serde_saphyr::options! { strict_booleans: true });
     let json = match documents.map_err(|error| document::invalid_yaml(&error)).as_deref() {
         Ok([one @ Value::Object(_)]) => format!("{one:#}\n"),
-        Err(why)
-            if is_certain
-                || text.lines().any(|line| line.starts_with("$schema:") && line.contains("//json-schema.org/")) =>
-        {
+        Err(why) if format == Format::Declared || names_json_schema_draft(text) => {
             return FileContent::InvalidSchema(CommandError::for_file(name, why).to_string());
         }
         _ => return FileContent::Other(NOT_A_SCHEMA.into()),
     };
-    let is_openapi = json.contains("\"#/components/");
-    if !is_certain && (is_openapi || !Json::read(&json).is_ok_and(|parsed| shape::is_clearly_json_schema(&parsed))) {
+    if format == Format::Guessed && !is_standalone_json_schema(&json) {
         return FileContent::Other(NOT_A_SCHEMA.into());
     }
     FileContent::Schema(Rc::new(SchemaBody::new(SchemaType::Json, &json, Some(OriginalText::Yaml(text.into())))))
+}
+
+fn names_json_schema_draft(yaml: &str) -> bool {
+    yaml.lines().any(|line| line.starts_with("$schema:") && line.contains("//json-schema.org/"))
+}
+
+fn is_standalone_json_schema(json: &str) -> bool {
+    let is_openapi = json.contains("\"#/components/");
+    !is_openapi && Json::read(json).is_ok_and(|parsed| shape::is_clearly_json_schema(&parsed))
 }

@@ -6,7 +6,7 @@ use std::collections::{BTreeSet, HashMap, HashSet};
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
-use serde_json::json;
+use serde_json::{Value, json};
 
 use super::classify::{FileContent, Hint};
 use super::scan::InventoryBuilder;
@@ -25,14 +25,15 @@ use crate::repository::references::imports::ImportIndex;
 use crate::repository::resources::resource::{Resource, Role, Source};
 
 /// The schema files below each directory that has been searched.
-type Libraries = HashMap<PathBuf, Vec<PlainFile>>;
+type FilesByDirectory = HashMap<PathBuf, Vec<PlainFile>>;
 
 impl InventoryBuilder<'_> {
     /// Adds the consumers of a project. Returns their files, which are not a producer's unless a project includes them.
     pub fn add_consumers(&mut self, project: &Rc<Project>) -> HashSet<PathBuf> {
-        let (mut libraries, mut files) = (Libraries::new(), HashSet::new());
+        let mut searched = FilesByDirectory::new();
+        let mut files = HashSet::new();
         for entry in &project.consumers {
-            match self.consumer(project, entry, &mut libraries) {
+            match self.consumer(project, entry, &mut searched) {
                 Ok(resource) => {
                     files.extend(resource.source.inputs.iter().filter(|input| **input != project.file).cloned());
                     self.result.resources.push(resource);
@@ -43,26 +44,23 @@ impl InventoryBuilder<'_> {
         files
     }
 
+    /// Builds the resource for one entry of `consumers`.
     fn consumer(
         &mut self,
         project: &Rc<Project>,
         entry: &ProjectConsumer,
-        libraries: &mut Libraries,
+        searched: &mut FilesByDirectory,
     ) -> Result<Rc<Resource>, CommandError> {
-        let directories = match &entry.import_paths[..] {
-            [] if entry.file.starts_with(project.directory()) => vec![project.directory().to_owned()],
-            [] => vec![paths::parent(&entry.file).to_owned()],
-            named => named.to_vec(),
-        };
+        let directories = import_directories(project, entry);
         let (body, mut inputs) = self.consumer_text(entry, &directories)?;
         for directory in &directories {
-            if !libraries.contains_key(directory) {
-                libraries.insert(directory.clone(), self.schema_files_below(directory)?);
+            if !searched.contains_key(directory) {
+                searched.insert(directory.clone(), self.schema_files_below(directory)?);
             }
         }
+
         let own = plain_file(&entry.file, body);
-        let others =
-            directories.iter().flat_map(|directory| &libraries[directory]).filter(|file| file.path != own.path);
+        let others = directories.iter().flat_map(|directory| &searched[directory]).filter(|file| file.path != own.path);
         let files: Vec<_> = others.chain([&own]).collect();
         let closure = ImportIndex::new(&files, &entry.import_paths).dependency_closure(&own, &mut BTreeSet::new());
         let imports = closure.map_err(|why| {
@@ -73,26 +71,13 @@ impl InventoryBuilder<'_> {
 
         let imports: Vec<_> =
             imports.iter().map(|(name, file)| json!({"name": name, "schema": *file.body.text})).collect();
-        let value = json!({
-            "apiVersion": API_VERSION,
-            "kind": "SchemaConsumer",
-            "metadata": {"name": entry.name(), "namespace": entry.namespace.as_ref().or(project.namespace.as_ref())},
-            "spec": {
-                "subject": entry.subject,
-                "schemaType": own.body.schema_type,
-                "schema": *own.body.text,
-                "imports": Some(imports).filter(|imports| !imports.is_empty()),
-                "registryRef": project.registry_ref,
-                "enforcement": entry.enforcement,
-                "whenUnsure": entry.when_unsure,
-                "contact": entry.contact,
-                "oldestVersion": entry.oldest_version,
-                "pods": entry.pods,
-            },
-        });
-        let (text, original) = (own.body.text.clone(), own.body.original.clone());
-        let document =
-            Document::for_plain_file(value, SchemaFile { name: self.tree.name(&entry.file), text, original });
+        let manifest = consumer_manifest(project, entry, &own.body, imports);
+        let file = SchemaFile {
+            name: self.tree.name(&entry.file),
+            text: own.body.text.clone(),
+            original: own.body.original.clone(),
+        };
+        let document = Document::for_plain_file(manifest, file);
         let source = Source { inputs, project: Some(project.clone()), ..Source::new(&entry.file, Role::Included) };
         Ok(Resource::new(document, source))
     }
@@ -103,7 +88,8 @@ impl InventoryBuilder<'_> {
         entry: &ProjectConsumer,
         directories: &[PathBuf],
     ) -> Result<(Rc<SchemaBody>, Vec<PathBuf>), CommandError> {
-        let (path, name) = (&entry.file, self.tree.name(&entry.file));
+        let path = &entry.file;
+        let name = self.tree.name(path);
         let error = |why: String| CommandError::for_file(&name, why);
         let found =
             self.tree.file(path).ok_or_else(|| error("no such file; correct its entry under consumers".into()))?;
@@ -126,6 +112,7 @@ impl InventoryBuilder<'_> {
         }
     }
 
+    /// Reads the schema files below a directory.
     /// A file that cannot be read is left out. If a consumer needs it, the parser reports the undefined name.
     fn schema_files_below(&mut self, directory: &Path) -> Result<Vec<PlainFile>, CommandError> {
         let mut files = Vec::new();
@@ -141,15 +128,47 @@ impl InventoryBuilder<'_> {
     }
 }
 
-/// Its name matches no import, so that an import leads to the nearest file and not to one at the top of the project.
+/// Returns the directories in which a consumer's imports are looked up.
+fn import_directories(project: &Project, entry: &ProjectConsumer) -> Vec<PathBuf> {
+    match &entry.import_paths[..] {
+        [] if entry.file.starts_with(project.directory()) => vec![project.directory().to_owned()],
+        [] => vec![paths::parent(&entry.file).to_owned()],
+        named => named.to_vec(),
+    }
+}
+
+fn consumer_manifest(project: &Project, entry: &ProjectConsumer, body: &SchemaBody, imports: Vec<Value>) -> Value {
+    json!({
+        "apiVersion": API_VERSION,
+        "kind": "SchemaConsumer",
+        "metadata": {"name": entry.name(), "namespace": entry.namespace.as_ref().or(project.namespace.as_ref())},
+        "spec": {
+            "subject": entry.subject,
+            "schemaType": body.schema_type,
+            "schema": *body.text,
+            "imports": Some(imports).filter(|imports| !imports.is_empty()),
+            "registryRef": project.registry_ref,
+            "enforcement": entry.enforcement,
+            "whenUnsure": entry.when_unsure,
+            "contact": entry.contact,
+            "oldestVersion": entry.oldest_version,
+            "pods": entry.pods,
+        },
+    })
+}
+
+/// Names a file by its full path, which matches no import. An import then leads to the nearest file, and not to one at
+/// the top of the project.
 fn plain_file(path: &Path, body: Rc<SchemaBody>) -> PlainFile {
     PlainFile { path: path.to_owned(), name: paths::with_slashes(path), part: None, body }
 }
 
+/// Selects the `wanted` record of an IDL file, or its only one.
 fn select_record(records: &[Rc<SchemaBody>], wanted: Option<&String>) -> Result<Rc<SchemaBody>, String> {
     let found = match (records, wanted) {
         ([only], None) => Some(only),
-        _ => records.iter().find(|body| wanted.is_some() && body.record.as_ref() == wanted),
+        (_, None) => None,
+        (_, Some(wanted)) => records.iter().find(|body| body.record.as_ref() == Some(wanted)),
     };
     found.cloned().ok_or_else(|| {
         let names: Vec<_> = records.iter().filter_map(|body| body.record.as_deref()).collect();

@@ -1,6 +1,6 @@
 //! Compiles Avro IDL to self-contained Avro schemas.
 
-use std::collections::HashMap;
+use std::ops::Range;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
@@ -29,66 +29,103 @@ pub struct Sources {
     pub has_crlf_in_doc: bool,
 }
 
+impl Sources {
+    /// Adds a file unless it is known, and returns its number.
+    fn add_path(&mut self, path: PathBuf) -> usize {
+        if let Some(number) = self.paths.iter().position(|known| *known == path) {
+            return number;
+        }
+        self.paths.push(path);
+        self.paths.len() - 1
+    }
+}
+
 /// Each schema with its full name. None stands for the file's main schema.
 pub type Schemas = Vec<(Option<String>, String)>;
 
-/// Imports are relative to the importing file, or else to one of `roots`.
+/// A word, string or punctuation mark, with its place in the text.
+type Token<'a> = (&'a str, Range<usize>);
+
+/// Reads a file and all that it imports. Imports are relative to the importing file, or else to one of `roots`.
 pub fn collect_imports(tree: &dyn Tree, path: &Path, roots: &[PathBuf]) -> Result<Sources, Located> {
     let mut sources =
         Sources { paths: vec![path.to_owned()], own_text: "".into(), texts: Vec::new(), has_crlf_in_doc: false };
-    let (mut bytes, mut types) = (0, 0);
+    let mut total_bytes = 0;
+    let mut total_types = 0;
+    // `paths` is also the queue: those without a text have yet to be read.
     while let Some(current) = sources.paths.get(sources.texts.len()).cloned() {
         let name = tree.name(&current);
         let at_start = |why: String| Located { location: Location::start_of(&name), why };
-        let text = tree
-            .text(&current, 1)
-            .ok_or_else(|| at_start("no such file".into()))?
-            .map_err(|error| at_start(error.to_string()))?;
-        let (tokens, mut copy, mut depth) = (tokens(&text), text.clone(), 0_usize);
-        bytes += text.len();
+        let text = match tree.text(&current, 1) {
+            Some(Ok(text)) => text,
+            Some(Err(error)) => return Err(at_start(error.to_string())),
+            None => return Err(at_start("no such file".into())),
+        };
         sources.has_crlf_in_doc |= text.contains("/**") && has_crlf_in_doc(tree, &current);
-        for (word, _) in &tokens {
-            depth = match *word {
-                "{" | "[" | "(" | "<" => depth + 1,
-                "}" | "]" | ")" | ">" => depth.saturating_sub(1),
-                _ => depth,
-            };
-            types += usize::from(is_definition(word.trim_matches('"')));
-            if depth > MAX_DEPTH || types > MAX_TYPES || bytes > MAX_BYTES {
-                return Err(at_start(format!(
-                    "exceeds the limits for Avro IDL with its imports (1 MiB, {MAX_TYPES} types, {MAX_DEPTH} levels); split it"
-                )));
-            }
+
+        let tokens = tokens(&text);
+        total_bytes += text.len();
+        total_types += tokens.iter().filter(|(word, _)| is_definition(word.trim_matches('"'))).count();
+        let exceeds_limits = total_bytes > MAX_BYTES || total_types > MAX_TYPES || nesting_depth(&tokens) > MAX_DEPTH;
+        if exceeds_limits && !tokens.is_empty() {
+            return Err(at_start(format!(
+                "exceeds the limits for Avro IDL with its imports (1 MiB, {MAX_TYPES} types, {MAX_DEPTH} levels); split it"
+            )));
         }
-        for (literal, span) in tokens
-            .windows(3)
-            .rev()
-            .filter(|words| words[0].0 == "import" && words[2].0.starts_with('"'))
-            .map(|words| &words[2])
-        {
+
+        // Replace the last import first, so that the places of the others stay valid.
+        let mut copy = text.clone();
+        for (literal, span) in import_literals(&tokens).into_iter().rev() {
             let import = literal.trim_matches('"');
-            let directories = [paths::parent(&current)].into_iter().chain(roots.iter().map(|root| &**root));
-            let mut candidates =
-                directories.map(|directory| paths::normalize(&directory.join(import.trim_start_matches('/'))));
-            let found = candidates.find(|candidate| tree.file(candidate).is_some()).ok_or_else(|| {
-                let location = Location { file: name.clone(), position: Lines::of(&text).position_of(span.start) };
-                Located {
-                    location,
-                    why: format!("import {import:?} was not found; correct it, or add its directory to include"),
-                }
-            })?;
-            let number = sources.paths.iter().position(|path| *path == found).unwrap_or_else(|| {
-                sources.paths.push(found);
-                sources.paths.len() - 1
-            });
-            copy.replace_range(span.clone(), &format!("\"{number}\""));
+            let Some(found) = find_import(tree, import, &current, roots) else {
+                let location = Location { file: name, position: Lines::of(&text).position_of(span.start) };
+                let why = format!("import {import:?} was not found; correct it, or add its directory to include");
+                return Err(Located { location, why });
+            };
+            let number = sources.add_path(found);
+            copy.replace_range(span, &format!("\"{number}\""));
         }
+
         if sources.texts.is_empty() {
             sources.own_text = text.into();
         }
         sources.texts.push(copy);
     }
     Ok(sources)
+}
+
+fn nesting_depth(tokens: &[Token<'_>]) -> usize {
+    let mut depth = 0_usize;
+    let mut deepest = 0;
+    for (word, _) in tokens {
+        match *word {
+            "{" | "[" | "(" | "<" => depth += 1,
+            "}" | "]" | ")" | ">" => depth = depth.saturating_sub(1),
+            _ => {}
+        }
+        deepest = deepest.max(depth);
+    }
+    deepest
+}
+
+/// Returns the quoted path of each statement such as `import idl "common.avdl"`.
+fn import_literals<'a>(tokens: &[Token<'a>]) -> Vec<Token<'a>> {
+    let mut literals = Vec::new();
+    for window in tokens.windows(3) {
+        if let [("import", _), _kind, (literal, span)] = window
+            && literal.starts_with('"')
+        {
+            literals.push((*literal, span.clone()));
+        }
+    }
+    literals
+}
+
+fn find_import(tree: &dyn Tree, import: &str, importer: &Path, roots: &[PathBuf]) -> Option<PathBuf> {
+    let directories = [paths::parent(importer)].into_iter().chain(roots.iter().map(PathBuf::as_path));
+    directories
+        .map(|directory| paths::normalize(&directory.join(import.trim_start_matches('/'))))
+        .find(|candidate| tree.file(candidate).is_some())
 }
 
 fn has_crlf_in_doc(tree: &dyn Tree, path: &Path) -> bool {
@@ -111,48 +148,64 @@ pub fn compile_idl(tree: &dyn Tree, sources: &Sources) -> Result<Schemas, Locate
     for (number, text) in texts.iter().enumerate() {
         std::fs::write(real.join(number.to_string()), text).map_err(|error| failed(&error))?;
     }
+
+    // A panic in the compiler is reported as an error of this file.
     let run = || std::panic::catch_unwind(|| compile_in_directory(&real, texts, &names)).ok();
     on_large_stack(run).flatten().unwrap_or_else(|| Err(failed(&"the compiler failed")))
 }
 
+/// Compiles the numbered copies in `directory`. Errors refer to the original files, which have these `names`.
 fn compile_in_directory(directory: &Path, texts: &[String], names: &[String]) -> Result<Schemas, Located> {
-    let (main, tokens) = (directory.join("0"), tokens(&texts[0]));
-    let header = tokens.split(|(word, _)| *word == "{").next().unwrap_or_default();
-    let has_main = header
-        .split(|(word, _)| *word == ";")
-        .any(|statement| statement.first().is_some_and(|token| token.0 == "schema"));
-    let compiled = if has_main {
-        avdl::Idl::new().convert(&main).map(|main| vec![(None, main.json)])
+    let main = directory.join("0");
+    let tokens = tokens(&texts[0]);
+    let compiled = if has_main_schema(&tokens) {
+        avdl::Idl::new().convert(&main).map(|main| vec![(None, format!("{:#}\n", main.json))])
     } else {
-        let is_own = |name: &str| {
-            let short = |word: &str| word.rsplit('.').next().unwrap_or_default().trim_matches('`').to_owned();
-            tokens.windows(2).any(|words| matches!(words[0].0, "record" | "error") && short(words[1].0) == name)
-        };
-        let own = |all: Vec<avdl::NamedSchema>| {
-            all.into_iter()
-                .filter(|named| is_own(&named.name))
-                .map(|named| (Some(full_name(&named.schema)), named.schema))
-                .collect()
-        };
-        avdl::Idl2Schemata::new().extract(&main).map(|extracted| own(extracted.schemas))
+        avdl::Idl2Schemata::new().extract(&main).map(|extracted| own_records(extracted.schemas, &tokens))
     };
     let error = match compiled {
-        Ok(all) => return Ok(Vec::into_iter(all).map(|(name, json)| (name, format!("{json:#}\n"))).collect()),
+        Ok(schemas) => return Ok(schemas),
         Err(error) => error,
     };
-    let copies: HashMap<_, _> =
-        (0..texts.len()).map(|number| (directory.join(number.to_string()).display().to_string(), number)).collect();
-    let locate = || {
-        let label = error.labels()?.next()?;
-        let number = *copies.get(error.source_code()?.read_span(label.inner(), 0, 0).ok()?.name()?)?;
-        Some(Location { file: names[number].clone(), position: Lines::of(&texts[number]).position_of(label.offset()) })
-    };
-    let message = error.chain().map(|cause| cause.to_string()).collect::<Vec<_>>().join(": ");
-    let message = (0..texts.len()).rev().fold(message, |message, number| {
-        message.replace(&*directory.join(number.to_string()).to_string_lossy(), &names[number])
-    });
+
+    let copies: Vec<_> =
+        (0..texts.len()).map(|number| directory.join(number.to_string()).display().to_string()).collect();
+    let mut message = error.chain().map(|cause| cause.to_string()).collect::<Vec<_>>().join(": ");
+    // Highest number first, because the path of copy 1 is a prefix of that of copy 10.
+    for (copy, name) in copies.iter().zip(names).rev() {
+        message = message.replace(copy, name);
+    }
     let why = format!("invalid Avro IDL: {}", message.lines().next().unwrap_or_default());
-    Err(Located { location: locate().unwrap_or_else(|| Location::start_of(&names[0])), why })
+
+    let location = if let Some(label) = error.labels().and_then(|mut labels| labels.next())
+        && let Some(source_code) = error.source_code()
+        && let Ok(span) = source_code.read_span(label.inner(), 0, 0)
+        && let Some(number) = copies.iter().position(|copy| span.name() == Some(copy.as_str()))
+    {
+        Location { file: names[number].clone(), position: Lines::of(&texts[number]).position_of(label.offset()) }
+    } else {
+        Location::start_of(&names[0])
+    };
+    Err(Located { location, why })
+}
+
+/// Whether a statement such as `schema Order;` comes before the first definition.
+fn has_main_schema(tokens: &[Token<'_>]) -> bool {
+    let header = tokens.split(|(word, _)| *word == "{").next().unwrap_or_default();
+    header.split(|(word, _)| *word == ";").any(|statement| matches!(statement, [("schema", _), ..]))
+}
+
+/// Keeps the records that the file with these tokens declares itself, as opposed to imported ones.
+fn own_records(all: Vec<avdl::NamedSchema>, tokens: &[Token<'_>]) -> Schemas {
+    let own = all.into_iter().filter(|named| declares_record(tokens, &named.name));
+    own.map(|named| (Some(full_name(&named.schema)), format!("{:#}\n", named.schema))).collect()
+}
+
+fn declares_record(tokens: &[Token<'_>], short_name: &str) -> bool {
+    tokens.windows(2).any(|window| {
+        let [("record" | "error", _), (name, _)] = window else { return false };
+        name.rsplit('.').next().unwrap_or_default().trim_matches('`') == short_name
+    })
 }
 
 fn full_name(schema: &Value) -> String {

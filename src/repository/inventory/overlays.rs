@@ -21,17 +21,20 @@ pub struct Overlays {
 }
 
 impl Overlays {
+    /// Reads the kustomizations in `listing`, and those in the directories above `roots`.
     pub fn read(tree: &dyn Tree, listing: &Listing, roots: &[PathBuf]) -> Overlays {
-        let listed: Vec<_> = listing.iter().filter(|(file, _)| FILE_NAMES.contains(&paths::file_name(file))).collect();
-        let mut entries = listed.clone();
-        entries.sort_by_key(|(file, _)| paths::parent(file));
-        tree.read_ahead(&Vec::from_iter(entries.into_iter().map(|(_, entry)| entry)));
+        let mut listed: Vec<_> =
+            listing.iter().filter(|(file, _)| FILE_NAMES.contains(&paths::file_name(file))).collect();
+        listed.sort_by_key(|(file, _)| paths::parent(file));
+        let entries: Vec<_> = listed.iter().map(|(_, entry)| *entry).collect();
+        tree.read_ahead(&entries);
+
         let above = roots.iter().filter(|root| root.is_absolute()).flat_map(|root| root.ancestors().skip(1));
         let directories: BTreeSet<_> = listed.into_iter().map(|(file, _)| paths::parent(file)).chain(above).collect();
         let mut overlays = Overlays::default();
-        for kustomization in
-            directories.into_iter().filter_map(|directory| Kustomization::read(tree, directory).ok()?)
-        {
+        for directory in directories {
+            // A kustomization that cannot be read counts as absent, so its files are checked as they are.
+            let Ok(Some(kustomization)) = Kustomization::read(tree, directory) else { continue };
             for manifest in kustomization.resource_paths() {
                 overlays.owners.entry(manifest).or_insert_with(|| kustomization.directory().to_owned());
             }
@@ -40,7 +43,7 @@ impl Overlays {
         overlays
     }
 
-    /// The kustomization or chart that deploys a manifest.
+    /// Returns the directory of the kustomization or chart that deploys a manifest.
     pub fn deploying_file<'a>(&'a self, tree: &dyn Tree, manifest: &'a Path) -> Option<&'a Path> {
         self.owners.get(manifest).map(PathBuf::as_path).or_else(|| chart::chart_of_template(tree, manifest))
     }
@@ -56,7 +59,12 @@ impl Overlays {
         if self.patches.contains(path) && !self.owners.contains_key(path) {
             return Some(PATCH);
         }
-        let has_actions = || tree.text(path, MAX_MIB).and_then(Result::ok).is_some_and(|text| text.contains("{{"));
-        (chart::chart_of_template(tree, path).is_some() && has_actions()).then_some(TEMPLATE)
+        if chart::chart_of_template(tree, path).is_some()
+            && let Some(Ok(text)) = tree.text(path, MAX_MIB)
+            && text.contains("{{")
+        {
+            return Some(TEMPLATE);
+        }
+        None
     }
 }

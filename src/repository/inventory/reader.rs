@@ -33,18 +33,44 @@ pub type SchemaBodies = Vec<(Option<String>, Rc<SchemaBody>)>;
 
 #[derive(Default)]
 pub struct FileClassifier {
-    by_id: HashMap<(Rc<str>, PathBuf, Hint), Rc<ClassifiedFile>>,
-    /// Files on disk, by their real path and the path that leads there.
-    by_location: HashMap<(PathBuf, PathBuf, Hint), Rc<ClassifiedFile>>,
-    by_content: HashMap<([u8; 32], String, Hint), Rc<ClassifiedFile>>,
+    /// Files in a commit, by their object id.
+    by_id: HashMap<CacheKey<Rc<str>>, Rc<ClassifiedFile>>,
+    /// Files on disk, by their real path.
+    by_location: HashMap<CacheKey<PathBuf>, Rc<ClassifiedFile>>,
+    /// Small files from any tree, because most are the same on disk and in the base.
+    by_content: HashMap<ContentKey, Rc<ClassifiedFile>>,
     compiled: HashMap<idl::Sources, Result<SchemaBodies, Located>>,
+}
+
+/// Where a file's bytes come from, with the other inputs of its classification.
+#[derive(PartialEq, Eq, Hash)]
+struct CacheKey<T> {
+    origin: T,
+    path: PathBuf,
+    hint: Hint,
+}
+
+impl<T> CacheKey<T> {
+    fn new(origin: T, path: &Path, hint: Hint) -> Self {
+        CacheKey { origin, path: path.to_owned(), hint }
+    }
+}
+
+#[derive(PartialEq, Eq, Hash)]
+struct ContentKey {
+    sha256: [u8; 32],
+    name: String,
+    hint: Hint,
 }
 
 impl ClassifiedFile {
     fn classify_file(path: &Path, name: &str, bytes: &[u8], hint: Hint) -> Rc<ClassifiedFile> {
-        let (content, mut hasher) = (classify::classify_file(path, name, bytes, hint), DefaultHasher::new());
+        let content = classify::classify_file(path, name, bytes, hint);
+        let mut hasher = DefaultHasher::new();
         if !matches!(content, FileContent::Other(_)) {
-            bytes.split(|byte| *byte == b'\r').for_each(|part| hasher.write(part));
+            for part in bytes.split(|byte| *byte == b'\r') {
+                hasher.write(part);
+            }
         }
         Rc::new(ClassifiedFile { content, digest: hasher.finish() })
     }
@@ -53,68 +79,60 @@ impl ClassifiedFile {
 impl FileClassifier {
     /// Lets a tree prepare the candidate files that have not been read yet.
     pub fn read_ahead(&self, tree: &dyn Tree, listing: &Listing) {
-        let is_needed = |(path, entry): &(&PathBuf, &Entry)| {
-            let is_new = |id| !self.by_id.contains_key(&(id, path.to_path_buf(), Hint::default()));
-            entry.id.clone().is_some_and(is_new) && is_candidate(path)
-        };
-        let entries: Vec<_> = listing.iter().filter(is_needed).map(|(_, entry)| entry).collect();
+        let mut entries = Vec::new();
+        for (path, entry) in listing {
+            let Some(id) = &entry.id else { continue };
+            let is_cached = self.by_id.contains_key(&CacheKey::new(id.clone(), path, Hint::default()));
+            if !is_cached && is_candidate(path) {
+                entries.push(entry);
+            }
+        }
         if entries.len() > 1 {
             tree.read_ahead(&entries);
         }
     }
 
+    /// Classifies a file, or returns the cached result. A read error becomes [`FileContent::Invalid`].
     pub fn read_and_classify(&mut self, tree: &dyn Tree, path: &Path, entry: &Entry, hint: Hint) -> Rc<ClassifiedFile> {
-        let key = entry.id.clone().map(|id| (id, path.to_owned(), hint));
-        if let Some(known) = key.as_ref().and_then(|key| self.by_id.get(key)) {
-            return known.clone();
-        }
-        let location = entry.id.is_none().then(|| (entry.real.clone(), path.to_owned(), hint));
-        if let Some(known) = location.as_ref().and_then(|location| self.by_location.get(location)) {
-            return known.clone();
-        }
-        let name = tree.name(path);
-        let read = match tree.read(entry, (MAX_MIB << 20) + 1) {
-            // Cache by content, because most files are the same on disk and in the base.
-            Ok(bytes) if bytes.len() <= MAX_HASHED_BYTES => {
-                let key = (Sha256::digest(&bytes).into(), name.clone(), hint);
-                self.by_content
-                    .entry(key)
-                    .or_insert_with(|| ClassifiedFile::classify_file(path, &name, &bytes, hint))
-                    .clone()
-            }
-            Ok(bytes) => ClassifiedFile::classify_file(path, &name, &bytes, hint),
-            Err(error) => Rc::new(ClassifiedFile {
-                content: FileContent::Invalid(InputError::Unreadable { file: name, error }.to_string()),
-                digest: 0,
-            }),
+        let read = || read_file(tree, path, entry, hint, &mut self.by_content);
+        let classified = match &entry.id {
+            Some(id) => self.by_id.entry(CacheKey::new(id.clone(), path, hint)).or_insert_with(read),
+            None => self.by_location.entry(CacheKey::new(entry.real.clone(), path, hint)).or_insert_with(read),
         };
-        self.by_id.extend(key.map(|key| (key, read.clone())));
-        self.by_location.extend(location.map(|location| (location, read.clone())));
-        read
+        Rc::clone(classified)
     }
 
     /// The files on disk that have only our resources, each with their number.
     pub fn files_with_only_our_resources(&self) -> HashMap<PathBuf, usize> {
-        let count = |read: &ClassifiedFile| match &read.content {
-            FileContent::Resources { all, is_only_ours: true, .. } => Some(all.len()),
-            _ => None,
-        };
-        self.by_location.iter().filter_map(|((_, path, _), read)| Some((path.clone(), count(read)?))).collect()
+        let mut counts = HashMap::new();
+        for (key, read) in &self.by_location {
+            if let FileContent::Resources { all, is_only_ours: true, .. } = &read.content {
+                counts.insert(key.path.clone(), all.len());
+            }
+        }
+        counts
     }
 
-    /// Whether a file with resources differs in another tree, which is then read anyway. None for any other file.
+    /// Returns whether a file on disk differs in another tree. None unless the file is known to hold resources.
     pub fn compare_resources(&mut self, path: &Path, own: &Entry, other: (&dyn Tree, &Entry)) -> Option<bool> {
-        let known = self.by_location.get(&(own.real.clone(), path.to_owned(), Hint::default()))?;
-        let digest = matches!(known.content, FileContent::Resources { .. }).then_some(known.digest)?;
-        Some(self.read_and_classify(other.0, path, other.1, Hint::default()).digest != digest)
+        let known = self.by_location.get(&CacheKey::new(own.real.clone(), path, Hint::default()))?;
+        if !matches!(known.content, FileContent::Resources { .. }) {
+            return None;
+        }
+        let own_digest = known.digest;
+        let (other_tree, other_entry) = other;
+        Some(self.read_and_classify(other_tree, path, other_entry, Hint::default()).digest != own_digest)
     }
 
-    /// Spares reading the unrelated files of a commit that the working tree has unchanged.
+    /// Caches the unrelated files on disk for `commit` too, if they are unchanged, so that they are not read again.
     pub fn reuse_unchanged(&mut self, commit: &dyn Tree, changes: &Changes) {
-        for ((real, path, hint), read) in &self.by_location {
-            if matches!(read.content, FileContent::Other(_)) && real == path && !changes.lists(path) {
-                let key = commit.file(path).and_then(|entry| Some((entry.id?, path.clone(), *hint)));
-                self.by_id.extend(key.map(|key| (key, read.clone())));
+        for (CacheKey { origin: real, path, hint }, read) in &self.by_location {
+            if matches!(read.content, FileContent::Other(_))
+                && real == path
+                && !changes.lists(path)
+                && let Some(id) = commit.file(path).and_then(|entry| entry.id)
+            {
+                self.by_id.insert(CacheKey::new(id, path, *hint), read.clone());
             }
         }
     }
@@ -127,24 +145,50 @@ impl FileClassifier {
         roots: &[PathBuf],
     ) -> Result<(SchemaBodies, Vec<PathBuf>), Located> {
         let sources = idl::collect_imports(tree, path, roots)?;
-        let compile = || {
-            let body = |text: &str| {
-                let body = SchemaBody::new(SchemaType::Avro, text, Some(OriginalText::Idl(sources.own_text.clone())));
-                Rc::new(SchemaBody { had_crlf_in_doc: sources.has_crlf_in_doc && text.contains("\\n"), ..body })
-            };
-            let all = idl::compile_idl(tree, &sources)?.into_iter().map(|(part, text)| (part, body(&text))).collect();
-            Ok(if names_a_subject(&path.file_stem().unwrap_or_default().to_string_lossy()) {
-                name_outermost_record(all)
-            } else {
-                all
-            })
-        };
-        Ok((self.compiled.entry(sources.clone()).or_insert_with(compile).clone()?, sources.paths))
+        let compiled = self.compiled.entry(sources.clone()).or_insert_with(|| compile_bodies(tree, path, &sources));
+        Ok((compiled.clone()?, sources.paths))
     }
 }
 
-/// For an IDL file that is named after a subject: its outermost record gets that subject. Records outside that one keep
-/// their own subjects.
+/// Reads a file, and classifies it unless `by_content` has the result.
+fn read_file(
+    tree: &dyn Tree,
+    path: &Path,
+    entry: &Entry,
+    hint: Hint,
+    by_content: &mut HashMap<ContentKey, Rc<ClassifiedFile>>,
+) -> Rc<ClassifiedFile> {
+    let name = tree.name(path);
+    // One byte more than the limit shows that a file is too large.
+    let bytes = match tree.read(entry, (MAX_MIB << 20) + 1) {
+        Ok(bytes) => bytes,
+        Err(error) => {
+            let content = FileContent::Invalid(InputError::Unreadable { file: name, error }.to_string());
+            return Rc::new(ClassifiedFile { content, digest: 0 });
+        }
+    };
+
+    let classify = || ClassifiedFile::classify_file(path, &name, &bytes, hint);
+    if bytes.len() > MAX_HASHED_BYTES {
+        return classify();
+    }
+    let key = ContentKey { sha256: Sha256::digest(&bytes).into(), name: name.clone(), hint };
+    by_content.entry(key).or_insert_with(classify).clone()
+}
+
+fn compile_bodies(tree: &dyn Tree, path: &Path, sources: &idl::Sources) -> Result<SchemaBodies, Located> {
+    let mut bodies = SchemaBodies::new();
+    for (record, text) in idl::compile_idl(tree, sources)? {
+        let mut body = SchemaBody::new(SchemaType::Avro, &text, Some(OriginalText::Idl(sources.own_text.clone())));
+        body.had_crlf_in_doc = sources.has_crlf_in_doc && text.contains("\\n");
+        bodies.push((record, Rc::new(body)));
+    }
+    let stem = path.file_stem().unwrap_or_default().to_string_lossy();
+    Ok(if names_a_subject(&stem) { name_outermost_record(bodies) } else { bodies })
+}
+
+/// Lets the outermost record stand for an IDL file that is named after a subject. That is the first record that defines
+/// the most types. Records outside it keep their own subjects.
 fn name_outermost_record(all: SchemaBodies) -> SchemaBodies {
     let Some((_, root)) = all.iter().min_by_key(|(_, body)| std::cmp::Reverse(body.defines.len())).cloned() else {
         return all;

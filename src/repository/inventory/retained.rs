@@ -7,6 +7,7 @@ use std::rc::Rc;
 
 use super::FileState;
 use super::classify::{FileContent, Hint};
+use super::reader::ClassifiedFile;
 use super::scan::{FoundFile, InventoryBuilder};
 use crate::api::SchemaType;
 use crate::repository::error::CommandError;
@@ -16,57 +17,89 @@ use crate::repository::formats::source::extension;
 use crate::repository::paths;
 use crate::repository::project::{Project, is_generated, resource_name};
 use crate::repository::tree::disk::is_hidden;
-use crate::repository::tree::{Listing, Omission};
+use crate::repository::tree::{Entry, Listing, Omission};
 
 impl InventoryBuilder<'_> {
+    /// Looks among the skipped files for the source of each generated file in `output` that has none, and adds it.
     pub fn retain_sources(&mut self, project: &Project, output: &Path, listing: &Listing) -> Result<(), CommandError> {
-        let resource = |path: &Path, content: &FileContent| {
-            let (FileContent::Schema(body), root) = (content, project.include_directory_of(path)?) else { return None };
-            let below_root = path.strip_prefix(root).ok();
-            let name =
-                paths::with_slashes(below_root.filter(|_| !project.excludes(path, root) && !is_hidden(path, root))?);
-            let plain = PlainFile { path: path.to_owned(), name, part: None, body: Rc::clone(body) };
-            let subject = project.placements(&plain).into_iter().next()?.subject?;
-            Some(output.join(resource_name(&subject) + ".yaml"))
-        };
-        let claimed: HashSet<_> =
-            self.found.iter().filter_map(|(path, found)| resource(path, &found.read.content)).collect();
-        let is_orphan = |path: &PathBuf| {
-            !claimed.contains(path)
-                && self.tree.text(path, 8).is_some_and(|read| read.is_ok_and(|text| is_generated(&text)))
-        };
-        let mut orphans: HashSet<_> = self.tree.list(output)?.into_keys().filter(is_orphan).collect();
+        let mut orphans = self.generated_files_without_source(project, output)?;
         if orphans.is_empty() {
             return Ok(());
         }
-        let mut candidates = Listing::new();
-        for (path, entry) in listing.iter().filter(|(path, _)| project.include_directory_of(path).is_some()) {
-            if entry.omission == Some(Omission::Ignored) {
-                candidates.extend(self.tree.list(path).unwrap_or_default());
-            } else if self.found.get(path).is_some_and(|found| matches!(found.read.content, FileContent::Other(_))) {
-                candidates.insert(path.clone(), entry.clone());
+
+        for (path, entry) in self.ignored_and_data_files(project, listing) {
+            if entry.omission.is_some() || !is_candidate(&path) {
+                continue;
             }
-        }
-        for (path, entry) in
-            candidates.into_iter().filter(|(path, entry)| entry.omission.is_none() && is_candidate(path))
-        {
-            let mut read = self.reader.read_and_classify(self.tree, &path, &entry, Hint::default());
-            if matches!(read.content, FileContent::Other(_)) && extension(&path) == "json" {
-                read = self.reader.read_and_classify(
-                    self.tree,
-                    &path,
-                    &entry,
-                    Hint { is_named: false, schema_type: Some(SchemaType::Json) },
-                );
-            }
-            if let Some(root) = project
-                .include_directory_of(&path)
-                .filter(|_| resource(&path, &read.content).is_some_and(|output| orphans.remove(&output)))
-            {
+            let read = self.read_as_schema(&path, &entry);
+            let Some(root) = project.include_directory_of(&path) else { continue };
+            let Some(generated) = generated_path(project, output, &path, &read.content) else { continue };
+            if orphans.remove(&generated) {
                 self.found.insert(path.clone(), FoundFile { entry, root: root.to_owned(), read });
                 self.set_state(&path, FileState::Used);
             }
         }
         Ok(())
     }
+
+    fn generated_files_without_source(
+        &self,
+        project: &Project,
+        output: &Path,
+    ) -> Result<HashSet<PathBuf>, CommandError> {
+        let with_source: HashSet<_> = self
+            .found
+            .iter()
+            .filter_map(|(path, found)| generated_path(project, output, path, &found.read.content))
+            .collect();
+        let mut orphans = HashSet::new();
+        for path in self.tree.list(output)?.into_keys().filter(|path| !with_source.contains(path)) {
+            // A file that cannot be read is not known to be generated.
+            let Some(Ok(text)) = self.tree.text(&path, 8) else { continue };
+            if is_generated(&text) {
+                orphans.insert(path);
+            }
+        }
+        Ok(orphans)
+    }
+
+    /// Lists the files below the project's `include` that git ignores, or that were classified as other data.
+    fn ignored_and_data_files(&self, project: &Project, listing: &Listing) -> Listing {
+        let mut files = Listing::new();
+        for (path, entry) in listing.iter().filter(|(path, _)| project.include_directory_of(path).is_some()) {
+            if entry.omission == Some(Omission::Ignored) {
+                // An ignored directory that cannot be listed contributes no sources.
+                let Ok(ignored) = self.tree.list(path) else { continue };
+                files.extend(ignored);
+            } else if self.found.get(path).is_some_and(|found| matches!(found.read.content, FileContent::Other(_))) {
+                files.insert(path.clone(), entry.clone());
+            }
+        }
+        files
+    }
+
+    /// Classifies a file, and takes a `.json` file that looks like other data for a JSON Schema.
+    fn read_as_schema(&mut self, path: &Path, entry: &Entry) -> Rc<ClassifiedFile> {
+        let read = self.reader.read_and_classify(self.tree, path, entry, Hint::default());
+        if matches!(read.content, FileContent::Other(_)) && extension(path) == "json" {
+            let hint = Hint { is_named: false, schema_type: Some(SchemaType::Json) };
+            return self.reader.read_and_classify(self.tree, path, entry, hint);
+        }
+        read
+    }
+}
+
+/// Returns the file in `output` that `generate` writes for the first subject of the schema at `path`.
+fn generated_path(project: &Project, output: &Path, path: &Path, content: &FileContent) -> Option<PathBuf> {
+    let FileContent::Schema(body) = content else { return None };
+    let root = project.include_directory_of(path)?;
+    let below_root = path.strip_prefix(root).ok()?;
+    if project.excludes(path, root) || is_hidden(path, root) {
+        return None;
+    }
+
+    let name = paths::with_slashes(below_root);
+    let plain = PlainFile { path: path.to_owned(), name, part: None, body: Rc::clone(body) };
+    let subject = project.placements(&plain).into_iter().next()?.subject?;
+    Some(output.join(resource_name(&subject) + ".yaml"))
 }
