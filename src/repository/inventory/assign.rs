@@ -7,7 +7,7 @@ use std::rc::Rc;
 use super::classify::FileContent;
 use super::derive::{self, ProjectMember};
 use super::overlays::Overlays;
-use super::reader::FileClassifier;
+use super::reader::{FileClassifier, SchemaBodies};
 use super::scan::{InventoryBuilder, is_listed};
 use super::{FileState, Inventory, kustomize};
 use crate::repository::error::CommandError;
@@ -24,47 +24,71 @@ use crate::repository::tree::{Listing, Tree};
 /// A project that derives resources from a plain file.
 pub struct OwningProject {
     project: Rc<Project>,
+    /// The directory that the file's name in the project is relative to.
     root: PathBuf,
     role: Role,
 }
 
+impl OwningProject {
+    /// `root` may be the file itself, if that was named. Its directory is then used.
+    fn new(project: &Rc<Project>, file: &Path, root: &Path, role: Role) -> OwningProject {
+        let root = if root == file { paths::parent(file) } else { root };
+        OwningProject { project: project.clone(), root: root.to_owned(), role }
+    }
+}
+
+/// A plain file, with the projects that derive resources from it.
+struct AssignedFile {
+    path: PathBuf,
+    owners: Vec<OwningProject>,
+}
+
+impl AssignedFile {
+    fn is_included(&self) -> bool {
+        self.owners.iter().any(|owner| owner.role == Role::Included)
+    }
+}
+
+/// Identifies the files that may reference each other: those that a project includes, or its other ones.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct GroupKey {
+    is_loose: bool,
+    project_file: PathBuf,
+}
+
 impl Inventory {
-    /// The resources and plain files below the scope's paths, and those of each project that the paths touch.
+    /// Loads the resources and plain files below the scope's paths, and those of each project that the paths touch.
     pub fn load(tree: &dyn Tree, reader: &mut FileClassifier, scope: &Scope) -> Result<Inventory, CommandError> {
-        let mut builder = InventoryBuilder {
-            tree,
-            reader,
-            scope,
-            only: None,
-            overlays: Overlays::default(),
-            found: BTreeMap::new(),
-            result: Inventory::default(),
-        };
+        let mut builder = InventoryBuilder::new(tree, reader, scope);
+
+        // List the named paths, then the sources and outputs of their projects.
         let mut listing = Listing::new();
         builder.list_files(&scope.paths, &mut listing)?;
         let projects = Rc::new(Projects::find(tree, scope, &listing)?);
-        let includes: Vec<_> = projects
-            .active
-            .iter()
-            .chain(scope.later.iter().flat_map(|later| &later.active))
-            .flat_map(|project| project.include.clone())
-            .collect();
+        let later_projects = scope.later.iter().flat_map(|later| &later.active);
+        let includes: Vec<_> =
+            projects.active.iter().chain(later_projects).flat_map(|project| project.include.clone()).collect();
         builder.list_files(&includes, &mut listing)?;
-        let outputs: Vec<_> = projects.active.iter().flat_map(|project| project.output.clone()).collect();
-        let roots = [&scope.paths[..], &includes].concat();
+        let outputs: Vec<_> = projects.active.iter().filter_map(|project| project.output.clone()).collect();
         for output in &outputs {
             if !is_listed(output, &listing) {
                 listing.extend(tree.list(output)?);
             }
         }
+
+        // Read the files, and keep those with schemas or resources.
         builder.result.projects = projects.clone();
+        let roots = [&scope.paths[..], &includes].concat();
         builder.read_listed_files(&listing, &roots, &outputs);
-        for (project, output) in projects.active.iter().filter_map(|project| Some((project, project.output.as_ref()?)))
-        {
-            builder.retain_sources(project, output, &listing)?;
+        for project in &projects.active {
+            if let Some(output) = &project.output {
+                builder.retain_sources(project, output, &listing)?;
+            }
         }
         builder.skip_data();
         builder.skip_links();
+
+        // Build the resources. Generated ones come last, because they are compared with those of the plain files.
         let (manifests, generated) = builder.manifest_resources();
         builder.result.resources = manifests;
         let (mut attached, errors) = kustomize::attach_files(tree, listing.keys(), &mut builder.result.resources);
@@ -72,38 +96,49 @@ impl Inventory {
         for project in &projects.active {
             attached.extend(builder.add_consumers(project));
         }
-        builder.plain_files(&attached, &generated);
-        builder.generated_files(generated);
+        builder.add_plain_files(&attached, &generated);
+        builder.add_generated_resources(&generated);
         Ok(builder.result)
     }
 
-    /// Only the plain files below the scope's paths, with the settings of one project.
+    /// Loads only the plain files below the scope's paths, with the settings of one project.
     pub fn of_plain_files(tree: &dyn Tree, scope: &Scope, project: Rc<Project>) -> Result<Inventory, CommandError> {
-        let (reader, mut listing) = (&mut FileClassifier::default(), Listing::new());
-        let mut builder = InventoryBuilder {
-            tree,
-            reader,
-            scope,
-            only: Some(project.clone()),
-            overlays: Overlays::default(),
-            found: BTreeMap::new(),
-            result: Inventory::default(),
-        };
+        let mut reader = FileClassifier::default();
+        let mut builder = InventoryBuilder::new(tree, &mut reader, scope);
+        builder.only_project = Some(project.clone());
+
+        let mut listing = Listing::new();
         builder.list_files(&scope.paths, &mut listing)?;
         builder.read_listed_files(&listing, &scope.paths, &[]);
-        project.output.iter().try_for_each(|output| builder.retain_sources(&project, output, &listing))?;
+        if let Some(output) = &project.output {
+            builder.retain_sources(&project, output, &listing)?;
+        }
         builder.skip_data();
         builder.skip_links();
-        builder.plain_files(&HashSet::new(), &[]);
+
+        builder.add_plain_files(&HashSet::new(), &[]);
         builder.add_consumers(&project);
         Ok(builder.result)
     }
 }
 
-impl InventoryBuilder<'_> {
+impl<'a> InventoryBuilder<'a> {
+    fn new(tree: &'a dyn Tree, reader: &'a mut FileClassifier, scope: &'a Scope) -> Self {
+        InventoryBuilder {
+            tree,
+            reader,
+            scope,
+            only_project: None,
+            overlays: Overlays::default(),
+            found: BTreeMap::new(),
+            result: Inventory::default(),
+        }
+    }
+
     /// The hand-written resources, and the generated ones if their sources may be among the files.
     fn manifest_resources(&self) -> (Vec<Rc<Resource>>, Vec<Rc<Resource>>) {
-        let (mut written, mut generated) = (Vec::new(), Vec::new());
+        let mut written = Vec::new();
+        let mut generated = Vec::new();
         for (path, found) in &self.found {
             let FileContent::Resources { all, is_generated, .. } = &found.read.content else { continue };
             let has_sources = *is_generated && !self.result.projects.active.is_empty();
@@ -125,241 +160,277 @@ impl InventoryBuilder<'_> {
 
     /// The projects that derive a resource from a file. Empty if its project does not include it.
     pub fn owning_projects(&self, path: &Path, found_in: &Path) -> Vec<OwningProject> {
-        let (nearest, named) = (self.project_of(path), self.scope.paths.iter().find(|named| path.starts_with(named)));
-        let owner = |project: &Rc<Project>, root: &Path, role| OwningProject {
-            project: project.clone(),
-            root: if root == path { paths::parent(path) } else { root }.to_owned(),
-            role,
-        };
-        if self.only.is_some() {
-            return vec![owner(
-                nearest,
-                nearest.include_directory_of(path).or(named.map(|named| &**named)).unwrap_or(found_in),
-                Role::Included,
-            )];
+        let nearest = self.project_of(path);
+        let named_root =
+            self.scope.paths.iter().find(|named| path.starts_with(named)).map_or(found_in, PathBuf::as_path);
+        if self.only_project.is_some() {
+            let root = nearest.include_directory_of(path).unwrap_or(named_root);
+            return vec![OwningProject::new(nearest, path, root, Role::Included)];
         }
-        let is_claimed = path.starts_with(nearest.directory()) && nearest.include_directory_of(path).is_some();
-        let including = self.result.projects.active.iter().filter_map(|project| {
-            let root = project.include_directory_of(path).filter(|root| !project.excludes(path, root))?;
+
+        let mut owners = self.including_projects(path, nearest);
+        // If only the working tree's project includes the file, load it in the base too, so that it can be compared.
+        if owners.is_empty()
+            && let Some(root) = self.include_directory_in_working_tree(path, nearest)
+        {
+            owners.push(OwningProject::new(nearest, path, root, Role::Loose));
+        }
+
+        // A file without an owner is still checked, unless the command selects a project that leaves it out.
+        let is_inside_nearest = path.starts_with(nearest.directory());
+        let is_left_out = is_inside_nearest && is_selected_by(nearest, found_in);
+        if owners.iter().all(|owner| owner.role == Role::Shadowed) && !is_left_out {
+            let has_project_file = !nearest.file.as_os_str().is_empty();
+            let is_nested = has_project_file && is_inside_nearest && nearest.directory().starts_with(named_root);
+            let root = if is_nested { nearest.directory() } else { named_root };
+            owners.push(OwningProject::new(nearest, path, root, Role::Loose));
+        }
+        owners
+    }
+
+    /// Returns the projects whose `include` has a file. The `nearest` project may shadow those around it.
+    fn including_projects(&self, path: &Path, nearest: &Project) -> Vec<OwningProject> {
+        let nearest_includes_file =
+            path.starts_with(nearest.directory()) && nearest.include_directory_of(path).is_some();
+        let nearest_owns_file = nearest_includes_file || nearest.include.is_empty();
+
+        let mut owners = Vec::new();
+        for project in &self.result.projects.active {
+            let Some(root) = project.include_directory_of(path) else { continue };
+            if project.excludes(path, root) {
+                continue;
+            }
             let is_outer =
                 nearest.directory() != project.directory() && nearest.directory().starts_with(project.directory());
-            let is_shadowed = is_outer && (is_claimed || nearest.include.is_empty());
-            Some(owner(project, root, if is_shadowed { Role::Shadowed } else { Role::Included }))
-        });
-        let mut all: Vec<_> = including.collect();
-        // If only the working tree's project includes the file, load it in the base too, so that it can be compared.
-        let later = self
-            .scope
-            .later
-            .iter()
-            .flat_map(|later| &later.active)
-            .filter(|project| all.is_empty() && project.file == nearest.file);
-        all.extend(
-            later
-                .filter_map(|project| project.include_directory_of(path))
-                .next()
-                .map(|root| owner(nearest, root, Role::Loose)),
-        );
-        let is_left_out = is_selected_by(nearest, found_in) && path.starts_with(nearest.directory());
-        if all.iter().all(|owner| owner.role == Role::Shadowed) && !is_left_out {
-            let root = named.map_or(found_in, |named| named);
-            let is_nested = path.starts_with(nearest.directory())
-                && nearest.directory().starts_with(root)
-                && !nearest.file.as_os_str().is_empty();
-            all.push(owner(nearest, if is_nested { nearest.directory() } else { root }, Role::Loose));
+            let role = if is_outer && nearest_owns_file { Role::Shadowed } else { Role::Included };
+            owners.push(OwningProject::new(project, path, root, role));
         }
-        all
+        owners
+    }
+
+    fn include_directory_in_working_tree<'p>(&'p self, path: &'p Path, project: &Project) -> Option<&'p Path> {
+        let later_projects = &self.scope.later.as_ref()?.active;
+        later_projects
+            .iter()
+            .filter(|later| later.file == project.file)
+            .find_map(|later| later.include_directory_of(path))
     }
 
     /// Builds the resources for plain schema files. `attached` are the files of consumers and of generated ConfigMaps.
-    fn plain_files(&mut self, attached: &HashSet<PathBuf>, generated: &[Rc<Resource>]) {
-        let files = self.found.iter().filter(|(_, found)| !matches!(found.read.content, FileContent::Resources { .. }));
-        let mut files: Vec<_> =
-            files.map(|(path, found)| (path.clone(), self.owning_projects(path, &found.root))).collect();
-        files.retain(|(path, owners)| {
-            !attached.contains(path) || owners.iter().any(|owner| owner.role == Role::Included)
-        });
+    pub fn add_plain_files(&mut self, attached: &HashSet<PathBuf>, generated: &[Rc<Resource>]) {
+        let mut files = Vec::new();
+        for (path, found) in &self.found {
+            if !matches!(found.read.content, FileContent::Resources { .. }) {
+                files.push(AssignedFile { path: path.clone(), owners: self.owning_projects(path, &found.root) });
+            }
+        }
+        files.retain(|file| !attached.contains(&file.path) || file.is_included());
         for path in attached {
             self.set_state(path, FileState::Used);
         }
+
         self.skip_fragments(&mut files);
-        let modules = Modules::read_above(
-            self.tree,
-            files.iter().map(|(path, _)| path.as_path()).filter(|path| source::extension(path) == "proto"),
-        );
+        let protobuf_files =
+            files.iter().map(|file| file.path.as_path()).filter(|path| source::extension(path) == "proto");
+        let modules = Modules::read_above(self.tree, protobuf_files);
         self.skip_outside_modules(&mut files, &modules);
         self.skip_links_to_owned(&mut files);
+        self.mark_incidental(&mut files, generated);
 
-        let resources = self
-            .result
-            .resources
-            .iter()
-            .chain(generated)
-            .filter(|resource| resource.document.is_ours())
-            .map(|resource| &resource.source.path);
-        let included = files
-            .iter()
-            .filter(|(_, owners)| owners.iter().any(|owner| owner.role == Role::Included))
-            .map(|(path, _)| path);
-        let with_resources: HashSet<PathBuf> = resources
-            .chain(included)
-            .flat_map(|path| path.ancestors())
-            .collect::<HashSet<_>>()
-            .into_iter()
-            .map(Path::to_owned)
-            .collect();
-
-        let mut groups: BTreeMap<(bool, PathBuf), (Rc<Project>, Vec<ProjectMember>)> = BTreeMap::new();
-        for (path, owners) in files {
-            if owners.is_empty() {
-                let why = format!(
-                    "it is outside include in {}; add its directory there, or to exclude",
-                    paths::display(&self.project_of(&path).file)
-                );
-                self.set_final_state(&path, FileState::Skipped(why));
-            }
-            for mut owner in owners {
-                if owner.role == Role::Loose
-                    && with_resources.contains(&owner.root)
-                    && !self.scope.paths.contains(&path)
-                {
-                    owner.role = Role::Incidental;
-                }
-                let members = self.project_members(&path, &owner);
-                let key = (owner.role >= Role::Loose, owner.project.file.clone());
-                groups.entry(key).or_insert_with(|| (owner.project, Vec::new())).1.extend(members);
-            }
-        }
-        for (project, members) in groups.values() {
+        for (project, members) in self.group_by_project(files).values() {
             self.result.resources.extend(derive::derive_resources(project, members, &modules.roots));
         }
     }
 
-    /// Skips the Protobuf files that buf leaves out, unless they are named or a project includes them.
-    fn skip_outside_modules(&mut self, files: &mut Vec<(PathBuf, Vec<OwningProject>)>, modules: &Modules) {
-        let is_left_out = |path: &Path| {
-            let is_named = |part: &Path| self.scope.paths.iter().any(|named| named.starts_with(part));
-            source::extension(path) == "proto"
-                && self.project_of(path).include_directory_of(path).is_none()
-                && modules.left_out(path).is_some_and(|part| !is_named(part))
-        };
-        for (path, _) in files.extract_if(.., |(path, _)| is_left_out(path)).collect::<Vec<_>>() {
-            self.set_final_state(&path, FileState::Excluded("buf.yaml"));
+    /// Marks a loose file as [`Role::Incidental`] if its root also has resources or included files, unless it is named.
+    fn mark_incidental(&self, files: &mut [AssignedFile], generated: &[Rc<Resource>]) {
+        let with_resources = self.directories_with_resources(files, generated);
+        for file in files {
+            for owner in &mut file.owners {
+                if owner.role == Role::Loose
+                    && with_resources.contains(&owner.root)
+                    && !self.scope.paths.contains(&file.path)
+                {
+                    owner.role = Role::Incidental;
+                }
+            }
         }
     }
 
-    /// A file outside `include` is still checked if it is only a link to a file inside.
-    fn skip_links_to_owned(&mut self, files: &mut Vec<(PathBuf, Vec<OwningProject>)>) {
-        let real = |path: &Path| self.found[path].entry.real.clone();
-        let owned = files.iter().filter(|(_, owners)| !owners.is_empty());
-        let owned: HashMap<_, _> = owned.map(|(path, _)| (real(path), path.clone())).collect();
-        let links = files.extract_if(.., |(path, owners)| owners.is_empty() && owned.contains_key(&real(path)));
-        for (link, target) in links.map(|(path, _)| (path.clone(), owned[&real(&path)].clone())).collect::<Vec<_>>() {
-            self.set_final_state(&link, FileState::Covered(target));
+    fn directories_with_resources(&self, files: &[AssignedFile], generated: &[Rc<Resource>]) -> HashSet<PathBuf> {
+        let ours = self.result.resources.iter().chain(generated).filter(|resource| resource.document.is_ours());
+        let manifests = ours.map(|resource| &resource.source.path);
+        let included = files.iter().filter(|file| file.is_included()).map(|file| &file.path);
+        let directories: HashSet<&Path> = manifests.chain(included).flat_map(|path| path.ancestors()).collect();
+        directories.into_iter().map(Path::to_owned).collect()
+    }
+
+    /// Gives the schemas of each file to its projects, and skips the files that have no project.
+    fn group_by_project(&mut self, files: Vec<AssignedFile>) -> BTreeMap<GroupKey, (Rc<Project>, Vec<ProjectMember>)> {
+        let mut groups = BTreeMap::new();
+        for AssignedFile { path, owners } in files {
+            if owners.is_empty() {
+                let project_file = paths::display(&self.project_of(&path).file);
+                let why = format!("it is outside include in {project_file}; add its directory there, or to exclude");
+                self.set_final_state(&path, FileState::Skipped(why));
+            }
+            for owner in owners {
+                let is_loose = matches!(owner.role, Role::Loose | Role::Incidental);
+                let key = GroupKey { is_loose, project_file: owner.project.file.clone() };
+                let (_, members) = groups.entry(key).or_insert_with(|| (owner.project.clone(), Vec::new()));
+                members.extend(self.project_members(&path, &owner));
+            }
+        }
+        groups
+    }
+
+    /// Skips the Protobuf files that buf leaves out, unless they are named or a project includes them.
+    fn skip_outside_modules(&mut self, files: &mut Vec<AssignedFile>, modules: &Modules) {
+        let left_out: Vec<_> = files.extract_if(.., |file| self.is_left_out_by_buf(&file.path, modules)).collect();
+        for file in left_out {
+            self.set_final_state(&file.path, FileState::Excluded("buf.yaml"));
+        }
+    }
+
+    fn is_left_out_by_buf(&self, path: &Path, modules: &Modules) -> bool {
+        let is_named = |part: &Path| self.scope.paths.iter().any(|named| named.starts_with(part));
+        source::extension(path) == "proto"
+            && self.project_of(path).include_directory_of(path).is_none()
+            && modules.left_out(path).is_some_and(|part| !is_named(part))
+    }
+
+    /// Marks a file outside `include` as covered if it is only a link to a file inside.
+    fn skip_links_to_owned(&mut self, files: &mut Vec<AssignedFile>) {
+        let mut owned_by_real_path = HashMap::new();
+        for file in files.iter().filter(|file| !file.owners.is_empty()) {
+            owned_by_real_path.insert(self.found[&file.path].entry.real.clone(), file.path.clone());
+        }
+
+        for file in std::mem::take(files) {
+            if file.owners.is_empty()
+                && let Some(target) = owned_by_real_path.get(&self.found[&file.path].entry.real)
+            {
+                self.set_final_state(&file.path, FileState::Covered(target.clone()));
+            } else {
+                files.push(file);
+            }
         }
     }
 
     /// Skips YAML files that may be fragments of an API description, which look like JSON Schema. If there are other
     /// schemas, a file needs `$schema`, a subject as its name, or an explicit path.
-    fn skip_fragments(&mut self, files: &mut Vec<(PathBuf, Vec<OwningProject>)>) {
-        let is_vague = |(path, _): &(PathBuf, Vec<OwningProject>)| {
-            let FileContent::Schema(body) = &self.found[path].read.content else { return false };
-            let is_declared =
-                body.links.draft.is_some() || names_a_subject(&path.file_stem().unwrap_or_default().to_string_lossy());
-            body.original.is_some()
-                && !is_declared
-                && !self.scope.paths.contains(path)
-                && self.project_of(path).include_directory_of(path).is_none()
-        };
-        if self.result.resources.iter().any(|resource| resource.document.is_ours()) || !files.iter().all(is_vague) {
-            for (path, _) in files.extract_if(.., |file| is_vague(file)).collect::<Vec<_>>() {
-                self.set_final_state(
-                    &path,
-                    FileState::Skipped(
-                        "it may be part of an API description; if it is a JSON Schema, add $schema".into(),
-                    ),
-                );
-            }
+    fn skip_fragments(&mut self, files: &mut Vec<AssignedFile>) {
+        let has_resources = self.result.resources.iter().any(|resource| resource.document.is_ours());
+        if !has_resources && files.iter().all(|file| self.may_be_fragment(&file.path)) {
+            return;
+        }
+        let fragments: Vec<_> = files.extract_if(.., |file| self.may_be_fragment(&file.path)).collect();
+        for file in fragments {
+            let why = "it may be part of an API description; if it is a JSON Schema, add $schema";
+            self.set_final_state(&file.path, FileState::Skipped(why.into()));
         }
     }
 
+    fn may_be_fragment(&self, path: &Path) -> bool {
+        let FileContent::Schema(body) = &self.found[path].read.content else { return false };
+        let is_yaml = body.original.is_some();
+        let stem = path.file_stem().unwrap_or_default().to_string_lossy();
+        let is_declared = body.links.draft.is_some() || names_a_subject(&stem);
+        is_yaml
+            && !is_declared
+            && !self.scope.paths.iter().any(|named| named == path)
+            && self.project_of(path).include_directory_of(path).is_none()
+    }
+
+    /// Returns the schemas in a file; an IDL file may have several. If there is none, the file's state says why.
     fn project_members(&mut self, path: &Path, owner: &OwningProject) -> Vec<ProjectMember> {
-        let Some((read, real)) = self.found.get(path).map(|found| (found.read.clone(), found.entry.real.clone()))
-        else {
-            return Vec::new();
-        };
-        let bodies = match &read.content {
-            FileContent::Schema(body) => Ok((vec![(None, body.clone())], Vec::new())),
-            FileContent::InvalidSchema(why) if owner.role != Role::Incidental => {
-                self.record_error(path, why);
+        let Some(found) = self.found.get(path) else { return Vec::new() };
+        let read = found.read.clone();
+        let real_path = found.entry.real.clone();
+        let (bodies, mut inputs) = match self.schemas_in(path, &read.content, owner) {
+            Ok(schemas) => schemas,
+            Err(state) => {
+                self.set_final_state(path, state);
                 return Vec::new();
             }
+        };
+        inputs.push(real_path);
+
+        let name = paths::with_slashes(path.strip_prefix(&owner.root).unwrap_or(path));
+        let mut members = Vec::new();
+        for (part, body) in bodies {
+            members.push(ProjectMember {
+                plain: Rc::new(PlainFile { path: path.to_owned(), name: name.clone(), part, body }),
+                display_name: self.tree.name(path),
+                role: owner.role,
+                inputs: inputs.clone(),
+            });
+        }
+        members
+    }
+
+    /// Returns a file's schemas and the IDL files that were read for them, or else the file's final state.
+    fn schemas_in(
+        &mut self,
+        path: &Path,
+        content: &FileContent,
+        owner: &OwningProject,
+    ) -> Result<(SchemaBodies, Vec<PathBuf>), FileState> {
+        let is_declared = owner.role != Role::Incidental;
+        let schemas = match content {
+            FileContent::Schema(body) => Ok((vec![(None, body.clone())], Vec::new())),
+            FileContent::InvalidSchema(why) if is_declared => return Err(FileState::Failed(why.clone())),
             FileContent::InvalidSchema(why) => {
                 Err(Located { location: Location::start_of(&self.tree.name(path)), why: why.clone() })
             }
-            _ => self.reader.compile_idl_file(
-                self.tree,
-                path,
-                &[std::slice::from_ref(&owner.root), &owner.project.include].concat(),
-            ),
-        };
-        let (bodies, mut inputs) = match bodies {
-            Ok(found) if !found.0.is_empty() => found,
-            other => {
-                match other {
-                    Ok(_) => self.set_final_state(
-                        path,
-                        FileState::Unrelated("it declares no record, so it is checked where it is imported".into()),
-                    ),
-                    Err(error) if self.only.is_some() => self.record_error(path, &error.to_string()),
-                    Err(error) => self.set_final_state(
-                        path,
-                        FileState::Invalid { error, is_declared: owner.role != Role::Incidental },
-                    ),
-                }
-                return Vec::new();
+            _ => {
+                let import_roots = [std::slice::from_ref(&owner.root), &owner.project.include].concat();
+                self.reader.compile_idl_file(self.tree, path, &import_roots)
             }
         };
-        inputs.push(real);
-        let name = paths::with_slashes(path.strip_prefix(&owner.root).unwrap_or(path));
-        let member = |(part, body)| ProjectMember {
-            plain: Rc::new(PlainFile { path: path.to_owned(), name: name.clone(), part, body }),
-            shown: self.tree.name(path),
-            role: owner.role,
-            inputs: inputs.clone(),
-        };
-        bodies.into_iter().map(member).collect()
+
+        match schemas {
+            Ok((bodies, _)) if bodies.is_empty() => {
+                Err(FileState::Unrelated("it declares no record, so it is checked where it is imported".into()))
+            }
+            Ok(schemas) => Ok(schemas),
+            Err(error) if self.only_project.is_some() => Err(FileState::Failed(error.to_string())),
+            Err(error) => Err(FileState::Invalid { error, is_declared }),
+        }
     }
 
-    /// A generated file that equals what its source generates needs no check of its own.
-    fn generated_files(&mut self, generated: Vec<Rc<Resource>>) {
-        let mut sources: HashMap<_, Vec<Rc<Resource>>> = HashMap::new();
-        for resource in self.result.resources.iter().filter(|resource| resource.deployment_group().0 == Role::Included)
-        {
-            sources.entry(resource.key.name.clone()).or_default().push(resource.clone());
+    /// Adds the generated resources that differ from what their sources generate. The others need no check.
+    fn add_generated_resources(&mut self, generated: &[Rc<Resource>]) {
+        let mut derived_by_name: HashMap<_, Vec<Rc<Resource>>> = HashMap::new();
+        for resource in self.result.resources.iter().filter(|resource| resource.source.role == Role::Included) {
+            derived_by_name.entry(resource.key.name.clone()).or_default().push(resource.clone());
         }
+        let mut resources_per_file: HashMap<&Path, usize> = HashMap::new();
+        for resource in generated {
+            *resources_per_file.entry(&resource.source.path).or_default() += 1;
+        }
+
         let projects = self.result.projects.clone();
-        let mut counts: HashMap<&Path, usize> = HashMap::new();
-        generated.iter().for_each(|resource| *counts.entry(&resource.source.path).or_default() += 1);
-        for resource in &generated {
-            let path = &resource.source.path;
-            let writer = projects.active.iter().find(|project| project.output.as_deref() == Some(paths::parent(path)));
-            let is_source = |candidate: &&Rc<Resource>| {
-                candidate.source.role == Role::Included
-                    && writer.is_none_or(|writer| candidate.deployment_group().1 == writer.file)
-            };
-            let same_name: Vec<_> = sources.get(&resource.key.name).into_iter().flatten().filter(is_source).collect();
-            match same_name.iter().find(|source| source.document.value == resource.document.value) {
-                Some(source) if counts[&**path] == 1 => {
-                    self.set_state(path, FileState::Covered(source.source.path.clone()))
-                }
-                _ => {
-                    let project =
-                        writer.or(same_name.first().and_then(|source| source.source.project.as_ref())).cloned();
-                    let source = Source { role: Role::Generated, project, ..resource.source.clone() };
-                    self.result.resources.push(Resource::new(resource.document.clone(), source));
-                }
+        for resource in generated {
+            let path = resource.source.path.as_path();
+            let generating_project =
+                projects.active.iter().find(|project| project.output.as_deref() == Some(paths::parent(path)));
+            let mut same_name: Vec<_> = derived_by_name.get(&resource.key.name).into_iter().flatten().collect();
+            if let Some(project) = generating_project {
+                same_name.retain(|derived| derived.deployment_group().1 == project.file);
             }
+
+            let equal = same_name.iter().find(|derived| derived.document.value == resource.document.value);
+            if let Some(derived) = equal
+                && resources_per_file[path] == 1
+            {
+                self.set_state(path, FileState::Covered(derived.source.path.clone()));
+                continue;
+            }
+
+            let project = generating_project.or(same_name.first().and_then(|derived| derived.source.project.as_ref()));
+            let source = Source { role: Role::Generated, project: project.cloned(), ..resource.source.clone() };
+            self.result.resources.push(Resource::new(resource.document.clone(), source));
         }
     }
 }

@@ -17,11 +17,14 @@ use crate::repository::project::{Project, RuleReference, SubjectPlacement, resou
 use crate::repository::references::imports::ImportIndex;
 use crate::repository::resources::resource::{Resource, Role, Source};
 
+const NO_RECORD_NAME: &str =
+    "it has no record name for {record}; correct the schema, or add a rule with another subject";
+
 /// A plain schema file, with the data needed to build its resource.
 pub struct ProjectMember {
     pub plain: Rc<PlainFile>,
     /// The file's name in messages.
-    pub shown: String,
+    pub display_name: String,
     pub role: Role,
     /// The files that its text comes from.
     pub inputs: Vec<PathBuf>,
@@ -34,22 +37,79 @@ struct DerivedSubject<'a> {
     level: Option<Level>,
     /// Whether the file's name stands in for a subject that needs a record name.
     lacks_record: bool,
+    /// Whether no rule or template names the subject.
     is_default: bool,
+    /// Whether it gives way to another file with the same subject, and so is only compared.
+    is_duplicate: bool,
 }
 
 impl<'a> DerivedSubject<'a> {
     fn all_of(member: &'a ProjectMember, project: &Project) -> Vec<DerivedSubject<'a>> {
-        let target = |SubjectPlacement { subject, level, is_default }| DerivedSubject {
-            is_default,
-            member,
-            level,
-            lacks_record: subject.is_none(),
-            subject: subject.unwrap_or_else(|| member.plain.name.clone()),
+        let mut all = Vec::new();
+        for SubjectPlacement { subject, level, is_default } in project.placements(&member.plain) {
+            let lacks_record = subject.is_none();
+            let subject = subject.unwrap_or_else(|| member.plain.name.clone());
+            all.push(DerivedSubject { member, subject, level, lacks_record, is_default, is_duplicate: false });
+        }
+        all
+    }
+
+    fn resource_name(&self) -> String {
+        if self.is_duplicate {
+            resource_name(&format!("{} {}", paths::display(&self.member.plain.path), self.subject))
+        } else {
+            resource_name(&self.subject)
+        }
+    }
+
+    /// Builds the manifest of the Schema.
+    fn document(&self, project: &Project, references: Vec<Value>) -> Document {
+        let body = &self.member.plain.body;
+        let acknowledged: Vec<_> = project
+            .acknowledgements_of(&self.subject)
+            .filter(|entry| !codes::COMMAND_LINE_WARNINGS.contains(&&*entry.code))
+            .collect();
+        let value = json!({
+            "apiVersion": API_VERSION,
+            "kind": "Schema",
+            "metadata": {"name": self.resource_name(), "namespace": project.namespace},
+            "spec": {
+                "subject": self.subject,
+                "schemaType": body.schema_type,
+                "schema": *body.text,
+                "references": Some(references).filter(|references| !references.is_empty()),
+                "compatibility": self.level,
+                "registryRef": project.registry_ref,
+                "normalize": project.normalize.as_ref().and_then(|normalize| normalize.of(body.schema_type)),
+                "override": project.override_of(&self.subject),
+                "acknowledge": Some(acknowledged).filter(|entries| !entries.is_empty()),
+            },
+        });
+        let name = self.member.display_name.clone();
+        Document::for_plain_file(value, SchemaFile { name, text: body.text.clone(), original: body.original.clone() })
+    }
+
+    /// Describes where the Schema comes from.
+    fn source(&self, project: &Rc<Project>, inlined: &HashSet<&String>, reference_problem: Option<String>) -> Source {
+        let plain = &self.member.plain;
+        let role = if self.is_duplicate { Role::Incidental } else { self.member.role };
+        let problem = match reference_problem {
+            None if self.lacks_record => Some(NO_RECORD_NAME.to_owned()),
+            problem => problem,
         };
-        project.placements(&member.plain).into_iter().map(target).collect()
+        Source {
+            inputs: [&self.member.inputs[..], std::slice::from_ref(&project.file)].concat(),
+            project: Some(project.clone()),
+            plain: Some(plain.clone()),
+            has_default_subject: self.is_default,
+            is_only_inlined: self.is_default && plain.part.as_ref().is_some_and(|record| inlined.contains(record)),
+            problem,
+            ..Source::new(&plain.path, role)
+        }
     }
 }
 
+/// Builds a Schema for each subject of each member, with the references between them.
 pub fn derive_resources(
     project: &Rc<Project>,
     members: &[ProjectMember],
@@ -57,68 +117,44 @@ pub fn derive_resources(
 ) -> Vec<Rc<Resource>> {
     let files: Vec<_> = members.iter().map(|member| &*member.plain).collect();
     let index = ImportIndex::new(&files, import_roots);
-    let targets: Vec<_> = members.iter().flat_map(|member| DerivedSubject::all_of(member, project)).collect();
-    let mut claims: HashMap<&str, Vec<&ProjectMember>> = HashMap::new();
-    targets.iter().for_each(|target| claims.entry(&target.subject).or_default().push(target.member));
+    let mut subjects: Vec<_> = members.iter().flat_map(|member| DerivedSubject::all_of(member, project)).collect();
+    mark_duplicates(&mut subjects);
+    let inlined = inlined_types(&subjects);
 
-    // A file may share its subject with a copy, or with the JSON built from it. Such a duplicate is only compared.
-    let is_duplicate = |member: &ProjectMember, subject: &str| {
-        let is_source =
-            |other: &&ProjectMember| member.plain.body.original.is_some() && other.plain.body.original.is_none();
-        claims[subject].len() > 1 && (member.role == Role::Incidental || claims[subject].iter().any(is_source))
-    };
-    let name = |member: &ProjectMember, subject: &str| match is_duplicate(member, subject) {
-        true => resource_name(&format!("{} {subject}", paths::display(&member.plain.path))),
-        false => resource_name(subject),
-    };
-    // References lead to a file's first subject.
-    let names: HashMap<_, _> =
-        targets.iter().rev().map(|target| (target.member.plain.key(), name(target.member, &target.subject))).collect();
-    let names_by_subject: HashMap<_, _> =
-        targets.iter().map(|target| (&*target.subject, name(target.member, &target.subject))).collect();
+    let mut names_by_file = HashMap::new();
+    let mut names_by_subject = HashMap::new();
+    for derived in &subjects {
+        // References lead to a file's first subject.
+        names_by_file.entry(derived.member.plain.key()).or_insert_with(|| derived.resource_name());
+        names_by_subject.insert(derived.subject.as_str(), derived.resource_name());
+    }
 
-    let inlined = inlined_types(&targets);
-
-    let resource = |DerivedSubject { member, subject, level, lacks_record, is_default }: &DerivedSubject<'_>| {
-        let (plain, body) = (&member.plain, &member.plain.body);
-        let (references, problem) = index.resolve_references(plain);
-        let found = references.into_iter().map(|(name, target)| (name, &*names[&target.key()])).collect();
+    let mut resources = Vec::new();
+    for derived in &subjects {
+        let plain = &derived.member.plain;
+        let (imports, problem) = index.resolve_references(plain);
+        let found = imports.into_iter().map(|(name, target)| (name, names_by_file[&target.key()].as_str())).collect();
         let references = references_as_json(found, project.references_of(plain), &names_by_subject);
-        let acknowledged: Vec<_> = project
-            .acknowledgements_of(subject)
-            .filter(|entry| !codes::COMMAND_LINE_WARNINGS.contains(&&*entry.code))
-            .collect();
-        let value = json!({
-            "apiVersion": API_VERSION,
-            "kind": "Schema",
-            "metadata": {"name": name(member, subject), "namespace": project.namespace},
-            "spec": {
-                "subject": subject,
-                "schemaType": body.schema_type,
-                "schema": *body.text,
-                "references": Some(references).filter(|references| !references.is_empty()),
-                "compatibility": level,
-                "registryRef": project.registry_ref,
-                "normalize": project.normalize.as_ref().and_then(|normalize| normalize.of(body.schema_type)),
-                "override": project.override_of(subject),
-                "acknowledge": Some(acknowledged).filter(|entries| !entries.is_empty()),
-            },
-        });
-        let unnamed =
-            || "it has no record name for {record}; correct the schema, or add a rule with another subject".to_owned();
-        let source = Source {
-            inputs: [&member.inputs[..], std::slice::from_ref(&project.file)].concat(),
-            project: Some(project.clone()),
-            plain: Some(plain.clone()),
-            has_default_subject: *is_default,
-            is_only_inlined: *is_default && plain.part.as_ref().is_some_and(|record| inlined.contains(record)),
-            problem: problem.or_else(|| lacks_record.then(unnamed)),
-            ..Source::new(&plain.path, if is_duplicate(member, subject) { Role::Incidental } else { member.role })
-        };
-        let file = SchemaFile { name: member.shown.clone(), text: body.text.clone(), original: body.original.clone() };
-        Resource::new(Document::for_plain_file(value, file), source)
-    };
-    targets.iter().map(resource).collect()
+        resources
+            .push(Resource::new(derived.document(project, references), derived.source(project, &inlined, problem)));
+    }
+    resources
+}
+
+/// Marks the files that give way where several share a subject: an incidental copy, or the IDL or YAML file next to
+/// the JSON that was built from it.
+fn mark_duplicates(subjects: &mut [DerivedSubject<'_>]) {
+    let mut members_by_subject: HashMap<String, Vec<&ProjectMember>> = HashMap::new();
+    for derived in subjects.iter() {
+        members_by_subject.entry(derived.subject.clone()).or_default().push(derived.member);
+    }
+
+    let is_converted = |member: &ProjectMember| member.plain.body.original.is_some();
+    for derived in subjects {
+        let sharing = &members_by_subject[&derived.subject];
+        let has_built_json = is_converted(derived.member) && sharing.iter().any(|other| !is_converted(other));
+        derived.is_duplicate = sharing.len() > 1 && (derived.member.role == Role::Incidental || has_built_json);
+    }
 }
 
 /// The Avro types that a schema with a named subject defines, and that no schema references.
@@ -133,7 +169,8 @@ fn inlined_types<'a>(all: &[DerivedSubject<'a>]) -> HashSet<&'a String> {
     types
 }
 
-/// `found` has the references in a text, each with its Schema's name. `declared` renames them, or adds to them.
+/// Builds `spec.references`. `found` has the references in a text, each with its Schema's name.
+/// `declared` renames them, or adds to them.
 fn references_as_json(
     found: Vec<(String, &str)>,
     declared: &[RuleReference],
@@ -142,13 +179,20 @@ fn references_as_json(
     // Use `follow: Always`: the files of one commit are compiled together, so their versions must move together.
     let to_schema = |name: &str, schema: &str| json!({"name": name, "schemaRef": {"name": schema}, "follow": "Always"});
     let schema_of = |reference: &RuleReference| schemas_by_subject.get(&*reference.subject).map(String::as_str);
-    let is_replaced = |(name, schema): &&(String, &str)| {
-        declared.iter().any(|reference| reference.name == *name || schema_of(reference) == Some(schema))
-    };
-    let kept = found.iter().filter(|reference| !is_replaced(reference)).map(|(name, schema)| to_schema(name, schema));
-    let declared = declared.iter().map(|reference| match schema_of(reference) {
-        Some(schema) => to_schema(&reference.name, schema),
-        None => json!({"name": reference.name, "subject": reference.subject, "version": "latest"}),
-    });
-    kept.chain(declared).collect()
+
+    let mut references = Vec::new();
+    for (name, schema) in found {
+        let is_replaced =
+            declared.iter().any(|reference| reference.name == name || schema_of(reference) == Some(schema));
+        if !is_replaced {
+            references.push(to_schema(&name, schema));
+        }
+    }
+    for reference in declared {
+        references.push(match schema_of(reference) {
+            Some(schema) => to_schema(&reference.name, schema),
+            None => json!({"name": reference.name, "subject": reference.subject, "version": "latest"}),
+        });
+    }
+    references
 }

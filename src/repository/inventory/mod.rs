@@ -50,7 +50,7 @@ pub enum FileState {
     Covered(PathBuf),
     /// It holds no schema and none of our resources.
     Unrelated(String),
-    /// This file leaves it out.
+    /// The configuration file with this name, such as registrar.yaml, leaves it out.
     Excluded(&'static str),
     /// A template or a patch, which only `--render` can check.
     Incomplete(&'static str),

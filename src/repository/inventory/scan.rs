@@ -26,26 +26,31 @@ pub struct FoundFile {
     pub read: Rc<ClassifiedFile>,
 }
 
+/// The state that the steps of [`Inventory::load`] share.
 pub struct InventoryBuilder<'a> {
     pub tree: &'a dyn Tree,
     pub reader: &'a mut FileClassifier,
     pub scope: &'a Scope,
     /// For `generate`: this project owns every plain file, and manifests are not read.
-    pub only: Option<Rc<Project>>,
+    pub only_project: Option<Rc<Project>>,
     pub overlays: Overlays,
+    /// The files that later steps may still turn into resources.
     pub found: BTreeMap<PathBuf, FoundFile>,
     pub result: Inventory,
 }
 
+/// Whether `listing` has the file at `path`, or a candidate file below it.
 pub fn is_listed(path: &Path, listing: &Listing) -> bool {
     let mut below = listing.range(path.to_owned()..).take_while(|(file, _)| file.starts_with(path));
     below.any(|(file, entry)| entry.omission.is_none() && (file == path || is_candidate(file)))
 }
 
 impl InventoryBuilder<'_> {
+    /// Adds the files below `roots` to `listing`, which is empty or has those of the scope's paths.
     pub fn list_files(&mut self, roots: &[PathBuf], listing: &mut Listing) -> Result<(), CommandError> {
-        let (mut roots, mut walked) =
-            (Vec::from_iter(roots), Vec::from_iter(if listing.is_empty() { &[] } else { &self.scope.paths[..] }));
+        let mut walked: Vec<&PathBuf> = if listing.is_empty() { Vec::new() } else { self.scope.paths.iter().collect() };
+        // Sorting puts a directory before those inside it, which then need no walk of their own.
+        let mut roots = Vec::from_iter(roots);
         roots.sort();
         for root in roots {
             if walked.iter().any(|earlier| root.starts_with(earlier)) && is_listed(root, listing) {
@@ -73,105 +78,117 @@ impl InventoryBuilder<'_> {
         self.found.remove(path);
     }
 
-    pub fn record_error(&mut self, path: &Path, why: &str) {
-        self.set_final_state(path, FileState::Failed(why.to_owned()));
-    }
-
     pub fn project_of(&self, path: &Path) -> &Rc<Project> {
-        self.only.as_ref().unwrap_or_else(|| self.result.projects.nearest_project(path))
+        self.only_project.as_ref().unwrap_or_else(|| self.result.projects.nearest_project(path))
     }
 
     /// Reads and classifies the listed files. Below `outputs` and outside `roots`, only generated files are kept.
     pub fn read_listed_files(&mut self, listing: &Listing, roots: &[PathBuf], outputs: &[PathBuf]) {
-        let deepest = |all: &[PathBuf], path: &Path| {
-            all.iter().filter(|root| path.starts_with(root)).max_by_key(|root| root.as_os_str().len()).cloned()
-        };
         self.overlays = Overlays::read(self.tree, listing, roots);
         self.reader.read_ahead(self.tree, listing);
         for (path, entry) in listing.iter().filter(|(path, _)| paths::file_name(path) != FILE_NAME) {
-            let Some(root) = deepest(roots, path).or_else(|| deepest(outputs, path)) else { continue };
-            let project = self.project_of(path).clone();
-            let names_root = project.include_directory_of(path).unwrap_or(&root);
-            let hint = Hint { is_named: *path == root, schema_type: project.schema_type(path, names_root) };
-            let is_wanted = hint != Hint::default() || is_candidate(path);
-            if let Some(why) = entry.omission {
-                if is_wanted || path.extension().is_none() || matches!(why, Omission::Outside | Omission::Submodule) {
-                    self.set_state(path, FileState::Omitted(why));
-                }
-                continue;
-            } else if !is_wanted {
-                continue;
+            self.read_listed_file(path, entry, roots, outputs);
+        }
+    }
+
+    fn read_listed_file(&mut self, path: &Path, entry: &Entry, roots: &[PathBuf], outputs: &[PathBuf]) {
+        let input_root = deepest_root(roots, path);
+        let Some(root) = input_root.or_else(|| deepest_root(outputs, path)) else { return };
+        let project = self.project_of(path).clone();
+        // The project's patterns may be relative to this directory.
+        let pattern_root = project.include_directory_of(path).unwrap_or(root);
+        let hint = Hint { is_named: path == root, schema_type: project.schema_type(path, pattern_root) };
+
+        let is_wanted = hint != Hint::default() || is_candidate(path);
+        if let Some(why) = entry.omission {
+            if is_wanted || path.extension().is_none() || matches!(why, Omission::Outside | Omission::Submodule) {
+                self.set_state(path, FileState::Omitted(why));
             }
-            let read = self.reader.read_and_classify(self.tree, path, entry, hint);
-            if deepest(roots, path).is_none()
-                && !matches!(read.content, FileContent::Resources { is_generated: true, .. })
-            {
-                continue;
+            return;
+        }
+        if !is_wanted {
+            return;
+        }
+
+        let read = self.reader.read_and_classify(self.tree, path, entry, hint);
+        let content = &read.content;
+        if input_root.is_none() && !matches!(content, FileContent::Resources { is_generated: true, .. }) {
+            return;
+        }
+        self.found
+            .insert(path.to_owned(), FoundFile { entry: entry.clone(), root: root.to_owned(), read: read.clone() });
+
+        let is_named_manifest =
+            hint.is_named && matches!(content, FileContent::Resources { .. } | FileContent::Invalid(_));
+        let why_incomplete = self.overlays.why_incomplete(self.tree, path, content);
+        let state = if !is_named_manifest && project.excludes(path, pattern_root) {
+            FileState::Excluded(FILE_NAME)
+        } else if self.is_rendered(path, content, why_incomplete.is_some()) {
+            FileState::Rendered
+        } else if is_hidden(path, root) && deepest_root(outputs, path).is_none_or(|output| is_hidden(path, output)) {
+            state_of_hidden_file(content)
+        } else {
+            self.state_of_visible_file(path, content, hint, why_incomplete)
+        };
+        match state {
+            FileState::Used => self.set_state(path, state),
+            _ => self.set_final_state(path, state),
+        }
+    }
+
+    fn state_of_visible_file(
+        &self,
+        path: &Path,
+        content: &FileContent,
+        hint: Hint,
+        why_incomplete: Option<&'static str>,
+    ) -> FileState {
+        let reads_manifests = self.only_project.is_none();
+        let not_plain = || FileState::Unrelated("not a plain schema".into());
+        if let Some(why) = why_incomplete {
+            return if reads_manifests { FileState::Incomplete(why) } else { not_plain() };
+        }
+        match content {
+            FileContent::Unsupported(why) => FileState::Skipped((*why).to_owned()),
+            FileContent::Invalid(why) => {
+                let may_be_plain = hint.is_named || is_schema_name(path) || source::extension(path) == "json";
+                if reads_manifests || may_be_plain { FileState::Failed(why.clone()) } else { not_plain() }
             }
-            let is_plain = !matches!(read.content, FileContent::Resources { .. } | FileContent::Invalid(_));
-            let is_excluded = (!hint.is_named || is_plain) && project.excludes(path, names_root);
-            let is_hidden =
-                is_hidden(path, &root) && deepest(outputs, path).is_none_or(|output| is_hidden(path, &output));
-            self.found.insert(path.clone(), FoundFile { entry: entry.clone(), root, read: read.clone() });
-            let incomplete = self.overlays.why_incomplete(self.tree, path, &read.content);
-            let is_rendered = self.is_rendered(path, &read.content, incomplete.is_some());
-            match &read.content {
-                _ if is_excluded => self.set_final_state(path, FileState::Excluded(FILE_NAME)),
-                _ if is_rendered => self.set_final_state(path, FileState::Rendered),
-                FileContent::Other(why) if is_hidden => self.set_final_state(path, FileState::Unrelated(why.clone())),
-                FileContent::Resources { all, .. }
-                    if is_hidden && !all.iter().any(|resource| resource.document.is_ours()) =>
-                {
-                    self.set_final_state(path, FileState::Unrelated("hidden".into()))
-                }
-                _ if is_hidden => {
-                    self.set_final_state(path, FileState::Skipped("its path is hidden; name it to check it".into()))
-                }
-                _ if incomplete.is_some() && self.only.is_some() => {
-                    self.set_final_state(path, FileState::Unrelated("not a plain schema".into()))
-                }
-                _ if incomplete.is_some() => {
-                    self.set_final_state(path, FileState::Incomplete(incomplete.unwrap_or_default()))
-                }
-                FileContent::Unsupported(why) => self.set_final_state(path, FileState::Skipped((*why).to_owned())),
-                FileContent::Invalid(_)
-                    if self.only.is_some()
-                        && !hint.is_named
-                        && !is_schema_name(path)
-                        && source::extension(path) != "json" =>
-                {
-                    self.set_final_state(path, FileState::Unrelated("not a plain schema".into()))
-                }
-                FileContent::Invalid(why) => self.record_error(path, why),
-                _ => self.set_state(path, FileState::Used),
-            }
+            _ => FileState::Used,
         }
     }
 
     /// Whether an environment checks this file instead. A project still checks its own sources and their output.
     fn is_rendered(&self, path: &Path, content: &FileContent, is_incomplete: bool) -> bool {
-        self.scope.rendered.contains(path)
-            && match content {
-                _ if is_incomplete => true,
-                FileContent::Resources { is_generated, .. } => !is_generated || self.result.projects.active.is_empty(),
-                FileContent::Schema(_) => self.project_of(path).include_directory_of(path).is_none(),
-                _ => false,
-            }
+        if !self.scope.rendered.contains(path) {
+            return false;
+        }
+        if is_incomplete {
+            return true;
+        }
+        match content {
+            FileContent::Resources { is_generated, .. } => !is_generated || self.result.projects.active.is_empty(),
+            FileContent::Schema(_) => self.project_of(path).include_directory_of(path).is_none(),
+            _ => false,
+        }
     }
 
     /// Skips data files, except those that a `$ref` shows to be schemas.
     pub fn skip_data(&mut self) {
         self.read_referenced_data();
-        let unrelated = self.found.iter().filter_map(|(path, found)| {
-            if let FileContent::Other(why) = &found.read.content { Some((path.clone(), why.clone())) } else { None }
-        });
-        unrelated
-            .collect::<Vec<_>>()
-            .into_iter()
-            .for_each(|(path, why)| self.set_final_state(&path, FileState::Unrelated(why)));
+
+        let mut unrelated = Vec::new();
+        for (path, found) in &self.found {
+            if let FileContent::Other(why) = &found.read.content {
+                unrelated.push((path.clone(), why.clone()));
+            }
+        }
+        for (path, why) in unrelated {
+            self.set_final_state(&path, FileState::Unrelated(why));
+        }
     }
 
-    /// A file that a `$ref` points into is a schema, even if it is only a map of definitions.
+    /// Reads each data file that a `$ref` points into as a JSON Schema. It may be only a map of definitions.
     fn read_referenced_data(&mut self) {
         let mut pending: Vec<_> = self.found.keys().cloned().collect();
         while let Some(path) = pending.pop() {
@@ -179,12 +196,13 @@ impl InventoryBuilder<'_> {
             let FileContent::Schema(body) = &read.content else { continue };
             for target in body.links.all.iter().filter_map(|link| json_refs::as_path(&link.document)) {
                 let target = paths::normalize(&path.with_file_name(target));
-                if let Some(found) =
-                    self.found.get_mut(&target).filter(|found| matches!(found.read.content, FileContent::Other(_)))
-                {
+                let Some(found) = self.found.get_mut(&target) else { continue };
+                if matches!(found.read.content, FileContent::Other(_)) {
                     let hint = Hint { is_named: false, schema_type: Some(SchemaType::Json) };
                     found.read = self.reader.read_and_classify(self.tree, &target, &found.entry, hint);
-                    pending.extend(matches!(found.read.content, FileContent::Schema(_)).then(|| target.clone()));
+                    if matches!(found.read.content, FileContent::Schema(_)) {
+                        pending.push(target.clone());
+                    }
                     self.set_state(&target, FileState::Used);
                 }
             }
@@ -200,14 +218,35 @@ impl InventoryBuilder<'_> {
                 by_real.entry(&found.entry.real).or_default().push(path);
             }
         }
+
         let mut links = Vec::new();
         for (real, all) in by_real.into_iter().filter(|(_, all)| all.len() > 1) {
-            let directness = |candidate: &&PathBuf| {
-                candidate.iter().rev().zip(real.iter().rev()).take_while(|(a, b)| a == b).count()
-            };
-            let kept = paths::highest_scoring(all.clone(), directness)[0];
+            // Keep the path that is most like the real one.
+            let kept = paths::highest_scoring(all.clone(), |path| common_suffix_length(path, real))[0];
             links.extend(all.into_iter().filter(|path| *path != kept).map(|path| (path.clone(), kept.clone())));
         }
-        links.into_iter().for_each(|(path, kept)| self.set_final_state(&path, FileState::Covered(kept)));
+        for (path, kept) in links {
+            self.set_final_state(&path, FileState::Covered(kept));
+        }
     }
+}
+
+/// Returns the innermost of the `roots` that contain `path`.
+fn deepest_root<'a>(roots: &'a [PathBuf], path: &Path) -> Option<&'a Path> {
+    roots.iter().map(PathBuf::as_path).filter(|root| path.starts_with(root)).max_by_key(|root| root.as_os_str().len())
+}
+
+fn state_of_hidden_file(content: &FileContent) -> FileState {
+    match content {
+        FileContent::Other(why) => FileState::Unrelated(why.clone()),
+        FileContent::Resources { all, .. } if !all.iter().any(|resource| resource.document.is_ours()) => {
+            FileState::Unrelated("hidden".into())
+        }
+        _ => FileState::Skipped("its path is hidden; name it to check it".into()),
+    }
+}
+
+/// Counts the components that two paths share at their ends.
+fn common_suffix_length(one: &Path, other: &Path) -> usize {
+    one.iter().rev().zip(other.iter().rev()).take_while(|(left, right)| left == right).count()
 }
