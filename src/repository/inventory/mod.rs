@@ -1,6 +1,7 @@
 //! Everything that a command reads from one revision: each candidate file is used, or skipped with a reason.
 //!
-//! `scan` lists and classifies the files, and `assign` turns them into resources.
+//! `load` runs the steps: `scan` lists and classifies the files, `assign` gives each plain file its project, and
+//! `derive` turns those into resources.
 
 mod assign;
 pub mod classify;
@@ -8,6 +9,7 @@ mod consumers;
 mod derive;
 mod idl;
 mod kustomize;
+mod load;
 mod overlays;
 pub mod reader;
 mod retained;
