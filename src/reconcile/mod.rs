@@ -3,6 +3,7 @@
 #![allow(missing_docs, reason = "only `one_shot` is public outside the hidden, released aliases")]
 
 pub mod apply;
+pub(crate) mod bindings;
 pub mod cached;
 pub mod common;
 pub mod connection;

@@ -4,9 +4,9 @@ use std::rc::Rc;
 
 use crate::api::Reason;
 use crate::gate::report::{Action, Entry};
+use crate::reconcile::bindings::access::{self, Denied};
 use crate::reconcile::common::naming::context_of;
 use crate::reconcile::common::object::ObjectKey;
-use crate::reconcile::index::access::{self, Denied};
 use crate::reconcile::index::authorize::{Managed as _, denial};
 use crate::reconcile::schema::overrides::may_bypass;
 use crate::repository::codes;

@@ -4,11 +4,11 @@ use std::sync::Arc;
 
 use kube::core::PartialObjectMetaExt;
 
-use super::access::{self, Denied, Request};
 use crate::api::{
     AnyDeletionPolicy, ConfigDeletionPolicy, DeletionPolicy, ManagedKind, Reason, RegistryRef, Schema, SchemaRegistry,
     SubjectConfig,
 };
+use crate::reconcile::bindings::access::{self, Denied, Request};
 use crate::reconcile::{
     Connection, Env, ObjectKey, RegistryFailure, Result, context_of, is_paused, key_of, registry_name,
 };

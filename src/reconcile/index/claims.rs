@@ -1,8 +1,8 @@
 //! Builds the claims of resources, and finds the owner of a subject among those that have access to it.
 
-use super::access::Request;
 use super::ownership::{Claimant, FOREIGN_OWNER, claimant, name_for};
 use crate::api::{ManagedKind, Reason, RegistryRef, Schema, SchemaConsumer, SubjectConfig, condition, find_condition};
+use crate::reconcile::bindings::access::Request;
 use crate::reconcile::common::naming::{NamingError, config_subject, consumer_subject, schema_subject};
 use crate::reconcile::connection::registry_id::RegistryId;
 use crate::reconcile::{CachedSchema, Claim, Env, ObjectKey, context_of, key_of};

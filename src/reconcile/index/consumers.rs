@@ -5,11 +5,11 @@ use std::time::Duration;
 
 use tokio::time::Instant;
 
-use super::access::{Request, allows_blocking};
 use super::authorize::denial;
 use super::dependencies::Dependency;
 use super::ownership::Claimant;
 use crate::api::{Enforcement, ManagedKind, Reason, SchemaConsumer, SchemaRegistry};
+use crate::reconcile::bindings::access::{Request, allows_blocking};
 use crate::reconcile::connection::registry_id::RegistryId;
 use crate::reconcile::{Env, ObjectKey, RegistryFailure, Result, RunMode, context_of, key_of};
 use crate::schema::Subject;

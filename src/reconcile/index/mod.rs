@@ -1,6 +1,5 @@
 //! Which resource owns which subject, which resources use each other, and what each may do.
 
-pub mod access;
 pub mod authorize;
 pub mod claims;
 pub mod consumer_index;

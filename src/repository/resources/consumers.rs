@@ -10,12 +10,12 @@ use super::deployed::{blocks_in_cluster, is_active, is_from_cluster, reports_rea
 use super::resource::{Object, Resource, Role};
 use crate::api::{AccessRule, Enforcement, Follow, Reason, SchemaConsumerSpec, SchemaRegistry};
 use crate::matching::{Labels, NAME_LABEL};
+use crate::reconcile::bindings::access::allows_blocking;
 use crate::reconcile::common::messages::consumer_registry_not_found;
 use crate::reconcile::connection::registry_id::{Address, RegistryId};
 use crate::reconcile::consumer::fault::Fault;
 use crate::reconcile::consumer::impact::Consumer;
 use crate::reconcile::consumer::source::Source;
-use crate::reconcile::index::access::allows_blocking;
 use crate::reconcile::{InputError, ObjectKey, RegistryFailure, context_of};
 use crate::schema::{CanonicalForm, Reading};
 

@@ -1,0 +1,3 @@
+//! Which rules apply to a Schema. Pure.
+
+pub mod access;
