@@ -3,7 +3,6 @@
 mod check;
 mod register;
 
-use self::register::ReadBack;
 use super::observe::{self, levels, normalize, subject};
 use super::override_pause::OverridePause;
 use super::state::Journal;
@@ -21,6 +20,12 @@ pub struct Application<'a> {
     pub target: &'a Target,
     pub writer: &'a mut Writer,
     pub state: &'a mut SchemaState,
+}
+
+/// Whether the subject has to be read again, because the registry may have accepted a write.
+enum ReadBack {
+    Needed,
+    NotNeeded,
 }
 
 impl Application<'_> {

@@ -2,20 +2,14 @@
 
 use tokio::time::Instant;
 
-use super::Application;
 use super::check::{explain_failure, incompatible, invalid};
+use super::{Application, ReadBack};
 use crate::reconcile::Result;
 use crate::reconcile::schema::rejection::CachedRejection;
 use crate::reconcile::schema::state::UnreadWrite;
 use crate::reconcile::schema::{Answer, Change, Target, Update};
 use crate::registry::{Cause, Register, RegistryError, Stored, Submission, Unknown};
 use crate::schema::SchemaId;
-
-/// Whether the subject has to be read again, because the registry may have accepted a write.
-pub(super) enum ReadBack {
-    Needed,
-    NotNeeded,
-}
 
 impl Application<'_> {
     /// Registers the candidate. Returns whether the subject has to be read back.
