@@ -178,8 +178,9 @@ fn keep_group(
 ) {
     let latest_group = match versions.last() {
         Some((_, Ok(latest))) => latest.group(property),
-        // An unreadable latest version counts as having no group.
-        Some((_, Err(_))) | None => None,
+        // The candidate may inherit any group from an unreadable version.
+        Some((_, Err(_))) => return,
+        None => None,
     };
     let candidate_group = next_group(settings, property, metadata, latest_group);
     versions.retain(|(_, resolved)| match resolved {

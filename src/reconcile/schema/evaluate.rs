@@ -149,14 +149,14 @@ fn profile_or_confluent(target: &Target) -> &'static Profile {
 }
 
 /// The candidate's parse error under the registry's rules or Confluent's. Detects a wrong `schemaType`.
-pub async fn why_invalid(target: &Target) -> Option<String> {
+pub async fn why_invalid(target: &Target) -> Result<Option<String>> {
     let schema_type = target.candidate.schema_type;
     let text = target.candidate.text.clone();
     let profiles = [profile(target), &CONFLUENT_8_3];
     // Without its references the text cannot be parsed, so no error is known.
-    let Ok(Ok(references)) = target.referenced().await else { return None };
+    let Ok(references) = target.referenced().await? else { return Ok(None) };
     let parse = move || profiles.into_iter().find_map(|profile| parse_error(schema_type, &text, &references, profile));
-    target.session.blocking(parse).await.flatten()
+    Ok(target.session.blocking(parse).await.flatten())
 }
 
 fn parse_error(schema_type: SchemaType, text: &str, references: &[Named], profile: &Profile) -> Option<String> {

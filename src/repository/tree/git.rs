@@ -91,8 +91,9 @@ pub fn remote_urls(top: &Path) -> Vec<String> {
     settings.lines().filter_map(|line| Some(line.split_once(' ')?.1.to_owned())).collect()
 }
 
+/// Whether the history may be incomplete. That includes a repository for which git cannot tell.
 pub fn is_shallow(top: &Path) -> bool {
-    run(top, &["rev-parse", "--is-shallow-repository"]).is_ok_and(|answer| answer == "true")
+    !run(top, &["rev-parse", "--is-shallow-repository"]).is_ok_and(|answer| answer == "false")
 }
 
 /// A git process that is ended on drop.

@@ -4,7 +4,7 @@ use serde_json::json;
 use tokio::time::Instant;
 
 use super::Application;
-use crate::api::{Level, SchemaType};
+use crate::api::{Level, Reason, SchemaType};
 use crate::reconcile::schema::target::RESERVED;
 use crate::reconcile::schema::{Answer, Change, EngineAnswer, Observed, Target, Update, evaluate};
 use crate::reconcile::{Result, one_line};
@@ -21,7 +21,7 @@ impl Application<'_> {
             Some(reading) if change != Change::First => reading,
             // Registries cannot check a first version, so only its text is validated.
             _ => {
-                let answer = match evaluate::why_invalid(target).await {
+                let answer = match evaluate::why_invalid(target).await? {
                     Some(message) => Answer::Invalid { message },
                     None => Answer::WouldTake,
                 };
@@ -31,8 +31,12 @@ impl Application<'_> {
         };
 
         // Unlike register, Confluent's check does not inherit metadata, so it would compare with the wrong
-        // compatibility group and miss reserved fields. Settings that cannot be read count as unset.
-        let settings = target.session.connection.effective_settings(&target.subject).await.unwrap_or_default();
+        // compatibility group and miss reserved fields.
+        let settings = match target.session.connection.effective_settings(&target.subject).await {
+            // An account may have the right to check schemas without the right to read settings.
+            Err(failure) if failure.reason == Reason::RegistryUnauthorized => Settings::new(),
+            result => result?,
+        };
         let check = if !reading.can_check || Comparison::of(&settings).group.is_some() {
             updates.push(Update::NoCheck);
             let unexplained = Check::Incompatible(Rejection { message: String::new(), violations: Vec::new() });
@@ -93,7 +97,8 @@ async fn send_check(observed: &Observed, target: &Target, level: Level, settings
 
 /// The answer for an invalid schema. Starts with our parser's error, because the registry's is often unclear.
 pub async fn invalid(message: String, target: &Target) -> Answer {
-    let message = match evaluate::why_invalid(target).await {
+    // If a reference cannot be read, the registry's own message has to do.
+    let message = match evaluate::why_invalid(target).await.unwrap_or(None) {
         None if is_unfollowed_reference(&message, target) => {
             let product = target.session.server.implementation;
             let message = format!(

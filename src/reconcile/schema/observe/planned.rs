@@ -32,7 +32,7 @@ pub async fn observe(schema: &Schema, observed: &Observed, target: &Target) -> R
 
     let Prediction { changed: planned, is_level_guessed } = match predict(session, &target.subject).await {
         // The SubjectConfig or registry resource reports that its account cannot read the settings.
-        Err(failure) if failure.is_of_subject => Default::default(),
+        Err(failure) if failure.is_of_subject && !failure.passes => Default::default(),
         result => result?,
     };
     // The schema is registered, so only the level may still be written. Only the mode affects that write.
