@@ -11,7 +11,35 @@ pub type Labels = BTreeMap<String, String>;
 /// The label in which Kubernetes repeats a namespace's name.
 pub const NAME_LABEL: &str = "kubernetes.io/metadata.name";
 
-pub fn selects(selector: &NamespaceSelector, labels: &Labels) -> bool {
+/// What is known about a namespace. Manifests often leave its name to a deployer, and rarely include its labels.
+#[derive(Clone, Debug, Default)]
+pub struct Namespace {
+    pub name: Option<String>,
+    pub labels: Option<Labels>,
+}
+
+impl Namespace {
+    /// Whether a selector matches. None if that depends on labels which are not known.
+    pub fn meets(&self, selector: &NamespaceSelector) -> Option<bool> {
+        if let Some(labels) = &self.labels {
+            return Some(selects(selector, labels));
+        }
+        let known: Labels = self.name.iter().map(|name| (NAME_LABEL.to_owned(), name.clone())).collect();
+        let mut known_part = selector.clone();
+        if let Some(wanted) = &mut known_part.match_labels {
+            wanted.retain(|key, _| known.contains_key(key));
+        }
+        if let Some(requirements) = &mut known_part.match_expressions {
+            requirements.retain(|requirement| known.contains_key(&requirement.key));
+        }
+        if !selects(&known_part, &known) {
+            return Some(false);
+        }
+        (known_part == *selector).then_some(true)
+    }
+}
+
+fn selects(selector: &NamespaceSelector, labels: &Labels) -> bool {
     has_labels(labels, selector.match_labels.as_ref(), selector.match_expressions.as_deref())
 }
 

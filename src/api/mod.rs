@@ -14,6 +14,7 @@ mod enforcement;
 mod lifecycle;
 mod policy;
 mod reason;
+pub(crate) mod recorded;
 mod references;
 mod rollout;
 mod schema;
@@ -46,6 +47,7 @@ pub use lifecycle::{
 pub(crate) use policy::{FAIL_ON_CODES, RULE_FIELDS};
 pub use policy::{NameStyle, PolicyException, RequiredTag, Requirement, SchemaPolicy};
 pub use reason::Reason;
+pub use recorded::{LossStatus, ViolatedRule};
 pub use references::{BrokenDependent, Follow, ReferenceStatus, SchemaReference, SchemaSource};
 pub use rollout::{ConsumerPods, PodDeclaration, PodSelector, RolloutStatus};
 pub use schema::{

@@ -9,6 +9,7 @@ use super::common::{RegistryRef, conditions_schema, times_schema};
 use super::contract::{Metadata, RuleSet};
 use super::enforcement::ConsumersStatus;
 use super::lifecycle::{DeletionPolicy, Override, OverrideStatus, SubjectNaming};
+use super::recorded::ViolatedRule;
 use super::references::{BrokenDependent, ReferenceStatus, SchemaReference, SchemaSource};
 use super::vocabulary::{Level, SchemaType};
 
@@ -284,6 +285,15 @@ pub struct SchemaStatus {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 32))]
     pub advice: Vec<AdviceStatus>,
+
+    /// During a SubjectConflict: whether the subject's owner is in another namespace.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub owned_elsewhere: Option<bool>,
+
+    /// During a PolicyViolation: the first rules that reject the spec.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 8))]
+    pub violated_rules: Vec<ViolatedRule>,
 
     /// Ready and Compatible are always present after the first reconcile. Stalled (a user has to act), Reconciling (in
     /// progress) and Drifted (another client registered a version) are present while true.

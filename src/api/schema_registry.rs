@@ -10,6 +10,7 @@ use super::backup::{BackupSpec, BackupStatus};
 use super::common::conditions_schema;
 use super::credentials::{Auth, Header, Tls};
 use super::policy::SchemaPolicy;
+use super::recorded::LossStatus;
 use super::vocabulary::{Level, Mode};
 
 /// A connection to one Kafka Schema Registry. Schemas and SubjectConfigs of the same namespace name it in registryRef.
@@ -320,6 +321,10 @@ pub struct SchemaRegistryStatus {
     /// The newest backup. Absent without spec.backup.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub backup: Option<BackupStatus>,
+
+    /// The record of a loss, for as long as it stops writes.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub loss: Option<LossStatus>,
 
     /// Ready is always present after the first connection attempt. Stalled (a user has to act) and Reconciling (in
     /// progress) are present while true, and BackedUp is present with spec.backup. IdsIntact says whether every known

@@ -147,6 +147,10 @@ pub struct SubjectConfigStatus {
     #[schemars(schema_with = "times_schema")]
     pub put_backs: Vec<Time>,
 
+    /// During a SubjectConflict: whether the subject's owner is in another namespace.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub owned_elsewhere: Option<bool>,
+
     /// Ready is always present after the first reconcile. Stalled (a user has to act) and Reconciling (in progress) are
     /// present while true.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]

@@ -7,7 +7,7 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::Condition;
 use super::cache::cluster::Cluster;
 use super::context::Context;
 use crate::api::{Reason, SchemaRegistry, condition, find_condition};
-use crate::reconcile::resources::Guarded;
+use crate::reconcile::Guarded;
 use crate::reconcile::{Connection, ObjectKey, key_of};
 use crate::sync::lock;
 use crate::telemetry::RegistryFigures;

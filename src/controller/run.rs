@@ -22,7 +22,7 @@ use super::report::events::Events;
 use super::schema::recount;
 use crate::api::{SchemaRegistry, SubjectConfig};
 use crate::reconcile::connection::pool::Connections;
-use crate::reconcile::{CachedConsumer, CachedSchema, Env, RunMode};
+use crate::reconcile::{CachedConsumer, CachedSchema, Env, RunSettings};
 use crate::registry::gate::WriteGate;
 use crate::sync::lock;
 use crate::telemetry::Metrics;
@@ -184,7 +184,7 @@ fn start(
     });
     let context = Arc::new_cyclic(|context: &Weak<Context>| {
         let connections = monitored_connections(context.clone(), options);
-        let env = Env::new(cluster.clone(), connections, RunMode::Continuous);
+        let env = Env::new(cluster.clone(), connections, RunSettings::OPERATOR);
         let env = Arc::new(Env { installation: options.installation, ..env });
         let gate = if options.lease.is_some() { Some(WriteGate::default()) } else { None };
         Context {

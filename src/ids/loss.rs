@@ -7,7 +7,8 @@ use serde::{Deserialize, Serialize};
 use super::account::{Entry, Issued, State};
 use super::known::{LastSeen, Recorded, Source};
 use super::set::IdSet;
-use crate::api::{SchemaRegistry, condition, find_condition};
+use crate::api::recorded::{self, RecordedLoss};
+use crate::api::{LossStatus, SchemaRegistry};
 use crate::registry::archive::reader::MAX_VERSIONS;
 
 /// Keeps the record at a few KiB. The ids that are left out still have their statuses.
@@ -27,9 +28,28 @@ pub struct Loss {
 }
 
 impl Loss {
-    /// The record in a registry resource's status. It is a condition, because older CRDs drop new fields.
-    pub fn recorded_in(registry: &SchemaRegistry) -> Option<&str> {
-        find_condition(&registry.status.as_ref()?.conditions, condition::LOSS_RECORDED).map(|found| &*found.message)
+    /// The record in a registry resource's status.
+    pub(crate) fn recorded_in(registry: &SchemaRegistry) -> Option<RecordedLoss> {
+        let status = registry.status.as_ref()?;
+        recorded::loss(status.loss.as_ref(), &status.conditions)
+    }
+
+    /// None if the record has no ids that can be read.
+    pub(crate) fn of_record(record: &RecordedLoss) -> Option<Loss> {
+        let RecordedLoss::WithIds(LossStatus { awaited_ids, highest_ids, epoch }) = record else { return None };
+        Some(Loss {
+            awaited_ids: awaited_ids.parse().ok()?,
+            highest_ids: highest_ids.parse().ok()?,
+            epoch: epoch.clone(),
+        })
+    }
+
+    pub fn to_status(&self) -> LossStatus {
+        LossStatus {
+            awaited_ids: self.awaited_ids.to_string(),
+            highest_ids: self.highest_ids.to_string(),
+            epoch: self.epoch.clone(),
+        }
     }
 
     /// Adds the ids that are gone now. Those that had gone before the loss need not return.

@@ -20,7 +20,7 @@ const MAX_OF_A_RULE: usize = 100;
 pub fn judge(scope: &Scope, candidate: &Version, past: &Past) -> Vec<Violation> {
     let mut all = Judge::new(scope, candidate, past, true).violations();
     if !scope.rejections.is_empty() {
-        let was_rejected = |it: &Violation| scope.rejections.iter().any(|message| message.starts_with(&it.message()));
+        let was_rejected = |violation: &Violation| scope.rejections.contains(&violation.as_status());
         let mut remaining = audit(scope, candidate, &Past::default());
         remaining.retain(|violation| violation.blocks() && was_rejected(violation) && !all.contains(violation));
         all.splice(..0, remaining);

@@ -20,7 +20,7 @@ mod violation;
 pub use first_version::{FIRST_VERSION_CODES, Trap, trap};
 pub use judge::{audit, judge, not_checked, rules_of};
 pub use review::PolicyReview;
-pub use scope::{Namespace, Origin, PolicySet, Scope};
+pub use scope::{Origin, PolicySet, Scope};
 pub use tags::{FieldTags, next_tags, tags_of};
 pub use version::{Import, Past, Version};
 pub use violation::{Problem, Rule, Violation};

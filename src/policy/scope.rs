@@ -6,9 +6,9 @@ use std::sync::Arc;
 use serde_json::Value;
 
 use super::violation::Rule;
-use crate::api::{Enforcement, Level, NamespaceSelector, SchemaPolicy};
+use crate::api::{Enforcement, Level, SchemaPolicy, ViolatedRule};
 use crate::compat::advice::Code;
-use crate::matching::{Labels, NAME_LABEL, matches_subject, relative_to, selects};
+use crate::matching::{Namespace, matches_subject, relative_to};
 use crate::schema::Subject;
 
 /// The policies of one registry resource or project file.
@@ -28,13 +28,6 @@ pub enum Origin {
     Shared,
 }
 
-/// What is known about a Schema's namespace.
-#[derive(Clone, Debug, Default)]
-pub struct Namespace {
-    pub name: Option<String>,
-    pub labels: Option<Labels>,
-}
-
 /// A subject, and the policies that may apply to it.
 #[derive(Clone, Debug, Default)]
 pub struct Scope {
@@ -49,8 +42,8 @@ pub struct Scope {
     pub former_namespace: Option<Namespace>,
     /// The policies of each imported subject whose Schema is known.
     pub sets_of_imports: HashMap<String, Vec<PolicySet>>,
-    /// The messages with which the operator rejected a text. Such a violation is not old, even if the base has it.
-    pub rejections: Vec<String>,
+    /// The rules with which the operator rejected a text. Such a violation is not old, even if the base has it.
+    pub rejections: Vec<ViolatedRule>,
 }
 
 /// A policy that applies.
@@ -145,19 +138,6 @@ impl PolicySet {
             None => relative_to(self.context.as_deref(), subject).is_some(),
         };
         is_included && !self.matches(&policy.exclude_subjects, subject)
-    }
-}
-
-impl Namespace {
-    /// None if that depends on labels which are not known.
-    fn meets(&self, selector: &NamespaceSelector) -> Option<bool> {
-        if let Some(labels) = &self.labels {
-            return Some(selects(selector, labels));
-        }
-        let of_labels = selector.match_labels.iter().flat_map(Labels::keys);
-        let mut keys = of_labels.chain(selector.match_expressions.iter().flatten().map(|it| &it.key));
-        let known: Labels = self.name.iter().map(|name| (NAME_LABEL.to_owned(), name.clone())).collect();
-        keys.all(|key| known.contains_key(key)).then(|| selects(selector, &known))
     }
 }
 

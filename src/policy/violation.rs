@@ -2,8 +2,11 @@
 
 use std::fmt;
 
-use crate::api::{Enforcement, Requirement};
+use crate::api::{Enforcement, Requirement, ViolatedRule};
 use crate::compat::advice::Code;
+
+/// Keeps a status small.
+const MAX_PATH: usize = 200;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Rule {
@@ -89,6 +92,15 @@ impl Violation {
     pub fn message(&self) -> String {
         let contact = self.contact.as_ref().map(|contact| format!(" ({contact})")).unwrap_or_default();
         format!("policy {:?}{contact}, rule {}: {}", self.policy, self.rule.name(), self.problem.message)
+    }
+
+    pub fn as_status(&self) -> ViolatedRule {
+        let path: String = self.problem.path.chars().take(MAX_PATH).collect();
+        ViolatedRule {
+            policy: self.policy.clone(),
+            rule: self.rule.name().to_owned(),
+            path: (!path.is_empty()).then_some(path),
+        }
     }
 
     /// What to do.

@@ -1,5 +1,6 @@
 //! The state that all reconciles share: resources, connections, ownership and locks.
 
+use std::borrow::Cow;
 use std::sync::{Arc, Mutex};
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::{ObjectMeta, Time};
@@ -7,37 +8,21 @@ use k8s_openapi::jiff::Timestamp;
 use kube::{Resource, ResourceExt};
 use tokio::sync::Semaphore;
 
+use super::bindings::registries::{Bindings, RegistryResource};
 use super::connection::late_writes::LateWrites;
 use super::connection::pool::Connections;
-use super::connection::registry_id::{Address, RegistryId};
+use super::connection::registry_id::{Address, RegistryId, Reported};
 use super::connection::subject_lock::SubjectLocks;
 use super::index::Index;
 use super::installation::Installation;
-use super::{Connection, Guarded, ObjectKey, Resources, Result, is_paused, key_of, registry_name};
-use crate::api::{ManagedKind, RegistryRef, Schema, SchemaConsumer, SchemaRegistry, SubjectConfig};
+use super::{Connection, Guarded, ObjectKey, Resources, Result, RunSettings, is_paused, key_of, registry_name};
+use crate::api::{GlobalConfig, ManagedKind, RegistryRef, Schema, SchemaConsumer, SchemaRegistry, SubjectConfig};
+use crate::matching::Namespace;
 use crate::policy;
 use crate::sync::lock;
 
 /// The number of schemas that are parsed or compared at once. Bounds memory.
 const PARSERS: usize = 8;
-
-/// Whether a later reconcile follows.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum RunMode {
-    /// The operator: it may wait, retry and write.
-    Continuous,
-    /// A dry run: every grace period counts as expired, and writes are rejected.
-    OneShot,
-    /// The command `apply`: like a dry run it has all its resources from the start, but it writes.
-    Apply,
-}
-
-impl RunMode {
-    /// Whether no resource can arrive or change later, so that no grace period has a purpose.
-    pub fn has_fixed_input(self) -> bool {
-        self != RunMode::Continuous
-    }
-}
 
 /// The policies of one Schema of the command line.
 #[derive(Clone, Debug)]
@@ -50,7 +35,7 @@ pub struct GivenPolicies {
 /// Everything that a reconcile needs besides its own resource and state.
 pub struct Env {
     pub resources: Arc<dyn Resources>,
-    pub mode: RunMode,
+    pub run: RunSettings,
     pub installation: Installation,
     /// In a dry run, the resources without a status. Each is assumed to have written its subject's current state.
     pub assumed_owners: std::collections::HashSet<(ManagedKind, ObjectKey)>,
@@ -62,6 +47,8 @@ pub struct Env {
     pub planned_on: std::collections::HashMap<ObjectKey, i64>,
     /// The policies that the command line has found for each Schema. They replace those of the registry resources.
     pub given_policies: std::collections::HashMap<ObjectKey, GivenPolicies>,
+    /// In a dry run, the `spec.global` that another resource of the input would write for the users of a registry resource.
+    pub planned_globals: std::collections::HashMap<ObjectKey, GlobalConfig>,
     pub connections: Connections,
     pub(crate) index: Mutex<Index>,
     pub subject_locks: SubjectLocks,
@@ -73,10 +60,10 @@ pub struct Env {
 }
 
 impl Env {
-    pub fn new(resources: Arc<dyn Resources>, connections: Connections, mode: RunMode) -> Env {
+    pub fn new(resources: Arc<dyn Resources>, connections: Connections, run: RunSettings) -> Env {
         Env {
             resources,
-            mode,
+            run,
             connections,
             installation: Installation::default(),
             assumed_owners: Default::default(),
@@ -84,6 +71,7 @@ impl Env {
             has_volatile_statuses: false,
             planned_on: Default::default(),
             given_policies: Default::default(),
+            planned_globals: Default::default(),
             index: Mutex::default(),
             subject_locks: SubjectLocks::default(),
             late_writes: LateWrites::default(),
@@ -149,7 +137,7 @@ impl Env {
 
     /// Lets a connection take in the loss that its resource's status records, and what its annotations say about ids.
     pub fn follow_ledger(&self, connection: &Connection) {
-        if self.mode == RunMode::Continuous {
+        if self.run.stores_statuses {
             self.with_registry(&connection.registry, |registry| connection.ledger.state().follow(registry));
         }
     }
@@ -157,9 +145,14 @@ impl Env {
     /// Resolves a `registryRef`. A ClusterSchemaRegistry does not exist for a namespace that it does not admit.
     pub fn registry(&self, namespace: &str, reference: &RegistryRef) -> Option<Arc<Guarded<SchemaRegistry>>> {
         let key = ObjectKey { namespace: namespace.to_owned(), name: String::new() }.registry(reference);
-        let admits = |registry| self.check_access(registry, namespace, &Default::default()).is_ok();
         let found = self.resources.registry(&key)?;
-        (!key.is_cluster_scoped() || found.0.as_ref().is_ok_and(admits)).then_some(found)
+        if let Ok(registry) = &found.0
+            && key.is_cluster_scoped()
+            && self.access(registry, namespace, &Default::default()).is_denied()
+        {
+            return None;
+        }
+        Some(found)
     }
 
     /// Names the paused object, if the resource or its registry resource is paused.
@@ -178,16 +171,43 @@ impl Env {
 
     /// The registry behind a registry resource, which may have been deleted.
     pub fn registry_id(&self, registry: &SchemaRegistry) -> RegistryId {
-        let shared =
-            if key_of(registry).is_cluster_scoped() { Vec::new() } else { self.resources.cluster_registries() };
-        let shared = shared.iter().flat_map(|it| &it.0).map(|shared| (key_of(shared), self.address(shared)));
-        RegistryId::new(self.address(registry), registry.spec.role, shared)
+        self.bindings(registry, &self.resources.cluster_registries()).id
+    }
+
+    /// The rules for the users of a registry resource. [`Bindings::new`] says what `around` must have.
+    pub(crate) fn bindings<'a>(
+        &self,
+        registry: &'a SchemaRegistry,
+        around: &'a [Arc<Guarded<SchemaRegistry>>],
+    ) -> Bindings<'a> {
+        let resource = |object: &'a SchemaRegistry, is_complete| RegistryResource {
+            key: key_of(object),
+            object,
+            address: Cow::Owned(self.address(object)),
+            is_complete,
+        };
+        let is_complete = self.resources.registry(&key_of(registry)).is_none_or(|cached| cached.0.is_ok());
+        let others = around.iter().filter_map(|other| Some(resource(other.known_part()?, other.0.is_ok())));
+        Bindings::new(resource(registry, is_complete), others)
+    }
+
+    /// A namespace with its labels, if it is in the cache.
+    pub(crate) fn namespace(&self, name: &str) -> Option<Namespace> {
+        let labels = self.resources.namespace(name)?.labels.clone();
+        Some(Namespace { name: Some(name.to_owned()), labels: Some(labels) })
     }
 
     /// The address of a registry resource. Without a probe it uses the cluster id in status, so that neither an outage
     /// nor a restart changes it.
     pub fn address(&self, registry: &SchemaRegistry) -> Address {
-        let probed = self.connections.existing(registry).and_then(|connection| connection.reported());
-        probed.map_or_else(|| Address::recorded(registry), |reported| Address::of(&registry.spec, reported))
+        match self.reported_by(registry) {
+            Some(reported) => Address::of(&registry.spec, reported),
+            None => Address::recorded(registry),
+        }
+    }
+
+    /// What the registry behind a resource has said about itself. None until a probe has succeeded.
+    pub(crate) fn reported_by(&self, registry: &SchemaRegistry) -> Option<Reported> {
+        self.connections.existing(registry)?.reported()
     }
 }

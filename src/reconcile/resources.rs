@@ -5,10 +5,9 @@ use std::sync::Arc;
 
 use futures::future::BoxFuture;
 use k8s_openapi::api::core::v1::ConfigMap;
-use kube::core::DeserializeGuard;
 
 use super::consumer::rollout::{Pod, PodsError};
-use super::{CachedConsumer, CachedSchema, InputError, ObjectKey};
+use super::{CachedConsumer, CachedSchema, Guarded, InputError, ObjectKey};
 use crate::api::{KeyRef, PodSelector, SchemaRegistry, SubjectConfig};
 use crate::schema::encoding::decode;
 
@@ -17,9 +16,6 @@ pub fn entries(config_map: ConfigMap) -> BTreeMap<String, Vec<u8>> {
     let text = config_map.data.into_iter().flatten().map(|(key, value)| (key, value.into_bytes()));
     text.chain(config_map.binary_data.into_iter().flatten().map(|(key, value)| (key, value.0))).collect()
 }
-
-/// An object from a watch: either decoded, or its metadata and the decoding error.
-pub type Guarded<K> = DeserializeGuard<K>;
 
 #[derive(Debug, Default, PartialEq, Eq)]
 pub struct NamespaceInfo {

@@ -2,7 +2,7 @@
 //!
 //! A project is a registrar.yaml with the files below it. It may lie above a named path, or below it as in a monorepo.
 
-use std::collections::HashSet;
+use std::collections::{BTreeMap, HashSet};
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
@@ -121,7 +121,12 @@ impl Scope {
     }
 
     /// Loads project files, outermost first. Skips one that an outer project excludes, unless a path lies inside it.
-    fn load_projects(&self, tree: &dyn Tree, mut files: Vec<PathBuf>) -> Result<Vec<Rc<Project>>, CommandError> {
+    fn load_projects(
+        &self,
+        tree: &dyn Tree,
+        mut files: Vec<PathBuf>,
+        unreadable: &mut BTreeMap<PathBuf, String>,
+    ) -> Result<Vec<Rc<Project>>, CommandError> {
         files.sort_by_key(|file| (file.components().count(), file.clone()));
         files.dedup();
 
@@ -139,7 +144,8 @@ impl Scope {
                 (Ok(project), _) => projects.push(project),
                 (Err(error), None) => return Err(error),
                 // A change must be able to fix a project file that is invalid in the base.
-                (Err(_), Some(later)) => {
+                (Err(error), Some(later)) => {
+                    unreadable.insert(file.clone(), error.to_string());
                     projects.extend(later.all.iter().find(|project| project.file == *file).cloned())
                 }
             }
@@ -168,6 +174,8 @@ pub struct Projects {
     fallback: Rc<Project>,
     /// The projects that are read in full, because a named path overlaps their sources or their output.
     pub active: Vec<Rc<Project>>,
+    /// The project files that were left out, each with its error.
+    pub unreadable: BTreeMap<PathBuf, String>,
 }
 
 /// Finds the nearest project file at or above a path, without leaving its repository.
@@ -211,7 +219,8 @@ impl Projects {
         let mut files = scope.project_files(tree, listing);
         let fallback_file = scope.fallback_project_file(tree);
         files.extend(fallback_file.clone());
-        let mut all = scope.load_projects(tree, files)?;
+        let mut unreadable = BTreeMap::new();
+        let mut all = scope.load_projects(tree, files, &mut unreadable)?;
 
         // If the change adds a project, read the base's files with the same settings.
         if let Some(later) = &scope.later {
@@ -225,7 +234,7 @@ impl Projects {
         let later_fallback = scope.later.as_ref().map(|later| &later.fallback);
         let fallback = own_fallback.or(later_fallback).cloned().unwrap_or_default();
         let active = all.iter().filter(|project| scope.activates(project, tree, listing)).cloned().collect();
-        Ok(Projects { all, fallback, active })
+        Ok(Projects { all, fallback, active, unreadable })
     }
 
     pub fn nearest_project(&self, path: &Path) -> &Rc<Project> {

@@ -195,8 +195,7 @@ where
 /// ClusterSchemaRegistries, as SchemaRegistries without a namespace.
 pub fn cluster_registry_events(client: &Client) -> Events<Guarded<SchemaRegistry>> {
     use watcher::Event::{Apply, Delete, Init, InitApply, InitDone};
-    let convert =
-        |object: Guarded<ClusterSchemaRegistry>| kube::core::DeserializeGuard(object.0.map(|decoded| decoded.0));
+    let convert = |object: Guarded<ClusterSchemaRegistry>| object.map(|decoded| decoded.0);
     optional_events(Api::all(client.clone()))
         .map_ok(move |event| match event {
             Apply(object) => Apply(convert(object)),
@@ -294,7 +293,7 @@ mod tests {
             let mut registry = SchemaRegistry::new("default", serde_json::from_str(r#"{"urls": []}"#).unwrap());
             registry.metadata.namespace = namespace.map(str::to_owned);
             let (store, mut writer) = reflector::store();
-            writer.apply_watcher_event(&watcher::Event::Apply(kube::core::DeserializeGuard(Ok(registry))));
+            writer.apply_watcher_event(&watcher::Event::Apply(Guarded(Ok(registry))));
             store
         };
         let stores = Stores::new(vec![store_with(None), store_with(Some("shop"))], Vec::new());

@@ -3,7 +3,6 @@
 use std::sync::Arc;
 
 use kube::Api;
-use kube::core::error_boundary::InvalidObject;
 use kube::runtime::controller::Action;
 
 use super::kind::Kind;
@@ -12,11 +11,12 @@ use crate::controller::api_failures::log_failure;
 use crate::controller::context::{Context, SpecRevision};
 use crate::controller::report::status_write::write_conditions;
 use crate::reconcile::common::messages::without_values;
+use crate::reconcile::guarded::Undecodable;
 use crate::reconcile::{ObjectKey, Progress, Truth, Verdict, conditions, one_line};
 use crate::sync::lock;
 
 /// Sets `InvalidResource` on the object, once per generation.
-pub async fn report<K: Kind>(invalid: &InvalidObject, context: &Arc<Context>) -> Action {
+pub async fn report<K: Kind>(invalid: &Undecodable<K>, context: &Arc<Context>) -> Action {
     let meta = &invalid.metadata;
     let key = ObjectKey {
         namespace: meta.namespace.clone().unwrap_or_default(),

@@ -27,7 +27,13 @@ pub fn on_schema(context: &Context, event: &Event<Guarded<CachedSchema>>) {
 fn schema_applied(context: &Context, object: &Guarded<CachedSchema>) {
     let key = key_of(object);
     let decoded = object.0.as_ref().ok();
-    set_claim(context, ManagedKind::Schema, &key, decoded.map(|schema| context.env.schema_claimant(schema)));
+    // One that cannot be decoded keeps its subject.
+    set_claim(
+        context,
+        ManagedKind::Schema,
+        &key,
+        object.known_part().map(|schema| context.env.schema_claimant(schema)),
+    );
     match decoded {
         Some(schema) => update_dependencies(context, schema),
         None => remove_dependencies(context, &key),
@@ -134,7 +140,12 @@ pub fn on_config(context: &Context, event: &Event<Guarded<SubjectConfig>>) {
 fn config_applied(context: &Context, object: &Guarded<SubjectConfig>) {
     let key = key_of(object);
     let decoded = object.0.as_ref().ok();
-    set_claim(context, ManagedKind::SubjectConfig, &key, decoded.map(|config| context.env.config_claimant(config)));
+    set_claim(
+        context,
+        ManagedKind::SubjectConfig,
+        &key,
+        object.known_part().map(|config| context.env.config_claimant(config)),
+    );
 
     // The subject's Schema may have been waiting for its level.
     if decoded.is_some_and(|config| !is_unsettled(config, &context.env)) {
@@ -246,14 +257,14 @@ fn registry_deleted(context: &Context, registry: &ObjectKey) {
 fn rebuild_index(context: &Context, is_affected: impl Fn(&ObjectKey) -> bool) {
     let env = &context.env;
     for object in context.cluster.schemas.all() {
-        let Ok(schema) = &object.0 else { continue };
+        let Some(schema) = object.known_part() else { continue };
         if is_affected(&key_of(schema).registry(&schema.spec.registry_ref)) {
             set_claim(context, ManagedKind::Schema, &key_of(schema), Some(env.schema_claimant(schema)));
             env.index().dependencies.set(schema);
         }
     }
     for object in context.cluster.configs.all() {
-        let Ok(config) = &object.0 else { continue };
+        let Some(config) = object.known_part() else { continue };
         if is_affected(&key_of(config).registry(&config.spec.registry_ref)) {
             set_claim(context, ManagedKind::SubjectConfig, &key_of(config), Some(env.config_claimant(config)));
         }

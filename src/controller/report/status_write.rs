@@ -14,6 +14,7 @@ use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 use tokio::sync::Semaphore;
 
+use crate::api::condition;
 use crate::reconcile::Written;
 use crate::reconcile::common::state::parse_resource_version;
 
@@ -131,7 +132,7 @@ pub async fn clear<K: Object>(api: &Api<K>, observed: &ObjectMeta) -> Result<(),
         .map(drop)
 }
 
-/// Replaces only the conditions, even of an object that cannot be decoded.
+/// Replaces only the conditions, even of an object that cannot be decoded. The record of a loss stays.
 ///
 /// Applies the whole live status, because a merge patch would leave fields with a manager that [`write`] cannot remove.
 pub async fn write_conditions<K: Object>(
@@ -147,7 +148,9 @@ pub async fn write_conditions<K: Object>(
     }
     let mut status = live.data.get_mut("status").map(Value::take).filter(Value::is_object).unwrap_or_else(|| json!({}));
     status["observedGeneration"] = json!(generation);
-    status["conditions"] = json!(conditions);
+    let earlier = status["conditions"].as_array().into_iter().flatten();
+    let loss = earlier.filter(|earlier| earlier["type"] == condition::LOSS_RECORDED).cloned();
+    status["conditions"] = conditions.iter().map(|new| json!(new)).chain(loss).collect();
     let version = live.metadata.resource_version.unwrap_or_default();
     with_timeout(apply(api, name, &version, &status)).await.map(|_| ())
 }

@@ -11,6 +11,7 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::{Condition, Time};
 use crate::api::{DELETED_IDS_ANNOTATION, Reason, SchemaRegistry, SchemaRegistryStatus, condition, find_condition};
 use crate::ids::danger::Danger;
 use crate::ids::known::Annotations;
+use crate::ids::loss::Loss;
 use crate::ids::set::IdSet;
 use crate::reconcile::common::conditions::ConditionContent;
 use crate::reconcile::connection::findings::Findings;
@@ -56,6 +57,7 @@ pub fn add(
 ) {
     let previous = |condition_type| find_condition(&before.conditions, condition_type);
     let Some(report) = report else {
+        next.loss.clone_from(&before.loss);
         next.conditions.extend(previous(condition::IDS_INTACT).cloned());
         next.conditions.extend(previous(condition::LOSS_RECORDED).cloned());
         return;
@@ -63,8 +65,10 @@ pub fn add(
     let generation = next.observed_generation.filter(|generation| *generation >= 0);
 
     let loss = report.suspension.as_ref().and_then(Suspension::loss);
+    next.loss = loss.map(Loss::to_status);
     if let Some(loss) = loss {
         add_loss_details(&mut next.conditions, registry, &report, previous(condition::READY));
+        // Older CRDs drop the field, and older operators read only this condition.
         let record = serde_json::to_string(loss).unwrap_or_default();
         let content = ConditionContent::new(Truth::True, Reason::RegistryIdentityChanged, record);
         let earlier = previous(condition::LOSS_RECORDED);

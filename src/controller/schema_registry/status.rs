@@ -52,6 +52,7 @@ pub fn status(
             compatibility: server.global.level,
             mode: Some(server.global.mode),
             backup: before.backup.clone(),
+            loss: before.loss.clone(),
             conditions,
         },
     }

@@ -180,6 +180,7 @@ fn authorize(object: &impl Managed, subject: &str, env: &Env) -> Result<(SchemaR
         Err(_) if env.resources.namespace(&key.namespace).is_none() => {
             Err(Decision::unchecked("the namespace is not known yet"))
         }
+        Err(unknown) if unknown.reason != Reason::AccessDenied => Err(Decision::unchecked(&unknown.message)),
         Err(denied) => Err(deny(denied.message)),
     }
 }
@@ -190,7 +191,8 @@ fn verdict(prediction: Prediction, may_deny: bool, denies_incompatible: bool, is
     if may_deny && denies_incompatible {
         if matches!(prediction.expected, Expected::Incompatible) {
             // A denied edit gets no status, so this is the only place that offers the override block.
-            return Err(deny(format!("{message} ({})", prediction.compatibility())));
+            let compatible = prediction.verdict.compatible.as_ref().map_or("", |(.., message)| message);
+            return Err(deny(format!("{message} ({compatible})")));
         }
         if prediction.verdict.reason == Reason::PolicyViolation {
             return Err(deny_for_policies(&prediction));

@@ -9,7 +9,7 @@ use super::*;
 use crate::api::AdviceStatus;
 use crate::reconcile::dry_run::loaded::environment;
 use crate::reconcile::dry_run::manifests::{MemoryStore, store};
-use crate::reconcile::{RunMode, Truth, Verdict};
+use crate::reconcile::{RunSettings, Truth, Verdict};
 
 const INT: &str = r#""int""#;
 const NO_REGISTRY: &str = "allow: not checked: SchemaRegistry";
@@ -86,7 +86,7 @@ async fn access_rules_deny_nothing_in_an_unknown_namespace(
     let mut registry = object("SchemaRegistry", json!({"urls": [], "access": [{"namespaceSelector": {}}]}));
     registry["metadata"]["name"] = json!("default");
     store(&objects.registries, SchemaRegistry::deserialize(registry).unwrap());
-    let env = Env { mode: RunMode::Continuous, ..environment(objects, Default::default()) };
+    let env = Env { run: RunSettings::OPERATOR, ..environment(objects, Default::default()) };
 
     let decision = shown(decide(&created(kind, spec), &env, true).await);
 

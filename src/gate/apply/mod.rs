@@ -25,10 +25,12 @@ use super::check::options::Options;
 use super::check::review::{Review, without_acknowledged};
 use super::check::unchecked_parts;
 use super::check::units::ReviewUnit;
+use super::check::unread::withhold_verdicts;
 use crate::gate::progress::progress_bar;
 use crate::gate::remote::{Connect, RegistryConnection, block_on};
 use crate::gate::report::{Action, Report};
 use crate::gate::verdict::judge::Judge;
+use crate::gate::verdict::manifests::valid_manifests;
 use crate::gate::verdict::offline::Assumptions;
 use crate::gate::verdict::policies::Policies;
 use crate::gate::verdict::preflight::{CheckedResources, check_resources};
@@ -95,7 +97,7 @@ impl Apply<'_> {
         let catalog = &self.selection.catalog;
         let remote = self.remote;
         let mut checked = check_resources(&mut Validator::new(), catalog, &catalog.resources);
-        let mut manifests = live::valid_manifests(catalog, &checked, remote);
+        let mut manifests = valid_manifests(catalog, &checked, remote);
         let withheld = global::withhold_unless_asked(
             self.permissions.global,
             self.selection,
@@ -119,6 +121,7 @@ impl Apply<'_> {
         reasons.extend(unnamed::refusals(self.selection, &checked));
         refuse(reasons)?;
 
+        withhold_verdicts(&self.review.input.unread_files, &self.unit.head, &mut checked);
         let mut notes = Vec::from_iter(withheld.note());
         notes.extend(unnamed::note(self.selection, &checked));
         let mut plan = self.report(&checked, &notes);

@@ -6,6 +6,7 @@ use super::earlier::Earlier;
 use crate::api::{Level, Reason};
 use crate::gate::remote::RegistryConnection;
 use crate::gate::report::Action;
+use crate::gate::verdict::levels;
 use crate::gate::verdict::preflight::CheckedResources;
 use crate::repository::error::CommandError;
 use crate::repository::past::revision::Revision;
@@ -24,8 +25,11 @@ pub async fn reject(
     let Some((branch, later)) = earlier.later_revision()? else { return Ok(()) };
     for (resource, entry) in planned.iter_mut().filter(|(_, entry)| entry.action == Action::Update) {
         let Some(subject) = entry.subject.as_deref().and_then(|name| Subject::parse(name).ok()) else { continue };
-        let levels = declared_level(head, subject.as_str()).zip(declared_level(&later, subject.as_str()));
-        let Some((own, newer)) = levels.filter(|(own, newer)| !own.implies(*newer)) else { continue };
+        let Some(own) = declared_level(head, subject.as_str()) else { continue };
+        let Some(newer) = declared_level(&later, subject.as_str()) else { continue };
+        if own.implies(newer) {
+            continue;
+        }
         let in_force = remote.session.connection.level(&subject, &remote.session.server.global).await?;
         if in_force.is_some_and(|in_force| in_force.level == newer) {
             let message = format!(
@@ -39,10 +43,9 @@ pub async fn reject(
     Ok(())
 }
 
-/// A SubjectConfig's level outranks the Schema's.
+/// The level that a revision writes for a subject, which may have only a SubjectConfig.
 fn declared_level(revision: &Revision, subject: &str) -> Option<Level> {
     let mut configs = revision.sets.iter().flat_map(|set| set.catalog.of_subject("SubjectConfig", subject));
-    let of_schemas =
-        || revision.schemas_of_subject(subject).find_map(|placed| placed.resource.schema()?.spec.compatibility);
-    configs.find_map(|config| config.config()?.spec.compatibility).or_else(of_schemas)
+    let with_schema = revision.schemas_of_subject(subject).find_map(levels::declared_level);
+    with_schema.or_else(|| configs.find_map(|config| config.config()?.spec.compatibility))
 }

@@ -112,7 +112,7 @@ fn several_registries(selection: &Selection) -> Option<String> {
     let name = |resource: &Resource| resource.registry_key().map(|key| key.name).unwrap_or_default();
     let first = users.first()?;
     let is_same =
-        |other: &Resource| selection.catalog.share_registry(first, other).unwrap_or(name(first) == name(other));
+        |other: &Resource| selection.catalog.share_settings(first, other).unwrap_or(name(first) == name(other));
     if users.iter().all(|other| is_same(other)) {
         return None;
     }

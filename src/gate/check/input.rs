@@ -12,6 +12,7 @@ use super::gaps::{CoveragePass, Gaps};
 use super::options::Options;
 use super::revisions::{Revisions, open_revisions};
 use super::units::{Neighbours, ReviewUnit, UnitBuilder};
+use super::unread::{UnreadFile, unread_files};
 use super::{borrowed, unrendered};
 use crate::gate::report::{Diagnostic, Entry};
 use crate::repository::coverage::judged::JudgedTexts;
@@ -26,11 +27,12 @@ use crate::repository::past::departures::{Departure, Departures};
 use crate::repository::past::loader::{Loader, Reading};
 use crate::repository::past::origin::Origin;
 use crate::repository::past::revision::{PlacedSchema, Revision, require_registry};
+use crate::repository::paths;
 use crate::repository::renderers::cached_tree::CachedTree;
 use crate::repository::renderers::outputs::Outputs;
 use crate::repository::renderers::renderer::PlainResource;
 use crate::repository::resources::place::Place;
-use crate::repository::resources::resource::{Object, Resource, Role};
+use crate::repository::resources::resource::{Object, Resource, Role, Source};
 use crate::repository::scope::Scope;
 use crate::repository::tree::Tree;
 use crate::repository::tree::disk::Disk;
@@ -52,6 +54,8 @@ pub struct CheckInput {
     pub has_only_known_deployers: bool,
     /// None unless the base is a copy of the repository.
     pub gaps: Option<Gaps>,
+    /// The files in and around the checked paths that cannot be parsed.
+    pub unread_files: Vec<UnreadFile>,
     pub warnings: Vec<Diagnostic>,
     pub doubts: Vec<Doubt>,
     pub notes: Vec<String>,
@@ -95,8 +99,8 @@ pub fn read_input(options: &Options, disk: &Disk, is_live: bool) -> Result<Check
     }
     require_registry(&all, options.registry_name.as_deref())?;
 
-    let outside = rest_of_projects(disk, &mut classifier.borrow_mut(), &scope, &files);
-    let neighbours = Neighbours::new(&environments.rendered, &files.resources, &outside);
+    let outside = rest_of_projects(disk, &mut classifier.borrow_mut(), &scope, &files)?;
+    let neighbours = Neighbours::new(&environments.rendered, &files.resources, &outside.resources);
     let mut text_doubts = Vec::new();
     let gaps = change.map(|change| {
         let mut texts = JudgedTexts::default();
@@ -117,6 +121,8 @@ pub fn read_input(options: &Options, disk: &Disk, is_live: bool) -> Result<Check
     let loader = Loader { reader: classifier, scope, registry: options.registry_name.clone(), ..Loader::default() };
     let builder = UnitBuilder { options, origin: origin.as_ref(), neighbours: &neighbours };
     let mut input = CheckInput::of_environments(options, &mut environments, &loader, flux_kustomizations, gaps);
+    input.unread_files = unread_files(&files, disk);
+    input.unread_files.extend(unread_files(&outside, disk));
     if options.environment.is_none() {
         input.units.push(builder.unit_of_files(files, loader.clone())?);
     }
@@ -221,19 +227,32 @@ fn require_a_purpose(
 }
 
 /// The resources of the projects around the checked paths that those paths leave out.
-fn rest_of_projects(disk: &Disk, reader: &mut FileClassifier, scope: &Scope, checked: &Inventory) -> Vec<Rc<Resource>> {
+fn rest_of_projects(
+    disk: &Disk,
+    reader: &mut FileClassifier,
+    scope: &Scope,
+    checked: &Inventory,
+) -> Result<Inventory, CommandError> {
     let around = scope.paths.iter().map(|path| (path, checked.projects.nearest_project(path)));
     let around = around.filter(|(path, project)| project.file.is_absolute() && path.starts_with(project.directory()));
     let mut directories: Vec<_> = around.map(|(_, project)| project.directory().to_owned()).collect();
     directories.retain(|directory| !scope.paths.iter().any(|path| directory.starts_with(path)));
     if directories.is_empty() {
-        return Vec::new();
+        return Ok(Inventory::default());
     }
-    // An error outside the checked paths is reported by the check that names it.
-    let mut all =
-        Inventory::load(disk, reader, &Scope { paths: directories, ..scope.clone() }).unwrap_or_default().resources;
-    all.retain(|resource| !checked.files.contains_key(&resource.source.path));
-    all
+    // With `later`, a project file that cannot be parsed is left out, and everything else is still read.
+    let lenient = Scope { paths: directories, later: Some(checked.projects.clone()), ..scope.clone() };
+    let mut rest = Inventory::load(disk, reader, &lenient)?;
+    rest.files.retain(|path, _| !checked.files.contains_key(path));
+    rest.resources.retain(|resource| !checked.files.contains_key(&resource.source.path));
+    for resource in &mut rest.resources {
+        // That project file may exclude the resource.
+        if rest.projects.unreadable.keys().any(|file| resource.source.path.starts_with(paths::parent(file))) {
+            *resource =
+                Resource::new(resource.document.clone(), Source { is_doubtful: true, ..resource.source.clone() });
+        }
+    }
+    Ok(rest)
 }
 
 impl CheckInput {
@@ -279,6 +298,7 @@ impl CheckInput {
                 && is_all_deployed
                 && !found.other_tools.deploys_anything(),
             gaps,
+            unread_files: Vec::new(),
             warnings: std::mem::take(&mut environments.warnings),
             doubts: std::mem::take(&mut environments.doubts),
             notes: std::mem::take(&mut environments.notes),

@@ -15,6 +15,7 @@ pub mod review;
 mod revisions;
 mod selection;
 pub mod units;
+pub mod unread;
 mod unrendered;
 
 use std::collections::HashSet;

@@ -10,6 +10,7 @@ use std::rc::Rc;
 use super::input::CheckInput;
 use super::options::Options;
 use super::units::ReviewUnit;
+use super::unread::withhold_verdicts;
 use crate::gate::remote::{Connect, block_on};
 use crate::gate::report::combine;
 use crate::gate::report::{Action, Diagnostic, Entry, Report};
@@ -105,6 +106,7 @@ impl Review<'_> {
         {
             already_invalid::excuse_unchanged_failures(&mut checked, head, &base.tip, self.assumptions());
         }
+        withhold_verdicts(&self.input.unread_files, head, &mut checked);
 
         let removed = self.removed_resources(unit, &pasts, &mut notes);
         self.add_deployment_warnings(unit, &mut checked, &removed);
@@ -288,11 +290,11 @@ impl Review<'_> {
 /// Copies the policy rejections of each deployed Schema into its scope. Returns a note for each rejected Schema.
 fn add_rejections(head: &Revision, deployed: &Revision, scopes: &mut [Scope]) -> Vec<String> {
     let rejected = deployed.schemas.iter().map(|old| (&old.resource.key, policies::rejections(&old.resource)));
-    let rejected: HashMap<_, _> = rejected.filter(|(_, messages)| !messages.is_empty()).collect();
+    let rejected: HashMap<_, _> = rejected.filter(|(_, rules)| !rules.is_empty()).collect();
     let mut notes = Vec::new();
     for (placed, scope) in head.schemas.iter().zip(scopes) {
-        let Some(messages) = rejected.get(&placed.resource.key) else { continue };
-        scope.rejections = messages.clone();
+        let Some(rules) = rejected.get(&placed.resource.key) else { continue };
+        scope.rejections = rules.clone();
         notes.push(format!(
             "a policy rejects the cluster's text of {:?}; to compare with the registered version, check with --registry",
             placed.subject

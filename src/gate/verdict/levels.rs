@@ -1,51 +1,82 @@
 //! The levels and settings that apply to a Schema according to manifests alone. No IO.
+//!
+//! The operator reads the level in force from the registry. Here it is predicted: the declared level, else the one that
+//! an earlier revision has left in the registry, else the global one.
 
 use std::rc::Rc;
 
 use crate::api::{ConfigDeletionPolicy, Level, SubjectConfigSpec};
+use crate::reconcile::bindings::levels::{ConfigLevel, DeclaredLevels, Standing, declared_levels};
 use crate::reconcile::schema::evaluate::needs_own_comparison;
 use crate::reconcile::settings;
 use crate::registry::settings::Settings;
 use crate::repository::past::revision::PlacedSchema;
 use crate::repository::resources::resource::{Resource, Role};
+use crate::schema::Subject;
 
 /// The SubjectConfigs for a Schema's subject and registry. An unknown registry counts if the subject has one Schema.
 pub fn config_resources(placed: &PlacedSchema) -> impl Iterator<Item = &Rc<Resource>> {
     let PlacedSchema { catalog, resource, subject, .. } = placed;
     let is_only_schema = catalog.of_subject("Schema", subject).count() == 1;
     let all = catalog.of_subject("SubjectConfig", subject);
-    all.filter(move |config| catalog.share_registry(resource, config).unwrap_or(is_only_schema))
+    all.filter(move |config| catalog.share_settings(resource, config).unwrap_or(is_only_schema))
 }
 
-/// Whether a SubjectConfig is borrowed on a guess, or is in no kustomization while the Schema is in one.
-fn may_not_apply(config: &Resource, placed: &PlacedSchema) -> bool {
-    let is_unlisted = config.source.role == Role::Manifest && config.source.overlay.is_none();
-    config.source.is_doubtful || (is_unlisted && placed.resource.source.overlay.is_some())
+/// Whether a resource comes from elsewhere on a guess, or is in no kustomization while the Schema is in one.
+fn may_not_be_deployed(resource: &Resource, placed: &PlacedSchema) -> bool {
+    let is_unlisted = resource.source.role == Role::Manifest && resource.source.overlay.is_none();
+    resource.source.is_doubtful || (is_unlisted && placed.resource.source.overlay.is_some())
+}
+
+/// A SubjectConfig that access rules deny writes nothing, but it may have written its level before.
+fn standing_of(config: &Resource, placed: &PlacedSchema) -> Standing {
+    let access = Subject::parse(&placed.subject).ok().and_then(|subject| placed.catalog.access_of(config, &subject));
+    let is_denied = access.is_some_and(|access| access.is_denied());
+    if is_denied || may_not_be_deployed(config, placed) { Standing::Unknown } else { Standing::Owner }
 }
 
 /// The SubjectConfigs that are known to apply to a Schema.
 pub fn subject_configs_for(placed: &PlacedSchema) -> Vec<&SubjectConfigSpec> {
-    let certain = config_resources(placed).filter(|config| !may_not_apply(config, placed));
+    let certain = config_resources(placed).filter(|config| standing_of(config, placed) == Standing::Owner);
     certain.filter_map(|config| Some(&config.config()?.spec)).collect()
 }
 
-/// The level that a Schema or its SubjectConfig declares.
-fn declared_level(placed: &PlacedSchema) -> Option<Level> {
-    let mut of_configs = subject_configs_for(placed).into_iter().filter_map(|config| config.compatibility);
-    of_configs.next().or(placed.resource.schema()?.spec.compatibility)
+fn levels_declared_for(placed: &PlacedSchema) -> DeclaredLevels {
+    let mut of_configs = Vec::new();
+    for config in config_resources(placed) {
+        if let Some(level) = config.config().and_then(|config| config.spec.compatibility) {
+            of_configs.push(ConfigLevel { key: config.key.clone(), level, standing: standing_of(config, placed) });
+        }
+    }
+    let own = placed.resource.schema().and_then(|schema| schema.spec.compatibility);
+    declared_levels(&placed.resource.key, own, &of_configs)
+}
+
+/// The level that a Schema or its SubjectConfig writes to the registry.
+pub fn declared_level(placed: &PlacedSchema) -> Option<Level> {
+    levels_declared_for(placed).written.map(|(level, _)| level)
 }
 
 /// The level that the change no longer declares, and that the registry keeps.
 pub fn undeclared_level(placed: &PlacedSchema, predecessor: &PlacedSchema) -> Option<Level> {
     let is_declared = declared_level(placed).is_some() || resource_with_unknown_level(placed).is_some();
-    retained_level(predecessor).filter(|_| !is_declared && placed.subject == predecessor.subject)
+    if is_declared || placed.subject != predecessor.subject {
+        return None;
+    }
+    retained_level(predecessor)
 }
 
 /// The resource that gives a Schema a level which is a variable without a known value.
 pub fn resource_with_unknown_level(placed: &PlacedSchema) -> Option<&Rc<Resource>> {
-    let registries = placed.catalog.registries_of(&placed.resource).filter(|_| declared_level(placed).is_none());
-    let mut all = [&placed.resource].into_iter().chain(config_resources(placed)).chain(registries);
-    all.find(|resource| resource.source.has_unknown_level)
+    let mut sources = vec![&placed.resource];
+    sources.extend(config_resources(placed));
+    if declared_level(placed).is_none() {
+        for registry in placed.catalog.registries_of(&placed.resource) {
+            sources.push(registry);
+            sources.extend(placed.catalog.registries_binding(registry));
+        }
+    }
+    sources.into_iter().find(|resource| resource.source.has_unknown_level)
 }
 
 /// The subject's settings. Those of the base stay in the registry unless their SubjectConfig resets them.
@@ -61,21 +92,20 @@ fn retained_level(old: &PlacedSchema) -> Option<Level> {
     let own = old.resource.schema()?.spec.compatibility;
     match subject_configs_for(old).first() {
         Some(config) if config.compatibility.is_none() => own,
-        Some(config) => config.compatibility.filter(|_| config.deletion_policy != Some(ConfigDeletionPolicy::Reset)),
+        Some(config) if config.deletion_policy == Some(ConfigDeletionPolicy::Reset) => None,
+        Some(config) => config.compatibility,
         None => own,
     }
 }
 
 /// The levels that a change must pass, in the operator's order: the registry's comes last. `flag` is `--level`.
 pub fn levels_to_pass(placed: &PlacedSchema, predecessor: Option<&PlacedSchema>, flag: Option<Level>) -> Vec<Level> {
-    let own = placed.resource.schema().and_then(|schema| schema.spec.compatibility);
-    let of_configs = subject_configs_for(placed).into_iter().filter_map(|config| config.compatibility);
-    let mut levels: Vec<_> = of_configs.chain(own).collect();
-    if levels.is_empty() {
-        levels = default_levels(placed, predecessor, flag);
-    }
-    let doubtful = config_resources(placed).filter(|config| may_not_apply(config, placed));
-    let mut levels = levels.into_iter().chain(doubtful.filter_map(|config| config.config()?.spec.compatibility));
+    let DeclaredLevels { written, required } = levels_declared_for(placed);
+    let in_registry = match written {
+        Some((level, _)) => vec![level],
+        None => default_levels(placed, predecessor, flag),
+    };
+    let mut levels = in_registry.into_iter().chain(required.into_iter().map(|(level, _)| level));
     let enforced = levels.next().unwrap_or(Level::Backward);
     levels.filter(|level| needs_own_comparison(*level, enforced)).chain([enforced]).collect()
 }
@@ -88,10 +118,31 @@ fn default_levels(placed: &PlacedSchema, predecessor: Option<&PlacedSchema>, fla
     let reported = || placed.resource.schema()?.status.as_ref()?.compatibility.as_ref()?.level;
     let assumed = flag.or(placed.project_level).or_else(reported).unwrap_or(Level::Backward);
     let registries: Vec<_> = placed.catalog.registries_of(&placed.resource).collect();
-    let global = |registry: &&Rc<Resource>| registry.registry()?.spec.global.as_ref()?.compatibility;
-    let is_in_doubt = registries.iter().all(|registry| registry.source.is_doubtful);
-    let of_registries = registries.iter().map(|registry| global(registry).unwrap_or(assumed));
-    is_in_doubt.then_some(assumed).into_iter().chain(of_registries).collect()
+    let mut levels = Vec::new();
+    if registries.iter().all(|registry| registry.source.is_doubtful) {
+        levels.push(assumed);
+    }
+    for registry in registries {
+        levels.extend(global_levels(registry, placed, assumed));
+    }
+    levels
+}
+
+/// The global levels that the users of a registry resource may get. They include `assumed` unless one is certain.
+fn global_levels(registry: &Resource, placed: &PlacedSchema, assumed: Level) -> Vec<Level> {
+    let Some(bindings) = placed.catalog.bindings(registry) else { return vec![assumed] };
+    let mut levels = Vec::new();
+    let mut is_certain = false;
+    for source in bindings.global_sources() {
+        let Some(level) = source.object.spec.global.as_ref().and_then(|global| global.compatibility) else { continue };
+        levels.push(level);
+        is_certain |= registry.is_origin_of(source)
+            || placed.catalog.origin_of(source).is_some_and(|other| !may_not_be_deployed(other, placed));
+    }
+    if !is_certain {
+        levels.insert(0, assumed);
+    }
+    levels
 }
 
 /// The weakest level that implies all of these.

@@ -1,25 +1,20 @@
 //! Runs the operator's reconcile as a dry run against a registry, and turns each status into a report entry.
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::HashMap;
 use std::rc::Rc;
 
-use k8s_openapi::api::core::v1::ConfigMap;
-use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
-
 use super::details::{EntryDetails, location_of_reason};
+use super::manifests::{producer_schema, valid_manifests};
 use super::preflight::CheckedResources;
 use super::{consumer_entries, offer};
-use crate::api::{
-    AdviceStatus, DriftPolicy, ImplementationChoice, ManagedKind, Reason, Schema, SchemaConsumer, SchemaRegistry,
-    SchemaRegistrySpec, SubjectConfig, ViolationStatus,
-};
+use crate::api::{AdviceStatus, DriftPolicy, ManagedKind, Reason, SchemaRegistrySpec, ViolationStatus};
 use crate::gate::counterexample::SearchBudget;
 use crate::gate::progress::progress_bar;
 use crate::gate::remote::RegistryConnection;
 use crate::gate::report::{Action, Entry};
 use crate::reconcile::common::conditions::Verdict;
 use crate::reconcile::common::object::{ObjectKey, key_of};
-use crate::reconcile::connection::registry_id::Address;
+use crate::reconcile::connection::registry_id::RegistryId;
 use crate::reconcile::consumer::impact_messages;
 use crate::reconcile::consumer::status::SUBJECT_NOT_MANAGED;
 use crate::reconcile::dry_run::one_shot::{self, Manifests, Planned, Predictions};
@@ -33,8 +28,10 @@ use crate::reconcile::settings::global;
 use crate::reconcile::settings::tracker::Tracker;
 use crate::repository::error::CommandError;
 use crate::repository::resources::catalog::Catalog;
-use crate::repository::resources::resource::{Object, Resource, Role};
+use crate::repository::resources::resource::{Resource, Role};
 use crate::schema::Version;
+
+const OWNERSHIP_ASSUMED: &str = "assumed that each Schema registered its subject's latest version; add --against-git to detect drift and unadopted subjects";
 
 /// Checks resources against a registry, and returns the notes for the report. `base` has the earlier revision of each
 /// resource.
@@ -54,36 +51,31 @@ pub async fn review_against_registry(
     let Planned { predictions, .. } = plan_resources(input, remote, base.is_none()).await?;
     report_predictions(catalog, checked, &predictions);
     for (resource, entry) in checked.iter_mut().filter(|(_, entry)| entry.action == Action::Valid) {
-        let is_used = |registry: &&SchemaRegistry| {
-            used.as_ref().is_none_or(|used| used.is_same_tenant(&Address::unprobed(&registry.spec)))
-        };
-        if resource.registry().filter(is_used).is_some() {
+        let Some(bindings) = catalog.bindings(resource) else { continue };
+        if used.as_ref().is_none_or(|used| used.shares_settings(&bindings.id)) {
             report_global_settings(catalog, resource, entry, remote).await?;
         }
     }
-    let is_assumed =
-        base.is_none() && !has_status && predictions.values().any(|prediction| prediction.compared.is_some());
-    let note = "assumed that each Schema registered its subject's latest version; add --against-git to detect drift and unadopted subjects";
-    Ok(Vec::from_iter(is_assumed.then(|| note.to_owned())))
+    let has_compared = predictions.values().any(|prediction| prediction.compared.is_some());
+    if base.is_none() && !has_status && has_compared {
+        return Ok(vec![OWNERSHIP_ASSUMED.to_owned()]);
+    }
+    Ok(Vec::new())
 }
 
-/// The address of the resources' registry, if a registry resource declares it. Fails if they use several.
-pub fn used_registry(catalog: &Catalog, checked: &CheckedResources) -> Result<Option<Address>, CommandError> {
-    let mut used: Vec<Address> = Vec::new();
-    // Ignore a consumer that has a producer, because it may reach the same registry through another URL.
-    let selects_registry = |resource: &&Rc<Resource>| {
-        !matches!(resource.source.role, Role::Cluster | Role::Context)
-            && (resource.consumer().is_none() || producer_schema(catalog, resource).is_none())
-    };
-    for address in checked
-        .iter()
-        .map(|(resource, _)| resource)
-        .filter(selects_registry)
-        .filter_map(|resource| catalog.registry_of(resource))
-        .map(|registry| Address::unprobed(&registry.spec))
-    {
-        if !used.iter().any(|known| known.is_same_tenant(&address)) {
-            used.push(address);
+/// The registry that the resources use, if a registry resource declares it. Fails if they use several.
+fn used_registry(catalog: &Catalog, checked: &CheckedResources) -> Result<Option<RegistryId>, CommandError> {
+    let mut used: Vec<RegistryId> = Vec::new();
+    for (resource, _) in checked {
+        // A consumer may reach its producer's registry through another URL.
+        let has_producer = resource.consumer().is_some() && producer_schema(catalog, resource).is_some();
+        if has_producer || matches!(resource.source.role, Role::Cluster | Role::Context) {
+            continue;
+        }
+        if let Some(id) = catalog.registry_id(resource)
+            && !used.iter().any(|known| known.shares_settings(&id))
+        {
+            used.push(id);
         }
     }
     if used.len() > 1 {
@@ -139,63 +131,6 @@ pub async fn plan_resources(
         .map_err(|error| CommandError::Usage(error.to_string()))
 }
 
-/// The valid resources. Every registry resource keeps its behaviour, but gets the connection from the flags.
-pub fn valid_manifests(catalog: &Catalog, checked: &CheckedResources, remote: &RegistryConnection) -> Manifests {
-    let (mut all, mut registries) = (Manifests::default(), BTreeMap::new());
-    let valid = checked.iter().filter(|(_, entry)| entry.action == Action::Valid).map(|(resource, _)| resource);
-    // Skip a plain copy of a declared subject, because it would only conflict with the resource.
-    let is_copy = |resource: &Resource| {
-        resource.source.role == Role::Incidental
-            && catalog.of_subject("Schema", resource.document.text("/spec/subject")).count() > 1
-    };
-    for resource in valid
-        .filter(|resource| !is_copy(resource))
-        .chain(catalog.resources.iter().filter(|resource| !resource.document.is_ours()))
-    {
-        // Drop the annotations, so that a paused resource is checked as if it were resumed.
-        let metadata = object_metadata(&resource.key);
-        match &resource.object {
-            Object::Schema(schema) => all.schemas.push(Schema { metadata, ..*schema.clone() }),
-            Object::Config(config) => all.configs.push(SubjectConfig { metadata, ..*config.clone() }),
-            Object::Consumer(declared, _) => {
-                let (producer, mut consumer) =
-                    (producer_schema(catalog, resource), SchemaConsumer { metadata, ..*declared.clone() });
-                let subject = catalog.subject_of(resource).and_then(Result::ok).unwrap_or_default();
-                let seen = catalog.with_effective_enforcement(resource, producer.map(|schema| &**schema), &subject);
-                consumer.spec.enforcement = seen.map(|consumer| consumer.enforcement).unwrap_or_default();
-                all.consumers.extend((producer.is_some() || resource.is_reported()).then_some(consumer));
-            }
-            Object::ConfigMap(config_map) => all.config_maps.push(ConfigMap { metadata, ..*config_map.clone() }),
-            _ => {}
-        }
-        registries.extend(resource.registry_key().map(|key| (key, catalog.registry_of(resource))));
-    }
-    let flags = &remote.session.connection.resource.spec;
-    for (key, declared) in registries {
-        let SchemaRegistrySpec { global, context, role, verdict, implementation, mut headers, .. } =
-            declared.map_or(flags, |registry| &registry.spec).clone();
-        headers.retain(|header| {
-            header.value.is_some() && !flags.headers.iter().any(|own| own.name.eq_ignore_ascii_case(&header.name))
-        });
-        headers.extend(flags.headers.clone());
-        let implementation =
-            if flags.implementation == ImplementationChoice::Auto { implementation } else { flags.implementation };
-        let spec = SchemaRegistrySpec { global, context, role, verdict, implementation, headers, ..flags.clone() };
-        all.registries.push(SchemaRegistry { metadata: object_metadata(&key), spec, status: None });
-    }
-    all
-}
-
-/// The Schema of a consumer's subject.
-fn producer_schema<'a>(catalog: &'a Catalog, consumer: &Rc<Resource>) -> Option<&'a Rc<Resource>> {
-    let subject = catalog.subject_of(consumer)?.ok()?;
-    catalog.of_subject("Schema", &subject).find(|schema| catalog.is_consumer_of(consumer, schema, &subject))
-}
-
-fn object_metadata(key: &ObjectKey) -> ObjectMeta {
-    ObjectMeta { namespace: Some(key.namespace.clone()), name: Some(key.name.clone()), ..ObjectMeta::default() }
-}
-
 /// Gives each Schema the `lastApplied` that its base revision has in the cluster, and each consumer its referenced versions.
 async fn take_statuses(
     input: &mut Manifests,
@@ -235,21 +170,7 @@ fn report_planned_outcome(prediction: Prediction, details: &mut EntryDetails<'_>
     };
     let is_held = action == Action::Rejected && matches!(reason, Reason::BreaksConsumers | Reason::WaitingForConsumers);
     if !prediction.violations.is_empty() || is_held {
-        let message = prediction.compatibility();
-        let offered = prediction.offer.as_ref().and_then(|(pair, text)| Some((pair, message.strip_suffix(text)?)));
-        details.entry.summary = offered.map_or(message, |(_, rest)| rest).to_owned();
-        details.entry.offer = offered.and_then(|(pair, _)| {
-            let pair = details.work.and_then(offer::fingerprints_with_references).unwrap_or_else(|| pair.clone());
-            offer::build_override_offer(details.resource, details.entry.subject.as_deref()?, pair)
-        });
-        let explained = |violation: ViolationStatus| Explained {
-            rule: violation.rule,
-            path: violation.path,
-            version: violation.version.and_then(Version::new),
-            message: violation.message,
-            hint: violation.hint,
-        };
-        details.add_violations(prediction.violations.into_iter().map(explained).collect());
+        report_rejection(&prediction, details);
     } else if matches!(action, Action::Rejected | Action::Unknown) && *reason != Reason::PolicyViolation {
         details.entry.reject(reason, message, location_of_reason(details.catalog, details.resource, reason.as_str()));
     } else if action != Action::Unchanged {
@@ -268,14 +189,37 @@ fn report_planned_outcome(prediction: Prediction, details: &mut EntryDetails<'_>
     if let Some(mut advice) = prediction.advice {
         advice.retain(|advice| !has_own_report(&advice.code));
         // The operator evaluates a first version only once it is registered.
-        advice.extend((action == Action::Create).then(|| remote_advice(details.catalog, details.resource)).flatten());
+        if action == Action::Create {
+            advice.extend(remote_advice(details.catalog, details.resource));
+        }
         details.add_changes();
         details.add_advice(advice);
     }
     let is_overridden = details.resource.schema().is_some_and(|schema| schema.spec.breaking_change.is_some());
-    if let Some(work) = prediction.compared.filter(|_| prediction.is_unverified && !is_overridden) {
+    if let Some(work) = prediction.compared
+        && prediction.is_unverified
+        && !is_overridden
+    {
         report_estimate(&work, details);
     }
+}
+
+/// Reports a change that its level or a consumer rejects, with the override that would permit it.
+fn report_rejection(prediction: &Prediction, details: &mut EntryDetails<'_>) {
+    details.entry.summary.clone_from(&prediction.compatibility);
+    if let (Some(offered), Some(subject)) = (&prediction.offer, &details.entry.subject) {
+        let fingerprints =
+            details.work.and_then(offer::fingerprints_with_references).unwrap_or_else(|| offered.clone());
+        details.entry.offer = offer::build_override_offer(details.resource, subject, fingerprints);
+    }
+    let explained = |violation: ViolationStatus| Explained {
+        rule: violation.rule,
+        path: violation.path,
+        version: violation.version.and_then(Version::new),
+        message: violation.message,
+        hint: violation.hint,
+    };
+    details.add_violations(prediction.violations.iter().cloned().map(explained).collect());
 }
 
 /// Whether an advice code is about consumers, policies or producers. Status lists only the first few of those, so the

@@ -7,10 +7,11 @@ use std::sync::Arc;
 use super::details::{EntryDetails, location_in_text};
 use super::levels;
 use super::offline::Assumptions;
-use crate::api::{AdviceStatus, Enforcement, Level, Reason, SchemaPolicy, SchemaType};
+use crate::api::{AdviceStatus, Enforcement, Level, Reason, SchemaPolicy, SchemaType, ViolatedRule, recorded};
 use crate::gate::report::{Action, Diagnostic, Entry, Severity};
-use crate::policy::{self, Import, Namespace, Past, PolicyReview, PolicySet, Scope, next_tags};
+use crate::policy::{self, Import, Past, PolicyReview, PolicySet, Scope, next_tags};
 use crate::reconcile::common::naming::is_key;
+use crate::reconcile::has_reason;
 use crate::reconcile::history::for_policies::policy_version;
 use crate::reconcile::schema::contract;
 use crate::reconcile::schema::report::advice::acknowledges;
@@ -63,8 +64,9 @@ impl<'a> Policies<'a> {
         let former_sets = self.former_sets(placed, predecessor);
         let mut scope = Scope { sets, former_sets, is_key: is_key(schema, subject), ..Scope::default() };
         if scope.has_policies() {
-            (scope.subjects, scope.namespace) = (vec![subject.clone()], namespace_of(catalog, resource));
-            let former = self.base_catalog(predecessor).map(|base| namespace_of(base, resource));
+            scope.subjects = vec![subject.clone()];
+            scope.namespace = catalog.namespace_of(resource);
+            let former = self.base_catalog(predecessor).map(|base| base.namespace_of(resource));
             scope.former_namespace = former.filter(|it| it.labels.is_some() && it.labels != scope.namespace.labels);
             if scope.former_namespace.is_none() {
                 scope.former_sets.retain(|former| !scope.sets.iter().any(|set| self.is_same(set, former)));
@@ -113,19 +115,17 @@ impl<'a> Policies<'a> {
     }
 }
 
-fn namespace_of(catalog: &Catalog, resource: &Resource) -> Namespace {
-    // A deployer may set the namespace of a resource that names none.
-    let name = Some(resource.document.text("/metadata/namespace")).filter(|name| !name.is_empty());
-    Namespace { name: name.map(str::to_owned), labels: name.and_then(|name| catalog.namespace_labels(name)) }
-}
-
-/// The messages with which the operator rejects a Schema of the cluster because of policies.
-pub fn rejections(deployed: &Resource) -> Vec<String> {
-    let code = Reason::PolicyViolation.as_str();
-    let status = deployed.schema().and_then(|schema| schema.status.as_ref());
-    let rejected = status.filter(|status| status.conditions.iter().any(|condition| condition.reason == code));
-    let advice = rejected.into_iter().flat_map(|status| &status.advice);
-    advice.filter(|advice| advice.code == code).map(|advice| advice.message.clone()).collect()
+/// The rules with which the operator rejects a Schema of the cluster.
+pub fn rejections(deployed: &Resource) -> Vec<ViolatedRule> {
+    let Some(status) = deployed.schema().and_then(|schema| schema.status.as_ref()) else { return Vec::new() };
+    if !has_reason(&status.conditions, Reason::PolicyViolation) {
+        return Vec::new();
+    }
+    if !status.violated_rules.is_empty() {
+        return status.violated_rules.clone();
+    }
+    let violations = status.advice.iter().filter(|advice| advice.code == Reason::PolicyViolation.as_str());
+    violations.filter_map(|advice| recorded::violated_rule(&advice.message, advice.path.as_deref())).collect()
 }
 
 /// The version that stands in for a Schema's previous one in a registry that has none.

@@ -22,7 +22,7 @@ use crate::reconcile::dry_run::prediction::Expected;
 use crate::reconcile::schema::SchemaState;
 use crate::reconcile::settings::{Tracker, global};
 use crate::reconcile::subject_config::state::ConfigState;
-use crate::reconcile::{Env, RegistryFailure, RunMode, key_of};
+use crate::reconcile::{Env, RegistryFailure, RunSettings, key_of};
 use crate::registry::credentials::Objects;
 
 /// For how long errors are retried after a resource has last settled. An override's late request may arrive for 30 s.
@@ -54,7 +54,7 @@ impl Run {
         let mut statuses: HashMap<_, _> = unchanged.map(|schema| (key_of(schema), schema.status.clone())).collect();
 
         manifests.schemas = schemas;
-        let adjust = |env, _: &Manifests| Env { mode: RunMode::Apply, planned_on, ..env };
+        let adjust = |env, _: &Manifests| Env { run: RunSettings::APPLY, planned_on, ..env };
         let Loaded { env, objects, configs, schemas, .. } = load(manifests, secrets, adjust).await?;
 
         let mut run = Run { env, objects, configs: Vec::new(), schemas: Vec::new() };

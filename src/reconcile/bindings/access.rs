@@ -1,21 +1,9 @@
-//! Evaluates a registry's access rules. Pure.
+//! Evaluates the access rules of one registry resource.
 
-use crate::api::{AccessRule, AnyDeletionPolicy, Level, ManagedKind, Mode};
-use crate::matching::{Labels, matches_subject, relative_to, selects};
-
-/// The permissions that a resource needs.
-#[derive(Clone, Debug, Default)]
-pub struct Request {
-    pub kind: ManagedKind,
-    /// Its subject and the target of an alias, without the default context.
-    pub subjects: Vec<String>,
-    pub level: Option<Level>,
-    /// A declared setting that lets changes bypass the level.
-    pub weakens_check: Option<&'static str>,
-    pub mode: Option<Mode>,
-    pub deletion: AnyDeletionPolicy,
-    pub overrides: bool,
-}
+use super::request::Request;
+use crate::api::{AccessRule, AnyDeletionPolicy, Level, ManagedKind};
+use crate::matching::{Namespace, matches_subject, relative_to};
+use crate::reconcile::{ObjectKey, registry_name};
 
 /// Why no rule permits a request. A later variant is a closer match.
 #[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -25,26 +13,39 @@ pub enum Denied {
     Value(String),
 }
 
-/// Succeeds if one rule permits the whole request. Subject patterns are relative to `context`.
-pub fn check(rules: &[AccessRule], context: Option<&str>, labels: &Labels, request: &Request) -> Result<(), Denied> {
+/// Succeeds if one of the rules that select a namespace permits the whole request. Subject patterns are relative to `context`.
+pub fn check(
+    rules: &[AccessRule],
+    context: Option<&str>,
+    namespace: &Namespace,
+    request: &Request,
+) -> Result<(), Denied> {
     let mut closest = Denied::Namespace;
-    for rule in rules.iter().filter(|rule| selects(&rule.namespace_selector, labels)) {
+    for rule in rules.iter().filter(|rule| may_select(rule, namespace)) {
         let has_kind = rule.resources.as_ref().is_none_or(|kinds| kinds.contains(&request.kind));
-        let outside = request.subjects.iter().find(|subject| !has_kind || !covers(rule, context, subject));
-        match outside.cloned().map(Denied::Subject).or_else(|| forbidden_value(rule, request).map(Denied::Value)) {
-            Some(denied) => closest = closest.max(denied),
-            None => return Ok(()),
+        let uncovered = request.subjects.iter().find(|subject| !has_kind || !covers(rule, context, subject));
+        if let Some(subject) = uncovered {
+            closest = closest.max(Denied::Subject(subject.clone()));
+        } else if let Some(value) = forbidden_value(rule, request) {
+            closest = closest.max(Denied::Value(value));
+        } else {
+            return Ok(());
         }
     }
     Err(closest)
 }
 
+/// A selector on unknown labels counts as matching, so that a denial is always certain.
+fn may_select(rule: &AccessRule, namespace: &Namespace) -> bool {
+    namespace.meets(&rule.namespace_selector) != Some(false)
+}
+
 /// Whether a rule lets the consumers of a namespace block changes to a subject. A rule grants that only explicitly.
-pub fn allows_blocking(rules: &[AccessRule], context: Option<&str>, labels: &Labels, subject: &str) -> bool {
+pub fn allows_blocking(rules: &[AccessRule], context: Option<&str>, namespace: &Namespace, subject: &str) -> bool {
     rules.iter().any(|rule| {
         rule.resources.iter().flatten().any(|kind| *kind == ManagedKind::SchemaConsumer)
             && rule.allow.as_ref().is_some_and(|allow| allow.block == Some(true))
-            && selects(&rule.namespace_selector, labels)
+            && may_select(rule, namespace)
             && covers(rule, context, subject)
     })
 }
@@ -62,19 +63,44 @@ fn forbidden_value(rule: &AccessRule, request: &Request) -> Option<String> {
         Some(policies) => request.deletion == AnyDeletionPolicy::Retain || policies.contains(&request.deletion),
         None => request.deletion != AnyDeletionPolicy::HardDelete,
     };
-    [
-        request.level.filter(|level| !allows_level(level)).map(|level| format!("compatibility: {level}")),
-        request.weakens_check.filter(|_| !allows_level(&Level::None)).map(str::to_owned),
-        request
-            .mode
-            .filter(|mode| !allow.modes.iter().flatten().any(|it| it == mode))
-            .map(|mode| format!("mode: {mode}")),
-        (!allows_deletion).then(|| format!("deletionPolicy: {:?}", request.deletion)),
-        (request.overrides && allow.overrides != Some(true)).then(|| "spec.override".to_owned()),
-    ]
-    .into_iter()
-    .flatten()
-    .next()
+    if let Some(level) = request.level
+        && !allows_level(&level)
+    {
+        return Some(format!("compatibility: {level}"));
+    }
+    if let Some(setting) = request.weakens_check
+        && !allows_level(&Level::None)
+    {
+        return Some(setting.to_owned());
+    }
+    if let Some(mode) = request.mode
+        && !allow.modes.as_ref().is_some_and(|modes| modes.contains(&mode))
+    {
+        return Some(format!("mode: {mode}"));
+    }
+    if !allows_deletion {
+        return Some(format!("deletionPolicy: {:?}", request.deletion));
+    }
+    if request.overrides && allow.overrides != Some(true) {
+        return Some("spec.override".to_owned());
+    }
+    None
+}
+
+/// The message for a request that the rules of `by` deny.
+pub fn denial(by: &ObjectKey, kind: ManagedKind, denied: Denied) -> String {
+    let by = registry_name(by);
+    match denied {
+        Denied::Namespace => format!(
+            "this registry is restricted by {by}, which does not admit this namespace; ask its owner for an access rule"
+        ),
+        Denied::Subject(subject) => format!(
+            "{by} does not allow a {kind:?} for subject {subject:?} in this namespace; ask its owner for an access rule"
+        ),
+        Denied::Value(value) => {
+            format!("{by} does not allow {value} for this subject; change the spec, or ask its owner to allow it")
+        }
+    }
 }
 
 #[cfg(test)]
@@ -82,6 +108,11 @@ mod tests {
     use serde_json::{Value, json};
 
     use super::*;
+    use crate::api::Mode;
+
+    fn of_team(team: &str) -> Namespace {
+        Namespace { name: None, labels: Some([("team".into(), team.into())].into()) }
+    }
 
     #[rstest::rstest]
     #[case::granted(json!({"resources": ["SchemaConsumer"], "allow": {"block": true}}), true)]
@@ -92,8 +123,8 @@ mod tests {
     #[case::other_namespace(json!({"namespaceSelector": {"matchLabels": {"team": "x"}}, "resources": ["SchemaConsumer"], "allow": {"block": true}}), false)]
     fn consumer_may_block_only_if_an_access_rule_grants_it(#[case] mut rule: Value, #[case] expected: bool) {
         rule.as_object_mut().unwrap().entry("namespaceSelector").or_insert(json!({}));
-        let labels = Labels::from([("team".into(), "billing".into())]);
-        assert_eq!(allows_blocking(&[serde_json::from_value(rule).unwrap()], None, &labels, "shop.a"), expected);
+        let namespace = of_team("billing");
+        assert_eq!(allows_blocking(&[serde_json::from_value(rule).unwrap()], None, &namespace, "shop.a"), expected);
     }
 
     fn value(text: &str) -> Option<Denied> {
@@ -128,7 +159,7 @@ mod tests {
         rule.as_object_mut().unwrap().entry("namespaceSelector").or_insert(json!({}));
         let mut request = Request { subjects: vec!["shop.a".into()], ..Request::default() };
         edit(&mut request);
-        let labels = Labels::from([("team".into(), "shop".into())]);
-        assert_eq!(check(&[serde_json::from_value(rule).unwrap()], None, &labels, &request).err(), expected);
+        let namespace = of_team("shop");
+        assert_eq!(check(&[serde_json::from_value(rule).unwrap()], None, &namespace, &request).err(), expected);
     }
 }

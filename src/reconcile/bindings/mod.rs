@@ -1,3 +1,8 @@
-//! Which rules apply to a Schema. Pure.
+//! Which rules apply to a Schema: levels, access rules, the rights to override and to block, and policies.
+//!
+//! Pure. The operator calls it with the resources in its caches, and the command line with those of one environment.
 
 pub mod access;
+pub mod levels;
+pub mod registries;
+pub mod request;

@@ -116,7 +116,10 @@ pub async fn open_as_owner<K: Managed>(
     env.installation.allows(&registry).map_err(|denied| Obstacle::Keep(denied.message))?;
 
     let (session, writer, guard) = open(env, object, subject, since).await?;
-    env.authorize(&session.connection.resource, object, subject).map_err(|denied| Obstacle::Keep(denied.message))?;
+    match env.authorize(&session.connection.resource, object, subject) {
+        Err(denied) if denied.reason == Reason::AccessDenied => return Err(Obstacle::Keep(denied.message)),
+        result => result?,
+    }
 
     let claimants = env.claimants(K::KIND, subject.without_default_context(), &session.registry_id());
     if claimants.iter().any(|key| env.metadata(K::KIND, key).is_some_and(|meta| meta.deletion_timestamp.is_none())) {

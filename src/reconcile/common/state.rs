@@ -10,7 +10,7 @@ use k8s_openapi::jiff::SignedDuration;
 use tokio::time::Instant;
 
 use crate::api::RECONCILE_ANNOTATION;
-use crate::reconcile::{ObjectKey, RunMode};
+use crate::reconcile::{ObjectKey, RunSettings};
 use crate::sync::lock;
 
 /// The state of all objects of one kind. `M` is the kind-specific part.
@@ -98,11 +98,8 @@ impl<M> ObjectState<M> {
     }
 
     /// For how long the registry resource has been missing. The first call starts the timer.
-    pub fn missed_for(&mut self, now: Instant, mode: RunMode) -> Duration {
-        if mode.has_fixed_input() {
-            return Duration::MAX;
-        }
-        now.duration_since(*self.missed_since.get_or_insert(now))
+    pub fn missed_for(&mut self, now: Instant, run: RunSettings) -> Duration {
+        run.waited(now.duration_since(*self.missed_since.get_or_insert(now)))
     }
 }
 

@@ -13,8 +13,8 @@ pub fn terms(
     mut server: Arc<ServerInfo>,
 ) -> Result<(Arc<ServerInfo>, VerdictChoice)> {
     let mut verdict = registry.spec.verdict;
-    for shared in env.registry_id(registry).governing().filter_map(|key| env.resources.registry(key)) {
-        let Ok(shared) = &shared.0 else { continue };
+    let cluster_registries = env.resources.cluster_registries();
+    for shared in env.bindings(registry, &cluster_registries).governing().map(|shared| shared.object) {
         verdict = stricter(verdict, shared.spec.verdict);
         let Some((product, release)) = product(env, shared) else { continue };
         if Implementation::declared(registry.spec.implementation).is_some_and(|own| own != product) {

@@ -11,12 +11,12 @@ use tokio::time::Instant;
 
 use super::findings::Findings;
 use super::suspension::Suspension;
-use crate::api::{Reason, SchemaRegistry};
+use crate::api::SchemaRegistry;
+use crate::api::recorded::RecordedLoss;
 use crate::ids::known::Annotations;
 use crate::ids::loss::Loss;
 use crate::ids::meaning::DigestCache;
 use crate::ids::timeline::Timeline;
-use crate::reconcile::has_reason;
 use crate::sync::lock;
 
 /// What a connection's backups say about its ids.
@@ -59,7 +59,7 @@ pub struct LedgerState {
     /// The annotations that were last seen on the registry resource.
     annotations: Option<Annotations>,
     /// The record of a loss that was last seen in status.
-    recorded_loss: Option<String>,
+    recorded_loss: Option<RecordedLoss>,
 }
 
 impl Ledger {
@@ -126,21 +126,21 @@ impl LedgerState {
     /// Suspends the connection when a loss first appears in the status. It does so only once, because the cached status
     /// still has the record for a moment after the loss has ended.
     fn load_recorded_loss(&mut self, registry: &SchemaRegistry, annotations: &Annotations) {
-        let record = loss_in_status(registry);
-        if record == self.recorded_loss.as_deref() {
+        let record = Loss::recorded_in(registry);
+        if record == self.recorded_loss {
             return;
         }
         let had_record = self.recorded_loss.is_some();
-        self.recorded_loss = record.map(str::to_owned);
+        self.recorded_loss.clone_from(&record);
 
         let Some(record) = record else { return };
         if had_record || matches!(self.suspension, Some(Suspension::Lost(_))) {
             return;
         }
-        let loss = match serde_json::from_str(record) {
-            Ok(loss) => loss,
+        let loss = match Loss::of_record(&record) {
+            Some(loss) => loss,
             // An empty or damaged record is still a loss, but its ids are unknown.
-            Err(_) => Loss { epoch: annotations.epoch.clone(), ..Loss::default() },
+            None => Loss { epoch: annotations.epoch.clone(), ..Loss::default() },
         };
         self.suspension = Some(Suspension::Lost(loss));
         self.findings = None;
@@ -157,15 +157,6 @@ impl LedgerState {
             self.suspension = None;
         }
     }
-}
-
-/// Returns the JSON record of a loss. It is empty for release 0.3.0, which reported a loss without a record.
-fn loss_in_status(registry: &SchemaRegistry) -> Option<&str> {
-    if let Some(record) = Loss::recorded_in(registry) {
-        return Some(record);
-    }
-    let status = registry.status.as_ref()?;
-    if has_reason(&status.conditions, Reason::RegistryIdentityChanged) { Some("") } else { None }
 }
 
 #[cfg(test)]

@@ -1,4 +1,4 @@
-//! Decides which registry a registry resource points to. Pure; `Env::registry_id` collects its input.
+//! Decides which registry a registry resource points to. Pure.
 //!
 //! Ownership, access rules and data-loss checks all compare [`RegistryId`]s. In doubt, a ClusterSchemaRegistry's rules
 //! apply: only its owner can declare that a server has several tenants.
@@ -6,6 +6,7 @@
 use std::collections::BTreeSet;
 
 use percent_encoding::percent_decode_str;
+use url::Url;
 
 use crate::api::{Role, SchemaRegistry, SchemaRegistrySpec};
 use crate::reconcile::ObjectKey;
@@ -30,6 +31,8 @@ pub struct Reported {
 pub struct Address {
     /// Host, port and root path of each URL.
     servers: BTreeSet<String>,
+    /// The server in `status.identity`, until a probe succeeds. An edit to a URL that does not work lifts no rule.
+    last_server: Option<String>,
     url: String,
     declared: Option<String>,
     cluster_id: Option<String>,
@@ -45,7 +48,8 @@ pub struct Address {
 impl Address {
     pub fn of(spec: &SchemaRegistrySpec, reported: Reported) -> Address {
         let header = |name: &str| spec.headers.iter().find(|header| header.name.eq_ignore_ascii_case(name));
-        let literal = |name: &str| Some(header(name)?.value.as_ref()?.trim().to_owned()).filter(|it| !it.is_empty());
+        let literal =
+            |name: &str| Some(header(name)?.value.as_ref()?.trim().to_owned()).filter(|value| !value.is_empty());
         let is_default = |group: &String| group.eq_ignore_ascii_case("default") || group == "__$GROUPID$__";
         let group = match header(GROUP_HEADER) {
             _ if reported.ignores_group => None,
@@ -54,28 +58,31 @@ impl Address {
         };
         let logical_cluster = spec.auth.as_ref().and_then(|auth| auth.oauth2.as_ref()?.logical_cluster.clone());
         Address {
-            servers: spec.urls.iter().flat_map(|url| BaseUrl::parse(url)).map(|base| server(&base)).collect(),
+            servers: spec.urls.iter().filter_map(|url| server(url)).collect(),
+            last_server: None,
             url: url_name(spec),
             declared: spec.identity.clone(),
             cluster_id: reported.cluster_id,
             group,
             is_apicurio: spec.urls.iter().all(|url| url.contains("/apis/ccompat")),
-            environment: logical_cluster.or_else(|| literal(CLUSTER_HEADER)).map(|it| it.to_lowercase()),
+            environment: logical_cluster.or_else(|| literal(CLUSTER_HEADER)).map(|name| name.to_lowercase()),
             has_credentials: spec.auth.is_some(),
             may_be_cloud: reported.may_be_cloud,
         }
     }
 
-    /// The address according to the spec alone, before any probe.
-    pub fn unprobed(spec: &SchemaRegistrySpec) -> Address {
-        Address::of(spec, Reported::default())
-    }
-
-    /// The address including the cluster id from status, if the operator has recorded one.
+    /// The address before a probe, with the cluster id or the URL that the operator has recorded in status.
     pub fn recorded(registry: &SchemaRegistry) -> Address {
-        let name = registry.status.as_ref().and_then(|status| status.identity.clone());
-        let cluster_id = name.filter(|name| !name.contains("://") && registry.spec.identity.is_none());
-        Address::of(&registry.spec, Reported { cluster_id, ..Reported::default() })
+        let spec = &registry.spec;
+        match registry.status.as_ref().and_then(|status| status.identity.as_ref()) {
+            Some(url) if url.contains("://") => {
+                Address { last_server: server(url), ..Address::of(spec, Reported::default()) }
+            }
+            Some(id) if spec.identity.is_none() => {
+                Address::of(spec, Reported { cluster_id: Some(id.clone()), ..Reported::default() })
+            }
+            _ => Address::of(spec, Reported::default()),
+        }
     }
 
     /// `status.identity`: the declared identity, else the cluster id, else the URL.
@@ -111,7 +118,8 @@ impl Address {
         if own.declared.as_deref() == Some(self.name()) {
             return true;
         }
-        if self.shares_server(own) {
+        let had_its_server = self.last_server.as_ref().is_some_and(|server| own.servers.contains(server));
+        if self.shares_server(own) || had_its_server {
             return !self.is_in_other_group(own) && !self.declares_other_tenant(own);
         }
         own.cluster_id.as_deref() == Some(self.name())
@@ -141,16 +149,17 @@ fn differ(one: &Option<String>, other: &Option<String>) -> bool {
 }
 
 /// Normalizes a URL for comparison. Drops the scheme, the cluster's DNS suffix, Apicurio's API version, Confluent's
-/// context prefix, empty path segments and path parameters.
-fn server(base: &BaseUrl) -> String {
-    let url = base.url();
+/// context prefix, empty path segments and path parameters. It also takes a URL that a connection refuses.
+fn server(url: &str) -> Option<String> {
+    let url = Url::parse(url.trim()).ok()?;
     let host = url.host_str().unwrap_or_default().trim_end_matches('.');
     let host = host.trim_end_matches(".cluster.local").trim_end_matches(".svc");
     let path = percent_decode_str(url.path()).decode_utf8_lossy();
-    let segments = path.split('/').filter_map(|segment| segment.split(';').next()).filter(|it| !it.is_empty());
+    let segments =
+        path.split('/').filter_map(|segment| segment.split(';').next()).filter(|segment| !segment.is_empty());
     let path: String = segments.map(|segment| format!("/{segment}")).collect();
     let root = ["/apis/ccompat", "/contexts/"].iter().fold(&*path, |path, end| path.split(end).next().unwrap_or(path));
-    format!("{host}:{}{root}", url.port().map(|port| port.to_string()).unwrap_or_default())
+    Some(format!("{host}:{}{root}", url.port().map(|port| port.to_string()).unwrap_or_default()))
 }
 
 /// The name of a registry that reports no cluster id. The order of its URLs does not matter.
@@ -192,6 +201,11 @@ impl RegistryId {
             && self.addresses().any(|own| other.addresses().any(|other| own.is_same(other)))
     }
 
+    /// Whether a level that is set through one applies to the other. One URL under two identities is enough for that.
+    pub fn shares_settings(&self, other: &RegistryId) -> bool {
+        self.is_same(other) || self.own.is_same_tenant(&other.own)
+    }
+
     /// Whether a version recorded through one must also exist in the other. An equal cluster id is not enough: copies
     /// of one installation report the same id, and the data in one copy would hide a loss in the other.
     pub fn shares_storage(&self, other: &RegistryId) -> bool {
@@ -203,6 +217,10 @@ impl RegistryId {
         self.shared.iter().map(|(key, _)| key)
     }
 
+    pub fn is_governed_by(&self, shared: &Address) -> bool {
+        self.shared.iter().any(|(_, address)| address == shared)
+    }
+
     pub fn is_governed(&self) -> bool {
         !self.shared.is_empty()
     }
@@ -210,7 +228,8 @@ impl RegistryId {
     /// The first ClusterSchemaRegistry that denies a request. For each registry and each server that this resource
     /// lists, at least one ClusterSchemaRegistry must permit the request.
     pub fn denied_by(&self, permits: impl Fn(&ObjectKey) -> bool) -> Option<&ObjectKey> {
-        let permitting: Vec<_> = self.shared.iter().filter(|(key, _)| permits(key)).map(|it| &it.1).collect();
+        let permitting: Vec<_> =
+            self.shared.iter().filter(|(key, _)| permits(key)).map(|(_, address)| address).collect();
         let is_covered = |address: &Address| {
             let same: Vec<_> = permitting.iter().filter(|other| other.is_same(address)).collect();
             let mut listed = address.servers.intersection(&self.own.servers);
@@ -221,7 +240,9 @@ impl RegistryId {
 
     /// The keys under which a subject is locked. Two ids of the same registry share at least one key.
     pub fn lock_keys(&self) -> BTreeSet<&str> {
-        self.addresses().flat_map(|it| it.servers.iter().map(String::as_str).chain([it.name()])).collect()
+        self.addresses()
+            .flat_map(|address| address.servers.iter().map(String::as_str).chain([address.name()]))
+            .collect()
     }
 }
 

@@ -11,9 +11,7 @@ use super::registry_id::RegistryId;
 use super::subject_lock::SubjectGuard;
 use crate::api::{Reason, VerdictChoice};
 use crate::reconcile::common::messages::without_values;
-use crate::reconcile::{
-    Claim, Connection, Env, Managed, ObjectState, RegistryFailure, Result, RunMode, Writer, key_of,
-};
+use crate::reconcile::{Claim, Connection, Env, Managed, ObjectState, RegistryFailure, Result, Writer, key_of};
 use crate::registry::products::Quirks;
 use crate::registry::profile::Chosen;
 use crate::registry::{Permit, Priority, ServerInfo};
@@ -94,7 +92,7 @@ pub async fn begin<K: Managed, M>(
     let key = key_of(object);
     let name = &object.registry_ref().name;
     let Some(resource) = env.registry(&key.namespace, object.registry_ref()) else {
-        return Err(NoSession::NotFound { missed_for: state.missed_for(Instant::now(), env.mode) });
+        return Err(NoSession::NotFound { missed_for: state.missed_for(Instant::now(), env.run) });
     };
     state.missed_since = None;
     let resource = resource.0.as_ref().map_err(|invalid| {
@@ -105,7 +103,7 @@ pub async fn begin<K: Managed, M>(
     let connection = env.connect(resource).map_err(NoSession::Unavailable)?;
     let (session, writer) = Session::open(env, connection, priority).await.map_err(NoSession::Unavailable)?;
     // Otherwise a Schema of the same apply could be registered under the previous global level.
-    if env.mode == RunMode::Continuous && session.connection.global_pending.load(std::sync::atomic::Ordering::Relaxed) {
+    if env.run.watches_resources && session.connection.global_pending.load(std::sync::atomic::Ordering::Relaxed) {
         let message = format!("waiting for spec.global of registry {name:?} to be applied");
         return Err(NoSession::Unavailable(RegistryFailure::of_registry(Reason::WaitingForConfig, message, true)));
     }

@@ -10,7 +10,7 @@ use tokio::time::Instant;
 use super::id_check::{evidence, guard};
 use super::shared_check::SharedCheck;
 use crate::api::{Management, Reason};
-use crate::reconcile::{Connection, Env, RegistryFailure, Result, RunMode};
+use crate::reconcile::{Connection, Env, RegistryFailure, Result};
 use crate::registry::admin::{Scope, Section, Written};
 use crate::registry::archive::model::{GLOBAL, id_space};
 use crate::registry::import::write::{Answer, Write};
@@ -52,7 +52,7 @@ impl Writer {
     /// settings of the registry or a context.
     async fn check_write(&mut self, guard: Guard, subject: Option<&Subject>) -> Result<()> {
         let connection = &self.connection;
-        if connection.management == Management::Observe || self.env.mode == RunMode::OneShot {
+        if connection.management == Management::Observe || !self.env.run.carries_out_plans {
             return Err(self.read_only_error());
         }
         if guard == Guard::Waived {
@@ -125,7 +125,7 @@ impl Writer {
 
     /// Sends one write of a restore. Only the command line restores, and it needs no proof that the data is intact.
     pub(crate) async fn restore(&self, write: &Write) -> Result<Answer> {
-        if self.connection.management == Management::Observe || self.env.mode != RunMode::OneShot {
+        if self.connection.management == Management::Observe || !self.env.run.restores_backups {
             return Err(self.read_only_error());
         }
         self.connection.client.send_write(write).await.map_err(|error| self.connection.describe(&error))

@@ -1,7 +1,6 @@
 //! Checks one consumer. It reads the registry only if the verdict in status may be outdated.
 
 use std::sync::{Arc, Weak};
-use std::time::Duration;
 
 use tokio::time::Instant;
 
@@ -13,9 +12,7 @@ use super::subject::Reuse;
 use super::{advice, owner, pods, readability, subject};
 use crate::api::{Reason, SchemaConsumer, SchemaConsumerStatus};
 use crate::reconcile::common::messages::without_values;
-use crate::reconcile::{
-    Connection, Env, ObjectState, RegistryFailure, RunMode, Session, Timings, Written, key_of, newest,
-};
+use crate::reconcile::{Connection, Env, ObjectState, RegistryFailure, Session, Timings, Written, key_of, newest};
 use crate::registry::Priority;
 use crate::schema::{Fingerprint, Subject};
 
@@ -76,7 +73,7 @@ pub async fn drive(
     let since =
         state.own.fault.take().filter(|known| Some(known.0) == fault).map_or_else(Instant::now, |known| known.1);
     state.own.fault = fault.map(|reason| (reason, since));
-    let lasted = if env.mode.has_fixed_input() { Duration::MAX } else { since.elapsed() };
+    let lasted = env.run.waited(since.elapsed());
     let observed = Observed {
         generation,
         uid: meta.uid.clone(),
@@ -92,7 +89,7 @@ pub async fn drive(
         owner: owner::find(consumer, &before, env),
         age: state
             .generation_age(generation, before.observed_generation, Instant::now())
-            .filter(|_| env.mode == RunMode::Continuous),
+            .filter(|_| env.run.watches_resources),
         result: result.unwrap_or_else(|fault| Checked::Failed(fault, lasted)),
     };
     (before, observed)
@@ -107,7 +104,7 @@ async fn check(
 ) -> Result<Checked, Fault> {
     let (key, reference) = (key_of(consumer), &consumer.spec.registry_ref);
     let Some(registry) = env.registry(&key.namespace, reference) else {
-        return Ok(Checked::RegistryNotFound { missed_for: state.missed_for(Instant::now(), env.mode) });
+        return Ok(Checked::RegistryNotFound { missed_for: state.missed_for(Instant::now(), env.run) });
     };
     state.missed_since = None;
     let registry = registry.0.as_ref().map_err(|invalid| {

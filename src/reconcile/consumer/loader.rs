@@ -107,7 +107,7 @@ impl<'a> Loader<'a> {
         let session = self.resolver.session;
         // The consumer's own reconcile decides when something has been missing for too long.
         let status = resource.status.as_ref().filter(|own| own.observed_generation == resource.metadata.generation);
-        let timed_out = session.env.mode.has_fixed_input()
+        let timed_out = !session.env.run.watches_resources
             || status.is_some_and(|own| find_condition(&own.conditions, condition::STALLED).is_some());
         let registry = consumer.key.registry(&resource.spec.registry_ref);
         if let Some(reason) = session.env.registry_doubt(&registry, &session.registry_id()) {

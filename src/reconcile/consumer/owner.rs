@@ -65,7 +65,7 @@ pub fn find(consumer: &SchemaConsumer, status: &SchemaConsumerStatus, env: &Env)
         spec.management == Management::Observe || spec.role == Some(Role::Replica)
     };
     // A dry run observes every registry.
-    let is_written_here = env.mode.has_fixed_input() || env.with_producer(&key, only_observes) != Some(true);
+    let is_written_here = !env.run.carries_out_plans || env.with_producer(&key, only_observes) != Some(true);
     let enforcement = env
         .with_producer(&key, |producer| env.enforcement(consumer.spec.enforcement, &claim.object.namespace, producer));
     env.with_schema(&key, |schema| {

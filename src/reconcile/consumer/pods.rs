@@ -5,12 +5,12 @@ use super::rollout::{Assessment, Rollout, assess};
 use crate::api::{
     ConsumerPods, PodDeclaration, RolloutStatus, SchemaConsumer, SchemaConsumerSpec, SchemaConsumerStatus,
 };
-use crate::reconcile::{Env, RunMode, Timings, key_of};
+use crate::reconcile::{Env, Timings, key_of};
 use crate::registry::archive::model::digest;
 
 /// Whether the consumer's pods count. A dry run judges the declared text, which is what will run.
 pub fn are_followed(consumer: &SchemaConsumer, env: &Env) -> bool {
-    consumer.spec.pods.is_some() && env.mode == RunMode::Continuous
+    consumer.spec.pods.is_some() && env.run.lists_pods
 }
 
 /// None unless the consumer's pods count. `text` is None if it reads with a registered version.

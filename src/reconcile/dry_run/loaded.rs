@@ -1,18 +1,19 @@
 //! Loads manifests into an environment, as the watches would load them from an API server.
 
-use std::collections::HashSet;
+use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 
 use futures::future::BoxFuture;
 
 use super::manifests::{Manifests, MemoryStore, store};
 use crate::api::{
-    ManagedKind, Management, Reason, Schema, SchemaConsumer, SchemaConsumerStatus, SchemaRegistrySpec, SchemaStatus,
-    SubjectConfig,
+    GlobalConfig, ManagedKind, Management, Reason, Schema, SchemaConsumer, SchemaConsumerStatus, SchemaRegistry,
+    SchemaRegistrySpec, SchemaStatus, SubjectConfig,
 };
+use crate::reconcile::bindings::registries::{Bindings, RegistryResource};
 use crate::reconcile::connection::pool::Connections;
 use crate::reconcile::index::ownership::Claimant;
-use crate::reconcile::{Connection, Env, ObjectKey, RegistryFailure, RunMode, key_of};
+use crate::reconcile::{Connection, Env, ObjectKey, RegistryFailure, RunSettings, key_of};
 use crate::registry::credentials::{self, Objects};
 
 /// Two manifests claim one name or one subject. Without creation times, neither can be chosen as the owner.
@@ -36,7 +37,7 @@ pub struct Loaded {
 /// The environment of a dry run, whose connections use `secrets`.
 pub fn environment(objects: Arc<MemoryStore>, secrets: Objects) -> Env {
     let connections = Connections::new(false, move |connection, spec| probe(connection, &spec, &secrets));
-    Env::new(objects, connections, RunMode::OneShot)
+    Env::new(objects, connections, RunSettings::DRY_RUN)
 }
 
 /// Loads manifests, and probes their registries. `adjust` completes the environment before it is used.
@@ -50,6 +51,7 @@ pub async fn load(
     let objects = Arc::new(MemoryStore { config_maps, ..MemoryStore::default() });
     let env = Env {
         trusts_enforcement: true,
+        planned_globals: planned_globals(&manifests.registries),
         has_volatile_statuses: manifests.is_for_apply,
         given_policies: std::mem::take(&mut manifests.policies),
         ..environment(objects.clone(), secrets)
@@ -58,12 +60,12 @@ pub async fn load(
 
     let Manifests { registries, mut configs, mut schemas, mut consumers, unedited, is_for_apply, .. } = manifests;
     for mut registry in registries {
-        registry.spec.management = if env.mode == RunMode::Apply { Management::Full } else { Management::Observe };
+        registry.spec.management = if env.run.carries_out_plans { Management::Full } else { Management::Observe };
         store(&objects.registries, registry.clone());
         // Ownership depends on the probed identity. Errors are reported on the resources that use the registry.
         if let Ok(connection) = env.connect(&registry) {
             let _ = connection.server().await;
-            if is_for_apply && env.mode == RunMode::OneShot {
+            if is_for_apply && !env.run.carries_out_plans {
                 connection.absences.enable();
             }
         }
@@ -91,6 +93,20 @@ pub async fn load(
         store(&objects.consumers, consumer.clone().into());
     }
     Ok(Loaded { env, objects, configs, schemas, consumers })
+}
+
+/// For each registry resource, the global settings that its users would get once all resources are applied.
+fn planned_globals(registries: &[SchemaRegistry]) -> HashMap<ObjectKey, GlobalConfig> {
+    let mut planned = HashMap::new();
+    for registry in registries {
+        let around =
+            registries.iter().filter(|other| other.spec.global.is_some() || key_of(*other).is_cluster_scoped());
+        let bindings = Bindings::new(RegistryResource::unprobed(registry), around.map(RegistryResource::unprobed));
+        if let Some(global) = bindings.global_sources().first().and_then(|source| source.object.spec.global.clone()) {
+            planned.insert(key_of(registry), global);
+        }
+    }
+    planned
 }
 
 /// Reduces a status to what the Schema has last applied.

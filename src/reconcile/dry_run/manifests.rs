@@ -6,7 +6,6 @@ use std::sync::{Arc, Mutex};
 use futures::future::BoxFuture;
 use k8s_openapi::api::core::v1::ConfigMap;
 use kube::Resource;
-use kube::core::DeserializeGuard;
 
 use crate::api::{KeyRef, Schema, SchemaConsumer, SchemaRegistry, SubjectConfig};
 use crate::reconcile::env::GivenPolicies;
@@ -67,7 +66,7 @@ pub struct MemoryStore {
 
 /// Adds or replaces an object.
 pub fn store<K: Resource>(objects: &Objects<K>, object: K) {
-    lock(objects).insert(key_of(&object), Arc::new(DeserializeGuard(Ok(object))));
+    lock(objects).insert(key_of(&object), Arc::new(Guarded(Ok(object))));
 }
 
 impl Resources for MemoryStore {
@@ -80,7 +79,8 @@ impl Resources for MemoryStore {
     }
 
     fn cluster_registries(&self) -> Vec<Arc<Guarded<SchemaRegistry>>> {
-        Vec::new()
+        let all = lock(&self.registries);
+        all.iter().filter(|(key, _)| key.is_cluster_scoped()).map(|(_, registry)| registry.clone()).collect()
     }
 
     fn namespace(&self, _: &str) -> Option<Arc<NamespaceInfo>> {

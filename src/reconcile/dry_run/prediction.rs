@@ -48,8 +48,10 @@ pub struct Prediction {
     pub adoption_problem: Option<String>,
     /// The inputs of the comparison.
     pub compared: Option<Arc<Work>>,
-    /// The two fingerprints that an override would need, and the end of the Compatible message that offers them.
-    pub offer: Option<((String, String), String)>,
+    /// The verdict on compatibility, in one line.
+    pub compatibility: String,
+    /// The new and the replaced fingerprint, if an override would permit the change.
+    pub offer: Option<(String, String)>,
     /// The advice on what the registry lacks, for a version that needs no change.
     pub gaps: Vec<AdviceStatus>,
     /// Why producers may not find their version. None if that is not known.
@@ -90,6 +92,7 @@ impl Prediction {
             is_rollback: false,
             adoption_problem: None,
             compared: None,
+            compatibility: String::new(),
             offer: None,
             consumers: Vec::new(),
             policies: PolicyReview::default(),
@@ -138,8 +141,13 @@ impl Prediction {
         if let Some((new, old)) = observed.override_pair()
             && observed.is_pending()
             && !observed.is_overridden()
+            && !observed.changes_fixed_type()
+            && verdicts::can_be_overridden(plan)
         {
-            prediction.offer = Some(((new.to_owned(), old.to_owned()), verdicts::how_to_override(observed)));
+            prediction.offer = Some((new.to_owned(), old.to_owned()));
+            prediction.compatibility = verdicts::compatible_with_offer(observed, plan, "");
+        } else {
+            prediction.compatibility = verdicts::compatible(observed, plan);
         }
         prediction
     }
@@ -160,10 +168,5 @@ impl Prediction {
         // A consumer causes no write, not even for a subject that is missing.
         let expected = if base.expected == Expected::Update { Expected::Blocked } else { base.expected };
         Prediction { expected, advice: Some(status.advice.clone()), ..base }
-    }
-
-    /// The message of the Compatible condition, which offers the override block.
-    pub fn compatibility(&self) -> &str {
-        self.verdict.compatible.as_ref().map_or("", |(.., message)| message)
     }
 }

@@ -13,7 +13,7 @@ use crate::reconcile::index::consumers::Producer;
 use crate::reconcile::index::ownership::Claimant;
 use crate::reconcile::schema::drive;
 use crate::reconcile::schema::report::status;
-use crate::reconcile::{Env, ObjectState, Result, RunMode, key_of};
+use crate::reconcile::{Env, ObjectState, Result, RunSettings, key_of};
 use crate::schema::Subject;
 
 /// Predicts what the operator would do with the Schema.
@@ -64,5 +64,5 @@ pub async fn preview_consumer(
 
 async fn read_only(registry: &SchemaRegistry, live: &Env) -> Result<Arc<Env>> {
     let connection = live.connect(registry)?.read_only().await?;
-    Ok(Arc::new(Env::new(live.resources.clone(), Connections::only(connection), RunMode::OneShot)))
+    Ok(Arc::new(Env::new(live.resources.clone(), Connections::only(connection), RunSettings::DRY_RUN)))
 }

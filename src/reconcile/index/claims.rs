@@ -1,8 +1,9 @@
-//! Builds the claims of resources, and finds the owner of a subject among those that have access to it.
+//! Finds the owner of a subject. Each resource *claims* the subject that it names, and the oldest one with access owns it.
 
 use super::ownership::{Claimant, FOREIGN_OWNER, claimant, name_for};
-use crate::api::{ManagedKind, Reason, RegistryRef, Schema, SchemaConsumer, SubjectConfig, condition, find_condition};
-use crate::reconcile::bindings::access::Request;
+use crate::api::recorded::is_owned_elsewhere;
+use crate::api::{ManagedKind, RegistryRef, Schema, SchemaConsumer, SubjectConfig};
+use crate::reconcile::bindings::request::Request;
 use crate::reconcile::common::naming::{NamingError, config_subject, consumer_subject, schema_subject};
 use crate::reconcile::connection::registry_id::RegistryId;
 use crate::reconcile::{CachedSchema, Claim, Env, ObjectKey, context_of, key_of};
@@ -10,24 +11,36 @@ use crate::reconcile::{CachedSchema, Claim, Env, ObjectKey, context_of, key_of};
 impl Env {
     /// The context of the registry that a resource uses.
     pub fn context(&self, object: &ObjectKey, reference: &RegistryRef) -> Option<String> {
-        context_of(&self.resources.registry(&object.registry(reference))?.0.as_ref().ok()?.spec).map(str::to_owned)
+        let registry = self.resources.registry(&object.registry(reference))?;
+        context_of(&registry.known_part()?.spec).map(str::to_owned)
     }
 
     /// A Schema's claim. Once registered, it keeps its subject. A subject derived from a ConfigMap is unknown until the
     /// first reconcile.
     pub fn schema_claimant(&self, cached: &CachedSchema) -> Claimant {
         let schema: &Schema = cached;
-        let (key, reference) = (key_of(schema), &schema.spec.registry_ref);
-        let reported = schema.status.as_ref().and_then(|it| it.subject.clone());
-        let registered =
-            reported.clone().filter(|_| schema.status.as_ref().is_some_and(|it| it.last_applied.is_some()));
-        let text = || schema.spec.subject_naming.as_ref().map(|_| cached.text()).unwrap_or_default();
-        let declared = || schema_subject(schema, &text(), self.context(&key, reference).as_deref()).ok();
-        claimant(schema, reference, &registered.or_else(declared).or(reported).unwrap_or_else(|| unnamed(&key)))
+        let key = key_of(schema);
+        let reference = &schema.spec.registry_ref;
+        let reported = schema.status.as_ref().and_then(|status| status.subject.clone());
+        let is_registered = schema.status.as_ref().is_some_and(|status| status.last_applied.is_some());
+        if let Some(subject) = &reported
+            && is_registered
+        {
+            return claimant(schema, reference, subject);
+        }
+
+        // The cached text is compressed, and only a naming strategy needs it.
+        let text = if schema.spec.subject_naming.is_some() { cached.text() } else { String::new() };
+        let subject = match schema_subject(schema, &text, self.context(&key, reference).as_deref()) {
+            Ok(declared) => declared,
+            Err(_) => reported.unwrap_or_else(|| unnamed(&key)),
+        };
+        claimant(schema, reference, &subject)
     }
 
     pub fn config_claimant(&self, config: &SubjectConfig) -> Claimant {
-        let (key, reference) = (key_of(config), &config.spec.registry_ref);
+        let key = key_of(config);
+        let reference = &config.spec.registry_ref;
         let subject = config_subject(config, self.context(&key, reference).as_deref());
         claimant(config, reference, &subject.unwrap_or_else(|_| unnamed(&key)))
     }
@@ -41,7 +54,8 @@ impl Env {
 
     /// A consumer's qualified subject. While its registry resource is missing, it keeps the context in its status.
     pub fn consumer_subject(&self, consumer: &SchemaConsumer) -> Result<String, NamingError> {
-        let (key, reference) = (key_of(consumer), &consumer.spec.registry_ref);
+        let key = key_of(consumer);
+        let reference = &consumer.spec.registry_ref;
         let subject = consumer_subject(consumer, self.context(&key, reference).as_deref())?;
         let is_missing = self.with_registry(&key.registry(reference), |_| ()).is_none();
         let reported = consumer.status.as_ref().and_then(|status| status.subject.clone());
@@ -54,14 +68,14 @@ impl Env {
         // Only the subject is checked, so that a forbidden value in an edit does not move ownership.
         let request = Request { kind, subjects: vec![subject.to_owned()], ..Request::default() };
         all.retain(|claim| {
-            let has_access = |it: &_| {
-                self.registry_id(it).is_same(id) && self.check_access(it, &claim.object.namespace, &request).is_ok()
-            };
+            let cached = self.resources.registry(&claim.registry);
+            let Some(registry) = cached.as_ref().and_then(|cached| cached.known_part()) else { return false };
             self.installation.allows(&claim.registry).is_ok()
-                && self.with_registry(&claim.registry, has_access) == Some(true)
+                && self.registry_id(registry).is_same(id)
+                && !self.access(registry, &claim.object.namespace, &request).is_denied()
         });
         all.sort_by(|a, b| (a.created, &a.uid).cmp(&(b.created, &b.uid)));
-        all.into_iter().map(|it| it.object).collect()
+        all.into_iter().map(|claim| claim.object).collect()
     }
 
     /// The resources of kind `wanted` that name the same subject and registry as the resource `key`.
@@ -83,14 +97,16 @@ impl Env {
     }
 
     fn reports_foreign_owner(&self, kind: ManagedKind, key: &ObjectKey) -> bool {
-        let conditions = match kind {
-            ManagedKind::Schema => self.with_schema(key, |it| Some(it.status.as_ref()?.conditions.clone())),
-            ManagedKind::SubjectConfig => self.with_config(key, |it| Some(it.status.as_ref()?.conditions.clone())),
+        let reported = match kind {
+            ManagedKind::Schema => self.with_schema(key, |schema| {
+                schema.status.iter().any(|status| is_owned_elsewhere(status.owned_elsewhere, &status.conditions))
+            }),
+            ManagedKind::SubjectConfig => self.with_config(key, |config| {
+                config.status.iter().any(|status| is_owned_elsewhere(status.owned_elsewhere, &status.conditions))
+            }),
             ManagedKind::SchemaConsumer => None,
         };
-        find_condition(&conditions.flatten().unwrap_or_default(), condition::READY).is_some_and(|ready| {
-            ready.reason == Reason::SubjectConflict.as_str() && ready.message.contains(FOREIGN_OWNER)
-        })
+        reported == Some(true)
     }
 
     /// The SubjectConfig that owns the subject of a Schema.

@@ -5,13 +5,14 @@ use std::time::Duration;
 
 use tokio::time::Instant;
 
-use super::authorize::denial;
 use super::dependencies::Dependency;
 use super::ownership::Claimant;
 use crate::api::{Enforcement, ManagedKind, Reason, SchemaConsumer, SchemaRegistry};
-use crate::reconcile::bindings::access::{Request, allows_blocking};
+use crate::reconcile::bindings::access::denial;
+use crate::reconcile::bindings::registries::Access;
+use crate::reconcile::bindings::request::Request;
 use crate::reconcile::connection::registry_id::RegistryId;
-use crate::reconcile::{Env, ObjectKey, RegistryFailure, Result, RunMode, context_of, key_of};
+use crate::reconcile::{Env, ObjectKey, RegistryFailure, Result, key_of};
 use crate::schema::Subject;
 
 /// A Schema, as its consumers concern it.
@@ -48,25 +49,31 @@ impl Env {
 
     fn in_registry_of(&self, producer: &Producer<'_>, claims: Vec<Claimant>) -> Vec<ObjectKey> {
         let id = self.registry_id(producer.registry);
-        let counts = |Claimant { object: key, registry, .. }: &Claimant| {
-            let is_admitted = |own: &_| self.registry_id(own).is_same(&id) && self.admit_consumer(own, key).is_ok();
-            let may_hold = || {
-                self.registry_doubt(registry, &id).is_some() && self.enforcement_of(key, producer) == Enforcement::Block
-            };
-            self.resources.consumer(key).is_some()
-                && (self.with_registry(registry, is_admitted) == Some(true) || may_hold())
-        };
-        claims.into_iter().filter(counts).map(|claim| claim.object).collect()
+        claims.into_iter().filter(|claim| self.counts_for(producer, &id, claim)).map(|claim| claim.object).collect()
+    }
+
+    /// Whether a consumer is admitted to the producer's registry `id`, or blocks and may use that registry.
+    fn counts_for(&self, producer: &Producer<'_>, id: &RegistryId, consumer: &Claimant) -> bool {
+        let key = &consumer.object;
+        if self.resources.consumer(key).is_none() {
+            return false;
+        }
+        let is_admitted = |own: &_| self.registry_id(own).is_same(id) && self.admit_consumer(own, key).is_ok();
+        if self.with_registry(&consumer.registry, is_admitted) == Some(true) {
+            return true;
+        }
+        self.registry_doubt(&consumer.registry, id).is_some()
+            && self.enforcement_of(key, producer) == Enforcement::Block
     }
 
     /// Why it is not known whether a registry resource points to the registry `id`.
     pub fn registry_doubt(&self, registry: &ObjectKey, id: &RegistryId) -> Option<Reason> {
         // Two URLs can lead to one registry, which only a successful probe shows.
         let is_unidentified = |own: &SchemaRegistry| {
-            self.mode == RunMode::Continuous
+            self.run.watches_resources
                 && own.spec.identity.is_none()
                 && own.status.as_ref().is_none_or(|status| status.identity.is_none())
-                && self.connections.existing(own).and_then(|connection| connection.reported()).is_none()
+                && self.reported_by(own).is_none()
                 && !self.registry_id(own).is_same(id)
         };
         match self.with_registry(registry, is_unidentified) {
@@ -91,9 +98,13 @@ impl Env {
     /// Access rules do not restrict reading, so a namespace that a registry admits may declare any consumer.
     pub fn admit_consumer(&self, registry: &SchemaRegistry, consumer: &ObjectKey) -> Result<()> {
         self.installation.allows(&key_of(registry))?;
-        self.check_access(registry, &consumer.namespace, &Request::default()).map_err(|(by, denied)| {
-            RegistryFailure::permanent(Reason::AccessDenied, denial(&by, ManagedKind::SchemaConsumer, denied))
-        })
+        match self.access(registry, &consumer.namespace, &Request::default()) {
+            // Unknown rules must not release a change that the consumer holds.
+            Access::Granted | Access::Unknown(_) => Ok(()),
+            Access::Denied { by, why } => {
+                Err(RegistryFailure::permanent(Reason::AccessDenied, denial(&by, ManagedKind::SchemaConsumer, why)))
+            }
+        }
     }
 
     /// The enforcement of a cached consumer towards a Schema. One that cannot be decoded is assumed to ask for Block.
@@ -120,16 +131,8 @@ impl Env {
         if declared == Enforcement::Block && may_block() { Enforcement::Block } else { Enforcement::Warn }
     }
 
-    /// Whether an access rule lets `namespace` block changes. Only rules that the consumer's team cannot edit count:
-    /// those of the producer's registry resource and of ClusterSchemaRegistries.
-    fn grants_blocking(&self, namespace: &str, Producer { registry, subject, .. }: &Producer<'_>) -> bool {
-        let Some(namespace) = self.resources.namespace(namespace) else { return false };
-        let grants = |granting: &SchemaRegistry| {
-            let rules = granting.spec.access.as_deref().unwrap_or_default();
-            allows_blocking(rules, context_of(&granting.spec), &namespace.labels, subject)
-        };
-        let (id, shared) = (self.registry_id(registry), self.resources.cluster_registries());
-        let mut shared = shared.iter().flat_map(|guarded| &guarded.0);
-        grants(registry) || shared.any(|other| grants(other) && self.registry_id(other).is_same(&id))
+    fn grants_blocking(&self, namespace: &str, producer: &Producer<'_>) -> bool {
+        let Some(namespace) = self.namespace(namespace) else { return false };
+        self.bindings(producer.registry, &self.resources.cluster_registries()).lets_block(&namespace, producer.subject)
     }
 }

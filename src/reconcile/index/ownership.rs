@@ -118,6 +118,16 @@ impl Ownership {
 /// Replaces the owner's name in messages if the owner is in another namespace.
 pub const FOREIGN_OWNER: &str = "a resource in another namespace";
 
+impl Claim {
+    /// The value of `status.ownedElsewhere`.
+    pub(crate) fn is_owned_elsewhere(&self) -> Option<bool> {
+        match self {
+            Claim::Owner => None,
+            Claim::Conflict { owner } => Some(owner == FOREIGN_OWNER),
+        }
+    }
+}
+
 /// The owner's name as `reader` may see it. A name in another namespace is hidden.
 pub fn name_for(owner: &ObjectKey, reader: &ObjectKey) -> String {
     if owner.namespace == reader.namespace { owner.name.clone() } else { FOREIGN_OWNER.to_owned() }

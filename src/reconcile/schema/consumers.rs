@@ -18,7 +18,7 @@ use crate::reconcile::consumer::source::Source;
 use crate::reconcile::history::{self, Texts, references};
 use crate::reconcile::index::consumer_index::stamp;
 use crate::reconcile::index::consumers::Producer;
-use crate::reconcile::{ObjectKey, Result, RunMode, Session, key_of};
+use crate::reconcile::{ObjectKey, Result, Session, key_of};
 use crate::registry::Stored;
 use crate::schema::{Reading, Subject, Version};
 
@@ -77,7 +77,7 @@ pub async fn of_candidate(
     let env = &target.session.env;
     let present = find(schema, &target.subject, &target.session).into_iter().map(|(consumer, _)| consumer).collect();
     let mut readers = Readers { present, ..Readers::default() };
-    if env.mode == RunMode::Continuous {
+    if env.run.stores_statuses {
         add_recorded_blockers(&mut readers, schema, before, observed, target, state);
     }
 

@@ -16,7 +16,7 @@ use super::{
 };
 use crate::api::{Schema, SchemaStatus};
 use crate::reconcile::connection::shared_check::SharedCheck;
-use crate::reconcile::{Env, ObjectState, RunMode, Writer, newest};
+use crate::reconcile::{Env, ObjectState, Writer, newest};
 use crate::registry::Stored;
 use crate::schema::Version;
 
@@ -79,10 +79,10 @@ pub async fn drive(schema: &Schema, env: &Arc<Env>, state: &mut ObjectState<Sche
         state.texts.forget();
     }
 
-    if matches!(plan, Plan::Planned(_)) && env.mode == RunMode::OneShot {
+    if matches!(plan, Plan::Planned(_)) && !env.run.carries_out_plans {
         publish_planned(&observed, &target);
     }
-    let compared = if env.mode.has_fixed_input() { target.compared.into_inner() } else { None };
+    let compared = if env.run.returns_comparisons { target.compared.into_inner() } else { None };
     Outcome { before, observed, plan, registered, compared, check: writer.into_check() }
 }
 

@@ -24,11 +24,10 @@ pub mod target;
 pub mod timeouts;
 pub mod update;
 
+pub use super::bindings::levels::Declarer;
 pub use canonical::{form_in, references_of, with_references};
 pub use decision::{Blocked, Change, InSync, Plan, Refused, Step, Wait};
-pub use observed::{
-    Answer, Applied, ConfigView, Declarer, EngineAnswer, Evaluation, Explained, Observed, RegistryView,
-};
+pub use observed::{Answer, Applied, ConfigView, EngineAnswer, Evaluation, Explained, Observed, RegistryView};
 pub use state::SchemaState;
 pub use target::Target;
 pub use update::Update;

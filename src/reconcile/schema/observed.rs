@@ -14,10 +14,11 @@ use crate::compat::advice::Advice;
 use crate::compat::diff::Changes;
 use crate::compat::model::direction::UpgradeOrder;
 use crate::policy::{PolicyReview, Violation};
+use crate::reconcile::bindings::levels::Declarer;
 use crate::reconcile::consumer::impact::Affected;
 use crate::reconcile::producer::obstacle::Obstacle;
 use crate::reconcile::settings::Inheritance;
-use crate::reconcile::{Claim, Failed, InputError, ObjectKey, RegistryFailure, Timings};
+use crate::reconcile::{Claim, Failed, InputError, RegistryFailure, Timings};
 use crate::registry::{LevelInForce, LevelSource, Rejection};
 use crate::schema::{Fingerprint, SchemaId, Subject, SubjectError, TextError, Version};
 
@@ -218,22 +219,6 @@ pub struct Levels {
     pub step: Option<crate::reconcile::settings::Step>,
     pub error: Option<RegistryFailure>,
     pub inheritance: Option<Inheritance>,
-}
-
-/// Where a level is declared.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Declarer {
-    Schema,
-    Config(ObjectKey),
-}
-
-impl std::fmt::Display for Declarer {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        match self {
-            Declarer::Schema => f.write_str("spec.compatibility"),
-            Declarer::Config(key) => write!(f, "SubjectConfig \"{}/{}\"", key.namespace, key.name),
-        }
-    }
 }
 
 /// The state of a Schema's ConfigMap, references and dependents.

@@ -9,14 +9,15 @@ use std::sync::Arc;
 use super::SchemaState;
 use super::state::Journal;
 use crate::api::{Level, OverrideStatus, Reason, Schema, SchemaStatus};
+use crate::reconcile::bindings::registries::may_override;
 use crate::reconcile::common::deletion;
 use crate::reconcile::settings::{Decision, Goal, Task, Tracker, only_level};
-use crate::reconcile::{Env, ObjectKey, RegistryFailure, Result, RunMode, Session, Writer, key_of};
+use crate::reconcile::{Env, RegistryFailure, Result, Session, Writer, key_of};
 use crate::schema::Subject;
 
 /// The record of an override that may have lowered the level.
 pub fn in_progress(status: &SchemaStatus) -> Option<&OverrideStatus> {
-    status.last_override.as_ref().filter(|it| it.restore_level.is_some())
+    status.last_override.as_ref().filter(|record| record.restore_level.is_some())
 }
 
 pub const FOREIGN_LEVEL: &str =
@@ -29,20 +30,16 @@ const UNDECLARED_LEVEL: &str = "an override lowers the level for one request, an
 /// SubjectConfig sets, unless a ClusterSchemaRegistry allows it.
 pub fn denial(schema: &Schema, session: &Session) -> Option<RegistryFailure> {
     schema.spec.breaking_change.as_ref()?;
-    let (env, key) = (&session.env, key_of(schema));
+    let env = &session.env;
+    let key = key_of(schema);
     let denied = |why: &str| RegistryFailure::permanent(Reason::AccessDenied, why.to_owned());
     let config = env.config_of(&key);
     let level_of_config = || env.with_config(config.as_ref()?, |config| config.spec.compatibility)?;
     if env.has_volatile_statuses && schema.spec.compatibility.or_else(level_of_config).is_none() {
         return Some(denied(UNDECLARED_LEVEL));
     }
-    let is_allowed = may_bypass(&key, &config?, &session.connection.registry, session.registry_id().is_governed());
+    let is_allowed = may_override(&key, &config?, &session.connection.registry, Some(&session.registry_id()));
     (!is_allowed).then(|| denied(FOREIGN_LEVEL))
-}
-
-/// Whether a Schema's override may bypass a SubjectConfig. Where a ClusterSchemaRegistry governs, its access rules decide.
-pub fn may_bypass(schema: &ObjectKey, config: &ObjectKey, registry: &ObjectKey, is_governed: bool) -> bool {
-    config.namespace == schema.namespace || registry.is_cluster_scoped() || is_governed
 }
 
 /// Lowers the level to NONE, and returns whether it wrote. The following register request serves as the read-back.
@@ -76,7 +73,8 @@ pub async fn restore(
 ) -> Result<()> {
     if let Some(level) = record.restore_level.filter(|level| *level != Level::None) {
         let goal = Goal::Restored { level, was_inherited: record.inherited == Some(true) };
-        let (task, late_writes) = (Task::of(session, subject, goal), &session.env.late_writes);
+        let task = Task::of(session, subject, goal);
+        let late_writes = &session.env.late_writes;
         let result = async {
             let assessment = task.assess(&mut state.settings).await?;
             // A lagging node may not show NONE yet, so keep the record open and check again.
@@ -105,12 +103,14 @@ fn not_restored(level: Level, why: &dyn std::fmt::Display) -> RegistryFailure {
 
 /// Restores a level that an earlier reconcile may have left at NONE, even if the resource is now paused, invalid or denied.
 pub async fn recover(schema: &Schema, status: &SchemaStatus, env: &Arc<Env>, state: &mut SchemaState) -> Result<()> {
-    let is_open =
-        state.journal != Journal::Closed && status.observed_uid == schema.metadata.uid && env.mode != RunMode::OneShot;
-    let record = in_progress(status).filter(|_| is_open).and_then(|record| Some((record, record.restore_level?)));
-    let (Some((record, level)), Some(Ok(subject))) = (record, status.subject.as_deref().map(Subject::parse)) else {
+    let is_own_status = status.observed_uid == schema.metadata.uid;
+    if state.journal == Journal::Closed || !is_own_status || !env.run.carries_out_plans {
         return Ok(());
-    };
+    }
+    let Some(record) = in_progress(status) else { return Ok(()) };
+    let Some(level) = record.restore_level else { return Ok(()) };
+    let Some(Ok(subject)) = status.subject.as_deref().map(Subject::parse) else { return Ok(()) };
+
     let (session, mut writer, _guard) =
         deletion::open(env, schema, &subject, None).await.map_err(|why| not_restored(level, &why))?;
     restore(&session, &subject, record, false, &mut writer, state).await

@@ -16,7 +16,7 @@ use crate::reconcile::consumer::impact::Consumer;
 use crate::reconcile::history::Texts;
 use crate::reconcile::producer::running_builds::Registered;
 use crate::reconcile::settings::Tracker;
-use crate::reconcile::{Failed, Failures, InputError, RunMode, Written};
+use crate::reconcile::{Failed, Failures, InputError, RunSettings, Written};
 use crate::registry::{Placement, Stored};
 use crate::schema::{CanonicalForm, Fingerprint, SchemaId, Subject, TextError, Version};
 
@@ -168,14 +168,14 @@ impl SchemaState {
     }
 
     /// How long the same input error has been observed.
-    pub(crate) fn input_error_age(&mut self, error: &InputError, mode: RunMode) -> Duration {
+    pub(crate) fn input_error_age(&mut self, error: &InputError, run: RunSettings) -> Duration {
         let now = Instant::now();
         let since = match &self.input_error {
             Some((previous, since)) if previous == error => *since,
             _ => now,
         };
         self.input_error = Some((error.clone(), since));
-        if mode.has_fixed_input() { Duration::MAX } else { now.duration_since(since) }
+        run.waited(now.duration_since(since))
     }
 
     /// The registry's last error for the current spec.

@@ -11,11 +11,11 @@ use crate::api::{Level, Schema, SchemaRegistry};
 use crate::reconcile::common::state::ObjectState;
 use crate::reconcile::connection::pool::Connections;
 use crate::reconcile::dry_run::manifests::{MemoryStore, store};
-use crate::reconcile::env::{Env, RunMode};
 use crate::reconcile::schema::decision::{Blocked, Change, InSync, Plan, Step, Wait};
 use crate::reconcile::schema::observed::{Observed, RegistryView};
 use crate::reconcile::schema::plan::{plan, tests::timed};
 use crate::reconcile::schema::state::{SchemaState, UnreadWrite};
+use crate::reconcile::{Env, RunSettings};
 use crate::schema::Version;
 
 /// Drives a Schema after each delay, in seconds. No request is made, because an input is missing.
@@ -27,7 +27,7 @@ async fn plans(has_registry: bool, delays: [u64; 3]) -> Vec<Plan> {
             from_value(json!({"metadata": metadata, "spec": {"urls": ["http://registry"]}})).unwrap();
         store(&objects.registries, registry);
     }
-    let env = Arc::new(Env::new(objects, Connections::new(false, |_, _| Box::pin(async {})), RunMode::Continuous));
+    let env = Arc::new(Env::new(objects, Connections::new(false, |_, _| Box::pin(async {})), RunSettings::OPERATOR));
     let spec = json!({"schemaFrom": {"configMapKeyRef": {"name": "absent", "key": "a"}}});
     let schema: Schema = from_value(json!({"metadata": metadata, "spec": spec})).unwrap();
     let mut state = ObjectState::default();

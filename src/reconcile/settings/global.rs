@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use super::{Goal, Task, Tracker, declared};
-use crate::api::{Management, Reason, SchemaRegistry, SchemaRegistrySpec};
+use crate::api::{Reason, SchemaRegistry, SchemaRegistrySpec};
 use crate::reconcile::{Connection, Env, RegistryFailure, Result, Session, context_of, key_of, registry_name};
 use crate::registry::Priority;
 use crate::registry::admin::Scope;
@@ -32,22 +32,17 @@ pub async fn drive(connection: &Arc<Connection>, env: &Arc<Env>, tracker: &mut T
 /// Fails unless this resource may manage the global settings. Only the oldest resource may, and never one that is
 /// subject to a ClusterSchemaRegistry.
 pub fn check_owner(registry: &SchemaRegistry, env: &Env) -> Result<()> {
-    let address = env.address(registry);
-    let id = env.registry_id(registry);
-    let cached = env.resources.registries();
-    // A resource that cannot be decoded is left out, because its registry is unknown.
-    let all: Vec<&SchemaRegistry> = cached.iter().filter_map(|guarded| guarded.0.as_ref().ok()).collect();
-
-    let cluster_scoped = all.iter().copied().filter(|other| key_of(*other).is_cluster_scoped());
-    let shared = cluster_scoped.filter(|other| env.address(other).has_global_settings_of(&address)).map(key_of).min();
-    if let Some(shared) = shared
-        && !key_of(registry).is_cluster_scoped()
-    {
-        let message = format!("this registry is managed by {}; remove spec.global", registry_name(&shared));
+    let all = env.resources.registries();
+    let bindings = env.bindings(registry, &all);
+    if let Some(shared) = bindings.global_managers().map(|shared| &shared.key).min() {
+        let message = format!("this registry is managed by {}; remove spec.global", registry_name(shared));
         return Err(RegistryFailure::permanent(Reason::AccessDenied, message));
     }
 
-    let is_overruled = all.iter().any(|other| overrules(other, registry) && env.registry_id(other).is_same(&id));
+    let is_overruled = bindings
+        .global_sources()
+        .iter()
+        .any(|other| other.object.spec.global != registry.spec.global && rank(other.object) < rank(registry));
     if !is_overruled {
         return Ok(());
     }
@@ -56,17 +51,7 @@ pub fn check_owner(registry: &SchemaRegistry, env: &Env) -> Result<()> {
     Err(RegistryFailure::permanent(Reason::SubjectConflict, message.to_owned()))
 }
 
-/// Whether `other` writes different global settings to the same context, and takes precedence.
-fn overrules(other: &SchemaRegistry, registry: &SchemaRegistry) -> bool {
-    other.spec.global.is_some()
-        && other.spec.global != registry.spec.global
-        && other.spec.management == Management::Full
-        && rank(other) < rank(registry)
-        && context_of(&other.spec) == context_of(&registry.spec)
-}
-
-/// Sorts cluster-scoped resources first, then older ones, then by namespace and name.
+/// Sorts older resources first, then by namespace and name.
 fn rank(registry: &SchemaRegistry) -> impl Ord + use<> {
-    let key = key_of(registry);
-    (!key.is_cluster_scoped(), registry.metadata.creation_timestamp.clone(), key)
+    (registry.metadata.creation_timestamp.clone(), key_of(registry))
 }

@@ -205,13 +205,13 @@ fn describe(requested: &Settings) -> String {
 pub fn planned_parent(Session { connection, env, .. }: &Session, scope: Scope<'_>) -> Settings {
     let Scope::Subject(subject) = scope else { return Settings::new() };
     let spec = &connection.resource.spec;
-    let Some(global) = &spec.global else { return Settings::new() };
-
     let is_planned = spec.management == Management::Observe && !connection.is_replica();
     let inherits = !connection.has_contexts() || subject.context() == context_of(spec);
-    if is_planned && inherits && check_owner(&connection.resource, env).is_ok() {
-        found::declared(global)
-    } else {
-        Settings::new()
+    if !is_planned || !inherits {
+        return Settings::new();
     }
+    if spec.global.is_some() && check_owner(&connection.resource, env).is_ok() {
+        return found::declared(&spec.global);
+    }
+    found::declared(&env.planned_globals.get(&connection.registry))
 }

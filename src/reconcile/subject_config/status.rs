@@ -49,6 +49,7 @@ pub fn status(outcome: &Outcome) -> Option<SubjectConfigStatus> {
             _ => copies.clone(),
         },
         plan: planned,
+        owned_elsewhere: observed.claim.is_owned_elsewhere(),
         advice,
         conditions: conditions(&verdict, &before.conditions, observed.generation, &observed.now),
     })

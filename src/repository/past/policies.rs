@@ -6,9 +6,7 @@ use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
 use super::revision::Revision;
-use crate::api::SchemaRegistry;
 use crate::policy::{Origin, PolicySet};
-use crate::reconcile::connection::registry_id::{Address, RegistryId};
 use crate::reconcile::context_of;
 use crate::repository::error::CommandError;
 use crate::repository::paths;
@@ -38,7 +36,7 @@ impl<'a> DeclaredPolicies<'a> {
         let context = catalog.registry_of(schema).and_then(|registry| context_of(&registry.spec));
         let projects = self.projects_of([&*schema.source.path].into_iter().chain(own))?;
         let of_projects = projects.iter().map(|project| project_set(project, context));
-        let of_registries = catalog.registries_of(schema).flat_map(|it| self.of_registry(it, catalog));
+        let of_registries = catalog.registries_of(schema).flat_map(|registry| self.of_registry(registry, catalog));
         Ok(of_projects.chain(of_registries).collect())
     }
 
@@ -67,36 +65,30 @@ impl<'a> DeclaredPolicies<'a> {
         let mut all = outer.map(|outer| self.above(outer)).transpose()?.unwrap_or_default();
         let file = directory.join(FILE_NAME);
         if let Some(text) = tree.text(&file, 1).transpose()?.filter(|text| text.contains("policies")) {
-            let loaded = self.revision.inventory.projects.all().iter().find(|it| it.file == file && it.has_text(&text));
+            let loaded = self
+                .revision
+                .inventory
+                .projects
+                .all()
+                .iter()
+                .find(|project| project.file == file && project.has_text(&text));
             all.push(loaded.cloned().map_or_else(|| Project::parse(&file, &text).map(Rc::new), Ok)?);
         }
         self.above.borrow_mut().insert(directory.to_owned(), all.clone());
         Ok(all)
     }
 
-    /// The policies of a registry resource, and of the ClusterSchemaRegistries for the same registry.
+    /// The policies that bind the users of a registry resource.
     pub fn of_registry(&self, resource: &Resource, catalog: &Catalog) -> Vec<PolicySet> {
-        let Some(registry) = resource.registry() else { return Vec::new() };
-        let governs = |shared: &SchemaRegistry| {
-            let candidate = [(resource.key.clone(), Address::recorded(shared))];
-            RegistryId::new(Address::recorded(registry), registry.spec.role, candidate.into_iter()).is_governed()
-        };
-        let shared = catalog.of_kind("ClusterSchemaRegistry").filter(|shared| {
-            let has_policies = shared.registry().filter(|it| !it.spec.policies.is_empty());
-            !resource.key.is_cluster_scoped() && has_policies.is_some_and(governs)
-        });
-        let all = [(resource, Origin::Own)].into_iter().chain(shared.map(|shared| (&**shared, Origin::Shared)));
-        all.filter_map(|(resource, origin)| Some(PolicySet { origin, ..self.set_of(resource)? })).collect()
-    }
-
-    fn set_of(&self, resource: &Resource) -> Option<PolicySet> {
-        let spec = &resource.registry().filter(|registry| !registry.spec.policies.is_empty())?.spec;
-        let new = || PolicySet {
-            policies: spec.policies.as_slice().into(),
-            context: context_of(spec).map(str::to_owned),
-            origin: Origin::Own,
-        };
-        Some(self.sets.borrow_mut().entry(resource.id).or_insert_with(new).clone())
+        let Some(bindings) = catalog.bindings(resource) else { return Vec::new() };
+        let mut cache = self.sets.borrow_mut();
+        let mut sets = Vec::new();
+        for (source, origin) in bindings.sources().filter(|(source, _)| !source.object.spec.policies.is_empty()) {
+            let id = catalog.origin_of(source).map_or(resource.id, |shared| shared.id);
+            let cached = cache.entry(id).or_insert_with(|| source.policy_set(origin));
+            sets.push(PolicySet { origin, ..cached.clone() });
+        }
+        sets
     }
 }
 

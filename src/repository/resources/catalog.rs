@@ -11,7 +11,6 @@ use crate::compat::model::profile::Profile;
 use crate::reconcile::common::input_error::InputError;
 use crate::reconcile::common::naming::{config_subject, consumer_subject, context_of, schema_subject};
 use crate::reconcile::common::object::ObjectKey;
-use crate::reconcile::connection::registry_id::Address;
 use crate::reconcile::history::references::{MAX_REFERENCES, Named, borrowed};
 use crate::reconcile::resources::schema_text;
 use crate::reconcile::schema::references::pinned_version;
@@ -29,6 +28,8 @@ pub struct Snapshot {
 #[derive(Default)]
 pub struct Catalog {
     pub resources: Vec<Rc<Resource>>,
+    /// The registry resources that may bind the users of other ones.
+    pub binding_registries: Vec<Rc<Resource>>,
     by_name: HashMap<(String, ObjectKey), Vec<usize>>,
     by_kind: HashMap<String, Vec<usize>>,
     by_subject: HashMap<String, Vec<usize>>,
@@ -36,7 +37,8 @@ pub struct Catalog {
 
 impl Catalog {
     pub fn new(resources: Vec<Rc<Resource>>) -> Catalog {
-        let mut catalog = Catalog { resources, ..Catalog::default() };
+        let binding_registries = resources.iter().filter(|resource| resource.may_bind_others()).cloned().collect();
+        let mut catalog = Catalog { resources, binding_registries, ..Catalog::default() };
         for (at, resource) in catalog.resources.iter().enumerate() {
             catalog.by_name.entry((resource.kind.clone(), resource.key.clone())).or_default().push(at);
             catalog.by_kind.entry(resource.kind.clone()).or_default().push(at);
@@ -76,15 +78,6 @@ impl Catalog {
 
     pub fn registry_of(&self, user: &Resource) -> Option<&SchemaRegistry> {
         self.registries_of(user).next()?.registry()
-    }
-
-    /// Whether two resources use one registry. None if that depends on a registry resource that is not in the set.
-    pub fn share_registry(&self, one: &Resource, other: &Resource) -> Option<bool> {
-        Some(
-            one.registry_key() == other.registry_key()
-                || Address::unprobed(&self.registry_of(one)?.spec)
-                    .is_same_tenant(&Address::unprobed(&self.registry_of(other)?.spec)),
-        )
     }
 
     /// The subject of a Schema, SubjectConfig or SchemaConsumer.
@@ -235,7 +228,7 @@ impl Catalog {
         from: &Resource,
         reference: &SchemaReference,
     ) -> Result<Option<&Rc<Resource>>, InputError> {
-        let may_share = |target: &&Rc<Resource>| self.share_registry(from, target) != Some(false);
+        let may_share = |target: &&Rc<Resource>| self.share_settings(from, target) != Some(false);
         let Some(target) = &reference.schema_ref else {
             let subject =
                 || Some(Subject::parse(&self.subject_of(from)?.ok()?).ok()?.qualify(reference.subject.as_ref()?));

@@ -7,16 +7,13 @@ use std::rc::Rc;
 
 use super::catalog::{Catalog, Snapshot};
 use super::deployed::{blocks_in_cluster, is_active, is_from_cluster, reports_reason};
-use super::resource::{Object, Resource, Role};
-use crate::api::{AccessRule, Enforcement, Follow, Reason, SchemaConsumerSpec, SchemaRegistry};
-use crate::matching::{Labels, NAME_LABEL};
-use crate::reconcile::bindings::access::allows_blocking;
+use super::resource::{Resource, Role};
+use crate::api::{Enforcement, Follow, Reason, SchemaConsumerSpec};
 use crate::reconcile::common::messages::consumer_registry_not_found;
-use crate::reconcile::connection::registry_id::{Address, RegistryId};
 use crate::reconcile::consumer::fault::Fault;
 use crate::reconcile::consumer::impact::Consumer;
 use crate::reconcile::consumer::source::Source;
-use crate::reconcile::{InputError, ObjectKey, RegistryFailure, context_of};
+use crate::reconcile::{InputError, RegistryFailure};
 use crate::schema::{CanonicalForm, Reading};
 
 /// Why a consumer's schema cannot be determined from manifests.
@@ -28,30 +25,6 @@ pub enum NoReader {
 }
 
 impl Catalog {
-    /// Like [`Catalog::share_registry`], by the operator's rules for ownership, which know cluster ids.
-    pub fn reach_same_registry(&self, one: &Resource, other: &Resource) -> Option<bool> {
-        Some(one.registry_key() == other.registry_key() || self.registry_id(one)?.is_same(&self.registry_id(other)?))
-    }
-
-    fn registry_id(&self, user: &Resource) -> Option<RegistryId> {
-        let (registry, is_shared) = (self.registry_of(user)?, user.registry_key()?.is_cluster_scoped());
-        let shared = self
-            .cluster_registries()
-            .filter(|_| !is_shared)
-            .map(|(key, registry)| (key.clone(), Address::recorded(registry)));
-        Some(RegistryId::new(Address::recorded(registry), registry.spec.role, shared))
-    }
-
-    /// The labels of a namespace, if it is in the catalog.
-    pub fn namespace_labels(&self, namespace: &str) -> Option<Labels> {
-        let found = self
-            .resources_named("Namespace", ObjectKey { namespace: String::new(), name: namespace.to_owned() })
-            .next()?;
-        let labels: Labels =
-            serde_json::from_value(found.document.value["metadata"]["labels"].clone()).unwrap_or_default();
-        Some(labels.into_iter().chain(name_label(namespace)).collect())
-    }
-
     /// The consumers of a Schema's subject.
     pub fn consumers_of<'a>(
         &'a self,
@@ -102,38 +75,19 @@ impl Catalog {
     ) -> Option<Consumer> {
         let spec = &resource.consumer()?.spec;
         let may_block = match producer.filter(|producer| !producer.is_outside_project()) {
-            Some(producer) => self.may_block(&resource.key.namespace, producer, subject),
+            Some(producer) => self.may_block(resource, producer, subject),
             None => !is_from_cluster(resource) || blocks_in_cluster(resource),
         };
         let enforcement = if may_block { spec.enforcement } else { Enforcement::Warn };
         Some(Consumer::new(resource.key.clone(), Some(spec), enforcement))
     }
 
-    fn may_block(&self, namespace: &str, producer: &Resource, subject: &str) -> bool {
-        let is_placed = !producer.document.text("/metadata/namespace").is_empty();
-        let Some((own, id)) = self.registry_of(producer).zip(self.registry_id(producer)) else { return true };
-        let labels = self.namespace_labels(namespace);
-        let grants = |registry: &SchemaRegistry| {
-            let rules = registry.spec.access.iter().flatten().cloned();
-            let rules: Vec<_> =
-                rules.map(|rule| if labels.is_some() { rule } else { without_label_selectors(rule) }).collect();
-            let labels = labels.clone().unwrap_or_else(|| name_label(namespace).into());
-            allows_blocking(&rules, context_of(&registry.spec), &labels, subject)
-        };
-        let is_same = |registry: &SchemaRegistry| {
-            RegistryId::new(Address::recorded(registry), registry.spec.role, std::iter::empty()).is_same(&id)
-        };
-        !is_placed
-            || namespace == producer.key.namespace
-            || grants(own)
-            || self.cluster_registries().any(|(_, shared)| is_same(shared) && grants(shared))
-    }
-
-    fn cluster_registries(&self) -> impl Iterator<Item = (&ObjectKey, &SchemaRegistry)> {
-        self.of_kind("ClusterSchemaRegistry").filter_map(|resource| match &resource.object {
-            Object::Registry(registry) => Some((&resource.key, &**registry)),
-            _ => None,
-        })
+    fn may_block(&self, consumer: &Resource, producer: &Resource, subject: &str) -> bool {
+        let namespace = producer.document.text("/metadata/namespace");
+        if namespace.is_empty() || namespace == consumer.key.namespace {
+            return true;
+        }
+        self.bindings_of(producer).is_none_or(|bindings| bindings.lets_block(&self.namespace_of(consumer), subject))
     }
 
     /// The schema that a consumer reads with. `earlier` is the catalog before the change, and `latest` the subject's
@@ -252,18 +206,4 @@ fn registered_version(snapshot: &Snapshot) -> Option<i64> {
     let form = CanonicalForm::read(snapshot.stored.schema_type, &snapshot.stored.text).ok()?;
     let is_applied = is_from_cluster(&snapshot.resource) && status.candidate.is_none();
     (is_applied || form.has_fingerprint(&applied.fingerprint)).then_some(applied.version)
-}
-
-fn name_label(namespace: &str) -> [(String, String); 1] {
-    [(NAME_LABEL.to_owned(), namespace.to_owned())]
-}
-
-/// Drops the requirements on labels that are not known.
-fn without_label_selectors(mut rule: AccessRule) -> AccessRule {
-    rule.namespace_selector.match_labels.iter_mut().for_each(|all| all.retain(|key, _| key == NAME_LABEL));
-    rule.namespace_selector
-        .match_expressions
-        .iter_mut()
-        .for_each(|all| all.retain(|requirement| requirement.key == NAME_LABEL));
-    rule
 }

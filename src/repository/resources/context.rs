@@ -152,6 +152,13 @@ impl<'a> RelatedResourceSearch<'a> {
             );
             candidates.extend(self.registry_in(group, schema));
         }
+        let named_elsewhere =
+            candidates.iter().map(|candidate| candidate.resource).filter(|resource| resource.registry().is_some());
+        let own_registries: Vec<_> = self.input.catalog.registries_of(schema).chain(named_elsewhere).collect();
+        for group in &self.neighbours {
+            let binding = own_registries.iter().flat_map(|registry| group.catalog.registries_binding(registry));
+            candidates.extend(binding.map(|resource| Foreign { resource, group }));
+        }
         candidates.retain(|Foreign { resource, group }| !is_declared(resource, &self.input.catalog, &group.catalog));
         candidates
     }
@@ -225,6 +232,7 @@ fn is_declared(resource: &Resource, ours: &Catalog, theirs: &Catalog) -> bool {
 fn as_context(resource: &Resource, user: &Resource, is_doubtful: bool) -> Rc<Resource> {
     let namespace = user.document.text("/metadata/namespace");
     let has_unknown_level = resource.source.has_unknown_level;
+    let is_doubtful = is_doubtful || resource.source.is_doubtful;
     let source = Source { is_doubtful, has_unknown_level, ..Source::new(&resource.source.path, Role::Context) };
     Resource::new(resource.document.in_namespace(namespace), source)
 }

@@ -1,5 +1,6 @@
 //! The resources of one revision, and how they relate to each other. No IO.
 
+mod bindings;
 pub mod catalog;
 pub mod consumers;
 pub mod context;

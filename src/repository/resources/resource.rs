@@ -1,5 +1,6 @@
 //! One resource, and where it comes from. No IO.
 
+use std::borrow::Cow;
 use std::cell::OnceCell;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
@@ -10,7 +11,10 @@ use serde::Deserialize;
 
 use super::flux;
 use crate::api::{ManagedKind, RegistryRef, Schema, SchemaConsumer, SchemaRegistry, SubjectConfig};
+use crate::reconcile::bindings::registries::RegistryResource;
 use crate::reconcile::common::object::ObjectKey;
+use crate::reconcile::connection::registry_id::Address;
+use crate::reconcile::guarded::decodable_part;
 use crate::repository::formats::document::Document;
 use crate::repository::formats::plain::PlainFile;
 use crate::repository::formats::validate::{API_VERSION, remove_null_fields};
@@ -37,6 +41,8 @@ pub struct Resource {
     pub key: ObjectKey,
     pub kind: String,
     pub object: Object,
+    /// For a registry resource, even an invalid one: its fields that decode, and its address.
+    connection: Option<Box<(SchemaRegistry, Address)>>,
     pub source: Source,
 }
 
@@ -161,7 +167,17 @@ impl Resource {
             ("SubjectConfig", _) => Deserialize::deserialize(value).map(Object::Config),
             _ => Deserialize::deserialize(value).map(Object::Registry),
         };
+        let registry = match &object {
+            Ok(Object::Registry(registry)) => Some((**registry).clone()),
+            Err(_) if kind.ends_with("SchemaRegistry") => decodable_part(value),
+            _ => None,
+        };
+        let connection = registry.map(|registry| {
+            let address = Address::recorded(&registry);
+            Box::new((registry, address))
+        });
         Rc::new(Resource {
+            connection,
             id: ResourceId::next(),
             inline_form: OnceCell::new(),
             object: object.unwrap_or_else(|error| Object::Invalid(error.to_string())),
@@ -230,6 +246,24 @@ impl Resource {
 
     pub fn registry(&self) -> Option<&SchemaRegistry> {
         if let Object::Registry(registry) = &self.object { Some(registry) } else { None }
+    }
+
+    /// A registry resource as an input of bindings. Unlike [`Self::registry`], it includes an invalid one.
+    pub fn as_registry_resource(&self) -> Option<RegistryResource<'_>> {
+        let (object, address) = self.connection.as_deref()?;
+        let is_complete = self.registry().is_some();
+        Some(RegistryResource { key: self.key.clone(), object, address: Cow::Borrowed(address), is_complete })
+    }
+
+    /// Whether [`Self::as_registry_resource`] of this resource returned `registry`. Names are not unique in a repository.
+    pub fn is_origin_of(&self, registry: &RegistryResource<'_>) -> bool {
+        self.connection.as_deref().is_some_and(|(object, _)| std::ptr::eq(object, registry.object))
+    }
+
+    /// Whether it is a registry resource that may bind the users of other registry resources.
+    pub fn may_bind_others(&self) -> bool {
+        let Some((registry, _)) = self.connection.as_deref() else { return false };
+        self.key.is_cluster_scoped() || registry.spec.global.is_some() || self.source.has_unknown_level
     }
 
     pub fn consumer(&self) -> Option<&SchemaConsumer> {

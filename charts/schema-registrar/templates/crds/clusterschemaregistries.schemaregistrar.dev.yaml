@@ -1089,6 +1089,22 @@ spec:
                 required:
                 - name
                 type: object
+              loss:
+                description: The record of a loss, for as long as it stops writes.
+                properties:
+                  awaitedIds:
+                    description: The ids that have to stand for their schemas again.
+                    maxLength: 32768
+                    type: string
+                  epoch:
+                    description: The accept-identity annotation at the time. Another value accepts the loss.
+                    maxLength: 32768
+                    type: string
+                  highestIds:
+                    description: The highest id that each context lost.
+                    maxLength: 32768
+                    type: string
+                type: object
               mode:
                 description: The mode of subjects that have none of their own.
                 enum:

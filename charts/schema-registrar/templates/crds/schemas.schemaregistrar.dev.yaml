@@ -1081,6 +1081,9 @@ spec:
                 - reason
                 - replacesFingerprint
                 type: object
+              ownedElsewhere:
+                description: "During a SubjectConflict: whether the subject's owner is in another namespace."
+                type: boolean
               plan:
                 description: "The pending change, if the registry has management: Observe."
                 maxLength: 1024
@@ -1131,6 +1134,29 @@ spec:
                 description: The resolved subject.
                 maxLength: 1024
                 type: string
+              violatedRules:
+                description: "During a PolicyViolation: the first rules that reject the spec."
+                items:
+                  description: A rule of a policy that rejects the spec.
+                  properties:
+                    path:
+                      description: The element that violates it. Absent for the whole schema.
+                      maxLength: 256
+                      type: string
+                    policy:
+                      description: The name of the policy.
+                      maxLength: 253
+                      type: string
+                    rule:
+                      description: The name of the rule.
+                      maxLength: 64
+                      type: string
+                  required:
+                  - policy
+                  - rule
+                  type: object
+                maxItems: 8
+                type: array
             type: object
         required:
         - spec

@@ -855,6 +855,9 @@ spec:
                 description: The generation that the status describes; -1 before the first reconcile.
                 format: int64
                 type: integer
+              ownedElsewhere:
+                description: "During a SubjectConflict: whether the subject's owner is in another namespace."
+                type: boolean
               plan:
                 description: "The pending change, if the registry has management: Observe."
                 maxLength: 1024

@@ -107,7 +107,7 @@ impl SkippedVersion {
 /// A recorded loss also knows the highest ids of backups, and of Schemas that have been deleted since.
 fn highest_lost_ids(registries: &[SchemaRegistry]) -> Issued {
     let mut issued = Issued::default();
-    for loss in registries.iter().filter_map(Loss::recorded_in).flat_map(serde_json::from_str::<Loss>) {
+    for loss in registries.iter().filter_map(Loss::recorded_in).filter_map(|record| Loss::of_record(&record)) {
         loss.highest_ids.highest_of_each_context().iter().for_each(|id| issued.raise(id));
     }
     issued

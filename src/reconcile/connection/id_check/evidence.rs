@@ -145,8 +145,7 @@ impl<'a> Evidence<'a> {
         let has_contexts = self.connection.reader().has_contexts();
         let mut records = Vec::new();
         for schema in &self.schemas {
-            // A Schema that cannot be decoded contributes no ids.
-            let Ok(schema) = &schema.0 else { continue };
+            let Some(schema) = schema.known_part() else { continue };
             let Some(&(via, annotations)) = connections.get(&registry_of(schema)) else { continue };
             let Some(status) = &schema.status else { continue };
             if !annotations.counts(status) {

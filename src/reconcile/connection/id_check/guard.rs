@@ -12,16 +12,16 @@ use tokio::time::Instant;
 use super::compare::{compare, compare_locked};
 use super::evidence::{self, Evidence, IdToCheck};
 use super::read;
-use crate::api::{Reason, condition, find_condition};
+use crate::api::{Reason, SchemaRegistry, condition, find_condition};
 use crate::ids::account::Served;
 use crate::ids::danger::Danger;
 use crate::ids::known::{Known, LastSeen, Source};
 use crate::ids::set::Id;
 use crate::reconcile::connection::findings::Findings;
 use crate::reconcile::connection::id_messages;
-use crate::reconcile::connection::ledger::Backups;
+use crate::reconcile::connection::ledger::{Backups, LedgerState};
 use crate::reconcile::connection::suspension::Suspension;
-use crate::reconcile::{Connection, Env, RegistryFailure, Result, is_paused, key_of};
+use crate::reconcile::{Connection, Env, Guarded, RegistryFailure, Result, is_paused, key_of};
 
 /// How long writes wait for the first reading of the backups, before they count as unreadable.
 const BACKUP_WAIT: Duration = Duration::from_secs(30);
@@ -46,9 +46,16 @@ fn expect_not_suspended(connection: &Connection) -> Result<()> {
 /// Fails unless it is safe to write to a subject of this context.
 pub async fn before_write(connection: &Connection, env: &Env, context: &str) -> Result<()> {
     let mut first_unread = wait_for_backups(connection).await;
-    let peers = peers_that_can_block(connection, env);
-    for peer in &peers {
-        let unread = check_peer(peer, env, context).await?;
+    let mut peers = Vec::new();
+    for resource in peers_that_can_block(connection, env) {
+        let Some(known) = resource.known_part() else { continue };
+        let unread = match resource.0.as_ref().map(|decoded| env.connect(decoded)) {
+            Ok(Ok(peer)) => {
+                peers.push(peer.clone());
+                check_peer(&peer, env, context).await?
+            }
+            Ok(Err(_)) | Err(_) => check_peer_without_connection(known)?,
+        };
         first_unread = first_unread.or(unread);
     }
 
@@ -57,8 +64,7 @@ pub async fn before_write(connection: &Connection, env: &Env, context: &str) -> 
     if proof == Proof::NothingIsKnown
         && let Some(unread) = first_unread
     {
-        let message = id_messages::unread_backups(&unread.owner.resource, &unread.why);
-        return Err(RegistryFailure::transient(Reason::WaitingForBackups, message));
+        return Err(unread);
     }
 
     for peer in &peers {
@@ -67,10 +73,9 @@ pub async fn before_write(connection: &Connection, env: &Env, context: &str) -> 
     expect_newest_backup_read(connection)
 }
 
-/// A connection whose backups have not been read, and the reason.
-struct UnreadBackups<'a> {
-    owner: &'a Connection,
-    why: String,
+/// The error for backups that have not been read. It stops a write only if nothing else proves the registry intact.
+fn unread_backups(owner: &SchemaRegistry, why: &str) -> RegistryFailure {
+    RegistryFailure::transient(Reason::WaitingForBackups, id_messages::unread_backups(owner, why))
 }
 
 /// Fails if the newest backup is unreadable, because it may hold higher ids than the known ones.
@@ -80,46 +85,50 @@ fn expect_newest_backup_read(connection: &Connection) -> Result<()> {
     Err(RegistryFailure::transient(Reason::WaitingForBackups, message))
 }
 
-/// Returns the connections whose backups and losses can block this one's writes: the ClusterSchemaRegistries that
+/// Returns the resources whose backups and losses can block this one's writes: the ClusterSchemaRegistries that
 /// govern it, or else the peers that back its registry up. So a tenant's backups never stop a shared registry.
-fn peers_that_can_block(connection: &Connection, env: &Env) -> Vec<Arc<Connection>> {
+fn peers_that_can_block(connection: &Connection, env: &Env) -> Vec<Arc<Guarded<SchemaRegistry>>> {
     let registry_id = env.registry_id(&connection.resource);
     let uses_peer_backups = !connection.registry.is_cluster_scoped()
         && evidence::annotations(connection, env).epoch.is_none()
         && !evidence::is_disposable(connection, env);
 
-    let mut peers = Vec::new();
-    for other in env.resources.registries() {
-        // A resource that cannot be decoded blocks nothing.
-        let Ok(other) = &other.0 else { continue };
-        let can_block = if registry_id.is_governed() {
+    let can_block = |other: &SchemaRegistry| {
+        let is_candidate = if registry_id.is_governed() {
             other.metadata.namespace.is_none() && registry_id.governing().any(|key| *key == key_of(other))
         } else {
             uses_peer_backups && other.spec.backup.is_some() && key_of(other) != connection.registry
         };
-        if !can_block || !env.registry_id(other).shares_storage(&registry_id) {
-            continue;
-        }
-
-        // Nor does one without a connection, for example because of an invalid URL.
-        if let Ok(peer) = env.connect(other) {
-            peers.push(peer);
-        }
-    }
+        // Until a shared registry answers at a new URL, nothing shows that it has moved to other storage.
+        let may_not_have_moved = || registry_id.is_governed() && env.reported_by(other).is_none();
+        is_candidate && (env.registry_id(other).shares_storage(&registry_id) || may_not_have_moved())
+    };
+    let mut peers = env.resources.registries();
+    peers.retain(|other| other.known_part().is_some_and(can_block));
     peers
 }
 
+/// Like [`check_peer`], by the status of a resource that cannot be decoded or has an invalid URL.
+fn check_peer_without_connection(peer: &SchemaRegistry) -> Result<Option<RegistryFailure>> {
+    let mut ledger = LedgerState::default();
+    ledger.follow(peer);
+    if let Some(suspension) = ledger.suspension {
+        return Err(suspension.error(peer));
+    }
+    Ok(peer.spec.backup.is_some().then(|| unread_backups(peer, "that registry resource is invalid")))
+}
+
 /// Fails if a peer is suspended, or its ids show a loss. Returns Some if it has backups that have not been read.
-async fn check_peer<'a>(peer: &'a Connection, env: &Env, context: &str) -> Result<Option<UnreadBackups<'a>>> {
+async fn check_peer(peer: &Connection, env: &Env, context: &str) -> Result<Option<RegistryFailure>> {
     expect_not_suspended(peer)?;
     if peer.resource.spec.backup.is_none() {
         return Ok(None);
     }
     if env.resources.registry(&peer.registry).is_some_and(|registry| is_paused(&*registry)) {
-        return Ok(Some(UnreadBackups { owner: peer, why: "that registry resource is paused".to_owned() }));
+        return Ok(Some(unread_backups(&peer.resource, "that registry resource is paused")));
     }
     if peer.server().await.is_err() {
-        return Ok(Some(UnreadBackups { owner: peer, why: "that registry resource is not Ready".to_owned() }));
+        return Ok(Some(unread_backups(&peer.resource, "that registry resource is not Ready")));
     }
 
     let unread = wait_for_backups(peer).await;
@@ -128,7 +137,7 @@ async fn check_peer<'a>(peer: &'a Connection, env: &Env, context: &str) -> Resul
 }
 
 /// Waits for the first attempt to read the backups. Returns None if they were read, or are not configured.
-async fn wait_for_backups(connection: &Connection) -> Option<UnreadBackups<'_>> {
+async fn wait_for_backups(connection: &Connection) -> Option<RegistryFailure> {
     let deadline = *connection.ledger.backup_deadline.get_or_init(|| Instant::now() + BACKUP_WAIT);
     let mut receiver = connection.ledger.backups.subscribe();
     let first_attempt = receiver.wait_for(|backups| !matches!(backups, Backups::Unread));
@@ -136,10 +145,10 @@ async fn wait_for_backups(connection: &Connection) -> Option<UnreadBackups<'_>> 
     // The ledger owns the sender, so the timeout is the only possible error.
     let Ok(Ok(backups)) = tokio::time::timeout_at(deadline, first_attempt).await else {
         let why = format!("they are still being read after {} s", BACKUP_WAIT.as_secs());
-        return Some(UnreadBackups { owner: connection, why });
+        return Some(unread_backups(&connection.resource, &why));
     };
     match &*backups {
-        Backups::Unreadable(why) => Some(UnreadBackups { owner: connection, why: why.clone() }),
+        Backups::Unreadable(why) => Some(unread_backups(&connection.resource, why)),
         _ => None,
     }
 }

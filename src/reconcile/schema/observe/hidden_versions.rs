@@ -5,7 +5,6 @@
 
 use std::hash::{DefaultHasher, Hash, Hasher};
 
-use crate::reconcile::RunMode;
 use crate::reconcile::history::references::{self, Named, borrowed};
 use crate::reconcile::producer::lookup::{Asked, Unanswered};
 use crate::reconcile::producer::obstacle::Obstacle;
@@ -30,7 +29,7 @@ pub async fn observe(observed: &Observed, target: &Target, state: &mut SchemaSta
         return hidden_by_candidate(observed, latest, target, state).await;
     }
     // Only a status keeps the advice. A command reports it once, with the change.
-    if latest.version == Version::FIRST || target.session.env.mode != RunMode::Continuous {
+    if latest.version == Version::FIRST || !target.session.env.run.stores_statuses {
         return Ok(Vec::new());
     }
     Ok(as_obstacles(&hidden_versions(&recent_versions(latest, target, state).await?), target))

@@ -17,9 +17,7 @@ use crate::reconcile::schema::canonical::form_of;
 use crate::reconcile::schema::observed::{Consumers, ContractState, Inputs, Provenance, SettingsState, Spec};
 use crate::reconcile::schema::report::status::{applied_from, is_unsettled};
 use crate::reconcile::schema::{ConfigView, Observed, RegistryView, SchemaState, contract, holders, with_references};
-use crate::reconcile::{
-    Claim, Env, InputError, ObjectState, RegistryFailure, RunMode, Timings, key_of, within_the_hour,
-};
+use crate::reconcile::{Claim, Env, InputError, ObjectState, RegistryFailure, Timings, key_of, within_the_hour};
 use crate::schema::{CanonicalForm, Fingerprint, Subject, Version, comment_hides_definitions};
 
 /// The schema text of a spec that is valid enough to send to a registry.
@@ -45,7 +43,7 @@ pub async fn observe(
     let SchemaText { text, config_map_version, mut error } = read_text(schema, env).await;
     let form = form_of(spec, &text, generation, env, state).await;
     let generation_age = state.generation_age(generation, before.observed_generation, Instant::now());
-    let age = if env.mode == RunMode::Continuous { generation_age } else { None };
+    let age = if env.run.watches_resources { generation_age } else { None };
 
     let mut provenance = provenance(schema, before, env, &state.own);
     let is_edited = before.observed_generation != Some(generation);
@@ -67,7 +65,7 @@ pub async fn observe(
     if has_registry {
         state.missed_since = None;
     } else if is_active {
-        registry = RegistryView::NotFound { missed_for: state.missed_for(Instant::now(), env.mode) };
+        registry = RegistryView::NotFound { missed_for: state.missed_for(Instant::now(), env.run) };
     }
 
     let mut last_applied = state.own.unreported.clone().or_else(|| applied_from(before));
@@ -100,7 +98,7 @@ pub async fn observe(
     }
 
     let error_age = match &error {
-        Some(error) => state.own.input_error_age(error, env.mode),
+        Some(error) => state.own.input_error_age(error, env.run),
         None => Duration::ZERO,
     };
     let SchemaSpec { schema_type, adoption, drift_policy, .. } = *spec;

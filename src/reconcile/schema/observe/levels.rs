@@ -4,11 +4,13 @@
 use tokio::time::Instant;
 
 use crate::api::{Level, Management, Reason, Schema, SchemaStatus, SubjectConfig};
+use crate::reconcile::bindings::levels::{ConfigLevel, Standing, declared_levels};
 use crate::reconcile::schema::observed::Levels;
 use crate::reconcile::schema::{ConfigView, Declarer, Observed, SchemaState, Target, Update};
+use crate::reconcile::settings::task::Assessment;
 use crate::reconcile::settings::{Copying, Decision, Goal, Task, declared, only_level};
 use crate::reconcile::subject_config::readiness::{declared_level, is_converged, is_unsettled, sets_its_level};
-use crate::reconcile::{Result, RunMode, key_of};
+use crate::reconcile::{ObjectKey, RegistryFailure, Result, key_of};
 use crate::registry::admin::mode_of;
 use crate::registry::{LevelInForce, LevelSource};
 
@@ -20,55 +22,106 @@ pub async fn observe(
     target: &Target,
     state: &mut SchemaState,
 ) -> Result<Update> {
-    let (env, key, is_replica) = (&target.session.env, key_of(schema), observed.settings.is_replica);
-    let mut level = observed.reading().filter(|it| it.level_is_known).map(|it| it.level);
-    let (mut levels, mut view) = (Levels::default(), ConfigView::Settled);
+    let env = &target.session.env;
+    let key = key_of(schema);
+    let mut level = observed.reading().filter(|reading| reading.level_is_known).map(|reading| reading.level);
+    let mut view = ConfigView::Settled;
+
     // Read last, to get the freshest status.
     let owner = env.config_of(&key);
-    let config = owner.as_ref().filter(|_| !is_replica).and_then(|key| env.with_config(key, Clone::clone));
+    let config = match &owner {
+        Some(owner) if !observed.settings.is_replica => env.with_config(owner, Clone::clone),
+        _ => None,
+    };
+    let mut config_levels = Vec::new();
     if let Some(config) = &config {
         (view, level) = observe_config(config, observed, level, target).await?;
-        levels.owner = config.spec.compatibility.map(|_| Declarer::Config(key_of(config)));
-    }
-    if let Some(declared_level) = schema.spec.compatibility.filter(|_| levels.owner.is_none() && !is_replica) {
-        let known = observed.settings.levels.inheritance.as_ref();
-        let copying = Copying {
-            recorded: known.map_or(&before.inherited_settings, |it| &it.copies).clone(),
-            is_new: known.is_none() && before.observed_generation != Some(observed.generation),
-            reserved: config.map(|it| declared(&it.spec)).unwrap_or_default(),
-        };
-        let task = Task { planned_mode: mode_of(&target.planned), ..task(target, declared_level, Some(copying)) };
-        match task.assess(&mut state.settings).await {
-            Err(failure) if level.is_none() && failure.reason == Reason::RegistryUnauthorized => {}
-            Err(failure) => return Err(failure),
-            Ok(assessment) => {
-                level = assessment.found.level();
-                match &assessment.decision {
-                    Decision::Write(step) => levels.step = Some(step.clone()),
-                    Decision::Planned => level = planned(declared_level, level, observed),
-                    _ => levels.error = task.obstacle(&assessment),
-                }
-                levels.due = Some(declared_level).filter(|_| !matches!(assessment.decision, Decision::InSync(_)));
-                (levels.owner, levels.inheritance) = (Some(Declarer::Schema), assessment.changes.inheritance);
-            }
+        if let Some(level) = config.spec.compatibility {
+            config_levels.push(ConfigLevel { key: key_of(config), level, standing: Standing::Owner });
         }
     }
-    let own = schema.spec.compatibility.filter(|_| levels.owner != Some(Declarer::Schema));
-    levels.required.extend(own.map(|level| (level, Declarer::Schema)));
-    // A SubjectConfig in the Schema's namespace counts even if one elsewhere owns the subject.
-    if owner.is_some_and(|owner| owner.namespace != key.namespace) {
-        let rivals = env.index().configs.of_subject(target.subject.without_default_context());
-        let declared = |config: &SubjectConfig| {
-            let id = env.registry_id_at(&key.registry(&config.spec.registry_ref))?;
-            declared_level(config, env).filter(|_| id.is_same(&target.session.registry_id()))
-        };
-        let rivals = rivals.into_iter().filter(|config| config.namespace == key.namespace);
-        levels.required.extend(rivals.filter_map(|it| Some((env.with_config(&it, declared)??, Declarer::Config(it)))));
+    if let Some(owner) = &owner {
+        // The level of a SubjectConfig that cannot be decoded is unknown, so the Schema must not write its own.
+        if env.resources.config(owner).is_some_and(|cached| cached.0.is_err()) {
+            let message = "the SubjectConfig of this subject cannot be decoded; ask its owner to correct it";
+            return Err(RegistryFailure::of_registry(Reason::InvalidResource, message.to_owned(), true));
+        }
+        config_levels.extend(levels_of_rivals(owner, target));
     }
+
+    let bound = declared_levels(&key, schema.spec.compatibility, &config_levels);
+    let mut levels = Levels { required: bound.required, ..Levels::default() };
+    if let Some((own_level, Declarer::Schema)) = bound.written {
+        if !observed.settings.is_replica {
+            let copying = copied_settings(before, observed, config.as_ref());
+            let task = Task { planned_mode: mode_of(&target.planned), ..task(target, own_level, Some(copying)) };
+            match task.assess(&mut state.settings).await {
+                Ok(assessment) => level = record_assessment(&mut levels, own_level, &task, assessment, observed),
+                // An account that may not read levels can still register.
+                Err(failure) if level.is_none() && failure.reason == Reason::RegistryUnauthorized => {}
+                Err(failure) => return Err(failure),
+            }
+        }
+        // The operator itself enforces a level that it cannot write.
+        if levels.owner.is_none() {
+            levels.required.insert(0, (own_level, Declarer::Schema));
+        }
+    } else {
+        levels.owner = bound.written.map(|(_, config)| config);
+    }
+
     // Start the grace period when the level changes, because the same apply may also change the spec.
-    let age =
-        level.and_then(|it| state.level_age(it.level, Instant::now())).filter(|_| env.mode == RunMode::Continuous);
-    Ok(Update::Levels(Box::new(levels), view, level, age.and_then(|age| observed.timings.grace.checked_sub(age))))
+    let age = level.and_then(|in_force| state.level_age(in_force.level, Instant::now()));
+    let grace_left = age.and_then(|age| observed.timings.grace.checked_sub(env.run.waited(age)));
+    Ok(Update::Levels(Box::new(levels), view, level, grace_left))
+}
+
+/// The levels of the SubjectConfigs in other namespaces that claim the same subject as `owner`.
+fn levels_of_rivals(owner: &ObjectKey, target: &Target) -> Vec<ConfigLevel> {
+    let env = &target.session.env;
+    let claimants = env.index().configs.of_subject(target.subject.without_default_context());
+    let mut levels = Vec::new();
+    for key in claimants.into_iter().filter(|key| key.namespace != owner.namespace) {
+        let Some(config) = env.with_config(&key, Clone::clone) else { continue };
+        let Some(level) = declared_level(&config, env) else { continue };
+        let registry = env.registry_id_at(&key.registry(&config.spec.registry_ref));
+        if registry.is_some_and(|registry| registry.is_same(&target.session.registry_id())) {
+            levels.push(ConfigLevel { key, level, standing: Standing::Rival });
+        }
+    }
+    levels
+}
+
+/// The inherited settings that were copied to the subject, because a subject with its own level stops inheriting them.
+fn copied_settings(before: &SchemaStatus, observed: &Observed, config: Option<&SubjectConfig>) -> Copying {
+    let of_this_reconcile = observed.settings.levels.inheritance.as_ref();
+    Copying {
+        recorded: of_this_reconcile.map_or(&before.inherited_settings, |inheritance| &inheritance.copies).clone(),
+        is_new: of_this_reconcile.is_none() && before.observed_generation != Some(observed.generation),
+        reserved: config.map(|config| declared(&config.spec)).unwrap_or_default(),
+    }
+}
+
+/// Records whether the Schema's own level still has to be written. Returns the level to evaluate at.
+fn record_assessment(
+    levels: &mut Levels,
+    own_level: Level,
+    task: &Task<'_>,
+    assessment: Assessment,
+    observed: &Observed,
+) -> Option<LevelInForce> {
+    let mut level = assessment.found.level();
+    match &assessment.decision {
+        Decision::Write(step) => levels.step = Some(step.clone()),
+        Decision::Planned => level = planned(own_level, level, observed),
+        _ => levels.error = task.obstacle(&assessment),
+    }
+    if !matches!(assessment.decision, Decision::InSync(_)) {
+        levels.due = Some(own_level);
+    }
+    levels.owner = Some(Declarer::Schema);
+    levels.inheritance = assessment.changes.inheritance;
+    level
 }
 
 /// The task that sets the subject's level.
@@ -78,8 +131,9 @@ pub fn task(target: &Target, level: Level, copying: Option<Copying>) -> Task<'_>
 
 /// The level to use in a dry run: the planned one for a pending change, otherwise the current one.
 fn planned(level: Level, current: Option<LevelInForce>, observed: &Observed) -> Option<LevelInForce> {
-    let is_current = current.is_some_and(|it| it.level == level) || observed.latest().is_some_and(|it| it.is_spec());
-    let planned = LevelInForce { level, source: LevelSource::Planned, own: current.and_then(|it| it.own) };
+    let is_current = current.is_some_and(|in_force| in_force.level == level)
+        || observed.latest().is_some_and(|latest| latest.is_spec());
+    let planned = LevelInForce { level, source: LevelSource::Planned, own: current.and_then(|in_force| in_force.own) };
     if is_current { current } else { Some(planned) }
 }
 
@@ -94,7 +148,8 @@ async fn observe_config(
     if is_unsettled(config, env) {
         return Ok((ConfigView::Unsettled, level));
     }
-    let Some(declared) = declared_level(config, env).filter(|declared| level.is_none_or(|it| it.level != *declared))
+    let Some(declared) =
+        declared_level(config, env).filter(|declared| level.is_none_or(|in_force| in_force.level != *declared))
     else {
         return Ok((ConfigView::Settled, level));
     };
@@ -103,7 +158,7 @@ async fn observe_config(
     }
     // Read the level again, because the SubjectConfig may have set it since the first read.
     let level = super::subject::level(target).await?;
-    let view = match level.map(|it| it.level) {
+    let view = match level.map(|in_force| in_force.level) {
         // A SubjectConfig that is in sync has read the level with its own account, and the registry enforces it.
         None if is_converged(config) => ConfigView::Settled,
         None => ConfigView::NotHeld { demanded: declared },
@@ -115,11 +170,12 @@ async fn observe_config(
 
 /// Classifies a difference between the declared and the effective level.
 fn unheld(declared: Level, in_force: Level, is_set_next: bool) -> ConfigView {
-    match is_set_next {
-        true => ConfigView::Overruled,
-        // The effective level is stricter.
-        false if in_force.implies(declared) => ConfigView::Settled,
-        false => ConfigView::NotHeld { demanded: declared },
+    if is_set_next {
+        ConfigView::Overruled
+    } else if in_force.implies(declared) {
+        ConfigView::Settled
+    } else {
+        ConfigView::NotHeld { demanded: declared }
     }
 }
 

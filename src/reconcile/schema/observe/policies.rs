@@ -1,18 +1,14 @@
 //! Judges a pending change by the policies of its registry, and looks for the traps of a first version. Reads only.
 
-use std::iter;
-
-use crate::api::{Enforcement, ManagedKind, Reason, Schema, SchemaRegistry, SchemaType};
-use crate::policy::{
-    self, Import, Namespace, Origin, Past, PolicyReview, PolicySet, Problem, Scope, Trap, Violation, next_tags,
-};
+use crate::api::{Enforcement, ManagedKind, Reason, Schema, SchemaType};
+use crate::matching::Namespace;
+use crate::policy::{self, Import, Past, PolicyReview, PolicySet, Problem, Scope, Trap, Violation, next_tags};
 use crate::reconcile::common::object::registry_name;
-use crate::reconcile::connection::registry_id::RegistryId;
 use crate::reconcile::env::GivenPolicies;
 use crate::reconcile::failure::RegistryFailure;
 use crate::reconcile::history::for_policies::{PastReader, policy_version, with_imports};
 use crate::reconcile::schema::{Observed, SchemaState, Target, Update, contract};
-use crate::reconcile::{Env, ObjectKey, Result, Session, context_of, key_of};
+use crate::reconcile::{Env, ObjectKey, Result, Session, key_of};
 use crate::registry::Comparison;
 use crate::registry::settings::Settings;
 
@@ -43,13 +39,14 @@ pub async fn observe(
 
 /// The policies are read from the cache, because a connection outlives an edit of them.
 fn policies_of(schema: &Schema, target: &Target) -> Result<GivenPolicies> {
-    let (env, key) = (&target.session.env, key_of(schema));
+    let env = &target.session.env;
+    let key = key_of(schema);
     if let Some(given) = env.given_policies.get(&key) {
         return Ok(given.clone());
     }
     let labels = env.resources.namespace(&key.namespace).map(|info| info.labels.clone());
     let scope = Scope {
-        sets: sets_of(&target.session.connection.registry, &target.session.registry_id(), env)?,
+        sets: sets_of(&target.session.connection.registry, env)?,
         subjects: vec![target.subject.without_default_context().to_owned()],
         is_key: target.is_key,
         namespace: Namespace { name: Some(key.namespace), labels },
@@ -58,27 +55,23 @@ fn policies_of(schema: &Schema, target: &Target) -> Result<GivenPolicies> {
     Ok(GivenPolicies { scope, stand_in: None })
 }
 
-/// The policies of a registry resource, and of the ClusterSchemaRegistries for the same registry.
-/// Fails if one has just been deleted, because its policies are then unknown.
-fn sets_of(registry: &ObjectKey, id: &RegistryId, env: &Env) -> Result<Vec<PolicySet>> {
-    let read = |key, origin| {
-        let set = env.with_registry(key, |registry: &SchemaRegistry| PolicySet {
-            policies: registry.spec.policies.as_slice().into(),
-            context: context_of(&registry.spec).map(str::to_owned),
-            origin,
-        });
-        set.ok_or_else(|| {
-            let message = format!("the policies of {} cannot be read; the change waits for them", registry_name(key));
-            RegistryFailure::transient(Reason::RegistryNotFound, message)
-        })
+/// The policies that bind the users of a registry resource. Fails if they are unknown.
+fn sets_of(key: &ObjectKey, env: &Env) -> Result<Vec<PolicySet>> {
+    let cached = env.resources.registry(key);
+    let Some(registry) = cached.as_ref().and_then(|cached| cached.known_part()) else {
+        let message = format!("the policies of {} cannot be read; the change waits for them", registry_name(key));
+        return Err(RegistryFailure::transient(Reason::RegistryNotFound, message));
     };
-    let shared = id.governing().map(|shared| read(shared, Origin::Shared));
-    iter::once(read(registry, Origin::Own)).chain(shared).collect()
+    let cluster_registries = env.resources.cluster_registries();
+    let bindings = env.bindings(registry, &cluster_registries);
+    bindings.require_known()?;
+    Ok(bindings.sources().map(|(source, origin)| source.policy_set(origin)).collect())
 }
 
 /// Adds the policies of the Schemas that own the imported subjects.
 fn add_sets_of_imports(scope: &mut Scope, imports: &[Import], session: &Session) {
-    let (env, id) = (&session.env, session.registry_id());
+    let env = &session.env;
+    let id = session.registry_id();
     let of_owner = |subject: &str| {
         let owner = env.claimants(ManagedKind::Schema, subject, &id).into_iter().next()?;
         if let Some(given) = env.given_policies.get(&owner) {
@@ -86,8 +79,7 @@ fn add_sets_of_imports(scope: &mut Scope, imports: &[Import], session: &Session)
         }
         let registry = env.index().claims(ManagedKind::Schema).claimant(&owner)?.registry.clone();
         // Without its policies, the import counts as not covered, and so is judged.
-        let sets = env.registry_id_at(&registry).and_then(|id| sets_of(&registry, &id, env).ok());
-        Some(sets.unwrap_or_default())
+        Some(sets_of(&registry, env).unwrap_or_default())
     };
     let known = imports.iter().filter_map(|import| Some((import.subject.clone(), of_owner(&import.subject)?)));
     scope.sets_of_imports.extend(known);
@@ -106,13 +98,14 @@ async fn judge(
     target: &Target,
     state: &mut SchemaState,
 ) -> Result<Vec<Violation>> {
-    let (connection, settings) = (&*target.session.connection, settings(target).await?);
+    let connection = &*target.session.connection;
+    let settings = settings(target).await?;
     scope.follow_alias(&target.subject, &settings);
     if scope.policies().next().is_none() {
         return Ok(Vec::new());
     }
     let mut reader = PastReader { connection, subject: &target.subject, scope, texts: &mut state.texts };
-    let registered = reader.before_next(observed.latest().map(|it| it.version)).await?;
+    let registered = reader.before_next(observed.latest().map(|latest| latest.version)).await?;
     // Nothing proves that a stand-in was ever accepted, so what it excuses is still reported.
     let uses_stand_in = registered.previous.is_none() && stand_in.is_some();
     let past = completed(registered, stand_in, observed);
@@ -179,6 +172,7 @@ mod tests {
     use serde_json::json;
 
     use super::*;
+    use crate::api::SchemaRegistry;
     use crate::reconcile::dry_run::loaded::environment;
     use crate::reconcile::dry_run::manifests::{MemoryStore, store};
 
@@ -188,12 +182,12 @@ mod tests {
         let registry: SchemaRegistry = serde_json::from_value(registry).unwrap();
         let objects = Arc::new(MemoryStore::default());
         let env = environment(objects.clone(), Default::default());
-        let (key, id) = (key_of(&registry), env.registry_id(&registry));
+        let key = key_of(&registry);
 
-        let failure = sets_of(&key, &id, &env).unwrap_err();
+        let failure = sets_of(&key, &env).unwrap_err();
         assert!(failure.passes && failure.message.contains(r#"SchemaRegistry "main""#), "{failure:?}");
 
         store(&objects.registries, registry);
-        assert_eq!(sets_of(&key, &id, &env).unwrap().len(), 1);
+        assert_eq!(sets_of(&key, &env).unwrap().len(), 1);
     }
 }

@@ -6,10 +6,10 @@
 use crate::api::{MissingVersion, Schema, SchemaStatus};
 use crate::ids::account::Served;
 use crate::ids::known::{Known, LastSeen, in_status};
+use crate::reconcile::Result;
 use crate::reconcile::connection::id_check::{compare, evidence, guard, read};
 use crate::reconcile::schema::observed::RecordedIds;
 use crate::reconcile::schema::{Observed, Target, Update};
-use crate::reconcile::{Result, RunMode};
 
 /// The CRD's limit for `status.missingVersions`.
 const MAX_MISSING: usize = 32;
@@ -21,7 +21,7 @@ pub async fn observe(schema: &Schema, before: &SchemaStatus, observed: &Observed
     let mut found = RecordedIds::default();
     // A dry run has no status to keep, and only has to notice a loss.
     let is_dry_run_without_loss =
-        env.mode == RunMode::OneShot && observed.reading().is_some_and(|reading| reading.applied_is_there);
+        !env.run.carries_out_plans && observed.reading().is_some_and(|reading| reading.applied_is_there);
     if observed.settings.is_replica || observed.settings.is_disposable || is_dry_run_without_loss {
         return Ok(Update::RecordedIds(found));
     }

@@ -69,7 +69,7 @@ pub async fn resolve(
     match choose_versions(&mut resolution, observed, target, applied, age, is_pending).await {
         Ok(()) => state.input_error = None,
         Err(Unresolved::Input(error)) => {
-            resolution.error = Some((error.clone(), state.input_error_age(&error, target.session.env.mode)))
+            resolution.error = Some((error.clone(), state.input_error_age(&error, target.session.env.run)))
         }
         Err(Unresolved::Settling(left)) => resolution.settling = Some(left),
         Err(Unresolved::Registry(failure)) => return Err(failure),

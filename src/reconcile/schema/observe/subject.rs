@@ -6,6 +6,7 @@ use super::equality::{self, Baseline, ContractMatch};
 use super::review::{Review, review};
 use super::{identify, migrate, spelling, type_clash};
 use crate::api::{Adoption, Level, Management, Mode, Reason, VerdictChoice};
+use crate::reconcile::Result;
 use crate::reconcile::connection::id_check::guard;
 use crate::reconcile::producer::java_strings::has_java_strings;
 use crate::reconcile::schema::observed::{Latest, Sameness, SubjectSnapshot};
@@ -14,7 +15,6 @@ use crate::reconcile::schema::update::SubjectRead;
 use crate::reconcile::schema::{
     Applied, Observed, SchemaState, Target, Update, evaluate, form_in, references_of, with_references,
 };
-use crate::reconcile::{Result, RunMode};
 use crate::registry::{LevelInForce, LevelSource, Placement, Stored};
 use crate::schema::spelling::is_spelled_alike;
 use crate::schema::{CanonicalForm, Fingerprint, Version};
@@ -114,7 +114,7 @@ pub async fn read(
         last_applied,
         unread_write,
         regressed_for,
-        missing: if session.env.mode == RunMode::Continuous { missing_for } else { None },
+        missing: if session.env.run.watches_resources { missing_for } else { None },
         override_fingerprints,
         difference: contract.difference,
         undeclared: contract.undeclared,

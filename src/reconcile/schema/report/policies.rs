@@ -1,6 +1,6 @@
 //! The violations of policies and the advice on a first version, as status shows them. Pure.
 
-use crate::api::{AdviceStatus, Reason, SchemaStatus};
+use crate::api::{AdviceStatus, Reason, SchemaStatus, ViolatedRule};
 use crate::policy::{FIRST_VERSION_CODES, Problem, Trap, Violation};
 use crate::reconcile::one_line;
 use crate::reconcile::schema::Observed;
@@ -68,4 +68,9 @@ pub fn trap_advice(Trap { code, problem, .. }: &Trap) -> AdviceStatus {
 fn entry(code: &str, message: &str, problem: &Problem) -> AdviceStatus {
     let path = Some(one_line(&problem.path, 200)).filter(|path| !path.is_empty());
     AdviceStatus { code: code.to_owned(), message: one_line(message, MAX_MESSAGE), path }
+}
+
+/// The entries for `status.violatedRules`.
+pub fn violated_rules(observed: &Observed) -> Vec<ViolatedRule> {
+    observed.blocking_violations().take(MAX_LISTED).map(Violation::as_status).collect()
 }

@@ -3,7 +3,7 @@
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Condition;
 
 use super::compatibility::{MAX_VIOLATIONS, compatibility};
-use super::{advice, consumers, messages, verdicts};
+use super::{advice, consumers, messages, policies, verdicts};
 use crate::api::{
     BrokenDependent, CompatibilityStatus, LastApplied, Management, OverrideStatus, Reason, Schema, SchemaStatus,
     condition, find_condition,
@@ -101,6 +101,8 @@ fn new_status(observed: &Observed, plan: &Plan, before: &SchemaStatus) -> Schema
             Plan::Planned(step) => Some(one_line(&messages::planned(observed, *step), MAX_PLAN)),
             _ => None,
         },
+        owned_elsewhere: observed.claim.is_owned_elsewhere(),
+        violated_rules: policies::violated_rules(observed),
         reverts: observed.reverts.clone(),
         advice: advice::advice(observed, plan, before, previous),
         conditions: conditions(&verdict, &before.conditions, observed.generation, &observed.now),

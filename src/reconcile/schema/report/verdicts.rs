@@ -13,8 +13,12 @@ const LOGICALLY_INVALID: &str = "not valid under compatibilityPolicy: LOGICAL";
 
 /// The message of Compatible: only the verdict, because Ready has the details.
 pub fn compatible(observed: &Observed, plan: &Plan) -> String {
+    compatible_with_offer(observed, plan, &how_to_override(observed))
+}
+
+/// Like [`compatible`]. `offer` is appended to a rejection that an override can pass.
+pub fn compatible_with_offer(observed: &Observed, plan: &Plan, offer: &str) -> String {
     let Names { level, engine_level, .. } = Names::of(observed);
-    let offer = how_to_override(observed);
     // Mention the consumers, because the offered override would bypass them too.
     let breaks_consumers = observed.consumers.blocking().any(Affected::is_broken);
     let also = if breaks_consumers {
@@ -61,13 +65,24 @@ pub fn compatible(observed: &Observed, plan: &Plan) -> String {
     }
 }
 
+/// Whether the plan is a rejection that lowering the level, or passing the consumers, would lift.
+pub fn can_be_overridden(plan: &Plan) -> bool {
+    match plan {
+        Plan::Refused(Refused::Incompatible { refusal, .. }) => {
+            !is_about_reserved_fields(refusal) && refusal.logical_invalidity().is_none()
+        }
+        Plan::Refused(Refused::ByEngine) => true,
+        _ => plan.is_held(),
+    }
+}
+
 fn is_about_reserved_fields(rejection: &Rejection) -> bool {
     let mut messages = rejection.violations.iter().map(|violation| &violation.message).chain([&rejection.message]);
     messages.any(|message| message.contains("reserved field"))
 }
 
 /// Returns the end of the Compatible message: the `spec.override` block for this change, or why none would help.
-pub fn how_to_override(observed: &Observed) -> String {
+fn how_to_override(observed: &Observed) -> String {
     if observed.changes_fixed_type() {
         return "; this registry keeps one type for a subject at every level, so register it as another subject".into();
     }

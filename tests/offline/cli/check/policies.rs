@@ -56,7 +56,7 @@ async fn nearer_project_file_does_not_lift_a_policy(#[case] line: &str) {
 
 #[rstest]
 #[case::own_registry(&[registry("SchemaRegistry", "default", SNAKE_CASE)])]
-#[case::shared_registry(&[registry("SchemaRegistry", "default", ""), registry("ClusterSchemaRegistry", "main", SNAKE_CASE)])]
+#[case::shared_registry(&[registry("SchemaRegistry", "default", ""), registry("ClusterSchemaRegistry", "main", &format!("{SNAKE_CASE}access: [{{namespaceSelector: {{}}}}]"))])]
 #[tokio::test]
 async fn policy_of_a_registry_resource_applies_even_if_the_change_removes_it(#[case] registries: &[String]) {
     let schema = |fields| manifest("orders", "schemaType: AVRO", &record("Order", fields));

@@ -1,0 +1,103 @@
+//! Turns the checked resources into the input of the operator's dry run. No IO.
+
+use std::collections::BTreeMap;
+use std::rc::Rc;
+
+use k8s_openapi::api::core::v1::ConfigMap;
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
+
+use super::preflight::CheckedResources;
+use crate::api::{
+    ImplementationChoice, Management, Schema, SchemaConsumer, SchemaRegistry, SchemaRegistrySpec, SubjectConfig,
+};
+use crate::gate::remote::RegistryConnection;
+use crate::gate::report::Action;
+use crate::reconcile::ObjectKey;
+use crate::reconcile::dry_run::manifests::Manifests;
+use crate::repository::resources::catalog::Catalog;
+use crate::repository::resources::resource::{Object, Resource, Role};
+
+/// The valid resources, with the registry resources that bind them.
+pub fn valid_manifests(catalog: &Catalog, checked: &CheckedResources, remote: &RegistryConnection) -> Manifests {
+    let valid = checked.iter().filter(|(_, entry)| entry.action == Action::Valid).map(|(resource, _)| resource);
+    let of_other_kinds = catalog.resources.iter().filter(|resource| !resource.document.is_ours());
+    let mut all = Manifests::default();
+    let mut used_registries = BTreeMap::new();
+    for resource in valid.filter(|resource| !is_plain_copy(catalog, resource)).chain(of_other_kinds) {
+        // Drop the annotations, so that a paused resource is checked as if it were resumed.
+        let metadata = object_metadata(&resource.key);
+        match &resource.object {
+            Object::Schema(schema) => all.schemas.push(Schema { metadata, ..*schema.clone() }),
+            Object::Config(config) => all.configs.push(SubjectConfig { metadata, ..*config.clone() }),
+            Object::Consumer(..) => all.consumers.extend(effective_consumer(catalog, resource)),
+            Object::ConfigMap(config_map) => all.config_maps.push(ConfigMap { metadata, ..*config_map.clone() }),
+            _ => {}
+        }
+        if let Some(key) = resource.registry_key() {
+            used_registries.insert(key, catalog.registries_of(resource).next());
+        }
+    }
+
+    let flags = &remote.session.connection.resource.spec;
+    for (key, declared) in &used_registries {
+        let spec = declared.and_then(|resource| resource.registry()).map_or(flags, |registry| &registry.spec);
+        all.registries.push(connected_by_flags(key, spec, flags));
+    }
+    let binding = used_registries.values().flatten().flat_map(|registry| catalog.registries_binding(registry));
+    let binding: BTreeMap<_, _> = binding.map(|resource| (&resource.key, resource)).collect();
+    for (key, resource) in binding.into_iter().filter(|(key, _)| !used_registries.contains_key(key)) {
+        let Some(registry) = resource.registry() else { continue };
+        let mut spec = registry.spec.clone();
+        // The registry itself shows the global settings that this input would not change.
+        if !resource.is_reported() || spec.management != Management::Full {
+            spec.global = None;
+        }
+        all.registries.push(connected_by_flags(key, &spec, flags));
+    }
+    all
+}
+
+/// Whether a plain file lies beside a Schema of the same subject, with which it would only conflict.
+fn is_plain_copy(catalog: &Catalog, resource: &Resource) -> bool {
+    resource.source.role == Role::Incidental
+        && catalog.of_subject("Schema", resource.document.text("/spec/subject")).count() > 1
+}
+
+/// A consumer with the enforcement that the access rules allow it. None if it has nothing to do with the input.
+fn effective_consumer(catalog: &Catalog, resource: &Rc<Resource>) -> Option<SchemaConsumer> {
+    let producer = producer_schema(catalog, resource).map(|schema| &**schema);
+    if producer.is_none() && !resource.is_reported() {
+        return None;
+    }
+    // The dry run reports an invalid subject.
+    let subject = catalog.subject_of(resource)?.unwrap_or_default();
+    let mut consumer = SchemaConsumer { metadata: object_metadata(&resource.key), ..resource.consumer()?.clone() };
+    consumer.spec.enforcement = catalog.with_effective_enforcement(resource, producer, &subject)?.enforcement;
+    Some(consumer)
+}
+
+/// A registry resource that behaves as declared, but has the URL and the credentials of the command's flags.
+fn connected_by_flags(key: &ObjectKey, declared: &SchemaRegistrySpec, flags: &SchemaRegistrySpec) -> SchemaRegistry {
+    let SchemaRegistrySpec { global, context, role, verdict, management, mut implementation, mut headers, .. } =
+        declared.clone();
+    headers.retain(|header| {
+        header.value.is_some() && !flags.headers.iter().any(|own| own.name.eq_ignore_ascii_case(&header.name))
+    });
+    headers.extend(flags.headers.clone());
+    if flags.implementation != ImplementationChoice::Auto {
+        implementation = flags.implementation;
+    }
+    let spec =
+        SchemaRegistrySpec { global, context, role, verdict, implementation, headers, management, ..flags.clone() };
+    SchemaRegistry { metadata: object_metadata(key), spec, status: None }
+}
+
+/// The Schema of a consumer's subject.
+pub fn producer_schema<'a>(catalog: &'a Catalog, consumer: &Rc<Resource>) -> Option<&'a Rc<Resource>> {
+    let subject = catalog.subject_of(consumer)?.ok()?;
+    catalog.of_subject("Schema", &subject).find(|schema| catalog.is_consumer_of(consumer, schema, &subject))
+}
+
+fn object_metadata(key: &ObjectKey) -> ObjectMeta {
+    ObjectMeta { namespace: Some(key.namespace.clone()), name: Some(key.name.clone()), ..ObjectMeta::default() }
+}

@@ -1,0 +1,92 @@
+//! Which declared level is written to the registry, and which others a change must pass as well.
+
+use crate::api::Level;
+use crate::reconcile::ObjectKey;
+
+/// Where a level is declared.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Declarer {
+    Schema,
+    Config(ObjectKey),
+}
+
+impl std::fmt::Display for Declarer {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        match self {
+            Declarer::Schema => f.write_str("spec.compatibility"),
+            Declarer::Config(key) => write!(f, "SubjectConfig \"{}/{}\"", key.namespace, key.name),
+        }
+    }
+}
+
+/// The level of a SubjectConfig for a Schema's subject and registry.
+pub struct ConfigLevel {
+    pub key: ObjectKey,
+    pub level: Level,
+    pub standing: Standing,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Standing {
+    /// It owns the subject.
+    Owner,
+    /// Another SubjectConfig owns the subject.
+    Rival,
+    /// The files do not show that it is in force. It can only make the check stricter.
+    Unknown,
+}
+
+#[derive(Debug, Default, PartialEq, Eq)]
+pub struct DeclaredLevels {
+    /// The level that the registry gets. None if the subject keeps or inherits its level.
+    pub written: Option<(Level, Declarer)>,
+    /// The levels that the registry does not enforce, and that a change must pass too.
+    pub required: Vec<(Level, Declarer)>,
+}
+
+/// Combines a Schema's `spec.compatibility` with its SubjectConfigs. The Schema can tighten their level, never loosen it.
+pub fn declared_levels(schema: &ObjectKey, own: Option<Level>, configs: &[ConfigLevel]) -> DeclaredLevels {
+    let declaration = |config: &ConfigLevel| (config.level, Declarer::Config(config.key.clone()));
+    let of_owners = configs.iter().filter(|config| config.standing == Standing::Owner).map(declaration);
+    let mut by_precedence = of_owners.chain(own.map(|level| (level, Declarer::Schema)));
+    let written = by_precedence.next();
+
+    let only_tightening = configs.iter().filter(|config| match config.standing {
+        Standing::Owner => false,
+        // An older SubjectConfig elsewhere must not lift the level that the Schema's own team has declared.
+        Standing::Rival => config.key.namespace == schema.namespace,
+        Standing::Unknown => true,
+    });
+    DeclaredLevels { written, required: by_precedence.chain(only_tightening.map(declaration)).collect() }
+}
+
+#[cfg(test)]
+mod tests {
+    use rstest::rstest;
+
+    use super::Standing::*;
+    use super::*;
+    use crate::api::Level::{Forward, Full};
+
+    #[rstest]
+    #[case::nothing(None, None, None, &[])]
+    #[case::own(Some(Forward), None, Some(Forward), &[])]
+    #[case::owner_outranks_the_schema(Some(Forward), Some(("platform", Owner)), Some(Full), &[Forward])]
+    #[case::rival_of_the_own_team(None, Some(("shop", Rival)), None, &[Full])]
+    #[case::rival_of_another_team(None, Some(("platform", Rival)), None, &[])]
+    #[case::unknown_only_tightens(Some(Forward), Some(("platform", Unknown)), Some(Forward), &[Full])]
+    fn levels_beside_a_subject_config_with_full(
+        #[case] own: Option<Level>,
+        #[case] config: Option<(&str, Standing)>,
+        #[case] written: Option<Level>,
+        #[case] required: &[Level],
+    ) {
+        let orders = |namespace: &str| ObjectKey { namespace: namespace.into(), name: "orders".into() };
+        let config = config.map(|(namespace, standing)| ConfigLevel { key: orders(namespace), level: Full, standing });
+
+        let declared = declared_levels(&orders("shop"), own, config.as_slice());
+
+        assert_eq!(declared.written.map(|(level, _)| level), written);
+        assert_eq!(declared.required.iter().map(|(level, _)| *level).collect::<Vec<_>>(), required);
+    }
+}

@@ -1,0 +1,201 @@
+//! Which registry resources bind a Schema, and what they allow.
+//!
+//! A Schema names one registry resource, but others may point to the same registry. For example, a tenant's
+//! SchemaRegistry may have the URL of a ClusterSchemaRegistry. That one then *governs* it: its rules apply too.
+
+use std::borrow::Cow;
+
+use super::access::{self, Denied};
+use super::request::Request;
+use crate::api::{AccessRule, Management, SchemaRegistry};
+use crate::matching::Namespace;
+use crate::policy::{Origin, PolicySet};
+use crate::reconcile::connection::registry_id::{Address, RegistryId};
+use crate::reconcile::{ObjectKey, context_of, key_of, registry_name};
+
+/// A SchemaRegistry or a ClusterSchemaRegistry.
+pub struct RegistryResource<'a> {
+    pub key: ObjectKey,
+    pub object: &'a SchemaRegistry,
+    pub address: Cow<'a, Address>,
+    /// False if `object` has only those fields that could be decoded. Its rules are then unknown.
+    pub is_complete: bool,
+}
+
+/// The rules for the users of one registry resource.
+pub struct Bindings<'a> {
+    own: RegistryResource<'a>,
+    /// The registry resources around it, whichever registry they point to.
+    others: Vec<RegistryResource<'a>>,
+    pub id: RegistryId,
+}
+
+#[derive(Debug, PartialEq, Eq)]
+pub enum Access {
+    Granted,
+    Denied { by: ObjectKey, why: Denied },
+    Unknown(UnknownRules),
+}
+
+/// A registry resource that binds a Schema, and cannot be decoded.
+#[derive(Debug, PartialEq, Eq, thiserror::Error)]
+#[error("{} cannot be decoded, so its rules for this registry are unknown; ask its owner to correct it", registry_name(.0))]
+pub struct UnknownRules(pub ObjectKey);
+
+impl Access {
+    pub fn is_denied(&self) -> bool {
+        matches!(self, Access::Denied { .. })
+    }
+}
+
+impl RegistryResource<'_> {
+    pub fn unprobed(object: &SchemaRegistry) -> RegistryResource<'_> {
+        RegistryResource {
+            key: key_of(object),
+            object,
+            address: Cow::Owned(Address::recorded(object)),
+            is_complete: true,
+        }
+    }
+
+    fn context(&self) -> Option<&str> {
+        context_of(&self.object.spec)
+    }
+
+    fn access_rules(&self) -> &[AccessRule] {
+        self.object.spec.access.as_deref().unwrap_or_default()
+    }
+
+    fn access(&self, namespace: Option<&Namespace>, request: &Request) -> Access {
+        if !self.is_complete {
+            return Access::Unknown(UnknownRules(self.key.clone()));
+        }
+        // Without rules, a SchemaRegistry admits its namespace, and a ClusterSchemaRegistry admits nobody.
+        if self.object.spec.access.is_none() && !self.key.is_cluster_scoped() {
+            return Access::Granted;
+        }
+        let result = match namespace {
+            Some(namespace) => access::check(self.access_rules(), self.context(), namespace, request),
+            None => Err(Denied::Namespace),
+        };
+        match result {
+            Ok(()) => Access::Granted,
+            Err(why) => Access::Denied { by: self.key.clone(), why },
+        }
+    }
+
+    pub fn policy_set(&self, origin: Origin) -> PolicySet {
+        let policies = self.object.spec.policies.as_slice().into();
+        PolicySet { policies, context: self.context().map(str::to_owned), origin }
+    }
+
+    fn id_among(&self, others: &[RegistryResource<'_>]) -> RegistryId {
+        let may_govern = others.iter().filter(|other| other.key.is_cluster_scoped() && !self.key.is_cluster_scoped());
+        let addresses = may_govern.map(|other| (other.key.clone(), other.address.clone().into_owned()));
+        RegistryId::new(self.address.clone().into_owned(), self.object.spec.role, addresses)
+    }
+}
+
+impl<'a> Bindings<'a> {
+    /// `around` has every ClusterSchemaRegistry. Only [`Self::global_sources`] also needs the namespaced resources.
+    pub fn new(own: RegistryResource<'a>, around: impl Iterator<Item = RegistryResource<'a>>) -> Bindings<'a> {
+        let others: Vec<_> = around.filter(|other| other.key != own.key).collect();
+        Bindings { id: own.id_among(&others), own, others }
+    }
+
+    fn cluster_registries(&self) -> impl Iterator<Item = &RegistryResource<'a>> {
+        self.others.iter().filter(|other| other.key.is_cluster_scoped())
+    }
+
+    fn has_same_registry(&self, other: &RegistryResource<'_>) -> bool {
+        other.id_among(&self.others).is_same(&self.id)
+    }
+
+    /// The ClusterSchemaRegistries that govern the own resource.
+    pub fn governing(&self) -> impl Iterator<Item = &RegistryResource<'a>> {
+        self.cluster_registries().filter(|shared| self.id.is_governed_by(&shared.address))
+    }
+
+    /// The resources whose access rules and policies apply: the own one, and those that govern it.
+    pub fn sources(&self) -> impl Iterator<Item = (&RegistryResource<'a>, Origin)> {
+        let governing = self.governing().map(|shared| (shared, Origin::Shared));
+        [(&self.own, Origin::Own)].into_iter().chain(governing)
+    }
+
+    /// Fails if one of the [`sources`](Self::sources) cannot be decoded.
+    pub fn require_known(&self) -> Result<(), UnknownRules> {
+        match self.sources().find(|(source, _)| !source.is_complete) {
+            Some((source, _)) => Err(UnknownRules(source.key.clone())),
+            None => Ok(()),
+        }
+    }
+
+    /// Whether the own and the governing rules permit a request. `namespace` is None if it does not exist.
+    pub fn access(&self, namespace: Option<&Namespace>, request: &Request) -> Access {
+        let own = self.own.access(namespace, request);
+        if own != Access::Granted {
+            return own;
+        }
+        let may_permit = |key: &ObjectKey| {
+            self.governing().any(|shared| shared.key == *key && !shared.access(namespace, request).is_denied())
+        };
+        let denying_key = self.id.denied_by(may_permit);
+        if let Some(denying) = self.governing().find(|shared| Some(&shared.key) == denying_key) {
+            return denying.access(namespace, request);
+        }
+        match self.require_known() {
+            Ok(()) => Access::Granted,
+            Err(unknown) => Access::Unknown(unknown),
+        }
+    }
+
+    /// Whether an access rule lets the consumers of another namespace block changes to a subject. Unknown rules may.
+    ///
+    /// The consumer's own SchemaRegistry does not count, because its team could grant itself that right.
+    pub fn lets_block(&self, consumers: &Namespace, subject: &str) -> bool {
+        let grants = |source: &RegistryResource<'_>| {
+            !source.is_complete || access::allows_blocking(source.access_rules(), source.context(), consumers, subject)
+        };
+        grants(&self.own) || self.cluster_registries().any(|shared| grants(shared) && self.has_same_registry(shared))
+    }
+
+    /// The ClusterSchemaRegistries that keep the own resource from changing the registry's global settings.
+    pub fn global_managers(&self) -> impl Iterator<Item = &RegistryResource<'a>> {
+        self.cluster_registries().filter(|shared| self.manages_global_settings(shared))
+    }
+
+    fn manages_global_settings(&self, other: &RegistryResource<'_>) -> bool {
+        other.key.is_cluster_scoped()
+            && !self.own.key.is_cluster_scoped()
+            && other.address.has_global_settings_of(&self.own.address)
+    }
+
+    /// The resources whose `spec.global` the own subjects may inherit. If there are several, the oldest one writes it.
+    pub fn global_sources(&self) -> Vec<&RegistryResource<'a>> {
+        let writing = self.others.iter().filter(|other| {
+            let spec = &other.object.spec;
+            spec.global.is_some() && spec.management == Management::Full && other.context() == self.own.context()
+        });
+        if self.global_managers().next().is_some() {
+            return writing.filter(|other| self.manages_global_settings(other)).collect();
+        }
+        let mut sources = Vec::new();
+        if self.own.object.spec.global.is_some() {
+            sources.push(&self.own);
+        }
+        let of_own_kind = writing.filter(|other| other.key.is_cluster_scoped() == self.own.key.is_cluster_scoped());
+        sources.extend(of_own_kind.filter(|other| self.has_same_registry(other)));
+        sources
+    }
+}
+
+/// Whether a Schema's override may bypass a SubjectConfig. `id` is None if the Schema's `registry` resource is not known.
+///
+/// Another namespace's level can be bypassed only on a shared registry, where access rules decide who may override.
+pub fn may_override(schema: &ObjectKey, config: &ObjectKey, registry: &ObjectKey, id: Option<&RegistryId>) -> bool {
+    config.namespace == schema.namespace || registry.is_cluster_scoped() || id.is_some_and(RegistryId::is_governed)
+}
+
+#[cfg(test)]
+#[path = "registries_tests.rs"]
+mod tests;

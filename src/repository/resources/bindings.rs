@@ -1,0 +1,96 @@
+//! Collects the input of the operator's bindings from a catalog. It has no rule of its own.
+
+use std::rc::Rc;
+
+use super::catalog::Catalog;
+use super::resource::Resource;
+use crate::matching::{Labels, NAME_LABEL, Namespace};
+use crate::reconcile::bindings::registries::{Access, Bindings, RegistryResource};
+use crate::reconcile::bindings::request::Request;
+use crate::reconcile::connection::registry_id::RegistryId;
+use crate::reconcile::{Managed, ObjectKey};
+use crate::schema::Subject;
+
+impl Catalog {
+    /// The rules that this catalog has for the users of a registry resource. None for a resource of another kind.
+    pub fn bindings<'a>(&'a self, registry: &'a Resource) -> Option<Bindings<'a>> {
+        let around = self.binding_registries.iter().filter_map(|other| other.as_registry_resource());
+        Some(Bindings::new(registry.as_registry_resource()?, around))
+    }
+
+    /// The rules for a Schema, a SubjectConfig or a consumer. None if its registry resource is not in the catalog.
+    pub fn bindings_of(&self, user: &Resource) -> Option<Bindings<'_>> {
+        self.bindings(self.registries_of(user).next()?)
+    }
+
+    pub fn registry_id(&self, user: &Resource) -> Option<RegistryId> {
+        Some(self.bindings_of(user)?.id)
+    }
+
+    /// The resource behind one that bindings name as governing, or as a source of global settings.
+    pub fn origin_of(&self, registry: &RegistryResource<'_>) -> Option<&Rc<Resource>> {
+        self.binding_registries.iter().find(|resource| resource.is_origin_of(registry))
+    }
+
+    /// The other registry resources of this catalog whose rules or global settings bind the users of `registry`.
+    pub fn registries_binding(&self, registry: &Resource) -> Vec<&Rc<Resource>> {
+        let Some(bindings) = self.bindings(registry) else { return Vec::new() };
+        let all = bindings.governing().chain(bindings.global_managers()).chain(bindings.global_sources());
+        let all: Vec<_> = all.collect();
+        let others = self.binding_registries.iter().filter(|other| other.id != registry.id);
+        others.filter(|other| all.iter().any(|binding| other.is_origin_of(binding))).collect()
+    }
+
+    /// Whether two resources compete for the subjects of one registry. None if the catalog lacks a registry resource.
+    pub fn reach_same_registry(&self, one: &Resource, other: &Resource) -> Option<bool> {
+        self.compare_registries(one, other, RegistryId::is_same)
+    }
+
+    /// Whether what one resource writes applies to the other. None if the catalog lacks a registry resource.
+    pub fn share_settings(&self, one: &Resource, other: &Resource) -> Option<bool> {
+        self.compare_registries(one, other, RegistryId::shares_settings)
+    }
+
+    fn compare_registries(
+        &self,
+        one: &Resource,
+        other: &Resource,
+        compare: fn(&RegistryId, &RegistryId) -> bool,
+    ) -> Option<bool> {
+        if one.registry_key() == other.registry_key() {
+            return Some(true);
+        }
+        Some(compare(&self.registry_id(one)?, &self.registry_id(other)?))
+    }
+
+    /// What the access rules say about a resource. None if its registry resource is not in the catalog.
+    pub fn access_of(&self, user: &Resource, subject: &Subject) -> Option<Access> {
+        let bindings = self.bindings_of(user)?;
+        let request = match (user.schema(), user.config()) {
+            (Some(schema), _) => schema.request(subject),
+            (_, Some(config)) => config.request(subject),
+            // A consumer only needs its namespace to be admitted.
+            _ => Request::default(),
+        };
+        Some(bindings.access(Some(&self.namespace_of(user)), &request))
+    }
+
+    /// What the catalog says about a resource's namespace. A deployer may set that of a resource which names none.
+    pub fn namespace_of(&self, resource: &Resource) -> Namespace {
+        match resource.document.text("/metadata/namespace") {
+            "" => Namespace::default(),
+            name => Namespace { name: Some(name.to_owned()), labels: self.namespace_labels(name) },
+        }
+    }
+
+    /// None if the Namespace is not in the catalog, or if its labels are invalid.
+    fn namespace_labels(&self, name: &str) -> Option<Labels> {
+        let key = ObjectKey { namespace: String::new(), name: name.to_owned() };
+        let namespace = self.resources_named("Namespace", key).next()?;
+        let declared: Option<Labels> =
+            serde_json::from_value(namespace.document.value["metadata"]["labels"].clone()).ok()?;
+        let mut labels = declared.unwrap_or_default();
+        labels.insert(NAME_LABEL.to_owned(), name.to_owned());
+        Some(labels)
+    }
+}
