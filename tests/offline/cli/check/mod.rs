@@ -2,6 +2,7 @@
 
 mod bases;
 mod basics;
+mod bindings;
 mod consumers;
 mod files;
 mod flux;

@@ -1,0 +1,133 @@
+//! `check` binds a Schema to the rules of every resource that reaches its registry, wherever that resource stands.
+
+use rstest::rstest;
+use serde_json::{Value, json};
+use test_support::harness::workspace::{Workspace, record};
+
+use crate::cli::repository::committed;
+
+const CHECK: &str = "check --against-git HEAD";
+const CHECK_APP: &str = "check app --against-git HEAD";
+
+fn resource(kind: &str, namespace: Option<&str>, name: &str, spec: Value) -> String {
+    let metadata = json!({"name": name, "namespace": namespace});
+    format!("---\napiVersion: schemaregistrar.dev/v1alpha1\nkind: {kind}\nmetadata: {metadata}\nspec: {spec}\n")
+}
+
+fn with(mut spec: Value, fields: Value) -> Value {
+    spec.as_object_mut().unwrap().extend(fields.as_object().unwrap().clone());
+    spec
+}
+
+fn shared(fields: Value) -> String {
+    let spec = json!({"urls": ["http://a"], "access": [{"namespaceSelector": {}}]});
+    resource("ClusterSchemaRegistry", None, "main", with(spec, fields))
+}
+
+fn registry(namespace: &str, fields: Value) -> String {
+    resource("SchemaRegistry", Some(namespace), "default", with(json!({"urls": ["http://a"]}), fields))
+}
+
+fn config(namespace: &str, level: &str) -> String {
+    resource("SubjectConfig", Some(namespace), "orders", json!({"compatibility": level}))
+}
+
+fn global(level: &str) -> Value {
+    json!({"global": {"compatibility": level}})
+}
+
+fn only_full() -> String {
+    shared(json!({"access": [{"namespaceSelector": {}, "allow": {"levels": ["FULL"]}}]}))
+}
+
+fn schema(fields: &str, spec: Value) -> String {
+    resource("Schema", Some("shop"), "orders", with(json!({"schema": record("Order", fields)}), spec))
+}
+
+/// The tenant removes a field, which BACKWARD accepts and FULL rejects.
+fn removing_a_field(platform_file: &str, platform: &str, own_registry: Value, spec: Value) -> Workspace {
+    let workspace = committed(&[
+        ("registrar.yaml", "include: [app]\n"),
+        (platform_file, platform),
+        ("app/registry.yaml", &registry("shop", own_registry)),
+        ("app/orders.yaml", &schema("a:int b:int", json!({}))),
+    ]);
+    workspace.write("app/orders.yaml", schema("a:int", spec));
+    workspace
+}
+
+#[rstest]
+#[case::shared_global_level(shared(global("FULL")), json!({}), 1, "not FULL")]
+#[case::tenant_cannot_replace_it(shared(global("FULL")), global("NONE"), 1, "not FULL")]
+#[case::global_level_of_another_namespace(registry("platform", global("FULL")), json!({}), 1, "not FULL")]
+#[case::another_registry(shared(global("FULL")), json!({"urls": ["http://b"]}), 0, "BACKWARD compatible")]
+#[case::one_identity_and_two_urls(
+    registry("platform", json!({"identity": "prod"})) + &config("platform", "FULL"),
+    json!({"identity": "prod", "urls": ["http://b"]}), 1, "not FULL"
+)]
+#[case::subject_outside_the_rules(
+    shared(json!({"access": [{"namespaceSelector": {}, "subjects": ["shop.*"]}]})), json!({}), 1, "AccessDenied"
+)]
+#[case::labels_are_unknown(
+    shared(json!({"access": [{"namespaceSelector": {"matchLabels": {"team": "shop"}}}]})), json!({}), 0, "1 changed"
+)]
+#[case::undecodable_shared_registry(shared(global("FUL")), json!({}), 2, "NotChecked")]
+#[case::undecodable_other_registry(shared(global("FUL")), json!({"urls": ["http://b"]}), 0, "1 changed")]
+#[case::undecodable_level(config("shop", "FUL"), json!({}), 2, "NotChecked")]
+#[case::level_with_a_syntax_error(config("shop", "FULL") + "  oops: [\n", json!({}), 2, "NotChecked")]
+#[case::other_subject_with_a_syntax_error(
+    config("shop", "FULL").replace("orders", "back-orders") + "  oops: [\n", json!({}), 0, "1 changed"
+)]
+#[tokio::test]
+async fn platform_files_bind_a_tenant_with_its_own_connection(
+    #[case] platform: String,
+    #[case] own_registry: Value,
+    #[case] code: i32,
+    #[case] expected: &str,
+) {
+    let workspace = removing_a_field("platform/all.yaml", &platform, own_registry, json!({}));
+    workspace.expect(CHECK, code, expected).await;
+    workspace.expect(CHECK_APP, code, expected).await;
+}
+
+#[tokio::test]
+async fn level_that_no_rule_allows_is_denied_without_the_namespace() {
+    let workspace = removing_a_field("platform/all.yaml", &only_full(), json!({}), json!({"compatibility": "NONE"}));
+    workspace.expect(CHECK_APP, 1, "does not allow compatibility: NONE").await;
+}
+
+#[tokio::test]
+async fn denied_subject_config_loosens_nothing() {
+    let platform = only_full() + &config("shop", "NONE");
+    let workspace = removing_a_field("platform/all.yaml", &platform, json!({}), json!({}));
+    workspace.write("app/orders.yaml", schema("a:string", json!({})));
+    workspace.expect(CHECK, 1, "not BACKWARD").await;
+}
+
+#[tokio::test]
+async fn unrelated_shared_registry_permits_no_override() {
+    let platform =
+        registry("platform", json!({})) + &config("platform", "FULL") + &shared(json!({"urls": ["http://b"]}));
+    let workspace = removing_a_field("platform/all.yaml", &platform, json!({}), json!({}));
+    let report = workspace.report(CHECK).await;
+    let offer = &report["resources"][0]["override"];
+    let block = json!({"fingerprint": offer["fingerprint"], "replacesFingerprint": offer["replacesFingerprint"], "reason": "x"});
+
+    workspace.write("app/orders.yaml", schema("a:int", json!({"override": block})));
+
+    workspace.expect(CHECK, 1, "cannot bypass a SubjectConfig in another namespace").await;
+}
+
+#[rstest]
+#[case::its_consumer("orders", 2, "billing/registrar.yaml")]
+#[case::another_consumer("payments", 0, "1 changed")]
+#[tokio::test]
+async fn unreadable_project_file_stops_only_the_subjects_that_it_names(
+    #[case] subject: &str,
+    #[case] code: i32,
+    #[case] expected: &str,
+) {
+    let project = format!("consumers: [{{file: a.avsc, subject: {subject}, enforcment: Block}}]\n");
+    let workspace = removing_a_field("billing/registrar.yaml", &project, json!({}), json!({}));
+    workspace.expect(CHECK_APP, code, expected).await;
+}
