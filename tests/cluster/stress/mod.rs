@@ -3,6 +3,7 @@
 //! `make test-stress` runs them.
 
 mod apply_histories;
+mod bindings;
 mod chart_upgrades;
 mod crash;
 mod gate;
