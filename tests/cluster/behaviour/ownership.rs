@@ -176,6 +176,7 @@ async fn the_owner_of_a_subject_in_another_namespace_is_not_named() {
 
     theirs.apply(&theirs.resource("Schema", "orders", spec)).await;
     let loser = theirs.until_schema_is("orders", "False", "SubjectConflict").await;
+    assert_eq!(loser.object["status"]["ownedElsewhere"], true);
     assert!(loser.message().contains("another namespace"), "{loser}");
     assert!(!loser.object["status"].to_string().contains("secret-name"), "{loser}");
     ours.end().await;
@@ -194,6 +195,7 @@ async fn older_of_two_subject_configs_sets_the_level() {
     until_next_second().await;
     stage.apply(&config("younger", "NONE")).await;
     let younger = stage.until_config_is("younger", "False", "SubjectConflict").await;
+    assert_eq!(younger.object["status"]["ownedElsewhere"], false);
     assert!(younger.is("Stalled") && younger.message().contains("older"), "{younger}");
     assert_eq!(stage.registry.level(&subject).await.as_deref(), Some("FULL"));
 

@@ -267,7 +267,7 @@ async fn undecodable_object_is_reported_and_others_still_reconcile() {
 }
 
 /// Replaces the schema of one field of spec.
-async fn loosen(world: &World, plural: &str, field: &str, schema: serde_json::Value) {
+pub async fn loosen(world: &World, plural: &str, field: &str, schema: serde_json::Value) {
     let path = format!("/spec/versions/0/schema/openAPIV3Schema/properties/spec/properties{field}");
     let patch = json!([{"op": "replace", "path": path, "value": schema}]).to_string();
     let crd = format!("crd/{plural}.schemaregistrar.dev");

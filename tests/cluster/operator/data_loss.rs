@@ -80,7 +80,8 @@ async fn restore_from_an_older_backup_counts_as_data_loss_but_deleted_subjects_d
     stage.vet().await;
     let newer = fake.backup();
     fake.restore(older);
-    stage.until_registry_is("default", "False", "RegistryIdentityChanged").await;
+    let lost = stage.until_registry_is("default", "False", "RegistryIdentityChanged").await;
+    assert_eq!(lost.text("/status/loss/highestIds"), "3");
     other.apply(&other.schema("new", WITH_COUPON)).await;
     other.until_schema_is("new", "False", "RegistryIdentityChanged").await;
     other.end().await;

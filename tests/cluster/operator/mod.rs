@@ -34,5 +34,6 @@ mod stale_deletion;
 mod tenants;
 mod terminating_namespaces;
 mod unfinished_writes;
+mod unusable_registries;
 mod upgrade;
 mod version_lookup;

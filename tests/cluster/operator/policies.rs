@@ -248,3 +248,18 @@ async fn first_version_gets_advice_and_an_adopted_one_does_not() {
     }
     stage.end().await;
 }
+
+#[tokio::test]
+async fn status_records_the_rule_that_rejects_a_change() {
+    let (stage, _fake) = Stage::with_fake("violated-rules", Flavour::Confluent).await;
+    stage
+        .connect_and_wait(json!({"policies": [{"name": "house", "enforcement": "Block", "fieldNames": "snake_case"}]}))
+        .await;
+
+    stage.apply(&stage.schema("orders", &record("Order", "zipCode:int"))).await;
+
+    let rejected = stage.until_schema_is("orders", "False", BLOCKED).await;
+    let expected = json!([{"policy": "house", "rule": "fieldNames", "path": "Order.zipCode"}]);
+    assert_eq!(rejected.object["status"]["violatedRules"], expected);
+    stage.end().await;
+}
