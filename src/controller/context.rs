@@ -14,7 +14,7 @@ use crate::api::{ManagedKind, Reason, SchemaRegistrySpec, SchemaRegistryStatus};
 use crate::reconcile::common::state::StateStore;
 use crate::reconcile::consumer::drive::ConsumerState;
 use crate::reconcile::index::Index;
-use crate::reconcile::index::consumer_index::Holders;
+use crate::reconcile::index::consumer_index::BlockingConsumers;
 use crate::reconcile::installation::Installation;
 use crate::reconcile::schema::SchemaState;
 use crate::reconcile::settings::Tracker;
@@ -169,8 +169,8 @@ impl Context {
     }
 
     /// Records the consumers that block a Schema's change, and enqueues those whose `waitingChange` is now outdated.
-    pub fn set_blocking_consumers(&self, schema: &ObjectKey, blocking: Holders) {
-        let changed = self.env.index().consumers.set_holders(schema, blocking);
+    pub fn set_blocking_consumers(&self, schema: &ObjectKey, blocking: BlockingConsumers) {
+        let changed = self.env.index().consumers.set_blocking_consumers(schema, blocking);
         self.queues.consumers.enqueue_all(changed);
     }
 

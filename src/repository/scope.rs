@@ -26,7 +26,7 @@ pub struct Scope {
     /// `--config`, which replaces the project files at and above the paths.
     pub config: Option<Rc<Project>>,
     /// The projects of the working tree, if this scope reads a base. They apply where the base has none of its own.
-    pub later: Option<Rc<Projects>>,
+    pub working_tree_projects: Option<Rc<Projects>>,
     /// The files that environments are rendered from.
     pub rendered: Rc<HashSet<PathBuf>>,
 }
@@ -59,7 +59,7 @@ impl Scope {
 
     /// Fails if a project file has the other usual extension, so that its settings are not ignored.
     pub fn refuse_misnamed_file(&self, tree: &dyn Tree, listing: &Listing) -> Result<(), CommandError> {
-        if self.config.is_some() || self.later.is_some() {
+        if self.config.is_some() || self.working_tree_projects.is_some() {
             return Ok(());
         }
 
@@ -137,16 +137,16 @@ impl Scope {
                 continue;
             }
             let loaded = match &self.config {
-                Some(config) if config.file == *file && self.later.is_none() => Ok(config.clone()),
+                Some(config) if config.file == *file && self.working_tree_projects.is_none() => Ok(config.clone()),
                 _ => load_project(tree, file),
             };
-            match (loaded, &self.later) {
+            match (loaded, &self.working_tree_projects) {
                 (Ok(project), _) => projects.push(project),
                 (Err(error), None) => return Err(error),
                 // A change must be able to fix a project file that is invalid in the base.
-                (Err(error), Some(later)) => {
+                (Err(error), Some(working_tree_projects)) => {
                     unreadable.insert(file.clone(), error.to_string());
-                    projects.extend(later.all.iter().find(|project| project.file == *file).cloned())
+                    projects.extend(working_tree_projects.all.iter().find(|project| project.file == *file).cloned())
                 }
             }
         }
@@ -161,7 +161,7 @@ impl Scope {
         let is_named = self.paths.iter().any(|path| {
             is_selected_by(project, path) || has_consumer_in(project, path) || has_output(project, path, tree, listing)
         });
-        let mut active_in_working_tree = self.later.iter().flat_map(|later| &later.active);
+        let mut active_in_working_tree = self.working_tree_projects.iter().flat_map(|projects| &projects.active);
         is_named || active_in_working_tree.any(|active| active.file == project.file)
     }
 }
@@ -223,16 +223,16 @@ impl Projects {
         let mut all = scope.load_projects(tree, files, &mut unreadable)?;
 
         // If the change adds a project, read the base's files with the same settings.
-        if let Some(later) = &scope.later {
-            let mut added = later.all.clone();
+        if let Some(working_tree_projects) = &scope.working_tree_projects {
+            let mut added = working_tree_projects.all.clone();
             added.retain(|project| !all.iter().any(|existing| overlap(existing, project)));
             all.extend(added);
         }
         all.sort_by_key(|project| std::cmp::Reverse(project.file.components().count()));
 
         let own_fallback = all.iter().find(|project| Some(&project.file) == fallback_file.as_ref());
-        let later_fallback = scope.later.as_ref().map(|later| &later.fallback);
-        let fallback = own_fallback.or(later_fallback).cloned().unwrap_or_default();
+        let working_tree_fallback = scope.working_tree_projects.as_ref().map(|projects| &projects.fallback);
+        let fallback = own_fallback.or(working_tree_fallback).cloned().unwrap_or_default();
         let active = all.iter().filter(|project| scope.activates(project, tree, listing)).cloned().collect();
         Ok(Projects { all, fallback, active, unreadable })
     }

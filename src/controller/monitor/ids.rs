@@ -47,7 +47,8 @@ pub async fn run(connection: &Connection, context: &Context) {
 
 /// Whether the registry is reachable, and every status and backup has been looked for.
 pub fn can_check(connection: &Connection, context: &Context) -> bool {
-    let is_reachable = connection.cached_server().is_some() && !connection.is_open() && !connection.lacks_credentials();
+    let is_reachable =
+        connection.cached_server().is_some() && !connection.is_breaker_open() && !connection.lacks_credentials();
     let is_reading_backups = matches!(*connection.ledger.backups.borrow(), Backups::Unread);
     is_reachable && !is_reading_backups && context.is_listed() && !context.is_registry_paused(connection)
 }

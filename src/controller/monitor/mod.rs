@@ -1,7 +1,6 @@
 //! The background task of one connection: probes the registry, recovers from outages, detects drift and backs up.
 //!
 //! A *probe* detects the registry's product, release and identity. A *ping* only tests that it responds.
-//! `connection.is_open()` refers to the circuit breaker: it is true during an outage.
 
 mod backups;
 pub mod drift;
@@ -61,7 +60,7 @@ async fn monitor(connection: Arc<Connection>, context: Arc<Context>) {
     let mut next_sweep = Instant::now() + sweep.interval();
     let mut checked_at = Instant::now();
     loop {
-        while connection.is_open() {
+        while connection.is_breaker_open() {
             recover(&connection, &context).await;
             probed_at = Instant::now();
         }
@@ -136,7 +135,7 @@ fn next_health_check(connection: &Connection, checked_at: Instant) -> Instant {
 
 /// Pings until the registry responds or the circuit breaker opens.
 async fn ping(connection: &Connection, context: &Context) {
-    while !(context.is_registry_paused(connection) || connection.is_open()) {
+    while !(context.is_registry_paused(connection) || connection.is_breaker_open()) {
         match connection.ping().await {
             Err(error) if error.hits_breaker() => sleep(Duration::from_secs(1)).await,
             _ => return,
@@ -147,7 +146,7 @@ async fn ping(connection: &Connection, context: &Context) {
 /// Retries with backoff until the circuit breaker closes.
 async fn recover(connection: &Connection, context: &Context) {
     context.queues.registries.enqueue(connection.registry.clone());
-    while connection.is_open() {
+    while connection.is_breaker_open() {
         if let Some(trial) = connection.next_trial() {
             tokio::select! {
                 () = sleep_until(Instant::from_std(trial)) => {}
@@ -168,7 +167,7 @@ async fn recover(connection: &Connection, context: &Context) {
 
     // The breaker may have been closed by a late response to a request from before the outage.
     ping(connection, context).await;
-    if connection.is_open() {
+    if connection.is_breaker_open() {
         return;
     }
     tracing::info!(registry = %connection.registry.name, namespace = %connection.registry.namespace, "registry is available again");

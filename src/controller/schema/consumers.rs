@@ -11,7 +11,7 @@ use crate::controller::report::events::Transition;
 use crate::reconcile::consumer::impact::Affected;
 use crate::reconcile::schema::drive::Outcome;
 use crate::reconcile::schema::report::consumers::first_of;
-use crate::reconcile::schema::{Plan, Wait, holders};
+use crate::reconcile::schema::{Plan, Wait, blocking_consumers};
 use crate::reconcile::{ObjectKey, key_of};
 
 const CONCURRENT_EVENTS: usize = 8;
@@ -43,7 +43,10 @@ pub fn new_version(before: &SchemaStatus, next: &SchemaStatus) -> Option<i64> {
 
 /// Returns the consumers that block a change according to `before`, but not according to `next`.
 pub fn no_longer_blocking(before: &SchemaStatus, next: &SchemaStatus) -> Vec<ObjectKey> {
-    holders::recorded(before).map(|(key, _)| key).filter(|key| !holders::may_include(next, key)).collect()
+    blocking_consumers::recorded(before)
+        .map(|(key, _)| key)
+        .filter(|key| !blocking_consumers::may_include(next, key))
+        .collect()
 }
 
 /// Warns the Schema and each consumer that still asks for `enforcement: Block`, but has lost the right to it.

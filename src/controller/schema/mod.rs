@@ -60,7 +60,7 @@ async fn converge(schema: &Schema, context: &Arc<Context>, state: &mut ObjectSta
     }
     consumers::record_blocking(schema, &outcome, context);
     if matches!(outcome.plan, Plan::InSync(_))
-        && let Some(live) = &state.own.came_after
+        && let Some(live) = &state.own.evaluated_versions
     {
         consumer_triggers::on_versions(context, &key_of(schema), live);
     }

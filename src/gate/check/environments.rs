@@ -7,12 +7,12 @@
 use std::collections::HashSet;
 use std::path::{Path, PathBuf};
 
-use super::doubt::{Concern, Doubt};
+use super::conditional_warning::{Concern, ConditionalWarning};
 use super::options::Options;
 use super::selection::select_environments;
 use super::unrendered::{self, file_skipped};
 use crate::gate::report::Diagnostic;
-use crate::repository::environments::discovery::Found;
+use crate::repository::environments::discovery::FoundEnvironments;
 use crate::repository::environments::earlier::{Counterpart, counterpart_of, is_same_environment};
 use crate::repository::environments::relevance::Change;
 use crate::repository::environments::render::{EnvironmentReader, Rendering};
@@ -26,14 +26,14 @@ use crate::repository::renderers::selection::inputs_of;
 /// The environments of a command.
 #[derive(Default)]
 pub struct Environments {
-    pub found: Found,
+    pub found: FoundEnvironments,
     pub rendered: Vec<RenderedEnvironment>,
     /// The environments that only the base has.
     pub former: Vec<FormerEnvironment>,
     /// The input files of the environments that the change does not touch, and that were not rendered.
     pub untouched_files: HashSet<PathBuf>,
     pub warnings: Vec<Diagnostic>,
-    pub doubts: Vec<Doubt>,
+    pub conditional_warnings: Vec<ConditionalWarning>,
     pub notes: Vec<String>,
 }
 
@@ -81,7 +81,7 @@ pub struct EnvironmentSearch<'a> {
 /// An earlier revision with its environments.
 pub(super) struct EarlierRevision<'a> {
     pub files: &'a CachedTree<'a>,
-    pub found: Found,
+    pub found: FoundEnvironments,
 }
 
 impl<'a> EnvironmentSearch<'a> {
@@ -124,7 +124,7 @@ impl<'a> EnvironmentSearch<'a> {
         {
             result.warnings.extend(unrendered::unlisted_warnings(&found.possible, change));
         }
-        result.doubts.extend(unrendered::deployer_doubts(&found, self.head));
+        result.conditional_warnings.extend(unrendered::conditional_deployer_warnings(&found, self.head));
         Ok(Environments { found, ..result })
     }
 
@@ -139,14 +139,14 @@ impl<'a> EnvironmentSearch<'a> {
         let has_directories =
             search.has_copies() || files.projects.all().iter().any(|project| !project.environments.is_empty());
         let needs_search = self.change.is_some() || has_directories;
-        let found = if needs_search { search.find(self.head, None, false) } else { Found::default() };
+        let found = if needs_search { search.find(self.head, None, false) } else { FoundEnvironments::default() };
 
         let mut directories = Vec::new();
         if !self.is_live {
             directories.extend(found.directories.iter().map(|environment| (environment, Purpose::Judged)));
         }
-        let tip = self.tip.map(|files| EarlierRevision { files, found: Found::default() });
-        let fork = self.fork.map(|files| EarlierRevision { files, found: Found::default() });
+        let tip = self.tip.map(|files| EarlierRevision { files, found: FoundEnvironments::default() });
+        let fork = self.fork.map(|files| EarlierRevision { files, found: FoundEnvironments::default() });
 
         let mut result = Environments::default();
         self.render_current(&directories, tip.as_ref(), fork.as_ref(), &mut result)?;
@@ -157,7 +157,7 @@ impl<'a> EnvironmentSearch<'a> {
     }
 
     /// Builds the result for a change that affects no environment.
-    fn all_untouched(&self, found: Found) -> Environments {
+    fn all_untouched(&self, found: FoundEnvironments) -> Environments {
         let mut result = Environments::default();
         for environment in &found.selected {
             result.untouched_files.extend(inputs_of(environment, self.head).files);
@@ -169,7 +169,10 @@ impl<'a> EnvironmentSearch<'a> {
     }
 
     /// Lists the environments that have to be rendered, each with its purpose.
-    fn environments_to_render<'f>(&self, found: &'f Found) -> Result<Vec<(&'f Environment, Purpose)>, CommandError> {
+    fn environments_to_render<'f>(
+        &self,
+        found: &'f FoundEnvironments,
+    ) -> Result<Vec<(&'f Environment, Purpose)>, CommandError> {
         let judged = select_environments(self.options, &found.selected)?;
         let mut wanted: Vec<_> = judged.iter().map(|environment| (*environment, Purpose::Judged)).collect();
         if self.is_live {
@@ -262,7 +265,7 @@ impl<'a> EnvironmentSearch<'a> {
                     let is_judged = purpose == Purpose::Judged;
                     if is_judged && has_listed_stand_in(environment, &environments) {
                         result.notes.push(format!("{error}; the listed environment with that chart stands in"));
-                        result.doubts.extend(unrendered::unapplied_level(environment, &error));
+                        result.conditional_warnings.extend(unrendered::unapplied_level(environment, &error));
                     } else if is_judged && self.is_touched(environment, &environments, fork.or(tip)) {
                         errors.push(error);
                     } else {
@@ -349,17 +352,17 @@ impl<'a> EnvironmentSearch<'a> {
             result.notes.push(format!("{error}; the change does not touch it"));
             result.untouched_files.extend(inputs.files.iter().cloned());
         }
-        result.doubts.extend(self.unknown_settings(&inputs, error));
+        result.conditional_warnings.extend(self.unknown_settings(&inputs, error));
     }
 
     /// Warns that the levels and consumers of an environment are unknown, because it does not render.
-    fn unknown_settings(&self, inputs: &Inputs, error: &CommandError) -> Option<Doubt> {
+    fn unknown_settings(&self, inputs: &Inputs, error: &CommandError) -> Option<ConditionalWarning> {
         let file = unrendered::files_with_settings(inputs, self.head).next()?;
         let message = format!("the levels and consumers in this file are not checked; {error}");
         let is_global =
             unrendered::files_with_settings(inputs, self.head).any(|file| self.head.text(file).contains("global:"));
         let concern = if is_global { Concern::Any } else { Concern::NamedIn(unrendered::all_text(inputs, self.head)) };
-        Some(Doubt { finding: file_skipped(file, message), concern })
+        Some(ConditionalWarning { finding: file_skipped(file, message), concern })
     }
 }
 

@@ -4,7 +4,7 @@
 
 use super::environments::{EarlierRevision, EnvironmentSearch, Environments, FormerEnvironment};
 use super::unrendered::{self, file_skipped};
-use crate::repository::environments::discovery::Found;
+use crate::repository::environments::discovery::FoundEnvironments;
 use crate::repository::environments::earlier::{Counterpart, counterpart_of, is_removed, is_same_environment};
 use crate::repository::error::CommandError;
 use crate::repository::renderers::definition::Environment;
@@ -13,7 +13,7 @@ impl EnvironmentSearch<'_> {
     /// Renders the environments that the change removes or renames. Warns of those that the base has gained since.
     pub(super) fn render_former(
         &self,
-        found: &Found,
+        found: &FoundEnvironments,
         tip: &EarlierRevision<'_>,
         fork: Option<&EarlierRevision<'_>>,
         result: &mut Environments,
@@ -56,7 +56,7 @@ impl EnvironmentSearch<'_> {
 }
 
 /// Lists the environments of the base that are the counterpart of none in `current`.
-fn only_in_base<'a>(current: &Found, tip: &'a EarlierRevision<'_>) -> Vec<&'a Environment> {
+fn only_in_base<'a>(current: &FoundEnvironments, tip: &'a EarlierRevision<'_>) -> Vec<&'a Environment> {
     let mut counterparts = Vec::new();
     for environment in &current.selected {
         if let Counterpart::Exists(old) = counterpart_of(environment, tip.files, &tip.found) {
@@ -75,7 +75,7 @@ fn exists_in(environment: &Environment, revision: &EarlierRevision<'_>) -> bool 
 fn successor_of(
     old: &Environment,
     former: &[&Environment],
-    current: &Found,
+    current: &FoundEnvironments,
     tip: &EarlierRevision<'_>,
 ) -> Option<String> {
     let description = old.description();

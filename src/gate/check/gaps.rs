@@ -7,7 +7,7 @@ use std::cell::LazyCell;
 use std::collections::HashSet;
 use std::path::{Path, PathBuf};
 
-use super::doubt::{Concern, Doubt};
+use super::conditional_warning::{Concern, ConditionalWarning};
 use super::environments::{Environments, Purpose, RenderedEnvironment};
 use super::options::Options;
 use super::unrendered::{all_text, file_skipped};
@@ -39,7 +39,7 @@ const RENDERING_ADVICE: &str =
 #[derive(Default)]
 pub struct Gaps {
     pub findings: Vec<Diagnostic>,
-    pub doubts: Vec<Doubt>,
+    pub conditional_warnings: Vec<ConditionalWarning>,
     /// The number of changed texts that were only compared with the base's text at the same place, and rejected.
     pub rejected_texts: usize,
     /// The number of changed texts without a verdict.
@@ -130,7 +130,7 @@ impl CoveragePass<'_> {
     /// Records the files that each environment reads, and warns of chart values that change outside them.
     fn add_environment_inputs(&self, gaps: &mut Gaps) {
         let found = &self.environments.found;
-        for environment in found.selected.iter().chain(&found.possible).chain(&found.deployed.holders) {
+        for environment in found.selected.iter().chain(&found.possible).chain(&found.deployed.parent_environments) {
             let inputs = inputs_of(environment, self.change.head);
             if let Some(chart) = &environment.chart {
                 gaps.findings.extend(self.changed_values_of_other_tools(chart, &inputs));
@@ -303,7 +303,8 @@ impl CoveragePass<'_> {
                 let message =
                     format!("this template yields no resource, so its levels and consumers are not checked; {advice}");
                 let concern = Concern::NamedIn(all_text(&inputs, files));
-                gaps.doubts.push(Doubt { finding: file_skipped(template, message), concern });
+                gaps.conditional_warnings
+                    .push(ConditionalWarning { finding: file_skipped(template, message), concern });
             }
         }
     }

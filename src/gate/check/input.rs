@@ -6,14 +6,14 @@ use std::path::PathBuf;
 use std::rc::Rc;
 use std::time::Duration;
 
-use super::doubt::Doubt;
+use super::conditional_warning::ConditionalWarning;
 use super::environments::{EnvironmentSearch, Environments, Purpose};
 use super::gaps::{CoveragePass, Gaps};
 use super::options::Options;
 use super::revisions::{Revisions, open_revisions};
 use super::units::{Neighbours, ReviewUnit, UnitBuilder};
 use super::unread::{UnreadFile, unread_files};
-use super::{borrowed, unrendered};
+use super::{cross_environment, unrendered};
 use crate::gate::report::{Diagnostic, Entry};
 use crate::repository::coverage::judged::JudgedTexts;
 use crate::repository::environments::discovery::Search;
@@ -23,9 +23,9 @@ use crate::repository::error::CommandError;
 use crate::repository::formats::source::display_name;
 use crate::repository::inventory::reader::FileClassifier;
 use crate::repository::inventory::{FileState, Inventory};
-use crate::repository::past::departures::{Departure, Departures};
 use crate::repository::past::loader::{Loader, Reading};
 use crate::repository::past::origin::Origin;
+use crate::repository::past::removed_schemas::{RemovedSchema, RemovedSchemas};
 use crate::repository::past::revision::{PlacedSchema, Revision, require_registry};
 use crate::repository::paths;
 use crate::repository::renderers::cached_tree::CachedTree;
@@ -43,7 +43,7 @@ pub struct CheckInput {
     pub possible_units: Vec<(ReviewUnit, PathBuf)>,
     /// The environments that the change removes, each with its name.
     pub removed_environments: Vec<(String, Revision)>,
-    pub departures: Departures,
+    pub removed_schemas: RemovedSchemas,
     /// The files of the environments that only the base has.
     former_files: HashSet<PathBuf>,
     /// The Flux Kustomizations that enable force or have patches. They usually lie outside what they apply.
@@ -57,7 +57,7 @@ pub struct CheckInput {
     /// The files in and around the checked paths that cannot be parsed.
     pub unread_files: Vec<UnreadFile>,
     pub warnings: Vec<Diagnostic>,
-    pub doubts: Vec<Doubt>,
+    pub conditional_warnings: Vec<ConditionalWarning>,
     pub notes: Vec<String>,
 }
 
@@ -101,23 +101,23 @@ pub fn read_input(options: &Options, disk: &Disk, is_live: bool) -> Result<Check
 
     let outside = rest_of_projects(disk, &mut classifier.borrow_mut(), &scope, &files)?;
     let neighbours = Neighbours::new(&environments.rendered, &files.resources, &outside.resources);
-    let mut text_doubts = Vec::new();
+    let mut text_warnings = Vec::new();
     let gaps = change.map(|change| {
         let mut texts = JudgedTexts::default();
         for (resources, context) in neighbours.judged_with_context(&environments.rendered, &files.resources) {
             texts.add_unit(&[resources, &context[..]].concat(), change.changes);
             if !std::ptr::eq(resources, &files.resources[..]) {
-                text_doubts.extend(borrowed::texts_from_outside(resources, &context, &files.resources));
+                text_warnings.extend(cross_environment::texts_from_outside(resources, &context, &files.resources));
             }
         }
         let plain_files = files.plain_files().map(|plain| &*plain.path).collect();
         CoveragePass { options, change, plain_files, paths: &scope.paths, files: &files, environments: &environments }
             .find_gaps(&texts)
     });
-    let setting_doubts = borrowed::settings_of_possible_environments(&environments.rendered, &all, &head);
-    environments.doubts.extend(setting_doubts.into_iter().chain(text_doubts));
+    let setting_warnings = cross_environment::settings_of_possible_environments(&environments.rendered, &all, &head);
+    environments.conditional_warnings.extend(setting_warnings.into_iter().chain(text_warnings));
 
-    let scope = Scope { later: Some(files.projects.clone()), ..scope };
+    let scope = Scope { working_tree_projects: Some(files.projects.clone()), ..scope };
     let loader = Loader { reader: classifier, scope, registry: options.registry_name.clone(), ..Loader::default() };
     let builder = UnitBuilder { options, origin: origin.as_ref(), neighbours: &neighbours };
     let mut input = CheckInput::of_environments(options, &mut environments, &loader, flux_kustomizations, gaps);
@@ -138,7 +138,7 @@ pub fn read_input(options: &Options, disk: &Disk, is_live: bool) -> Result<Check
             _ => input.units.push(unit),
         }
     }
-    input.departures.schemas.splice(0..0, input.units.iter().flat_map(ReviewUnit::schemas_that_left));
+    input.removed_schemas.schemas.splice(0..0, input.units.iter().flat_map(ReviewUnit::schemas_that_left));
     Ok(input)
 }
 
@@ -209,7 +209,7 @@ fn require_a_purpose(
     let is_project = |path: &PathBuf| files.projects.all().iter().any(|project| project.directory() == path);
     let is_repository = |path: &PathBuf| matches!(origin, Some(Origin::Git(branch)) if branch.tip.top == *path);
     let had_schemas = |tree: &dyn Tree| {
-        let scope = Scope { later: Some(files.projects.clone()), ..scope.clone() };
+        let scope = Scope { working_tree_projects: Some(files.projects.clone()), ..scope.clone() };
         Inventory::load(tree, &mut classifier.borrow_mut(), &scope).is_ok_and(|earlier| has_schemas(&earlier))
     };
     if scope.paths.iter().any(|path| is_project(path) || is_repository(path))
@@ -240,8 +240,8 @@ fn rest_of_projects(
     if directories.is_empty() {
         return Ok(Inventory::default());
     }
-    // With `later`, a project file that cannot be parsed is left out, and everything else is still read.
-    let lenient = Scope { paths: directories, later: Some(checked.projects.clone()), ..scope.clone() };
+    // With `working_tree_projects`, a project file that cannot be parsed is left out, and the rest is still read.
+    let lenient = Scope { paths: directories, working_tree_projects: Some(checked.projects.clone()), ..scope.clone() };
     let mut rest = Inventory::load(disk, reader, &lenient)?;
     rest.files.retain(|path, _| !checked.files.contains_key(path));
     rest.resources.retain(|resource| !checked.files.contains_key(&resource.source.path));
@@ -249,7 +249,7 @@ fn rest_of_projects(
         // That project file may exclude the resource.
         if rest.projects.unreadable.keys().any(|file| resource.source.path.starts_with(paths::parent(file))) {
             *resource =
-                Resource::new(resource.document.clone(), Source { is_doubtful: true, ..resource.source.clone() });
+                Resource::new(resource.document.clone(), Source { may_not_apply: true, ..resource.source.clone() });
         }
     }
     Ok(rest)
@@ -264,20 +264,20 @@ impl CheckInput {
         flux_kustomizations: Vec<Rc<Resource>>,
         gaps: Option<Gaps>,
     ) -> CheckInput {
-        let (mut departures, mut removed_environments, mut former_files) =
-            (Departures::default(), Vec::new(), HashSet::new());
+        let (mut removed_schemas, mut removed_environments, mut former_files) =
+            (RemovedSchemas::default(), Vec::new(), HashSet::new());
         for former in environments.former.drain(..) {
-            if former.is_removed && departures.failure.is_none() {
-                departures.failure = former.rendering.failure().map(ToString::to_string);
+            if former.is_removed && removed_schemas.failure.is_none() {
+                removed_schemas.failure = former.rendering.failure().map(ToString::to_string);
             }
             let revision = loader.revision_of(former.rendering);
             let place = Place::of_paths(former.environment.places());
-            let departure = |schema: &PlacedSchema| Departure {
+            let removed_schema = |schema: &PlacedSchema| RemovedSchema {
                 schema: schema.clone(),
                 place: place.clone(),
                 successor: former.successor.clone(),
             };
-            departures.schemas.extend(revision.schemas.iter().map(departure));
+            removed_schemas.schemas.extend(revision.schemas.iter().map(removed_schema));
             former_files.extend(revision.inventory.files.keys().cloned());
             removed_environments.extend(
                 (former.is_removed && options.environment.is_none()).then_some((former.environment.name, revision)),
@@ -289,7 +289,7 @@ impl CheckInput {
             units: Vec::new(),
             possible_units: Vec::new(),
             removed_environments,
-            departures,
+            removed_schemas,
             former_files,
             flux_kustomizations,
             applied_deployers: found.deployed.resolved_names.iter().filter(|_| options.render).cloned().collect(),
@@ -300,7 +300,7 @@ impl CheckInput {
             gaps,
             unread_files: Vec::new(),
             warnings: std::mem::take(&mut environments.warnings),
-            doubts: std::mem::take(&mut environments.doubts),
+            conditional_warnings: std::mem::take(&mut environments.conditional_warnings),
             notes: std::mem::take(&mut environments.notes),
         }
     }

@@ -3,8 +3,8 @@
 //! The input is read as *units*, which are judged separately: each rendered environment, and the remaining files.
 //! `input` reads the units, `review` judges them, and `gaps` reports the changes that got no verdict.
 
-mod borrowed;
-mod doubt;
+mod conditional_warning;
+mod cross_environment;
 mod environments;
 mod former;
 mod gaps;
@@ -70,9 +70,9 @@ pub fn run(options: &Options, is_plan: bool, connect: &dyn Connect) -> Result<Re
 /// The most specific ones come last, because a later finding replaces an earlier `FileSkipped` for the same place.
 pub fn unchecked_parts(review: &Review<'_>, report: &Report) -> Result<Vec<Diagnostic>, CommandError> {
     let input = review.input;
-    let mut findings = doubt::relevant_findings(&input.doubts, report);
+    let mut findings = conditional_warning::relevant_findings(&input.conditional_warnings, report);
     if let Some(gaps) = &input.gaps {
-        findings.extend(doubt::relevant_findings(&gaps.doubts, report));
+        findings.extend(conditional_warning::relevant_findings(&gaps.conditional_warnings, report));
     }
     findings.extend(input.warnings.iter().cloned());
     findings.extend(warnings::flux_patch_warnings(&input.flux_kustomizations, &input.applied_deployers, report));

@@ -235,7 +235,8 @@ impl Review<'_> {
         let Some(base) = &unit.base else {
             return Ok((Vec::new(), self.policy_scopes(unit, &[])?));
         };
-        let mut pasts = base.schema_pasts(head, self.disk, &self.input.departures, self.options.allow_empty_base)?;
+        let mut pasts =
+            base.schema_pasts(head, self.disk, &self.input.removed_schemas, self.options.allow_empty_base)?;
         let mut scopes = self.policy_scopes(unit, &pasts)?;
         notes.extend(base.note.clone());
 

@@ -12,10 +12,10 @@ use crate::repository::environments::render::Rendering;
 use crate::repository::error::CommandError;
 use crate::repository::inventory::Inventory;
 use crate::repository::past::base::Base;
-use crate::repository::past::departures::Departure;
 use crate::repository::past::loader::Loader;
 use crate::repository::past::merge;
 use crate::repository::past::origin::Origin;
+use crate::repository::past::removed_schemas::RemovedSchema;
 use crate::repository::past::revision::Revision;
 use crate::repository::paths;
 use crate::repository::renderers::definition::Environment;
@@ -125,7 +125,7 @@ fn with_former_texts(current: &[Rc<Resource>], mut former: Vec<Rc<Resource>>) ->
     let is_same = |left: &Resource, right: &Resource| left.kind == right.kind && left.key == right.key;
     let has_text = |resource: &Resource| matches!(&*resource.kind, "Schema" | "ConfigMap");
 
-    let is_removed = |old: &Resource| !current.iter().any(|new| is_same(new, old) && !new.source.is_doubtful);
+    let is_removed = |old: &Resource| !current.iter().any(|new| is_same(new, old) && !new.source.may_not_apply);
     former.retain(|old| has_text(old) || (old.config().is_some() && is_removed(old)));
 
     let has_former_text = |new: &Resource| has_text(new) && former.iter().any(|old| is_same(new, old));
@@ -250,7 +250,7 @@ impl UnitBuilder<'_> {
 
 impl ReviewUnit {
     /// Yields the Schemas of the base whose subject this environment no longer has. They may have moved to another one.
-    pub fn schemas_that_left(&self) -> impl Iterator<Item = Departure> {
+    pub fn schemas_that_left(&self) -> impl Iterator<Item = RemovedSchema> {
         let old_schemas = match &self.base {
             Some(base) if self.environment.is_some() && base.inventory_before_change().is_some() => {
                 base.tip.schemas.as_slice()
@@ -260,6 +260,6 @@ impl ReviewUnit {
         old_schemas
             .iter()
             .filter(|old| self.head.schemas_of_subject(&old.subject).next().is_none())
-            .map(|old| Departure { schema: old.clone(), place: self.place.clone(), successor: None })
+            .map(|old| RemovedSchema { schema: old.clone(), place: self.place.clone(), successor: None })
     }
 }

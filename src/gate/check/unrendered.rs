@@ -6,11 +6,11 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-use super::doubt::{Concern, Doubt};
+use super::conditional_warning::{Concern, ConditionalWarning};
 use crate::compat::diff::listed;
 use crate::gate::report::Diagnostic;
 use crate::repository::codes;
-use crate::repository::environments::discovery::Found;
+use crate::repository::environments::discovery::FoundEnvironments;
 use crate::repository::environments::relevance::Change;
 use crate::repository::environments::unchecked::{UncheckedChange, files_with_levels, find_unchecked_change};
 use crate::repository::error::CommandError;
@@ -58,7 +58,7 @@ pub fn all_text(inputs: &Inputs, files: &CachedTree<'_>) -> String {
 }
 
 /// Warns of each environment that the change may affect, in a command without `--render`.
-pub fn warnings_without_rendering(found: &Found, change: &Change<'_>) -> Vec<Diagnostic> {
+pub fn warnings_without_rendering(found: &FoundEnvironments, change: &Change<'_>) -> Vec<Diagnostic> {
     let inputs: Vec<_> = found.selected.iter().map(|environment| inputs_of(environment, change.head)).collect();
     let level_files = files_with_uncertain_levels(&found.selected, &inputs, change.head);
 
@@ -150,7 +150,7 @@ fn not_checked_warning(names: &[&str], unchecked: UncheckedChange, remedy: &str)
 }
 
 /// Warns of a deployer that sets a level, and whose chart was only rendered with other values.
-pub fn unapplied_level(environment: &Environment, error: &CommandError) -> Option<Doubt> {
+pub fn unapplied_level(environment: &Environment, error: &CommandError) -> Option<ConditionalWarning> {
     let deployer = environment.deployer.as_ref()?;
     let Settings { values, parameters, .. } = &environment.settings;
     let sets_level = values.iter().chain(parameters).any(|text| find_levels(text).next().is_some());
@@ -158,7 +158,7 @@ pub fn unapplied_level(environment: &Environment, error: &CommandError) -> Optio
         return None;
     }
     let message = format!("the level in its values is not checked; {error}");
-    Some(Doubt { finding: file_skipped(&deployer.file, message), concern: Concern::Any })
+    Some(ConditionalWarning { finding: file_skipped(&deployer.file, message), concern: Concern::Any })
 }
 
 /// Warns if the change deletes a directory, but leaves the deployer that applies it.
@@ -175,24 +175,28 @@ pub fn missing_directory(former: &Environment, change: &Change<'_>) -> Option<Di
 }
 
 /// Warns of the deployers that the check could not follow, or could reproduce only in part.
-pub fn deployer_doubts(found: &Found, files: &CachedTree<'_>) -> Vec<Doubt> {
-    let mut doubts = Vec::new();
+pub fn conditional_deployer_warnings(found: &FoundEnvironments, files: &CachedTree<'_>) -> Vec<ConditionalWarning> {
+    let mut warnings = Vec::new();
     for (file, why) in &found.deployed.unfollowed {
         let message = format!(
             "what this deployer applies is not checked, because {why}; list that environment in registrar.yaml"
         );
-        doubts.push(Doubt { finding: file_skipped(file, message), concern: Concern::Any });
+        warnings.push(ConditionalWarning { finding: file_skipped(file, message), concern: Concern::Any });
     }
     for environment in &found.selected {
         for finding in unapplied_patches_and_values(environment, found, files) {
-            doubts.push(Doubt { finding, concern: Concern::InEnvironment(environment.name.clone()) });
+            warnings.push(ConditionalWarning { finding, concern: Concern::InEnvironment(environment.name.clone()) });
         }
     }
-    doubts
+    warnings
 }
 
 /// Warns of the patches and values that an environment gets in the cluster, but not in the check's rendering.
-fn unapplied_patches_and_values(environment: &Environment, found: &Found, files: &CachedTree<'_>) -> Vec<Diagnostic> {
+fn unapplied_patches_and_values(
+    environment: &Environment,
+    found: &FoundEnvironments,
+    files: &CachedTree<'_>,
+) -> Vec<Diagnostic> {
     let Some(deployer) = &environment.deployer else { return Vec::new() };
     let name = &environment.name;
 

@@ -25,7 +25,7 @@ pub fn config_resources(placed: &PlacedSchema) -> impl Iterator<Item = &Rc<Resou
 /// Whether a resource comes from elsewhere on a guess, or is in no kustomization while the Schema is in one.
 fn may_not_be_deployed(resource: &Resource, placed: &PlacedSchema) -> bool {
     let is_unlisted = resource.source.role == Role::Manifest && resource.source.overlay.is_none();
-    resource.source.is_doubtful || (is_unlisted && placed.resource.source.overlay.is_some())
+    resource.source.may_not_apply || (is_unlisted && placed.resource.source.overlay.is_some())
 }
 
 /// A SubjectConfig that access rules deny writes nothing, but it may have written its level before.
@@ -119,7 +119,7 @@ fn default_levels(placed: &PlacedSchema, predecessor: Option<&PlacedSchema>, fla
     let assumed = flag.or(placed.project_level).or_else(reported).unwrap_or(Level::Backward);
     let registries: Vec<_> = placed.catalog.registries_of(&placed.resource).collect();
     let mut levels = Vec::new();
-    if registries.iter().all(|registry| registry.source.is_doubtful) {
+    if registries.iter().all(|registry| registry.source.may_not_apply) {
         levels.push(assumed);
     }
     for registry in registries {

@@ -298,7 +298,7 @@ impl<'a> SchemaReview<'a> {
     fn evaluate_against_base(&self) -> EngineResult<'a> {
         let mut result = self.evaluate_levels(self.earlier_versions(), self.levels_to_pass());
         let Some(past) = self.past else { return result };
-        for alternative in &past.rivals {
+        for alternative in &past.other_latest_versions {
             if result.evaluation.answer != Answer::Compatible {
                 break;
             }

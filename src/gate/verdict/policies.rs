@@ -157,13 +157,13 @@ fn earlier_version(old: &Version, before: Option<&policy::Version>) -> policy::V
 }
 
 /// The past of a Schema's subject, from its versions in a base, oldest first.
-pub fn past_of(placed: &PlacedSchema, versions: &[Version], rivals: &[Version]) -> Past {
+pub fn past_of(placed: &PlacedSchema, versions: &[Version], other_latest_versions: &[Version]) -> Past {
     let own = |old: &&Version| placed.has_subject_of(&old.snapshot);
     let mut all = Vec::new();
     for old in versions.iter().filter(own) {
         all.push(earlier_version(old, all.last()));
     }
-    let rivals = rivals.iter().filter(own).map(|rival| earlier_version(rival, None)).collect();
+    let rivals = other_latest_versions.iter().filter(own).map(|rival| earlier_version(rival, None)).collect();
     Past { previous: all.pop(), rivals, older: all.into_iter().rev().collect(), gap: None }
 }
 
@@ -196,7 +196,7 @@ impl<'a> OfflineReview<'a> {
             past.is_some_and(|it| matches!(it.past, schema_past::Past::Absent) && it.predecessors.is_empty());
         let is_valid = matches!(entry.action, Action::Create | Action::Update | Action::Valid) || entry.is_incompatible;
         let snapshot = (is_valid && (is_first || scope.has_policies())).then(|| placed.snapshot())??;
-        let past = past.map(|past| past_of(placed, past.versions(), &past.rivals));
+        let past = past.map(|past| past_of(placed, past.versions(), &past.other_latest_versions));
         let candidate = as_version(placed, &snapshot, past.as_ref().and_then(|past| past.previous.as_ref()));
         let first_levels = match is_first && gets_advice(placed, candidate.schema_type, scope, assumptions) {
             true => levels::levels_to_pass(placed, None, assumptions.level).into_iter().chain(scope.levels()).collect(),

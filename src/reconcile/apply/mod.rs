@@ -184,7 +184,7 @@ impl Run {
         for connection in self.env.connections.all() {
             if connection.cached_server().is_none() {
                 let _ = connection.probe().await;
-            } else if connection.is_open() && connection.may_try() {
+            } else if connection.is_breaker_open() && connection.may_try() {
                 let _ = connection.ping().await;
             }
         }

@@ -377,7 +377,7 @@ impl Connection {
     }
 
     /// Whether the circuit breaker blocks requests.
-    pub fn is_open(&self) -> bool {
+    pub fn is_breaker_open(&self) -> bool {
         self.state().breaker.is_open()
     }
 
@@ -493,11 +493,11 @@ mod tests {
         for _ in 0..3 {
             connection.record::<()>(&Err(down.clone()));
         }
-        assert!(connection.is_open());
+        assert!(connection.is_breaker_open());
         connection.record(&Ok(()));
-        assert!(connection.is_open(), "one call that ends well was under way before");
+        assert!(connection.is_breaker_open(), "one call that ends well was under way before");
         connection.store_server(server());
-        assert_eq!((connection.is_open(), connection.failure()), (false, None));
+        assert_eq!((connection.is_breaker_open(), connection.failure()), (false, None));
     }
 
     #[test]

@@ -110,7 +110,7 @@ impl<'a> Loader<'a> {
         let timed_out = !session.env.run.watches_resources
             || status.is_some_and(|own| find_condition(&own.conditions, condition::STALLED).is_some());
         let registry = consumer.key.registry(&resource.spec.registry_ref);
-        if let Some(reason) = session.env.registry_doubt(&registry, &session.registry_id()) {
+        if let Some(reason) = session.env.why_registry_is_unknown(&registry, &session.registry_id()) {
             return Err(Gap { reason: Some(reason), is_stalled: timed_out });
         }
         self.reader(resource, text).await.map_err(|fault| fault.gap(timed_out))

@@ -56,8 +56,9 @@ pub fn find(consumer: &SchemaConsumer, status: &SchemaConsumerStatus, env: &Env)
     // While its registry is not identified, a consumer knows a Schema only by the change that it holds.
     let key = owner.or_else(|| {
         let index = env.index();
-        let is_holding =
-            |schema: &ObjectKey| index.consumers.holders(schema).is_some_and(|all| all.contains_key(&claim.object));
+        let is_holding = |schema: &ObjectKey| {
+            index.consumers.blocking_consumers(schema).is_some_and(|all| all.contains_key(&claim.object))
+        };
         index.schemas.of_subject(&claim.subject).into_iter().find(is_holding)
     })?;
     let only_observes = |producer: &Producer<'_>| {
@@ -94,8 +95,8 @@ fn waiting_change(
     status: &SchemaConsumerStatus,
     env: &Env,
 ) -> Option<WaitingChange> {
-    match env.index().consumers.holders(schema) {
-        Some(holders) => holders.get(consumer).cloned(),
+    match env.index().consumers.blocking_consumers(schema) {
+        Some(blocking_consumers) => blocking_consumers.get(consumer).cloned(),
         // After a restart, the Schema may not have been reconciled yet.
         None => status.waiting_change.clone().filter(|_| is_held),
     }

@@ -12,11 +12,11 @@ use crate::api::{Enforcement, Schema, SchemaConsumer, SchemaStatus, WaitingChang
 use crate::reconcile::{ObjectKey, Timings, key_of};
 use crate::schema::Subject;
 
-/// For how long a deletion is remembered. A Schema that is paused for longer waits once more for its holder.
+/// For how long a deletion is remembered. A Schema that is paused for longer waits once more for the consumer.
 const DELETION_MEMORY: Duration = Duration::from_secs(3600);
 
 /// The consumers that block one Schema's change.
-pub type Holders = HashMap<ObjectKey, WaitingChange>;
+pub type BlockingConsumers = HashMap<ObjectKey, WaitingChange>;
 
 #[derive(Default)]
 pub struct ConsumerIndex {
@@ -32,7 +32,7 @@ pub struct ConsumerIndex {
     /// When the last result of a consumer became outdated.
     outdated: HashMap<ObjectKey, Instant>,
     /// The blocking consumers by Schema. A blocked Schema has no entry until this process has reconciled it.
-    holders: HashMap<ObjectKey, Holders>,
+    blocking_consumers: HashMap<ObjectKey, BlockingConsumers>,
     /// By subject: the deadline for a deleted blocking consumer to be recreated.
     expected: HashMap<String, Instant>,
     /// The consumers that this process saw being deleted, and when.
@@ -132,17 +132,17 @@ impl ConsumerIndex {
     }
 
     /// Records which consumers block a Schema's change. Returns the consumers whose entry changed.
-    pub fn set_holders(&mut self, schema: &ObjectKey, now: Holders) -> Vec<ObjectKey> {
-        let before = self.holders.remove(schema).unwrap_or_default();
+    pub fn set_blocking_consumers(&mut self, schema: &ObjectKey, now: BlockingConsumers) -> Vec<ObjectKey> {
+        let before = self.blocking_consumers.remove(schema).unwrap_or_default();
         let changed = now.keys().chain(before.keys()).filter(|key| now.get(key) != before.get(key)).cloned().collect();
         if !now.is_empty() {
-            self.holders.insert(schema.clone(), now);
+            self.blocking_consumers.insert(schema.clone(), now);
         }
         changed
     }
 
-    pub fn holders(&self, schema: &ObjectKey) -> Option<&Holders> {
-        self.holders.get(schema)
+    pub fn blocking_consumers(&self, schema: &ObjectKey) -> Option<&BlockingConsumers> {
+        self.blocking_consumers.get(schema)
     }
 }
 

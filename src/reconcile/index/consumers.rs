@@ -62,12 +62,12 @@ impl Env {
         if self.with_registry(&consumer.registry, is_admitted) == Some(true) {
             return true;
         }
-        self.registry_doubt(&consumer.registry, id).is_some()
+        self.why_registry_is_unknown(&consumer.registry, id).is_some()
             && self.enforcement_of(key, producer) == Enforcement::Block
     }
 
     /// Why it is not known whether a registry resource points to the registry `id`.
-    pub fn registry_doubt(&self, registry: &ObjectKey, id: &RegistryId) -> Option<Reason> {
+    pub fn why_registry_is_unknown(&self, registry: &ObjectKey, id: &RegistryId) -> Option<Reason> {
         // Two URLs can lead to one registry, which only a successful probe shows.
         let is_unidentified = |own: &SchemaRegistry| {
             self.run.watches_resources

@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use tokio::time::Instant;
 
-use super::holders::{self, Identification};
+use super::blocking_consumers::{self, Identification};
 use super::observed::ConsumerVerdicts;
 use super::{Observed, SchemaState, Target};
 use crate::api::{Enforcement, Reason, Schema, SchemaConsumer, SchemaStatus};
@@ -112,7 +112,7 @@ fn add_recorded_blockers(
     let timings = &observed.timings;
     let producer = producer(schema, &target.subject, session);
     let mut waits = Vec::new();
-    for (key, contact) in holders::recorded(before) {
+    for (key, contact) in blocking_consumers::recorded(before) {
         if readers.present.iter().any(|consumer| consumer.key == key) {
             continue;
         }
@@ -123,7 +123,7 @@ fn add_recorded_blockers(
             }
             continue;
         }
-        let wait = match session.env.with_consumer(&key, holders::identification) {
+        let wait = match session.env.with_consumer(&key, blocking_consumers::identification) {
             Some(Identification::Pending) => timings.hold_poll,
             Some(Identification::Failed) => 15 * timings.hold_poll,
             Some(Identification::Known) | None => continue,
@@ -151,7 +151,7 @@ fn add_recorded_blockers(
     let own = observed.spec.fingerprint.as_ref().ok().map(|own| own.as_str());
     let is_same_change = before.candidate.as_deref().is_none_or(|held| Some(held) == own);
     for consumer in readers.present.iter_mut().chain(&mut readers.missing) {
-        consumer.has_held = is_same_change && holders::may_include(before, &consumer.key);
+        consumer.has_held = is_same_change && blocking_consumers::may_include(before, &consumer.key);
     }
 }
 

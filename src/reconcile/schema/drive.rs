@@ -185,8 +185,8 @@ async fn evaluate_in_sync(
         && has_verdicts;
 
     let live = if latest == Version::FIRST { Vec::new() } else { target.versions().await.ok()? };
-    let has_same_versions = state.came_after.as_ref().is_none_or(|previous| *previous == live);
-    state.came_after = Some(live);
+    let has_same_versions = state.evaluated_versions.as_ref().is_none_or(|previous| *previous == live);
+    state.evaluated_versions = Some(live);
 
     if observed.judged.is_some() || (is_reported && has_same_versions) {
         return None;

@@ -1,6 +1,7 @@
 //! Observes, plans and applies one `Schema`. Start with `drive`, then `plan`.
 
 pub mod apply;
+pub mod blocking_consumers;
 pub mod bulk;
 pub mod canonical;
 pub mod consumers;
@@ -10,7 +11,6 @@ pub mod deletion;
 pub mod dependents;
 pub mod drive;
 pub mod evaluate;
-pub mod holders;
 pub mod observe;
 pub mod observed;
 mod override_pause;

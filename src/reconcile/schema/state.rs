@@ -81,7 +81,7 @@ pub struct SchemaState {
     /// The engine's last inputs and result.
     pub judged: Option<(EvaluationKey, Evaluation)>,
     /// The version list when the latest version was last evaluated.
-    pub came_after: Option<Vec<Version>>,
+    pub evaluated_versions: Option<Vec<Version>>,
     /// The registry's errors for a candidate at a level.
     pub failures: Failures<(Fingerprint, Level)>,
     /// The requests that timed out for a text digest and generation, since its last result.

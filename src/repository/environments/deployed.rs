@@ -28,7 +28,7 @@ pub struct Deployed {
     /// The environments that have our resources.
     pub environments: Vec<Environment>,
     /// The parent environments: those that have deployers.
-    pub holders: Vec<Environment>,
+    pub parent_environments: Vec<Environment>,
     pub failures: Vec<ParentFailure>,
     /// The files with deployers that were not followed, each with the reason.
     pub unfollowed: Vec<(PathBuf, String)>,
@@ -89,7 +89,7 @@ impl DeployerSearch<'_> {
 
         let reader = self.parent_reader(listing);
         let roots = self.roots(&deployer_files, known);
-        let mut deployed = Deployed { holders: roots.clone(), ..Deployed::default() };
+        let mut deployed = Deployed { parent_environments: roots.clone(), ..Deployed::default() };
         let nodes = self.descendants_of(roots, &reader, &mut deployed);
 
         for file in deployer_files {
@@ -99,7 +99,7 @@ impl DeployerSearch<'_> {
         }
         for node in without_repeated_branches(nodes) {
             if node.has_deployers {
-                deployed.holders.push(node.environment.clone());
+                deployed.parent_environments.push(node.environment.clone());
             }
             if node.inputs.has_our_resources() {
                 deployed.environments.push(node.environment);

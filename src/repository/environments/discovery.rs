@@ -37,7 +37,7 @@ pub struct Search {
 
 /// The environments of one revision.
 #[derive(Default)]
-pub struct Found {
+pub struct FoundEnvironments {
     /// The environments that are judged.
     pub selected: Vec<Environment>,
     /// Those that may be deployed too, such as a values file that nothing uses. They can only cause a warning.
@@ -86,7 +86,7 @@ impl Search {
     }
 
     /// Searches the whole repository. Without `outputs` no program runs, and deployers are read as they are written.
-    pub fn find(&self, files: &CachedTree<'_>, outputs: Option<&Outputs>, is_earlier: bool) -> Found {
+    pub fn find(&self, files: &CachedTree<'_>, outputs: Option<&Outputs>, is_earlier: bool) -> FoundEnvironments {
         let tops: BTreeSet<_> = self.named.iter().map(|path| files.tree.top_of(path).unwrap_or(path)).collect();
         let mut listing: Vec<_> = tops.into_iter().flat_map(|top| files.tree.walk_files(top)).collect();
         listing.sort();
@@ -101,7 +101,7 @@ impl Search {
         files: &CachedTree<'_>,
         outputs: Option<&Outputs>,
         is_earlier: bool,
-    ) -> Found {
+    ) -> FoundEnvironments {
         let projects: Vec<_> = self.project_files.iter().filter_map(|file| read_project(files.tree, file)).collect();
         let listed = projects.iter().flat_map(|project| project.environments.clone()).collect();
         let is_yaml =
@@ -117,17 +117,17 @@ impl Search {
             yaml_files: yaml_files.cloned().collect(),
         };
         let found = search.find(outputs, is_earlier);
-        Found { listing, top: self.top.clone(), ..found }
+        FoundEnvironments { listing, top: self.top.clone(), ..found }
     }
 }
 
 impl RevisionSearch<'_> {
-    fn find(&self, outputs: Option<&Outputs>, is_earlier: bool) -> Found {
+    fn find(&self, outputs: Option<&Outputs>, is_earlier: bool) -> FoundEnvironments {
         let mut candidates = self.discover();
         let deployed = self.follow_deployers(&candidates, outputs, is_earlier);
         candidates.retain(|candidate| candidate.inputs.has_our_resources());
 
-        let mut found = Found { selected: self.listed.clone(), deployed, ..Found::default() };
+        let mut found = FoundEnvironments { selected: self.listed.clone(), deployed, ..FoundEnvironments::default() };
         found.outside = self.take_out_of_scope(&mut found.selected, &mut found.deployed.environments, &mut candidates);
         self.assign_names(&mut candidates, &mut found.deployed.environments);
 
@@ -173,7 +173,7 @@ impl RevisionSearch<'_> {
     }
 
     /// Adds the discovered environments, and a possible environment for each values file that nothing uses.
-    fn add_candidates(&self, candidates: Vec<Candidate>, found: &mut Found) {
+    fn add_candidates(&self, candidates: Vec<Candidate>, found: &mut FoundEnvironments) {
         let mut deployed_files = HashSet::new();
         for environment in &found.deployed.environments {
             deployed_files.extend(inputs_of(environment, self.files).files);
@@ -199,7 +199,12 @@ impl RevisionSearch<'_> {
     }
 
     /// Adds a discovered kustomization or chart to the judged environments, to the possible ones, or to neither.
-    fn add_overlay_or_chart(&self, candidate: Candidate, deployed_files: &HashSet<PathBuf>, found: &mut Found) {
+    fn add_overlay_or_chart(
+        &self,
+        candidate: Candidate,
+        deployed_files: &HashSet<PathBuf>,
+        found: &mut FoundEnvironments,
+    ) {
         let Candidate { environment, standing, inputs } = candidate;
         let root = environment.root();
         let deployments: Vec<_> = found.deployed.environments.iter().filter(|other| other.root() == root).collect();
@@ -312,7 +317,7 @@ impl RevisionSearch<'_> {
 }
 
 /// Adds a discovered directory of manifests, unless it overlaps a known one.
-fn add_directory(candidate: Candidate, deployed_files: &HashSet<PathBuf>, found: &mut Found) {
+fn add_directory(candidate: Candidate, deployed_files: &HashSet<PathBuf>, found: &mut FoundEnvironments) {
     let Candidate { environment, inputs, .. } = candidate;
     if found.directories.iter().any(|known| paths::one_contains_the_other(known.root(), environment.root())) {
         return;

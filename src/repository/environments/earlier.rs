@@ -1,6 +1,6 @@
 //! Finds an environment in an earlier revision.
 
-use super::discovery::{Found, read_project};
+use super::discovery::{FoundEnvironments, read_project};
 use crate::repository::renderers::cached_tree::CachedTree;
 use crate::repository::renderers::definition::Environment;
 use crate::repository::renderers::selection::inputs_of;
@@ -16,7 +16,7 @@ pub enum Counterpart {
 }
 
 /// Looks up an environment in an earlier revision. `files` and `found` belong to that revision.
-pub fn counterpart_of(environment: &Environment, files: &CachedTree<'_>, found: &Found) -> Counterpart {
+pub fn counterpart_of(environment: &Environment, files: &CachedTree<'_>, found: &FoundEnvironments) -> Counterpart {
     if environment.deployer.is_none() {
         return counterpart_without_deployer(environment, files);
     }
@@ -71,7 +71,7 @@ fn has_files(environment: &Environment, files: &CachedTree<'_>) -> bool {
 }
 
 /// Whether an environment of the base no longer deploys anything of ours, as opposed to being found in another way.
-pub fn is_removed(former: &Environment, head: &CachedTree<'_>, found: &Found) -> bool {
+pub fn is_removed(former: &Environment, head: &CachedTree<'_>, found: &FoundEnvironments) -> bool {
     if former.deployer.is_some() {
         // registrar.yaml may list what its deployer still applies.
         return !found.deployed.environments.iter().any(|current| is_same_environment(current, former));

@@ -3,7 +3,7 @@
 use std::collections::HashSet;
 use std::path::{Path, PathBuf};
 
-use super::discovery::Found;
+use super::discovery::FoundEnvironments;
 use crate::repository::deployers::object::may_have_deployer;
 use crate::repository::formats::embedded;
 use crate::repository::formats::file_names::{PROJECT_FILE, is_schema_name, is_yaml};
@@ -28,8 +28,8 @@ pub struct Change<'a> {
 
 impl Change<'_> {
     /// Whether the change may affect any environment. `found` and `files` describe the working tree.
-    pub fn may_affect_any(&self, found: &Found, files: &Inventory) -> bool {
-        let mut environments = found.selected.iter().chain(&found.possible).chain(&found.deployed.holders);
+    pub fn may_affect_any(&self, found: &FoundEnvironments, files: &Inventory) -> bool {
+        let mut environments = found.selected.iter().chain(&found.possible).chain(&found.deployed.parent_environments);
         let mut deployers = found.selected.iter().flat_map(|environment| &environment.deployer);
         environments.any(|environment| self.touches(&inputs_of(environment, self.head), &[]))
             || deployers.any(|deployer| deployer.sources.iter().any(|file| self.changes.has(file)))
@@ -38,8 +38,8 @@ impl Change<'_> {
     }
 
     /// Whether a file looks like values or a patch. Only rendering shows if a patched or templated deployer uses it.
-    fn may_feed_a_deployer(&self, file: &Path, found: &Found) -> bool {
-        if found.deployed.holders.is_empty() || is_hidden(file, &found.top) {
+    fn may_feed_a_deployer(&self, file: &Path, found: &FoundEnvironments) -> bool {
+        if found.deployed.parent_environments.is_empty() || is_hidden(file, &found.top) {
             return false;
         }
         let text = || self.head.text(file);

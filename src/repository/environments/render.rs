@@ -3,7 +3,7 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use super::discovery::{Found, Search};
+use super::discovery::{FoundEnvironments, Search};
 use super::earlier::{Counterpart, counterpart_of, most_similar};
 use super::sources::SourceTracer;
 use crate::repository::error::CommandError;
@@ -58,7 +58,7 @@ impl EnvironmentReader {
         &self,
         environments: &[&Environment],
         files: &CachedTree<'_>,
-        found: &Found,
+        found: &FoundEnvironments,
     ) -> Vec<Rendering> {
         let counterparts: Vec<_> =
             environments.iter().map(|environment| counterpart_of(environment, files, found)).collect();
@@ -90,7 +90,7 @@ impl EnvironmentReader {
     pub fn render_in_history(&self, environment: &Environment, tree: &dyn Tree, follows_renames: bool) -> Rendering {
         let files = CachedTree::new(tree);
         let Some(deployer) = &environment.deployer else {
-            return self.render_earlier(&[environment], &files, &Found::default()).remove(0);
+            return self.render_earlier(&[environment], &files, &FoundEnvironments::default()).remove(0);
         };
 
         // First look for the deployer only in the files that define it now.

@@ -22,7 +22,7 @@ pub fn suggest_environments(tree: &dyn Tree, directory: &Path) -> Suggestion {
     let found = Search::new(tree, &[directory.to_owned()], Vec::new(), Vec::new()).find(&files, None, false);
 
     // Only rendering shows what the deployers in a chart apply, so `check` has to find those environments itself.
-    let has_templated_deployers = found.deployed.holders.iter().any(|parent| parent.chart.is_some());
+    let has_templated_deployers = found.deployed.parent_environments.iter().any(|parent| parent.chart.is_some());
     let mut environments = Vec::new();
     if !has_templated_deployers {
         for environment in &found.selected {

@@ -107,8 +107,8 @@ impl InventoryBuilder<'_> {
     }
 
     fn include_directory_in_working_tree<'p>(&'p self, path: &'p Path, project: &Project) -> Option<&'p Path> {
-        let later_projects = &self.scope.later.as_ref()?.active;
-        later_projects
+        let working_tree_projects = &self.scope.working_tree_projects.as_ref()?.active;
+        working_tree_projects
             .iter()
             .filter(|later| later.file == project.file)
             .find_map(|later| later.include_directory_of(path))

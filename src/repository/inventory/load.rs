@@ -25,9 +25,9 @@ impl Inventory {
         let mut listing = Listing::new();
         builder.list_files(&scope.paths, &mut listing)?;
         let projects = Rc::new(Projects::find(tree, scope, &listing)?);
-        let later_projects = scope.later.iter().flat_map(|later| &later.active);
+        let working_tree_projects = scope.working_tree_projects.iter().flat_map(|projects| &projects.active);
         let includes: Vec<_> =
-            projects.active.iter().chain(later_projects).flat_map(|project| project.include.clone()).collect();
+            projects.active.iter().chain(working_tree_projects).flat_map(|project| project.include.clone()).collect();
         builder.list_files(&includes, &mut listing)?;
         let outputs: Vec<_> = projects.active.iter().filter_map(|project| project.output.clone()).collect();
         for output in &outputs {

@@ -57,7 +57,7 @@ impl InventoryBuilder<'_> {
                 continue;
             }
             let found = self.tree.list(root)?;
-            if found.is_empty() && self.scope.later.is_none() && !root.exists() {
+            if found.is_empty() && self.scope.working_tree_projects.is_none() && !root.exists() {
                 self.result.errors.push(CommandError::Missing(root.clone()));
             }
             listing.remove(root);

@@ -90,7 +90,7 @@ impl Loader {
 
     /// Whether [`load`](Self::load) reads everything at a path.
     pub fn loads_everything_at(&self, path: &Path) -> bool {
-        let projects = self.scope.later.iter().flat_map(|projects| &projects.active);
+        let projects = self.scope.working_tree_projects.iter().flat_map(|projects| &projects.active);
         let mut roots = self.scope.paths.iter().chain(projects.flat_map(|project| &project.include));
         matches!(self.reading, Reading::Files) && roots.any(|root| path.starts_with(root))
     }

@@ -16,7 +16,7 @@ pub enum Past {
 pub struct SchemaPast {
     pub past: Past,
     /// Further candidates for the latest version, if the base declares the subject several times.
-    pub rivals: Vec<Version>,
+    pub other_latest_versions: Vec<Version>,
     /// The Schemas in the base that this one continues. They may be invalid, or have another subject.
     pub predecessors: Vec<PlacedSchema>,
     /// The same subject in other files, which still declare it.
@@ -25,7 +25,7 @@ pub struct SchemaPast {
 
 impl SchemaPast {
     pub fn without_relatives(past: Past) -> SchemaPast {
-        SchemaPast { past, rivals: Vec::new(), predecessors: Vec::new(), others: Vec::new() }
+        SchemaPast { past, other_latest_versions: Vec::new(), predecessors: Vec::new(), others: Vec::new() }
     }
 
     /// The known versions, oldest first.

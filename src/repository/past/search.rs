@@ -4,11 +4,11 @@ use std::cell::LazyCell;
 
 use super::absence::{AbsenceCheck, is_uncommitted};
 use super::base::Base;
-use super::departures::Departures;
 use super::lineage::{self, HistoryDepth, HistorySearch, Version};
 use super::loader::Loader;
 use super::origin::{Branch, Origin};
 use super::relatives::Relatives;
+use super::removed_schemas::RemovedSchemas;
 use super::revision::{PlacedSchema, Revision, RevisionPair};
 use super::schema_past::{Past, SchemaPast};
 use crate::repository::error::CommandError;
@@ -28,13 +28,13 @@ const CLUSTER_NOTE: &str =
     "the cluster has only the latest version of a subject; check a transitive level with --registry or --against-git";
 
 impl Base {
-    /// The past of each Schema in `head`. One that the base lacks may be among the `departures`, or anywhere else in the
+    /// The past of each Schema in `head`. One that the base lacks may be in `removed_schemas`, or anywhere else in the
     /// base. `allows_empty` is `--allow-empty-base`.
     pub fn schema_pasts(
         &self,
         head: &Revision,
         disk: &Disk,
-        departures: &Departures,
+        removed_schemas: &RemovedSchemas,
         allows_empty: bool,
     ) -> Result<Vec<SchemaPast>, CommandError> {
         let wanted: Vec<_> = head.schemas.iter().collect();
@@ -47,12 +47,12 @@ impl Base {
         let mut found = pair.relatives(&wanted, |_| true);
         for (placed, relatives) in wanted.iter().zip(&mut found) {
             if relatives.predecessors.is_empty() {
-                relatives.predecessors = departures.predecessors_of(placed, self.loader.reading.environment());
+                relatives.predecessors = removed_schemas.predecessors_of(placed, self.loader.reading.environment());
             }
         }
         self.search_outside_scope(head, disk, &mut found)?;
 
-        let absence = AbsenceCheck::new(self, allows_empty, departures.failure.as_deref());
+        let absence = AbsenceCheck::new(self, allows_empty, removed_schemas.failure.as_deref());
         Ok(wanted.iter().zip(found).map(|(placed, relatives)| self.schema_past(placed, relatives, &absence)).collect())
     }
 
@@ -80,7 +80,7 @@ impl Base {
         disk: &Disk,
         pasts: &mut [SchemaPast],
     ) -> Result<(), CommandError> {
-        for (past, own) in pasts.iter_mut().zip(self.schema_pasts(head, disk, &Departures::default(), false)?) {
+        for (past, own) in pasts.iter_mut().zip(self.schema_pasts(head, disk, &RemovedSchemas::default(), false)?) {
             if past.versions().is_empty() && !own.predecessors.is_empty() {
                 *past = own;
             }
@@ -103,7 +103,7 @@ impl Base {
             others.iter().filter_map(|old| Version::declared_by(old, placed, &self.label_with_file(old))).collect();
 
         if let Some(past) = predecessors.first().and_then(past_of_outdated_text) {
-            return SchemaPast { past, rivals: Vec::new(), predecessors, others };
+            return SchemaPast { past, other_latest_versions: Vec::new(), predecessors, others };
         }
 
         let mut versions = predecessors.iter().filter_map(|old| {
@@ -114,8 +114,8 @@ impl Base {
             Some(latest) => Past::Versions(vec![latest]),
             None => absence.past_without_versions(placed, &predecessors),
         };
-        let rivals = versions.collect();
-        SchemaPast { past, rivals, predecessors, others }
+        let other_latest_versions = versions.collect();
+        SchemaPast { past, other_latest_versions, predecessors, others }
     }
 
     fn label_with_file(&self, old: &PlacedSchema) -> String {

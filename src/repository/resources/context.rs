@@ -33,7 +33,7 @@ struct Foreign<'a> {
 struct Needed<'a> {
     foreign: Foreign<'a>,
     user: &'a Resource,
-    is_doubtful: bool,
+    may_not_apply: bool,
 }
 
 impl Group {
@@ -80,12 +80,13 @@ pub fn related_resources(input: &Group, neighbours: &[&Group]) -> Vec<Rc<Resourc
     let mut context = Vec::new();
     let (mut names, mut forms) = (HashSet::new(), HashSet::new());
     // Environments may have several forms of one consumer or one setting, and each of them counts.
-    for Needed { foreign, user, is_doubtful } in &needed {
-        let resource = as_context(foreign.resource, user, *is_doubtful);
+    for Needed { foreign, user, may_not_apply } in &needed {
+        let resource = as_context(foreign.resource, user, *may_not_apply);
         let is_new_name = names.insert((resource.kind.clone(), resource.key.clone()));
         let has_forms = user.kind == "Schema" && resource.kind != "Schema" && resource.kind != "ConfigMap";
-        let form =
-            || (resource.kind.clone(), resource.key.clone(), resource.document.value["spec"].to_string(), *is_doubtful);
+        let form = || {
+            (resource.kind.clone(), resource.key.clone(), resource.document.value["spec"].to_string(), *may_not_apply)
+        };
         let is_new = if has_forms { forms.insert(form()) } else { is_new_name };
         if is_new {
             context.push(resource);
@@ -100,7 +101,7 @@ pub fn related_resources(input: &Group, neighbours: &[&Group]) -> Vec<Rc<Resourc
             }
         }
     }
-    context.sort_by_key(|resource| resource.source.is_doubtful);
+    context.sort_by_key(|resource| resource.source.may_not_apply);
     context
 }
 
@@ -138,8 +139,8 @@ impl<'a> RelatedResourceSearch<'a> {
         let needed = |(to, foreign): (Belonging, Foreign<'a>)| {
             let may_be_undeployed = (self.input.place.is_some() && foreign.group.place.is_none())
                 || (self.input.cluster.is_some() && foreign.group.cluster.is_none());
-            let is_doubtful = to != Belonging::Here || may_be_undeployed;
-            (to != Belonging::Elsewhere || !has_a_match).then_some(Needed { foreign, user: schema, is_doubtful })
+            let may_not_apply = to != Belonging::Here || may_be_undeployed;
+            (to != Belonging::Elsewhere || !has_a_match).then_some(Needed { foreign, user: schema, may_not_apply })
         };
         candidates.into_iter().filter_map(needed).collect()
     }
@@ -200,7 +201,7 @@ impl<'a> RelatedResourceSearch<'a> {
             found.extend((user.kind != "Schema").then(|| self.registry_in(group, user)).flatten());
         }
         found.retain(|Foreign { resource, group }| !is_declared(resource, &self.input.catalog, &group.catalog));
-        found.into_iter().map(|foreign| Needed { foreign, user, is_doubtful: true }).collect()
+        found.into_iter().map(|foreign| Needed { foreign, user, may_not_apply: true }).collect()
     }
 }
 
@@ -229,10 +230,10 @@ fn is_declared(resource: &Resource, ours: &Catalog, theirs: &Catalog) -> bool {
 }
 
 /// A resource without a namespace is taken to be in that of its user, where it has the most effect.
-fn as_context(resource: &Resource, user: &Resource, is_doubtful: bool) -> Rc<Resource> {
+fn as_context(resource: &Resource, user: &Resource, may_not_apply: bool) -> Rc<Resource> {
     let namespace = user.document.text("/metadata/namespace");
     let has_unknown_level = resource.source.has_unknown_level;
-    let is_doubtful = is_doubtful || resource.source.is_doubtful;
-    let source = Source { is_doubtful, has_unknown_level, ..Source::new(&resource.source.path, Role::Context) };
+    let may_not_apply = may_not_apply || resource.source.may_not_apply;
+    let source = Source { may_not_apply, has_unknown_level, ..Source::new(&resource.source.path, Role::Context) };
     Resource::new(resource.document.in_namespace(namespace), source)
 }

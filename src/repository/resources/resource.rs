@@ -69,7 +69,7 @@ pub struct Source {
     /// Whether it is such a record of an IDL file, and is only written as a part of a schema that has a subject.
     pub is_only_inlined: bool,
     /// Whether it comes from elsewhere, and may not be deployed with the checked resources. It then loosens nothing.
-    pub is_doubtful: bool,
+    pub may_not_apply: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -118,7 +118,7 @@ impl Source {
             unfilled_fields: Vec::new(),
             has_default_subject: false,
             is_only_inlined: false,
-            is_doubtful: false,
+            may_not_apply: false,
         }
     }
 }

@@ -66,7 +66,7 @@ fn histories(
     schemas: &[&PlacedSchema],
 ) -> Result<Result<Vec<Vec<Version>>, &'static str>, CommandError> {
     let Some(path) = input.scope.paths.first().filter(|_| !schemas.is_empty()) else { return Ok(Ok(Vec::new())) };
-    let scope = Scope { later: Some(input.revision.inventory.projects.clone()), ..input.scope.clone() };
+    let scope = Scope { working_tree_projects: Some(input.revision.inventory.projects.clone()), ..input.scope.clone() };
     let loader = Loader { scope, registry: input.registry_name.clone(), ..Loader::default() };
     Ok(match Ancestry::open(path, &loader)? {
         None => Err("these files have no git history"),

@@ -134,7 +134,7 @@ fn from_git(arguments: &HistoryArguments) -> Result<SubjectHistory, CommandError
     }
     let hash = git::resolve_revision(&top, &arguments.rev)?;
     let commit = Commit::open(&top, hash.as_deref())?;
-    let scope = Scope { later: Some(now.inventory.projects.clone()), ..scope };
+    let scope = Scope { working_tree_projects: Some(now.inventory.projects.clone()), ..scope };
     let loader = Loader { reader: Rc::new(reader.into()), scope, ..Loader::default() };
     let start = |earlier: &Revision| {
         RevisionPair { earlier, later: &now, later_tree: Some(&disk) }

@@ -16,7 +16,9 @@ use crate::reconcile::index::ownership::claimant;
 use crate::reconcile::schema::canonical::form_of;
 use crate::reconcile::schema::observed::{Consumers, ContractState, Inputs, Provenance, SettingsState, Spec};
 use crate::reconcile::schema::report::status::{applied_from, is_unsettled};
-use crate::reconcile::schema::{ConfigView, Observed, RegistryView, SchemaState, contract, holders, with_references};
+use crate::reconcile::schema::{
+    ConfigView, Observed, RegistryView, SchemaState, blocking_consumers, contract, with_references,
+};
 use crate::reconcile::{Claim, Env, InputError, ObjectState, RegistryFailure, Timings, key_of, within_the_hour};
 use crate::schema::{CanonicalForm, Fingerprint, Subject, Version, comment_hides_definitions};
 
@@ -136,7 +138,10 @@ pub async fn observe(
         failed: None,
         judged: None,
         acknowledged: spec.acknowledge.clone(),
-        consumers: Consumers { has_recorded_hold: holders::recorded(before).next().is_some(), ..Consumers::default() },
+        consumers: Consumers {
+            has_recorded_hold: blocking_consumers::recorded(before).next().is_some(),
+            ..Consumers::default()
+        },
         policies: None,
     };
     (observed, valid_spec)

@@ -10,14 +10,14 @@ use crate::repository::renderers::definition::Environment;
 use crate::repository::resources::place::Place;
 
 #[derive(Default)]
-pub struct Departures {
-    pub schemas: Vec<Departure>,
+pub struct RemovedSchemas {
+    pub schemas: Vec<RemovedSchema>,
     /// Why the Schemas of a removed environment are not among them.
     pub failure: Option<String>,
 }
 
 /// A Schema that the change removes from an environment.
-pub struct Departure {
+pub struct RemovedSchema {
     pub schema: PlacedSchema,
     /// Where that environment was deployed.
     pub place: Place,
@@ -25,7 +25,7 @@ pub struct Departure {
     pub successor: Option<String>,
 }
 
-impl Departures {
+impl RemovedSchemas {
     /// Returns the removed Schemas that best match `placed`. If there are several, it has to be compatible with each.
     pub fn predecessors_of(&self, placed: &PlacedSchema, environment: Option<&Environment>) -> Vec<PlacedSchema> {
         let place = match environment {

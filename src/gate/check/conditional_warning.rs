@@ -5,7 +5,7 @@
 use crate::gate::report::{Action, Diagnostic, Entry, Report};
 
 /// A warning about input that could not be checked, with the condition for showing it.
-pub struct Doubt {
+pub struct ConditionalWarning {
     pub finding: Diagnostic,
     pub concern: Concern,
 }
@@ -37,12 +37,12 @@ fn topic_of(subject: &str) -> &str {
 }
 
 /// Returns the warnings that concern an updated Schema in `report`.
-pub fn relevant_findings(doubts: &[Doubt], report: &Report) -> Vec<Diagnostic> {
+pub fn relevant_findings(warnings: &[ConditionalWarning], report: &Report) -> Vec<Diagnostic> {
     let is_updated_schema = |entry: &Entry| entry.kind == "Schema" && entry.action == Action::Update;
     let mut findings = Vec::new();
-    for doubt in doubts {
-        if report.entries.iter().any(|entry| is_updated_schema(entry) && doubt.concern.includes(entry)) {
-            findings.push(doubt.finding.clone());
+    for warning in warnings {
+        if report.entries.iter().any(|entry| is_updated_schema(entry) && warning.concern.includes(entry)) {
+            findings.push(warning.finding.clone());
         }
     }
     findings

@@ -1,11 +1,12 @@
 //! Warns of dependencies that cross the boundary of an environment, and that the check does not follow. No IO.
 //!
 //! For example, a Schema in an overlay references a Schema whose file is in no environment. When that file changes, the
-//! first Schema is not checked again. Each warning is a [`Doubt`], shown only if a Schema that it concerns changes.
+//! first Schema is not checked again. Each warning is a [`ConditionalWarning`], shown only if a Schema that it
+//! concerns changes.
 
 use std::rc::Rc;
 
-use super::doubt::{Concern, Doubt};
+use super::conditional_warning::{Concern, ConditionalWarning};
 use super::environments::{Purpose, RenderedEnvironment};
 use super::{possible, unrendered};
 use crate::api::Follow;
@@ -21,19 +22,23 @@ use crate::repository::resources::resource::Resource;
 ///
 /// `own` are the environment's resources, `context` the related ones from elsewhere, and `files` those in no
 /// environment.
-pub fn texts_from_outside(own: &[Rc<Resource>], context: &[Rc<Resource>], files: &[Rc<Resource>]) -> Vec<Doubt> {
+pub fn texts_from_outside(
+    own: &[Rc<Resource>],
+    context: &[Rc<Resource>],
+    files: &[Rc<Resource>],
+) -> Vec<ConditionalWarning> {
     let schemas: Vec<_> = own.iter().filter(|resource| is_schema_with_dependencies(resource)).collect();
     if schemas.is_empty() {
         return Vec::new();
     }
 
     let catalog = Catalog::new([own, context].concat());
-    let mut doubts = Vec::new();
+    let mut warnings = Vec::new();
     for resource in schemas {
-        doubts.extend(missing_config_map(resource, &catalog));
-        doubts.extend(references_to_outside_files(resource, &catalog, files));
+        warnings.extend(missing_config_map(resource, &catalog));
+        warnings.extend(references_to_outside_files(resource, &catalog, files));
     }
-    doubts
+    warnings
 }
 
 fn is_schema_with_dependencies(resource: &Resource) -> bool {
@@ -41,7 +46,7 @@ fn is_schema_with_dependencies(resource: &Resource) -> bool {
 }
 
 /// Warns if a Schema takes its text from a ConfigMap that `catalog` lacks. Any plain file could be that text.
-fn missing_config_map(resource: &Resource, catalog: &Catalog) -> Option<Doubt> {
+fn missing_config_map(resource: &Resource, catalog: &Catalog) -> Option<ConditionalWarning> {
     let name = &resource.schema()?.spec.schema_from.as_ref()?.config_map_key_ref.name;
     if catalog.resources_named("ConfigMap", resource.key.sibling(name)).next().is_some() {
         return None;
@@ -50,13 +55,20 @@ fn missing_config_map(resource: &Resource, catalog: &Catalog) -> Option<Doubt> {
         "a schema file changed, and this Schema is not checked, because its environment lacks the ConfigMap {name:?}; deploy both from one kustomization"
     );
     let location = resource.document.locate_field("/spec/schemaFrom");
-    Some(Doubt { finding: Diagnostic::warning(codes::FILE_SKIPPED, message, location), concern: Concern::PlainFiles })
+    Some(ConditionalWarning {
+        finding: Diagnostic::warning(codes::FILE_SKIPPED, message, location),
+        concern: Concern::PlainFiles,
+    })
 }
 
 /// Warns of each reference with `follow: Always` whose target is among `files`.
-fn references_to_outside_files(resource: &Resource, catalog: &Catalog, files: &[Rc<Resource>]) -> Vec<Doubt> {
+fn references_to_outside_files(
+    resource: &Resource,
+    catalog: &Catalog,
+    files: &[Rc<Resource>],
+) -> Vec<ConditionalWarning> {
     let Some(schema) = resource.schema() else { return Vec::new() };
-    let mut doubts = Vec::new();
+    let mut warnings = Vec::new();
     for reference in schema.spec.references.iter().filter(|reference| reference.follow == Follow::Always) {
         let Some(schema_ref) = &reference.schema_ref else { continue };
         let target_key = resource.key.sibling(&schema_ref.name);
@@ -73,9 +85,9 @@ fn references_to_outside_files(resource: &Resource, catalog: &Catalog, files: &[
         );
         let location = resource.document.locate_field("/spec/references");
         let finding = Diagnostic::warning(codes::FILE_SKIPPED, message, location);
-        doubts.push(Doubt { finding, concern: Concern::NamedIn(subject) });
+        warnings.push(ConditionalWarning { finding, concern: Concern::NamedIn(subject) });
     }
-    doubts
+    warnings
 }
 
 /// Warns of the SubjectConfigs and consumers that exist only in an environment that may not be deployed, and whose
@@ -84,8 +96,8 @@ pub fn settings_of_possible_environments(
     rendered: &[RenderedEnvironment],
     judged: &[Rc<Resource>],
     head: &CachedTree<'_>,
-) -> Vec<Doubt> {
-    let mut doubts = Vec::new();
+) -> Vec<ConditionalWarning> {
+    let mut warnings = Vec::new();
     for candidate in rendered.iter().filter(|candidate| candidate.purpose == Purpose::Possible) {
         let resources = &candidate.head.resources;
         let revision = Revision::new(Inventory { resources: resources.clone(), ..Inventory::default() }, None);
@@ -103,10 +115,10 @@ pub fn settings_of_possible_environments(
 
             let file = unrendered::defining_file(&candidate.environment, head);
             let finding = possible::unused_setting(&candidate.environment.name, &file, setting);
-            doubts.push(Doubt { finding, concern: Concern::NamedIn(subject) });
+            warnings.push(ConditionalWarning { finding, concern: Concern::NamedIn(subject) });
         }
     }
-    doubts
+    warnings
 }
 
 fn has_same_kind_and_spec(left: &Resource, right: &Resource) -> bool {
