@@ -45,9 +45,12 @@ impl<'a> DeclaredPolicies<'a> {
         let mut all: Vec<Rc<Project>> = Vec::new();
         for path in paths {
             let nearest = self.revision.inventory.projects.nearest_project(path);
-            // The revision's own list comes last, because a rendered base borrows that of the working tree.
-            let found = [self.above(paths::parent(path))?, self.above(nearest.directory())?, vec![nearest.clone()]];
-            for project in found.into_iter().flatten().filter(|project| !project.policies.is_empty()) {
+            let mut found = self.projects_down_to(paths::parent(path))?;
+            found.extend(self.projects_down_to(nearest.directory())?);
+            // `nearest` comes last, because a rendered base uses the projects of the working tree.
+            found.push(nearest.clone());
+
+            for project in found.into_iter().filter(|project| !project.policies.is_empty()) {
                 if all.iter().all(|known| known.file != project.file) {
                     all.push(project);
                 }
@@ -56,26 +59,33 @@ impl<'a> DeclaredPolicies<'a> {
         Ok(all)
     }
 
-    fn above(&self, directory: &Path) -> Result<Vec<Rc<Project>>, CommandError> {
-        let Some(tree) = self.tree.filter(|_| directory.is_absolute()) else { return Ok(Vec::new()) };
-        if let Some(known) = self.above.borrow().get(directory) {
-            return Ok(known.clone());
+    /// Reads the project files that mention policies, from the top of the tree down to `directory`.
+    fn projects_down_to(&self, directory: &Path) -> Result<Vec<Rc<Project>>, CommandError> {
+        let Some(tree) = self.tree else { return Ok(Vec::new()) };
+        if !directory.is_absolute() {
+            return Ok(Vec::new());
         }
-        let outer = directory.parent().filter(|_| !tree.is_top(directory));
-        let mut all = outer.map(|outer| self.above(outer)).transpose()?.unwrap_or_default();
+        if let Some(cached) = self.above.borrow().get(directory) {
+            return Ok(cached.clone());
+        }
+
+        let mut projects = match directory.parent() {
+            Some(parent) if !tree.is_top(directory) => self.projects_down_to(parent)?,
+            _ => Vec::new(),
+        };
         let file = directory.join(FILE_NAME);
-        if let Some(text) = tree.text(&file, 1).transpose()?.filter(|text| text.contains("policies")) {
-            let loaded = self
-                .revision
-                .inventory
-                .projects
-                .all()
-                .iter()
-                .find(|project| project.file == file && project.has_text(&text));
-            all.push(loaded.cloned().map_or_else(|| Project::parse(&file, &text).map(Rc::new), Ok)?);
+        if let Some(text) = tree.text(&file, 1).transpose()?
+            && text.contains("policies")
+        {
+            let loaded = self.revision.inventory.projects.all();
+            let project = match loaded.iter().find(|project| project.file == file && project.has_text(&text)) {
+                Some(project) => project.clone(),
+                None => Rc::new(Project::parse(&file, &text)?),
+            };
+            projects.push(project);
         }
-        self.above.borrow_mut().insert(directory.to_owned(), all.clone());
-        Ok(all)
+        self.above.borrow_mut().insert(directory.to_owned(), projects.clone());
+        Ok(projects)
     }
 
     /// The policies that bind the users of a registry resource.

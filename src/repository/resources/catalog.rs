@@ -102,23 +102,21 @@ impl Catalog {
 
     /// The resource and the JSON pointer that hold a Schema's text.
     pub fn text_holder<'a>(&'a self, resource: &'a Resource) -> (&'a Resource, String) {
-        let Some(source) = resource
-            .text_and_references()
-            .and_then(|body| body.spec.schema_from.as_ref())
-            .map(|from| &from.config_map_key_ref)
-        else {
-            return (resource, "/spec/schema".into());
-        };
-        let found = self.resources_named("ConfigMap", resource.key.sibling(&source.name)).next();
-        found.map_or((resource, "/spec/schemaFrom".into()), |config_map| (config_map, format!("/data/{}", source.key)))
+        let schema_from = resource.text_and_references().and_then(|body| body.spec.schema_from.as_ref());
+        let Some(schema_from) = schema_from else { return (resource, "/spec/schema".into()) };
+        let source = &schema_from.config_map_key_ref;
+        match self.resources_named("ConfigMap", resource.key.sibling(&source.name)).next() {
+            Some(config_map) => (config_map, format!("/data/{}", source.key)),
+            None => (resource, "/spec/schemaFrom".into()),
+        }
     }
 
     pub fn schema_text(&self, resource: &Resource, schema: &Schema) -> Result<Arc<str>, InputError> {
         let Some(source) = &schema.spec.schema_from else {
             return Ok(schema.spec.schema.trim_start_matches('\u{feff}').into());
         };
-        let config_map = if let Object::ConfigMap(holder) = &self.text_holder(resource).0.object {
-            Some((**holder).clone())
+        let config_map = if let Object::ConfigMap(config_map) = &self.text_holder(resource).0.object {
+            Some((**config_map).clone())
         } else {
             None
         };
@@ -127,8 +125,8 @@ impl Catalog {
 
     /// The text of a Schema or a consumer as a version without references.
     pub fn as_stored_version(&self, resource: &Resource, schema: &Schema) -> Result<Stored, InputError> {
-        let (text, subject) =
-            (self.schema_text(resource, schema)?, self.subject_of(resource).and_then(Result::ok).unwrap_or_default());
+        let text = self.schema_text(resource, schema)?;
+        let subject = self.subject_of(resource).and_then(Result::ok).unwrap_or_default();
         let properties =
             schema.spec.metadata.as_ref().and_then(|metadata| metadata.properties.clone()).unwrap_or_default();
         Ok(Stored {
@@ -155,6 +153,7 @@ impl Catalog {
         Some(Snapshot { resource: resource.clone(), stored, references: Vec::new() })
     }
 
+    /// Adds the references of `from` to `all`, dependencies first. `path` has the Schemas that lead here.
     fn collect_references(
         &self,
         from: &Resource,
@@ -166,15 +165,15 @@ impl Catalog {
         // Leave a consumer's name out of the cycle check, because it may equal that of a Schema that it references.
         path.push(if from.consumer().is_some() { String::new() } else { from.key.name.clone() });
         for reference in &schema.spec.references {
-            let Some((target, inner)) =
-                self.referenced_schema(from, reference)?.and_then(|target| Some((target, target.schema()?)))
-            else {
-                continue;
-            };
+            let Some(target) = self.referenced_schema(from, reference)? else { continue };
+            let Some(inner) = target.schema() else { continue };
             if reference.schema_ref.is_some() && path.contains(&target.key.name) {
                 return Err(InputError::Cycle([&path[..], std::slice::from_ref(&target.key.name)].concat()));
             }
-            let (name, found, expected) = (reference.name.clone(), inner.spec.schema_type, schema.spec.schema_type);
+
+            let name = reference.name.clone();
+            let found = inner.spec.schema_type;
+            let expected = schema.spec.schema_type;
             if found != expected {
                 return Err(InputError::OtherType { reference: name, found, expected });
             }
@@ -189,18 +188,21 @@ impl Catalog {
 
     /// A Schema and all the Schemas, ConfigMaps and registries that its snapshot depends on.
     pub fn dependency_closure(&self, resource: &Rc<Resource>) -> Vec<Rc<Resource>> {
-        let (mut all, mut seen, mut at) = (vec![resource.clone()], HashSet::from([resource.id]), 0);
+        let mut all = vec![resource.clone()];
+        let mut seen = HashSet::from([resource.id]);
+        let mut at = 0;
         while let Some(next) = all.get(at).cloned() {
             at += 1;
             let Some(spec) = next.text_and_references().map(|body| &body.spec) else { continue };
+            // A reference that does not resolve is skipped here. `snapshot` returns its error.
             let targets =
                 spec.references.iter().filter_map(|reference| self.referenced_schema(&next, reference).ok()?);
-            let holders = spec
+            let config_maps = spec
                 .schema_from
                 .iter()
                 .flat_map(|from| self.resources_named("ConfigMap", next.key.sibling(&from.config_map_key_ref.name)));
             let registries = self.registries_of(&next);
-            all.extend(targets.chain(holders).chain(registries).filter(|input| seen.insert(input.id)).cloned());
+            all.extend(targets.chain(config_maps).chain(registries).filter(|input| seen.insert(input.id)).cloned());
         }
         all
     }
@@ -223,6 +225,13 @@ impl Catalog {
         })
     }
 
+    /// Qualifies a reference's subject with the context of `from`. None if `from` has no valid subject.
+    fn referenced_subject(&self, from: &Resource, reference: &SchemaReference) -> Option<String> {
+        let own_name = self.subject_of(from)?.ok()?;
+        let own_subject = Subject::parse(&own_name).ok()?;
+        Some(own_subject.qualify(reference.subject.as_ref()?))
+    }
+
     fn referenced_schema(
         &self,
         from: &Resource,
@@ -230,11 +239,12 @@ impl Catalog {
     ) -> Result<Option<&Rc<Resource>>, InputError> {
         let may_share = |target: &&Rc<Resource>| self.share_settings(from, target) != Some(false);
         let Some(target) = &reference.schema_ref else {
-            let subject =
-                || Some(Subject::parse(&self.subject_of(from)?.ok()?).ok()?.qualify(reference.subject.as_ref()?));
-            return Ok(subject().and_then(|subject| self.of_subject("Schema", &subject).find(may_share)));
+            let Some(subject) = self.referenced_subject(from, reference) else { return Ok(None) };
+            return Ok(self.of_subject("Schema", &subject).find(may_share));
         };
-        let (reference, schema) = (reference.name.clone(), target.name.clone());
+
+        let reference = reference.name.clone();
+        let schema = target.name.clone();
         match self.resources_named("Schema", from.key.sibling(&schema)).next() {
             Some(found) if may_share(&found) => Ok(Some(found)),
             Some(_) => Err(InputError::OtherRegistry { reference, schema }),
@@ -260,13 +270,13 @@ impl Snapshot {
         if self.stored.text == other.stored.text {
             return self.stored.schema_type == other.stored.schema_type;
         }
-        let Some((own, others)) = self.canonical_form().zip(other.canonical_form()) else { return false };
+        let (Some(own), Some(others)) = (self.canonical_form(), other.canonical_form()) else { return false };
+        if self.references.is_empty() {
+            return own == others;
+        }
         let linked =
             |form: Rc<CanonicalForm>, of: &Snapshot| Rc::unwrap_or_clone(form).linked_with(&borrowed(&of.references));
-        match self.references.is_empty() {
-            true => own == others,
-            false => linked(own, self) == linked(others, other),
-        }
+        linked(own, self) == linked(others, other)
     }
 
     pub fn has_same_references(&self, other: &Snapshot) -> bool {

@@ -37,33 +37,34 @@ impl Catalog {
 
     /// Whether a consumer reads the subject in this Schema's registry.
     pub fn is_consumer_of(&self, consumer: &Resource, producer: &Resource, subject: &str) -> bool {
-        let is_known = |schema: &Rc<Resource>| {
+        if !is_active(consumer) || (is_from_cluster(consumer) && self.is_consumers_schema_file(producer)) {
+            return false;
+        }
+        // A plain file outside a project names no registry.
+        if producer.is_outside_project() {
+            return true;
+        }
+        if let Some(is_same) = self.reach_same_registry(consumer, producer) {
+            return is_same;
+        }
+
+        // The registries cannot be compared, so the consumer counts unless it is known to read another Schema.
+        let reads_another_schema = self.of_subject("Schema", subject).any(|schema| {
             self.reach_same_registry(consumer, schema) == Some(true)
                 && self.reach_same_registry(producer, schema) != Some(true)
-        };
-        // A plain file outside a project names no registry.
-        let is_same = self.reach_same_registry(consumer, producer).filter(|_| !producer.is_outside_project());
-        is_active(consumer)
-            && !(is_from_cluster(consumer) && self.is_consumers_schema_file(producer))
-            && is_same
-                .unwrap_or_else(|| producer.is_outside_project() || !self.of_subject("Schema", subject).any(is_known))
+        });
+        !reads_another_schema
     }
 
     /// Whether a plain file beside resources is the schema of a consumer in the input, and so not a producer's.
     pub fn is_consumers_schema_file(&self, file: &Resource) -> bool {
-        let form = |resource: &Resource| {
-            CanonicalForm::read(
-                resource.text_and_references()?.spec.schema_type,
-                &self.schema_text(resource, resource.text_and_references()?).ok()?,
-            )
-            .ok()
-        };
-        let readers = || {
-            self.of_subject("SchemaConsumer", file.document.text("/spec/subject"))
-                .filter(|consumer| consumer.is_reported())
-        };
-        file.source.role == Role::Incidental
-            && form(file).is_some_and(|own| readers().any(|reader| form(reader).as_ref() == Some(&own)))
+        if file.source.role != Role::Incidental {
+            return false;
+        }
+        let Some(Ok(file_form)) = self.reader_form(file) else { return false };
+        self.of_subject("SchemaConsumer", file.document.text("/spec/subject"))
+            .filter(|consumer| consumer.is_reported())
+            .any(|consumer| matches!(self.reader_form(consumer), Some(Ok(form)) if form == file_form))
     }
 
     /// The consumer with its effective enforcement towards the Schema `producer`.
@@ -107,23 +108,16 @@ impl Catalog {
             );
             return Err(NoReader::Invalid(missing.into()));
         }
-        let newest = latest.and_then(|snapshot| snapshot.resource.schema()?.status.as_ref()?.latest_version);
-        for (field, version) in [("version", spec.version), ("oldestVersion", spec.oldest_version)] {
-            if let Some((version, newest)) = version.zip(newest).filter(|pair| i64::from(pair.0) > pair.1) {
-                return Err(NoReader::Invalid(Fault::VersionMissing {
-                    field,
-                    version,
-                    live: format!("versions up to {newest}"),
-                }));
-            }
-        }
+        reject_future_versions(spec, latest)?;
         if let Some(version) = spec.version {
-            let same = latest.filter(|snapshot| registered_version(snapshot) == Some(version.into()));
-            let source = same.map(|snapshot| Source::stored(&snapshot.stored, snapshot.references.clone()));
-            return source.ok_or_else(|| {
-                NoReader::Elsewhere(format!("only the registry has its version {version}; add --registry"))
-            });
+            if let Some(latest) = latest
+                && registered_version(latest) == Some(version.into())
+            {
+                return Ok(Source::stored(&latest.stored, latest.references.clone()));
+            }
+            return Err(NoReader::Elsewhere(format!("only the registry has its version {version}; add --registry")));
         }
+
         // A reference keeps its version for as long as the consumer's text is the same.
         let old = earlier.and_then(|earlier| {
             Some((earlier, earlier.resources_named("SchemaConsumer", resource.key.clone()).next()?))
@@ -132,16 +126,9 @@ impl Catalog {
         let keeps_all = spec.references.iter().all(|reference| reference.follow == Follow::OnOwnChange);
         let kept = same_text.filter(|(earlier, old)| keeps_all && self.has_same_reader(resource, (earlier, old)));
         let (catalog, resource) = kept.unwrap_or((self, resource));
-        let snapshot = catalog.snapshot(resource, resource.text_and_references().ok_or_else(invalid)?).map_err(
-            |error| match error {
-                InputError::ConfigMapNotFound(name) | InputError::SchemaNotFound { schema: name, .. }
-                    if resource.source.role != Role::Cluster =>
-                {
-                    NoReader::Elsewhere(format!("it needs {name:?}, which is not in the input; add that, or --cluster"))
-                }
-                error => NoReader::Invalid(error.into()),
-            },
-        )?;
+        let body = resource.text_and_references().ok_or_else(invalid)?;
+        let snapshot = catalog.snapshot(resource, body).map_err(|error| classify_input_error(error, resource))?;
+
         let outdated = || same_text.and_then(|(earlier, old)| earlier.outdated_reference_name(old));
         if let Some(name) = catalog.external_reference(&snapshot).or_else(outdated) {
             let why = format!("only the registry has the text of its reference {name:?}; add --registry");
@@ -149,12 +136,18 @@ impl Catalog {
         }
         let own = Source { reading: Reading::New, ..Source::stored(&snapshot.stored, snapshot.references) };
         let own = own.with_imports(&spec.imports);
-        let before = same_text
-            .filter(|_| kept.is_none())
-            .and_then(|(earlier, old)| earlier.snapshot(old, old.text_and_references()?).ok());
-        let is_new_text = earlier.is_some() && same_text.is_none();
-        let origin = before.as_ref().or(latest.filter(|_| is_new_text));
-        Ok(origin.and_then(|origin| with_references_of(origin, &own, spec)).unwrap_or(own))
+
+        // An unchanged text keeps its earlier references. A new text inherits those of the latest version.
+        let inherited = match same_text {
+            Some(_) if kept.is_some() => None,
+            Some((earlier, old)) => {
+                let before = old.text_and_references().and_then(|body| earlier.snapshot(old, body).ok());
+                before.and_then(|before| with_references_of(&before, &own, spec))
+            }
+            None if earlier.is_some() => latest.and_then(|latest| with_references_of(latest, &own, spec)),
+            None => None,
+        };
+        Ok(inherited.unwrap_or(own))
     }
 
     /// Whether two revisions of a consumer declare the same text and references.
@@ -184,6 +177,33 @@ impl Catalog {
     }
 }
 
+/// Fails if a consumer names a version above the latest one in the Schema's status.
+fn reject_future_versions(spec: &SchemaConsumerSpec, latest: Option<&Snapshot>) -> Result<(), NoReader> {
+    let newest = latest.and_then(|snapshot| snapshot.resource.schema()?.status.as_ref()?.latest_version);
+    let Some(newest) = newest else { return Ok(()) };
+    for (field, version) in [("version", spec.version), ("oldestVersion", spec.oldest_version)] {
+        if let Some(version) = version
+            && i64::from(version) > newest
+        {
+            let live = format!("versions up to {newest}");
+            return Err(NoReader::Invalid(Fault::VersionMissing { field, version, live }));
+        }
+    }
+    Ok(())
+}
+
+/// Decides whether an error makes a consumer invalid. A resource that the files lack may still exist in the cluster.
+fn classify_input_error(error: InputError, consumer: &Resource) -> NoReader {
+    match error {
+        InputError::ConfigMapNotFound(name) | InputError::SchemaNotFound { schema: name, .. }
+            if consumer.source.role != Role::Cluster =>
+        {
+            NoReader::Elsewhere(format!("it needs {name:?}, which is not in the input; add that, or --cluster"))
+        }
+        error => NoReader::Invalid(error.into()),
+    }
+}
+
 /// A consumer's schema with the referenced texts that `origin` uses, except for followed ones. None if it does not parse
 /// with those.
 fn with_references_of(origin: &Snapshot, own: &Source, spec: &SchemaConsumerSpec) -> Option<Source> {
@@ -192,7 +212,7 @@ fn with_references_of(origin: &Snapshot, own: &Source, spec: &SchemaConsumerSpec
         let follows =
             spec.references.iter().any(|declared| declared.name == named.name && declared.follow == Follow::Always);
         let used = origin.references.iter().find(|used| used.stored.subject == named.stored.subject);
-        if let Some(used) = used.filter(|_| !follows) {
+        if !follows && let Some(used) = used {
             named.stored = used.stored.clone();
         }
     }

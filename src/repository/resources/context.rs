@@ -1,6 +1,10 @@
 //! Selects the resources outside the checked input that its verdicts depend on. No IO.
 //!
-//! Doubt only tightens: a level that may belong to another cluster is added to the default, and does not replace it.
+//! For example, `clusters/prod/orders` has a Schema, and `clusters/prod/billing` has its consumer. The same subject in
+//! `clusters/dev/orders` is a *copy* of that Schema, and the consumers beside that copy do not count for production.
+//!
+//! A resource that may belong to another cluster is marked `may_not_apply`, and can only make the check stricter. Its
+//! level is added to the default, and does not replace it.
 
 use std::cmp::Reverse;
 use std::collections::HashSet;
@@ -65,34 +69,45 @@ pub fn related_resources(input: &Group, neighbours: &[&Group]) -> Vec<Rc<Resourc
     let mut neighbours: Vec<_> =
         neighbours.iter().copied().filter(|group| !group.catalog.resources.is_empty()).collect();
     // The neighbour with the most similar path has the best claim to a name.
-    neighbours.sort_by_key(|group| {
-        Reverse(group.place.as_ref().zip(input.place.as_ref()).map(|(theirs, ours)| theirs.shared_words(ours)))
-    });
+    if let Some(ours) = &input.place {
+        neighbours.sort_by_key(|group| Reverse(group.place.as_ref().map(|theirs| theirs.shared_words(ours))));
+    }
     if neighbours.is_empty() {
         return Vec::new();
     }
     let search = RelatedResourceSearch { input, neighbours };
-    let ours = || input.catalog.resources.iter();
-    let for_schemas =
-        ours().filter(|resource| resource.kind == "Schema").flat_map(|schema| search.settings_and_consumers_of(schema));
-    let needed: Vec<_> = for_schemas.chain(ours().flat_map(|user| search.named_by(user))).collect();
+    let mut needed = Vec::new();
+    for schema in input.catalog.of_kind("Schema") {
+        needed.extend(search.settings_and_consumers_of(schema));
+    }
+    for user in &input.catalog.resources {
+        needed.extend(search.named_by(user));
+    }
+    copy_with_dependencies(&needed, input)
+}
 
+/// Copies the needed resources and their dependencies, without duplicates. Those that certainly apply come first.
+fn copy_with_dependencies(needed: &[Needed<'_>], input: &Group) -> Vec<Rc<Resource>> {
     let mut context = Vec::new();
-    let (mut names, mut forms) = (HashSet::new(), HashSet::new());
-    // Environments may have several forms of one consumer or one setting, and each of them counts.
-    for Needed { foreign, user, may_not_apply } in &needed {
+    let mut names = HashSet::new();
+    let mut variants = HashSet::new();
+    for Needed { foreign, user, may_not_apply } in needed {
         let resource = as_context(foreign.resource, user, *may_not_apply);
         let is_new_name = names.insert((resource.kind.clone(), resource.key.clone()));
-        let has_forms = user.kind == "Schema" && resource.kind != "Schema" && resource.kind != "ConfigMap";
-        let form = || {
-            (resource.kind.clone(), resource.key.clone(), resource.document.value["spec"].to_string(), *may_not_apply)
+        // Environments may have several variants of one consumer or one setting, and each of them counts.
+        let keeps_variants = user.kind == "Schema" && resource.kind != "Schema" && resource.kind != "ConfigMap";
+        let is_new = if keeps_variants {
+            let spec = resource.document.value["spec"].to_string();
+            variants.insert((resource.kind.clone(), resource.key.clone(), spec, *may_not_apply))
+        } else {
+            is_new_name
         };
-        let is_new = if has_forms { forms.insert(form()) } else { is_new_name };
         if is_new {
             context.push(resource);
         }
     }
-    for Needed { foreign: Foreign { resource, group }, user, .. } in &needed {
+
+    for Needed { foreign: Foreign { resource, group }, user, .. } in needed {
         for part in group.catalog.dependency_closure(resource).iter().skip(1) {
             let copy = as_context(part, user, true);
             if !is_declared(part, &input.catalog, &group.catalog) && names.insert((copy.kind.clone(), copy.key.clone()))
@@ -120,29 +135,39 @@ impl<'a> RelatedResourceSearch<'a> {
         }
         let copies = self.other_copies(schema, &subject);
         candidates.retain(|candidate| !copies.iter().any(|copy| is_deployed_with(candidate, copy)));
-        // Deployers show that a resource goes to a cluster which has a copy of its own.
-        let is_in_another_cluster = |Foreign { group, .. }: &Foreign<'_>| {
-            let is_other =
-                group.cluster.as_ref().zip(self.input.cluster.as_ref()).is_some_and(|(theirs, ours)| theirs != ours);
-            is_other && copies.iter().any(|copy| copy.group.cluster == group.cluster)
-        };
-        candidates.retain(|candidate| !is_in_another_cluster(candidate));
+        candidates.retain(|candidate| !self.is_in_cluster_of_a_copy(candidate.group, &copies));
+
         let here = self.input.site_of(schema);
         let sites: Vec<_> = copies.iter().map(|copy| copy.group.site_of(copy.resource)).collect();
-        let belongs = |candidate: &Foreign<'_>| match sites.is_empty() {
-            true => Belonging::Here,
-            false => belonging(&candidate.group.site_of(candidate.resource), &here, &sites),
-        };
-        let candidates: Vec<_> = candidates.into_iter().map(|candidate| (belongs(&candidate), candidate)).collect();
-        let has_a_match =
-            self.input.catalog.registry_of(schema).is_some() || candidates.iter().any(|(to, _)| *to == Belonging::Here);
-        let needed = |(to, foreign): (Belonging, Foreign<'a>)| {
+        let mut assigned = Vec::new();
+        for candidate in candidates {
+            let belongs = if sites.is_empty() {
+                Belonging::Here
+            } else {
+                belonging(&candidate.group.site_of(candidate.resource), &here, &sites)
+            };
+            assigned.push((belongs, candidate));
+        }
+        let has_a_match = self.input.catalog.registry_of(schema).is_some()
+            || assigned.iter().any(|(belongs, _)| *belongs == Belonging::Here);
+
+        let mut needed = Vec::new();
+        for (belongs, foreign) in assigned {
+            if belongs == Belonging::Elsewhere && has_a_match {
+                continue;
+            }
             let may_be_undeployed = (self.input.place.is_some() && foreign.group.place.is_none())
                 || (self.input.cluster.is_some() && foreign.group.cluster.is_none());
-            let may_not_apply = to != Belonging::Here || may_be_undeployed;
-            (to != Belonging::Elsewhere || !has_a_match).then_some(Needed { foreign, user: schema, may_not_apply })
-        };
-        candidates.into_iter().filter_map(needed).collect()
+            let may_not_apply = belongs != Belonging::Here || may_be_undeployed;
+            needed.push(Needed { foreign, user: schema, may_not_apply });
+        }
+        needed
+    }
+
+    /// Whether deployers send `group` to another cluster than the input's, which has its own copy of the Schema.
+    fn is_in_cluster_of_a_copy(&self, group: &Group, copies: &[Foreign<'_>]) -> bool {
+        let (Some(theirs), Some(ours)) = (&group.cluster, &self.input.cluster) else { return false };
+        theirs != ours && copies.iter().any(|copy| copy.group.cluster == group.cluster)
     }
 
     fn candidates_for(&self, schema: &Resource, subject: &str) -> Vec<Foreign<'a>> {
@@ -166,43 +191,56 @@ impl<'a> RelatedResourceSearch<'a> {
 
     /// The Schemas elsewhere with the same subject. A plain file and the manifest that is generated from it are one copy.
     fn other_copies(&self, schema: &Resource, subject: &str) -> Vec<Foreign<'a>> {
-        let is_source_or_output = |copy: &Foreign<'_>| {
-            let [one, other] = [schema, copy.resource].map(|side| &side.source);
-            (one.role == Role::Manifest) != (other.role == Role::Manifest)
-                && one.project.is_some()
-                && other.project.is_some()
-        };
         let all = self.neighbours.iter().flat_map(|group| group.of_subject("Schema", subject));
-        all.filter(|copy| !is_source_or_output(copy)).collect()
+        all.filter(|copy| !are_source_and_output(&schema.source, &copy.resource.source)).collect()
     }
 
+    /// Finds the registry resource of `user` in `group`, unless the input has it.
     fn registry_in(&self, group: &'a Group, user: &Resource) -> Option<Foreign<'a>> {
         // Naming a path is how a user selects a registry among plain manifests.
-        let key = user.registry_key().filter(|_| self.input.place.is_some() || group.place.is_some())?;
+        if self.input.place.is_none() && group.place.is_none() {
+            return None;
+        }
+        if self.input.catalog.registries_of(user).next().is_some() {
+            return None;
+        }
+        let key = user.registry_key()?;
         let kind = if key.is_cluster_scoped() { "ClusterSchemaRegistry" } else { "SchemaRegistry" };
-        let is_missing = self.input.catalog.registries_of(user).next().is_none();
-        Some(Foreign { resource: find_by_name(&group.catalog, kind, key).filter(|_| is_missing)?, group })
+        Some(Foreign { resource: find_by_name(&group.catalog, kind, key)?, group })
     }
 
     /// The resources that one of the input names or reads, and that the input lacks.
     fn named_by(&self, user: &'a Rc<Resource>) -> Vec<Needed<'a>> {
-        let spec = user.text_and_references().map(|body| &body.spec);
-        let targets =
-            spec.into_iter().flat_map(|spec| &spec.references).filter_map(|reference| reference.schema_ref.as_ref());
-        let mut names: Vec<_> = targets.map(|target| ("Schema", user.key.sibling(&target.name))).collect();
-        let source = spec.and_then(|spec| spec.schema_from.as_ref());
-        names.extend(source.map(|source| ("ConfigMap", user.key.sibling(&source.config_map_key_ref.name))));
-        let read_subject = user.consumer().and_then(|_| self.input.catalog.subject_of(user)?.ok());
+        let mut names = Vec::new();
+        if let Some(body) = user.text_and_references() {
+            for target in body.spec.references.iter().filter_map(|reference| reference.schema_ref.as_ref()) {
+                names.push(("Schema", user.key.sibling(&target.name)));
+            }
+            if let Some(source) = &body.spec.schema_from {
+                names.push(("ConfigMap", user.key.sibling(&source.config_map_key_ref.name)));
+            }
+        }
+        let read_subject =
+            if user.consumer().is_some() { self.input.catalog.subject_of(user).and_then(Result::ok) } else { None };
+
         let mut found = Vec::new();
         for group in &self.neighbours {
             let named = names.iter().filter_map(|(kind, key)| find_by_name(&group.catalog, kind, key.clone()));
             found.extend(named.map(|resource| Foreign { resource, group }));
             found.extend(read_subject.iter().flat_map(|subject| group.of_subject("Schema", subject)));
-            found.extend((user.kind != "Schema").then(|| self.registry_in(group, user)).flatten());
+            if user.kind != "Schema" {
+                found.extend(self.registry_in(group, user));
+            }
         }
         found.retain(|Foreign { resource, group }| !is_declared(resource, &self.input.catalog, &group.catalog));
         found.into_iter().map(|foreign| Needed { foreign, user, may_not_apply: true }).collect()
     }
+}
+
+/// Whether two Schemas of one subject are a project's plain file and a generated manifest, in either order.
+fn are_source_and_output(one: &Source, other: &Source) -> bool {
+    let only_one_is_manifest = (one.role == Role::Manifest) != (other.role == Role::Manifest);
+    only_one_is_manifest && one.project.is_some() && other.project.is_some()
 }
 
 /// Whether a SubjectConfig or a consumer is in one environment, or one folder, with a copy of its Schema.
@@ -224,12 +262,18 @@ fn find_by_name<'a>(catalog: &'a Catalog, kind: &str, key: ObjectKey) -> Option<
 
 /// Whether the input has a resource of this name, or one that owns its subject.
 fn is_declared(resource: &Resource, ours: &Catalog, theirs: &Catalog) -> bool {
-    let owned_subject = theirs.subject_of(resource).and_then(Result::ok).filter(|_| resource.consumer().is_none());
-    ours.resources_named(&resource.kind, resource.key.clone()).next().is_some()
-        || owned_subject.is_some_and(|subject| ours.of_subject(&resource.kind, &subject).next().is_some())
+    if ours.resources_named(&resource.kind, resource.key.clone()).next().is_some() {
+        return true;
+    }
+    // A consumer does not own its subject.
+    if resource.consumer().is_some() {
+        return false;
+    }
+    let Some(Ok(subject)) = theirs.subject_of(resource) else { return false };
+    ours.of_subject(&resource.kind, &subject).next().is_some()
 }
 
-/// A resource without a namespace is taken to be in that of its user, where it has the most effect.
+/// Copies a resource as context. One without a namespace gets that of its user, where it has the most effect.
 fn as_context(resource: &Resource, user: &Resource, may_not_apply: bool) -> Rc<Resource> {
     let namespace = user.document.text("/metadata/namespace");
     let has_unknown_level = resource.source.has_unknown_level;

@@ -15,21 +15,21 @@ pub fn is_from_cluster(resource: &Resource) -> bool {
 
 /// Whether the operator lets a consumer of the cluster block, or has not decided yet.
 pub fn blocks_in_cluster(resource: &Resource) -> bool {
-    resource.consumer().is_some_and(|consumer| {
-        let reported =
-            consumer.status.as_ref().filter(|status| status.observed_generation == consumer.metadata.generation);
-        is_active(resource)
-            && reported.and_then(|status| status.enforcement).unwrap_or(consumer.spec.enforcement) == Enforcement::Block
-    })
+    let Some(consumer) = resource.consumer() else { return false };
+    let current_status =
+        consumer.status.as_ref().filter(|status| status.observed_generation == consumer.metadata.generation);
+    let enforcement = current_status.and_then(|status| status.enforcement).unwrap_or(consumer.spec.enforcement);
+    is_active(resource) && enforcement == Enforcement::Block
 }
 
 /// False for a consumer of the cluster that the operator does not count, because no registry admits it.
 pub fn is_active(resource: &Resource) -> bool {
     let Some(spec) = resource.consumer().map(|consumer| &consumer.spec) else { return true };
     // For a ClusterSchemaRegistry, this reason also means that the namespace is not admitted.
-    let may_hold =
+    let may_block =
         spec.enforcement == Enforcement::Block && resource.registry_key().is_some_and(|key| !key.is_cluster_scoped());
-    !reports_reason(resource, Reason::AccessDenied) && (may_hold || !reports_reason(resource, Reason::RegistryNotFound))
+    !reports_reason(resource, Reason::AccessDenied)
+        && (may_block || !reports_reason(resource, Reason::RegistryNotFound))
 }
 
 /// Whether a consumer of the cluster has this reason.
@@ -46,15 +46,18 @@ pub fn is_latest(status: &SchemaStatus) -> bool {
 
 /// Why the text of a Schema in the cluster may not be its subject's latest version.
 pub fn why_text_may_be_outdated(resource: &Resource) -> Option<String> {
-    let schema = resource.schema().filter(|_| is_from_cluster(resource))?;
+    if !is_from_cluster(resource) {
+        return None;
+    }
+    let schema = resource.schema()?;
     let status = schema.status.as_ref();
     let is_latest =
         status.is_some_and(|status| status.observed_generation == schema.metadata.generation && is_latest(status));
+    if is_latest {
+        return None;
+    }
+
     let reason = status.and_then(|status| status.conditions.first()).map_or("not reconciled", |ready| &ready.reason);
-    (!is_latest).then(|| {
-        format!(
-            "{} is {reason}, so its text may not be the latest version; add --registry",
-            resource.document.file_name()
-        )
-    })
+    let name = resource.document.file_name();
+    Some(format!("{name} is {reason}, so its text may not be the latest version; add --registry"))
 }

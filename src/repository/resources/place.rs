@@ -1,4 +1,7 @@
 //! Decides which copy of a Schema a level, a registry resource or a consumer belongs to. No IO.
+//!
+//! If `orders/dev` and `orders/prod` each have a copy, a consumer in `billing/prod` belongs to the second, because
+//! their paths share more words.
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -58,17 +61,10 @@ impl Place {
 
 /// Whether a candidate belongs to the copy `here`. The path and the namespace each have a vote.
 pub fn belonging(candidate: &Site<'_>, here: &Site<'_>, others: &[Site<'_>]) -> Belonging {
-    let vote = |score: &dyn Fn(&Site<'_>) -> usize| {
-        let (own, scores) = (score(here), others.iter().map(score));
-        match (scores.clone().min(), scores.max()) {
-            (_, Some(best)) if best > own => Belonging::Elsewhere,
-            (Some(worst), _) if worst < own => Belonging::Here,
-            _ => Belonging::Unclear,
-        }
-    };
-    let by_path = vote(&|copy| copy.place.shared_words(&candidate.place));
-    let by_namespace =
-        vote(&|copy| usize::from(!candidate.namespace.is_empty() && copy.namespace == candidate.namespace));
+    let by_path = vote(here, others, |copy| copy.place.shared_words(&candidate.place));
+    let by_namespace = vote(here, others, |copy| {
+        usize::from(!candidate.namespace.is_empty() && copy.namespace == candidate.namespace)
+    });
     match (by_path, by_namespace) {
         (Belonging::Unclear, vote) | (vote, Belonging::Unclear) => vote,
         (one, other) if one == other => one,
@@ -78,6 +74,19 @@ pub fn belonging(candidate: &Site<'_>, here: &Site<'_>, others: &[Site<'_>]) -> 
     }
 }
 
+/// Compares the score of the copy `here` with those of the other copies.
+fn vote(here: &Site<'_>, others: &[Site<'_>], score: impl Fn(&Site<'_>) -> usize) -> Belonging {
+    let own = score(here);
+    if others.iter().any(|other| score(other) > own) {
+        Belonging::Elsewhere
+    } else if others.iter().any(|other| score(other) < own) {
+        Belonging::Here
+    } else {
+        Belonging::Unclear
+    }
+}
+
+/// Whether `copy` has the candidate's namespace, matches its path at least as well as `here`, and wins on one of them.
 fn is_better(copy: &Site<'_>, here: &Site<'_>, candidate: &Site<'_>) -> bool {
     let words = |site: &Site<'_>| site.place.shared_words(&candidate.place);
     copy.namespace == candidate.namespace

@@ -123,6 +123,32 @@ impl Source {
     }
 }
 
+/// Deserializes a manifest of one of the kinds that [`Resource::of_manifest`] keeps.
+fn decode(kind: &str, document: &Document) -> Result<Object, serde_json::Error> {
+    let value = &document.value;
+    if !document.is_ours() {
+        return match kind {
+            "ConfigMap" => Deserialize::deserialize(value).map(Object::ConfigMap),
+            "Kustomization" => Ok(Object::FluxKustomization),
+            _ => Ok(Object::Namespace),
+        };
+    }
+    if document.text("/apiVersion") != API_VERSION {
+        return Ok(Object::Invalid(format!("apiVersion must be {API_VERSION}")));
+    }
+
+    match kind {
+        "Schema" => Deserialize::deserialize(value).map(Object::Schema),
+        "SchemaConsumer" => {
+            let consumer = Deserialize::deserialize(value)?;
+            let reader = Deserialize::deserialize(serde_json::json!({"metadata": {}, "spec": value["spec"]}))?;
+            Ok(Object::Consumer(consumer, reader))
+        }
+        "SubjectConfig" => Deserialize::deserialize(value).map(Object::Config),
+        _ => Deserialize::deserialize(value).map(Object::Registry),
+    }
+}
+
 impl Resource {
     /// The resource for a manifest. None for a kind that does not affect schemas.
     pub fn of_manifest(mut document: Document, path: &Path) -> Option<Rc<Resource>> {
@@ -131,10 +157,8 @@ impl Resource {
         {
             return None;
         }
-        let unfilled_fields = match document.is_ours() || is_context {
-            true => variables::remove_unfilled(&mut document.value),
-            false => Vec::new(),
-        };
+        let unfilled_fields =
+            if document.is_ours() || is_context { variables::remove_unfilled(&mut document.value) } else { Vec::new() };
         let has_unknown_level = unfilled_fields.iter().any(|pointer| variables::LEVELS.contains(&&**pointer));
         Some(Resource::new(
             document,
@@ -151,25 +175,11 @@ impl Resource {
         };
         let key = ObjectKey { namespace: namespace.to_owned(), name: document.text("/metadata/name").to_owned() };
         remove_null_fields(&mut document.value);
-        let value = &document.value;
-        let object = match (&*kind, document.is_ours()) {
-            ("ConfigMap", false) => Deserialize::deserialize(value).map(Object::ConfigMap),
-            ("Kustomization", false) => Ok(Object::FluxKustomization),
-            (_, false) => Ok(Object::Namespace),
-            _ if document.text("/apiVersion") != API_VERSION => {
-                Ok(Object::Invalid(format!("apiVersion must be {API_VERSION}")))
-            }
-            ("Schema", _) => Deserialize::deserialize(value).map(Object::Schema),
-            ("SchemaConsumer", _) => Deserialize::deserialize(value).and_then(|consumer| {
-                let reader = Deserialize::deserialize(serde_json::json!({"metadata": {}, "spec": value["spec"]}))?;
-                Ok(Object::Consumer(consumer, reader))
-            }),
-            ("SubjectConfig", _) => Deserialize::deserialize(value).map(Object::Config),
-            _ => Deserialize::deserialize(value).map(Object::Registry),
-        };
+
+        let object = decode(&kind, &document);
         let registry = match &object {
             Ok(Object::Registry(registry)) => Some((**registry).clone()),
-            Err(_) if kind.ends_with("SchemaRegistry") => decodable_part(value),
+            Err(_) if kind.ends_with("SchemaRegistry") => decodable_part(&document.value),
             _ => None,
         };
         let connection = registry.map(|registry| {

@@ -4,6 +4,7 @@
 //! resource, as a source and its outdated output, or in two overlays.
 
 use std::collections::{BTreeMap, HashSet};
+use std::path::Path;
 use std::rc::Rc;
 
 use super::catalog::Catalog;
@@ -15,36 +16,67 @@ pub struct DeploymentSet {
     pub own: Vec<Rc<Resource>>,
 }
 
-/// A resource's kind with its name, and with its declared subject.
-fn names_and_subjects(resource: &Resource) -> [(&str, bool, &str); 2] {
-    let subject = Some(resource.document.text("/spec/subject")).filter(|subject| !subject.is_empty());
-    [(&resource.kind, false, &resource.key.name), (&resource.kind, true, subject.unwrap_or(&resource.key.name))]
+/// Resources by their [`Resource::deployment_group`].
+type Groups<'a> = BTreeMap<(Role, &'a Path), Vec<Rc<Resource>>>;
+
+/// A name or a subject that a resource of some kind uses.
+#[derive(PartialEq, Eq, Hash)]
+struct Claim<'a> {
+    kind: &'a str,
+    identifier: Identifier<'a>,
 }
 
-fn claimed_names_and_subjects<'a>(
-    resources: impl IntoIterator<Item = &'a Rc<Resource>>,
-) -> HashSet<(&'a str, bool, &'a str)> {
-    resources.into_iter().flat_map(|resource| names_and_subjects(resource)).collect()
+#[derive(PartialEq, Eq, Hash)]
+enum Identifier<'a> {
+    Name(&'a str),
+    Subject(&'a str),
 }
 
+fn claims_of(resource: &Resource) -> [Claim<'_>; 2] {
+    let name = resource.key.name.as_str();
+    let subject = match resource.document.text("/spec/subject") {
+        "" => name,
+        declared => declared,
+    };
+    [Identifier::Name(name), Identifier::Subject(subject)].map(|identifier| Claim { kind: &resource.kind, identifier })
+}
+
+fn claims_of_all<'a>(resources: impl IntoIterator<Item = &'a Rc<Resource>>) -> HashSet<Claim<'a>> {
+    resources.into_iter().flat_map(|resource| claims_of(resource)).collect()
+}
+
+fn collides(resource: &Resource, taken: &HashSet<Claim<'_>>) -> bool {
+    claims_of(resource).iter().any(|claim| taken.contains(claim))
+}
+
+/// Returns the main set, and then one set for each group of resources that cannot join it.
 pub fn split_into_sets(resources: &[Rc<Resource>]) -> Vec<DeploymentSet> {
-    let mut groups: BTreeMap<_, Vec<Rc<Resource>>> = BTreeMap::new();
-    resources.iter().for_each(|resource| groups.entry(resource.deployment_group()).or_default().push(resource.clone()));
-    let (mut main, mut others) = (Vec::new(), Vec::new());
-    let (mut of_manifests, mut of_files) = (HashSet::new(), HashSet::new());
+    let mut groups = Groups::new();
+    for resource in resources {
+        groups.entry(resource.deployment_group()).or_default().push(resource.clone());
+    }
+
+    let mut main = Vec::new();
+    let mut others = Vec::new();
+    let mut of_manifests = HashSet::new();
+    let mut of_files = HashSet::new();
     for ((role, _), members) in &groups {
-        let own = claimed_names_and_subjects(members);
+        let own = claims_of_all(members);
         // A manifest for the subject of an included file is a conflict. Both must be in one set to detect it.
         let joins = match role {
             // Two overlays may each have a copy of a Schema.
-            Role::Manifest => own.iter().all(|claim| claim.0 != "Schema" || !of_manifests.contains(claim)),
-            Role::Included => own.iter().all(|claim| claim.0 != "Schema" || !of_files.contains(claim)),
+            Role::Manifest => own.iter().all(|claim| claim.kind != "Schema" || !of_manifests.contains(claim)),
+            Role::Included => own.iter().all(|claim| claim.kind != "Schema" || !of_files.contains(claim)),
             Role::Generated => own.is_disjoint(&of_files) && own.is_disjoint(&of_manifests),
             _ => false,
         };
         if joins {
             main.extend(members.iter().cloned());
-            if *role == Role::Manifest { &mut of_manifests } else { &mut of_files }.extend(own);
+            if *role == Role::Manifest {
+                of_manifests.extend(own);
+            } else {
+                of_files.extend(own);
+            }
         } else {
             // A project's consumers count for every Schema, also where its own Schemas are kept apart.
             let is_shared = |member: &Rc<Resource>| *role == Role::Included && member.consumer().is_some();
@@ -53,28 +85,35 @@ pub fn split_into_sets(resources: &[Rc<Resource>]) -> Vec<DeploymentSet> {
             others.push(apart);
         }
     }
-    let with_context = |members: &Vec<Rc<Resource>>| {
-        let project =
-            members[0].source.project.as_ref().and_then(|project| groups.get(&(Role::Included, &*project.file)));
-        let (mut all, mut taken) = (members.clone(), claimed_names_and_subjects(members));
-        // A plain file cannot refer to a Schema outside its group.
-        let may_refer = matches!(members[0].source.role, Role::Generated | Role::Manifest);
-        for context in [project, Some(&main).filter(|_| may_refer)].into_iter().flatten() {
-            all.extend(
-                context
-                    .iter()
-                    .filter(|other| {
-                        other.kind == "Schema" && names_and_subjects(other).iter().all(|claim| !taken.contains(claim))
-                    })
-                    .cloned(),
-            );
-            taken.extend(claimed_names_and_subjects(context));
-        }
-        let own = claimed_names_and_subjects(members.iter().filter(|member| member.source.overlay.is_some()));
-        let is_replaced = |other: &Resource| names_and_subjects(other).iter().any(|claim| own.contains(claim));
-        all.extend(main.iter().filter(|other| other.kind != "Schema" && !is_replaced(other)).cloned());
-        DeploymentSet { catalog: Catalog::new(all).into(), own: members.clone() }
-    };
-    let others: Vec<_> = others.iter().map(with_context).collect();
-    [DeploymentSet { catalog: Catalog::new(main.clone()).into(), own: main }].into_iter().chain(others).collect()
+
+    let mut sets: Vec<_> = others.into_iter().map(|members| separate_set(members, &main, &groups)).collect();
+    sets.insert(0, DeploymentSet { catalog: Catalog::new(main.clone()).into(), own: main });
+    sets
+}
+
+/// Builds the set of a group outside the main set, with the resources that its members may need.
+fn separate_set(members: Vec<Rc<Resource>>, main: &[Rc<Resource>], groups: &Groups<'_>) -> DeploymentSet {
+    let source = &members[0].source;
+    let mut referable: Vec<&[Rc<Resource>]> = Vec::new();
+    if let Some(project) = &source.project
+        && let Some(included) = groups.get(&(Role::Included, &*project.file))
+    {
+        referable.push(included);
+    }
+    // A plain file cannot refer to a Schema outside its group.
+    if matches!(source.role, Role::Generated | Role::Manifest) {
+        referable.push(main);
+    }
+
+    let mut all = members.clone();
+    let mut taken = claims_of_all(&members);
+    for group in referable {
+        all.extend(group.iter().filter(|other| other.kind == "Schema" && !collides(other, &taken)).cloned());
+        taken.extend(claims_of_all(group));
+    }
+
+    // The other kinds come from the main set, unless an overlay has its own.
+    let of_overlay = claims_of_all(members.iter().filter(|member| member.source.overlay.is_some()));
+    all.extend(main.iter().filter(|other| other.kind != "Schema" && !collides(other, &of_overlay)).cloned());
+    DeploymentSet { catalog: Catalog::new(all).into(), own: members }
 }
