@@ -1,4 +1,7 @@
-//! Reads the change and its base as units that are judged separately.
+//! Reads everything that `check` needs from the working tree and from the base.
+//!
+//! The input is split into *units* that are checked separately: one for each rendered environment, such as a Kustomize
+//! overlay, and one for the remaining files. A *deployer* is a Flux or Argo CD resource that applies an environment.
 
 use std::cell::RefCell;
 use std::collections::{HashMap, HashSet};
@@ -61,7 +64,7 @@ pub struct CheckInput {
     pub notes: Vec<String>,
 }
 
-/// `is_live` says whether the input is compared with a registry.
+/// Reads the files, renders the environments and builds the units. `is_live` says whether a registry is compared too.
 pub fn read_input(options: &Options, disk: &Disk, is_live: bool) -> Result<CheckInput, CommandError> {
     let mut scope = Scope::new(&options.paths, options.config.as_deref())?;
     let classifier = Rc::new(RefCell::new(FileClassifier::default()));
@@ -70,50 +73,69 @@ pub fn read_input(options: &Options, disk: &Disk, is_live: bool) -> Result<Check
     let head = CachedTree::new(disk).knowing(only_ours);
     let tip = origin.as_ref().and_then(Origin::tree_and_root).map(|(tree, _)| CachedTree::new(tree));
     let fork = origin.as_ref().and_then(Origin::merge_base).map(CachedTree::new);
-    let change = changes.as_ref().zip(fork.as_ref().or(tip.as_ref())).map(|(changes, before)| Change {
-        changes,
-        head: &head,
-        before,
-    });
+    let change = match (&changes, fork.as_ref().or(tip.as_ref())) {
+        (Some(changes), Some(before)) => Some(Change { changes, head: &head, before }),
+        _ => None,
+    };
 
     let reader = Rc::new(environment_reader(options, disk, &scope, &files, classifier.clone()));
-    let (tip, fork, change) = (tip.as_ref(), fork.as_ref(), change.as_ref());
-    let is_live = is_live || options.cluster.is_some();
-    let mut environments = EnvironmentSearch { options, reader: &reader, head: &head, tip, fork, change, is_live }
-        .find_and_render(&files)?;
+    let mut environments = EnvironmentSearch {
+        options,
+        reader: &reader,
+        head: &head,
+        tip: tip.as_ref(),
+        fork: fork.as_ref(),
+        change: change.as_ref(),
+        is_live: is_live || options.cluster.is_some(),
+    }
+    .find_and_render(&files)?;
     let mut flux_kustomizations = flux_kustomizations_in(&files);
-    let judged = || environments.rendered.iter().filter(|one| one.purpose == Purpose::Judged);
-    flux_kustomizations.extend(judged().flat_map(|one| flux_kustomizations_in(&one.head)));
-    let rendered_files = judged().flat_map(|one| one.head.files.keys()).chain(&environments.untouched_files);
-    scope.rendered = Rc::new(rendered_files.cloned().collect());
-    let has_environments = judged().next().is_some() || !scope.rendered.is_empty();
-    let expects_schemas = !has_environments && !has_schemas(&files);
+    flux_kustomizations.extend(judged_renderings(&environments).flat_map(flux_kustomizations_in));
+
+    // Load the files again, now that it is known which of them belong to an environment.
+    let rendered_files = judged_renderings(&environments).flat_map(|rendering| rendering.files.keys());
+    scope.rendered = Rc::new(rendered_files.chain(&environments.untouched_files).cloned().collect());
+    let has_environments = judged_renderings(&environments).next().is_some() || !scope.rendered.is_empty();
+    let has_nothing_to_check = !has_environments && !has_schemas(&files);
     if has_environments {
         files = Inventory::load(disk, &mut classifier.borrow_mut(), &scope)?;
         files.errors.retain(|error| !matches!(error, CommandError::Missing(_)));
     }
-    origin.iter().try_for_each(|origin| origin.report_missing_submodules(&scope.paths, &mut files))?;
-    let all: Vec<_> = judged().flat_map(|one| &one.head.resources).chain(&files.resources).cloned().collect();
-    if expects_schemas {
-        require_a_purpose(options, &files, &scope, origin.as_ref(), &classifier)?;
+
+    if let Some(origin) = &origin {
+        origin.report_missing_submodules(&scope.paths, &mut files)?;
+    }
+    let rendered_resources = judged_renderings(&environments).flat_map(|rendering| &rendering.resources);
+    let all: Vec<_> = rendered_resources.chain(&files.resources).cloned().collect();
+    if has_nothing_to_check {
+        require_reason_for_empty_input(options, &files, &scope, origin.as_ref(), &classifier)?;
     }
     require_registry(&all, options.registry_name.as_deref())?;
 
     let outside = rest_of_projects(disk, &mut classifier.borrow_mut(), &scope, &files)?;
     let neighbours = Neighbours::new(&environments.rendered, &files.resources, &outside.resources);
     let mut text_warnings = Vec::new();
-    let gaps = change.map(|change| {
+    let mut gaps = None;
+    if let Some(change) = &change {
         let mut texts = JudgedTexts::default();
         for (resources, context) in neighbours.judged_with_context(&environments.rendered, &files.resources) {
             texts.add_unit(&[resources, &context[..]].concat(), change.changes);
-            if !std::ptr::eq(resources, &files.resources[..]) {
+            let is_environment = !std::ptr::eq(resources, &files.resources[..]);
+            if is_environment {
                 text_warnings.extend(cross_environment::texts_from_outside(resources, &context, &files.resources));
             }
         }
         let plain_files = files.plain_files().map(|plain| &*plain.path).collect();
-        CoveragePass { options, change, plain_files, paths: &scope.paths, files: &files, environments: &environments }
-            .find_gaps(&texts)
-    });
+        let coverage = CoveragePass {
+            options,
+            change,
+            plain_files,
+            paths: &scope.paths,
+            files: &files,
+            environments: &environments,
+        };
+        gaps = Some(coverage.find_gaps(&texts));
+    }
     let setting_warnings = cross_environment::settings_of_possible_environments(&environments.rendered, &all, &head);
     environments.conditional_warnings.extend(setting_warnings.into_iter().chain(text_warnings));
 
@@ -126,10 +148,13 @@ pub fn read_input(options: &Options, disk: &Disk, is_live: bool) -> Result<Check
     if options.environment.is_none() {
         input.units.push(builder.unit_of_files(files, loader.clone())?);
     }
-    for (position, rendered) in
-        environments.rendered.into_iter().enumerate().filter(|(_, one)| one.purpose != Purpose::Context)
-    {
-        let (purpose, file) = (rendered.purpose, unrendered::defining_file(&rendered.environment, &head));
+
+    for (position, rendered) in environments.rendered.into_iter().enumerate() {
+        let purpose = rendered.purpose;
+        if purpose == Purpose::Context {
+            continue;
+        }
+        let file = unrendered::defining_file(&rendered.environment, &head);
         let reading = Reading::Environment(Box::new(rendered.environment.clone()), reader.clone());
         let scope = Scope { rendered: Rc::default(), ..loader.scope.clone() };
         let unit = builder.unit_of_environment(position, rendered, Loader { scope, reading, ..loader.clone() })?;
@@ -140,6 +165,11 @@ pub fn read_input(options: &Options, disk: &Disk, is_live: bool) -> Result<Check
     }
     input.removed_schemas.schemas.splice(0..0, input.units.iter().flat_map(ReviewUnit::schemas_that_left));
     Ok(input)
+}
+
+/// Lists the rendered contents of the environments whose verdicts can fail the check.
+fn judged_renderings(environments: &Environments) -> impl Iterator<Item = &Inventory> {
+    environments.rendered.iter().filter(|rendered| rendered.purpose == Purpose::Judged).map(|rendered| &rendered.head)
 }
 
 fn environment_reader(
@@ -167,7 +197,7 @@ fn environment_reader(
     }
 }
 
-/// Our resources outside kustomizations and charts that have the name of another.
+/// Lists the manifests outside kustomizations and charts that share their kind, namespace and name with another.
 fn repeated_resources(files: &Inventory) -> Vec<PlainResource> {
     let mut by_name: HashMap<_, Vec<_>> = HashMap::new();
     for resource in files.resources.iter().filter(|resource| resource.is_reported()) {
@@ -175,9 +205,14 @@ fn repeated_resources(files: &Inventory) -> Vec<PlainResource> {
             by_name.entry((&resource.kind, &resource.key)).or_default().push(&resource.source.path);
         }
     }
-    let repeated = by_name.into_iter().filter(|(_, files)| files.len() > 1);
-    let all = repeated.flat_map(|(name, files)| files.into_iter().map(move |file| (name, file)));
-    all.map(|(name, file)| PlainResource { file: file.clone(), identity: format!("{name:?}") }).collect()
+
+    let mut repeated = Vec::new();
+    for (name, files) in by_name.into_iter().filter(|(_, files)| files.len() > 1) {
+        for file in files {
+            repeated.push(PlainResource { file: file.clone(), identity: format!("{name:?}") });
+        }
+    }
+    repeated
 }
 
 fn flux_kustomizations_in(inventory: &Inventory) -> Vec<Rc<Resource>> {
@@ -197,9 +232,9 @@ fn has_schemas(files: &Inventory) -> bool {
         || files.files.values().any(|file| is_reported(&file.state))
 }
 
-/// Paths without any schema are usually wrong. They are right for a project, for a whole repository that is compared
-/// with its history, and after the last schema was removed.
-fn require_a_purpose(
+/// Fails for paths without any schema, because those are usually a mistake. The exceptions are a project's directory,
+/// a whole repository that is compared with its history, and a change that removes the last schema.
+fn require_reason_for_empty_input(
     options: &Options,
     files: &Inventory,
     scope: &Scope,
@@ -226,16 +261,20 @@ fn require_a_purpose(
     Err(CommandError::for_file(names.join(", "), format!("{why}{}", skipped.unwrap_or_default())))
 }
 
-/// The resources of the projects around the checked paths that those paths leave out.
+/// Loads the unchecked parts of the projects that contain the checked paths. They may have consumers or levels.
 fn rest_of_projects(
     disk: &Disk,
     reader: &mut FileClassifier,
     scope: &Scope,
     checked: &Inventory,
 ) -> Result<Inventory, CommandError> {
-    let around = scope.paths.iter().map(|path| (path, checked.projects.nearest_project(path)));
-    let around = around.filter(|(path, project)| project.file.is_absolute() && path.starts_with(project.directory()));
-    let mut directories: Vec<_> = around.map(|(_, project)| project.directory().to_owned()).collect();
+    let mut directories = Vec::new();
+    for path in &scope.paths {
+        let project = checked.projects.nearest_project(path);
+        if project.file.is_absolute() && path.starts_with(project.directory()) {
+            directories.push(project.directory().to_owned());
+        }
+    }
     directories.retain(|directory| !scope.paths.iter().any(|path| directory.starts_with(path)));
     if directories.is_empty() {
         return Ok(Inventory::default());
@@ -246,7 +285,7 @@ fn rest_of_projects(
     rest.files.retain(|path, _| !checked.files.contains_key(path));
     rest.resources.retain(|resource| !checked.files.contains_key(&resource.source.path));
     for resource in &mut rest.resources {
-        // That project file may exclude the resource.
+        // A project file that cannot be parsed may exclude the resource.
         if rest.projects.unreadable.keys().any(|file| resource.source.path.starts_with(paths::parent(file))) {
             *resource =
                 Resource::new(resource.document.clone(), Source { may_not_apply: true, ..resource.source.clone() });
@@ -256,7 +295,7 @@ fn rest_of_projects(
 }
 
 impl CheckInput {
-    /// An input that has no units yet.
+    /// Builds an input without units. Takes the former environments, warnings and notes out of `environments`.
     fn of_environments(
         options: &Options,
         environments: &mut Environments,
@@ -264,8 +303,9 @@ impl CheckInput {
         flux_kustomizations: Vec<Rc<Resource>>,
         gaps: Option<Gaps>,
     ) -> CheckInput {
-        let (mut removed_schemas, mut removed_environments, mut former_files) =
-            (RemovedSchemas::default(), Vec::new(), HashSet::new());
+        let mut removed_schemas = RemovedSchemas::default();
+        let mut removed_environments = Vec::new();
+        let mut former_files = HashSet::new();
         for former in environments.former.drain(..) {
             if former.is_removed && removed_schemas.failure.is_none() {
                 removed_schemas.failure = former.rendering.failure().map(ToString::to_string);
@@ -279,11 +319,14 @@ impl CheckInput {
             };
             removed_schemas.schemas.extend(revision.schemas.iter().map(removed_schema));
             former_files.extend(revision.inventory.files.keys().cloned());
-            removed_environments.extend(
-                (former.is_removed && options.environment.is_none()).then_some((former.environment.name, revision)),
-            );
+            if former.is_removed && options.environment.is_none() {
+                removed_environments.push((former.environment.name, revision));
+            }
         }
+
         let found = &environments.found;
+        let applied_deployers =
+            if options.render { found.deployed.resolved_names.iter().cloned().collect() } else { HashSet::new() };
         let is_all_deployed = found.selected.iter().all(|environment| environment.deployer.is_some());
         CheckInput {
             units: Vec::new(),
@@ -292,7 +335,7 @@ impl CheckInput {
             removed_schemas,
             former_files,
             flux_kustomizations,
-            applied_deployers: found.deployed.resolved_names.iter().filter(|_| options.render).cloned().collect(),
+            applied_deployers,
             has_only_known_deployers: options.render
                 && !found.selected.is_empty()
                 && is_all_deployed
@@ -320,14 +363,17 @@ impl CheckInput {
         let mut removed = self.removed_environments.iter().flat_map(|(_, revision)| &revision.schemas);
         was_only_a_text
             || (old.kind == "Schema" && removed.any(|placed| placed.path() == old.source.path))
-            || self.environment_units().any(|unit| {
-                let is_continued =
-                    |new: &Rc<Resource>| new.is_reported() && new.kind == old.kind && new.key.name == old.key.name;
-                unit.base.iter().any(|base| base.tip.inventory.files.contains_key(&old.source.path))
-                    || unit.head.inventory.resources.iter().any(is_continued)
-                    || entry.subject.as_ref().is_some_and(|subject| {
-                        old.schema().is_some() && unit.head.schemas_of_subject(subject).next().is_some()
-                    })
-            })
+            || self.environment_units().any(|unit| unit_reports_on(unit, old, entry))
     }
+}
+
+/// Whether a unit had the file of `old` in the base, or now has a resource with its name or a Schema with its subject.
+fn unit_reports_on(unit: &ReviewUnit, old: &Resource, entry: &Entry) -> bool {
+    let had_file = unit.base.iter().any(|base| base.tip.inventory.files.contains_key(&old.source.path));
+    let has_same_name = |new: &Rc<Resource>| new.is_reported() && new.kind == old.kind && new.key.name == old.key.name;
+    if had_file || unit.head.inventory.resources.iter().any(has_same_name) {
+        return true;
+    }
+    let Some(subject) = &entry.subject else { return false };
+    old.schema().is_some() && unit.head.schemas_of_subject(subject).next().is_some()
 }

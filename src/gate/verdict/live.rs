@@ -44,8 +44,8 @@ pub async fn review_against_registry(
 ) -> Result<Vec<String>, CommandError> {
     let used = used_registry(catalog, checked)?;
     let mut input = Manifests { policies, ..valid_manifests(catalog, checked, remote) };
-    if let Some(base) = base {
-        take_statuses(&mut input, base, remote).await?;
+    if let Some((base_catalog, base_resources)) = base {
+        add_statuses_from_base(&mut input, base_catalog, base_resources, remote).await?;
     }
     let has_status = input.schemas.iter().all(|schema| schema.status.is_some());
     let Planned { predictions, .. } = plan_resources(input, remote, base.is_none()).await?;
@@ -120,6 +120,7 @@ pub async fn report_global_settings(
     Ok(())
 }
 
+/// Runs the dry run with a progress bar.
 pub async fn plan_resources(
     input: Manifests,
     remote: &RegistryConnection,
@@ -131,22 +132,31 @@ pub async fn plan_resources(
         .map_err(|error| CommandError::Usage(error.to_string()))
 }
 
-/// Gives each Schema the `lastApplied` that its base revision has in the cluster, and each consumer its referenced versions.
-async fn take_statuses(
+/// Fills in missing statuses from a dry run of the base, which stands for what is deployed. That gives each Schema its
+/// `lastApplied`, and each consumer its referenced versions.
+async fn add_statuses_from_base(
     input: &mut Manifests,
-    (base, checked): (&Catalog, &CheckedResources),
+    base: &Catalog,
+    checked: &CheckedResources,
     remote: &RegistryConnection,
 ) -> Result<(), CommandError> {
     let mut before = valid_manifests(base, checked, remote);
     before.configs.clear();
     before.consumers.retain(|consumer| !consumer.spec.references.is_empty());
-    before.consumers.iter_mut().for_each(|consumer| consumer.spec.enforcement = Default::default());
+    for consumer in &mut before.consumers {
+        consumer.spec.enforcement = Default::default();
+    }
+
     let specs: HashMap<_, _> = before.schemas.iter().map(|schema| (key_of(schema), &schema.spec)).collect();
     input.unedited =
         input.schemas.iter().filter(|schema| specs.get(&key_of(*schema)) == Some(&&schema.spec)).map(key_of).collect();
+
     // With this policy, the dry run also finds the text among older versions.
-    before.schemas.iter_mut().for_each(|schema| schema.spec.drift_policy = DriftPolicy::Ignore);
+    for schema in &mut before.schemas {
+        schema.spec.drift_policy = DriftPolicy::Ignore;
+    }
     let Planned { schemas, consumers, .. } = plan_resources(before, remote, true).await?;
+
     let mut of_consumers: HashMap<_, _> =
         consumers.into_iter().map(|consumer| (key_of(&consumer), consumer.status)).collect();
     for consumer in input.consumers.iter_mut().filter(|consumer| consumer.status.is_none()) {
@@ -159,6 +169,7 @@ async fn take_statuses(
     Ok(())
 }
 
+/// Fills in an entry's action, summary, findings and advice from the prediction of the dry run.
 fn report_planned_outcome(prediction: Prediction, details: &mut EntryDetails<'_>) {
     let Verdict { reason, message, .. } = &prediction.verdict;
     let action = match prediction.expected {
@@ -168,8 +179,9 @@ fn report_planned_outcome(prediction: Prediction, details: &mut EntryDetails<'_>
         Expected::Incompatible | Expected::Invalid | Expected::Blocked => Action::Rejected,
         Expected::Unknown => Action::Unknown,
     };
-    let is_held = action == Action::Rejected && matches!(reason, Reason::BreaksConsumers | Reason::WaitingForConsumers);
-    if !prediction.violations.is_empty() || is_held {
+    let is_blocked_by_consumers =
+        action == Action::Rejected && matches!(reason, Reason::BreaksConsumers | Reason::WaitingForConsumers);
+    if !prediction.violations.is_empty() || is_blocked_by_consumers {
         report_rejection(&prediction, details);
     } else if matches!(action, Action::Rejected | Action::Unknown) && *reason != Reason::PolicyViolation {
         details.entry.reject(reason, message, location_of_reason(details.catalog, details.resource, reason.as_str()));
@@ -177,6 +189,7 @@ fn report_planned_outcome(prediction: Prediction, details: &mut EntryDetails<'_>
         details.entry.summary = prediction.plan.unwrap_or_else(|| message.clone());
     }
     details.entry.action = action;
+
     if action != Action::Unknown {
         details.add_consumers(&prediction.consumers, action != Action::Rejected);
     }
@@ -184,6 +197,7 @@ fn report_planned_outcome(prediction: Prediction, details: &mut EntryDetails<'_>
     if matches!(action, Action::Create | Action::Update) || *reason == Reason::PolicyViolation {
         details.add_policy_review(&prediction.policies, false);
     }
+
     details.entry.obstacles = prediction.obstacles;
     details.add_advice(prediction.gaps);
     if let Some(mut advice) = prediction.advice {
@@ -195,6 +209,7 @@ fn report_planned_outcome(prediction: Prediction, details: &mut EntryDetails<'_>
         details.add_changes();
         details.add_advice(advice);
     }
+
     let is_overridden = details.resource.schema().is_some_and(|schema| schema.spec.breaking_change.is_some());
     if let Some(work) = prediction.compared
         && prediction.is_unverified
@@ -228,13 +243,18 @@ pub fn has_own_report(code: &str) -> bool {
     impact_messages::CODES.contains(&code) || is_own_code(code) || is_about_lookups(code)
 }
 
+/// Returns the advice about a reference to a URL, unless the Schema acknowledges it.
 fn remote_advice(catalog: &Catalog, resource: &Rc<Resource>) -> Option<AdviceStatus> {
     let schema = resource.schema()?;
-    let snapshot =
-        catalog.snapshot(resource, schema).ok().filter(|snapshot| catalog.external_reference(snapshot).is_none())?;
+    let snapshot = catalog.snapshot(resource, schema).ok()?;
+    if catalog.external_reference(&snapshot).is_some() {
+        return None;
+    }
+
     let url = fetched_url(snapshot.stored.schema_type, &snapshot.stored.text, &borrowed(&snapshot.references))?;
-    Some(remote_reference(&url))
-        .filter(|advice| !schema.spec.acknowledge.iter().any(|known| acknowledges(known, advice)))
+    let advice = remote_reference(&url);
+    let is_acknowledged = schema.spec.acknowledge.iter().any(|known| acknowledges(known, &advice));
+    if is_acknowledged { None } else { Some(advice) }
 }
 
 fn report_consumer(prediction: &Prediction, catalog: &Catalog, resource: &Rc<Resource>, entry: &mut Entry) {
@@ -254,7 +274,7 @@ fn report_consumer(prediction: &Prediction, catalog: &Catalog, resource: &Rc<Res
     consumer_entries::add_advice(catalog, resource, advice.cloned().collect(), entry);
 }
 
-/// A change that the registry cannot check in advance must not pass if Confluent's rules reject it.
+/// Reports the violations under the closest known rules, for a change that the registry cannot check in advance.
 fn report_estimate(work: &crate::reconcile::schema::evaluate::Work, details: &mut EntryDetails<'_>) {
     let violations = work.evaluate().violations;
     if !violations.is_empty() {

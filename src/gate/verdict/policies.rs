@@ -1,4 +1,7 @@
-//! Collects the input of the policies for each Schema, and adds their violations to its entry.
+//! Collects the input of the policies for each Schema, and adds their violations to its report entry.
+//!
+//! A Schema's [`Scope`] has the policies of the working tree and the *former* ones of the base. A *trap* is something
+//! in a first version that makes later changes hard, and only gets advice.
 
 use std::cell::RefCell;
 use std::collections::HashMap;
@@ -56,26 +59,34 @@ impl<'a> Policies<'a> {
         further: Option<PolicySet>,
     ) -> Result<Scope, CommandError> {
         let PlacedSchema { resource, catalog, subject, .. } = placed;
-        let Some(schema) = resource.schema().filter(|_| resource.source.role != Role::Incidental) else {
+        let Some(schema) = resource.schema() else { return Ok(Scope::default()) };
+        if resource.source.role == Role::Incidental {
             return Ok(Scope::default());
-        };
+        }
+
         let sets: Vec<_> = self.head.of_schema(resource, catalog)?.into_iter().chain(further.clone()).collect();
         let predecessor = past.and_then(|past| past.predecessors.first());
         let former_sets = self.former_sets(placed, predecessor);
         let mut scope = Scope { sets, former_sets, is_key: is_key(schema, subject), ..Scope::default() };
-        if scope.has_policies() {
-            scope.subjects = vec![subject.clone()];
-            scope.namespace = catalog.namespace_of(resource);
-            let former = self.base_catalog(predecessor).map(|base| base.namespace_of(resource));
-            scope.former_namespace = former.filter(|it| it.labels.is_some() && it.labels != scope.namespace.labels);
-            if scope.former_namespace.is_none() {
-                scope.former_sets.retain(|former| !scope.sets.iter().any(|set| self.is_same(set, former)));
-            }
-            if !schema.spec.references.is_empty() {
-                scope.sets_of_imports = self.sets_of_imports(placed, further)?;
-            }
-            let settings = levels::subject_settings(placed, predecessor);
-            Subject::parse(subject).iter().for_each(|subject| scope.follow_alias(subject, &settings));
+        if !scope.has_policies() {
+            return Ok(scope);
+        }
+
+        scope.subjects = vec![subject.clone()];
+        scope.namespace = catalog.namespace_of(resource);
+        let former = self.base_catalog(predecessor).map(|base| base.namespace_of(resource));
+        scope.former_namespace =
+            former.filter(|namespace| namespace.labels.is_some() && namespace.labels != scope.namespace.labels);
+        // Unless the namespace's labels changed, an unchanged set would give the same result twice.
+        if scope.former_namespace.is_none() {
+            scope.former_sets.retain(|former| !scope.sets.iter().any(|set| self.is_same(set, former)));
+        }
+        if !schema.spec.references.is_empty() {
+            scope.sets_of_imports = self.sets_of_imports(placed, further)?;
+        }
+        let settings = levels::subject_settings(placed, predecessor);
+        if let Ok(subject) = Subject::parse(subject) {
+            scope.follow_alias(&subject, &settings);
         }
         Ok(scope)
     }
@@ -86,7 +97,8 @@ impl<'a> Policies<'a> {
         importer: &PlacedSchema,
         further: Option<PolicySet>,
     ) -> Result<HashMap<String, Vec<PolicySet>>, CommandError> {
-        let (catalog, mut all) = (&importer.catalog, HashMap::new());
+        let catalog = &importer.catalog;
+        let mut all = HashMap::new();
         for resource in catalog.dependency_closure(&importer.resource).iter().skip(1) {
             let Some(Ok(subject)) = catalog.subject_of(resource) else { continue };
             let sets = self.head.of_schema(resource, catalog)?;
@@ -100,12 +112,20 @@ impl<'a> Policies<'a> {
         predecessor.map(|old| &*old.catalog).or(main.map(|main| &*main.catalog))
     }
 
-    /// The base's policies at the Schema's place, and at its earlier one. Those that are invalid there never applied.
+    /// Returns the base's policies for the Schema's path, and for its earlier path if it has moved.
     fn former_sets(&self, placed: &PlacedSchema, predecessor: Option<&PlacedSchema>) -> Vec<PolicySet> {
-        let Some((base, catalog)) = self.base.as_ref().zip(self.base_catalog(predecessor)) else { return Vec::new() };
+        let Some(base) = &self.base else { return Vec::new() };
+        let Some(catalog) = self.base_catalog(predecessor) else { return Vec::new() };
         let moved = predecessor.filter(|old| old.path() != placed.path() && old.subject == placed.subject);
-        let places = [placed].into_iter().chain(moved);
-        places.filter_map(|place| base.of_schema(&place.resource, catalog).ok()).flatten().collect()
+
+        let mut sets = Vec::new();
+        for schema in [placed].into_iter().chain(moved) {
+            // An error is ignored, because policies that are invalid in the base never applied.
+            if let Ok(declared) = base.of_schema(&schema.resource, catalog) {
+                sets.extend(declared);
+            }
+        }
+        sets
     }
 
     fn is_same(&self, one: &PolicySet, other: &PolicySet) -> bool {
@@ -133,7 +153,7 @@ pub fn stand_in(placed: &PlacedSchema, latest: Option<&Version>) -> Option<polic
     latest.filter(|old| placed.has_subject_of(&old.snapshot)).map(|old| earlier_version(old, None))
 }
 
-/// A Schema's text as policies judge it. `previous` passes its tags on.
+/// Converts a Schema's text to the form that policies check. It inherits the tags of `previous`.
 pub fn as_version(placed: &PlacedSchema, snapshot: &Snapshot, previous: Option<&policy::Version>) -> policy::Version {
     let mut version = policy_version(&snapshot.stored, &snapshot.references);
     for reference in placed.catalog.external_references(snapshot) {
@@ -147,7 +167,7 @@ pub fn as_version(placed: &PlacedSchema, snapshot: &Snapshot, previous: Option<&
     let settings = levels::subject_settings(placed, None);
     policy::Version {
         is_from_idl: snapshot.resource.document.is_from_idl(),
-        tags: next_tags(declared.get("metadata"), previous.map(|it| &it.tags), &settings),
+        tags: next_tags(declared.get("metadata"), previous.map(|previous| &previous.tags), &settings),
         ..version
     }
 }
@@ -184,7 +204,7 @@ pub struct OfflineReview<'a> {
 }
 
 impl<'a> OfflineReview<'a> {
-    /// None if there is nothing to judge. `entry` has the verdict of the level.
+    /// Prepares the review, or returns None if there is nothing to check. `entry` has the compatibility verdict.
     pub fn new(
         placed: &PlacedSchema,
         past: Option<&SchemaPast>,
@@ -192,22 +212,30 @@ impl<'a> OfflineReview<'a> {
         assumptions: Assumptions,
         entry: &Entry,
     ) -> Option<OfflineReview<'a>> {
-        let is_first =
-            past.is_some_and(|it| matches!(it.past, schema_past::Past::Absent) && it.predecessors.is_empty());
+        let is_first = past.is_some_and(|history| {
+            matches!(history.past, schema_past::Past::Absent) && history.predecessors.is_empty()
+        });
         let is_valid = matches!(entry.action, Action::Create | Action::Update | Action::Valid) || entry.is_incompatible;
-        let snapshot = (is_valid && (is_first || scope.has_policies())).then(|| placed.snapshot())??;
+        let needs_review = is_valid && (is_first || scope.has_policies());
+        if !needs_review {
+            return None;
+        }
+
+        let snapshot = placed.snapshot()?;
         let past = past.map(|past| past_of(placed, past.versions(), &past.other_latest_versions));
         let candidate = as_version(placed, &snapshot, past.as_ref().and_then(|past| past.previous.as_ref()));
-        let first_levels = match is_first && gets_advice(placed, candidate.schema_type, scope, assumptions) {
-            true => levels::levels_to_pass(placed, None, assumptions.level).into_iter().chain(scope.levels()).collect(),
-            false => Vec::new(),
-        };
+        let mut first_levels = Vec::new();
+        if is_first && gets_advice(placed, candidate.schema_type, scope, assumptions) {
+            first_levels.extend(levels::levels_to_pass(placed, None, assumptions.level));
+            first_levels.extend(scope.levels());
+        }
         Some(OfflineReview { scope, candidate, past, first_levels })
     }
 
-    /// Also returns whether some reference's text is only in the registry.
+    /// Checks the policies. Also returns whether some reference's text is only in the registry.
     pub fn run(self) -> (PolicyReview, bool) {
-        let (has_base, past) = (self.past.is_some(), self.past.unwrap_or_default());
+        let has_base = self.past.is_some();
+        let past = self.past.unwrap_or_default();
         let mut violations = policy::judge(self.scope, &self.candidate, &past);
         if !has_base {
             violations.iter_mut().for_each(|violation| violation.enforcement = Enforcement::Warn);
@@ -218,6 +246,7 @@ impl<'a> OfflineReview<'a> {
     }
 }
 
+/// Whether a first version is searched for traps.
 fn gets_advice(placed: &PlacedSchema, schema_type: SchemaType, scope: &Scope, assumptions: Assumptions) -> bool {
     let is_strict = || {
         assumptions.profile.judges(schema_type) && !Comparison::of(&levels::subject_settings(placed, None)).is_lenient
@@ -233,23 +262,32 @@ impl EntryDetails<'_> {
         let locate = |offset| location_in_text(self.catalog, self.resource, offset);
         let shown = violations.iter().filter(|violation| violation.blocks() || is_new(&violation_advice(violation)));
         for violation in shown.take(MAX_LISTED) {
-            let is_open = violation.blocks() && violation.problem.is_unchecked && needs_registry;
-            let (code, fix) = match is_open {
-                true => (codes::NOT_CHECKED, "check it with --registry".to_owned()),
-                false => (Reason::PolicyViolation.as_str(), violation.fix()),
+            let (code, fix) = if violation.blocks() && violation.problem.is_unchecked && needs_registry {
+                (codes::NOT_CHECKED, "check it with --registry".to_owned())
+            } else {
+                (Reason::PolicyViolation.as_str(), violation.fix())
             };
             let severity = if violation.blocks() { Severity::Error } else { Severity::Warning };
             let finding = Diagnostic::warning(code, violation.message(), locate(violation.problem.offset));
             self.entry.findings.push(Diagnostic { severity, hint: Some(fix), ..finding });
         }
-        if let Some((advice, trap)) = trap.as_ref().map(|trap| (trap_advice(trap), trap)).filter(|it| is_new(&it.0)) {
-            self.entry.warn(&advice.code, advice.message, locate(trap.problem.offset));
+
+        if let Some(trap) = trap {
+            let advice = trap_advice(trap);
+            if is_new(&advice) {
+                self.entry.warn(&advice.code, advice.message, locate(trap.problem.offset));
+            }
         }
+        self.set_policy_verdict(violations, needs_registry);
+    }
+
+    /// Sets the entry's action and summary, if any violation blocks the change.
+    fn set_policy_verdict(&mut self, violations: &[policy::Violation], needs_registry: bool) {
         let blocking: Vec<_> = violations.iter().filter(|violation| violation.blocks()).collect();
         let Some(first) = blocking.first() else { return };
-        let is_open = needs_registry && blocking.iter().all(|violation| violation.problem.is_unchecked);
+        let is_undecided = needs_registry && blocking.iter().all(|violation| violation.problem.is_unchecked);
         let (action, verb) =
-            if is_open { (Action::Unknown, "not checked by") } else { (Action::Rejected, "rejected by") };
+            if is_undecided { (Action::Unknown, "not checked by") } else { (Action::Rejected, "rejected by") };
         let listed = match blocking.len() {
             count if count > MAX_LISTED => format!(" (the first {MAX_LISTED} of {count} violations)"),
             _ => String::new(),
