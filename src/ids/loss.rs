@@ -1,4 +1,7 @@
-//! The record of a loss, and what has to happen before it ends.
+//! Records that a registry has lost schema ids, and decides which of them keep the loss from ending.
+//!
+//! For example, a wiped registry would issue id 7 again for another schema. Writes stop until the ids that Schemas use
+//! are restored, and the registry's counter has reached the highest lost id. The parent module defines the terms.
 
 use std::collections::HashSet;
 
@@ -14,7 +17,7 @@ use crate::registry::archive::reader::MAX_VERSIONS;
 /// Keeps the record at a few KiB. The ids that are left out still have their statuses.
 const MAX_RANGES: usize = 300;
 
-/// It outlives the statuses and backups that proved the loss, so that deleting those does not end it.
+/// The lost ids. The record outlives the statuses and backups that proved the loss, so deleting those does not end it.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct Loss {
@@ -34,7 +37,7 @@ impl Loss {
         recorded::loss(status.loss.as_ref(), &status.conditions)
     }
 
-    /// None if the record has no ids that can be read.
+    /// Parses a record. Returns None if it has no ids, or if they cannot be parsed.
     pub(crate) fn of_record(record: &RecordedLoss) -> Option<Loss> {
         let RecordedLoss::WithIds(LossStatus { awaited_ids, highest_ids, epoch }) = record else { return None };
         Some(Loss {
@@ -55,13 +58,7 @@ impl Loss {
     /// Adds the ids that are gone now. Those that had gone before the loss need not return.
     pub fn with_ids_of(&self, entries: &[Entry<'_>]) -> Loss {
         let gone = || entries.iter().filter(|entry| entry.state.is_gone() && !entry.known.only_warns());
-        let is_awaited = |Entry { known, state }: &&Entry<'_>| {
-            let was_applied =
-                matches!(known.recorded, Recorded::Fingerprint { .. }) && known.last_seen != LastSeen::Gone;
-            // The other connection waits for the ids of its own Schemas.
-            !matches!(known.source, Source::OtherStatus) && (*state == State::Reissued || was_applied)
-        };
-        let awaited: IdSet = gone().filter(is_awaited).map(|entry| entry.known.id).collect();
+        let awaited: IdSet = gone().filter(|entry| must_be_restored(entry)).map(|entry| entry.known.id).collect();
         let all: IdSet = gone().map(|entry| entry.known.id).collect();
         Loss {
             awaited_ids: self.awaited_ids.union(&awaited).last_ranges(MAX_RANGES),
@@ -78,6 +75,16 @@ impl Loss {
         let uncovered = self.highest_ids.iter().take(MAX_RANGES).filter(|id| !issued.covers(*id));
         awaited.chain(uncovered).filter(|id| !accounted_for.contains(id) && !given_up.contains(*id)).collect()
     }
+}
+
+/// Whether an id that is gone has to stand for its schema again before the loss ends.
+fn must_be_restored(Entry { known, state }: &Entry<'_>) -> bool {
+    // The other connection waits for the ids of its own Schemas.
+    if matches!(known.source, Source::OtherStatus) {
+        return false;
+    }
+    let was_applied = matches!(known.recorded, Recorded::Fingerprint { .. }) && known.last_seen != LastSeen::Gone;
+    *state == State::Reissued || was_applied
 }
 
 #[cfg(test)]

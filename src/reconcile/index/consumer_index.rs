@@ -34,13 +34,14 @@ pub struct ConsumerIndex {
     /// The blocking consumers by Schema. A blocked Schema has no entry until this process has reconciled it.
     blocking_consumers: HashMap<ObjectKey, BlockingConsumers>,
     /// By subject: the deadline for a deleted blocking consumer to be recreated.
-    expected: HashMap<String, Instant>,
+    replacement_deadlines: HashMap<String, Instant>,
     /// The consumers that this process saw being deleted, and when.
     deleted: HashMap<ObjectKey, Instant>,
 }
 
 #[derive(Clone, Copy)]
 struct Entry {
+    /// The consumer's [`stamp`] when it was last indexed.
     stamp: u64,
     /// How long its subjects wait after its deletion. None unless it blocks.
     replacement_wait: Option<Duration>,
@@ -49,7 +50,8 @@ struct Entry {
 impl ConsumerIndex {
     /// Adds or updates a consumer. Returns the subjects whose Schemas must check it again.
     pub fn set(&mut self, consumer: &SchemaConsumer, claimant: Claimant) -> Vec<String> {
-        let (key, stamp) = (key_of(consumer), stamp(consumer));
+        let key = key_of(consumer);
+        let stamp = stamp(consumer);
         let is_demoted = consumer.status.as_ref().is_some_and(|status| status.enforcement == Some(Enforcement::Warn));
         let is_blocking = consumer.spec.enforcement == Enforcement::Block && !is_demoted;
         let replacement_wait = is_blocking.then(|| Timings::of(&consumer.metadata).grace);
@@ -59,15 +61,20 @@ impl ConsumerIndex {
         if before.is_some_and(|entry| entry.stamp == stamp) && self.subjects.claimant(&key) == Some(&claimant) {
             return Vec::new();
         }
-        let mut subjects = Vec::from_iter(self.subjects.take(&key).map(|it| it.subject));
+
+        let mut subjects = Vec::new();
+        if let Some(previous) = self.subjects.take(&key) {
+            subjects.push(previous.subject);
+        }
         subjects.push(claimant.subject.clone());
         subjects.dedup();
         let used = used_by(consumer, &claimant.subject);
         self.subjects.insert(claimant);
-        match used {
-            used if used.is_empty() => self.uses.remove(&key),
-            used => self.uses.set_used(key.clone(), used),
-        };
+        if used.is_empty() {
+            self.uses.remove(&key);
+        } else {
+            self.uses.set_used(key, used);
+        }
         subjects
     }
 
@@ -76,14 +83,16 @@ impl ConsumerIndex {
     pub fn remove(&mut self, key: &ObjectKey, now: Instant) -> Option<String> {
         self.outdated.remove(key);
         self.undecodable.remove(key);
-        let (own, used) = (self.subjects.take(key).map(|claim| claim.subject), self.uses.remove(key));
+        let own = self.subjects.take(key).map(|claim| claim.subject);
+        let used = self.uses.remove(key);
+
         if let Some(wait) = self.entries.remove(key).and_then(|entry| entry.replacement_wait) {
             let referenced = used.into_iter().filter_map(|dependency| match dependency {
                 Dependency::Subject(subject) => Some(subject),
                 Dependency::Schema(_) | Dependency::ConfigMap(_) => None,
             });
-            self.expected.retain(|_, until| *until > now);
-            self.expected.extend(referenced.chain(own.clone()).map(|subject| (subject, now + wait)));
+            self.replacement_deadlines.retain(|_, until| *until > now);
+            self.replacement_deadlines.extend(referenced.chain(own.clone()).map(|subject| (subject, now + wait)));
         }
         own
     }
@@ -101,7 +110,7 @@ impl ConsumerIndex {
 
     /// For how long a subject still waits for the replacement of a consumer.
     pub fn replacement_wait(&self, subject: &str, now: Instant) -> Option<Duration> {
-        self.expected.get(subject)?.checked_duration_since(now)
+        self.replacement_deadlines.get(subject)?.checked_duration_since(now)
     }
 
     /// Notes a Schema's new state, or its deletion. Returns false if only its summary of the consumers has changed.
@@ -113,7 +122,9 @@ impl ConsumerIndex {
         let status = schema.status.clone().map(|status| SchemaStatus { consumers: None, ..status });
         let mut hasher = DefaultHasher::new();
         (&schema.metadata.uid, schema.metadata.generation, serde_json::to_vec(&status).ok()).hash(&mut hasher);
-        self.producers.insert(key.clone(), hasher.finish()) != Some(hasher.finish())
+        let hash = hasher.finish();
+        let previous = self.producers.insert(key.clone(), hash);
+        previous != Some(hash)
     }
 
     pub fn keys(&self) -> Vec<ObjectKey> {
@@ -146,8 +157,10 @@ impl ConsumerIndex {
     }
 }
 
-/// A hash that changes whenever the verdict on the consumer may change. Its status represents its ConfigMap, references
-/// and versions, and says when a missing one has had its time to appear.
+/// Returns a hash that changes whenever the verdict on the consumer may change.
+///
+/// It includes parts of the status, which reflect the consumer's ConfigMap, references and versions. `Stalled` shows
+/// that the grace period for a missing one has ended.
 pub fn stamp(consumer: &SchemaConsumer) -> u64 {
     let mut hasher = DefaultHasher::new();
     (&consumer.metadata.uid, consumer.metadata.generation).hash(&mut hasher);
@@ -159,17 +172,23 @@ pub fn stamp(consumer: &SchemaConsumer) -> u64 {
         let names_versions = consumer.spec.version.or(consumer.spec.oldest_version).is_some();
         if !is_plain || names_versions {
             let reason = find_condition(conditions, condition::READY).map(|ready| &ready.reason);
-            (&status.fingerprint, reason, status.latest_version.filter(|_| names_versions)).hash(&mut hasher);
-            status.references.iter().for_each(|it| (&it.subject, it.version).hash(&mut hasher));
+            let latest_version = if names_versions { status.latest_version } else { None };
+            (&status.fingerprint, reason, latest_version).hash(&mut hasher);
+            for reference in &status.references {
+                (&reference.subject, reference.version).hash(&mut hasher);
+            }
         }
     }
     hasher.finish()
 }
 
 fn used_by(consumer: &SchemaConsumer, subject: &str) -> Vec<Dependency> {
-    let (key, spec) = (key_of(consumer), &consumer.spec);
-    let schemas = spec.references.iter().filter_map(|it| Some(key.sibling(&it.schema_ref.as_ref()?.name)));
-    let config_map = spec.schema_from.as_ref().map(|it| key.sibling(&it.config_map_key_ref.name));
+    let key = key_of(consumer);
+    let spec = &consumer.spec;
+    let schema_refs = spec.references.iter().filter_map(|reference| reference.schema_ref.as_ref());
+    let schemas = schema_refs.map(|target| key.sibling(&target.name));
+    let config_map = spec.schema_from.as_ref().map(|source| key.sibling(&source.config_map_key_ref.name));
+
     let declared = spec.references.iter().filter_map(|reference| reference.subject.as_ref());
     let resolved = consumer.status.iter().flat_map(|status| &status.references).map(|used| &used.subject);
     let qualified = |name: &String| Some(Dependency::Subject(Subject::parse(subject).ok()?.qualify(name)));

@@ -40,7 +40,9 @@ impl Dependencies {
     pub fn remove(&mut self, key: &ObjectKey) -> Vec<Dependency> {
         let used = self.by_user.remove(key).unwrap_or_default();
         for dependency in &used {
-            if self.users.get_mut(dependency).is_some_and(|users| users.remove(key) && users.is_empty()) {
+            let Some(users) = self.users.get_mut(dependency) else { continue };
+            let was_user = users.remove(key);
+            if was_user && users.is_empty() {
                 self.users.remove(dependency);
             }
         }
@@ -70,7 +72,8 @@ impl Dependencies {
 /// The subject of a Schema. A derived name or a context is known only after the first reconcile.
 pub fn subject_of(schema: &Schema) -> Option<Subject> {
     let reported = schema.status.as_ref().and_then(|status| status.subject.as_ref());
-    Subject::parse(reported.or(schema.spec.subject.as_ref()).or(schema.metadata.name.as_ref())?).ok()
+    let name = reported.or(schema.spec.subject.as_ref()).or(schema.metadata.name.as_ref())?;
+    Subject::parse(name).ok()
 }
 
 /// The ConfigMap that holds a Schema's text.

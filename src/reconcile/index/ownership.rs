@@ -48,30 +48,32 @@ impl Ownership {
         if self.by_object.get(&claimant.object) == Some(&claimant) {
             return Vec::new();
         }
-        let mut rivals = self.remove(&claimant.object);
-        rivals.extend(self.rivals(&claimant));
+        let mut other_claimants = self.remove(&claimant.object);
+        other_claimants.extend(self.other_claimants(&claimant));
         self.insert(claimant);
-        rivals.sort();
-        rivals.dedup();
-        rivals
+        other_claimants.sort();
+        other_claimants.dedup();
+        other_claimants
     }
 
     /// Removes a claim. Returns the other claimants to reconcile.
     pub fn remove(&mut self, object: &ObjectKey) -> Vec<ObjectKey> {
-        self.take(object).map(|claimant| self.rivals(&claimant)).unwrap_or_default()
+        self.take(object).map(|claimant| self.other_claimants(&claimant)).unwrap_or_default()
     }
 
     /// Adds the claim of a resource that has none.
     pub(super) fn insert(&mut self, claimant: Claimant) {
         let objects = self.by_subject.entry(claimant.subject.clone()).or_insert_with(|| Vec::with_capacity(1));
-        objects.insert(objects.partition_point(|it| *it < claimant.object), claimant.object.clone());
+        let position = objects.partition_point(|other| *other < claimant.object);
+        objects.insert(position, claimant.object.clone());
         self.by_object.insert(claimant.object.clone(), claimant);
     }
 
+    /// Removes the claim of a resource, and returns it.
     pub(super) fn take(&mut self, object: &ObjectKey) -> Option<Claimant> {
         let claimant = self.by_object.remove(object)?;
         if let Some(objects) = self.by_subject.get_mut(&claimant.subject) {
-            objects.retain(|it| it != object);
+            objects.retain(|other| other != object);
             if objects.is_empty() {
                 self.by_subject.remove(&claimant.subject);
             }
@@ -109,7 +111,7 @@ impl Ownership {
         self.by_subject.values().filter(|objects| objects.len() > 1).flatten().cloned().collect()
     }
 
-    fn rivals(&self, claimant: &Claimant) -> Vec<ObjectKey> {
+    fn other_claimants(&self, claimant: &Claimant) -> Vec<ObjectKey> {
         let objects = self.by_subject.get(&claimant.subject).into_iter().flatten();
         objects.filter(|object| **object != claimant.object).cloned().collect()
     }
@@ -138,8 +140,10 @@ pub fn claimant<K: ResourceExt + kube::Resource>(object: &K, reference: &Registr
     let key = key_of(object);
 
     // An invalid subject is claimed as written; the planner rejects it.
-    let subject =
-        Subject::parse(named).map_or_else(|_| named.to_owned(), |subject| subject.without_default_context().to_owned());
+    let subject = match Subject::parse(named) {
+        Ok(subject) => subject.without_default_context().to_owned(),
+        Err(_) => named.to_owned(),
+    };
     Claimant {
         registry: key.registry(reference),
         subject,

@@ -1,4 +1,7 @@
-//! Judges a pending change by the policies of its registry, and looks for the traps of a first version. Reads only.
+//! Checks a pending change against the policies of its registry. Reads only.
+//!
+//! - A *trap* is something in a first version that makes later changes hard. It only gets advice.
+//! - A *stand-in* is the Schema's text in the base. A dry run uses it as the previous version if the registry has none.
 
 use crate::api::{Enforcement, ManagedKind, Reason, Schema, SchemaType};
 use crate::matching::Namespace;
@@ -12,7 +15,7 @@ use crate::reconcile::{Env, ObjectKey, Result, Session, key_of};
 use crate::registry::Comparison;
 use crate::registry::settings::Settings;
 
-/// None unless an edit is waiting. A text that has been applied, or is the latest version, is never judged again.
+/// Checks a pending edit. Returns None for a text that has been applied or is the latest version, and on a replica.
 pub async fn observe(
     schema: &Schema,
     observed: &Observed,
@@ -37,7 +40,7 @@ pub async fn observe(
     Ok(Some(Update::Policies(PolicyReview::new(violations, trap))))
 }
 
-/// The policies are read from the cache, because a connection outlives an edit of them.
+/// Returns a Schema's policies. They come from the cache, because a connection outlives an edit of them.
 fn policies_of(schema: &Schema, target: &Target) -> Result<GivenPolicies> {
     let env = &target.session.env;
     let key = key_of(schema);
@@ -72,25 +75,34 @@ fn sets_of(key: &ObjectKey, env: &Env) -> Result<Vec<PolicySet>> {
 fn add_sets_of_imports(scope: &mut Scope, imports: &[Import], session: &Session) {
     let env = &session.env;
     let id = session.registry_id();
-    let of_owner = |subject: &str| {
-        let owner = env.claimants(ManagedKind::Schema, subject, &id).into_iter().next()?;
-        if let Some(given) = env.given_policies.get(&owner) {
-            return Some(given.scope.sets.clone());
+    for import in imports {
+        let claimants = env.claimants(ManagedKind::Schema, &import.subject, &id);
+        if let Some(owner) = claimants.first()
+            && let Some(sets) = sets_of_schema(owner, env)
+        {
+            scope.sets_of_imports.insert(import.subject.clone(), sets);
         }
-        let registry = env.index().claims(ManagedKind::Schema).claimant(&owner)?.registry.clone();
-        // Without its policies, the import counts as not covered, and so is judged.
-        Some(sets_of(&registry, env).unwrap_or_default())
-    };
-    let known = imports.iter().filter_map(|import| Some((import.subject.clone(), of_owner(&import.subject)?)));
-    scope.sets_of_imports.extend(known);
+    }
 }
 
+/// Returns the policies of another Schema, or None if it is not indexed.
+fn sets_of_schema(schema: &ObjectKey, env: &Env) -> Option<Vec<PolicySet>> {
+    if let Some(given) = env.given_policies.get(schema) {
+        return Some(given.scope.sets.clone());
+    }
+    let registry = env.index().claims(ManagedKind::Schema).claimant(schema)?.registry.clone();
+    // If its policies cannot be read, the import counts as not covered by them, and so is checked.
+    Some(sets_of(&registry, env).unwrap_or_default())
+}
+
+/// Reads the subject's effective settings, and applies the planned ones on top.
 async fn settings(target: &Target) -> Result<Settings> {
     let mut settings = target.session.connection.effective_settings(&target.subject).await?;
     settings.extend(target.planned.clone());
     Ok(settings)
 }
 
+/// Reads the earlier versions and the imports, and returns the candidate's violations.
 async fn judge(
     scope: &mut Scope,
     stand_in: Option<policy::Version>,
@@ -104,22 +116,29 @@ async fn judge(
     if scope.policies().next().is_none() {
         return Ok(Vec::new());
     }
+
     let mut reader = PastReader { connection, subject: &target.subject, scope, texts: &mut state.texts };
     let registered = reader.before_next(observed.latest().map(|latest| latest.version)).await?;
     // Nothing proves that a stand-in was ever accepted, so what it excuses is still reported.
     let uses_stand_in = registered.previous.is_none() && stand_in.is_some();
-    let past = completed(registered, stand_in, observed);
+    let past = complete_past(registered, stand_in, observed);
+
     // Only a live version passes its metadata on. The spec's own tags count even where the registry drops them.
-    let inherited = past.previous.as_ref().filter(|_| observed.latest().is_some()).map(|previous| &previous.tags);
+    let inherited = match &past.previous {
+        Some(previous) if observed.latest().is_some() => Some(&previous.tags),
+        _ => None,
+    };
     let sent = contract::completed(&target.contract, &Default::default(), &observed.contract.undeclared);
     let tags = next_tags(sent.get("metadata"), inherited, &settings);
     let candidate = policy::Version { tags, ..with_imports(&target.as_stored(), connection).await? };
     add_sets_of_imports(scope, &candidate.imports, &target.session);
+
     let owned = scope.clone();
     let work = move || {
         let mut violations = policy::judge(&owned, &candidate, &past);
         if uses_stand_in && !violations.iter().any(Violation::blocks) {
-            violations.extend(policy::judge(&owned, &candidate, &Past::default()).into_iter().find_map(as_prediction));
+            violations
+                .extend(policy::judge(&owned, &candidate, &Past::default()).into_iter().find_map(downgrade_to_warning));
         }
         violations
     };
@@ -128,17 +147,22 @@ async fn judge(
 }
 
 /// Turns a violation that only git shows to be old into a warning.
-fn as_prediction(violation: Violation) -> Option<Violation> {
+fn downgrade_to_warning(violation: Violation) -> Option<Violation> {
+    if !violation.blocks() {
+        return None;
+    }
     let fix =
         "the base has this too, but the registry lacks the subject, so an operator with this policy would reject it";
     let problem = Problem { fix: fix.to_owned(), ..violation.problem.clone() };
-    violation.blocks().then_some(Violation { enforcement: Enforcement::Warn, problem, ..violation })
+    Some(Violation { enforcement: Enforcement::Warn, problem, ..violation })
 }
 
 /// Adds what is known of a subject for which the registry has no version.
-fn completed(mut past: Past, stand_in: Option<policy::Version>, observed: &Observed) -> Past {
+fn complete_past(mut past: Past, stand_in: Option<policy::Version>, observed: &Observed) -> Past {
     past.previous = past.previous.or(stand_in);
-    if let Some(applied) = observed.last_applied.as_ref().filter(|_| past.previous.is_none()) {
+    if past.previous.is_none()
+        && let Some(applied) = &observed.last_applied
+    {
         past.gap = Some(format!(
             "the registry no longer has version {} (restore it, or revert this edit until it is registered again)",
             applied.version
@@ -147,8 +171,10 @@ fn completed(mut past: Past, stand_in: Option<policy::Version>, observed: &Obser
     past
 }
 
+/// Looks for a trap in a first version. It is only advice, so a failure returns None.
 async fn trap(scope: &Scope, observed: &Observed, target: &Target) -> Option<Trap> {
-    let (session, declared) = (&target.session, &observed.settings.levels);
+    let session = &target.session;
+    let declared = &observed.settings.levels;
     let is_json = target.candidate.schema_type == SchemaType::Json;
     // `apply` registers the version at once, so its advice would come too late.
     if scope.is_key
@@ -160,9 +186,15 @@ async fn trap(scope: &Scope, observed: &Observed, target: &Target) -> Option<Tra
     let required = declared.required.iter().map(|(level, _)| *level).chain(scope.levels());
     let levels: Vec<_> = declared.due.or(observed.known_level()).into_iter().chain(required).collect();
     let version = policy_version(&target.as_stored(), &[]);
-    let trap = session.blocking(move || policy::trap(&version, &levels)).await??;
-    let is_lenient = is_json && Comparison::of(&settings(target).await.ok()?).is_lenient;
-    (!is_lenient).then_some(trap)
+    let trap = session.blocking(move || policy::trap(&version, &levels)).await.flatten()?;
+
+    if is_json {
+        let settings = settings(target).await.ok()?;
+        if Comparison::of(&settings).is_lenient {
+            return None;
+        }
+    }
+    Some(trap)
 }
 
 #[cfg(test)]
