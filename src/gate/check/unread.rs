@@ -6,11 +6,13 @@
 use std::path::Path;
 
 use crate::gate::report::Action;
+use crate::gate::verdict::levels::config_resources;
 use crate::gate::verdict::preflight::CheckedResources;
 use crate::repository::codes;
+use crate::repository::formats::validate::Validator;
 use crate::repository::inventory::{FileState, Inventory};
-use crate::repository::past::revision::Revision;
-use crate::repository::resources::resource::Object;
+use crate::repository::past::revision::{PlacedSchema, Revision};
+use crate::repository::resources::resource::{Object, Role};
 use crate::repository::tree::Tree;
 
 /// The largest file that is searched for a subject's name, in MiB.
@@ -25,7 +27,7 @@ pub struct UnreadFile {
     text: String,
 }
 
-/// The unreadable manifests and project files of an inventory, and its invalid SubjectConfigs and consumers.
+/// The unreadable manifests and project files of an inventory, and its invalid resources other than Schemas.
 pub fn unread_files(inventory: &Inventory, tree: &dyn Tree) -> Vec<UnreadFile> {
     let mut all = Vec::new();
     let mut add_file = |path: &Path, error: &String| {
@@ -42,7 +44,9 @@ pub fn unread_files(inventory: &Inventory, tree: &dyn Tree) -> Vec<UnreadFile> {
     for (path, error) in &inventory.projects.unreadable {
         add_file(path, error);
     }
-    for resource in inventory.resources.iter().filter(|resource| RULE_WORDS.contains(&&*resource.kind)) {
+    for resource in
+        inventory.resources.iter().filter(|resource| resource.document.is_ours() && resource.kind != "Schema")
+    {
         if let Object::Invalid(why) = &resource.object {
             let document = &resource.document;
             all.push(UnreadFile {
@@ -55,12 +59,24 @@ pub fn unread_files(inventory: &Inventory, tree: &dyn Tree) -> Vec<UnreadFile> {
 }
 
 impl UnreadFile {
-    fn may_bind(&self, subject: &str, registry_urls: &[String]) -> bool {
-        let without_context = subject.rsplit(':').next().unwrap_or(subject);
-        let has_rule = RULE_WORDS.iter().any(|word| self.text.contains(word)) && has_word(&self.text, without_context);
-        let has_registry =
-            self.text.contains("SchemaRegistry") && registry_urls.iter().any(|url| has_word(&self.text, url));
-        has_rule || has_registry
+    fn may_bind(&self, schema: &PlacedSchema) -> bool {
+        let subject = schema.subject.rsplit(':').next().unwrap_or_default();
+        let has_rule = RULE_WORDS.iter().any(|word| self.text.contains(word)) && has_word(&self.text, subject);
+        has_rule || self.may_have_shared_registry_of(schema)
+    }
+
+    /// A namespaced registry resource does not count, so that one tenant cannot stop the others.
+    fn may_have_shared_registry_of(&self, PlacedSchema { catalog, resource, .. }: &PlacedSchema) -> bool {
+        if !self.text.contains("ClusterSchemaRegistry") || !self.text.contains("url") {
+            return false;
+        }
+        let Some(registry) = catalog.registry_of(resource) else {
+            return resource
+                .registry_key()
+                .is_some_and(|key| key.is_cluster_scoped() && has_word(&self.text, &key.name));
+        };
+        let urls = registry.spec.urls.iter().map(|url| url.trim_end_matches('/'));
+        urls.chain(registry.spec.identity.as_deref()).any(|name| has_word(&self.text, name))
     }
 }
 
@@ -74,17 +90,24 @@ fn has_word(text: &str, name: &str) -> bool {
 
 /// Marks each change as not checked that has passed, but that one of the files may bind.
 pub fn withhold_verdicts(unread: &[UnreadFile], head: &Revision, checked: &mut CheckedResources) {
+    let mut validator = Validator::new();
     for (resource, entry) in checked.iter_mut().filter(|(_, entry)| entry.action == Action::Update) {
         let Some(subject) = &entry.subject else { continue };
         let Some(placed) = head.schemas_of_subject(subject).find(|placed| placed.resource.id == resource.id) else {
             continue;
         };
-        let urls = placed.catalog.registry_of(resource).map_or(&[][..], |registry| &registry.spec.urls);
-        let Some(file) = unread.iter().find(|file| file.may_bind(subject, urls)) else { continue };
+        let of_file = unread.iter().find(|file| file.may_bind(placed)).map(|file| file.error.clone());
+        let Some(error) = of_file.or_else(|| error_in_outside_config(placed, &mut validator)) else { continue };
 
-        let message = format!("a file that may have rules for this subject cannot be read; correct {}", file.error);
+        let message = format!("a file that may have rules for this subject cannot be read; correct {error}");
         entry.reject(codes::NOT_CHECKED, message, resource.document.locate_field("/spec/subject"));
         entry.action = Action::Unknown;
         entry.summary = "not checked".to_owned();
     }
+}
+
+/// A SubjectConfig outside the checked paths gets no report of its own, so a misspelt key would drop its level silently.
+fn error_in_outside_config(placed: &PlacedSchema, validator: &mut Validator) -> Option<String> {
+    let mut outside = config_resources(placed).filter(|config| config.source.role == Role::Context);
+    outside.find_map(|config| validator.require_valid(&config.document).err()).map(|error| error.to_string())
 }

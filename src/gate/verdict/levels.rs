@@ -11,7 +11,7 @@ use crate::reconcile::schema::evaluate::needs_own_comparison;
 use crate::reconcile::settings;
 use crate::registry::settings::Settings;
 use crate::repository::past::revision::PlacedSchema;
-use crate::repository::resources::resource::{Resource, Role};
+use crate::repository::resources::resource::Resource;
 use crate::schema::Subject;
 
 /// The SubjectConfigs for a Schema's subject and registry. An unknown registry counts if the subject has one Schema.
@@ -22,17 +22,11 @@ pub fn config_resources(placed: &PlacedSchema) -> impl Iterator<Item = &Rc<Resou
     all.filter(move |config| catalog.share_settings(resource, config).unwrap_or(is_only_schema))
 }
 
-/// Whether a resource comes from elsewhere on a guess, or is in no kustomization while the Schema is in one.
-fn may_not_be_deployed(resource: &Resource, placed: &PlacedSchema) -> bool {
-    let is_unlisted = resource.source.role == Role::Manifest && resource.source.overlay.is_none();
-    resource.source.may_not_apply || (is_unlisted && placed.resource.source.overlay.is_some())
-}
-
 /// A SubjectConfig that access rules deny writes nothing, but it may have written its level before.
 fn standing_of(config: &Resource, placed: &PlacedSchema) -> Standing {
     let access = Subject::parse(&placed.subject).ok().and_then(|subject| placed.catalog.access_of(config, &subject));
     let is_denied = access.is_some_and(|access| access.is_denied());
-    if is_denied || may_not_be_deployed(config, placed) { Standing::Unknown } else { Standing::Owner }
+    if is_denied || config.may_not_be_deployed_with(&placed.resource) { Standing::Unknown } else { Standing::Owner }
 }
 
 /// The SubjectConfigs that are known to apply to a Schema.
@@ -137,10 +131,12 @@ fn global_levels(registry: &Resource, placed: &PlacedSchema, assumed: Level) -> 
         let Some(level) = source.object.spec.global.as_ref().and_then(|global| global.compatibility) else { continue };
         levels.push(level);
         is_certain |= registry.is_origin_of(source)
-            || placed.catalog.origin_of(source).is_some_and(|other| !may_not_be_deployed(other, placed));
+            || placed.catalog.origin_of(source).is_some_and(|other| other.certainly_binds(&placed.resource));
     }
     if !is_certain {
         levels.insert(0, assumed);
+        // The shared registry that would overrule the own resource may not be deployed.
+        levels.extend(registry.registry().and_then(|own| own.spec.global.as_ref()?.compatibility));
     }
     levels
 }

@@ -113,6 +113,16 @@ pub async fn report_global_settings(
     remote: &RegistryConnection,
 ) -> Result<(), CommandError> {
     let Some(registry) = resource.registry() else { return Ok(()) };
+    if registry.spec.global.is_some()
+        && let Some(bindings) = catalog.bindings(resource)
+    {
+        let mut managers = bindings.global_managers().filter_map(|shared| catalog.origin_of(shared));
+        if let Some(shared) = managers.find(|shared| shared.certainly_binds(resource)) {
+            let denied = global::managed_by(&shared.key);
+            entry.reject(denied.reason, denied.message, resource.document.locate_field("/spec/global"));
+            return Ok(());
+        }
+    }
     if let Some(prediction) = predict_global(&registry.spec, entry, remote).await? {
         let searches = &mut SearchBudget::default();
         report_planned_outcome(prediction, &mut EntryDetails { catalog, resource, work: None, entry, searches });

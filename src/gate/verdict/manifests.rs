@@ -34,26 +34,30 @@ pub fn valid_manifests(catalog: &Catalog, checked: &CheckedResources, remote: &R
             _ => {}
         }
         if let Some(key) = resource.registry_key() {
-            used_registries.insert(key, catalog.registries_of(resource).next());
+            used_registries.insert(key, resource);
         }
     }
 
     let flags = &remote.session.connection.resource.spec;
-    for (key, declared) in &used_registries {
-        let spec = declared.and_then(|resource| resource.registry()).map_or(flags, |registry| &registry.spec);
+    let mut binding = BTreeMap::new();
+    for (key, user) in &used_registries {
+        let spec = catalog.registry_of(user).map_or(flags, |registry| &registry.spec);
         all.registries.push(connected_by_flags(key, spec, flags));
-    }
-    let binding = used_registries.values().flatten().flat_map(|registry| catalog.registries_binding(registry));
-    let binding: BTreeMap<_, _> = binding.map(|resource| (&resource.key, resource)).collect();
-    for (key, resource) in binding.into_iter().filter(|(key, _)| !used_registries.contains_key(key)) {
-        let Some(registry) = resource.registry() else { continue };
-        let mut spec = registry.spec.clone();
-        // The registry itself shows the global settings that this input would not change.
-        if !resource.is_reported() || spec.management != Management::Full {
-            spec.global = None;
+
+        let others = catalog.registries_of(user).flat_map(|registry| catalog.registries_binding(registry));
+        for other in
+            others.filter(|other| !other.may_not_be_deployed_with(user) && !used_registries.contains_key(&other.key))
+        {
+            let Some(registry) = other.registry() else { continue };
+            let mut spec = registry.spec.clone();
+            // Otherwise the registry itself shows which global settings are in force.
+            if !other.certainly_binds(user) || spec.management != Management::Full {
+                spec.global = None;
+            }
+            binding.insert(&other.key, connected_by_flags(&other.key, &spec, flags));
         }
-        all.registries.push(connected_by_flags(key, &spec, flags));
     }
+    all.registries.extend(binding.into_values());
     all
 }
 

@@ -120,9 +120,12 @@ impl<'a> Policies<'a> {
 
         let mut sets = Vec::new();
         for schema in [placed].into_iter().chain(moved) {
-            // An error is ignored, because policies that are invalid in the base never applied.
-            if let Ok(declared) = base.of_schema(&schema.resource, catalog) {
-                sets.extend(declared);
+            match base.of_schema(&schema.resource, catalog) {
+                Ok(declared) => sets.extend(declared),
+                // The policies of an invalid project file never applied, but those of the registry did.
+                Err(_) => {
+                    sets.extend(catalog.registries_of(&schema.resource).flat_map(|own| base.of_registry(own, catalog)))
+                }
             }
         }
         sets

@@ -4,7 +4,9 @@ use std::sync::Arc;
 
 use super::{Goal, Task, Tracker, declared};
 use crate::api::{Reason, SchemaRegistry, SchemaRegistrySpec};
-use crate::reconcile::{Connection, Env, RegistryFailure, Result, Session, context_of, key_of, registry_name};
+use crate::reconcile::{
+    Connection, Env, ObjectKey, RegistryFailure, Result, Session, context_of, key_of, registry_name,
+};
 use crate::registry::Priority;
 use crate::registry::admin::Scope;
 
@@ -35,8 +37,7 @@ pub fn check_owner(registry: &SchemaRegistry, env: &Env) -> Result<()> {
     let all = env.resources.registries();
     let bindings = env.bindings(registry, &all);
     if let Some(shared) = bindings.global_managers().map(|shared| &shared.key).min() {
-        let message = format!("this registry is managed by {}; remove spec.global", registry_name(shared));
-        return Err(RegistryFailure::permanent(Reason::AccessDenied, message));
+        return Err(managed_by(shared));
     }
 
     let is_overruled = bindings
@@ -49,6 +50,12 @@ pub fn check_owner(registry: &SchemaRegistry, env: &Env) -> Result<()> {
     let message =
         "an older resource declares other global settings for this registry; remove spec.global from one of them";
     Err(RegistryFailure::permanent(Reason::SubjectConflict, message.to_owned()))
+}
+
+/// The error for the `spec.global` of a resource that a ClusterSchemaRegistry governs.
+pub fn managed_by(shared: &ObjectKey) -> RegistryFailure {
+    let message = format!("this registry is managed by {}; remove spec.global", registry_name(shared));
+    RegistryFailure::permanent(Reason::AccessDenied, message)
 }
 
 /// Sorts older resources first, then by namespace and name.

@@ -20,7 +20,18 @@ impl Catalog {
 
     /// The rules for a Schema, a SubjectConfig or a consumer. None if its registry resource is not in the catalog.
     pub fn bindings_of(&self, user: &Resource) -> Option<Bindings<'_>> {
-        self.bindings(self.registries_of(user).next()?)
+        let is_uncertain = |registry: &&Rc<Resource>| registry.may_not_be_deployed_with(user);
+        let own = self.registries_of(user).min_by_key(is_uncertain)?;
+        if self.binding_registries.iter().any(|other| is_uncertain(&other)) {
+            // A shared registry that may not be deployed must not grant what a deployed one denies.
+            let deployed = self.binding_registries.iter().filter(|other| !is_uncertain(other));
+            let bindings =
+                Bindings::new(own.as_registry_resource()?, deployed.filter_map(|other| other.as_registry_resource()));
+            if bindings.id.is_governed() {
+                return Some(bindings);
+            }
+        }
+        self.bindings(own)
     }
 
     pub fn registry_id(&self, user: &Resource) -> Option<RegistryId> {

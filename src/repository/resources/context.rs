@@ -160,8 +160,22 @@ impl<'a> RelatedResourceSearch<'a> {
                 || (self.input.cluster.is_some() && foreign.group.cluster.is_none());
             let may_not_apply = belongs != Belonging::Here || may_be_undeployed;
             needed.push(Needed { foreign, user: schema, may_not_apply });
+            if let Some(foreign) = self.namespace_beside(foreign, schema) {
+                needed.push(Needed { foreign, user: schema, may_not_apply });
+            }
         }
         needed
+    }
+
+    /// The Schema's Namespace, if it is deployed with a registry resource whose rules may select its labels.
+    fn namespace_beside(&self, Foreign { resource, group }: Foreign<'a>, schema: &Resource) -> Option<Foreign<'a>> {
+        resource.registry()?;
+        let key = ObjectKey { namespace: String::new(), name: schema.document.text("/metadata/namespace").to_owned() };
+        let namespace = group.catalog.resources_named("Namespace", key).next()?;
+        if is_declared(namespace, &self.input.catalog, &group.catalog) {
+            return None;
+        }
+        Some(Foreign { resource: namespace, group })
     }
 
     /// Whether deployers send `group` to another cluster than the input's, which has its own copy of the Schema.
@@ -197,15 +211,16 @@ impl<'a> RelatedResourceSearch<'a> {
 
     /// Finds the registry resource of `user` in `group`, unless the input has it.
     fn registry_in(&self, group: &'a Group, user: &Resource) -> Option<Foreign<'a>> {
-        // Naming a path is how a user selects a registry among plain manifests.
-        if self.input.place.is_none() && group.place.is_none() {
-            return None;
-        }
         if self.input.catalog.registries_of(user).next().is_some() {
             return None;
         }
         let key = user.registry_key()?;
         let kind = if key.is_cluster_scoped() { "ClusterSchemaRegistry" } else { "SchemaRegistry" };
+        // Naming a path is how a user selects a registry among plain manifests. The only shared one needs no choice.
+        let is_only_shared_one = key.is_cluster_scoped() && group.catalog.registries_of(user).count() == 1;
+        if self.input.place.is_none() && group.place.is_none() && !is_only_shared_one {
+            return None;
+        }
         Some(Foreign { resource: find_by_name(&group.catalog, kind, key)?, group })
     }
 

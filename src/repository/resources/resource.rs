@@ -198,6 +198,18 @@ impl Resource {
         })
     }
 
+    /// Whether it comes from elsewhere on a guess, or is in no kustomization while `other` is in one.
+    pub fn may_not_be_deployed_with(&self, other: &Resource) -> bool {
+        let is_unlisted = self.source.role == Role::Manifest && self.source.overlay.is_none();
+        self.source.may_not_apply || (is_unlisted && other.source.overlay.is_some())
+    }
+
+    /// Whether a registry resource that `user` does not name is known to be in force beside it.
+    pub fn certainly_binds(&self, user: &Resource) -> bool {
+        let is_in_other_overlay = self.source.overlay.is_some() && self.source.overlay != user.source.overlay;
+        self.registry().is_some() && !self.may_not_be_deployed_with(user) && !is_in_other_overlay
+    }
+
     /// Whether it is a plain file that no project includes.
     pub fn is_outside_project(&self) -> bool {
         matches!(self.source.role, Role::Loose | Role::Incidental)

@@ -1,6 +1,7 @@
 //! `apply` carries out a plan without a cluster.
 
 mod bad_days;
+mod bindings;
 mod history;
 mod input;
 mod new_registry;

@@ -73,6 +73,16 @@ fn removing_a_field(platform_file: &str, platform: &str, own_registry: Value, sp
 )]
 #[case::undecodable_shared_registry(shared(global("FUL")), json!({}), 2, "NotChecked")]
 #[case::undecodable_other_registry(shared(global("FUL")), json!({"urls": ["http://b"]}), 0, "1 changed")]
+#[case::urls_are_no_list(shared(json!({"urls": "http://a"})), json!({}), 2, "NotChecked")]
+#[case::shared_with_a_syntax_error(shared(json!({})) + "  oops: [\n", json!({"urls": ["http://a/"]}), 2, "NotChecked")]
+#[case::tenant_with_a_syntax_error(registry("bank", json!({})) + "  oops: [\n", json!({}), 0, "1 changed")]
+#[case::invalid_tenant_loosens_nothing(registry("bank", with(global("NONE"), json!({"verdict": "x"}))), json!({}), 0, "BACKWARD")]
+#[case::shared_registry_without_a_level(shared(json!({})), global("FULL"), 1, "not FULL")]
+#[case::labels_beside_the_rules(
+    shared(json!({"access": [{"namespaceSelector": {"matchLabels": {"team": "admin"}}}]}))
+        + "---\n{apiVersion: v1, kind: Namespace, metadata: {name: shop}}\n",
+    json!({}), 1, "AccessDenied"
+)]
 #[case::undecodable_level(config("shop", "FUL"), json!({}), 2, "NotChecked")]
 #[case::level_with_a_syntax_error(config("shop", "FULL") + "  oops: [\n", json!({}), 2, "NotChecked")]
 #[case::other_subject_with_a_syntax_error(
@@ -130,4 +140,30 @@ async fn unreadable_project_file_stops_only_the_subjects_that_it_names(
     let project = format!("consumers: [{{file: a.avsc, subject: {subject}, enforcment: Block}}]\n");
     let workspace = removing_a_field("billing/registrar.yaml", &project, json!({}), json!({}));
     workspace.expect(CHECK_APP, code, expected).await;
+}
+
+#[rstest]
+#[case::its_rules(only_full(), 1, "AccessDenied")]
+#[case::syntax_error(only_full() + "  oops: [\n", 2, "NotChecked")]
+#[case::misspelt_key(config("shop", "FULL").replace("compatibility", "compatability"), 2, "compatability")]
+#[tokio::test]
+async fn files_outside_the_named_path_bind_the_user_of_a_shared_registry(
+    #[case] platform: String,
+    #[case] code: i32,
+    #[case] expected: &str,
+) {
+    let spec = json!({"compatibility": "NONE", "registryRef": {"kind": "ClusterSchemaRegistry", "name": "main"}});
+    let workspace = removing_a_field("platform/all.yaml", &platform, json!({}), spec.clone());
+    workspace.commit();
+    workspace.write("app/orders.yaml", schema("a:string", spec));
+    workspace.expect(CHECK_APP, code, expected).await;
+}
+
+#[tokio::test]
+async fn example_that_nothing_deploys_grants_no_access() {
+    let example = shared(json!({})).replace("main", "example");
+    let workspace = removing_a_field("examples/all.yaml", &example, json!({}), json!({"compatibility": "NONE"}));
+    workspace.write("app/shared.yaml", only_full());
+    workspace.write("app/kustomization.yaml", "resources: [orders.yaml, registry.yaml, shared.yaml]\n");
+    workspace.expect(CHECK, 1, "AccessDenied").await;
 }
