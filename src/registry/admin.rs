@@ -114,12 +114,7 @@ impl Client {
         if reply.is_not_found() || reply.is_missing_route() || reply.status == 204 {
             return Ok(Settings::new());
         }
-        let mut settings: Settings = successful(&reply)?;
-        if let Some(level) = settings.remove("compatibilityLevel") {
-            settings.insert(LEVEL.to_owned(), level);
-        }
-        settings.retain(|_, value| !value.is_null());
-        Ok(settings)
+        super::settings::section_in(&reply)
     }
 
     /// Whether the route of these settings is missing, so that every scope reads as having none.

@@ -36,15 +36,27 @@ impl Client {
     ///
     /// Fails with [`RegistryError::AnotherSubject`] for an alias, whose own level protects nothing.
     pub async fn level(&self, subject: &Subject, global: &GlobalSettings) -> Result<LevelInForce, RegistryError> {
-        let Some(reply) = self.config_of(subject, "").await? else { return self.inherited(subject, global).await };
+        Ok(self.level_and_config(subject, global).await?.0)
+    }
+
+    /// Like [`level`](Self::level). Also returns the subject's own config, which is empty if it has none.
+    pub(crate) async fn level_and_config(
+        &self,
+        subject: &Subject,
+        global: &GlobalSettings,
+    ) -> Result<(LevelInForce, Settings), RegistryError> {
+        let Some(reply) = self.config_of(subject, "").await? else {
+            return Ok((self.inherited(subject, global).await?, Settings::new()));
+        };
         let own = level_in(&reply)?;
-        if let Some(target) = successful::<Value>(&reply)?["alias"].as_str().filter(|alias| !alias.is_empty()) {
+        let config = section_in(&reply)?;
+        if let Some(target) = config.get("alias").and_then(Value::as_str).filter(|alias| !alias.is_empty()) {
             return Err(another(&reply, subject, target));
         }
         if self.dialect().has_native_api() || (own == Level::None && self.capabilities().unset_level_reads_none) {
-            return self.own_or_default(subject, own, global).await;
+            return Ok((self.own_or_default(subject, own, global).await?, config));
         }
-        Ok(own_level(own))
+        Ok((own_level(own), config))
     }
 
     /// The level for a subject without a config. In a context, that is the context's level, which `global` does not
@@ -150,4 +162,14 @@ fn own_level(level: Level) -> LevelInForce {
 
 fn global_level(level: Level) -> LevelInForce {
     LevelInForce { level, source: LevelSource::Global, own: None }
+}
+
+/// The settings in a response, with the level under the name that requests use.
+pub(super) fn section_in(reply: &Reply) -> Result<Settings, RegistryError> {
+    let mut settings: Settings = successful(reply)?;
+    if let Some(level) = settings.remove("compatibilityLevel") {
+        settings.insert("compatibility".to_owned(), level);
+    }
+    settings.retain(|_, value| !value.is_null());
+    Ok(settings)
 }

@@ -12,6 +12,7 @@ pub mod id_check;
 pub mod id_messages;
 pub mod late_writes;
 pub mod ledger;
+mod parent_configs;
 pub mod pool;
 mod probe;
 pub mod reads;
@@ -35,6 +36,7 @@ use self::absences::Absences;
 use self::backup_report::BackupReport;
 use self::deleted_secret::DeletedSecret;
 use self::ledger::{Backups, Ledger};
+use self::parent_configs::ParentConfigs;
 use self::registry_id::Reported;
 use self::shared_check::SharedCheck;
 use self::subject_views::SubjectViews;
@@ -86,6 +88,7 @@ pub struct Connection {
     /// Recent reads of subjects, shared by the SchemaConsumers of each subject.
     pub views: SubjectViews,
     pub absences: Absences,
+    parent_configs: ParentConfigs,
     /// The result of one bulk read, and its time.
     pub listing: tokio::sync::OnceCell<(Instant, Listing)>,
     /// Whether a drift check has begun. From then on, reconciles read the registry instead of the cached `listing`.
@@ -144,6 +147,7 @@ impl Connection {
             reconnect: Notify::new(),
             versions: VersionCache::default(),
             views: SubjectViews::default(),
+            parent_configs: ParentConfigs::default(),
             absences: Absences::default(),
             listing: Default::default(),
             is_swept: false.into(),

@@ -168,8 +168,18 @@ impl Connection {
 
     /// A subject's effective level; None if it inherits one that the account may not read.
     pub async fn level(&self, subject: &Subject, global: &GlobalSettings) -> Result<Option<LevelInForce>> {
-        let level = self.track(self.client.level(subject, global).await)?;
-        if level.source == LevelSource::RegistryDefault { Ok(None) } else { Ok(Some(level)) }
+        Ok(self.level_and_config(subject, global).await?.0)
+    }
+
+    /// Like [`level`](Self::level), with the subject's own config.
+    pub(crate) async fn level_and_config(
+        &self,
+        subject: &Subject,
+        global: &GlobalSettings,
+    ) -> Result<(Option<LevelInForce>, Settings)> {
+        let (level, config) = self.track(self.client.level_and_config(subject, global).await)?;
+        let is_known = level.source != LevelSource::RegistryDefault;
+        Ok((is_known.then_some(level), config))
     }
 
     /// The level and mode that this connection's subjects inherit.

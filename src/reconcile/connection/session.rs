@@ -12,8 +12,10 @@ use super::subject_lock::SubjectGuard;
 use crate::api::{Reason, VerdictChoice};
 use crate::reconcile::common::messages::without_values;
 use crate::reconcile::{Claim, Connection, Env, Managed, ObjectState, RegistryFailure, Result, Writer, key_of};
+use crate::registry::admin::{Scope, Section};
 use crate::registry::products::Quirks;
 use crate::registry::profile::Chosen;
+use crate::registry::settings::Settings;
 use crate::registry::{Permit, Priority, ServerInfo};
 use crate::schema::Subject;
 
@@ -24,6 +26,7 @@ pub struct Session {
     /// Whose verdict a change must pass: the registry's, the engine's or both.
     pub verdict: VerdictChoice,
     pub env: Arc<Env>,
+    began: Instant,
     _permit: Permit,
 }
 
@@ -35,11 +38,21 @@ impl Session {
         let (server, verdict) = governance::terms(env, &connection.resource, server)?;
         guard::expect_ready(&connection).await?;
         let writer = Writer::new(connection.clone(), env.clone());
-        Ok((Session { connection, server, verdict, env: env.clone(), _permit: permit }, writer))
+        Ok((Session { connection, server, verdict, env: env.clone(), began: Instant::now(), _permit: permit }, writer))
     }
 
     pub fn registry_id(&self) -> RegistryId {
         self.env.registry_id(&self.connection.resource)
+    }
+
+    /// The config that a subject inherits if it has none of its own. None if the account may not read that scope.
+    pub(crate) async fn parent_config(&self, subject: &Subject) -> Result<Option<Settings>> {
+        let connection = &self.connection;
+        let context = if connection.has_contexts() { subject.context() } else { None };
+        let read = connection.inherited(Section::Config, context.map_or(Scope::Global, Scope::Context));
+        // A read that guards no write serves the whole run.
+        let since = self.env.run.carries_out_plans.then_some(self.began);
+        connection.parent_configs.get(context, since, Box::pin(read)).await
     }
 
     pub fn profile(&self) -> Chosen {

@@ -15,6 +15,7 @@ use crate::registry::contract::Contract;
 use crate::registry::settings::{Settings, next_property};
 use crate::registry::{Candidate, Lookup, RegistryError, Stored, StoredReference, Submission};
 use crate::schema::{CanonicalForm, Subject, Version};
+use crate::sync::lock;
 
 /// The metadata property that lists the field names which `validateFields` forbids.
 pub const RESERVED: &str = "confluent:reserved";
@@ -35,6 +36,8 @@ pub struct Target {
     pub is_assumed_owner: bool,
     /// The settings that a dry run would write first.
     pub planned: Settings,
+    /// The subject's own config, as it was read with its level. None once this reconcile may have changed it.
+    pub own_config: std::sync::Mutex<Option<Settings>>,
     /// The candidate's direct references.
     pub references: Vec<ReferenceStatus>,
     /// The canonical form of the candidate and its references.
@@ -77,9 +80,19 @@ impl Target {
         })
     }
 
+    /// The settings in force for the subject. One without a config needs no request of its own.
+    async fn effective_settings(&self) -> Result<Settings> {
+        let connection = &self.session.connection;
+        let inherits = connection.has_settings() && lock(&self.own_config).as_ref().is_some_and(Settings::is_empty);
+        if inherits && let Some(parent) = self.session.parent_config(&self.subject).await? {
+            return Ok(parent);
+        }
+        connection.effective_settings(&self.subject).await
+    }
+
     /// The names that the next version would reserve, if the registry validates them and either version has any.
     pub async fn reserved_fields(&self, observed: &Observed, planned: &Settings) -> Result<Option<String>> {
-        let mut settings = self.session.connection.effective_settings(&self.subject).await?;
+        let mut settings = self.effective_settings().await?;
         settings.extend(planned.clone());
         if settings.get("validateFields") != Some(&true.into()) {
             return Ok(None);

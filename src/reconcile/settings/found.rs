@@ -6,7 +6,7 @@
 use serde_json::Value;
 
 use crate::api::{Level, Mode, Reason};
-use crate::reconcile::{Connection, Result};
+use crate::reconcile::{Connection, Result, Session};
 use crate::registry::admin::{LEVEL, MODE, Scope, Section, level_of, mode_of};
 use crate::registry::contract::normalized;
 use crate::registry::settings::{INHERITABLE, Settings};
@@ -67,8 +67,9 @@ impl Found {
     }
 }
 
-/// Reads a scope's config.
-pub async fn read(connection: &Connection, scope: Scope<'_>) -> Result<Found> {
+/// Reads a scope's config. `known` is a subject's own config, if the caller has just read it.
+pub async fn read(session: &Session, scope: Scope<'_>, known: Option<Settings>) -> Result<Found> {
+    let connection = &session.connection;
     let capabilities = connection.capabilities();
     let found = Found {
         has_settings: connection.has_settings(),
@@ -77,32 +78,36 @@ pub async fn read(connection: &Connection, scope: Scope<'_>) -> Result<Found> {
         ..Found::default()
     };
     if let Scope::Subject(subject) = scope {
-        return with_subject_config(connection, subject, found).await;
+        return with_subject_config(session, subject, known, found).await;
     }
     let (own, parent) = own_or_inherited(connection, Section::Config, scope).await?;
     Ok(Found { own, parent, ..found })
 }
 
 /// Adds a subject's own config, and the one that it would inherit.
-async fn with_subject_config(connection: &Connection, subject: &Subject, mut found: Found) -> Result<Found> {
+async fn with_subject_config(
+    session: &Session,
+    subject: &Subject,
+    known: Option<Settings>,
+    mut found: Found,
+) -> Result<Found> {
+    let connection = &session.connection;
     if found.has_settings {
-        let own = connection.read_settings(Section::Config, Scope::Subject(subject), false).await?;
+        let own = match known {
+            Some(own) => own,
+            None => connection.read_settings(Section::Config, Scope::Subject(subject), false).await?,
+        };
         if !own.is_empty() {
             found.own = Some(own);
         }
     }
 
-    let inherited_at = if found.has_settings && found.own.is_none() {
+    let mut parent = session.parent_config(subject).await?;
+    if parent.is_none() && found.has_settings && found.own.is_none() {
         // An account that may read only its subjects still sees what they inherit.
-        Scope::Subject(subject)
-    } else if let Some(context) = subject.context()
-        && connection.has_contexts()
-    {
-        Scope::Context(context)
-    } else {
-        Scope::Global
-    };
-    found.parent = connection.inherited(Section::Config, inherited_at).await?.map(inheritable);
+        parent = connection.inherited(Section::Config, Scope::Subject(subject)).await?;
+    }
+    found.parent = parent.map(inheritable);
 
     // Read the level by itself if the registry has no other settings, or if NONE may mean "unset".
     let is_only_none = found.own.as_ref().is_some_and(|own| own.len() == 1 && level_of(own) == Some(Level::None));

@@ -20,7 +20,13 @@ pub fn task<'a>(session: &'a Session, spec: &'a SchemaRegistrySpec) -> Result<Ta
         return Err(RegistryFailure::permanent(Reason::NotHeld, message));
     }
     let scope = context_of(spec).map_or(Scope::Global, Scope::Context);
-    Ok(Task { session, scope, goal: Goal::Declared(declared(&spec.global), None), planned_mode: None })
+    Ok(Task {
+        session,
+        scope,
+        goal: Goal::Declared(declared(&spec.global), None),
+        known_config: None,
+        known_mode: None,
+    })
 }
 
 /// Writes the `spec.global` of a connection's registry resource, and reads it back.

@@ -20,8 +20,10 @@ pub struct Task<'a> {
     pub session: &'a Session,
     pub scope: Scope<'a>,
     pub goal: Goal,
-    /// The mode that a dry run would set first, for another resource.
-    pub planned_mode: Option<Mode>,
+    /// The subject's own config, if the caller has just read it. Such a task cannot read a write back.
+    pub known_config: Option<Settings>,
+    /// The effective mode, if the caller has just read it or has planned it.
+    pub known_mode: Option<Mode>,
 }
 
 /// A scope as read, and the decision about it.
@@ -34,19 +36,20 @@ pub struct Assessment {
 
 impl<'a> Task<'a> {
     pub fn of(session: &'a Session, subject: &'a Subject, goal: Goal) -> Task<'a> {
-        Task { session, scope: Scope::Subject(subject), goal, planned_mode: None }
+        Task { session, scope: Scope::Subject(subject), goal, known_config: None, known_mode: None }
     }
 
     /// Reads the scope and plans. This is also the read-back of earlier writes.
     pub async fn assess(&self, tracker: &mut Tracker) -> Result<Assessment> {
         let connection = &self.session.connection;
-        let mut found = found::read(connection, self.scope).await?;
+        let mut found = found::read(self.session, self.scope, self.known_config.clone()).await?;
         found.planned =
             planned_parent(self.session, self.scope).into_iter().filter(|(name, _)| found.supports(name)).collect();
-        if found.has_modes && (self.goal.has_mode() || self.goal.changes(&found).config.is_some()) {
+        let needs_mode = self.known_mode.is_none() && self.goal.changes(&found).config.is_some();
+        if found.has_modes && (self.goal.has_mode() || needs_mode) {
             found = found::with_modes(connection, self.scope, found, self.goal.has_mode()).await?;
         }
-        found.mode = self.planned_mode.or(found.mode);
+        found.mode = self.known_mode.or(found.mode);
 
         let mut changes = self.goal.changes(&found);
         tracker.confirm(&changes);

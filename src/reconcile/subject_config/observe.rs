@@ -62,7 +62,7 @@ pub async fn snapshot(
     let connection = &task.session.connection;
     let settings = task.assess(tracker).await?;
     let level = match settings.found.alias().map(|target| Subject::parse(&subject.qualify(target))) {
-        Some(Ok(target)) => match found::read(connection, Scope::Subject(&target)).await {
+        Some(Ok(target)) => match found::read(task.session, Scope::Subject(&target), None).await {
             Err(failure) if failure.is_of_subject => None,
             result => result?.level(),
         },

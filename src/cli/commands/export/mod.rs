@@ -127,7 +127,7 @@ async fn read_subject(session: &Session, name: &str) -> Result<Option<ExportedSu
         Subject::parse(name).map_err(|error| RegistryFailure::permanent(Reason::InvalidSubject, error.to_string()))?;
     let (connection, scope) = (&session.connection, Scope::Subject(&subject));
     let Some(latest) = connection.latest(&subject).await? else { return Ok(None) };
-    let found = found::read(connection, scope).await?;
+    let found = found::read(session, scope, None).await?;
     let mut settings = found.own.unwrap_or_default();
     if found.has_modes {
         settings.extend(connection.read_settings(Section::Mode, scope, false).await?);

@@ -10,6 +10,7 @@ use super::{Answer, Change, Observed, Plan, SchemaState, Step, Target, Update, c
 use crate::api::{Level, Schema, SchemaStatus};
 use crate::reconcile::{RegistryFailure, Result, Writer};
 use crate::registry::{Placement, Register};
+use crate::sync::lock;
 
 /// The context in which one step runs.
 pub struct Application<'a> {
@@ -39,6 +40,9 @@ impl Application<'_> {
     }
 
     async fn run(&mut self, plan: &Plan, updates: &mut Vec<Update>) -> Result<()> {
+        if matches!(plan, Plan::Override(_) | Plan::SetLevel(_)) {
+            *lock(&self.target.own_config) = None;
+        }
         match *plan {
             Plan::Act(Step::Judge(_)) => updates.extend(self.judge().await?),
             Plan::Act(Step::Check(change)) => self.check(change, updates).await?,

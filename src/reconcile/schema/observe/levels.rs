@@ -3,7 +3,7 @@
 
 use tokio::time::Instant;
 
-use crate::api::{Level, Management, Reason, Schema, SchemaStatus, SubjectConfig};
+use crate::api::{Level, Management, Mode, Reason, Schema, SchemaStatus, SubjectConfig};
 use crate::reconcile::bindings::levels::{ConfigLevel, Standing, declared_levels};
 use crate::reconcile::schema::observed::Levels;
 use crate::reconcile::schema::{ConfigView, Declarer, Observed, SchemaState, Target, Update};
@@ -13,6 +13,7 @@ use crate::reconcile::subject_config::readiness::{declared_level, is_converged, 
 use crate::reconcile::{ObjectKey, RegistryFailure, Result, key_of};
 use crate::registry::admin::mode_of;
 use crate::registry::{LevelInForce, LevelSource};
+use crate::sync::lock;
 
 /// Collects the declared levels, and checks whether `spec.compatibility` has to be written.
 pub async fn observe(
@@ -54,7 +55,12 @@ pub async fn observe(
     if let Some((own_level, Declarer::Schema)) = bound.written {
         if !observed.settings.is_replica {
             let copying = copied_settings(before, observed, config.as_ref());
-            let task = Task { planned_mode: mode_of(&target.planned), ..task(target, own_level, Some(copying)) };
+            let known_config = lock(&target.own_config).clone();
+            let task = Task {
+                known_config,
+                known_mode: known_mode(observed, target),
+                ..task(target, own_level, Some(copying))
+            };
             match task.assess(&mut state.settings).await {
                 Ok(assessment) => level = record_assessment(&mut levels, own_level, &task, assessment, observed),
                 // An account that may not read levels can still register.
@@ -74,6 +80,15 @@ pub async fn observe(
     let age = level.and_then(|in_force| state.level_age(in_force.level, Instant::now()));
     let grace_left = age.and_then(|age| observed.timings.grace.checked_sub(env.run.waited(age)));
     Ok(Update::Levels(Box::new(levels), view, level, grace_left))
+}
+
+/// The subject's mode, if a dry run has planned it, or if this reconcile already has it for a new version.
+fn known_mode(observed: &Observed, target: &Target) -> Option<Mode> {
+    let planned = mode_of(&target.planned);
+    if planned.is_some() || observed.latest().is_some_and(|latest| latest.is_spec()) {
+        return planned;
+    }
+    Some(observed.reading()?.mode)
 }
 
 /// The levels of the SubjectConfigs in other namespaces that claim the same subject as `owner`.

@@ -79,6 +79,7 @@ pub async fn observe(
         candidate: Candidate { schema_type: schema.spec.schema_type, text, normalize: schema.spec.normalize },
         references: Vec::new(),
         form,
+        own_config: Default::default(),
         spelling: Default::default(),
         compared: Default::default(),
         may_send: !times_out,

@@ -18,6 +18,7 @@ use crate::reconcile::schema::{
 use crate::registry::{LevelInForce, LevelSource, Placement, Stored};
 use crate::schema::spelling::is_spelled_alike;
 use crate::schema::{CanonicalForm, Fingerprint, Version};
+use crate::sync::lock;
 
 /// The placeholder for a level that may not be read.
 const UNKNOWN_LEVEL: LevelInForce =
@@ -324,9 +325,13 @@ fn is_lookup_reliable(target: &Target, stored: &Stored) -> bool {
 
 /// The effective level; None if the account may not read it.
 pub async fn level(target: &Target) -> Result<Option<LevelInForce>> {
-    match target.session.connection.level(&target.subject, &target.session.server.global).await {
+    match target.session.connection.level_and_config(&target.subject, &target.session.server.global).await {
         Err(failure) if failure.reason == Reason::RegistryUnauthorized && failure.is_of_subject => Ok(None),
-        result => result,
+        Err(failure) => Err(failure),
+        Ok((level, config)) => {
+            *lock(&target.own_config) = Some(config);
+            Ok(level)
+        }
     }
 }
 

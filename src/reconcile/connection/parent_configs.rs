@@ -1,0 +1,69 @@
+//! Lets reconciles share one read of the config that their subjects inherit.
+//!
+//! A reconcile uses only a read that began after the reconcile itself, so it sees nothing older than its own read could.
+
+use std::collections::HashMap;
+
+use tokio::sync::Mutex;
+use tokio::time::Instant;
+
+use crate::reconcile::Result;
+use crate::registry::settings::Settings;
+
+/// The last read of each context's config. The key None stands for the global config.
+#[derive(Default)]
+pub struct ParentConfigs(Mutex<HashMap<Option<String>, Read>>);
+
+struct Read {
+    began: Instant,
+    /// The config is None if the account may not read it.
+    result: Result<Option<Settings>>,
+}
+
+impl ParentConfigs {
+    /// Awaits `read`, unless another one has begun after `since`. With `since: None`, any successful one will do.
+    pub async fn get(
+        &self,
+        context: Option<&str>,
+        since: Option<Instant>,
+        read: impl Future<Output = Result<Option<Settings>>>,
+    ) -> Result<Option<Settings>> {
+        let asked = Instant::now();
+        let key = context.map(str::to_owned);
+        let mut reads = self.0.lock().await;
+        if let Some(last) = reads.get(&key) {
+            // A failure is shared only with the callers that were already waiting.
+            let since = if last.result.is_ok() { since } else { Some(asked) };
+            if since.is_none_or(|since| last.began > since) {
+                return last.result.clone();
+            }
+        }
+        let began = Instant::now();
+        let result = read.await;
+        reads.insert(key, Read { began, result: result.clone() });
+        result
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::time::Duration;
+
+    use super::*;
+    use crate::api::Level;
+    use crate::reconcile::settings::only_level;
+
+    #[tokio::test(start_paused = true)]
+    async fn read_is_shared_only_with_reconciles_that_began_before_it() {
+        let configs = ParentConfigs::default();
+        let config = |level| Ok(Some(only_level(level)));
+        let early = Some(Instant::now());
+        tokio::time::advance(Duration::from_millis(1)).await;
+        configs.get(None, early, async { config(Level::None) }).await.unwrap();
+
+        let changed = async || config(Level::Full);
+        assert_eq!(configs.get(None, early, changed()).await, config(Level::None));
+        assert_eq!(configs.get(Some("eu"), early, changed()).await, config(Level::Full));
+        assert_eq!(configs.get(None, Some(Instant::now()), changed()).await, config(Level::Full));
+    }
+}
