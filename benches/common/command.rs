@@ -7,7 +7,7 @@ use test_support::harness::workspace::Workspace;
 
 /// The time of a command, and its peak memory in MiB.
 pub async fn run(workspace: &Workspace, line: &str, url: &str) -> (Duration, u64) {
-    let command = workspace.command(&format!("{line} --registry {url} --requests-per-second 60000 --timeout 120"));
+    let command = workspace.command(&format!("{line} --registry {url} --timeout 120"));
     let (started, mut peak) = (Instant::now(), 0);
     let mut process = Process::start("schema-registrar", command, &workspace.0.join("command.log"));
     loop {

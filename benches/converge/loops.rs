@@ -10,7 +10,7 @@ use schema_registrar::api::Schema;
 use serde_json::{Value, json};
 
 use super::cost::Cost;
-use super::{SCHEMAS, Servers, clean_up, fill, harness, run_name, subject, text};
+use super::{SCHEMAS, Servers, clean_up, delete_subjects, fill, harness, run_name, subject, text};
 
 pub(crate) const AT_ONCE: usize = 16;
 
@@ -24,6 +24,25 @@ pub(crate) async fn register(servers: &Servers) -> Cost {
     .await;
     clean_up(servers, &name).await;
     cost(seconds, 1.0, 0.0)
+}
+
+/// The seconds that it takes to register some schemas, and to set the level of each.
+pub(crate) async fn register_with_level(servers: &Servers, count: usize) -> f64 {
+    let name = run_name("level");
+    let http = harness::http();
+    let bodies = bodies(&name);
+    let handle = async |number: usize| {
+        let subject = subject(&name, number);
+        post(&http, format!("{}/subjects/{subject}/versions", servers.url), &bodies[number]).await;
+        let request = http.put(format!("{}/config/{subject}", servers.url)).header(CONTENT_TYPE, "application/json");
+        let answer = request.body(r#"{"compatibility": "FULL"}"#).send().await;
+        answer.and_then(reqwest::Response::error_for_status).expect("the level is set").bytes().await.expect("a body");
+    };
+    let started = Instant::now();
+    stream::iter(0..count).for_each_concurrent(AT_ONCE, &handle).await;
+    let seconds = started.elapsed().as_secs_f64();
+    delete_subjects(servers, &name, count).await;
+    seconds
 }
 
 /// The least that an operator does: registers, reads the version back and writes a status.

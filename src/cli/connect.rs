@@ -16,12 +16,14 @@ use crate::reconcile::dry_run::loaded;
 use crate::reconcile::dry_run::manifests::{MemoryStore, store};
 use crate::reconcile::{Env, RunSettings, Writer};
 use crate::registry::credentials::{Object, Objects};
-use crate::registry::{Implementation, Priority};
+use crate::registry::{BaseUrl, Implementation, Priority};
 use crate::repository::cluster::ClusterReader;
 use crate::repository::error::CommandError;
 use crate::repository::formats::source::read_text;
 
 const CONNECT_PAUSE: Duration = Duration::from_millis(500);
+/// Confluent Cloud allows 75 reads and 25 writes a second, which producers need a share of.
+const CLOUD_RATE: u16 = 20;
 
 #[derive(Args, Debug)]
 #[command(next_help_heading = "Registry")]
@@ -80,9 +82,9 @@ pub struct RegistryFlags {
     /// The timeout of one request.
     #[arg(long, value_name = "SECONDS", default_value_t = 10, value_parser = clap::value_parser!(u8).range(1..=120))]
     timeout: u8,
-    /// The maximum request rate.
-    #[arg(long, value_name = "N", default_value_t = 100, value_parser = clap::value_parser!(u16).range(1..))]
-    requests_per_second: u16,
+    /// The maximum request rate. Default: 20 on Confluent Cloud; elsewhere no limit, until the registry answers HTTP 429.
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..))]
+    requests_per_second: Option<u16>,
 }
 
 #[derive(clap::Args, Debug)]
@@ -162,13 +164,13 @@ impl RegistryFlags {
     fn registry_spec_and_secrets(&self) -> Result<(SchemaRegistrySpec, Objects), CommandError> {
         let url =
             self.registry.as_ref().ok_or_else(|| CommandError::Usage("this command needs --registry URL".into()))?;
-        crate::registry::BaseUrl::parse(url).map_err(|error| CommandError::Usage(format!("--registry: {error}")))?;
+        let base = BaseUrl::parse(url).map_err(|error| CommandError::Usage(format!("--registry: {error}")))?;
         let headers = split_name_value_pairs("--header", &self.header)?;
         let mut spec = json!({
             "urls": [url],
             "headers": headers.iter().map(|(name, value)| json!({"name": name, "value": value})).collect::<Vec<_>>(),
             "tls": {"insecureSkipVerify": self.insecure_skip_verify},
-            "limits": {"timeoutSeconds": self.timeout, "requestsPerSecond": self.requests_per_second},
+            "limits": {"timeoutSeconds": self.timeout, "requestsPerSecond": self.requests_per_second.unwrap_or(default_rate(&base))},
         });
         let mut secrets = Objects::new();
         let mut secret = |flags: &str, data: &[(&str, &str)]| {
@@ -212,6 +214,11 @@ impl RegistryFlags {
     }
 }
 
+/// The requests in flight are always bounded, so only a published quota needs a rate.
+fn default_rate(registry: &BaseUrl) -> u16 {
+    if registry.is_confluent_cloud() { CLOUD_RATE } else { u16::MAX }
+}
+
 /// Splits the values of a repeated NAME=VALUE flag.
 fn split_name_value_pairs<'a>(flag: &str, values: &'a [String]) -> Result<Vec<(&'a str, &'a str)>, CommandError> {
     let all: Option<_> = values.iter().map(|value| value.split_once('=')).collect();
@@ -225,5 +232,23 @@ fn parse_implementation(word: &str) -> Result<ImplementationChoice, String> {
         Some(name) => serde_json::from_value(json!(name)).map_err(|error| error.to_string()),
         None if word.is_empty() || word.eq_ignore_ascii_case("Auto") => Ok(ImplementationChoice::Auto),
         None => Err(format!("use one of {}", names.join(", "))),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use clap::FromArgMatches;
+    use rstest::rstest;
+
+    use super::*;
+
+    #[rstest]
+    #[case::own_server("--registry=http://localhost:8081", 65535)]
+    #[case::cloud("--registry=https://psrc-1.eu.aws.confluent.cloud", 20)]
+    #[case::chosen("--registry=https://psrc-1.eu.aws.confluent.cloud --requests-per-second=70", 70)]
+    fn request_rate(#[case] line: &str, #[case] expected: i32) {
+        let command = RegistryFlags::augment_args(clap::Command::new("test").no_binary_name(true));
+        let flags = RegistryFlags::from_arg_matches(&command.get_matches_from(line.split(' '))).unwrap();
+        assert_eq!(flags.registry_spec_and_secrets().unwrap().0.limits.requests_per_second, expected);
     }
 }

@@ -18,6 +18,8 @@ pub struct RunSettings {
     pub is_authorized: bool,
     /// Whether the caller needs the compared schemas, to show a violation in its source.
     pub returns_comparisons: bool,
+    /// Whether the caller shows how a version that is in sync relates to the earlier ones. That costs requests.
+    pub shows_history: bool,
 }
 
 impl RunSettings {
@@ -29,6 +31,7 @@ impl RunSettings {
         restores_backups: false,
         is_authorized: false,
         returns_comparisons: false,
+        shows_history: true,
     };
 
     /// For `check`, `plan` and the webhook.
@@ -40,6 +43,7 @@ impl RunSettings {
         restores_backups: false,
         is_authorized: true,
         returns_comparisons: true,
+        shows_history: true,
     };
 
     pub const APPLY: RunSettings = RunSettings { carries_out_plans: true, ..RunSettings::DRY_RUN };

@@ -1,7 +1,7 @@
 //! Runs the dry run that decides whether `apply` writes anything.
 //!
 //! The first dry run has no statuses. If it finds Schemas that may have been edited, their statuses are rebuilt from
-//! git history (see `ownership`), and the dry run is repeated.
+//! git history (see `ownership`), and the dry run is repeated for them.
 
 use std::collections::HashSet;
 
@@ -11,7 +11,7 @@ use super::permissions::Permissions;
 use super::returns::has_contract;
 use crate::api::{Adoption, ManagedKind, Reason, Schema};
 use crate::gate::remote::RegistryConnection;
-use crate::gate::verdict::live::plan_resources;
+use crate::gate::verdict::live::{plan_resources, plan_unsettled};
 use crate::gate::verdict::policies;
 use crate::reconcile::dry_run::manifests::Manifests;
 use crate::reconcile::dry_run::one_shot::Planned;
@@ -36,9 +36,9 @@ impl Planner<'_> {
     /// Plans `manifests`, and leaves them with the statuses and settings of the last dry run.
     pub async fn plan(&self, manifests: &mut Manifests) -> Result<Planned, CommandError> {
         self.prepare(manifests);
-        let mut planned = self.dry_run(manifests).await?;
+        let mut planned = plan_resources(manifests.clone(), self.remote, false).await?;
         if self.add_policy_baselines(manifests, &planned).await? {
-            planned = self.dry_run(manifests).await?;
+            planned = self.plan_again(manifests, planned, &[]).await?;
         }
 
         let edited: Vec<_> = self.schemas.iter().copied().filter(|placed| may_be_edited(placed, &planned)).collect();
@@ -49,7 +49,7 @@ impl Planner<'_> {
 
         let search = OwnershipSearch { earlier: self.earlier, manifests, remote: self.remote };
         let ownership = search.find(&edited).await?;
-        self.plan_with_history(manifests, &ownership).await
+        self.plan_with_history(manifests, planned, &edited, &ownership).await
     }
 
     /// Removes the statuses of the Schemas to write, and applies `--adopt`.
@@ -69,6 +69,8 @@ impl Planner<'_> {
     async fn plan_with_history(
         &self,
         manifests: &mut Manifests,
+        mut planned: Planned,
+        edited: &[&PlacedSchema],
         ownership: &Ownership,
     ) -> Result<Planned, CommandError> {
         for schema in &mut manifests.schemas {
@@ -82,7 +84,7 @@ impl Planner<'_> {
         }
 
         loop {
-            let planned = self.dry_run(manifests).await?;
+            planned = self.plan_again(manifests, planned, edited).await?;
             let mut is_final = true;
             for schema in &mut manifests.schemas {
                 if schema.status.is_some() && is_unproven_rollback(&key_of(schema), ownership, &planned) {
@@ -133,8 +135,36 @@ impl Planner<'_> {
         }
     }
 
-    async fn dry_run(&self, manifests: &Manifests) -> Result<Planned, CommandError> {
-        plan_resources(manifests.clone(), self.remote, false).await
+    /// Repeats a dry run for the `edited` Schemas, those that are not in sync, and all that reference one of these.
+    async fn plan_again(
+        &self,
+        manifests: &Manifests,
+        mut earlier: Planned,
+        edited: &[&PlacedSchema],
+    ) -> Result<Planned, CommandError> {
+        let edited: HashSet<_> = edited.iter().map(|placed| &placed.resource.key).collect();
+        let mut open_subjects = HashSet::new();
+        loop {
+            let is_open = |schema: &mut Schema| {
+                let key = key_of(schema);
+                let Some(status) = &schema.status else { return true };
+                edited.contains(&key)
+                    || status
+                        .references
+                        .iter()
+                        .any(|reference| open_subjects.contains(without_context(&reference.subject)))
+                    || earlier
+                        .predictions
+                        .get(&(ManagedKind::Schema, key))
+                        .is_none_or(|own| own.expected != Expected::Unchanged)
+            };
+            let open: Vec<_> = earlier.schemas.extract_if(.., is_open).collect();
+            if open.is_empty() {
+                return plan_unsettled(manifests.clone(), earlier, self.remote, false).await;
+            }
+            let subjects = open.iter().filter_map(|schema| schema.status.as_ref()?.subject.as_deref());
+            open_subjects.extend(subjects.map(|subject| without_context(subject).to_owned()));
+        }
     }
 }
 
@@ -164,4 +194,9 @@ fn is_unproven_rollback(key: &ObjectKey, ownership: &Ownership, planned: &Planne
     let Some(record) = ownership.records.get(key) else { return false };
     let is_rollback = prediction_of(planned, key).is_some_and(|prediction| prediction.is_rollback);
     is_rollback && (!record.allows_rollback || ownership.outdated.contains(key))
+}
+
+/// A reference may spell its subject with or without the context.
+fn without_context(subject: &str) -> &str {
+    subject.rsplit(':').next().unwrap_or(subject)
 }

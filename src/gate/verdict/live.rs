@@ -130,14 +130,26 @@ pub async fn report_global_settings(
     Ok(())
 }
 
-/// Runs the dry run with a progress bar.
+/// Runs the operator's dry run. `assumes_ownership` lets a Schema without a status own its subject's latest version.
 pub async fn plan_resources(
     input: Manifests,
     remote: &RegistryConnection,
     assumes_ownership: bool,
 ) -> Result<Planned, CommandError> {
-    let bar = progress_bar(input.schemas.len() + input.configs.len() + input.consumers.len());
-    one_shot::plan_with(input, remote.secrets.clone(), assumes_ownership, &|| bar.inc(1))
+    plan_unsettled(input, Planned::default(), remote, assumes_ownership).await
+}
+
+/// Like [`plan_resources`], but keeps the results in `settled`.
+pub async fn plan_unsettled(
+    mut input: Manifests,
+    settled: Planned,
+    remote: &RegistryConnection,
+    assumes_ownership: bool,
+) -> Result<Planned, CommandError> {
+    input.hides_statuses = true;
+    let total = input.schemas.len() + input.configs.len() + input.consumers.len();
+    let bar = progress_bar(total - settled.schemas.len() - settled.configs.len());
+    one_shot::plan_with(input, settled, remote.secrets.clone(), assumes_ownership, &|| bar.inc(1))
         .await
         .map_err(|error| CommandError::Usage(error.to_string()))
 }

@@ -50,6 +50,7 @@ pub async fn load(
     let config_maps = manifests.config_maps.drain(..).map(|config_map| (key_of(&config_map), config_map)).collect();
     let objects = Arc::new(MemoryStore { config_maps, ..MemoryStore::default() });
     let env = Env {
+        run: RunSettings { shows_history: !manifests.hides_statuses, ..RunSettings::DRY_RUN },
         trusts_enforcement: true,
         planned_globals: planned_globals(&manifests.registries),
         has_volatile_statuses: manifests.is_for_apply,

@@ -34,6 +34,8 @@ pub struct Manifests {
     pub(crate) unedited: std::collections::HashSet<ObjectKey>,
     /// Whether `apply` will write them, which keeps no status.
     pub(crate) is_for_apply: bool,
+    /// Whether only the predictions are shown, and not the statuses.
+    pub(crate) hides_statuses: bool,
     /// The policies of each Schema, instead of those of `registries`.
     pub(crate) policies: HashMap<ObjectKey, GivenPolicies>,
 }

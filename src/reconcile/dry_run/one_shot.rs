@@ -4,6 +4,7 @@ use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 
 use futures::{StreamExt, stream};
+use kube::Resource;
 
 use super::loaded::{Loaded, load};
 use super::manifests::{MemoryStore, store};
@@ -28,6 +29,7 @@ pub(crate) const CONCURRENCY: usize = 16;
 const MAX_IDLE_PASSES: u32 = 2;
 
 /// The resources in their input order, each with the status that `management: Observe` would give it.
+#[derive(Default)]
 #[non_exhaustive]
 pub struct Planned {
     /// The SubjectConfigs.
@@ -40,12 +42,15 @@ pub struct Planned {
 
 /// Plans every resource. A Schema without `lastApplied` and conditions is assumed to have registered its subject's latest version.
 pub async fn plan(manifests: Manifests) -> Result<Planned, Duplicate> {
-    plan_with(manifests, Objects::new(), true, &|| {}).await
+    plan_with(manifests, Planned::default(), Objects::new(), true, &|| {}).await
 }
 
 /// [`plan`] with credentials. Calls `progress` after each resource.
+///
+/// The Schemas and SubjectConfigs in `settled` keep their result from that earlier plan, and are not read again.
 pub(crate) async fn plan_with(
     manifests: Manifests,
+    settled: Planned,
     secrets: Objects,
     assumes_ownership: bool,
     progress: &(dyn Fn() + Sync),
@@ -54,16 +59,35 @@ pub(crate) async fn plan_with(
         |env, manifests: &Manifests| Env { assumed_owners: assumed_owners(manifests, assumes_ownership), ..env };
     let Loaded { env, objects, mut configs, mut schemas, mut consumers } = load(manifests, secrets, adjust).await?;
 
-    // Levels first: a Schema is evaluated at the level that its SubjectConfig would set.
-    let of_configs = stream::iter(&mut configs).map(|config| plan_config(config, &objects, &env, progress));
-    let mut predictions: Predictions = of_configs.buffer_unordered(CONCURRENCY).collect().await;
+    let open_configs = restore_settled(&mut configs, settled.configs, |config| store(&objects.configs, config));
+    let open_schemas = restore_settled(&mut schemas, settled.schemas, |schema| store(&objects.schemas, schema.into()));
+    let mut predictions = settled.predictions;
 
-    predictions.extend(plan_schemas(&mut schemas, &objects, &env, progress).await);
+    // Levels first: a Schema is evaluated at the level that its SubjectConfig would set.
+    let of_configs = stream::iter(open_configs).map(|config| plan_config(config, &objects, &env, progress));
+    predictions.extend(of_configs.buffer_unordered(CONCURRENCY).collect::<Vec<_>>().await);
+
+    predictions.extend(plan_schemas(open_schemas, &objects, &env, progress).await);
 
     // Consumers last: they read the versions that would be registered.
     let of_consumers = stream::iter(&mut consumers).map(|consumer| plan_consumer(consumer, &env, progress));
     predictions.extend(of_consumers.buffer_unordered(CONCURRENCY).collect::<Vec<_>>().await);
     Ok(Planned { configs, schemas, consumers, predictions })
+}
+
+/// Replaces each settled resource with its planned form, and passes that to `publish`. Returns the other resources.
+fn restore_settled<K: Resource + Clone>(all: &mut [K], settled: Vec<K>, publish: impl Fn(K)) -> Vec<&mut K> {
+    let mut settled: HashMap<_, _> = settled.into_iter().map(|object| (key_of(&object), object)).collect();
+    let mut open = Vec::new();
+    for object in all {
+        if let Some(planned) = settled.remove(&key_of(object)) {
+            publish(planned.clone());
+            *object = planned;
+        } else {
+            open.push(object);
+        }
+    }
+    open
 }
 
 async fn plan_config(
@@ -102,14 +126,14 @@ fn assumed_owners(manifests: &Manifests, includes_schemas: bool) -> HashSet<(Man
 
 /// Plans the Schemas in passes, retrying those that wait for another Schema until the passes make no progress.
 async fn plan_schemas(
-    schemas: &mut [Schema],
+    mut waiting: Vec<&mut Schema>,
     objects: &MemoryStore,
     env: &Arc<Env>,
     progress: &(dyn Fn() + Sync),
 ) -> Predictions {
     // The first pass replaces the statuses that show this.
-    let edited: &HashSet<_> = &schemas.iter().filter(|schema| may_be_edited(schema, env)).map(key_of).collect();
-    let mut waiting: Vec<&mut Schema> = schemas.iter_mut().collect();
+    let edited: &HashSet<_> =
+        &waiting.iter().filter(|schema| may_be_edited(schema, env)).map(|schema| key_of(&**schema)).collect();
     let mut predictions = Predictions::new();
     let mut idle_passes = 0;
     while idle_passes < MAX_IDLE_PASSES {

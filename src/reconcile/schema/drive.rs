@@ -136,7 +136,7 @@ async fn observe_for_status(
         if observed.latest().is_some_and(|latest| latest.is_spec() && Some(latest.version) > applied) {
             state.applied_before = applied;
         }
-        if *why != InSync::Superseded {
+        if *why != InSync::Superseded && target.session.env.run.shows_history {
             updates.extend(evaluate_in_sync(observed, before, target, state).await);
             updates.extend(consumers_in_sync(schema, observed, before, target, state).await);
         }

@@ -16,7 +16,7 @@ pub const RESERVED: &str = "schema-registrar.reserved-ids";
 
 /// The flags for a registry, without the rate limit.
 pub fn flags(url: &str) -> String {
-    format!("--registry {url} --requests-per-second 60000 --timeout 120")
+    format!("--registry {url} --timeout 120")
 }
 
 pub fn restore(url: &str, more: &str) -> String {

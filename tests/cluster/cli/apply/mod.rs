@@ -6,6 +6,7 @@ mod history;
 mod input;
 mod new_registry;
 mod policies;
+mod requests;
 mod writes;
 
 use serde_json::Value;
