@@ -7,6 +7,8 @@ use std::borrow::Cow;
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use kube::Resource;
+use kube::core::DeserializeGuard;
+use kube::core::error_boundary::InvalidObject;
 use serde::de::{DeserializeOwned, Error};
 use serde::{Deserialize, Deserializer};
 use serde_json::{Value, json};
@@ -58,15 +60,16 @@ pub fn decodable_part<K: DeserializeOwned>(object: &Value) -> Option<K> {
     K::deserialize(kept).ok()
 }
 
-impl<'de, K: DeserializeOwned> Deserialize<'de> for Guarded<K> {
+impl<'de, K: DeserializeOwned + Resource> Deserialize<'de> for Guarded<K> {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let object = Value::deserialize(deserializer)?;
-        let error = match K::deserialize(&object) {
-            Ok(decoded) => return Ok(Guarded(Ok(decoded))),
-            Err(error) => error.to_string(),
-        };
-        let metadata = ObjectMeta::deserialize(&object["metadata"]).map_err(D::Error::custom)?;
-        Ok(Guarded(Err(Undecodable { error, metadata, rest: decodable_part(&object) })))
+        if let Ok(decoded) = K::deserialize(&object) {
+            return Ok(Guarded(Ok(decoded)));
+        }
+        let DeserializeGuard(result) = DeserializeGuard::deserialize(&object).map_err(D::Error::custom)?;
+        let with_rest =
+            |InvalidObject { error, metadata }| Undecodable { error, metadata, rest: decodable_part(&object) };
+        Ok(Guarded(result.map_err(with_rest)))
     }
 }
 

@@ -9,7 +9,6 @@ use super::config::SetLevel;
 use super::error::RegistryError;
 use super::reply::Reply;
 use super::settings::Settings;
-use super::subjects::successful;
 use super::transport::versions_path;
 use crate::api::Level;
 use crate::schema::Subject;
