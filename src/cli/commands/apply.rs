@@ -15,7 +15,7 @@ use crate::repository::error::CommandError;
     // A variable that was set for `plan` may name production.
     mut_arg("registry", |flag| flag.env(None).required(true).help("The base URL of the registry to write to. No variable sets it")),
     mut_arg("against", |flag| flag.help("A directory or file with the manifests that were last applied. It stands in for git history")),
-    mut_arg("against_git", |flag| flag.help("The git revision that was last applied. Subjects that were added since count as new")),
+    mut_arg("against_git", |flag| flag.help("The git revision that was last applied. Subjects that were added since count as new. Empty or all zeros: none")),
     mut_arg("allow_empty_base", |flag| flag.help("Accepts an --against that is empty")),
     mut_arg("level", |flag| flag.hide(true)),
     mut_arg("profile", |flag| flag.hide(true)),
@@ -24,6 +24,10 @@ pub struct ApplyArguments {
     /// Confirms that no message carries an id that this registry has lost. Needed if it is empty, or lacks an old subject.
     #[arg(long)]
     pub new_registry: bool,
+    /// Continues from the newest commit whose subjects the registry has, for a job that cannot record what it applied.
+    /// It cannot see that a registry was rolled back to such a commit.
+    #[arg(long)]
+    pub catch_up: bool,
     /// Adds a version to a subject whose latest version is not in git history. Use it only on the newest commit.
     #[arg(long)]
     pub adopt: bool,
@@ -38,8 +42,8 @@ pub struct ApplyArguments {
 }
 
 pub fn run(arguments: &ApplyArguments) -> Result<u8, CommandError> {
-    let ApplyArguments { new_registry, adopt, global, wait, ref input } = *arguments;
-    let permissions = Permissions { new_registry, adopt, global };
+    let ApplyArguments { new_registry, catch_up, adopt, global, wait, ref input } = *arguments;
+    let permissions = Permissions { new_registry, catch_up, adopt, global };
     let wait = Duration::from_secs(wait.into());
     let report = apply::run(input.options(), permissions, &async || input.connection.connect_within(wait).await)?;
     output::print(&render_report(&report, input.output)?)?;

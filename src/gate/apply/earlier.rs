@@ -31,6 +31,7 @@ pub struct Earlier<'a> {
     source: HistorySource,
     /// Opened on first use, so that a run without changes needs no git.
     ancestry: OnceCell<Result<Option<Ancestry>, String>>,
+    applied: OnceCell<Option<Revision>>,
 }
 
 pub enum HistorySource {
@@ -53,7 +54,7 @@ const SHALLOW: &str = "this shallow clone lacks the earlier commits";
 
 impl<'a> Earlier<'a> {
     pub fn new(unit: &'a ReviewUnit, path: PathBuf, source: HistorySource) -> Earlier<'a> {
-        Earlier { unit, path, source, ancestry: OnceCell::new() }
+        Earlier { unit, path, source, ancestry: OnceCell::new(), applied: OnceCell::new() }
     }
 
     /// Opens git history once. Returns None if the files have none.
@@ -63,7 +64,7 @@ impl<'a> Earlier<'a> {
     }
 
     /// Returns git history if it is the source and can be read. Use `ancestry` where the error matters.
-    fn git_history(&self) -> Option<&Ancestry> {
+    pub fn git_history(&self) -> Option<&Ancestry> {
         match (&self.source, self.ancestry()) {
             (HistorySource::Git(_), Ok(ancestry)) => ancestry,
             (HistorySource::Directory, _) | (_, Err(_)) => None,
@@ -72,6 +73,11 @@ impl<'a> Earlier<'a> {
 
     /// Why a subject's latest version does not count as ours, and what to do. `reason` is NotAdopted or NotLatest.
     pub fn remedy(&self, reason: Reason) -> String {
+        if reason == Reason::NotLatest
+            && let Ok(Some(commit)) = self.applied_side_commit()
+        {
+            return format!("commit {commit:.8} was applied from another branch; merge or cherry-pick its changes");
+        }
         let cause = match (&self.source, self.ancestry()) {
             (HistorySource::Directory, _) => "--against does not have that version; name what was last applied".into(),
             (_, Err(why)) => format!("git history cannot be read ({why}); correct that"),
@@ -135,6 +141,27 @@ impl<'a> Earlier<'a> {
         }
     }
 
+    /// The commit of `--against-git`, if it was applied from another branch.
+    pub fn applied_side_commit(&self) -> Result<Option<String>, CommandError> {
+        match (&self.source, self.git_history()) {
+            (HistorySource::Git(Some(named)), Some(ancestry)) => ancestry.replaced_commit(named),
+            _ => Ok(None),
+        }
+    }
+
+    /// The revision that was last applied, if that is known.
+    pub fn applied_revision(&self) -> Result<Option<&Revision>, CommandError> {
+        let (HistorySource::Git(named), Some(ancestry)) = (&self.source, self.git_history()) else {
+            return Ok(self.unit.base.as_ref().map(|base| &base.tip));
+        };
+        if let Some(known) = self.applied.get() {
+            return Ok(known.as_ref());
+        }
+        let commit = self.applied_commit(ancestry, named.as_deref())?;
+        let revision = commit.map(|commit| ancestry.revision(&commit)).transpose()?;
+        Ok(self.applied.get_or_init(|| revision).as_ref())
+    }
+
     /// Returns the versions of each Schema from `commit` backwards.
     pub fn lines_from(&self, commit: &str, schemas: &[&PlacedSchema]) -> Result<Lines, CommandError> {
         let Some(ancestry) = self.git_history() else { return Ok(Lines::new()) };
@@ -176,10 +203,28 @@ impl<'a> Earlier<'a> {
             return Ok(EarlierSubjects::Known(BTreeMap::new()));
         };
 
-        let mut subjects = self.subjects_at(ancestry, &commit, missing)?;
+        let mut subjects = self.expected_after(ancestry, &commit, missing)?;
+        if applied.is_some() && !subjects.is_empty() {
+            // A subject that was added and removed again before that commit may never have been applied.
+            for placed in ancestry.absent_from(&commit, missing)? {
+                subjects.remove(&placed.subject);
+            }
+        }
+        Ok(EarlierSubjects::Known(subjects))
+    }
+
+    /// Returns the subjects that the registry has if `commit` was applied, among `missing` and the Schemas beside them.
+    pub fn expected_after(
+        &self,
+        ancestry: &Ancestry,
+        commit: &str,
+        missing: &[&PlacedSchema],
+    ) -> Result<BTreeMap<String, String>, CommandError> {
+        let mut subjects = self.subjects_at(ancestry, commit, missing)?;
         if self.unit.environment.is_none() {
             // A command that names only the new files must notice a wipe too.
-            let around = ancestry.revision_around(&commit, directories.into_iter().map(Path::to_owned).collect())?;
+            let directories: BTreeSet<_> = missing.iter().map(|placed| paths::parent(placed.path())).collect();
+            let around = ancestry.revision_around(commit, directories.into_iter().map(Path::to_owned).collect())?;
             let registries: HashSet<_> = missing.iter().map(|placed| placed.resource.registry_key()).collect();
             for old in &around.schemas {
                 if registries.contains(&old.resource.registry_key()) && is_still_declared(old) {
@@ -187,7 +232,7 @@ impl<'a> Earlier<'a> {
                 }
             }
         }
-        Ok(EarlierSubjects::Known(subjects))
+        Ok(subjects)
     }
 
     /// Returns the subjects of `schemas` that `commit` already declared, each with its revision.
@@ -213,7 +258,10 @@ impl<'a> Earlier<'a> {
     /// The commit that was last applied, if there is an earlier one. `named` is the value of `--against-git`.
     fn applied_commit(&self, ancestry: &Ancestry, named: Option<&str>) -> Result<Option<String>, CommandError> {
         Ok(match named {
-            Some(revision) => Some(ancestry.merge_base(revision)?),
+            Some(revision) => match ancestry.replaced_commit(revision)? {
+                Some(replaced) => Some(replaced),
+                None => Some(ancestry.merge_base(revision)?),
+            },
             None if ancestry.has_uncommitted_schemas(&self.unit.head)? => Some(ancestry.head.clone()),
             None => ancestry.parent(),
         })

@@ -1,5 +1,6 @@
 //! `apply`: plans the input against a registry, and carries the plan out unless any part of it is rejected.
 
+mod catch_up;
 mod earlier;
 mod global;
 mod new_registry;
@@ -13,9 +14,11 @@ mod returns;
 mod selection;
 mod unnamed;
 
-use std::collections::HashSet;
+use std::collections::HashMap;
 
 use self::earlier::{Earlier, HistorySource};
+use self::new_registry::Subjects;
+use self::ownership::Ownership;
 use self::permissions::Permissions;
 use self::planning::Planner;
 use self::refusals::refuse;
@@ -52,7 +55,9 @@ const UNFINISHED: &str = "not everything was applied; correct the cause, and the
 /// Runs `apply`. An ambiguous or incomplete input is refused before the registry is contacted.
 pub fn run(mut options: Options, permissions: Permissions, connect: &dyn Connect) -> Result<Report, CommandError> {
     // Without this revision as a base, the input is the working tree, and not its merge with another branch.
-    let applied_revision = options.against_git.take();
+    let mut applied_revision = options.against_git.take();
+    // CI services pass an empty value or zeros if there is no previous commit.
+    applied_revision.take_if(|name| name.chars().all(|character| character == '0'));
     let disk = Disk::excluding_path(options.against.as_deref().map(paths::absolute));
     let input = read_input(&options, &disk, true)?;
     let unit = refusals::only_unit(&input.units)?;
@@ -107,7 +112,7 @@ impl Apply<'_> {
         )
         .await?;
 
-        let mut planned = self.plan(&mut manifests).await?;
+        let (mut planned, ownership) = self.plan(&mut manifests).await?;
         withheld.add_rejections(&manifests, &mut planned, remote).await?;
         outcome::reword_adoption_problems(&mut planned.predictions, |reason| self.earlier.remedy(reason));
         live::report_predictions(catalog, &mut checked, &planned.predictions);
@@ -131,7 +136,7 @@ impl Apply<'_> {
         }
         let mut reasons = refusals::of_unchecked_parts(&unchecked_parts(self.review, &plan)?);
         if !self.permissions.new_registry {
-            reasons.extend(self.possible_data_loss(&checked).await?);
+            reasons.extend(self.possible_data_loss(&checked, &ownership).await?);
         }
         refuse(reasons)?;
 
@@ -150,7 +155,7 @@ impl Apply<'_> {
     }
 
     /// Adds the policies of each Schema to `manifests`, and runs the dry run.
-    async fn plan(&self, manifests: &mut Manifests) -> Result<Planned, CommandError> {
+    async fn plan(&self, manifests: &mut Manifests) -> Result<(Planned, Ownership), CommandError> {
         let schemas = self.selection.schemas(&self.unit.head);
         let policies = Policies::new(DeclaredPolicies::new(&self.unit.head, Some(self.review.disk)), None);
         for placed in &schemas {
@@ -164,19 +169,29 @@ impl Apply<'_> {
     }
 
     /// Returns a reason to refuse the plan if the subjects that it creates may have been lost instead of being new.
-    async fn possible_data_loss(&self, checked: &CheckedResources) -> Result<Option<String>, CommandError> {
-        let mut created = HashSet::new();
-        let mut present = Vec::new();
-        for (resource, entry) in checked.iter().filter(|(resource, _)| resource.schema().is_some()) {
-            if entry.action == Action::Create {
-                created.insert(resource.id);
-            } else if let Some(subject) = entry.subject.as_deref() {
-                present.push(subject);
+    async fn possible_data_loss(
+        &self,
+        checked: &CheckedResources,
+        ownership: &Ownership,
+    ) -> Result<Option<String>, CommandError> {
+        let actions: HashMap<_, _> = checked.iter().map(|(resource, entry)| (resource.id, entry.action)).collect();
+        let mut subjects = Subjects { missing: Vec::new(), present: Vec::new(), registered: Vec::new() };
+        for (resource, entry) in checked {
+            if resource.schema().is_some() && entry.action != Action::Create {
+                subjects.present.extend(entry.subject.as_deref());
             }
         }
-        let missing: Vec<_> =
-            self.unit.head.schemas.iter().filter(|placed| created.contains(&placed.resource.id)).collect();
-        new_registry::possible_data_loss(&missing, &present, self.earlier, self.remote).await
+        for placed in &self.unit.head.schemas {
+            match (actions.get(&placed.resource.id), ownership.records.get(&placed.resource.key)) {
+                (Some(Action::Create), _) => subjects.missing.push(placed),
+                (Some(_), Some(record)) => subjects.registered.push((placed, record.registered.clone())),
+                (Some(_), None) if !ownership.foreign.contains(&placed.resource.key) => {
+                    subjects.registered.extend(placed.snapshot().map(|text| (placed, text)));
+                }
+                _ => {}
+            }
+        }
+        new_registry::possible_data_loss(&subjects, self.permissions.catch_up, self.earlier, self.remote).await
     }
 
     async fn write(

@@ -3,47 +3,83 @@
 //! A wiped registry looks like a new one. Filling it again would give other schemas the ids that old Kafka messages
 //! still carry.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
+use super::catch_up::{self, Position};
 use super::earlier::{Earlier, EarlierSubjects};
 use crate::api::Reason;
 use crate::gate::remote::RegistryConnection;
 use crate::registry::archive::model::id_space;
 use crate::repository::error::CommandError;
 use crate::repository::past::revision::PlacedSchema;
+use crate::repository::resources::catalog::Snapshot;
 use crate::schema::Subject;
 
 const IF_WIPED: &str =
     "if it has lost data, restore that first, because new versions would get the ids in old messages";
+const IF_NEVER_APPLIED: &str =
+    "if the subject was never applied here, name the last applied commit with --against-git, or add --new-registry";
 
-/// Returns a message if the registry may have lost data.
-/// The plan creates the subjects of `missing`, and has found those in `present`.
+/// What the plan has found in the registry.
+pub struct Subjects<'a> {
+    /// The Schemas whose subject the plan creates.
+    pub missing: Vec<&'a PlacedSchema>,
+    pub present: Vec<&'a str>,
+    /// The Schemas whose subject's latest version is in git, each with that version.
+    pub registered: Vec<(&'a PlacedSchema, Snapshot)>,
+}
+
+/// Returns a message if the registry may have lost data. With `catches_up`, it may also just be behind.
 pub async fn possible_data_loss(
-    missing: &[&PlacedSchema],
-    present: &[&str],
+    subjects: &Subjects<'_>,
+    catches_up: bool,
     earlier: &Earlier<'_>,
     remote: &RegistryConnection,
 ) -> Result<Option<String>, CommandError> {
+    let Subjects { missing, present, .. } = subjects;
     let Some(first) = missing.first() else { return Ok(None) };
     if let Some(emptiness) = describe_empty_context(missing, present, remote).await? {
         return Ok(Some(format!("{emptiness}; {IF_WIPED}; if it is new, add --new-registry")));
     }
     if let Some(placed) = missing.iter().find(|placed| has_last_applied(placed)) {
-        return Ok(Some(lost_subject_message(&placed.subject, "its status")));
+        return Ok(Some(format!("{}; {IF_WIPED}; {IF_NEVER_APPLIED}", lacks(&placed.subject, "its status"))));
     }
-    match earlier.subjects(missing)? {
-        EarlierSubjects::Unknown(why) => Ok(Some(format!(
-            "the registry lacks subject {:?}, which may not be new: {why}, or add --new-registry if the registry has \
-             lost no data",
-            first.subject
-        ))),
-        EarlierSubjects::Known(mut subjects) => {
-            for subject in present {
-                subjects.remove(*subject);
-            }
-            first_absent(subjects, remote).await
+    let expected = match earlier.subjects(missing)? {
+        EarlierSubjects::Known(expected) => expected,
+        EarlierSubjects::Unknown(why) => {
+            return Ok(Some(format!(
+                "the registry lacks subject {:?}, which may not be new: {why}, or add --new-registry if the registry \
+                 has lost no data",
+                first.subject
+            )));
         }
+    };
+    let Some(problem) = first_absent(expected, present, remote).await? else { return Ok(None) };
+
+    if !contexts_without_our_subjects(missing, present, remote).is_empty() {
+        return Ok(Some(if earlier.is_named() {
+            format!("{problem}; {IF_WIPED}; {IF_NEVER_APPLIED}")
+        } else {
+            format!(
+                "if this is the first run of these files here, add --new-registry once: {problem}, and has none of the others; {IF_WIPED}"
+            )
+        }));
     }
+    let has_subjects = async |expected| Ok(first_absent(expected, present, remote).await?.is_none());
+    let position = catch_up::position(missing, &subjects.registered, earlier, has_subjects).await?;
+    Ok(match position {
+        Position::Behind { .. } if catches_up => None,
+        Position::Behind { ancestor: Some(commit) } => Some(format!(
+            "{problem}; {IF_WIPED}; if the commits after {commit:.8} were never applied here, continue with \
+             --against-git {commit:.8}"
+        )),
+        Position::HasLaterText { subject } => Some(format!(
+            "{problem}, although it has a later commit's text of {subject:?}; {IF_WIPED}; {IF_NEVER_APPLIED}"
+        )),
+        Position::Behind { ancestor: None } | Position::Unknown => {
+            Some(format!("{problem}; {IF_WIPED}; {IF_NEVER_APPLIED}"))
+        }
+    })
 }
 
 fn has_last_applied(placed: &PlacedSchema) -> bool {
@@ -51,22 +87,23 @@ fn has_last_applied(placed: &PlacedSchema) -> bool {
     status.is_some_and(|status| status.last_applied.is_some())
 }
 
-fn lost_subject_message(subject: &str, revision: &str) -> String {
-    format!(
-        "the registry lacks subject {subject:?}, which {revision} already had; {IF_WIPED}; if the subject was never \
-         applied here, name the last applied commit with --against-git, or add --new-registry"
-    )
+fn lacks(subject: &str, revision: &str) -> String {
+    format!("the registry lacks subject {subject:?}, which {revision} already had")
 }
 
 /// Returns a message on the first subject that the registry lacks. `subjects` maps each to the revision that had it.
 async fn first_absent(
-    subjects: BTreeMap<String, String>,
+    mut subjects: BTreeMap<String, String>,
+    present: &[&str],
     remote: &RegistryConnection,
 ) -> Result<Option<String>, CommandError> {
+    for subject in present {
+        subjects.remove(*subject);
+    }
     for (name, revision) in subjects {
         let Ok(subject) = Subject::parse(&name) else { continue };
         if remote.session.connection.latest(&subject).await?.is_none() {
-            return Ok(Some(lost_subject_message(&name, &revision)));
+            return Ok(Some(lacks(&name, &revision)));
         }
     }
     Ok(None)
@@ -79,11 +116,7 @@ async fn describe_empty_context(
     remote: &RegistryConnection,
 ) -> Result<Option<String>, CommandError> {
     let connection = &remote.session.connection;
-    let space = |subject| id_space(subject, connection.has_contexts());
-    let mut maybe_empty: Vec<_> = missing.iter().map(|placed| space(&placed.subject)).collect();
-    maybe_empty.sort_unstable();
-    maybe_empty.dedup();
-    maybe_empty.retain(|wanted| present.iter().all(|subject| space(subject) != *wanted));
+    let maybe_empty = contexts_without_our_subjects(missing, present, remote);
     if maybe_empty.is_empty() {
         return Ok(None);
     }
@@ -108,4 +141,18 @@ async fn describe_empty_context(
         format!("the registry's context {context:?} is empty")
     };
     Ok(Some(message))
+}
+
+/// The contexts that would get a subject, and that have none of the `present` ones.
+fn contexts_without_our_subjects<'a>(
+    missing: &[&'a PlacedSchema],
+    present: &[&str],
+    remote: &RegistryConnection,
+) -> BTreeSet<&'a str> {
+    let has_contexts = remote.session.connection.has_contexts();
+    let mut contexts: BTreeSet<_> = missing.iter().map(|placed| id_space(&placed.subject, has_contexts)).collect();
+    for subject in present {
+        contexts.remove(id_space(subject, has_contexts));
+    }
+    contexts
 }

@@ -18,6 +18,7 @@ use crate::registry::StoredReference;
 use crate::repository::error::CommandError;
 use crate::repository::past::lineage::Version;
 use crate::repository::past::revision::PlacedSchema;
+use crate::repository::resources::catalog::Snapshot;
 use crate::schema::Subject;
 
 /// How many earlier versions of a Schema are tried. Each costs a few requests.
@@ -26,6 +27,8 @@ const MAX_EARLIER_VERSIONS: usize = 100;
 /// What the operator would have recorded after it had applied an earlier revision.
 pub struct Record {
     pub status: SchemaStatus,
+    /// The version in git that is the latest one in the registry.
+    pub registered: Snapshot,
     /// Whether history has the current text before that revision too, so that registering it again is a revert.
     pub allows_rollback: bool,
 }
@@ -37,6 +40,8 @@ pub struct Ownership {
     pub records: HashMap<ObjectKey, Record>,
     /// The Schemas whose subject's latest version is in a commit after HEAD.
     pub outdated: HashSet<ObjectKey>,
+    /// The Schemas whose subject's latest version is neither their current version nor an earlier one.
+    pub foreign: HashSet<ObjectKey>,
 }
 
 pub struct OwnershipSearch<'a> {
@@ -64,7 +69,7 @@ struct Unmatched<'a> {
 }
 
 impl OwnershipSearch<'_> {
-    /// Searches the main line of history, then the merged branches, then the commits after HEAD.
+    /// Searches the main line of history, the merged branches, an applied side branch, and the commits after HEAD.
     pub async fn find(&self, schemas: &[&PlacedSchema]) -> Result<Ownership, CommandError> {
         let Some(main_lines) = self.earlier.main_lines(schemas)? else { return Ok(Ownership::default()) };
         let mut records = self.records(schemas, &main_lines).await?;
@@ -77,10 +82,19 @@ impl OwnershipSearch<'_> {
             }
         }
 
+        if let Some(commit) = self.earlier.applied_side_commit()? {
+            let remaining = without_record(schemas, &records);
+            let side_lines = self.earlier.lines_from(&commit, &remaining)?;
+            for (key, record) in self.records(&remaining, &side_lines).await? {
+                // A branch that lacks a hotfix has not reverted it.
+                records.insert(key, Record { allows_rollback: false, ..record });
+            }
+        }
+
         let later_lines = self.earlier.later_lines(schemas, &main_lines)?;
         let applied_later = self.newest_in_sync(schemas, &later_lines).await?;
         let outdated = applied_later.iter().map(|found| found.placed.resource.key.clone()).collect();
-        Ok(Ownership { records, outdated })
+        Ok(Ownership { records, outdated, foreign: HashSet::new() })
     }
 
     /// Rebuilds the status of each Schema whose line of history has its subject's latest version.
@@ -102,7 +116,10 @@ impl OwnershipSearch<'_> {
             let allows_rollback = placed
                 .snapshot()
                 .is_some_and(|current| older.iter().any(|old| is_same_version(&current, &old.snapshot)));
-            records.insert(placed.resource.key.clone(), Record { status, allows_rollback });
+            records.insert(
+                placed.resource.key.clone(),
+                Record { status, registered: line[age].snapshot.clone(), allows_rollback },
+            );
         }
         Ok(records)
     }

@@ -4,6 +4,8 @@
 pub struct Permissions {
     /// To write into a registry that is empty, or lacks an old subject.
     pub new_registry: bool,
+    /// To assume that a registry which lacks the newest subjects is only behind.
+    pub catch_up: bool,
     /// To add a version after one that is not in git history.
     pub adopt: bool,
     /// To write the global settings.

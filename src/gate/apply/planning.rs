@@ -34,7 +34,7 @@ fn prediction_of<'a>(planned: &'a Planned, key: &ObjectKey) -> Option<&'a Predic
 
 impl Planner<'_> {
     /// Plans `manifests`, and leaves them with the statuses and settings of the last dry run.
-    pub async fn plan(&self, manifests: &mut Manifests) -> Result<Planned, CommandError> {
+    pub async fn plan(&self, manifests: &mut Manifests) -> Result<(Planned, Ownership), CommandError> {
         self.prepare(manifests);
         let mut planned = plan_resources(manifests.clone(), self.remote, false).await?;
         if self.add_policy_baselines(manifests, &planned).await? {
@@ -44,12 +44,14 @@ impl Planner<'_> {
         let edited: Vec<_> = self.schemas.iter().copied().filter(|placed| may_be_edited(placed, &planned)).collect();
         // History was not consulted for a Schema without a verdict, so a later plan must not pass it.
         if edited.is_empty() || self.schemas.iter().any(|placed| has_no_verdict(placed, &planned)) {
-            return Ok(planned);
+            return Ok((planned, Ownership::default()));
         }
 
         let search = OwnershipSearch { earlier: self.earlier, manifests, remote: self.remote };
-        let ownership = search.find(&edited).await?;
-        self.plan_with_history(manifests, planned, &edited, &ownership).await
+        let mut ownership = search.find(&edited).await?;
+        let not_latest = planned.schemas.iter().filter(|schema| !is_latest_or_new(schema)).map(key_of);
+        ownership.foreign = not_latest.filter(|key| !ownership.records.contains_key(key)).collect();
+        Ok((self.plan_with_history(manifests, planned, &edited, &ownership).await?, ownership))
     }
 
     /// Removes the statuses of the Schemas to write, and applies `--adopt`.
@@ -199,4 +201,10 @@ fn is_unproven_rollback(key: &ObjectKey, ownership: &Ownership, planned: &Planne
 /// A reference may spell its subject with or without the context.
 fn without_context(subject: &str) -> &str {
     subject.rsplit(':').next().unwrap_or(subject)
+}
+
+/// Whether a dry run without statuses has found the Schema's text as the latest version, or no version at all.
+fn is_latest_or_new(planned: &Schema) -> bool {
+    let Some(status) = &planned.status else { return false };
+    status.last_applied.as_ref().map(|applied| applied.version) == status.latest_version
 }

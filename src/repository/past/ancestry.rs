@@ -60,6 +60,35 @@ impl Ancestry {
         })
     }
 
+    /// HEAD and its first parents, newest first.
+    pub fn first_parents(&self) -> Result<Vec<String>, CommandError> {
+        Ok(git::run(&self.top, &["rev-list", "--first-parent", "HEAD"])?.lines().map(str::to_owned).collect())
+    }
+
+    /// The hash of a revision that HEAD replaces without containing it, such as a hotfix or a commit before a rebase.
+    pub fn replaced_commit(&self, revision: &str) -> Result<Option<String>, CommandError> {
+        let Some(hash) = git::resolve_revision(&self.top, revision)? else { return Ok(None) };
+        let fork = self.merge_base(revision)?;
+        // A side branch does not replace the default branch: it only lacks the later commits.
+        if fork == hash || fork == self.head || self.is_on_default_branch(&hash)? {
+            return Ok(None);
+        }
+        let is_replaced =
+            self.is_on_default_branch(&self.head)? || self.commit_time(&self.head)? >= self.commit_time(&hash)?;
+        Ok(is_replaced.then_some(hash))
+    }
+
+    fn is_on_default_branch(&self, hash: &str) -> Result<bool, CommandError> {
+        let arguments = [&["for-each-ref", "--contains", hash][..], &DEFAULT_BRANCHES].concat();
+        Ok(!git::run(&self.top, &arguments)?.is_empty())
+    }
+
+    fn commit_time(&self, hash: &str) -> Result<i64, CommandError> {
+        let line = git::run(&self.top, &["rev-list", "--timestamp", "--max-count=1", hash])?;
+        let seconds = line.split(' ').next().and_then(|seconds| seconds.parse().ok());
+        seconds.ok_or_else(|| CommandError::Git(format!("cannot read the date of commit {hash:.8}")))
+    }
+
     /// The name and the hash of the default branch, if it continues HEAD.
     pub fn branch_ahead(&self) -> Result<Option<(String, String)>, CommandError> {
         let arguments = ["for-each-ref", "--contains", "HEAD", "--format=%(objectname) %(refname:lstrip=2)"];
@@ -70,6 +99,25 @@ impl Ancestry {
 
     pub fn revision(&self, hash: &str) -> Result<Revision, CommandError> {
         self.loader.load(&Commit::open(&self.top, Some(hash))?)
+    }
+
+    /// The Schemas whose subject a commit is known not to declare, at any path.
+    pub fn absent_from<'a>(
+        &self,
+        hash: &str,
+        schemas: &[&'a PlacedSchema],
+    ) -> Result<Vec<&'a PlacedSchema>, CommandError> {
+        let commit = Commit::open(&self.top, Some(hash))?;
+        let revisions = [self.loader.load(&commit)?, self.loader.load_all(&commit, &self.top)?];
+        let lacks = |revision: &Revision, placed: &PlacedSchema| {
+            let inventory = &revision.inventory;
+            let is_read = inventory.errors.iter().all(|error| matches!(error, CommandError::Missing(_)));
+            is_read
+                && inventory.gaps.is_empty()
+                && !inventory.has_failed(placed.path())
+                && revision.schemas_of_subject(&placed.subject).next().is_none()
+        };
+        Ok(schemas.iter().copied().filter(|placed| revisions.iter().all(|revision| lacks(revision, placed))).collect())
     }
 
     pub fn has_file(&self, hash: &str, file: &Path) -> Result<bool, CommandError> {

@@ -7,6 +7,7 @@ mod input;
 mod new_registry;
 mod policies;
 mod requests;
+mod skipped_runs;
 mod writes;
 
 use serde_json::Value;

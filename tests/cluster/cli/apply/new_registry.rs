@@ -46,7 +46,7 @@ async fn subject_is_new_since_the_named_release() {
     setting.workspace.commit();
     setting.commit_orders(B);
 
-    setting.apply_without_writes("", 2, "name the last applied commit with --against-git").await;
+    setting.apply_without_writes("", 2, "were never applied here, continue with --against-git").await;
 
     setting.apply("--against-git released", 0, "1 new, 1 changed").await;
 }

@@ -1,0 +1,56 @@
+//! Finds out whether a registry that lacks an old subject could simply be behind, because some runs were skipped.
+//!
+//! A registry that was rolled back looks the same. Only a record of the last applied commit tells the two apart.
+
+use std::collections::BTreeMap;
+
+use super::earlier::Earlier;
+use crate::repository::error::CommandError;
+use crate::repository::past::revision::PlacedSchema;
+use crate::repository::resources::catalog::Snapshot;
+
+/// Where a registry stands in git history.
+pub enum Position {
+    /// It has all subjects of `ancestor`, the newest such commit. None if even the first commit has a missing one.
+    Behind { ancestor: Option<String> },
+    /// It has a text that was committed after a missing subject, so a run did get that far.
+    HasLaterText { subject: String },
+    /// There is not enough history.
+    Unknown,
+}
+
+/// `registered` has the latest version of each subject that came from git. `has_subjects` asks the registry.
+pub async fn position(
+    missing: &[&PlacedSchema],
+    registered: &[(&PlacedSchema, Snapshot)],
+    earlier: &Earlier<'_>,
+    has_subjects: impl AsyncFn(BTreeMap<String, String>) -> Result<bool, CommandError>,
+) -> Result<Position, CommandError> {
+    let Some(ancestry) = earlier.git_history() else { return Ok(Position::Unknown) };
+    let commits = ancestry.first_parents()?;
+
+    // Bisect. The registry lacks a subject of `commits[lacking]`, and has all those of `commits[complete]`.
+    let mut lacking = 0;
+    let mut complete = commits.len();
+    while lacking + 1 < complete {
+        // The answer is usually near HEAD.
+        let next = lacking.midpoint(complete).min(2 * lacking + 1);
+        if has_subjects(earlier.expected_after(ancestry, &commits[next], missing)?).await? {
+            complete = next;
+        } else {
+            lacking = next;
+        }
+    }
+    if complete == commits.len() && ancestry.is_shallow {
+        return Ok(Position::Unknown);
+    }
+
+    let schemas: Vec<_> = registered.iter().map(|(placed, _)| *placed).collect();
+    let lines = earlier.lines_from(&commits[lacking], &schemas)?;
+    for ((placed, latest), line) in registered.iter().zip(lines) {
+        if !line.iter().any(|version| version.snapshot.has_same_text(latest)) {
+            return Ok(Position::HasLaterText { subject: placed.subject.clone() });
+        }
+    }
+    Ok(Position::Behind { ancestor: commits.get(complete).cloned() })
+}

@@ -1,0 +1,89 @@
+//! `apply` continues after runs that were skipped, and after a hotfix.
+
+use rstest::rstest;
+
+use super::*;
+
+const USERS: &str = "schemas/users-value.avsc";
+
+/// The commit that adds a subject is not applied, and neither are the two after it.
+async fn behind() -> Setting {
+    let setting = Setting::with_history(&[A]).await;
+    setting.workspace.write(USERS, record("User", A));
+    setting.workspace.commit();
+    setting.commit_orders(B);
+    setting.commit_orders(C);
+    setting
+}
+
+#[tokio::test]
+async fn message_names_the_commit_to_continue_from() {
+    let setting = behind().await;
+    let output = setting.workspace.pipe(&setting.line(""), "").await;
+    let advice = output.stderr.split("continue with ").nth(1).expect(&output.stderr).lines().next().unwrap();
+    setting.apply(advice, 0, "1 new, 1 changed").await;
+}
+
+#[tokio::test]
+async fn catch_up_finds_that_commit_itself() {
+    behind().await.apply("--catch-up", 0, "1 new, 1 changed").await;
+}
+
+#[rstest]
+#[tokio::test]
+async fn catch_up_stops_at_a_text_from_a_later_commit(#[values(B, C)] later: &str) {
+    let setting = behind().await;
+    setting.register("orders-value", "Order", later);
+    setting.apply_without_writes("--catch-up", 2, r#"a later commit's text of "orders-value""#).await;
+}
+
+#[rstest]
+#[tokio::test]
+async fn first_run_beside_other_subjects_is_named_first(#[values("", "--catch-up")] flag: &str) {
+    let mut setting = behind().await;
+    setting.fake = registry(Flavour::Confluent).await;
+    setting.register("other-value", "Other", A);
+    setting.apply_without_writes(flag, 2, "schema-registrar: if this is the first run").await;
+}
+
+#[rstest]
+#[tokio::test]
+async fn empty_revision_means_none(#[values("", "0000000000000000000000000000000000000000")] revision: &str) {
+    let setting = Setting::with_history(&[A]).await;
+    setting.commit_orders(B);
+    setting.apply(&format!("--against-git={revision}"), 0, "1 changed").await;
+}
+
+#[tokio::test]
+async fn subject_that_was_taken_back_before_any_run_is_new_when_it_returns() {
+    let setting = behind().await;
+    setting.workspace.remove(USERS);
+    setting.workspace.commit();
+    setting.apply("", 0, "1 changed").await;
+    setting.workspace.write(USERS, record("User", A));
+    setting.workspace.commit();
+    setting.apply("--against-git HEAD~1", 0, "1 new").await;
+}
+
+#[tokio::test]
+async fn applied_hotfix_is_ours_but_is_not_rolled_back() {
+    let setting = Setting::with_history(&[A]).await;
+    setting.workspace.git("checkout --quiet -b hotfix");
+    setting.commit_orders(B);
+    setting.apply("", 0, "1 changed").await;
+    setting.workspace.git("checkout --quiet master");
+    setting.workspace.commit();
+    setting.apply_without_writes("--against-git hotfix", 1, "cherry-pick").await;
+
+    setting.commit_orders(C);
+
+    setting.apply("--against-git hotfix", 0, "version 3").await;
+}
+
+#[tokio::test]
+async fn hotfix_of_an_old_commit_does_not_replace_the_default_branch() {
+    let setting = Setting::with_history(&[A, B]).await;
+    setting.workspace.git("checkout --quiet -b hotfix HEAD~1");
+    setting.commit_orders("id:string fix:int=0");
+    setting.apply_without_writes("--against-git master", 1, "NotAdopted").await;
+}
