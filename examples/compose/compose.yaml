@@ -24,9 +24,10 @@ services:
       SCHEMA_REGISTRY_KAFKASTORE_TOPIC_REPLICATION_FACTOR: 1
 
   schemas:
-    # The image that `make image` writes, or that of a release.
+    # Compose builds the image from this repository, unless REGISTRAR_IMAGE names one that it can pull.
     image: ${REGISTRAR_IMAGE:-schema-registrar:0.4.0}
+    build: ../..
     depends_on: [registry]
     volumes: ["./schemas:/work/schemas:ro"]
     working_dir: /work
-    command: apply schemas --registry http://registry:8081 --wait 120 --new-registry --adopt
+    command: apply schemas --registry http://registry:8081 --wait 120 --disposable

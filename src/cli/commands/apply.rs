@@ -31,6 +31,9 @@ pub struct ApplyArguments {
     /// Adds a version to a subject whose latest version is not in git history. Use it only on the newest commit.
     #[arg(long)]
     pub adopt: bool,
+    /// For a laptop or a test. Implies --new-registry and --adopt, and a file whose text is any live version is in sync.
+    #[arg(long)]
+    pub disposable: bool,
     /// Also writes a registry resource's spec.global, or registrar.yaml's globalCompatibility.
     #[arg(long)]
     pub global: bool,
@@ -42,8 +45,14 @@ pub struct ApplyArguments {
 }
 
 pub fn run(arguments: &ApplyArguments) -> Result<u8, CommandError> {
-    let ApplyArguments { new_registry, catch_up, adopt, global, wait, ref input } = *arguments;
-    let permissions = Permissions { new_registry, catch_up, adopt, global };
+    let ApplyArguments { new_registry, catch_up, adopt, disposable, global, wait, ref input } = *arguments;
+    let permissions = Permissions {
+        new_registry: new_registry || disposable,
+        catch_up,
+        adopt: adopt || disposable,
+        accepts_older_versions: disposable,
+        global,
+    };
     let wait = Duration::from_secs(wait.into());
     let report = apply::run(input.options(), permissions, &async || input.connection.connect_within(wait).await)?;
     output::print(&render_report(&report, input.output)?)?;

@@ -90,7 +90,10 @@ impl<'a> Earlier<'a> {
         };
         match reason {
             Reason::NotAdopted => format!("{cause}, or else add --adopt to register this schema after it"),
-            _ => format!("{cause}, or else commit the registry's text, apply that, and revert the commit"),
+            _ => format!(
+                "{cause}, or else commit the registry's text; to leave an unedited file alone, set driftPolicy: Ignore, or on a \
+ laptop add --disposable"
+            ),
         }
     }
 
@@ -272,13 +275,13 @@ impl<'a> Earlier<'a> {
         !matches!(self.source, HistorySource::Git(None))
     }
 
-    /// The version of each Schema in the revision that was last applied. Empty if that is not known.
-    pub fn last_applied(&self, schemas: &[&PlacedSchema]) -> Result<Lines, CommandError> {
+    /// The versions of each Schema from the last applied revision backwards. Empty if that is not known.
+    pub fn last_applied(&self, schemas: &[&PlacedSchema], depth: HistoryDepth) -> Result<Lines, CommandError> {
         let history = self.git_history();
         let HistorySource::Git(named) = &self.source else { return Ok(self.in_base(schemas)) };
         let Some(ancestry) = history else { return Ok(self.in_base(schemas)) };
         let Some(commit) = self.applied_commit(ancestry, named.as_deref())? else { return Ok(Lines::new()) };
-        ancestry.versions(&commit, &self.unit.head, schemas, HistoryDepth::Latest)
+        ancestry.versions(&commit, &self.unit.head, schemas, depth)
     }
 
     /// Fails if `--against-git` names no revision that shares history with HEAD.

@@ -119,6 +119,8 @@ impl Apply<'_> {
         unnamed::leave_out_inlined_records(&mut checked, &mut planned);
         if !self.permissions.adopt {
             old_levels::reject(&mut checked, &self.unit.head, self.earlier, remote).await?;
+            old_levels::reject_beside_foreign_versions(&mut checked, &self.unit.head, &ownership, self.earlier, remote)
+                .await?;
         }
 
         // These come first, because they may be the cause of a rejection.

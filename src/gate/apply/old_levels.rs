@@ -3,6 +3,7 @@
 //! Ancestors cannot show that, because a level often returns to an earlier value. Only the later commits can.
 
 use super::earlier::Earlier;
+use super::ownership::Ownership;
 use crate::api::{Level, Reason};
 use crate::gate::remote::RegistryConnection;
 use crate::gate::report::Action;
@@ -34,6 +35,37 @@ pub async fn reject(
         if in_force.is_some_and(|in_force| in_force.level == newer) {
             let message = format!(
                 "this checkout is behind {branch}, and would loosen the level from {newer}, which {branch} declares, to \
+                 {own}; apply the newest commit, or add --adopt to loosen it all the same"
+            );
+            entry.summary.clear();
+            entry.reject(Reason::NotLatest, message, resource.document.locate_field("/spec/compatibility"));
+        }
+    }
+    Ok(())
+}
+
+/// Rejects a looser level for a subject whose latest version is not in history, unless this change has edited that level.
+///
+/// `driftPolicy` and `adoption` let such a subject through, but its version and its level may both be from a later commit.
+pub async fn reject_beside_foreign_versions(
+    planned: &mut CheckedResources,
+    head: &Revision,
+    ownership: &Ownership,
+    earlier: &Earlier<'_>,
+    remote: &RegistryConnection,
+) -> Result<(), CommandError> {
+    for (resource, entry) in planned.iter_mut().filter(|(_, entry)| entry.action == Action::Update) {
+        let Some(subject) = entry.subject.as_deref().and_then(|name| Subject::parse(name).ok()) else { continue };
+        if !head.schemas_of_subject(subject.as_str()).any(|placed| ownership.foreign.contains(&placed.resource.key)) {
+            continue;
+        }
+        let Some(own) = declared_level(head, subject.as_str()) else { continue };
+        let in_force = remote.session.connection.level(&subject, &remote.session.server.global).await?;
+        let Some(current) = in_force.and_then(|in_force| in_force.own) else { continue };
+        let applied = earlier.applied_revision()?.and_then(|revision| declared_level(revision, subject.as_str()));
+        if !own.implies(current) && applied != Some(current) {
+            let message = format!(
+                "the subject's latest version is not in this checkout, which would loosen its level from {current} to \
                  {own}; apply the newest commit, or add --adopt to loosen it all the same"
             );
             entry.summary.clear();

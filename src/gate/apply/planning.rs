@@ -8,8 +8,8 @@ use std::collections::HashSet;
 use super::earlier::Earlier;
 use super::ownership::{Ownership, OwnershipSearch};
 use super::permissions::Permissions;
-use super::returns::has_contract;
-use crate::api::{Adoption, ManagedKind, Reason, Schema};
+use super::returns::{has_contract, is_same_version};
+use crate::api::{Adoption, DriftPolicy, ManagedKind, Reason, Schema};
 use crate::gate::remote::RegistryConnection;
 use crate::gate::verdict::live::{plan_resources, plan_unsettled};
 use crate::gate::verdict::policies;
@@ -18,6 +18,7 @@ use crate::reconcile::dry_run::one_shot::Planned;
 use crate::reconcile::dry_run::prediction::{Expected, Prediction};
 use crate::reconcile::{ObjectKey, key_of};
 use crate::repository::error::CommandError;
+use crate::repository::past::lineage::HistoryDepth;
 use crate::repository::past::revision::PlacedSchema;
 
 pub struct Planner<'a> {
@@ -41,6 +42,11 @@ impl Planner<'_> {
             planned = self.plan_again(manifests, planned, &[]).await?;
         }
 
+        // Any text may follow any other, so history does not matter.
+        if self.permissions.accepts_older_versions {
+            return Ok((planned, Ownership::default()));
+        }
+
         let edited: Vec<_> = self.schemas.iter().copied().filter(|placed| may_be_edited(placed, &planned)).collect();
         // History was not consulted for a Schema without a verdict, so a later plan must not pass it.
         if edited.is_empty() || self.schemas.iter().any(|placed| has_no_verdict(placed, &planned)) {
@@ -51,10 +57,11 @@ impl Planner<'_> {
         let mut ownership = search.find(&edited).await?;
         let not_latest = planned.schemas.iter().filter(|schema| !is_latest_or_new(schema)).map(key_of);
         ownership.foreign = not_latest.filter(|key| !ownership.records.contains_key(key)).collect();
+        self.report_drift_of_reverts(manifests, &edited, &ownership)?;
         Ok((self.plan_with_history(manifests, planned, &edited, &ownership).await?, ownership))
     }
 
-    /// Removes the statuses of the Schemas to write, and applies `--adopt`.
+    /// Removes the statuses of the Schemas to write, and applies the permissions to them.
     fn prepare(&self, manifests: &mut Manifests) {
         let written: HashSet<_> = self.schemas.iter().map(|placed| &placed.resource.key).collect();
         manifests.is_for_apply = true;
@@ -64,7 +71,42 @@ impl Planner<'_> {
             if self.permissions.adopt {
                 schema.spec.adoption = Adoption::Update;
             }
+            if self.permissions.accepts_older_versions {
+                schema.spec.drift_policy = DriftPolicy::Ignore;
+            }
         }
+    }
+
+    /// Turns `driftPolicy: Ignore` off for a Schema that was reverted since the last run, below another client's version.
+    /// Its text is a live version, but the edit would not be written.
+    fn report_drift_of_reverts(
+        &self,
+        manifests: &mut Manifests,
+        edited: &[&PlacedSchema],
+        ownership: &Ownership,
+    ) -> Result<(), CommandError> {
+        let mut ignoring = edited.to_vec();
+        ignoring.retain(|placed| {
+            let ignores =
+                placed.resource.schema().is_some_and(|schema| schema.spec.drift_policy == DriftPolicy::Ignore);
+            ignores && ownership.foreign.contains(&placed.resource.key)
+        });
+        if ignoring.is_empty() {
+            return Ok(());
+        }
+
+        let mut reverted = HashSet::new();
+        for (placed, line) in ignoring.iter().zip(self.earlier.last_applied(&ignoring, HistoryDepth::Subject)?) {
+            let Some(current) = placed.snapshot() else { continue };
+            let age = line.iter().position(|version| is_same_version(&version.snapshot, &current));
+            if age.is_some_and(|age| age > 0) {
+                reverted.insert(&placed.resource.key);
+            }
+        }
+        for schema in manifests.schemas.iter_mut().filter(|schema| reverted.contains(&key_of(*schema))) {
+            schema.spec.drift_policy = DriftPolicy::Report;
+        }
+        Ok(())
     }
 
     /// Plans with the statuses that were rebuilt from history.
@@ -120,7 +162,7 @@ impl Planner<'_> {
             return Ok(false);
         }
 
-        let lines = self.earlier.last_applied(&schemas)?;
+        let lines = self.earlier.last_applied(&schemas, HistoryDepth::Latest)?;
         for (placed, line) in schemas.iter().zip(&lines) {
             if let Some(given) = manifests.policies.get_mut(&placed.resource.key) {
                 given.stand_in = policies::stand_in(placed, line.first());

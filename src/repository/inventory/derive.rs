@@ -81,6 +81,8 @@ impl<'a> DerivedSubject<'a> {
                 "compatibility": self.level,
                 "registryRef": project.registry_ref,
                 "normalize": project.normalize.as_ref().and_then(|normalize| normalize.of(body.schema_type)),
+                "driftPolicy": project.drift_policy,
+                "adoption": project.adoption,
                 "override": project.override_of(&self.subject),
                 "acknowledge": Some(acknowledged).filter(|entries| !entries.is_empty()),
             },

@@ -20,7 +20,7 @@ use super::formats::plain::PlainFile;
 use super::formats::position::Lines;
 use super::paths;
 use super::renderers::definition::Environment;
-use crate::api::{Acknowledgement, Level, Override, RegistryRef, SchemaPolicy, SchemaType};
+use crate::api::{Acknowledgement, Adoption, DriftPolicy, Level, Override, RegistryRef, SchemaPolicy, SchemaType};
 use crate::repository::error::CommandError;
 
 pub const FILE_NAME: &str = super::formats::file_names::PROJECT_FILE;
@@ -66,6 +66,10 @@ pub struct Project {
     pub registry_ref: Option<RegistryRef>,
     /// The formats whose Schemas get `spec.normalize: true`, such as `[PROTOBUF]`. `true` or `false` is copied into all Schemas.
     pub normalize: Option<Normalize>,
+    /// What happens if another client registers a newer version. With `Ignore`, a file whose text is a live version is left alone.
+    pub drift_policy: Option<DriftPolicy>,
+    /// With `Update`, a file's new text is also registered after a version that did not come from this repository.
+    pub adoption: Option<Adoption>,
     /// A template for subjects, with {stem}, {path} or {record}.
     subject: Option<String>,
     /// Settings for some files. For each setting, the first matching rule that has it wins. Rules with the same `files`

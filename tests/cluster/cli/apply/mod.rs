@@ -5,6 +5,7 @@ mod bindings;
 mod history;
 mod input;
 mod new_registry;
+mod other_versions;
 mod policies;
 mod requests;
 mod skipped_runs;
