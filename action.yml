@@ -9,6 +9,10 @@ inputs:
     default: ${{ github.event.pull_request.base.sha || github.event.merge_group.base_sha || github.event.before }}
   registry:
     description: A registry URL to check against. Credentials come from SCHEMA_REGISTRAR_* variables.
+  applied-ref:
+    description: >-
+      Writes to the registry instead of checking, and records each success in this ref, such as refs/applied/production.
+      The job needs the permission contents write.
   render:
     description: Whether to render kustomize overlays and Helm charts. With registry, that also needs environment.
     default: "true"
@@ -47,6 +51,7 @@ runs:
         PATHS: ${{ inputs.paths }}
         BASE: ${{ inputs.base }}
         REGISTRY: ${{ inputs.registry }}
+        APPLIED_REF: ${{ inputs.applied-ref }}
         RENDER: ${{ inputs.render }}
         ENVIRONMENT: ${{ inputs.environment }}
         FAIL_ON: ${{ inputs.fail-on }}
@@ -69,6 +74,10 @@ runs:
         render=--render
         if [ -z "$ENVIRONMENT" ] && { [ "$RENDER" = false ] || [ -n "$REGISTRY" ]; }; then
           render=
+        fi
+        if [ -n "$APPLIED_REF" ]; then
+          exec sh "$GITHUB_ACTION_PATH/examples/ci/apply.sh" -o github --fail-on="$FAIL_ON" \
+            $render ${ENVIRONMENT:+--environment="$ENVIRONMENT"} -- "${paths[@]}"
         fi
         schema-registrar check -o github --fail-on="$FAIL_ON" ${BASE:+--against-git="$BASE"} ${REGISTRY:+--registry="$REGISTRY"} \
           $render ${ENVIRONMENT:+--environment="$ENVIRONMENT"} -- "${paths[@]}"

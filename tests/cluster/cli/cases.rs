@@ -71,7 +71,7 @@ async fn ci_definitions_render(
     assert_eq!(ran.stdout.contains("(in production)"), code == 1, "{}", ran.stdout);
 }
 
-fn script_in(file: &str, pointer: &str) -> String {
+pub fn script_in(file: &str, pointer: &str) -> String {
     let text = std::fs::read_to_string(Path::new(test_support::ROOT).join(file)).expect(file);
     let definition: serde_json::Value = serde_saphyr::from_str(&text).expect(file);
     definition.pointer(pointer).and_then(|script| script.as_str()).expect(pointer).to_owned()

@@ -1,7 +1,7 @@
 //! The tests of the command line that need more than git: a registry, an API server, Python or a browser.
 
 pub mod apply;
-mod cases;
+pub mod cases;
 mod cluster;
 mod examples;
 mod init_registry;

@@ -16,6 +16,7 @@ mod layouts;
 mod many_subjects;
 mod new_policy;
 mod outage;
+mod pipelines;
 mod recreated_objects;
 mod rollout_histories;
 mod scale;
