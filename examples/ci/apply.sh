@@ -14,4 +14,8 @@ if [ -n "$applied" ]; then
 fi
 
 schema-registrar apply --registry "$REGISTRY" --against-git "$applied" "$@"
-git push --quiet --force-with-lease="$APPLIED_REF:$applied" origin "HEAD:$APPLIED_REF"
+
+# An old hotfix that runs again must not move the ref back.
+if [ -z "$applied" ] || [ "$(git rev-list --date-order -1 HEAD "$applied")" != "$applied" ]; then
+  git push --quiet --force-with-lease="$APPLIED_REF:$applied" origin "HEAD:$APPLIED_REF"
+fi

@@ -91,8 +91,8 @@ impl<'a> Earlier<'a> {
         match reason {
             Reason::NotAdopted => format!("{cause}, or else add --adopt to register this schema after it"),
             _ => format!(
-                "{cause}, or else commit the registry's text; to leave an unedited file alone, set driftPolicy: Ignore, or on a \
- laptop add --disposable"
+                "{cause}, or else commit the registry's text, apply that, and revert the commit; to leave an \
+                 unedited file alone, set driftPolicy: Ignore, or on a laptop add --disposable"
             ),
         }
     }
@@ -107,11 +107,19 @@ impl<'a> Earlier<'a> {
         found.map_err(|why| unreadable_history(&why))
     }
 
-    /// The default branch and its files, if this checkout is behind it.
+    /// The default branch or the applied commit, with its files, if this checkout is behind it.
     pub fn later_revision(&self) -> Result<Option<(String, Revision)>, CommandError> {
-        let Some((name, hash)) = self.branch_ahead()? else { return Ok(None) };
+        let ahead = self.branch_ahead()?;
         let Some(ancestry) = self.git_history() else { return Ok(None) };
-        Ok(Some((name, ancestry.revision(&hash)?)))
+        if let Some((name, hash)) = ahead {
+            return Ok(Some((name, ancestry.revision(&hash)?)));
+        }
+        let HistorySource::Git(Some(named)) = &self.source else { return Ok(None) };
+        let Some(hash) = ancestry.commit_outside_head(named)? else { return Ok(None) };
+        if ancestry.replaced_commit(named)?.is_some() {
+            return Ok(None);
+        }
+        Ok(Some((format!("commit {hash:.8}"), ancestry.revision(&hash)?)))
     }
 
     /// The versions that the default branch has after those in `main_lines`.

@@ -83,18 +83,32 @@ impl OwnershipSearch<'_> {
         }
 
         if let Some(commit) = self.earlier.applied_side_commit()? {
-            let remaining = without_record(schemas, &records);
-            let side_lines = self.earlier.lines_from(&commit, &remaining)?;
-            for (key, record) in self.records(&remaining, &side_lines).await? {
-                // A branch that lacks a hotfix has not reverted it.
-                records.insert(key, Record { allows_rollback: false, ..record });
-            }
+            records.extend(self.records_from_side_branch(&commit, &without_record(schemas, &records)).await?);
         }
 
         let later_lines = self.earlier.later_lines(schemas, &main_lines)?;
         let applied_later = self.newest_in_sync(schemas, &later_lines).await?;
         let outdated = applied_later.iter().map(|found| found.placed.resource.key.clone()).collect();
         Ok(Ownership { records, outdated, foreign: HashSet::new() })
+    }
+
+    /// Like [`records`](Self::records), for a commit that is no ancestor of HEAD, such as a hotfix.
+    async fn records_from_side_branch(
+        &self,
+        commit: &str,
+        schemas: &[&PlacedSchema],
+    ) -> Result<HashMap<ObjectKey, Record>, CommandError> {
+        let side_lines = self.earlier.lines_from(commit, schemas)?;
+        let main_lines = self.earlier.main_lines(schemas)?.unwrap_or_default();
+        let mut records = self.records(schemas, &side_lines).await?;
+        for ((placed, side_line), main_line) in schemas.iter().zip(&side_lines).zip(&main_lines) {
+            let Some(record) = records.get_mut(&placed.resource.key) else { continue };
+            let Some(current) = placed.snapshot() else { continue };
+            // To lack the hotfix is not to revert it. This branch must have returned to its text since they parted.
+            record.allows_rollback &=
+                !Returns::in_history(main_line, &current).are_within(Returns::in_history(side_line, &current));
+        }
+        Ok(records)
     }
 
     /// Rebuilds the status of each Schema whose line of history has its subject's latest version.

@@ -65,12 +65,17 @@ impl Ancestry {
         Ok(git::run(&self.top, &["rev-list", "--first-parent", "HEAD"])?.lines().map(str::to_owned).collect())
     }
 
+    /// The hash of a revision, unless HEAD contains it.
+    pub fn commit_outside_head(&self, revision: &str) -> Result<Option<String>, CommandError> {
+        let fork = self.merge_base(revision)?;
+        Ok(git::resolve_revision(&self.top, revision)?.filter(|hash| *hash != fork))
+    }
+
     /// The hash of a revision that HEAD replaces without containing it, such as a hotfix or a commit before a rebase.
     pub fn replaced_commit(&self, revision: &str) -> Result<Option<String>, CommandError> {
-        let Some(hash) = git::resolve_revision(&self.top, revision)? else { return Ok(None) };
-        let fork = self.merge_base(revision)?;
+        let Some(hash) = self.commit_outside_head(revision)? else { return Ok(None) };
         // A side branch does not replace the default branch: it only lacks the later commits.
-        if fork == hash || fork == self.head || self.is_on_default_branch(&hash)? {
+        if self.merge_base(&hash)? == self.head || self.is_on_default_branch(&hash)? {
             return Ok(None);
         }
         let is_replaced =
