@@ -67,7 +67,10 @@ async fn check_plan_and_the_operator_agree_on_the_examples() {
             std::fs::read(format!("{}/examples/platform/{name}.yaml", test_support::ROOT)).unwrap(),
         );
     }
-    it.expect(&format!("check {}/examples/platform", test_support::ROOT), 0, "").await;
+    // Each stands alone. Together, the shared registry's access rules would bind the others.
+    for file in std::fs::read_dir(format!("{}/examples/platform", test_support::ROOT)).unwrap() {
+        it.expect(&format!("check {}", file.unwrap().path().display()), 0, "").await;
+    }
     it.expect("check", 0, "").await;
     it.expect(&format!("check {flags}"), 0, "").await;
     it.expect(&format!("plan {flags}"), 3, "first version of subject \"refunds-value\"").await;
