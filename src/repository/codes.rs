@@ -15,8 +15,10 @@ pub const REMOTE_REFERENCE: &str = crate::reconcile::schema::report::advice::REM
 pub const CONSUMER_NOT_READY: &str = "ConsumerNotReady";
 pub const FORCED_DELETION: &str = "ForcedDeletion";
 pub const ALREADY_INVALID: &str = "AlreadyInvalid";
+pub const APPLY_WOULD_REFUSE: &str = "ApplyWouldRefuse";
 
-pub const COMMAND_LINE_WARNINGS: [&str; 14] = [
+pub const COMMAND_LINE_WARNINGS: [&str; 15] = [
+    APPLY_WOULD_REFUSE,
     SUBJECT_NOT_REGISTERED,
     LEVEL_RETAINED,
     NOT_DEPLOYED,

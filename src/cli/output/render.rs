@@ -6,7 +6,7 @@ use super::root::RepositoryRoot;
 use super::{Terminal, machine, message_line};
 use crate::compat::advice::Code;
 use crate::gate::report::{
-    Action, Diagnostic, Entry, OverrideOffer, Report, Severity, Status, finding_with_resource_name,
+    Action, Diagnostic, Edit, Entry, OverrideOffer, Report, Severity, Status, finding_with_resource_name,
 };
 use crate::reconcile::producer::obstacle::{NOT_FINDABLE, NOT_NORMALIZED};
 use crate::reconcile::schema::report::advice::is_about_lookups;
@@ -143,7 +143,7 @@ fn human_lines(report: &Report, is_coloured: bool) -> Vec<String> {
         }
         lines.extend(entry.counterexamples.iter().map(|example| format!("  example: {}", message_line(example))));
         lines.extend(entry.changes.iter().map(change));
-        lines.extend(entry.offer.iter().flat_map(|offer| {
+        lines.extend(entry.offer.iter().flat_map(OverrideOffer::edits).flat_map(|offer| {
             [format!("  {}", message_line(&offer.instruction)), format!("    {}", message_line(&offer.block))]
         }));
         // `apply` lists every subject, so most of its entries are one line.
@@ -191,8 +191,12 @@ fn github_annotations(report: &Report, root: &RepositoryRoot) -> Vec<String> {
         )
     });
     let notes = report.notes.iter().map(|note| format!("::notice::{}", data(note)));
-    let offers = report.entries.iter().filter_map(|entry| {
-        entry.offer.as_ref().map(|offer| format!("{}: {} {}", entry.title(), offer.instruction, offer.block))
+    let offers = report.entries.iter().flat_map(|entry| {
+        entry
+            .offer
+            .iter()
+            .flat_map(OverrideOffer::edits)
+            .map(|offer| format!("{}: {} {}", entry.title(), offer.instruction, offer.block))
     });
     let applied = report.entries.iter().filter(|entry| entry.applied.is_some()).map(entry_heading);
     // A log line that starts with `::` or contains `##[` would be a command.
@@ -226,10 +230,9 @@ fn markdown_lines(report: &Report) -> Vec<String> {
         lines.extend(entry.counterexamples.iter().map(|example| format!("- Example: {}", text(example))));
         lines.extend(entry.changes.iter().map(|change| format!("- {}", text(change))));
         // An indented block is shown and copied as it is, and no text in it can end it.
-        let offer = |offer: &OverrideOffer| {
-            format!("\nOverride: {}\n\n    {}", text(&offer.instruction), message_line(&offer.block))
-        };
-        lines.extend(entry.offer.iter().map(offer));
+        let offer =
+            |offer: Edit| format!("\nOverride: {}\n\n    {}", text(&offer.instruction), message_line(&offer.block));
+        lines.extend(entry.offer.iter().flat_map(OverrideOffer::edits).map(offer));
     }
     lines.push("\n#### Files\n".to_owned());
     lines.extend(report.files.iter().flat_map(|file| &file.findings).map(finding));

@@ -331,6 +331,6 @@ fn subjects_in(schemas: &[&PlacedSchema], lines: &Lines) -> BTreeMap<String, Str
 fn is_still_declared(old: &PlacedSchema) -> bool {
     let source = &old.resource.source;
     let is_paused = old.resource.schema().is_some_and(is_paused);
-    let is_applied = !(source.has_default_subject || source.role == Role::Incidental || is_paused);
+    let is_applied = !(source.is_unnamed() || source.is_only_inlined || source.role == Role::Incidental || is_paused);
     is_applied && source.path.exists() && Version::declared_by(old, old, "").is_some()
 }

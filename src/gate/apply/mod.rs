@@ -9,6 +9,7 @@ mod outcome;
 mod ownership;
 pub mod permissions;
 mod planning;
+pub mod predicted;
 mod refusals;
 mod returns;
 mod selection;
@@ -116,6 +117,7 @@ impl Apply<'_> {
         withheld.add_rejections(&manifests, &mut planned, remote).await?;
         outcome::reword_adoption_problems(&mut planned.predictions, |reason| self.earlier.remedy(reason));
         live::report_predictions(catalog, &mut checked, &planned.predictions);
+        predicted::ask_for_levels_of_overrides(&self.unit.head, &mut checked);
         unnamed::leave_out_inlined_records(&mut checked, &mut planned);
         if !self.permissions.adopt {
             old_levels::reject(&mut checked, &self.unit.head, self.earlier, remote).await?;

@@ -15,7 +15,9 @@ use crate::repository::project::names_a_subject;
 use crate::repository::resources::resource::Resource;
 
 /// The names under which each Schema is referenced, by the name of its resource.
-fn reference_names(selection: &Selection) -> HashMap<&String, Vec<&str>> {
+type ReferenceNames<'a> = HashMap<&'a String, Vec<&'a str>>;
+
+pub fn reference_names(selection: &Selection) -> ReferenceNames<'_> {
     let mut names = HashMap::<_, Vec<_>>::new();
     let schemas = selection.written().filter_map(|resource| resource.schema());
     for reference in schemas.flat_map(|schema| &schema.spec.references) {
@@ -42,28 +44,38 @@ pub fn refusals(selection: &Selection, planned: &CheckedResources) -> Vec<String
     let referenced = reference_names(selection);
     let mut reasons = Vec::new();
     for (resource, entry) in planned {
-        if !resource.source.has_default_subject || !creates_subject(selection, resource, entry) {
-            continue;
-        }
-        let Some(subject) = entry.subject.as_deref() else { continue };
-        let file = &entry.file;
-        let Some(names) = referenced.get(&resource.key.name) else {
-            reasons.push(format!(
-                "{file}: nothing names its subject, and serializers would not look for {subject:?}; rename the file to \
-                 TOPIC-value, or give it a subject in registrar.yaml"
-            ));
-            continue;
-        };
-
-        // Clients find a referenced schema through its referrer, so its subject only has to stay the same.
-        if resource.is_outside_project() && subject.contains('/') && !names.contains(&subject) {
-            reasons.push(format!(
-                "{file}: its subject {subject:?} would depend on the path that you name; name the directory of \
-                 the schemas, or run schema-registrar init"
-            ));
+        if let Some(why) = refusal(selection, &referenced, resource, entry) {
+            reasons.push(format!("{}: {why}", entry.file));
         }
     }
     reasons
+}
+
+pub fn refusal(
+    selection: &Selection,
+    referenced: &ReferenceNames<'_>,
+    resource: &Resource,
+    entry: &Entry,
+) -> Option<String> {
+    if !resource.source.is_unnamed() || !creates_subject(selection, resource, entry) {
+        return None;
+    }
+    let subject = entry.subject.as_deref()?;
+    let Some(names) = referenced.get(&resource.key.name) else {
+        return Some(format!(
+            "nothing names its subject, and serializers would not look for {subject:?}; rename the file to \
+             TOPIC-value, or give it a subject in registrar.yaml"
+        ));
+    };
+
+    // Clients find a referenced schema through its referrer, so its subject only has to stay the same.
+    if resource.is_outside_project() && subject.contains('/') && !names.contains(&subject) {
+        return Some(format!(
+            "its subject {subject:?} would depend on the path that you name; name the directory of the schemas, or \
+             run schema-registrar init"
+        ));
+    }
+    None
 }
 
 /// Returns a note on the new subjects that a rule names after their file. That may be meant, or left over from `init`.
@@ -73,7 +85,7 @@ pub fn note(selection: &Selection, planned: &CheckedResources) -> Option<String>
     for (resource, entry) in planned {
         let Some(plain) = &resource.source.plain else { continue };
         let path = plain.part.as_ref().unwrap_or(&plain.name);
-        let is_path = entry.subject.as_ref() == Some(path) && !names_a_subject(path);
+        let is_path = entry.subject.as_ref() == Some(path) && !names_a_subject(path) && !resource.source.is_unnamed();
         if is_path && creates_subject(selection, resource, entry) && !referenced.contains_key(&resource.key.name) {
             subjects.push(format!("{path:?}"));
         }
@@ -89,5 +101,5 @@ pub fn note(selection: &Selection, planned: &CheckedResources) -> Option<String>
 }
 
 fn creates_subject(selection: &Selection, resource: &Resource, entry: &Entry) -> bool {
-    entry.action == Action::Create && selection.writes(resource)
+    entry.action == Action::Create && selection.writes(resource) && !resource.source.is_only_inlined
 }

@@ -11,6 +11,7 @@ use super::input::CheckInput;
 use super::options::Options;
 use super::units::ReviewUnit;
 use super::unread::withhold_verdicts;
+use crate::gate::apply::predicted;
 use crate::gate::remote::{Connect, block_on};
 use crate::gate::report::combine;
 use crate::gate::report::{Action, Diagnostic, Entry, Report};
@@ -109,6 +110,9 @@ impl Review<'_> {
         withhold_verdicts(&self.input.unread_files, head, &mut checked);
 
         let removed = self.removed_resources(unit, &pasts, &mut notes);
+        if unit.environment.is_none() && self.options.cluster.is_none() {
+            notes.extend(predicted::add_warnings(head, base.map(|base| &base.tip), &mut checked));
+        }
         self.add_deployment_warnings(unit, &mut checked, &removed);
         if !self.is_live() {
             notes.extend(self.offline_notes(unit, &checked, &scopes));

@@ -8,7 +8,7 @@ use std::collections::HashSet;
 use serde::Serialize;
 
 use self::coverage::Coverage;
-use crate::api::BrokenConsumer;
+use crate::api::{BrokenConsumer, Level};
 use crate::reconcile::producer::obstacle::Obstacle;
 use crate::repository::formats::pinpoint::Location;
 
@@ -62,6 +62,24 @@ pub struct OverrideOffer {
     pub instruction: String,
     /// One line of YAML.
     pub block: String,
+    /// The level that `apply` needs beside the override, if none is declared.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub level: Option<Edit>,
+}
+
+/// One line of YAML, and where it belongs.
+#[derive(Clone, Serialize)]
+pub struct Edit {
+    pub instruction: String,
+    pub block: String,
+}
+
+impl OverrideOffer {
+    /// Everything that has to be pasted.
+    pub fn edits(&self) -> impl Iterator<Item = Edit> {
+        let own = Edit { instruction: self.instruction.clone(), block: self.block.clone() };
+        [own].into_iter().chain(self.level.clone())
+    }
 }
 
 /// What the registry holds for a resource after `apply`.
@@ -106,6 +124,9 @@ pub struct Entry {
     /// Whether a comparison rejected it, as opposed to validation.
     #[serde(skip)]
     pub is_incompatible: bool,
+    /// The level that the change breaks, whether or not an override permits that.
+    #[serde(skip)]
+    pub broken_level: Option<Level>,
     /// Whether it is a valid consumer that would not be Ready.
     #[serde(skip)]
     pub is_unready: bool,

@@ -211,6 +211,7 @@ fn report_planned_outcome(prediction: Prediction, details: &mut EntryDetails<'_>
         details.entry.summary = prediction.plan.unwrap_or_else(|| message.clone());
     }
     details.entry.action = action;
+    details.entry.broken_level = prediction.broken_level;
 
     if action != Action::Unknown {
         details.add_consumers(&prediction.consumers, action != Action::Rejected);

@@ -16,7 +16,7 @@ pub mod judge;
 pub mod levels;
 pub mod live;
 pub mod manifests;
-mod offer;
+pub mod offer;
 pub mod offline;
 pub mod policies;
 pub mod preflight;

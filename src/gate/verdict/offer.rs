@@ -3,9 +3,9 @@
 //! An override names one change by the fingerprints of the new and the old schema. The usual fingerprint includes the
 //! version numbers of references, which only a registry knows. A *content fingerprint* covers their texts instead.
 
-use crate::api::{Override, SchemaSpec};
+use crate::api::{Level, Override, SchemaSpec};
 use crate::compat::assess::Versions;
-use crate::gate::report::OverrideOffer;
+use crate::gate::report::{Edit, OverrideOffer};
 use crate::reconcile::history::references::borrowed;
 use crate::reconcile::schema::contract;
 use crate::reconcile::schema::evaluate::Work;
@@ -93,17 +93,27 @@ pub fn build_override_offer(
         None => "add to spec".to_owned(),
     };
     let instruction = format!("to register it anyway, {edit}:");
-    Some(OverrideOffer { fingerprint, replaces_fingerprint, instruction, block })
+    Some(OverrideOffer { fingerprint, replaces_fingerprint, instruction, block, level: None })
 }
 
 /// Says where in registrar.yaml the override of a plain file belongs.
 fn edit_in_project_file(project: &Project, spec: &SchemaSpec) -> String {
-    let file =
-        if project.file.as_os_str().is_empty() { "registrar.yaml".to_owned() } else { paths::display(&project.file) };
     let verb = if spec.breaking_change.is_some() { "replace this subject's entry" } else { "add" };
-    let mut edit = format!("{verb} under \"overrides:\" in {file}");
-    if spec.compatibility.is_none() {
-        edit += " (for apply, also declare the subject's compatibility there)";
+    format!("{verb} under \"overrides:\" in {}", project_file_name(project))
+}
+
+fn project_file_name(project: &Project) -> String {
+    if project.file.as_os_str().is_empty() { "registrar.yaml".to_owned() } else { paths::display(&project.file) }
+}
+
+/// The line that declares the level at which a Schema was judged. Without a registry, that level is only assumed.
+pub fn level_to_declare(resource: &Resource, level: Level) -> Edit {
+    let what = "also declare the level that the subject has in the registry";
+    match (&resource.source.project, &resource.source.plain) {
+        (Some(project), Some(file)) => Edit {
+            instruction: format!("{what}, under \"rules:\" in {}:", project_file_name(project)),
+            block: format!("- {{files: {}, compatibility: {level}}}", serde_json::json!(file.name)),
+        },
+        _ => Edit { instruction: format!("{what}, in spec:"), block: format!("compatibility: {level}") },
     }
-    edit
 }

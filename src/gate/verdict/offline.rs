@@ -215,6 +215,9 @@ impl<'a> SchemaReview<'a> {
     fn record_verdict(&self, verdict: Verdict<'_>, work: &Work, entry: &mut Entry) {
         let PlacedSchema { catalog, resource, .. } = self.placed;
         let level = work.level;
+        if matches!(verdict, Verdict::Incompatible | Verdict::Overridden) {
+            entry.broken_level = Some(level);
+        }
         (entry.action, entry.summary) = match verdict {
             Verdict::OnlyValidated => (Action::Valid, String::new()),
             Verdict::New => (Action::Create, "new".to_owned()),

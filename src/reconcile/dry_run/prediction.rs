@@ -2,14 +2,16 @@
 
 use std::sync::Arc;
 
-use crate::api::{AdviceStatus, Reason, SchemaConsumerStatus, SchemaStatus, SubjectConfigStatus, ViolationStatus};
+use crate::api::{
+    AdviceStatus, Level, Reason, SchemaConsumerStatus, SchemaStatus, SubjectConfigStatus, ViolationStatus,
+};
 use crate::policy::PolicyReview;
 use crate::reconcile::consumer::impact::Affected;
 use crate::reconcile::producer::obstacle::Obstacle;
 use crate::reconcile::schema::evaluate::Work;
 use crate::reconcile::schema::report::advice::is_about_a_gap;
 use crate::reconcile::schema::report::{external, status, verdicts};
-use crate::reconcile::schema::{self, Change, Plan, Step};
+use crate::reconcile::schema::{self, Answer, Change, Plan, Step};
 use crate::reconcile::{Progress, Truth, Verdict, consumer, subject_config};
 
 /// What the operator would do with a resource.
@@ -48,6 +50,8 @@ pub struct Prediction {
     pub adoption_problem: Option<String>,
     /// The inputs of the comparison.
     pub compared: Option<Arc<Work>>,
+    /// The level that the change breaks, whether or not an override permits that.
+    pub broken_level: Option<Level>,
     /// The verdict on compatibility, in one line.
     pub compatibility: String,
     /// The new and the replaced fingerprint, if an override would permit the change.
@@ -92,6 +96,7 @@ impl Prediction {
             is_rollback: false,
             adoption_problem: None,
             compared: None,
+            broken_level: None,
             compatibility: String::new(),
             offer: None,
             consumers: Vec::new(),
@@ -124,6 +129,9 @@ impl Prediction {
             if observed.latest().is_none() {
                 prediction.expected = Expected::Create;
             }
+        }
+        if observed.engine_refuses() || matches!(observed.answer, Some(Answer::Incompatible { .. })) {
+            prediction.broken_level = observed.known_level();
         }
         if let Some(compatibility) = &status.compatibility {
             prediction.violations = compatibility.violations.clone();

@@ -36,6 +36,9 @@ pub fn is_generated(text: &str) -> bool {
     words.join(" ").contains(GENERATED_FILE_HEADER.trim_start_matches("# "))
 }
 
+/// The value of `subject` that accepts the subjects which files get without it.
+const DEFAULT_SUBJECTS: &str = "{default}";
+
 /// The limit on nesting, because the YAML parser's time grows with the square of the depth.
 const MAX_DEPTH: usize = 100;
 
@@ -70,8 +73,10 @@ pub struct Project {
     pub drift_policy: Option<DriftPolicy>,
     /// With `Update`, a file's new text is also registered after a version that did not come from this repository.
     pub adoption: Option<Adoption>,
-    /// A template for subjects, with {stem}, {path} or {record}.
+    /// A template for subjects, with {stem}, {path} or {record}. With "{default}", `apply` accepts the default subjects.
     subject: Option<String>,
+    #[serde(skip)]
+    pub accepts_default_subjects: bool,
     /// Settings for some files. For each setting, the first matching rule that has it wins. Rules with the same `files`
     /// each give those files a subject.
     rules: Vec<FileRule>,
@@ -204,6 +209,7 @@ impl Project {
         }
         let project: Option<Project> = serde_yaml::from_str(text).map_err(|error| invalid(error.to_string()))?;
         let mut project = Project { file: file.to_owned(), text: text.to_owned(), ..project.unwrap_or_default() };
+        project.accepts_default_subjects = project.subject.take_if(|template| template == DEFAULT_SUBJECTS).is_some();
         for path in project.include.iter_mut().chain(&mut project.output) {
             *path = paths::normalize(&file.with_file_name(&*path));
         }

@@ -105,6 +105,11 @@ pub enum Object {
 }
 
 impl Source {
+    /// Whether nobody has chosen or accepted its subject, so that `apply` would not create it.
+    pub fn is_unnamed(&self) -> bool {
+        self.has_default_subject && !self.project.as_ref().is_some_and(|project| project.accepts_default_subjects)
+    }
+
     pub fn new(path: &Path, role: Role) -> Source {
         Source {
             path: path.to_owned(),

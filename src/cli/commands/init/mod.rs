@@ -79,8 +79,8 @@ pub fn run(arguments: &InitArguments) -> Result<u8, CommandError> {
     lines.extend(reminder_of_subjects(layout.subjects.iter().filter(|rule| rule.needs_review).count()));
     if layout.files_without_rule > 0 {
         lines.push(format!(
-            "Files without a subject: {}. apply refuses those that no other file uses, so add rules, a subject template \
-             or exclude to {FILE_NAME}.",
+            "Files without a rule: {}. Their subjects are their paths, but serializers look for TOPIC-value, so add \
+             rules or a subject template to {FILE_NAME} before you register.",
             layout.files_without_rule
         ));
     }

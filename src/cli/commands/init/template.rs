@@ -83,7 +83,8 @@ output: {output}
 
 # A file's subject is its path below the include directory, or its stem if that ends in -value or -key.
 # A template with {{path}}, {{stem}} or {{record}} changes that for all files.
-# subject: "{{record}}"
+# Without this key, `apply` refuses a new file whose subject would only be its path.
+subject: "{{default}}"
 
 # Settings for some files; the first match wins. When you move a file, update its path here to keep its subject.
 # {review}
@@ -92,6 +93,10 @@ output: {output}
 # What `check --render` renders and judges separately. Whatever Flux and Argo CD objects apply is added.
 # Unset: every kustomize overlay and Helm chart with these kinds.
 {environments}
+
+# If other clients register versions too: leave unedited files alone, and register edits after those versions.
+# driftPolicy: Ignore
+# adoption: Update
 
 # Each entry permits one incompatible change. `check` prints the line to add.
 # overrides:

@@ -102,6 +102,6 @@ pub fn is_referenced(placed: &PlacedSchema) -> bool {
 /// Reports a project's file whose subject defaults to its path, unless another Schema references it.
 pub fn unnamed_subject(placed: &PlacedSchema) -> Option<Obstacle> {
     let source = &placed.resource.source;
-    let is_unnamed = source.role == Role::Included && source.has_default_subject && !source.is_only_inlined;
+    let is_unnamed = source.role == Role::Included && source.is_unnamed() && !source.is_only_inlined;
     if is_unnamed && !is_referenced(placed) { Some(Obstacle::UnnamedSubject) } else { None }
 }

@@ -7,6 +7,7 @@ mod input;
 mod new_registry;
 mod other_versions;
 mod policies;
+mod predicted;
 mod requests;
 mod skipped_runs;
 mod writes;

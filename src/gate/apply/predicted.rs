@@ -1,0 +1,80 @@
+//! Warns in a pull request of what `apply` would refuse after the merge. No IO.
+//!
+//! The operator accepts all of it. So there is no warning where the files show that the operator deploys them.
+
+use super::selection::Selection;
+use super::{refusals, unnamed};
+use crate::gate::report::{Action, Edit, Entry};
+use crate::gate::verdict::levels;
+use crate::gate::verdict::offer::level_to_declare;
+use crate::gate::verdict::preflight::CheckedResources;
+use crate::repository::codes;
+use crate::repository::inventory::FileState;
+use crate::repository::past::revision::Revision;
+use crate::repository::resources::resource::Role;
+
+/// Adds the warnings to the changed Schemas, and returns a note on new subjects that are only a path.
+pub fn add_warnings(head: &Revision, base: Option<&Revision>, checked: &mut CheckedResources) -> Option<String> {
+    if has_generated_files(head) {
+        return None;
+    }
+    ask_for_levels_of_overrides(head, checked);
+    if !checked.iter().any(|(resource, entry)| is_written(entry) && resource.source.plain.is_some()) {
+        return None;
+    }
+
+    let selection = Selection::of(head, None);
+    let referenced = unnamed::reference_names(&selection);
+    // A project's unnamed file has a warning already, because producers would not find it either.
+    for (resource, entry) in checked.iter_mut().filter(|(resource, _)| resource.source.role == Role::Loose) {
+        if let Some(why) = unnamed::refusal(&selection, &referenced, resource, entry) {
+            let message = format!("apply would refuse this file: {why}");
+            entry.warn(codes::APPLY_WOULD_REFUSE, message, resource.document.locate_field("/spec/subject"));
+        }
+    }
+
+    let mut reasons = refusals::of_resources(&selection);
+    if let Some(base) = base
+        && !reasons.is_empty()
+    {
+        let old = refusals::of_resources(&Selection::of(base, None));
+        reasons.retain(|reason| !old.contains(reason));
+    }
+    let (resource, entry) =
+        checked.iter_mut().find(|(resource, entry)| is_written(entry) && selection.writes(resource))?;
+    for why in reasons {
+        let message = format!("apply would refuse this change: {why}");
+        entry.warn(codes::APPLY_WOULD_REFUSE, message, resource.document.locate_field("/spec"));
+    }
+    unnamed::note(&selection, checked)
+}
+
+fn is_written(entry: &Entry) -> bool {
+    entry.kind == "Schema" && matches!(entry.action, Action::Create | Action::Update)
+}
+
+fn has_generated_files(head: &Revision) -> bool {
+    let inventory = &head.inventory;
+    let outputs: Vec<_> = inventory.projects.active.iter().filter_map(|project| project.output.as_ref()).collect();
+    let mut in_outputs =
+        inventory.files.iter().filter(|(path, _)| outputs.iter().any(|output| path.starts_with(output)));
+    in_outputs.any(|(_, file)| matches!(file.state, FileState::Covered(_)))
+        || inventory.resources.iter().any(|resource| resource.source.role == Role::Generated)
+}
+
+/// An override needs a declared level, which is all that `apply` can restore after a crash.
+pub fn ask_for_levels_of_overrides(head: &Revision, checked: &mut CheckedResources) {
+    for (resource, entry) in checked {
+        let (Some(level), Some(subject)) = (entry.broken_level, &entry.subject) else { continue };
+        if head.schemas_of_subject(subject).any(|placed| levels::declared_level(placed).is_some()) {
+            continue;
+        }
+        let Edit { instruction, block } = level_to_declare(resource, level);
+        if let Some(offer) = &mut entry.offer {
+            offer.level = Some(Edit { instruction: format!("for apply, {instruction}"), block });
+        } else if entry.action == Action::Update {
+            let message = format!("apply would refuse this override; {instruction} {block}");
+            entry.warn(codes::APPLY_WOULD_REFUSE, message, resource.document.locate_field("/spec/override"));
+        }
+    }
+}
