@@ -16,8 +16,10 @@ pub const CONSUMER_NOT_READY: &str = "ConsumerNotReady";
 pub const FORCED_DELETION: &str = "ForcedDeletion";
 pub const ALREADY_INVALID: &str = "AlreadyInvalid";
 pub const APPLY_WOULD_REFUSE: &str = "ApplyWouldRefuse";
+pub const DRAFT_IN_HISTORY: &str = "DraftInHistory";
 
-pub const COMMAND_LINE_WARNINGS: [&str; 15] = [
+pub const COMMAND_LINE_WARNINGS: [&str; 16] = [
+    DRAFT_IN_HISTORY,
     APPLY_WOULD_REFUSE,
     SUBJECT_NOT_REGISTERED,
     LEVEL_RETAINED,

@@ -318,7 +318,7 @@ fn note_on_assumptions(unit: &ReviewUnit, checked: &CheckedResources) -> Option<
     }
     if checked.iter().any(|(_, entry)| entry.is_incompatible) {
         return Some(
-            "the base's versions are assumed to be registered; if the operator rejected one, check with --registry",
+            "the base's versions are assumed to be registered; if one was rejected, check with --registry, or against the last applied commit",
         );
     }
 

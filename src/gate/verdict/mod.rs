@@ -9,6 +9,7 @@ mod consumer_impact;
 pub mod deployment;
 pub mod details;
 pub mod diff;
+mod drafts;
 pub mod file_outcomes;
 pub mod in_place;
 pub mod invalid;

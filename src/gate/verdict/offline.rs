@@ -3,6 +3,7 @@
 //! The operator's engine compares the texts, `rules` decides the verdict, and this module records it in the report.
 
 use super::details::{EntryDetails, location_in_text, location_of_reason};
+use super::drafts;
 use super::rules::{self, EarlierVersions, Facts, Obstacle, OverrideEffect, Verdict};
 use super::{consumer_impact, invalid, levels, offer, preflight};
 use crate::api::{Level, Reason, Schema};
@@ -157,7 +158,12 @@ impl<'a> SchemaReview<'a> {
             entry.warn(codes::REMOTE_REFERENCE, invalid.message, location);
         }
 
-        let EngineResult { latest, work, evaluation } = self.evaluate_against_base();
+        let mut result = self.evaluate_against_base(self.earlier_versions());
+        let without_drafts = self.leave_out_drafts(&result, entry);
+        if let Some(versions) = &without_drafts {
+            result = self.evaluate_against_base(versions);
+        }
+        let EngineResult { latest, work, evaluation } = result;
         let permission = self.override_effect(latest, &work);
         let verdict = rules::decide(&Facts {
             earlier: self.earlier_version_facts(),
@@ -298,8 +304,8 @@ impl<'a> SchemaReview<'a> {
     /// Evaluates against each possible latest version, and stops at the first that the change does not pass.
     ///
     /// There are several if the base declares the subject more than once.
-    fn evaluate_against_base(&self) -> EngineResult<'a> {
-        let mut result = self.evaluate_levels(self.earlier_versions(), self.levels_to_pass());
+    fn evaluate_against_base<'v>(&'v self, versions: &'v [Version]) -> EngineResult<'v> {
+        let mut result = self.evaluate_levels(versions, self.levels_to_pass());
         let Some(past) = self.past else { return result };
         for alternative in &past.other_latest_versions {
             if result.evaluation.answer != Answer::Compatible {
@@ -308,6 +314,57 @@ impl<'a> SchemaReview<'a> {
             result = self.evaluate_levels(std::slice::from_ref(alternative), self.levels_to_pass());
         }
         result
+    }
+
+    /// Warns of each [draft](drafts) that a rejected change breaks, and returns the other versions. None if there is none.
+    fn leave_out_drafts(&self, result: &EngineResult<'_>, entry: &mut Entry) -> Option<Vec<Version>> {
+        let level = result.work.level;
+        if result.evaluation.answer != Answer::Incompatible || !level.is_transitive() {
+            return None;
+        }
+        let versions = self.earlier_versions();
+        let (latest, older) = versions.split_last()?;
+        let base = SchemaReview {
+            placed: &latest.placed,
+            schema: latest.placed.resource.schema()?,
+            snapshot: latest.snapshot.clone(),
+            past: None,
+            assumptions: self.assumptions,
+        };
+
+        let mut kept = Vec::new();
+        for (position, old) in older.iter().enumerate() {
+            let is_enforced = drafts::was_enforced_since(versions, position, level, self.placed);
+            if is_enforced && let Some(violation) = self.violation_shared_with(&base, old, level) {
+                let message = format!(
+                    "{violation}; the base has this violation too, so one of those two texts was never registered; to \
+                     be sure, check with --registry"
+                );
+                entry.warn(
+                    codes::DRAFT_IN_HISTORY,
+                    message,
+                    location_in_text(&self.placed.catalog, &self.placed.resource, None),
+                );
+            } else {
+                kept.push(old.clone());
+            }
+        }
+        kept.push(latest.clone());
+        (kept.len() < versions.len()).then_some(kept)
+    }
+
+    /// The first violation against `old`, if `base` has all of them too.
+    fn violation_shared_with(&self, base: &SchemaReview<'_>, old: &Version, level: Level) -> Option<String> {
+        let violations = |review: &SchemaReview<'_>| {
+            review.evaluate_levels(std::slice::from_ref(old), vec![level]).evaluation.violations
+        };
+        let own = violations(self);
+        let first = own.first()?;
+        let of_base = violations(base);
+        // A path has positions, which an unrelated edit moves. The sentence names the field instead.
+        let are_all_old =
+            own.iter().all(|new| of_base.iter().any(|known| known.rule == new.rule && known.message == new.message));
+        are_all_old.then(|| first.message.clone())
     }
 
     /// Evaluates at each level, and stops at the first that the change does not pass.

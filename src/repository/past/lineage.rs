@@ -31,8 +31,10 @@ pub struct Version {
     /// The date and subject line of that commit.
     pub description: String,
     pub snapshot: Snapshot,
-    /// The Schema in that revision.
+    /// The Schema in the newest revision with this text.
     pub placed: PlacedSchema,
+    /// The Schema before any later edit of its settings.
+    pub as_first_committed: PlacedSchema,
 }
 
 impl Version {
@@ -50,7 +52,13 @@ impl Version {
         {
             snapshot = repaired;
         }
-        Some(Version { label: label.to_owned(), description: String::new(), snapshot, placed: placed.clone() })
+        Some(Version {
+            label: label.to_owned(),
+            description: String::new(),
+            snapshot,
+            placed: placed.clone(),
+            as_first_committed: placed.clone(),
+        })
     }
 }
 
@@ -119,8 +127,11 @@ impl HistorySearch {
     fn visit_commit(&mut self, placed: &PlacedSchema) {
         self.position = match Version::declared_by(placed, &self.current, "") {
             Some(version) => {
-                if self.versions.last().is_none_or(|newer| is_new_version(&version.snapshot, &newer.snapshot)) {
-                    self.versions.push(version);
+                match self.versions.last_mut() {
+                    Some(newer) if !is_new_version(&version.snapshot, &newer.snapshot) => {
+                        newer.as_first_committed = version.placed
+                    }
+                    _ => self.versions.push(version),
                 }
                 SearchPosition::Valid(input_files(placed))
             }

@@ -4,6 +4,7 @@ mod bases;
 mod basics;
 mod bindings;
 mod consumers;
+mod drafts;
 mod files;
 mod flux;
 mod formats;

@@ -1,0 +1,40 @@
+//! Finds the texts in git history that cannot both have been registered.
+//!
+//! Under FULL_TRANSITIVE, one commit adds an int, and the next makes it a string. If both are rebased onto main, the
+//! registry gets only the second. The first is a *draft*, and must not reject every later edit.
+
+use std::rc::Rc;
+
+use super::levels;
+use crate::api::Level;
+use crate::repository::past::lineage::Version;
+use crate::repository::past::revision::PlacedSchema;
+use crate::repository::resources::resource::Role;
+
+/// Whether `level` was declared, without an override, from the commit of `versions[first]` to that of the last version.
+/// `current` is the Schema in the working tree.
+pub fn was_enforced_since(versions: &[Version], first: usize, level: Level, current: &PlacedSchema) -> bool {
+    let declares = |old: &PlacedSchema| {
+        !has_todays_settings(old, current)
+            && levels::declared_level(old).is_some_and(|declared| declared.implies(level))
+    };
+    let has_override =
+        |old: &PlacedSchema| old.resource.schema().is_some_and(|schema| schema.spec.breaking_change.is_some());
+    let mut revisions = versions[first..].iter().flat_map(|version| [&version.as_first_committed, &version.placed]);
+    if !revisions.all(|old| declares(old) && !has_override(old)) {
+        return false;
+    }
+    // History follows the Schema's own files. A SubjectConfig is known to be older only if the version before had it.
+    let has_config = levels::config_resources(&versions[first].as_first_committed).next().is_some();
+    !has_config || versions[..first].last().is_some_and(|before| declares(&before.placed))
+}
+
+/// Whether an earlier revision was read with settings that it did not have, such as a later registrar.yaml.
+fn has_todays_settings(old: &PlacedSchema, current: &PlacedSchema) -> bool {
+    let has_todays_project = match (&old.resource.source.project, &current.resource.source.project) {
+        (Some(used), Some(todays)) => Rc::ptr_eq(used, todays),
+        _ => false,
+    };
+    has_todays_project
+        || levels::config_resources(old).any(|config| matches!(config.source.role, Role::Context | Role::Cluster))
+}
