@@ -8,8 +8,6 @@ use crate::compat::advice::Code;
 use crate::gate::report::{
     Action, Diagnostic, Edit, Entry, OverrideOffer, Report, Severity, Status, finding_with_resource_name,
 };
-use crate::reconcile::producer::obstacle::{NOT_FINDABLE, NOT_NORMALIZED};
-use crate::reconcile::schema::report::advice::is_about_lookups;
 
 #[derive(Clone, Copy, Debug, Default, clap::ValueEnum)]
 pub enum Format {
@@ -93,13 +91,10 @@ fn entry_heading(entry: &Entry) -> String {
 }
 
 /// The advice that may get one line for all Schemas, with the start of that line.
-const FOLDED: [(&str, &str); 4] = [
+const FOLDED: [(&str, &str); 2] = [
     ("LatestClients", "clients with use.latest.version must be upgraded in order"),
     ("FieldsShift", "Java producers with use.latest.version may write values into the wrong fields"),
-    (NOT_NORMALIZED, OLD_OBSTACLE),
-    (NOT_FINDABLE, OLD_OBSTACLE),
 ];
-const OLD_OBSTACLE: &str = "the lookups of producers may still fail";
 
 fn is_folded(report: &Report, entry: &Entry, finding: &Diagnostic) -> bool {
     if report.is_verbose || report.has_failing_findings(finding) {
@@ -109,7 +104,7 @@ fn is_folded(report: &Report, entry: &Entry, finding: &Diagnostic) -> bool {
         // Many changes cause these two, and few clients have the setting that they are about.
         Ok(Code::LatestClients) => true,
         Ok(Code::FieldsShift) => !entry.is_union,
-        _ => is_about_lookups(&finding.code) && entry.applied.is_some_and(|applied| !applied.written),
+        _ => false,
     }
 }
 

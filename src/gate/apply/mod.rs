@@ -32,7 +32,7 @@ use super::check::units::ReviewUnit;
 use super::check::unread::withhold_verdicts;
 use crate::gate::progress::progress_bar;
 use crate::gate::remote::{Connect, RegistryConnection, block_on};
-use crate::gate::report::{Action, Report};
+use crate::gate::report::{Action, Diagnostic, Report};
 use crate::gate::verdict::judge::Judge;
 use crate::gate::verdict::manifests::valid_manifests;
 use crate::gate::verdict::offline::Assumptions;
@@ -43,6 +43,7 @@ use crate::reconcile::apply::{Applied, Run};
 use crate::reconcile::dry_run::manifests::Manifests;
 use crate::reconcile::dry_run::one_shot::Planned;
 use crate::reconcile::env::GivenPolicies;
+use crate::reconcile::schema::report::advice::is_about_lookups;
 use crate::repository::error::CommandError;
 use crate::repository::formats::validate::Validator;
 use crate::repository::past::policies::DeclaredPolicies;
@@ -222,18 +223,36 @@ impl Apply<'_> {
         // A consumer causes no write, so it stops the run only if it blocks the change of a Schema.
         consumer_entries::downgrade_expected_errors(&mut own, |_| true);
         let judge = Judge::new(head, None, Assumptions { level: None, profile: options.profile });
-        let own = judge.add_warnings_and_drop_unreported(own);
+        let mut own = judge.add_warnings_and_drop_unreported(own);
+        for (_, entry) in own.iter_mut().filter(|(_, entry)| entry.action == Action::Unchanged) {
+            entry.findings.iter_mut().for_each(|finding| finding.is_old = is_about_lookups(&finding.code));
+        }
         let mut files = file_outcomes::file_entries(head, None, &own, &Vec::new(), &self.selection.skipped);
         if self.unit.environment.is_none() {
-            file_outcomes::attach_findings(&mut files, file_outcomes::project_warnings(head, &[]));
+            file_outcomes::attach_findings(&mut files, self.file_warnings());
         }
-        Report {
+        let mut report = Report {
             entries: own.into_iter().map(|(resource, entry)| without_acknowledged(head, &resource, entry)).collect(),
             files,
             notes: [&self.unit.notes[..], &self.review.input.notes, notes].concat(),
             fail_on: options.fail_on.clone(),
             is_verbose: options.verbose,
             ..Report::default()
+        };
+        report.finish();
+        report
+    }
+
+    /// The warnings about project files, and about changed files that are left out.
+    fn file_warnings(&self) -> Vec<Diagnostic> {
+        let head = &self.unit.head;
+        let mut warnings = file_outcomes::project_warnings(head, &[]);
+        let needs_history = !warnings.is_empty() || file_outcomes::undeclared_files(head).next().is_some();
+        // Without a readable history, nothing is known to be old or changed.
+        if needs_history && let Ok(Some(applied)) = self.earlier.applied_revision() {
+            file_outcomes::mark_old_warnings(&mut warnings, head, applied, &[]);
+            warnings.extend(file_outcomes::changed_but_not_applied(head, applied));
         }
+        warnings
     }
 }

@@ -123,6 +123,11 @@ fn mark_in_sync(entry: &mut Entry, before: &Before, after: Option<(i64, i64)>, l
     if let Some((version, id)) = after {
         entry.summary += &format!(": version {version}, id {id}");
     }
+    if let Some(level) = level
+        && entry.action == Action::Create
+    {
+        entry.summary += &format!(", level {level}");
+    }
     let (version, id) = after.unzip();
     entry.applied = Some(AppliedState { written, version, id });
 }

@@ -60,6 +60,7 @@ pub fn run(options: &Options, is_plan: bool, connect: &dyn Connect) -> Result<Re
         report.coverage = Some(coverage);
     }
 
+    report.finish();
     // The process is about to end, and freeing a large repository piece by piece takes a tenth of the command's time.
     std::mem::forget(input);
     Ok(report)

@@ -121,7 +121,11 @@ impl Review<'_> {
         let mut files = file_outcomes::file_entries(head, before, &checked, &removed, &skipped);
         file_outcomes::attach_findings(&mut files, self.unread_level_warnings(head, &pasts, &checked));
         if unit.environment.is_none() {
-            let project_warnings = file_outcomes::project_warnings(head, &self.input.rendered_subjects());
+            let rendered_subjects = self.input.rendered_subjects();
+            let mut project_warnings = file_outcomes::project_warnings(head, &rendered_subjects);
+            if let Some(base) = base {
+                file_outcomes::mark_old_warnings(&mut project_warnings, head, &base.tip, &rendered_subjects);
+            }
             file_outcomes::attach_findings(&mut files, project_warnings);
         }
 

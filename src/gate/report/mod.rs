@@ -2,6 +2,7 @@
 
 pub mod combine;
 pub mod coverage;
+mod finish;
 
 use std::collections::HashSet;
 
@@ -173,6 +174,9 @@ pub struct Diagnostic {
     pub location: Location,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub environments: Vec<String>,
+    /// Whether it is a warning that this change did not cause.
+    #[serde(skip)]
+    pub is_old: bool,
 }
 
 impl Severity {
@@ -219,6 +223,7 @@ impl Diagnostic {
             hint: None,
             location,
             environments: Vec::new(),
+            is_old: false,
         }
     }
 

@@ -4,6 +4,7 @@
 
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::path::{Path, PathBuf};
+use std::rc::Rc;
 
 use super::preflight::CheckedResources;
 use crate::api::Reason;
@@ -170,6 +171,42 @@ pub fn project_warnings(head: &Revision, rendered_subjects: &[String]) -> Vec<Di
     let projects = head.inventory.projects.active.iter();
     let unused = projects.flat_map(|project| unused_entries(project, head, rendered_subjects));
     stale_output(&head.inventory).into_iter().chain(unused).collect()
+}
+
+/// Marks the warnings about unused entries that `base` has too.
+pub fn mark_old_warnings(warnings: &mut [Diagnostic], head: &Revision, base: &Revision, rendered_subjects: &[String]) {
+    if warnings.is_empty() {
+        return;
+    }
+    // A base without a project file is read with that of the working tree, whose entries are then all new.
+    let is_own = |project: &&Rc<Project>| !head.inventory.projects.active.iter().any(|new| Rc::ptr_eq(project, new));
+    let projects = base.inventory.projects.active.iter().filter(is_own);
+    let old: Vec<_> = projects.flat_map(|project| unused_entries(project, base, rendered_subjects)).collect();
+    for warning in warnings {
+        warning.is_old =
+            old.iter().any(|known| known.message == warning.message && known.location.file == warning.location.file);
+    }
+}
+
+/// Warns of each schema file that differs from `base`, and that `apply` leaves out because nothing declares it.
+pub fn changed_but_not_applied(head: &Revision, base: &Revision) -> Vec<Diagnostic> {
+    let mut warnings = Vec::new();
+    for (path, why) in undeclared_files(head) {
+        let Some(file) = head.inventory.files.get(path) else { continue };
+        if base.inventory.files.get(path).is_none_or(|old| old.digest != file.digest) {
+            let message = format!("this file changed, but is not applied: {why}");
+            warnings.push(Diagnostic::warning(codes::FILE_SKIPPED, message, Location::start_of(&file.name)));
+        }
+    }
+    warnings
+}
+
+/// The files that hold a schema but get no subject, each with the reason.
+pub fn undeclared_files(head: &Revision) -> impl Iterator<Item = (&PathBuf, &String)> {
+    head.inventory.files.iter().filter_map(|(path, file)| match &file.state {
+        FileState::Skipped(why) => Some((path, why)),
+        _ => None,
+    })
 }
 
 /// Adds findings to the files that they are about. A `FileSkipped` or an error replaces an earlier `FileSkipped` about the

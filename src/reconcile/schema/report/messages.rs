@@ -65,7 +65,10 @@ pub fn planned(observed: &Observed, step: Step) -> String {
     let (Step::Judge(change) | Step::Check(change) | Step::Register(change)) = step;
     let next = format!("would register the version after {latest} of subject {subject}");
     let plan = match change {
-        Change::First => format!("would register the first version of subject {subject}"),
+        Change::First => match observed.settings.levels.due {
+            Some(level) => format!("would register the first version of subject {subject}, with the level {level}"),
+            None => format!("would register the first version of subject {subject}"),
+        },
         Change::Next if observed.settings.normalize_due => {
             format!("would register a normalized version of subject {subject}, if this edits the spec")
         }

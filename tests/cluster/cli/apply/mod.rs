@@ -6,6 +6,7 @@ mod history;
 mod input;
 mod new_registry;
 mod other_versions;
+mod output;
 mod policies;
 mod predicted;
 mod requests;
