@@ -6,8 +6,10 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use clap::Args;
-use serde_json::json;
+use serde_json::{Value, json};
 
+use super::client_properties::{ClientProperties, Login};
+use super::pem::{PemPart, read_pem};
 use super::values;
 use crate::api::{DataKind, ImplementationChoice, Management, Reason, SchemaRegistry, SchemaRegistrySpec};
 use crate::gate::remote::RegistryConnection;
@@ -30,7 +32,10 @@ const CLOUD_RATE: u16 = 20;
 pub struct RegistryFlags {
     /// The base URL of the registry. Only apply and restore --apply write to it.
     #[arg(long, value_name = "URL", env = "SCHEMA_REGISTRAR_REGISTRY", hide_env_values = true)]
-    pub registry: Option<String>,
+    registry: Option<String>,
+    /// A Kafka client's properties file, for the registry's URL and credentials. Flags and variables take precedence.
+    #[arg(long, value_name = "FILE", value_parser = ClientProperties::read)]
+    command_config: Option<ClientProperties>,
     /// The registry's product, if a gateway hides it. Default: it is detected.
     #[arg(long, value_name = "PRODUCT", env = "SCHEMA_REGISTRAR_IMPLEMENTATION", value_parser = parse_implementation)]
     implementation: Option<ImplementationChoice>,
@@ -105,6 +110,19 @@ impl ClusterFlags {
 }
 
 impl RegistryFlags {
+    /// Whether the command was given a registry.
+    pub fn is_given(&self) -> bool {
+        self.registry.is_some() || self.command_config.is_some()
+    }
+
+    /// The registry's URLs, in failover order.
+    pub fn urls(&self) -> Vec<String> {
+        match &self.registry {
+            Some(url) => vec![url.clone()],
+            None => self.command_config.iter().flat_map(ClientProperties::urls).collect(),
+        }
+    }
+
     pub async fn connect(&self) -> Result<RegistryConnection, CommandError> {
         Ok(self.connect_as(Management::Observe).await?.0)
     }
@@ -140,7 +158,7 @@ impl RegistryFlags {
         let env = Arc::new(Env { run, ..loaded::environment(objects, secrets.clone()) });
         let open = Session::open(&env, env.connect(&resource)?, Priority::Change);
         let opened = tokio::time::timeout(Duration::from_secs(self.timeout.into()), open).await;
-        let uses_oauth2 = self.oauth2_token_url.is_some();
+        let uses_oauth2 = resource.spec.auth.as_ref().is_some_and(|auth| auth.oauth2.is_some());
         let late = |_| {
             let (server, flags) = match uses_oauth2 {
                 true => ("the token endpoint or the registry", "--oauth2-token-url and --registry"),
@@ -162,56 +180,103 @@ impl RegistryFlags {
 
     /// The flags as a spec and its Secrets, so that the operator's code validates and uses them.
     fn registry_spec_and_secrets(&self) -> Result<(SchemaRegistrySpec, Objects), CommandError> {
-        let url =
-            self.registry.as_ref().ok_or_else(|| CommandError::Usage("this command needs --registry URL".into()))?;
-        let base = BaseUrl::parse(url).map_err(|error| CommandError::Usage(format!("--registry: {error}")))?;
-        let headers = split_name_value_pairs("--header", &self.header)?;
+        let properties = self.command_config.clone().unwrap_or_default();
+        let urls = self.urls();
+        let url = urls.first().ok_or_else(|| CommandError::Usage("this command needs --registry URL".into()))?;
+        let source = if self.registry.is_some() { "--registry" } else { "schema.registry.url" };
+        let base = BaseUrl::parse(url).map_err(|error| CommandError::Usage(format!("{source}: {error}")))?;
+        let mut headers = split_name_value_pairs("--header", &self.header)?;
+        for (name, value) in properties.headers() {
+            if !headers.iter().any(|(given, _)| given.eq_ignore_ascii_case(name)) {
+                headers.push((name, value));
+            }
+        }
+        let rate = self.requests_per_second.unwrap_or(default_rate(&base));
         let mut spec = json!({
-            "urls": [url],
+            "urls": urls,
             "headers": headers.iter().map(|(name, value)| json!({"name": name, "value": value})).collect::<Vec<_>>(),
             "tls": {"insecureSkipVerify": self.insecure_skip_verify},
-            "limits": {"timeoutSeconds": self.timeout, "requestsPerSecond": self.requests_per_second.unwrap_or(default_rate(&base))},
+            "limits": {"timeoutSeconds": self.timeout, "requestsPerSecond": rate},
         });
+
         let mut secrets = Objects::new();
-        let mut secret = |flags: &str, data: &[(&str, &str)]| {
-            let data = data.iter().map(|(key, value)| ((*key).to_owned(), value.as_bytes().to_vec())).collect();
-            secrets.insert((DataKind::Secret, flags.to_owned()), Object { is_labelled: true, data });
-            json!({"name": flags})
+        if let Some(login) = self.login(&properties)? {
+            spec["auth"] = self.auth_spec(login, &mut secrets)?;
+        }
+        let pem = |flag: &Option<PathBuf>, part| match flag {
+            Some(file) => read_pem(file, part).map(Some),
+            None => properties.pem(part),
         };
-        let read = |file: &Option<PathBuf>| file.as_ref().map(|path| read_text(path, 8)).transpose();
-        // CI services turn a secret that is not set into an empty variable.
-        let variable = |name| std::env::var(name).ok().filter(|value| !value.is_empty());
-        if let Some(user) = self.username.as_ref().filter(|name| !name.is_empty()) {
-            let password = read(&self.password_file)?.or(variable("SCHEMA_REGISTRAR_PASSWORD"));
-            let password = password.ok_or_else(|| {
-                CommandError::Usage("--username needs --password-file or SCHEMA_REGISTRAR_PASSWORD".into())
-            })?;
-            let both = secret("--username or --password-file", &[("username", user), ("password", &password)]);
-            let key = |key| json!({"name": both["name"], "key": key});
-            spec["auth"] = match &self.oauth2_token_url {
-                Some(url) => json!({"oauth2": {
-                    "tokenUrl": url,
-                    "clientIdRef": key("username"),
-                    "clientSecretRef": key("password"),
-                    "scopes": self.oauth2_scope,
-                    "audience": self.oauth2_audience.clone().filter(|audience| !audience.is_empty()).or(variable("SCHEMA_REGISTRAR_OAUTH2_AUDIENCE")),
-                    "parameters": BTreeMap::from_iter(split_name_value_pairs("--oauth2-parameter", &self.oauth2_parameter)?),
-                    "clientAuthentication": self.oauth2_client_authentication.clone().or(variable("SCHEMA_REGISTRAR_OAUTH2_CLIENT_AUTHENTICATION")),
-                }}),
-                None => json!({"basic": {"secretRef": both}}),
-            };
-        } else if let Some(token) = read(&self.token_file)?.or(variable("SCHEMA_REGISTRAR_TOKEN")) {
-            spec["auth"]["bearer"]["secretRef"] = secret("--token-file", &[("token", &token)]);
+        if let Some(ca) = pem(&self.ca_file, PemPart::Trusted)? {
+            spec["tls"]["caRef"] = add_secret(&mut secrets, "--ca-file", &[("ca.crt", &ca)]);
         }
-        if let Some(ca) = read(&self.ca_file)? {
-            spec["tls"]["caRef"] = secret("--ca-file", &[("ca.crt", &ca)]);
-        }
-        if let Some((chain, key)) = read(&self.cert_file)?.zip(read(&self.key_file)?) {
+        if let (Some(chain), Some(key)) = (pem(&self.cert_file, PemPart::Chain)?, pem(&self.key_file, PemPart::Key)?) {
             spec["tls"]["clientCertificateRef"] =
-                secret("--cert-file or --key-file", &[("tls.crt", &chain), ("tls.key", &key)]);
+                add_secret(&mut secrets, "--cert-file or --key-file", &[("tls.crt", &chain), ("tls.key", &key)]);
         }
         Ok((serde_json::from_value(spec).map_err(|error| CommandError::Usage(error.to_string()))?, secrets))
     }
+
+    /// The credentials from flags and variables, or else from `--command-config`.
+    fn login(&self, properties: &ClientProperties) -> Result<Option<Login>, CommandError> {
+        let read = |file: &Option<PathBuf>| file.as_ref().map(|path| read_text(path, 8)).transpose();
+        let Some(user) = self.username.clone().filter(|name| !name.is_empty()) else {
+            return match read(&self.token_file)?.or(variable("SCHEMA_REGISTRAR_TOKEN")) {
+                Some(token) => Ok(Some(Login::Token(token))),
+                None => properties.login(),
+            };
+        };
+        let Some(password) = read(&self.password_file)?.or(variable("SCHEMA_REGISTRAR_PASSWORD")) else {
+            return Err(CommandError::Usage("--username needs --password-file or SCHEMA_REGISTRAR_PASSWORD".into()));
+        };
+        Ok(Some(match self.oauth2_token_url.clone() {
+            Some(token_url) => {
+                Login::OAuth2 { token_url, client_id: user, secret: password, scopes: self.oauth2_scope.clone() }
+            }
+            None => Login::Basic { user, password },
+        }))
+    }
+
+    /// The value of `spec.auth`.
+    fn auth_spec(&self, login: Login, secrets: &mut Objects) -> Result<Value, CommandError> {
+        let flags = "--username or --password-file";
+        Ok(match login {
+            Login::Token(token) => {
+                json!({"bearer": {"secretRef": add_secret(secrets, "--token-file", &[("token", &token)])}})
+            }
+            Login::Basic { user, password } => {
+                let secret = add_secret(secrets, flags, &[("username", &user), ("password", &password)]);
+                json!({"basic": {"secretRef": secret}})
+            }
+            Login::OAuth2 { token_url, client_id, secret, scopes } => {
+                add_secret(secrets, flags, &[("username", &client_id), ("password", &secret)]);
+                let audience = self.oauth2_audience.clone().filter(|audience| !audience.is_empty());
+                let parameters = split_name_value_pairs("--oauth2-parameter", &self.oauth2_parameter)?;
+                let authentication = self.oauth2_client_authentication.clone();
+                json!({"oauth2": {
+                    "tokenUrl": token_url,
+                    "clientIdRef": {"name": flags, "key": "username"},
+                    "clientSecretRef": {"name": flags, "key": "password"},
+                    "scopes": scopes,
+                    "audience": audience.or(variable("SCHEMA_REGISTRAR_OAUTH2_AUDIENCE")),
+                    "parameters": BTreeMap::from_iter(parameters),
+                    "clientAuthentication": authentication.or(variable("SCHEMA_REGISTRAR_OAUTH2_CLIENT_AUTHENTICATION")),
+                }})
+            }
+        })
+    }
+}
+
+/// Stores a Secret under the name of its flags, which error messages then show. Returns a reference to it.
+fn add_secret(secrets: &mut Objects, flags: &str, data: &[(&str, &str)]) -> Value {
+    let data = data.iter().map(|(key, value)| ((*key).to_owned(), value.as_bytes().to_vec())).collect();
+    secrets.insert((DataKind::Secret, flags.to_owned()), Object { is_labelled: true, data });
+    json!({"name": flags})
+}
+
+/// CI services turn a secret that is not set into an empty variable.
+fn variable(name: &str) -> Option<String> {
+    std::env::var(name).ok().filter(|value| !value.is_empty())
 }
 
 /// The requests in flight are always bounded, so only a published quota needs a rate.

@@ -1,8 +1,10 @@
 //! The command line.
 
+mod client_properties;
 mod commands;
 mod connect;
 mod output;
+mod pem;
 mod values;
 
 use std::process::ExitCode;

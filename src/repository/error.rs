@@ -63,7 +63,7 @@ impl From<RegistryFailure> for CommandError {
 /// The message for a registry error. It names command-line flags where the operator's names Secrets and spec fields.
 fn describe_registry_error(failure: &RegistryFailure) -> String {
     match failure.reason {
-        Reason::RegistryUnauthorized if !failure.is_of_subject => "the registry rejected the credentials, or needs some; check --username and --password-file, --token-file or --oauth2-token-url".to_owned(),
+        Reason::RegistryUnauthorized if !failure.is_of_subject => "the registry rejected the credentials, or needs some; check --username and --password-file, --token-file or --oauth2-token-url, or the file of --command-config".to_owned(),
         Reason::RegistryUnavailable if !failure.passes => format!("{} (on the command line: --ca-file, --cert-file and --key-file)", failure.message),
         _ => failure.message.clone(),
     }

@@ -36,10 +36,10 @@ pub struct CheckArguments {
     #[arg(long, value_name = "SECONDS", default_value_t = 60, value_parser = clap::value_parser!(u32).range(1..))]
     pub render_timeout: u32,
     /// Without --registry: the level of subjects that declare none. Default: registrar.yaml's, or BACKWARD.
-    #[arg(long, value_parser = values::parse_level, conflicts_with = "registry")]
+    #[arg(long, value_parser = values::parse_level, conflicts_with_all = ["registry", "command_config"])]
     pub level: Option<Level>,
     /// Without --registry: the registry rules to apply.
-    #[arg(long, default_value = "confluent-8.3", value_parser = values::parse_profile, conflicts_with = "registry")]
+    #[arg(long, default_value = "confluent-8.3", value_parser = values::parse_profile, conflicts_with_all = ["registry", "command_config"])]
     pub profile: &'static Profile,
     /// Only the resources whose registryRef has this name.
     #[arg(long, value_name = "NAME")]
@@ -78,7 +78,7 @@ impl CheckArguments {
             profile: self.profile,
             fail_on: self.fail_on.clone(),
             verbose: self.verbose,
-            has_registry: self.connection.registry.is_some(),
+            has_registry: self.connection.is_given(),
             cluster: self.cluster.cluster.then(|| self.cluster.reader()),
         }
     }

@@ -183,6 +183,18 @@ fn glob_matches(glob: &str, name: &str) -> bool {
     WildMatch::new(glob).matches(name)
 }
 
+/// Whether a text has no content, or starts like a mapping in YAML or JSON whose first key is one word.
+fn starts_with_a_key(text: &str) -> bool {
+    let mut lines = text.lines().map(|line| line.trim_start_matches('\u{feff}').trim_start_matches("---").trim());
+    let Some(first) = lines.find(|line| !line.is_empty() && !line.starts_with(['#', '%'])) else { return true };
+    if first.starts_with('{') || ["null", "~", "..."].contains(&first) {
+        return true;
+    }
+    let Some((key, rest)) = first.split_once(':') else { return false };
+    let is_word = key.trim().chars().all(|character| character.is_alphanumeric() || "-_\"'".contains(character));
+    is_word && (rest.is_empty() || rest.starts_with(char::is_whitespace))
+}
+
 fn bracket_nesting_depth(text: &str) -> usize {
     let step = |depth: &mut usize, byte| {
         *depth = if matches!(byte, b'[' | b'{') {
@@ -199,6 +211,12 @@ impl Project {
     /// Parses a project file. The paths in the text are relative to `file`.
     pub fn parse(file: &Path, text: &str) -> Result<Project, CommandError> {
         let invalid = |why: String| CommandError::for_file(paths::display(file), why);
+        // The parser's errors quote the text, which may be another file with a password.
+        if !starts_with_a_key(text) {
+            let why = "this is not a project file, which starts with a key such as \"include:\"; for a Kafka client's \
+                       properties, use --command-config";
+            return Err(invalid(why.to_owned()));
+        }
         // Brackets in strings can mislead `depth`, so a text with many brackets also goes through a depth-limited
         // parser.
         let is_large = text.matches(['[', '{']).count() > 10 * MAX_DEPTH;

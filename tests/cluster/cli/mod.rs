@@ -3,6 +3,7 @@
 pub mod apply;
 pub mod cases;
 mod cluster;
+mod command_config;
 mod examples;
 mod init_registry;
 mod oauth;

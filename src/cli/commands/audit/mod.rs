@@ -51,12 +51,12 @@ enum Format {
 pub async fn run(arguments: &AuditArguments) -> Result<u8, CommandError> {
     let disk = Disk::default();
     let input = Input::read(&disk, &arguments.paths, arguments.config.as_deref(), arguments.registry_name.clone())?;
-    let audit = match arguments.connection.registry {
+    let audit = match arguments.connection.urls().first() {
         Some(_) => registry::audit(&input, &arguments.subject, &arguments.connection.connect().await?.session).await?,
         None => repository::audit(&input, &arguments.subject)?,
     };
     if audit.is_empty() {
-        let place = if arguments.connection.registry.is_some() { "the registry" } else { "these paths" };
+        let place = if arguments.connection.is_given() { "the registry" } else { "these paths" };
         return Err(CommandError::Usage(format!("found no schema to audit in {place}; check that, and --subject")));
     }
     let report = audit.into_report(&input.declarations());

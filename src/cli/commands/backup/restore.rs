@@ -106,7 +106,7 @@ pub async fn run(arguments: &RestoreArguments) -> Result<u8, CommandError> {
             (recorded, undecided.unaccounted_in(connection).await?)
         }
         None => {
-            let url = arguments.registry.registry.as_deref().unwrap_or_default();
+            let url = &arguments.registry.urls().into_iter().next().unwrap_or_default();
             let recorded = cluster::read_recorded_versions(url, arguments.connection.as_deref(), connection).await?;
             (recorded, Undecided::default())
         }

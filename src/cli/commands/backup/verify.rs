@@ -45,7 +45,7 @@ pub async fn run(arguments: &VerifyArguments) -> Result<u8, CommandError> {
         text.add_line("The newest backup is damaged, and may have had further ids. If the registry has lost nothing, take a new backup.");
     }
     json["newestIsDamaged"] = json!(is_newest_damaged);
-    if arguments.connection.registry.is_none() {
+    if !arguments.connection.is_given() {
         text.add_line("The file is intact. Add --registry to compare it with a registry.");
         undecided.describe(&mut text);
         json["undecided"] = json!(undecided);

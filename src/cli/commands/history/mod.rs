@@ -32,13 +32,13 @@ pub struct HistoryArguments {
     #[arg(value_name = "SUBJECT|FILE")]
     target: String,
     /// The subject, if the file has several Schemas.
-    #[arg(long, conflicts_with = "registry")]
+    #[arg(long, conflicts_with_all = ["registry", "command_config"])]
     subject: Option<String>,
     /// The git revision at which the history ends.
-    #[arg(long, default_value = "HEAD", conflicts_with = "registry")]
+    #[arg(long, default_value = "HEAD", conflicts_with_all = ["registry", "command_config"])]
     rev: String,
     /// A directory with the schemas that the file references.
-    #[arg(long, short = 'I', value_name = "DIR", conflicts_with = "registry")]
+    #[arg(long, short = 'I', value_name = "DIR", conflicts_with_all = ["registry", "command_config"])]
     include: Vec<PathBuf>,
     /// Only this many of the newest versions.
     #[arg(long, value_name = "N", default_value_t = 25, value_parser = clap::value_parser!(u8).range(1..=100))]
@@ -55,7 +55,7 @@ pub struct HistoryArguments {
 
 pub async fn run(arguments: &HistoryArguments) -> Result<u8, CommandError> {
     let SubjectHistory { history, descriptions, total, detected } =
-        if arguments.connection.registry.is_some() { from_registry(arguments).await? } else { from_git(arguments)? };
+        if arguments.connection.is_given() { from_registry(arguments).await? } else { from_git(arguments)? };
     let Some(newest) = history.numbers().pop() else {
         return Err(CommandError::Usage(format!("{:?} has no versions", arguments.target)));
     };

@@ -31,12 +31,13 @@ use crate::repository::tree::git;
 #[derive(clap::Args, Debug)]
 // A variable that was set for other commands must not change what a plain `init` writes.
 #[command(mut_arg("registry", |flag| flag.env(None).help("Takes each file's subjects and levels from this registry. It is only read")))]
+#[command(group = clap::ArgGroup::new("source").args(["registry", "command_config"]).multiple(true))]
 pub struct InitArguments {
     /// The directory to inspect, in which registrar.yaml is written.
     #[arg(value_name = "DIR", default_value = ".")]
     directory: PathBuf,
     /// With --registry: only the subjects that match; * is any text and ? one character. Repeatable.
-    #[arg(long, value_name = "GLOB", default_value = "*", requires = "registry")]
+    #[arg(long, value_name = "GLOB", default_value = "*", requires = "source")]
     subject: Vec<String>,
     #[command(flatten)]
     connection: RegistryFlags,
@@ -54,7 +55,7 @@ pub fn run(arguments: &InitArguments) -> Result<u8, CommandError> {
     Scope { paths: vec![directory.clone()], ..Scope::default() }
         .refuse_misnamed_file(&Disk::default(), &Listing::new())?;
     let registry = RegistrySource { flags: &arguments.connection, patterns: &arguments.subject };
-    let layout = Layout::inspect(&directory, arguments.connection.registry.as_ref().map(|_| &registry))?;
+    let layout = Layout::inspect(&directory, arguments.connection.is_given().then_some(&registry))?;
     let created = std::fs::File::create_new(&file)
         .and_then(|mut created| created.write_all(template::render_project_file(&layout, &directory).as_bytes()));
     created.map_err(|error| CommandError::for_file(&name, format!("cannot write it: {error}")))?;

@@ -62,7 +62,7 @@ pub async fn run(arguments: &UsageArguments) -> Result<u8, CommandError> {
     let catalog = &*revision.sets[0].catalog;
     let producer = producer_schema(&revision, name)?;
     let snapshot = producer.map(|(catalog, schema)| producer_snapshot(catalog, schema));
-    let remote = match arguments.connection.registry {
+    let remote = match arguments.connection.urls().first() {
         Some(_) => Some(arguments.connection.connect().await?),
         None => None,
     };
