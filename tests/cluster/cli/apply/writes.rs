@@ -199,7 +199,7 @@ async fn version_that_serializers_would_miss_is_reported_and_normalize_cures_it(
     setting.workspace.write("schemas/orders-value.proto", text);
     setting.workspace.commit();
     setting.apply("--new-registry", 0, "warning[NotNormalized]").await;
-    setting.apply_without_writes("", 0, "warning[NotNormalized]: the lookups of producers may still fail").await;
+    setting.apply_without_writes("", 0, "from before this change: 1 NotNormalized").await;
     setting.apply_without_writes("--verbose", 0, "set normalize: [PROTOBUF] in registrar.yaml").await;
 
     setting.workspace.write("registrar.yaml", format!("{PROJECT}normalize: [PROTOBUF]\n"));
