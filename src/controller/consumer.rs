@@ -1,4 +1,7 @@
 //! Reconciles one SchemaConsumer and reports the outcome in status and events.
+//!
+//! A SchemaConsumer declares the schema with which an application reads a subject. `owner` is the Schema that manages
+//! that subject. The *rollout* is whether the application's pods run the declared schema yet.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -19,10 +22,12 @@ use crate::reconcile::consumer::rollout::{Awaited, PodsError};
 use crate::reconcile::consumer::status::{self, BLOCK_NOT_ALLOWED, REGISTRY_NOT_WRITTEN};
 use crate::reconcile::{InputError, ObjectState, key_of, one_line};
 
-/// How often to read the registry again if it shows an older latest version than the Schema's status. After that, the
-/// drift check retries.
+/// How many times to read the registry again if it shows an older latest version than the Schema's status. After that,
+/// the periodic drift check retries.
 const LAG_RETRIES: u32 = 4;
-/// Keeps a requeue from arriving just before the end of the grace period.
+/// Pods are listed this many times less often unless a Schema's change waits for their rollout.
+const SLOW_POLL_FACTOR: u32 = 6;
+/// Keeps a requeue from arriving just before the deadline that it waits for.
 const MARGIN: Duration = Duration::from_millis(50);
 
 pub async fn reconcile(consumer: &SchemaConsumer, context: &Arc<Context>) -> Action {
@@ -71,7 +76,7 @@ fn next_pod_list(observed: &Observed) -> Option<Duration> {
     let ObservedRollout::Assessed(assessment) = &observed.rollout else { return None };
     let poll = observed.timings.pod_poll;
     // The jitter spreads the lists of consumers that were started together.
-    let slow_poll = (6 * poll).mul_f64(1.0 - fastrand::f64() / 10.0);
+    let slow_poll = (SLOW_POLL_FACTOR * poll).mul_f64(1.0 - fastrand::f64() / 10.0);
     let is_change_waiting = observed.owner.as_ref().is_some_and(|owner| owner.waiting_change.is_some());
     Some(match &assessment.awaited {
         Some(Awaited::MinReady { until }) => {
@@ -94,6 +99,7 @@ fn next_check(
         let latest_read = Some(reading.latest.0.number());
         let is_behind = observed.owner.as_ref().is_some_and(|owner| owner.latest_version > latest_read);
         if is_behind && state.waits < LAG_RETRIES {
+            // Keeps the retry from reusing a cached read.
             state.own.outdated_since = Some(tokio::time::Instant::now());
             return Some(outcome::next_backoff(&mut state.waits));
         }
@@ -170,7 +176,7 @@ fn is_same_check(before: &SchemaConsumerStatus, next: &SchemaConsumerStatus) -> 
     before.observed_generation == next.observed_generation && before.fingerprint == next.fingerprint
 }
 
-/// The event for a finished rollout, or for pods that a user has to make readable.
+/// The event for a finished rollout, or for pods that cannot be listed until a user fixes the RBAC or the selector.
 fn rollout_transition(
     observed: &Observed,
     before: &SchemaConsumerStatus,
@@ -192,7 +198,8 @@ fn rollout_transition(
     }
 }
 
-/// Warns both teams if a new text reads a field that the subject has stopped writing, as after a rollback.
+/// Warns the consumer and the subject's Schema if a newly declared reader schema has a field that the latest version no
+/// longer writes, as after a rollback of the application.
 async fn report_lost_field(
     consumer: &SchemaConsumer,
     observed: &Observed,

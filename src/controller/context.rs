@@ -2,6 +2,8 @@
 //!
 //! A registry resource is a SchemaRegistry or a ClusterSchemaRegistry. A ClusterSchemaRegistry *governs* the
 //! SchemaRegistries that connect to the same registry: its rules apply to their resources too.
+//!
+//! A resource *claims* the subject that it names. A SchemaConsumer's *producer* is the Schema of its subject.
 
 use std::collections::{HashMap, HashSet};
 use std::sync::{Arc, Mutex};
@@ -44,6 +46,7 @@ pub struct Options {
 /// The state that all controllers share.
 pub struct Context {
     pub cluster: Arc<Cluster>,
+    /// What reconciles work with: the cached resources, their index, and the registry connections.
     pub env: Arc<Env>,
     pub queues: Queues,
     pub states: States,
@@ -61,6 +64,7 @@ pub struct Queues {
     pub configs: Queue,
     pub schemas: Queue,
     pub consumers: Queue,
+    /// The Schemas that need only their count of consumers updated.
     pub recounts: Recounts,
 }
 
@@ -86,7 +90,8 @@ pub struct SeenRegistry {
     pub connection: Option<SchemaRegistrySpec>,
 }
 
-/// The kinds that own subjects, in the order in which to enqueue them: Schemas wait for levels.
+/// The kinds that own subjects. SubjectConfigs come first, because a Schema waits for its compatibility level to be
+/// set.
 pub const KINDS: [ManagedKind; 2] = [ManagedKind::SubjectConfig, ManagedKind::Schema];
 
 impl Context {
@@ -197,6 +202,7 @@ impl Context {
         for governed in registries.keys_where(|registry| self.env.registry_id(registry).is_governed()) {
             self.enqueue_dependents(&governed);
         }
+        // A ClusterSchemaRegistry also decides whether a SchemaRegistry may apply its `spec.global`.
         self.queues.registries.enqueue_all(registries.keys_where(|registry| registry.spec.global.is_some()));
 
         let is_denied = |conditions: &[_]| has_reason(conditions, Reason::AccessDenied);
@@ -220,6 +226,7 @@ impl Context {
 /// The state of one registry resource between reconciles.
 #[derive(Debug, Default)]
 pub struct RegistryState {
+    /// Tracks the writes of `spec.global`.
     pub(crate) settings: Tracker,
     pub(crate) written: Option<Written<SchemaRegistryStatus>>,
 }

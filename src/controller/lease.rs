@@ -2,6 +2,9 @@
 //!
 //! kube-lease-manager does not expose its last renewal, which the write gate needs, and its standby sleeps until the
 //! lease expires even if it was released.
+//!
+//! The *write gate* lets registry writes through until a deadline, which each renewal extends. `open_until(None)`
+//! closes it.
 
 use std::time::Duration;
 
@@ -30,9 +33,10 @@ pub struct Elector {
     name: String,
     identity: String,
     observed: Option<ObservedLease>,
-    /// False once it has turned out that the lease cannot get an owner.
+    /// False once it has turned out that the lease cannot get an ownerReference.
     may_set_owner: bool,
-    /// Why the last renewal failed. The log of an outage may have left it out.
+    /// Why the last renewal failed. It is logged when the lease is lost, because warnings are rate-limited in an
+    /// outage.
     last_failure: Option<String>,
 }
 
@@ -111,7 +115,8 @@ impl Elector {
         let spec = lease.spec.get_or_insert_default();
         let now = Some(MicroTime(Timestamp::now()));
         if spec.holder_identity.as_ref() != Some(&self.identity) {
-            // The holder of a deleted lease may still be writing.
+            // A lease that is missing after the first read may have been deleted while its holder still writes, so it
+            // has to expire.
             let is_free = spec.holder_identity.as_ref().is_none_or(String::is_empty) && (exists || is_first_read);
             if !is_free && unchanged_since.elapsed() < LEASE_DURATION {
                 return Ok(false);
@@ -123,7 +128,8 @@ impl Elector {
         spec.lease_duration_seconds = Some(LEASE_DURATION.as_secs() as i32);
         lease.metadata.name = Some(self.name.clone());
 
-        // An uninstalled operator has lost the right to release the lease, so its account's deletion removes it.
+        // Make the ServiceAccount own the lease, so that an uninstall garbage-collects it. By then the operator has
+        // lost the permission to release it.
         if self.may_set_owner && lease.owner_references().is_empty() {
             let owner = self.find_owner().await;
             lease.owner_references_mut().extend(owner);
@@ -136,7 +142,7 @@ impl Elector {
         } else {
             self.api.create(&params, &lease).await
         };
-        // Some clusters let only an account that may delete an object give it an owner. Leading matters more.
+        // Some clusters let only an account that may delete an object give it an owner, so retry without one.
         if matches!(&written, Err(kube::Error::Api(status)) if status.code == 403) {
             self.may_set_owner = false;
         }

@@ -90,6 +90,7 @@ pub(crate) async fn run_with(
         };
 
         if let Some(gate) = &context.gate {
+            // Close the gate: this replica may no longer write to any registry.
             gate.open_until(None);
         }
         context.env.connections.clear();
@@ -136,7 +137,8 @@ async fn lead(context: &Arc<Context>, readiness: &Readiness, elector: Option<&mu
 async fn hand_over(mut stop: watch::Receiver<bool>, context: &Context) {
     let _ = stop.wait_for(|stop| *stop).await;
     tokio::time::sleep(HANDOVER).await;
-    // Wait until every running override has restored its level.
+    // A `spec.override` holds this lock for reading while it has lowered a compatibility level. Wait until all are
+    // restored.
     drop(context.env.lowered.write().await);
 }
 
@@ -175,6 +177,7 @@ fn start(
         registries: registries.stores,
         cluster_registries,
         namespaces: Default::default(),
+        // A namespaced installation does not watch Namespaces, so there is no list to wait for.
         namespaces_synced: watch::Sender::new(options.installation.is_namespaced),
         configs: configs.stores,
         schemas: schemas.stores,

@@ -18,6 +18,7 @@ use crate::sync::lock;
 
 pub struct Cluster {
     pub client: Client,
+    /// The watched namespaces that the operator may not list.
     pub forbidden: Arc<Forbidden>,
     /// Both kinds of registry resource.
     pub registries: Stores<SchemaRegistry>,
@@ -27,6 +28,7 @@ pub struct Cluster {
     pub configs: Stores<SubjectConfig>,
     pub schemas: Stores<CachedSchema>,
     pub consumers: Stores<CachedConsumer>,
+    /// The namespaces whose SchemaConsumers the operator may not list.
     pub hidden_consumers: Arc<HiddenConsumers>,
     pub config_maps: ConfigMaps,
 }

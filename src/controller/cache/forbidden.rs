@@ -93,7 +93,8 @@ impl<K: Resource + Clone + Debug + DeserializeOwned + Send + 'static> Watch<K> {
                 );
                 empty_list()
             }
-            // Only a new list can fill the cache again once it has been emptied.
+            // The permission was lost during the watch. Start again with a list, so that the arm above handles the
+            // denial, and the cache is refilled once the permission is back.
             Err(Error::WatchStartFailed(kube::Error::Api(status)) | Error::WatchError(status))
                 if status.code == 403 =>
             {

@@ -58,6 +58,8 @@ fn update(context: &Context, namespace: &PartialObjectMeta<Namespace>) {
     }
 }
 
+/// Enqueues a namespace's resources, and those elsewhere that a change of their access affects: resources that compete
+/// for a subject, and the Schemas whose subjects its consumers read.
 fn enqueue_resources(context: &Context, namespace: &str) {
     let configs = context.cluster.configs.keys_in(namespace);
     let schemas = context.cluster.schemas.keys_in(namespace);

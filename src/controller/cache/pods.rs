@@ -113,7 +113,7 @@ impl From<ListedPod> for Pod {
         // Ready also changes when a pod ends.
         let changed_at = ready.and_then(|ready| ready.last_transition_time.as_ref()).map_or(created_at, |time| time.0);
         let state = match status.phase.as_str() {
-            // A server that is stopped cleanly succeeds too.
+            // A deleted pod that shuts down cleanly also has this phase, which does not show that it finished its work.
             "Succeeded" if metadata.deletion_timestamp.is_some() => PodState::Failed,
             "Succeeded" => PodState::Succeeded { at: changed_at },
             "Failed" => PodState::Failed,

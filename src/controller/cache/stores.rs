@@ -72,7 +72,7 @@ impl<K: Resource<DynamicType = ()> + Clone + 'static> Stores<K> {
 
     pub fn get(&self, key: &ObjectKey) -> Option<Arc<Guarded<K>>> {
         let object = object_ref(key);
-        // A store also answers with the cluster-scoped object of that name.
+        // kube's `Store::get` falls back to a cluster-scoped object of the same name, which is not wanted here.
         let is_in_namespace = |found: &Arc<Guarded<K>>| found.meta().namespace == object.namespace;
         self.stores.iter().find_map(|store| store.get(&object).filter(is_in_namespace))
     }
@@ -114,7 +114,8 @@ impl<K: Resource<DynamicType = ()> + Clone + 'static> Stores<K> {
         self.synced.iter().all(|synced| *synced.borrow())
     }
 
-    /// Waits for every initial list; false if a watch ends first. `Store::wait_until_ready` wakes only its last caller.
+    /// Waits for every initial list; false if a watch ends first. It avoids `Store::wait_until_ready`, which wakes only
+    /// its last caller.
     pub async fn synced(&self) -> bool {
         for synced in &self.synced {
             if synced.clone().wait_for(|synced| *synced).await.is_err() {

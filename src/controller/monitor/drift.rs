@@ -2,6 +2,8 @@
 //!
 //! For a converged resource, each tick makes the cheapest request that would show a change, and enqueues the resource
 //! only if there is one. Other resources are reconciled on every tick.
+//!
+//! A resource is *converged* if its status shows nothing left to do. A *level* is a compatibility level.
 
 use std::collections::HashMap;
 use std::hash::{DefaultHasher, Hash, Hasher};
@@ -126,6 +128,7 @@ impl Sweep {
         let versions = match self.connection.versions(&subject).await {
             Ok(versions) => versions,
             Err(failure) => {
+                // An error of the whole registry is reported on the registry resource instead.
                 if self.connection.classify(failure).await.is_of_subject {
                     self.context.queues.schemas.enqueue(key);
                 }
@@ -133,9 +136,10 @@ impl Sweep {
             }
         };
 
-        // The bulk read after a restart does not show levels.
+        // After a restart, a Schema may have been confirmed only by a bulk read, which shows no levels. Check its level
+        // once.
         let is_unverified = !self.versions.contains_key(&key) && !self.context.states.schemas.contains(&key);
-        if is_unverified && !self.has_reported_level(schema, &subject).await {
+        if is_unverified && !self.has_level_of_status(schema, &subject).await {
             self.context.queues.schemas.enqueue(key.clone());
         }
         if has_drifted(self.versions.get(&key), &versions, latest_of(schema)) {
@@ -146,7 +150,7 @@ impl Sweep {
     }
 
     /// Whether the registry confirms the level in the Schema's status. False if it cannot be read.
-    async fn has_reported_level(&self, schema: &Schema, subject: &Subject) -> bool {
+    async fn has_level_of_status(&self, schema: &Schema, subject: &Subject) -> bool {
         let Some(server) = self.connection.cached_server() else { return false };
         let Ok(level) = self.connection.level(subject, &server.global).await else { return false };
         level.map(level_status) == schema_level(schema)
@@ -197,8 +201,8 @@ fn is_level_check_sufficient(config: &SubjectConfig) -> bool {
 }
 
 /// Whether the versions differ from the previous list or from status. Status matters if the last reconcile failed.
-fn has_drifted(before: Option<&Vec<Version>>, now: &[Version], reported: Option<i64>) -> bool {
-    before.is_some_and(|before| before != now) || now.last().map(|latest| latest.number()) != reported
+fn has_drifted(before: Option<&Vec<Version>>, now: &[Version], in_status: Option<i64>) -> bool {
+    before.is_some_and(|before| before != now) || now.last().map(|latest| latest.number()) != in_status
 }
 
 fn latest_of(schema: &Schema) -> Option<i64> {
@@ -206,8 +210,8 @@ fn latest_of(schema: &Schema) -> Option<i64> {
 }
 
 fn schema_level(schema: &Schema) -> Option<LevelStatus> {
-    let reported = schema.status.as_ref()?.compatibility.as_ref()?;
-    Some(LevelStatus { level: reported.level?, level_source: reported.level_source.clone()? })
+    let in_status = schema.status.as_ref()?.compatibility.as_ref()?;
+    Some(LevelStatus { level: in_status.level?, level_source: in_status.level_source.clone()? })
 }
 
 fn config_level(config: &SubjectConfig) -> Option<&LevelStatus> {

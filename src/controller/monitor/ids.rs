@@ -3,6 +3,8 @@
 //! A *check* normally reads only the highest ids. A *comparison* reads all of them. While the registry is loading or
 //! has lost ids, its connection is *suspended*, and no resource may use it. This task notices when that is over, for
 //! example after a restore, and enqueues the resources again.
+//!
+//! The connection's `ledger` holds the suspension, and the *findings* of the last comparison.
 
 use std::mem::{Discriminant, discriminant};
 use std::sync::Arc;
@@ -22,7 +24,7 @@ use crate::reconcile::connection::ledger::Backups;
 use crate::reconcile::connection::suspension::Suspension;
 use crate::reconcile::{Connection, Env};
 
-/// A comparison is followed by a pause this many times as long, so that it leaves a large registry to the restore.
+/// A comparison is followed by a pause this many times as long, so that comparisons do not slow down a running restore.
 const PAUSE_FACTOR: u32 = 4;
 const MAX_PAUSE: Duration = Duration::from_secs(300);
 
@@ -33,6 +35,7 @@ pub async fn run(connection: &Connection, context: &Context) {
     let mut announced = Announced::of(connection, env);
     loop {
         sleep(connection.timings.hold_poll).await;
+        // Take in the registry resource's annotations, and any loss that its status records.
         env.follow_ledger(connection);
         if !context.is_leader() {
             connection.ledger.state().forget_unrecorded_loss();
@@ -45,7 +48,8 @@ pub async fn run(connection: &Connection, context: &Context) {
     }
 }
 
-/// Whether the registry is reachable, and every status and backup has been looked for.
+/// Whether the registry is reachable and not paused, the Schemas are listed, and the first read of the backups has
+/// ended.
 pub fn can_check(connection: &Connection, context: &Context) -> bool {
     let is_reachable =
         connection.cached_server().is_some() && !connection.is_breaker_open() && !connection.lacks_credentials();
@@ -80,6 +84,7 @@ impl Schedule {
             return;
         }
 
+        // While ids are gone or unreadable, poll for their return.
         let unresolved = findings.as_ref().filter(|findings| !findings.has_nothing_to_follow());
         let interval = if unresolved.is_some() { connection.timings.backup_poll } else { connection.drift_check };
         let is_due = findings.is_none() || self.checked_at.elapsed() >= interval;
@@ -143,7 +148,7 @@ struct Announced {
     suspension: Option<Discriminant<Suspension>>,
     /// The value of the accept-identity annotation, with which a user accepts a loss.
     epoch: Option<String>,
-    is_store_failing: bool,
+    has_unreadable_backups: bool,
     findings: Option<Arc<Findings>>,
 }
 
@@ -152,7 +157,7 @@ impl Announced {
         Announced {
             suspension: connection.ledger.suspension().as_ref().map(discriminant),
             epoch: evidence::annotations(connection, env).epoch,
-            is_store_failing: connection.ledger.has_unreadable_backups(),
+            has_unreadable_backups: connection.ledger.has_unreadable_backups(),
             findings: connection.ledger.findings(),
         }
     }
@@ -177,7 +182,7 @@ async fn announce(before: &Announced, now: &Announced, connection: &Connection, 
     context.queues.registries.enqueue(registry.clone());
 
     let have_ids_changed = now.suspension.is_none() && before.gone_ids() != now.gone_ids();
-    let have_backups_appeared = before.is_store_failing && !now.is_store_failing;
+    let have_backups_appeared = before.has_unreadable_backups && !now.has_unreadable_backups;
     if before.suspension != now.suspension || before.epoch != now.epoch || have_backups_appeared || have_ids_changed {
         context.enqueue_dependents(registry);
         if registry.is_cluster_scoped() {

@@ -29,7 +29,7 @@ const PAUSE_POLL: Duration = Duration::from_secs(1);
 pub async fn run(connection: Arc<Connection>, spec: SchemaRegistrySpec, context: Arc<Context>) {
     let mut loader = CredentialLoader::new(&context.cluster, &connection, &spec);
     loader.load().await;
-    let rotate = async {
+    let reload_credentials = async {
         loop {
             loader.changed().await;
             on_new_credentials(&connection, &context).await;
@@ -37,7 +37,7 @@ pub async fn run(connection: Arc<Connection>, spec: SchemaRegistrySpec, context:
     };
     let ids = ids::run(&connection, &context);
     let backups = backups::run(&connection, &context);
-    tokio::join!(monitor(connection.clone(), context.clone()), rotate, ids, backups);
+    tokio::join!(monitor(connection.clone(), context.clone()), reload_credentials, ids, backups);
 }
 
 /// Tests the new credentials, and retries everything that the old ones may have blocked.
@@ -55,6 +55,7 @@ async fn on_new_credentials(connection: &Connection, context: &Context) {
 /// Runs the health checks and the drift checks, and waits out each outage.
 async fn monitor(connection: Arc<Connection>, context: Arc<Context>) {
     first_probe(&connection, &context).await;
+    // A sweep is one drift check: it looks for changes that other clients have made in the registry.
     let mut sweep = Sweep::new(connection.clone(), context.clone());
     let mut probed_at = Instant::now();
     let mut next_sweep = Instant::now() + sweep.interval();
@@ -180,7 +181,7 @@ async fn recover(connection: &Connection, context: &Context) {
 async fn probe_again(connection: &Connection, context: &Context) -> Result<()> {
     let old_identity = context.env.registry_id(&connection.resource);
     let before = connection.cached_server();
-    let now = connection.probe().await?;
+    let after = connection.probe().await?;
     context.queues.registries.enqueue(connection.registry.clone());
     if context.env.registry_id(&connection.resource) != old_identity {
         context.enqueue_contested();
@@ -188,7 +189,7 @@ async fn probe_again(connection: &Connection, context: &Context) -> Result<()> {
     }
 
     let is_new_release =
-        before.is_some_and(|before| before.implementation != now.implementation || before.version != now.version);
+        before.is_some_and(|before| before.implementation != after.implementation || before.version != after.version);
     if is_new_release {
         let mut schemas = context.env.index().users(ManagedKind::Schema, &connection.registry);
         schemas.retain(|key| context.env.with_schema(key, schema_is_converged) == Some(false));

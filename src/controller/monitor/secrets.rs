@@ -108,7 +108,7 @@ impl<'a> CredentialLoader<'a> {
     }
 
     /// Offers the last working credentials to finalizers, if their objects were only deleted, and only recently.
-    /// A removed label or an edit withdraws them for good.
+    /// If a Secret was edited or lost its credentials label instead, they are dropped.
     fn set_aside_after_deletion(&mut self, remaining: &Objects) {
         let Some(reading) = self.last_working.take() else { return };
         let are_unchanged = remaining.iter().all(|(key, object)| reading.objects.get(key) == Some(object));

@@ -31,6 +31,7 @@ pub fn on_consumer(context: &Context, event: &Event<Guarded<CachedConsumer>>) {
 fn consumer_applied(context: &Context, consumer: &SchemaConsumer) {
     let status = consumer.status.as_ref();
     let is_edited = status.and_then(|status| status.observed_generation) != consumer.metadata.generation;
+    // A status that was written for another uid comes from a backup of the cluster.
     let is_restored =
         status.is_some_and(|status| !status.conditions.is_empty() && status.observed_uid != consumer.metadata.uid);
 
@@ -114,8 +115,8 @@ fn enqueue_producers(context: &Context, subject: &str) {
     }
 }
 
-/// Enqueues the consumers of a Schema that changed, or was deleted if `schema` is None. Call it while the Schema's
-/// claim is still indexed.
+/// Enqueues the consumers of a Schema that changed, or was deleted if `schema` is None. Call it before the Schema is
+/// removed from the index, where its subject is looked up.
 pub fn on_producer(context: &Context, key: &ObjectKey, schema: Option<&Schema>) {
     let affects_consumers = context.env.index().consumers.note_producer(key, schema);
     if !context.is_listed() {
@@ -138,11 +139,12 @@ pub fn on_producer(context: &Context, key: &ObjectKey, schema: Option<&Schema>) 
 fn is_outdated(consumer: &SchemaConsumer, status: &SchemaConsumerStatus, producer: Option<&Schema>) -> bool {
     // A deletion policy may have deleted the subject.
     let Some(producer) = producer else { return true };
-    let Some(reported) = &producer.status else { return false };
-    !reported.conditions.is_empty() && !has_seen_the_same(consumer, status, reported)
+    let Some(producer_status) = &producer.status else { return false };
+    !producer_status.conditions.is_empty() && !has_seen_the_same(consumer, status, producer_status)
 }
 
-/// Rechecks the consumers that lost a version, according to the live versions that a Schema has just read.
+/// Rechecks the consumers that know the latest version, but checked other versions than the `live` ones that a Schema
+/// has just read. That happens when an older version is deleted.
 pub fn on_versions(context: &Context, schema: &ObjectKey, live: &[Version]) {
     let latest = live.last().map(|version| version.number());
     let (outdated, _) = partition(context, schema, |consumer, status| {

@@ -1,4 +1,7 @@
 //! The controller of one kind and scope: turns watch events and queue entries into reconciles.
+//!
+//! A *scope* is one namespace, or all. A *lane* limits concurrent reconciles. Each registry has one for changed
+//! resources, and one for *converged* ones, whose status shows nothing left to do.
 
 use std::convert::Infallible;
 use std::panic::AssertUnwindSafe;
@@ -30,6 +33,8 @@ use crate::sync::lock;
 /// Bounds the burst of reconciles at start-up. Far above the per-registry limit, so that slow registries do not use it
 /// up.
 const MAX_RUNNING: u16 = 1024;
+/// A lane is this much wider than the registry's limit, so that status writes overlap with registry requests.
+const EXTRA_LANE_WIDTH: u32 = 32;
 /// The retry delay after a reconcile panicked.
 const AFTER_PANIC: Duration = Duration::from_secs(60);
 
@@ -195,8 +200,7 @@ fn lane_of<K: Kind>(object: &Guarded<K>, context: &Context) -> Option<Lane> {
 
     let Scheduling { registry, is_converged } = decoded.scheduling()?;
     let max_in_flight = context.env.with_registry(&registry, |resource| resource.spec.limits.max_in_flight)?;
-    // Wider than the registry's limit, so that status writes overlap with registry requests.
-    let width = max_in_flight.unsigned_abs() + 32;
+    let width = max_in_flight.unsigned_abs() + EXTRA_LANE_WIDTH;
     Some(Lane { registry, is_converged, width: width as usize })
 }
 

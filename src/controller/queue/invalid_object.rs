@@ -47,7 +47,9 @@ pub async fn report<K: Kind>(invalid: &Undecodable<K>, context: &Arc<Context>) -
         Err(error) => {
             log_failure!(error, "failed to write the status; retrying");
             lock(&context.states.undecodable).remove(&(kind, key));
-            return Action::requeue(crate::reconcile::retries::backoff(2, fastrand::f64()));
+            // Failures are not counted for such an object, so the delay does not grow.
+            let backoff_step = 2;
+            return Action::requeue(crate::reconcile::retries::backoff(backoff_step, fastrand::f64()));
         }
     }
     Action::await_change()

@@ -1,4 +1,7 @@
 //! The per-kind hooks of the generic controller.
+//!
+//! `CachedSchema` and `CachedConsumer` are a Schema and a SchemaConsumer whose text is compressed; `unpack` restores
+//! it.
 
 use std::fmt::Debug;
 use std::sync::Arc;

@@ -19,6 +19,7 @@ const RESERVATION_TIMEOUT: Duration = Duration::from_secs(2);
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub struct Lane {
     pub registry: ObjectKey,
+    /// Whether the lane is for resources whose status shows nothing left to do.
     pub is_converged: bool,
     /// How many reconciles may run at once.
     pub width: usize,
@@ -58,8 +59,8 @@ impl State {
 }
 
 impl Lanes {
-    /// Returns a permit if one is free. Otherwise reserves the next one, and then calls `enqueue`, which returns false
-    /// for a deleted object.
+    /// Returns a permit if one is free or reserved for this object. Otherwise returns None, and a background task
+    /// reserves the next free permit and calls `enqueue`. That must return false for a deleted object.
     pub fn enter(
         &self,
         key: ObjectKey,

@@ -1,7 +1,11 @@
 //! Handles watch events: updates the ownership and dependency indexes, and enqueues affected objects.
 //!
 //! A Schema or SubjectConfig *claims* the subject that it names. If two of a kind claim the same subject, only one owns
-//! it, so a change to one claim enqueues the others. An object that cannot be decoded has no claim.
+//! it, so a change to one claim enqueues the others. An object that cannot be decoded claims with the fields that
+//! can: its `known_part`.
+//!
+//! A Schema's *dependents* are the Schemas that reference it. It is the *producer* for the SchemaConsumers of its
+//! subject. A ClusterSchemaRegistry *governs* the SchemaRegistries for the same registry.
 
 use kube::runtime::watcher::Event;
 use kube::{Resource, ResourceExt};
@@ -86,22 +90,22 @@ fn set_claim(context: &Context, kind: ManagedKind, key: &ObjectKey, claim: Optio
 }
 
 fn update_dependencies(context: &Context, schema: &Schema) {
-    let used = context.env.index().dependencies.set(schema);
+    let used_before = context.env.index().dependencies.set(schema);
     if context.is_listed() {
         context.queues.schemas.enqueue_all(context.env.index().dependencies.dependents(schema));
-        enqueue_referenced(context, used, schema.status.as_ref().map_or(&[], |status| &status.references));
+        enqueue_referenced(context, used_before, schema.status.as_ref().map_or(&[], |status| &status.references));
     }
 }
 
 fn remove_dependencies(context: &Context, key: &ObjectKey) {
-    let used = context.env.index().dependencies.remove(key);
+    let used_before = context.env.index().dependencies.remove(key);
     context.queues.schemas.enqueue_all(context.env.index().dependencies.users(&Dependency::Schema(key.clone())));
-    enqueue_referenced(context, used, &[]);
+    enqueue_referenced(context, used_before, &[]);
 }
 
 /// Enqueues the Schemas whose `brokenDependents` may be outdated after a change to a dependent with these `references`.
-fn enqueue_referenced(context: &Context, used: Vec<Dependency>, references: &[ReferenceStatus]) {
-    for dependency in used {
+fn enqueue_referenced(context: &Context, used_before: Vec<Dependency>, references: &[ReferenceStatus]) {
+    for dependency in used_before {
         let keys = match dependency {
             Dependency::Schema(key) => vec![key],
             Dependency::Subject(subject) => context.env.index().schemas.of_subject(&subject),
@@ -125,6 +129,7 @@ fn must_recheck_dependents(referenced: &Schema, references: &[ReferenceStatus]) 
         return false;
     }
     let uses_current_version = references.iter().any(|reference| Some(reference.id) == status.id);
+    // A candidate is a change that is not registered yet.
     status.candidate.is_some() || !uses_current_version
 }
 
@@ -175,6 +180,7 @@ pub fn on_registry(context: &Context, event: &Event<Guarded<SchemaRegistry>>) {
     match event {
         Event::Apply(object) => registry_applied(context, object),
         Event::Delete(object) => {
+            // Keep the connection briefly, for the finalizers of resources that are deleted along with it.
             if !is_paused(object) {
                 context.env.connections.retire(key_of(object));
             }
@@ -224,7 +230,7 @@ fn registry_applied(context: &Context, registry: &Guarded<SchemaRegistry>) {
         if key.is_cluster_scoped() {
             context.enqueue_governed();
         }
-        // spec.identity may have changed.
+        // spec.identity may have changed, and with it which resources compete for a subject.
         if before.is_some() {
             context.enqueue_contested();
         }

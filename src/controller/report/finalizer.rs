@@ -24,6 +24,9 @@ use crate::reconcile::{ObjectState, Progress, RegistryFailure, Timings, Truth, V
 const FINALIZER: &str = "schemaregistrar.dev/cleanup";
 pub const RETRY: Duration = Duration::from_secs(1);
 
+const RETRY_AFTER_API_ERROR: Duration = Duration::from_secs(5);
+const LONGEST_RETRY: Duration = Duration::from_secs(15);
+
 /// A kind with a deletion policy.
 pub trait Finalized:
     Resource<DynamicType = (), Scope = NamespaceResourceScope> + Clone + Debug + DeserializeOwned + Sync
@@ -84,7 +87,7 @@ pub async fn finalize<K: Finalized>(cached: &K, context: &Context, state: &mut O
     let object = match with_timeout(api.get_opt(&key.name)).await {
         Ok(Some(live)) if live.uid() == cached.uid() && is_present(&live) => live,
         Ok(_) => return Action::await_change(),
-        Err(_) => return Action::requeue(RETRY * 5),
+        Err(_) => return Action::requeue(RETRY_AFTER_API_ERROR),
     };
 
     let is_terminating = || context.env.is_terminating(&key.namespace);
@@ -93,7 +96,7 @@ pub async fn finalize<K: Finalized>(cached: &K, context: &Context, state: &mut O
     let mut result = clean_up_within(limit, &object, context, state).await;
 
     // Keep the finalizer while a failed write may still arrive, because it would undo the cleanup.
-    let (subject, before) = object.reported().unwrap_or((&key.name, &[]));
+    let (subject, old_conditions) = object.reported().unwrap_or((&key.name, &[]));
     let waited = since.elapsed();
     let may_wait = !is_terminating() || waited < timings.deletion_short_wait;
     if matches!(result, Ok(Some(_))) && may_wait && context.env.late_writes.is_expected(subject) {
@@ -108,16 +111,19 @@ pub async fn finalize<K: Finalized>(cached: &K, context: &Context, state: &mut O
             note: format!("did not carry out the deletion policy for subject {subject:?}: {obstacle}"),
         }),
         Err(obstacle) => {
-            report_blocked(&object, subject, before, &obstacle, context).await;
-            let is_confirming = context.env.late_writes.is_expected(subject);
-            return Action::requeue(if is_confirming { RETRY } else { (waited / 8).clamp(RETRY, RETRY * 15) });
+            report_blocked(&object, subject, old_conditions, &obstacle, context).await;
+            let expects_late_write = context.env.late_writes.is_expected(subject);
+            // The longer the deletion has been blocked, the less often it is retried.
+            let backoff = (waited / 8).clamp(RETRY, LONGEST_RETRY);
+            return Action::requeue(if expects_late_write { RETRY } else { backoff });
         }
     };
     if let Some(event) = event {
         report_finished(&object, event, context).await;
     }
 
-    let is_removed = set(&object, false, context).await;
+    let is_wanted = false;
+    let is_removed = set(&object, is_wanted, context).await;
     if is_removed { Action::await_change() } else { Action::requeue(RETRY) }
 }
 
@@ -159,7 +165,7 @@ async fn report_finished<K: Finalized>(object: &K, mut event: Transition, contex
 async fn report_blocked<K: Finalized>(
     object: &K,
     subject: &str,
-    before: &[Condition],
+    old_conditions: &[Condition],
     obstacle: &Obstacle,
     context: &Context,
 ) {
@@ -174,8 +180,8 @@ async fn report_blocked<K: Finalized>(
     };
     let verdict = Verdict::new(Truth::False, progress, Reason::DeletionBlocked, message);
     let generation = object.meta().generation.unwrap_or_default();
-    let next = conditions(&verdict, before, generation, &context.env.now());
-    if next != before
+    let next = conditions(&verdict, old_conditions, generation, &context.env.now());
+    if next != old_conditions
         && let Err(error) =
             status_write::write_conditions(&api(object, context), object.meta(), generation, &next).await
     {

@@ -59,13 +59,13 @@ pub fn after(delay: Option<Duration>, waits: &mut u32) -> Action {
 }
 
 /// The event for a new reason to be Stalled, or for the recovery from one. `is_same_change` is false after an edit.
-pub fn stall_event(before: &[Condition], now: Verdict, is_same_change: bool) -> Option<Transition> {
+pub fn stall_event(before: &[Condition], verdict: Verdict, is_same_change: bool) -> Option<Transition> {
     let stalled = find_condition(before, condition::STALLED);
-    let is_reported = is_same_change && stalled.is_some_and(|stalled| stalled.reason == now.reason.as_str());
-    match now.progress {
-        Progress::Stalled if !is_reported => Some(Transition::warning(now.reason, now.message)),
-        Progress::Settled if stalled.is_some() && now.ready == Truth::True => {
-            Some(Transition::normal(now.reason.as_str(), now.message))
+    let is_reported = is_same_change && stalled.is_some_and(|stalled| stalled.reason == verdict.reason.as_str());
+    match verdict.progress {
+        Progress::Stalled if !is_reported => Some(Transition::warning(verdict.reason, verdict.message)),
+        Progress::Settled if stalled.is_some() && verdict.ready == Truth::True => {
+            Some(Transition::normal(verdict.reason.as_str(), verdict.message))
         }
         _ => None,
     }

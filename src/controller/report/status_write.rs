@@ -70,7 +70,8 @@ fn describe(error: &kube::Error) -> String {
     format!("the API server rejected the status ({}): {}{hint}", status.code, status.message)
 }
 
-/// Writes the status. Returns None if the object was deleted or edited, which triggers its own reconcile.
+/// Writes the status. Returns None if the object was deleted or edited, which triggers its own reconcile. `written` is
+/// this process's previous status write to the object.
 pub async fn write<K: Object, S: Serialize>(
     api: &Api<K>,
     observed: &ObjectMeta,
@@ -132,7 +133,8 @@ pub async fn clear<K: Object>(api: &Api<K>, observed: &ObjectMeta) -> Result<(),
         .map(drop)
 }
 
-/// Replaces only the conditions, even of an object that cannot be decoded. The record of a loss stays.
+/// Replaces only the conditions, even of an object that cannot be decoded. The condition that records a
+/// registry's lost schema ids is kept.
 ///
 /// Applies the whole live status, because a merge patch would leave fields with a manager that [`write`] cannot remove.
 pub async fn write_conditions<K: Object>(

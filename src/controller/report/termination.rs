@@ -19,7 +19,8 @@ pub struct Limited<T> {
     pub deleting_since: Option<Instant>,
 }
 
-/// Runs `reconcile`. Once `is_deleted` holds in a terminating namespace, it gets as long as one attempt of the finalizer.
+/// Runs `reconcile`. If the object is deleted in a terminating namespace meanwhile, the reconcile is abandoned after
+/// `terminating_attempt`, and the object is requeued at once for its finalizer.
 pub async fn limit<K: Finalized>(
     object: &K,
     context: &Context,
@@ -33,7 +34,8 @@ pub async fn limit<K: Finalized>(
     if result.is_none()
         && let Some((subject, _)) = object.reported()
     {
-        // The abandoned request may have been a write, such as an override's level NONE.
+        // The abandoned request may be a write that still arrives, such as one that sets the compatibility level to
+        // NONE. The finalizer waits for it.
         context.env.late_writes.expect(subject, timings.late_write_window);
     }
     Limited { result: result.unwrap_or(Action::requeue(Duration::ZERO)), deleting_since }

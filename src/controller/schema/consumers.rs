@@ -1,4 +1,7 @@
 //! Reports a Schema's effect on the consumers of its subject, in their status and in events.
+//!
+//! A consumer is a SchemaConsumer, and its *producer* is the Schema of the subject that it reads. With `enforcement:
+//! Block`, it *holds* a change that would break it: the change is not registered.
 
 use std::collections::HashMap;
 
@@ -74,8 +77,9 @@ pub async fn report_revoked(schema: &Schema, no_longer_blocking: Vec<ObjectKey>,
 pub async fn report_broken(schema: &Schema, outcome: &Outcome, version: i64, context: &Context) {
     let Some(verdicts) = &outcome.observed.consumers.verdicts else { return };
     let broken: Vec<&Affected> = verdicts.affected.iter().filter(|affected| affected.is_broken()).collect();
-    let Some(first) = first_of(broken.iter().copied(), true) else { return };
-    context.metrics.broke_consumers(true);
+    let is_registered = true;
+    let Some(first) = first_of(broken.iter().copied(), is_registered) else { return };
+    context.metrics.broke_consumers(is_registered);
 
     let note = format!("version {version} is registered, and {first}");
     let event = Transition { warning: true, reason: "BreaksConsumer", note };

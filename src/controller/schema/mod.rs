@@ -1,4 +1,7 @@
 //! Reconciles one Schema and reports the outcome.
+//!
+//! An *override* (`spec.override`) registers an incompatible version: it lowers the subject's compatibility level,
+//! registers, and restores the level. A finalizer keeps the Schema until the level is restored.
 
 mod consumers;
 pub(super) mod recount;
@@ -66,8 +69,9 @@ async fn converge(schema: &Schema, context: &Arc<Context>, state: &mut ObjectSta
     }
 
     let action = report::report(schema, &mut outcome, context, state).await;
+    // `restoring` says why the level that an override lowered is not confirmed as restored yet.
     match &outcome.observed.settings.restoring {
-        // Poll, so that a late override write is undone within a second, even while the Schema is paused.
+        // A timed-out request to lower the level may still arrive. Poll to undo it quickly, even while paused.
         Some(failure) if failure.reason == Reason::AwaitingReadback => Action::requeue(finalizer::RETRY),
         Some(_) if outcome.plan == Plan::Paused => outcome::with_backoff(&mut state.waits),
         // The next reconcile removes the finalizer of a finished override.

@@ -1,5 +1,8 @@
 //! Keeps `status.consumers.count` of converged Schemas current. A reconcile would read the registry for each consumer
 //! that comes or goes.
+//!
+//! A Schema is *converged* if nothing is left to do for its spec. It is the *producer* for its subject's
+//! SchemaConsumers.
 
 use futures::{StreamExt, stream};
 use kube::Api;
@@ -32,7 +35,7 @@ pub async fn run(context: &Context) {
 }
 
 async fn recount(key: ObjectKey, context: &Context) {
-    // A new leader reconciles everything.
+    // A standby can drop the key, because it reconciles everything when it becomes the leader.
     if !context.is_leader() {
         return;
     }

@@ -1,4 +1,7 @@
 //! Reports the outcome for a Schema in status, events and metrics, and schedules the next reconcile.
+//!
+//! The *engine* is the operator's own compatibility checker; `judged` is its result. A change is *held* while a
+//! SchemaConsumer blocks it. A registry write counts as done only once it has been *read back*.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -87,7 +90,10 @@ fn count_rejection(observed: &Observed, plan: &Plan, context: &Context) {
             let rule = violations.find_map(|violation| violation.rule.as_deref());
             context.metrics.rejected(rule.unwrap_or("UNKNOWN"));
         }
-        Plan::Blocked(Blocked::BreaksConsumers) => context.metrics.broke_consumers(false),
+        Plan::Blocked(Blocked::BreaksConsumers) => {
+            let is_registered = false;
+            context.metrics.broke_consumers(is_registered);
+        }
         _ => {}
     }
 }
@@ -109,13 +115,14 @@ async fn write(
     }
 
     let ObjectState { own, waits, .. } = state;
-    let reported = applied_from(&status);
+    let last_applied = applied_from(&status);
+    // The status is the only record of a registration or a revert, so it must then be written even after an edit.
     let has_write = outcome.registered.is_some() || own.unreported.is_some() || !own.reverts.is_empty();
     let importance = if has_write { Importance::ReportsWrite } else { Importance::Current };
     let is_written =
         outcome::write(&api, &schema.metadata, status, importance, &mut own.written, waits, context).await?;
     if is_written {
-        own.confirm_reported(reported.as_ref());
+        own.confirm_reported(last_applied.as_ref());
     }
     Ok(is_written)
 }
@@ -193,11 +200,13 @@ fn next_action(observed: &Observed, plan: &Plan, state: &mut ObjectState<SchemaS
         (Plan::Wait(Wait::Input(_)), _) => Some(INPUT_EVERY),
         (Plan::Wait(Wait::Config), _) => Some(CONFIG_EVERY),
         (Plan::Wait(Wait::Grace { left }), _) => Some(*left),
-        // Watches do not cover indirect references, or subjects that others register.
+        // A `follow: Always` reference has yet to move to a newer version. Poll, because no watch covers indirect
+        // references, or subjects that other clients register.
         (Plan::InSync(_), _) if observed.inputs.is_following() => return outcome::with_backoff(&mut state.waits),
         (Plan::Wait(_) | Plan::Blocked(Blocked::Input(InputError::VersionNotFound { .. })), _) => {
             return outcome::with_backoff(&mut state.waits);
         }
+        // The reconcile ended with a step still to carry out.
         _ if plan.is_step() => Some(READBACK_EVERY),
         _ => None,
     };
@@ -206,20 +215,20 @@ fn next_action(observed: &Observed, plan: &Plan, state: &mut ObjectState<SchemaS
 
 /// The event for a status change. A resource that is healthy at its first report gets none.
 fn transition(Outcome { before, observed, plan, registered, .. }: &Outcome, next: &SchemaStatus) -> Option<Transition> {
-    let now = status::verdict(observed, plan);
+    let verdict = status::verdict(observed, plan);
     let is_first_report = before.conditions.is_empty();
     if let Some(change) = *registered
-        && now.progress == Progress::Settled
+        && verdict.progress == Progress::Settled
         && !is_first_report
     {
         return Some(Transition::normal(event_reason(change), messages::done(observed, change)));
     }
     // One event for each accepted external version.
-    if now.reason == Reason::Superseded && next.latest_version != before.latest_version {
-        return Some(Transition::normal(now.reason.as_str(), now.message));
+    if verdict.reason == Reason::Superseded && next.latest_version != before.latest_version {
+        return Some(Transition::normal(verdict.reason.as_str(), verdict.message));
     }
     let is_same_change = next.candidate == before.candidate;
-    outcome::stall_event(&before.conditions, now, is_same_change)
+    outcome::stall_event(&before.conditions, verdict, is_same_change)
 }
 
 /// The side that rejects the change, if the registry and the engine disagree.

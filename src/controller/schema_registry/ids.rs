@@ -28,6 +28,7 @@ pub struct IdReport {
     /// False if the ids are not checked, because the registry is disposable or a replica.
     pub is_checked: bool,
     pub suspension: Option<Suspension>,
+    /// The result of the last check of the ids. None before the first.
     pub findings: Option<Arc<Findings>>,
     pub has_unread_backups: bool,
     /// The ids that backups hold, and that count as deleted.
@@ -62,13 +63,14 @@ pub fn add(
         next.conditions.extend(previous(condition::LOSS_RECORDED).cloned());
         return;
     };
+    // The CRD's default is -1, which is not valid in a condition.
     let generation = next.observed_generation.filter(|generation| *generation >= 0);
 
     let loss = report.suspension.as_ref().and_then(Suspension::loss);
     next.loss = loss.map(Loss::to_status);
     if let Some(loss) = loss {
         add_loss_details(&mut next.conditions, registry, &report, previous(condition::READY));
-        // Older CRDs drop the field, and older operators read only this condition.
+        // Older CRDs drop `status.loss`, and older operators read only this condition.
         let record = serde_json::to_string(loss).unwrap_or_default();
         let content = ConditionContent::new(Truth::True, Reason::RegistryIdentityChanged, record);
         let earlier = previous(condition::LOSS_RECORDED);

@@ -43,7 +43,7 @@ async fn apply_global(connection: &Arc<Connection>, context: &Context, tracker: 
     let result = global::drive(connection, &context.env, tracker).await;
     let is_changed = connection.set_global(connection.global().await?);
 
-    // Resources wait for `spec.global` until it is applied, or has failed for good.
+    // Resources wait for `spec.global` until it is applied, or has failed for good. `passes` means transient.
     let is_retried = result.as_ref().is_err_and(|failure| failure.passes && !connection.is_replica());
     let ends_wait = !is_retried && connection.global_pending.swap(false, Ordering::Relaxed);
     if ends_wait || is_changed {
@@ -62,6 +62,7 @@ async fn connect(
         return Ok(Observed::Paused);
     }
     let connection = context.env.connect(registry)?;
+    // A user has changed the reconcile annotation.
     if state.is_requested {
         connection.reconnect.notify_one();
     }

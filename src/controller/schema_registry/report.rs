@@ -28,7 +28,7 @@ pub async fn report(
     let next = next_status(registry, before, observed, context);
     if next != *before {
         let transitions = [
-            transition(before, verdict(registry, observed)),
+            ready_transition(before, verdict(registry, observed)),
             backup_transition(before, &next),
             ids_transition(before, &next),
         ];
@@ -46,6 +46,7 @@ pub async fn report(
     }
 
     match observed {
+        // Applying `spec.global` failed with a transient error.
         Observed::Connected { global_failure: Some(failure), .. } if failure.passes => {
             outcome::with_backoff(&mut state.waits)
         }
@@ -68,6 +69,7 @@ fn next_status(
     backup::add(&mut next, registry, backups, before, &now);
 
     let known_ids = connection.map(|connection| {
+        // An annotation may have just accepted a loss of ids, so update the connection from the resource first.
         context.env.follow_ledger(&connection);
         IdReport::of(&connection, is_disposable(&connection, &context.env))
     });
@@ -131,7 +133,7 @@ fn ids_transition(before: &SchemaRegistryStatus, next: &SchemaRegistryStatus) ->
 }
 
 /// An outage or recovery gets one event here, instead of one per subject.
-fn transition(before: &SchemaRegistryStatus, now: Verdict) -> Option<Transition> {
+fn ready_transition(before: &SchemaRegistryStatus, now: Verdict) -> Option<Transition> {
     let was = find_condition(&before.conditions, condition::READY)?;
     if was.reason == now.reason.as_str() {
         return None;

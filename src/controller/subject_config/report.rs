@@ -39,7 +39,7 @@ pub async fn report(
                 Err(retry) => return retry,
             }
         }
-        // The status is unchanged, so only the event reports the level.
+        // Restoring a compatibility level that another client changed leaves the status as it was, but gets an event.
         None => outcome.level_set.is_some(),
     };
 
@@ -62,7 +62,9 @@ fn next_action(Outcome { before, observed, plan, .. }: &Outcome, waits: &mut u32
                 return outcome::after(None, waits);
             }
             match observed.snapshot().map(|snapshot| &snapshot.settings.decision) {
+                // `rest` is the remaining backoff of a failed write.
                 Some(Decision::Failing(failed)) => outcome::after(failed.rest, waits),
+                // A transient error.
                 _ if failure.passes => outcome::with_backoff(waits),
                 _ => outcome::after(None, waits),
             }
@@ -74,16 +76,20 @@ fn next_action(Outcome { before, observed, plan, .. }: &Outcome, waits: &mut u32
 
 /// The event for a written level, a new error or a recovery.
 fn transition(outcome: &Outcome) -> Option<Transition> {
-    let now = status::verdict(outcome);
+    let verdict = status::verdict(outcome);
     let before = &outcome.before.conditions;
-    let is_settled = now.progress == Progress::Settled;
+    let is_settled = verdict.progress == Progress::Settled;
     match outcome.level_set {
         Some(LevelSet { level, replaced, is_put_back: true }) if is_settled => {
             let change = describe_change(&outcome.observed, replaced);
             Some(Transition::normal("LevelPutBack", format!("another client {change}; restored {level}")))
         }
-        Some(_) if is_settled && !before.is_empty() => Some(Transition::normal("LevelSet", now.message)),
-        _ => outcome::stall_event(before, now, true),
+        Some(_) if is_settled && !before.is_empty() => Some(Transition::normal("LevelSet", verdict.message)),
+        _ => {
+            // The same reason gets no second warning, even after an edit.
+            let is_same_change = true;
+            outcome::stall_event(before, verdict, is_same_change)
+        }
     }
 }
 

@@ -65,6 +65,7 @@ fn deny(why: impl ToString) -> Decision {
     Decision::Deny(why.to_string())
 }
 
+/// Decides a request. Without `denies_incompatible`, an incompatible change or a policy violation only gets a warning.
 pub async fn decide(request: &Request, env: &Env, denies_incompatible: bool) -> Decision {
     let object = &request.object;
     // Labels, finalizers and the periodic dry runs of GitOps tools must never depend on the registry.
@@ -101,7 +102,7 @@ async fn decide_consumer(request: &Request, env: &Env) -> Checked {
     let name = consumer_subject(&consumer, env.context(&key, &spec.registry_ref).as_deref()).map_err(deny)?;
     Subject::parse(&name).map_err(deny)?;
 
-    // A team must be able to switch to Warn, whatever the state of its schema.
+    // Deny only an edit of the schema: a team must be able to set `enforcement: Warn` even if its schema is invalid.
     let may_deny = spec.schema_from.is_none() && request.changes_any(&["schema", "schemaType", "references"]);
     if may_deny && let Err(error) = reader::text(&consumer, env).await {
         return Err(deny(format!("spec.schema is invalid: {error}")));
@@ -138,7 +139,9 @@ async fn decide_schema(request: &Request, env: &Env, denies_incompatible: bool) 
 
     // An edit of a policy, such as to deletionPolicy: Retain, must be possible while a change is rejected.
     if spec.schema_from.is_none() && request.changes_any(&VERSION_FIELDS) {
-        form_of(spec, text, 0, env, &mut ObjectState::default())
+        // Parse the text. The generation only keys a cache in the state, which is discarded here.
+        let generation = 0;
+        form_of(spec, text, generation, env, &mut ObjectState::default())
             .await
             .map_err(|error| deny(format!("spec.schema is invalid: {error}")))?;
     }
@@ -190,7 +193,7 @@ fn verdict(prediction: Prediction, may_deny: bool, denies_incompatible: bool, is
     let message = format!("{}: {}", prediction.verdict.reason, prediction.verdict.message);
     if may_deny && denies_incompatible {
         if matches!(prediction.expected, Expected::Incompatible) {
-            // A denied edit gets no status, so this is the only place that offers the override block.
+            // A denied edit gets no status, so add the Compatible message, which suggests a `spec.override`.
             let compatible = prediction.verdict.compatible.as_ref().map_or("", |(.., message)| message);
             return Err(deny(format!("{message} ({compatible})")));
         }

@@ -33,6 +33,11 @@ const DECISION_TIMEOUT: Duration = Duration::from_secs(3);
 /// A Service still sends requests to a stopping pod until every node has learned of it.
 const ROUTING_DELAY: Duration = Duration::from_secs(5);
 
+/// Together, these keep the warnings below the 4 KiB at which the API server truncates them.
+const MAX_WARNINGS: usize = 5;
+const MAX_WARNING_BYTES: usize = 700;
+const MAX_DENIAL_BYTES: usize = 2000;
+
 #[derive(serde::Deserialize)]
 struct Review {
     request: Request,
@@ -42,6 +47,7 @@ pub struct Webhook {
     pub listener: TcpListener,
     /// The directory with tls.crt and tls.key.
     pub certificates: PathBuf,
+    /// Whether an incompatible change or a policy violation is denied. Otherwise it gets a warning.
     pub denies_incompatible: bool,
 }
 
@@ -65,7 +71,7 @@ pub struct RunningWebhook {
 /// The source of the caches that decisions read.
 struct Caches {
     operator: Readiness,
-    /// Outlives the controllers at shutdown.
+    /// Set at shutdown, so that requests can still be decided after the controllers have stopped.
     kept: OnceLock<Arc<Context>>,
 }
 
@@ -162,11 +168,12 @@ async fn respond(request: &Request, context: Option<Arc<Context>>, denies_incomp
 fn review(uid: &str, decision: Decision) -> String {
     let response = match decision {
         Decision::Allow(warnings) => {
-            let warnings: Vec<_> = warnings.iter().take(5).map(|warning| one_line(warning, 700)).collect();
+            let warnings: Vec<_> =
+                warnings.iter().take(MAX_WARNINGS).map(|warning| one_line(warning, MAX_WARNING_BYTES)).collect();
             json!({"uid": uid, "allowed": true, "warnings": warnings})
         }
         Decision::Deny(message) => {
-            let status = json!({"code": 403, "reason": "Forbidden", "message": one_line(&message, 2000)});
+            let status = json!({"code": 403, "reason": "Forbidden", "message": one_line(&message, MAX_DENIAL_BYTES)});
             json!({"uid": uid, "allowed": false, "status": status})
         }
     };
