@@ -1,6 +1,9 @@
 //! Decides what became of each known id, given what the registry serves for it.
 //!
 //! An id that is gone counts as deleted on purpose only if something explains it. Otherwise it is missing.
+//!
+//! An id is *known* if a Schema's status or a backup records it. A context's *counter* is the highest id that it has
+//! issued.
 
 use std::collections::BTreeMap;
 
@@ -116,8 +119,8 @@ fn state_of(observation: &Observation<'_>, issued: &Issued, has_live_id_gone: bo
     }
 }
 
-/// Whether a permanent delete explains why an id is gone. Unlike a loss, it follows a soft delete, removes no live id,
-/// and does not lower the counter.
+/// Whether a permanent delete explains why an id is gone. Unlike a data loss, such a delete follows a soft delete,
+/// removes no live id, and does not lower the counter.
 fn is_purged(known: &Known<'_>, issued: &Issued, has_live_id_gone: bool) -> bool {
     match known.last_seen {
         LastSeen::SoftDeleted => !has_live_id_gone && !issued.fell_below(known.id),

@@ -1,4 +1,7 @@
 //! Decides from the states of the known ids whether a registry is safe to write to.
+//!
+//! A schema id is *known* if a Schema's status or a backup records it. A write is unsafe if the registry could give
+//! such an id to another schema. It cannot if `issued` *covers* the id: its id counter has already reached it.
 
 use super::account::{Entry, Issued, State};
 

@@ -159,7 +159,8 @@ fn is_listed_as_missing(status: &SchemaStatus, id: i64, fingerprint: &str) -> bo
 /// The annotations of a registry resource with which a user accepts a loss, or declares ids deleted.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Annotations {
-    /// The value of the accept-identity annotation.
+    /// The value of the accept-identity annotation. A user accepts a loss of ids by changing it. Each Schema's status
+    /// records the value under which it was written.
     pub epoch: Option<String>,
     pub deleted_ids: IdSet,
     /// Why the deleted-ids annotation is ignored.

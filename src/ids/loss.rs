@@ -14,7 +14,7 @@ use crate::api::recorded::{self, RecordedLoss};
 use crate::api::{LossStatus, SchemaRegistry};
 use crate::registry::archive::reader::MAX_VERSIONS;
 
-/// Keeps the record at a few KiB. The ids that are left out still have their statuses.
+/// Keeps the record at a few KiB. The ids that are left out are still recorded in the statuses of their Schemas.
 const MAX_RANGES: usize = 300;
 
 /// The lost ids. The record outlives the statuses and backups that proved the loss, so deleting those does not end it.
@@ -67,10 +67,11 @@ impl Loss {
         }
     }
 
-    /// The ids that keep the loss from ending.
+    /// The ids that keep the loss from ending. `given_up` has those that a user has declared deleted on purpose.
     pub fn outstanding(&self, entries: &[Entry<'_>], issued: &Issued, given_up: &IdSet) -> IdSet {
         let is_proof = |entry: &&Entry<'_>| entry.state.is_accounted_for() && entry.known.has_schema();
         let accounted_for: HashSet<_> = entries.iter().filter(is_proof).map(|entry| entry.known.id).collect();
+        // The ranges were parsed from a status, and could be huge, so the iteration is bounded.
         let awaited = self.awaited_ids.iter().take(MAX_VERSIONS);
         let uncovered = self.highest_ids.iter().take(MAX_RANGES).filter(|id| !issued.covers(*id));
         awaited.chain(uncovered).filter(|id| !accounted_for.contains(id) && !given_up.contains(*id)).collect()
@@ -79,7 +80,7 @@ impl Loss {
 
 /// Whether an id that is gone has to stand for its schema again before the loss ends.
 fn must_be_restored(Entry { known, state }: &Entry<'_>) -> bool {
-    // The other connection waits for the ids of its own Schemas.
+    // This id is of a Schema that uses another registry resource, which records its own loss.
     if matches!(known.source, Source::OtherStatus) {
         return false;
     }

@@ -33,7 +33,8 @@ impl Meaning {
         self.by_version == other.by_version || self.by_id == other.by_id
     }
 
-    /// Whether a fingerprint from a status describes this schema. False proves nothing.
+    /// Whether a fingerprint from a status describes this schema. False proves nothing, because an earlier algorithm
+    /// may have made the fingerprint.
     pub fn has_fingerprint(self, fingerprint: &str) -> bool {
         leading_bits(fingerprint) == Some(self.by_version)
     }
@@ -42,7 +43,9 @@ impl Meaning {
 /// The part of a [`Meaning`] that needs the text to be parsed.
 #[derive(Clone, Copy)]
 pub struct TextDigests {
+    /// Covers the text and the version numbers of its references.
     fingerprint: u64,
+    /// Covers the text without its references.
     text: u64,
 }
 
@@ -145,6 +148,7 @@ fn verbatim_digest(version: &Archived) -> u64 {
     short_digest(&(version.schema_type, &version.schema, &version.references, context_scope(&version.subject)))
 }
 
+/// The upper half of the 128-bit digest.
 fn short_digest(value: &impl Serialize) -> u64 {
     (digest(value) >> 64) as u64
 }

@@ -129,6 +129,7 @@ impl FromStr for IdSet {
             let (context, after_context) = split_context(rest);
             let (numbers, others) = after_context.split_once(',').unwrap_or((after_context, ""));
             let (first, last) = parse_range(numbers).ok_or_else(|| IdSetError(format!("{context}{numbers}")))?;
+            // `:.:` is the explicit name of the default context.
             let context = if context == ":.:" { "" } else { context };
             ranges.push(Range { context: context.to_owned(), first, last });
             rest = others.trim_start();

@@ -14,6 +14,7 @@ use crate::registry::archive::model::{Archived, RESERVED_IDS, VersionKey, contex
 pub struct Held {
     context: Box<str>,
     number: i64,
+    /// Hashes of the schema that ignore its formatting.
     pub meaning: Meaning,
     pub subject: Box<str>,
     pub version: i64,
@@ -125,6 +126,7 @@ struct VersionDigest {
     schema_type: SchemaType,
     is_live: bool,
     digests: TextDigests,
+    /// The name and the target of each reference.
     references: Vec<(String, VersionKey)>,
 }
 
@@ -190,6 +192,7 @@ impl Extend<Archived> for SnapshotBuilder<'_> {
     }
 }
 
+/// Whether this is the subject, in any context, under which a restore imports its placeholder.
 fn is_placeholder(subject: &str) -> bool {
     &subject[context_scope(subject).len()..] == RESERVED_IDS
 }

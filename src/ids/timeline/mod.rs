@@ -5,7 +5,8 @@
 //!
 //! - A backup *contradicts* earlier ones if it has another schema under one of their ids, or is of another registry.
 //!   The ids that only such backups hold are *disputed*, and are not restored: an id keeps its first schema.
-//! - An id is *outlived* if it went before the operator tracked it, and the registry has stayed in use. It only warns.
+//! - An id is *outlived* if it disappeared before the operator tracked it, and the registry has stayed in use. Its
+//!   absence causes a warning, but blocks no write.
 //! - For the operator, a backup is its *own* if its registry resource wrote it, and *foreign* if another one did.
 
 mod push;
@@ -56,6 +57,7 @@ pub struct Facts {
     pub is_partial: bool,
     /// Whether a context was in IMPORT mode.
     pub is_importing: bool,
+    /// The highest id that each context had issued: its *counter*.
     pub issued: Issued,
     /// None in a backup of release 0.3.0.
     pub declarations: Option<Declarations>,
@@ -81,6 +83,7 @@ pub enum Fate {
 /// One id with one schema. A reissued id has a record for each of its schemas.
 #[derive(Clone, Debug)]
 pub struct Record {
+    /// The id, the hashes of its schema, and one version that had it.
     pub held: Held,
     /// The position of the newest backup that holds it.
     pub seen_in: usize,
@@ -134,6 +137,7 @@ impl Record {
 /// The registry resource for which the operator reads a series.
 #[derive(Clone, Debug)]
 pub struct Owner {
+    /// The [`Facts::writer`] of this resource's backups.
     pub writer: String,
     /// Whether it has the accept-identity annotation, which backups of release 0.3.0 do not record.
     pub has_accepted_a_loss: bool,
@@ -146,6 +150,7 @@ pub struct Timeline {
     owner: Option<Owner>,
     backups: Vec<Facts>,
     records: Vec<Record>,
+    /// The high ids that restores have imported to move the counter past the lost ids.
     placeholders: IdSet,
     /// The newest backup with a new placeholder, which shows that somebody restored.
     restored_at: Option<usize>,
@@ -168,7 +173,8 @@ impl Timeline {
         snapshot.placeholders.iter().any(|id| !self.placeholders.contains(id))
     }
 
-    /// The time before which backups only warn. Each backup repeats it, because the one that showed it may be pruned.
+    /// The Unix time just after the newest backup that holds an outlived id. Each new backup records it again, because
+    /// the backups from which it was derived may be pruned.
     pub fn outlived_millis(&self) -> Option<i64> {
         let outlived = self.records.iter().filter(|record| record.is_outlived && record.fate != Fate::Deleted);
         outlived.map(|record| self.backups[record.seen_in].taken_at.as_millisecond() + 1).max()
@@ -202,7 +208,7 @@ impl Timeline {
         disputed.map(|record| record.seen_in).max()
     }
 
-    /// Every id with its first meaning, including the deleted ones.
+    /// Every id with its first schema, including the deleted ones.
     pub fn records(&self) -> impl Iterator<Item = &Record> {
         self.records.iter().filter(|record| !record.is_disputed)
     }
@@ -246,6 +252,8 @@ impl Timeline {
     /// Whether this value of the accept-identity annotation accepts a loss that the series does not record yet.
     /// `was_set_now` says that the operator saw it being set.
     pub fn is_superseded_by(&self, epoch: &str, was_set_now: bool) -> bool {
+        // An operator that writes declarations records the annotation, so a value that its backups lack is newer than
+        // them.
         let would_have_recorded_it =
             self.backups.iter().any(|facts| facts.writer.is_some() && facts.declarations.is_some());
         !self.epoch_names.contains(epoch) && (was_set_now || would_have_recorded_it)

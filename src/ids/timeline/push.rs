@@ -1,6 +1,12 @@
 //! Adds the next backup to a [`Timeline`]: what became of each earlier id, and whether the backup is the new base.
 //!
-//! The parent module explains the terms.
+//! - The *base* is the backup that a restore should return to.
+//! - An id is *disputed* if only backups that contradict earlier ones hold it. It is not restored.
+//! - An id is *outlived* if it disappeared before the operator tracked it. Its absence warns, but blocks no write.
+//! - A *placeholder* is a schema that a restore imports to raise the *counter*, the highest issued id.
+//! - An *epoch* starts when a user accepts a loss. Earlier backups then stop counting.
+//! - `owner` is the registry resource for which the operator reads the backups, and None for the command line. The
+//!   backups of other registry resources are *foreign*.
 
 use super::{Facts, Fate, Record, Timeline};
 use crate::ids::account::{Observation, Served, State, account};
@@ -180,7 +186,7 @@ impl Timeline {
     }
 
     /// Whether the newest backup may follow a loss that a user accepted under release 0.3.0. That operator did not
-    /// record the acceptance, but after noticing a loss it uploaded nothing until then.
+    /// record the acceptance, but after noticing a loss it uploaded no backup until the loss was accepted.
     fn is_after_unrecorded_acceptance(&self) -> bool {
         let facts = self.newest();
         let has_accepted = self.owner.as_ref().is_some_and(|owner| owner.has_accepted_a_loss);
@@ -204,7 +210,8 @@ impl Timeline {
                 State::Reissued | State::Missing => match record.fate {
                     Fate::Held if changes.shows_loss || is_restored => Fate::Lost { at: position },
                     Fate::Held => Fate::Missing { at: position },
-                    // The counter has passed the id without a restore, so it had not fallen.
+                    // The signs of a loss are gone, although nobody has restored since (None sorts first). So the
+                    // counter had only seemed to fall.
                     Fate::Lost { at } if !changes.shows_loss && self.restored_at < Some(at) => Fate::Missing { at },
                     unchanged => unchanged,
                 },

@@ -1,6 +1,6 @@
 //! The result of the last comparison of a connection's known ids, as the sets that checks and messages need.
 //!
-//! An id is *gone* if it is missing or reissued. [`State`] describes each state.
+//! A schema id is *known* if a Schema's status or a backup records it. It is *gone* if it is missing or reissued.
 
 use std::collections::BTreeSet;
 
@@ -15,7 +15,9 @@ use crate::reconcile::key_of;
 #[derive(Clone, Debug, PartialEq)]
 pub struct Findings {
     pub danger: Danger,
+    /// The ids that the registry no longer serves, for no known reason.
     pub missing: IdSet,
+    /// The ids that now stand for another schema.
     pub reissued: IdSet,
     pub unreadable: IdSet,
     /// The ids of backups that were deleted on purpose.
@@ -43,6 +45,7 @@ impl Findings {
         Findings::of(&[], &Issued::default())
     }
 
+    /// Sorts the known ids into the sets. `issued` has the highest id that each context has issued.
     pub fn of(entries: &[Entry<'_>], issued: &Issued) -> Findings {
         let gone: Vec<_> = entries.iter().filter(|entry| entry.state.is_gone()).copied().collect();
         let mut schemas = BTreeSet::new();
@@ -80,7 +83,8 @@ impl Findings {
         self.in_backups.union(&self.in_statuses).union(&self.blocking)
     }
 
-    /// Returns what the backup of this listing has to record about the ids that were deleted on purpose.
+    /// Returns what the backup of this listing has to record about the ids that were deleted on purpose. `given_up` has
+    /// those that were declared deleted.
     pub fn declarations(&self, earlier: &Timeline, given_up: &IdSet, listing: &Snapshot) -> Declarations {
         let mut listed = Issued::default();
         for id in listing.highest_ids().iter() {
@@ -90,6 +94,7 @@ impl Findings {
         let newly_deleted = self.deleted.union(&self.unlisted).union(given_up);
         Declarations {
             deleted_ids: earlier.next_deleted_ids(&newly_deleted, &self.in_backups),
+            // Only an id above all listed ones is at risk of being issued again.
             unlisted_ids: self.unlisted.iter().filter(|id| !listed.covers(*id)).collect(),
             ..Declarations::default()
         }

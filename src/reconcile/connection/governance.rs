@@ -1,4 +1,7 @@
 //! Makes a SchemaRegistry check changes at least as strictly as any ClusterSchemaRegistry for the same registry.
+//!
+//! Otherwise a team could avoid those checks with its own SchemaRegistry for the same URL. Two things decide how strict
+//! the checks are: `spec.verdict`, and the product, whose compatibility rules the operator applies.
 
 use std::sync::Arc;
 
@@ -14,13 +17,14 @@ pub fn terms(
 ) -> Result<(Arc<ServerInfo>, VerdictChoice)> {
     let mut verdict = registry.spec.verdict;
     let cluster_registries = env.resources.cluster_registries();
-    for shared in env.bindings(registry, &cluster_registries).governing().map(|shared| shared.object) {
-        verdict = stricter(verdict, shared.spec.verdict);
-        let Some((product, release)) = product(env, shared) else { continue };
+    let rules = env.bindings(registry, &cluster_registries);
+    for cluster_registry in rules.governing().map(|governing| governing.object) {
+        verdict = stricter(verdict, cluster_registry.spec.verdict);
+        let Some((product, release)) = product(env, cluster_registry) else { continue };
         if Implementation::declared(registry.spec.implementation).is_some_and(|own| own != product) {
             let message = format!(
                 "this registry is {product} according to {}; remove spec.implementation from {}",
-                registry_name(&key_of(shared)),
+                registry_name(&key_of(cluster_registry)),
                 registry_name(&key_of(registry))
             );
             return Err(RegistryFailure::permanent(Reason::AccessDenied, message));
@@ -35,6 +39,7 @@ pub fn terms(
     Ok((server, verdict))
 }
 
+/// Returns the stricter choice. From strictest to weakest, they are `Both`, `Auto` and `Registry`.
 fn stricter(one: VerdictChoice, other: VerdictChoice) -> VerdictChoice {
     match (one, other) {
         (VerdictChoice::Both, _) | (_, VerdictChoice::Registry) => one,

@@ -1,4 +1,7 @@
 //! The messages about lost ids, with the commands that restore the ids or declare them deleted.
+//!
+//! Schema ids are recorded in backups and in the statuses of Schemas, and a restore can use either. To *give up* an id
+//! is to list it in the deleted-ids annotation, so that the operator stops expecting it.
 
 use super::findings::Findings;
 use crate::api::{ACCEPT_IDENTITY_ANNOTATION, DELETED_IDS_ANNOTATION, SchemaRegistry};
@@ -23,10 +26,12 @@ pub fn stopped(resource: &SchemaRegistry) -> String {
     )
 }
 
-/// The message of the registry resource during a loss. `has_unread_backups` says that a backup may hold any id.
+/// The message of the registry resource during a loss. With `has_unread_backups`, it suggests a restore from the
+/// backups even though none is known to hold the ids.
 pub fn loss(resource: &SchemaRegistry, findings: &Findings, has_unread_backups: bool) -> String {
     let name = key_of(resource).name;
     let ids = &findings.blocking;
+    // No id blocks writes any more, so only the unfinished restore does.
     if ids.is_empty() {
         let restore = default_restore(resource);
         return format!(
@@ -207,6 +212,7 @@ fn restore_from_backups(resource: &SchemaRegistry, flags: &[&str]) -> Option<Str
 }
 
 fn restore_from_statuses(resource: &SchemaRegistry) -> String {
+    // `namespace/name`, or `/name` for a ClusterSchemaRegistry.
     let name = key_of(resource).qualified();
     restore_command(resource, &["--cluster", "--connection", name.trim_start_matches('/')])
 }

@@ -2,6 +2,9 @@
 //!
 //! The ledger is in memory. A loss is also recorded in the registry resource's status, from which the ledger reads it
 //! back after a restart. [`crate::ids`] explains the terms.
+//!
+//! A *loss* of schema ids *suspends* the connection: no resource may use it. A user accepts a loss by changing the
+//! accept-identity annotation, whose value is called the *epoch*.
 
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock};
@@ -33,6 +36,7 @@ pub struct Ledger {
     pub backups: watch::Sender<Backups>,
     /// When writes stop waiting for the first reading of the backups.
     pub backup_deadline: OnceLock<Instant>,
+    /// The hashes of schema texts, so that each text is parsed once.
     pub digests: Arc<DigestCache>,
     /// Allows one comparison of all known ids at a time.
     pub comparison_turn: tokio::sync::Mutex<()>,
@@ -48,7 +52,7 @@ pub struct LedgerState {
     pub wants_comparison: bool,
     /// Whether there is something that the next backup has to record.
     pub wants_backup: bool,
-    /// For each context with missing ids, an id that exists. Reading it shows how far the counter has come.
+    /// For each context with missing ids, an id that exists. Reading it shows up to which id the registry has issued.
     pub witnesses: HashMap<String, i64>,
     /// The subjects that a deletion policy has deleted permanently, until a backup has recorded that.
     pub purged_subjects: HashMap<String, Instant>,

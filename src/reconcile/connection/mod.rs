@@ -2,6 +2,9 @@
 //!
 //! All reconciles that use the registry share it. Each opens a [`session`], reads through [`reads`], and writes through
 //! a [`writer`]. In the operator, a background task, the *monitor*, loads the credentials and probes the registry.
+//!
+//! A *probe* detects the product, its release and its global settings: the *server info*. A connection is *suspended*,
+//! and no resource may use it, while the registry is loading its storage or seems to have lost schema ids.
 
 mod absences;
 pub mod backup_report;
@@ -73,6 +76,7 @@ pub struct Connection {
     pub permits: Permits,
     /// Allows one CPU-heavy job, such as a schema comparison, at a time for this registry.
     pub comparing: Semaphore,
+    /// Whether writes are allowed. It is always `Observe` for a replica.
     pub management: Management,
     pub timings: Timings,
     /// The interval between drift checks.
@@ -87,19 +91,23 @@ pub struct Connection {
     pub versions: VersionCache,
     /// Recent reads of subjects, shared by the SchemaConsumers of each subject.
     pub views: SubjectViews,
+    /// Knows from one listing which subjects do not exist, for the plan of a large `apply`.
     pub absences: Absences,
+    /// The last reads of the global and context configs that subjects inherit.
     parent_configs: ParentConfigs,
-    /// The result of one bulk read, and its time.
+    /// One bulk read of the latest versions, and its time. After a restart it confirms the Schemas that are in sync.
     pub listing: tokio::sync::OnceCell<(Instant, Listing)>,
     /// Whether a drift check has begun. From then on, reconciles read the registry instead of the cached `listing`.
     pub is_swept: std::sync::atomic::AtomicBool,
     pub backup: Mutex<BackupReport>,
+    /// What is known about the registry's schema ids, and whether the connection is suspended.
     pub ledger: Ledger,
     /// Whether this connection's backup store may have a link-local address, too.
     pub allows_link_local: bool,
     /// The data-loss check that concurrent writes share, by context.
     shared_checks: Mutex<HashMap<String, std::sync::Weak<SharedCheck>>>,
     max_in_flight: usize,
+    /// The product that `spec.implementation` declares, or `Auto`.
     implementation: ImplementationChoice,
     state: Mutex<State>,
     /// Becomes true when the first probe ends, or the connection closes.
@@ -110,6 +118,7 @@ pub struct Connection {
 struct State {
     breaker: Breaker,
     server: Option<Arc<ServerInfo>>,
+    /// Whether the registry is an Apicurio that ignores the header which selects a group.
     ignores_group: bool,
     /// The consecutive probes that have failed.
     failed_probes: u32,
@@ -117,6 +126,7 @@ struct State {
     failure: Option<RegistryFailure>,
     /// Why there are no usable credentials. No request is sent meanwhile.
     credentials_error: Option<RegistryFailure>,
+    /// The last working credentials after their Secret was deleted. Only finalizers may use them.
     deleted_secret: Option<DeletedSecret>,
     /// The error of the last read of the global settings. It does not block requests.
     global_error: Option<RegistryFailure>,
@@ -165,10 +175,12 @@ impl Connection {
     /// A connection in Observe mode that shares this one's client, rate limit and probe.
     pub async fn read_only(&self) -> Result<Connection> {
         let server = self.server().await?;
+        // The URLs were already validated when this connection was opened.
+        let allow_link_local = true;
         let copy = Connection {
             client: self.client.clone(),
             management: Management::Observe,
-            ..Connection::new(&self.resource, true)?
+            ..Connection::new(&self.resource, allow_link_local)?
         };
         copy.state().server = Some(server);
         copy.state().ignores_group = self.state().ignores_group;
@@ -204,8 +216,8 @@ impl Connection {
         self.resource.spec.role == Some(Role::Replica)
     }
 
-    /// Whether the known ids are checked. A replica lacks ids whenever it lags or is refilled, which matters only if it
-    /// is backed up.
+    /// Whether the registry is checked for lost schema ids. A replica lacks ids whenever it lags or is refilled, so it
+    /// is checked only if it is backed up.
     pub fn watches_ids(&self) -> bool {
         !self.is_replica() || self.resource.spec.backup.is_some()
     }
@@ -243,7 +255,8 @@ impl Connection {
         true
     }
 
-    /// Sets aside the credentials of a deleted Secret, until [`Connection::set_credentials`] is called again.
+    /// Keeps the credentials of a deleted Secret for finalizers, until [`Connection::set_credentials`] is called again.
+    /// `found_at` is when a read last found the Secret.
     pub(crate) fn set_aside(&self, credentials: Credentials, found_at: Instant) {
         self.state().deleted_secret = Some(DeletedSecret::new(credentials, found_at));
     }
@@ -268,14 +281,14 @@ impl Connection {
 
     /// Records a request's result in the breaker.
     fn record<T>(&self, result: &Result<T, RegistryError>) {
-        let reported = result.as_ref().err().map(|error| self.describe(&error.about_registry()));
+        let failure = result.as_ref().err().map(|error| self.describe(&error.about_registry()));
         let mut state = self.state();
         state.last_response = Some(Instant::now());
         match result {
             Err(error) if error.hits_breaker() => {
                 let was_open = state.breaker.is_open();
                 state.breaker.on_failure(Instant::now().into_std(), fastrand::f64());
-                state.failure = reported;
+                state.failure = failure;
                 if state.breaker.is_open() && !was_open {
                     tracing::warn!(registry = %self.registry.name, namespace = %self.registry.namespace, %error, "registry is unavailable");
                     self.status_changed.notify_one();
@@ -290,7 +303,8 @@ impl Connection {
             }
             Ok(_) => {
                 state.breaker.on_success();
-                // Any success clears a transient error. A permanent one stays until the global settings are read.
+                // Any success clears a transient error (`passes`). A permanent one stays until the global settings are
+                // read.
                 if state.global_error.take_if(|failure| failure.passes).is_some() {
                     self.status_changed.notify_one();
                 }
@@ -344,7 +358,8 @@ impl Connection {
         }
         let Some(server) = self.cached_server() else {
             let message = format!("registry {:?} has not been reached yet", self.registry.name);
-            return Err(RegistryFailure::of_registry(Reason::RegistryUnavailable, message, true));
+            let is_transient = true;
+            return Err(RegistryFailure::of_registry(Reason::RegistryUnavailable, message, is_transient));
         };
         Ok(server)
     }
@@ -399,7 +414,7 @@ impl Connection {
         self.state().breaker.may_call(Instant::now().into_std())
     }
 
-    /// The facts that identify the registry, once it has been probed.
+    /// What the registry has said about its identity. None until a probe has succeeded.
     pub fn reported(&self) -> Option<Reported> {
         let state = self.state();
         let server = state.server.as_ref()?;
@@ -444,7 +459,8 @@ fn build_client(resource: &SchemaRegistry, allow_link_local: bool) -> Result<Cli
 
 fn invalid_url(resource: &SchemaRegistry, field: &str, why: impl std::fmt::Display) -> RegistryFailure {
     let name = registry_name(&key_of(resource));
-    RegistryFailure::of_registry(Reason::InvalidUrl, format!("{field} of {name}: {why}"), false)
+    let is_transient = false;
+    RegistryFailure::of_registry(Reason::InvalidUrl, format!("{field} of {name}: {why}"), is_transient)
 }
 
 #[cfg(test)]

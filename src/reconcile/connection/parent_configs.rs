@@ -21,7 +21,8 @@ struct Read {
 }
 
 impl ParentConfigs {
-    /// Awaits `read`, unless another one has begun after `since`. With `since: None`, any successful one will do.
+    /// Returns the result of the last read if it began after `since`, and otherwise awaits `read`. With `since: None`,
+    /// a successful read of any age is reused.
     pub async fn get(
         &self,
         context: Option<&str>,

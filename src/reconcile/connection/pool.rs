@@ -14,6 +14,7 @@ use crate::sync::lock;
 
 pub struct Connections {
     open: Mutex<HashMap<ObjectKey, Entry>>,
+    /// The connections of recently deleted registry resources, which finalizers may still use.
     retired: Arc<Mutex<HashMap<ObjectKey, Retired>>>,
     allow_link_local: bool,
     monitor: Box<Monitor>,
@@ -50,7 +51,8 @@ impl Connections {
         Connections { open: Mutex::default(), retired: Arc::default(), allow_link_local, monitor: Box::new(monitor) }
     }
 
-    /// A pool of one existing connection. Any other one fails.
+    /// Creates a pool of one existing connection. Any other connection is closed as it opens, so its users get an
+    /// error.
     pub fn only(connection: Connection) -> Connections {
         let pool = Connections::new(false, |other, _| Box::pin(async move { other.close() }));
         let key = connection.registry.clone();

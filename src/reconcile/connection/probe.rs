@@ -8,7 +8,8 @@ use crate::reconcile::Result;
 use crate::registry::products::Dialect;
 use crate::registry::{Breaker, Detection, Implementation, RegistryError, ServerInfo};
 
-/// After this many failed probes, `spec.implementation` is trusted over a gateway that fails on detection routes.
+/// A gateway may fail on the routes that identify the product. After this many failed probes, those errors are ignored
+/// if `spec.implementation` declares the product.
 const DETECTION_TRIES: u32 = 3;
 
 impl Connection {
@@ -43,7 +44,8 @@ impl Connection {
         self.record_probe(result, None)
     }
 
-    /// Like [`probe`](Self::probe), with the operator's retries after a server error made at once.
+    /// Like [`probe`](Self::probe), but retries server errors immediately, to reach the result that the operator would
+    /// reach over several probes.
     pub async fn probe_repeatedly(&self) -> Result<Arc<ServerInfo>> {
         for _ in 0..DETECTION_TRIES {
             let result = self.detect(Detection::Required).await;
@@ -64,14 +66,14 @@ impl Connection {
                 Ok(self.store_server(server))
             }
             Err(error) => {
-                let mut reported = self.describe(&error);
+                let mut failure = self.describe(&error);
                 if let Some(hint) = hint {
-                    reported.message += hint;
+                    failure.message += hint;
                 }
                 let mut state = self.state();
-                state.failure = Some(reported.clone());
+                state.failure = Some(failure.clone());
                 state.failed_probes = state.failed_probes.saturating_add(1);
-                Err(reported)
+                Err(failure)
             }
         };
         self.probed.send_replace(true);
@@ -104,7 +106,8 @@ impl Connection {
         }
         self.client.learn(&server);
         if state.server.is_none() {
-            // Retries of the first probe bypass the breaker.
+            // The first probe is retried even while the circuit breaker is open, so its success has to reset the
+            // breaker.
             state.breaker = Breaker::new();
         }
         let server = Arc::new(server);

@@ -1,4 +1,7 @@
 //! Every read of a registry. Each result is recorded in the circuit breaker.
+//!
+//! `track` does the recording. A *level* is a compatibility level. [`Stored`] is a version as reconciles use it, and
+//! [`Archived`] is a version as backups hold it.
 
 use std::collections::BTreeSet;
 
@@ -17,6 +20,10 @@ use crate::registry::{
     Capabilities, Check, GlobalSettings, LevelInForce, LevelSource, Lookup, RegistryError, Stored, Submission,
 };
 use crate::schema::{Subject, Version};
+
+/// Values for the `inherit` argument of `read_settings`.
+const WITH_INHERITED: bool = true;
+const OWN_ONLY: bool = false;
 
 /// Defines methods that call the client's method of the same name.
 macro_rules! tracked {
@@ -111,7 +118,7 @@ impl Connection {
 
     /// The subject that this one is an alias of. An alias that is not a valid subject name counts as none.
     pub async fn alias_target(&self, subject: &Subject) -> Result<Option<Subject>> {
-        let settings = self.read_settings(Section::Config, Scope::Subject(subject), false).await?;
+        let settings = self.read_settings(Section::Config, Scope::Subject(subject), OWN_ONLY).await?;
         let alias = settings.get("alias").and_then(|alias| alias.as_str()).filter(|alias| !alias.is_empty());
         Ok(alias.and_then(|alias| Subject::parse(&subject.qualify(alias)).ok()))
     }
@@ -125,6 +132,7 @@ impl Connection {
     pub async fn archived(&self, subject: &Subject, number: i64) -> Result<Option<Archived>> {
         let reader = self.reader();
         match self.track(reader.version(subject, number).await)? {
+            // Apicurio may have it as a disabled version, which its native API serves.
             None if reader.dialect().has_native_api() => {
                 Ok(self.track_unless_forbidden(reader.disabled_version(subject.as_str(), number).await)?.flatten())
             }
@@ -132,15 +140,15 @@ impl Connection {
         }
     }
 
-    /// The schema that has the id of `like`. HTTP 403 counts as not found, because a registry with ACLs may return it
+    /// The schema that has the id of `wanted`. HTTP 403 counts as not found, because a registry with ACLs may return it
     /// for an unknown id.
-    pub async fn schema_by_id(&self, like: &Archived) -> Result<Option<Archived>> {
-        Ok(self.track_unless_forbidden(self.reader().by_id(like).await)?.flatten())
+    pub async fn schema_by_id(&self, wanted: &Archived) -> Result<Option<Archived>> {
+        Ok(self.track_unless_forbidden(self.reader().by_id(wanted).await)?.flatten())
     }
 
-    /// The schema that has the id of `like`, from Apicurio's native API.
-    pub async fn content_by_id(&self, like: Archived) -> Result<Option<Archived>> {
-        self.track(self.reader().content(like).await)
+    /// The schema that has the id of `wanted`, from Apicurio's native API.
+    pub async fn content_by_id(&self, wanted: Archived) -> Result<Option<Archived>> {
+        self.track(self.reader().content(wanted).await)
     }
 
     /// The id of a version, even a soft-deleted one.
@@ -162,7 +170,7 @@ impl Connection {
 
     /// A scope's effective settings; None if the account may not read them.
     pub async fn inherited(&self, section: Section, scope: Scope<'_>) -> Result<Option<Settings>> {
-        let settings = self.track_unless_forbidden(self.client.read_settings(section, scope, true).await)?;
+        let settings = self.track_unless_forbidden(self.client.read_settings(section, scope, WITH_INHERITED).await)?;
         Ok(settings.filter(|settings| !settings.is_empty()))
     }
 
@@ -178,6 +186,7 @@ impl Connection {
         global: &GlobalSettings,
     ) -> Result<(Option<LevelInForce>, Settings)> {
         let (level, config) = self.track(self.client.level_and_config(subject, global).await)?;
+        // `RegistryDefault` is only an assumption, made when no level could be read.
         let is_known = level.source != LevelSource::RegistryDefault;
         Ok((is_known.then_some(level), config))
     }
@@ -216,7 +225,7 @@ impl Connection {
 
     /// Reads the config or the mode of a context. Returns None if the account may not read it.
     async fn read_context_section(&self, context: &str, section: Section) -> Result<Option<Settings>, RegistryError> {
-        match self.client.read_settings(section, Scope::Context(context), true).await {
+        match self.client.read_settings(section, Scope::Context(context), WITH_INHERITED).await {
             Err(RegistryError::Forbidden { .. }) => Ok(None),
             result => result.map(Some),
         }
@@ -240,11 +249,12 @@ impl Connection {
         self.client.features().contexts == Contexts::Present
     }
 
+    /// The registry's support for data contracts: the metadata and rules of a version.
     pub(crate) fn contracts(&self) -> Contracts {
         self.client.features().contracts
     }
 
-    /// Makes every further write depend on a gate.
+    /// Allows further writes only while `gate` is open, that is, while this replica is the leader.
     pub fn require(&self, gate: WriteGate) {
         self.client.require(gate);
     }

@@ -2,6 +2,9 @@
 //!
 //! Ownership, access rules and data-loss checks all compare [`RegistryId`]s. In doubt, a ClusterSchemaRegistry's rules
 //! apply: only its owner can declare that a server has several tenants.
+//!
+//! A ClusterSchemaRegistry *governs* a namespaced SchemaRegistry that points to the same registry: its rules apply
+//! there too. A *tenant* is a separate registry on a common server: an Apicurio group or a Confluent Cloud environment.
 
 use std::collections::BTreeSet;
 
@@ -31,12 +34,15 @@ pub struct Reported {
 pub struct Address {
     /// Host, port and root path of each URL.
     servers: BTreeSet<String>,
-    /// The server in `status.identity`, until a probe succeeds. An edit to a URL that does not work lifts no rule.
+    /// The server in `status.identity`, until a probe succeeds. So a ClusterSchemaRegistry whose URL is edited to a
+    /// broken one still governs the users of its old server.
     last_server: Option<String>,
+    /// The name that is derived from the URLs: see [`url_name`].
     url: String,
+    /// `spec.identity`.
     declared: Option<String>,
     cluster_id: Option<String>,
-    /// Apicurio's group. None if it is unknown, because it comes from a Secret, or has no effect.
+    /// Apicurio's group; empty for the default group. None if it comes from a Secret, or if the registry ignores it.
     group: Option<String>,
     is_apicurio: bool,
     /// Confluent Cloud's logical cluster.
@@ -50,6 +56,7 @@ impl Address {
         let header = |name: &str| spec.headers.iter().find(|header| header.name.eq_ignore_ascii_case(name));
         let literal =
             |name: &str| Some(header(name)?.value.as_ref()?.trim().to_owned()).filter(|value| !value.is_empty());
+        // The second name is Apicurio's internal one for the default group.
         let is_default = |group: &String| group.eq_ignore_ascii_case("default") || group == "__$GROUPID$__";
         let group = match header(GROUP_HEADER) {
             _ if reported.ignores_group => None,
@@ -104,6 +111,7 @@ impl Address {
     pub fn is_same_tenant(&self, other: &Address) -> bool {
         let is_same_group = match (&self.group, &other.group) {
             (Some(own), Some(other)) => own == other,
+            // An unknown group matches the default group, and another unknown one.
             (own, other) => own.iter().chain(other).all(String::is_empty),
         };
         self.shares_server(other) && is_same_group && self.environment == other.environment
@@ -113,43 +121,46 @@ impl Address {
         !self.servers.is_disjoint(&other.servers)
     }
 
-    /// Whether this ClusterSchemaRegistry's rules apply to the namespaced registry resource at `own`.
-    fn governs(&self, own: &Address) -> bool {
-        if own.declared.as_deref() == Some(self.name()) {
+    /// Whether this ClusterSchemaRegistry's rules apply to the namespaced registry resource at `namespaced`.
+    fn governs(&self, namespaced: &Address) -> bool {
+        if namespaced.declared.as_deref() == Some(self.name()) {
             return true;
         }
-        let had_its_server = self.last_server.as_ref().is_some_and(|server| own.servers.contains(server));
-        if self.shares_server(own) || had_its_server {
-            return !self.is_in_other_group(own) && !self.declares_other_tenant(own);
+        let had_its_server = self.last_server.as_ref().is_some_and(|server| namespaced.servers.contains(server));
+        if self.shares_server(namespaced) || had_its_server {
+            return !self.is_in_other_group(namespaced) && !self.declares_other_tenant(namespaced);
         }
-        own.cluster_id.as_deref() == Some(self.name())
+        namespaced.cluster_id.as_deref() == Some(self.name())
     }
 
-    fn is_in_other_group(&self, own: &Address) -> bool {
-        self.is_apicurio && own.is_apicurio && differ(&self.group, &own.group)
+    fn is_in_other_group(&self, namespaced: &Address) -> bool {
+        self.is_apicurio && namespaced.is_apicurio && differ(&self.group, &namespaced.group)
     }
 
-    /// Whether `own` is another tenant of this server: it has another environment, or its own credentials and identity.
-    fn declares_other_tenant(&self, own: &Address) -> bool {
-        let has_own_account = self.has_credentials && own.has_credentials && differ(&self.declared, &own.declared);
+    /// Whether `namespaced` is another tenant of this server: it has another environment, or its own credentials and
+    /// identity.
+    fn declares_other_tenant(&self, namespaced: &Address) -> bool {
+        let has_own_account =
+            self.has_credentials && namespaced.has_credentials && differ(&self.declared, &namespaced.declared);
         // On a server with one tenant, `identity` is only a name.
-        let has_tenants = self.may_be_cloud || differ(&self.cluster_id, &own.cluster_id);
-        differ(&self.environment, &own.environment) || (has_own_account && has_tenants)
+        let has_tenants = self.may_be_cloud || differ(&self.cluster_id, &namespaced.cluster_id);
+        differ(&self.environment, &namespaced.environment) || (has_own_account && has_tenants)
     }
 
     /// Whether the global settings of this ClusterSchemaRegistry apply to a namespaced resource. Apicurio's groups
     /// share theirs.
-    pub fn has_global_settings_of(&self, own: &Address) -> bool {
-        self.governs(own) || (self.shares_server(own) && !self.declares_other_tenant(own))
+    pub fn has_global_settings_of(&self, namespaced: &Address) -> bool {
+        self.governs(namespaced) || (self.shares_server(namespaced) && !self.declares_other_tenant(namespaced))
     }
 }
 
+/// Whether both values are known, and differ.
 fn differ(one: &Option<String>, other: &Option<String>) -> bool {
     one.is_some() && other.is_some() && one != other
 }
 
 /// Normalizes a URL for comparison. Drops the scheme, the cluster's DNS suffix, Apicurio's API version, Confluent's
-/// context prefix, empty path segments and path parameters. It also takes a URL that a connection refuses.
+/// context prefix, empty path segments and path parameters. It also accepts URLs that `BaseUrl` rejects.
 fn server(url: &str) -> Option<String> {
     let url = Url::parse(url.trim()).ok()?;
     let host = url.host_str().unwrap_or_default().trim_end_matches('.');
@@ -158,6 +169,7 @@ fn server(url: &str) -> Option<String> {
     let segments =
         path.split('/').filter_map(|segment| segment.split(';').next()).filter(|segment| !segment.is_empty());
     let path: String = segments.map(|segment| format!("/{segment}")).collect();
+    // Cut the path where either of these begins.
     let root = ["/apis/ccompat", "/contexts/"].iter().fold(&*path, |path, end| path.split(end).next().unwrap_or(path));
     Some(format!("{host}:{}{root}", url.port().map(|port| port.to_string()).unwrap_or_default()))
 }
@@ -190,6 +202,7 @@ impl RegistryId {
         RegistryId { own, shared, is_replica: role == Some(Role::Replica) }
     }
 
+    /// The addresses of the governing ClusterSchemaRegistries, or the resource's own if there are none.
     fn addresses(&self) -> impl Iterator<Item = &Address> {
         self.shared.iter().map(|(_, address)| address).chain(self.shared.is_empty().then_some(&self.own))
     }
@@ -230,12 +243,14 @@ impl RegistryId {
     pub fn denied_by(&self, permits: impl Fn(&ObjectKey) -> bool) -> Option<&ObjectKey> {
         let permitting: Vec<_> =
             self.shared.iter().filter(|(key, _)| permits(key)).map(|(_, address)| address).collect();
-        let is_covered = |address: &Address| {
+        // A denial is overruled if other ClusterSchemaRegistries for the same registry permit the request, and together
+        // have every server, if any, that the denying one shares with this resource.
+        let is_overruled = |address: &Address| {
             let same: Vec<_> = permitting.iter().filter(|other| other.is_same(address)).collect();
-            let mut listed = address.servers.intersection(&self.own.servers);
-            !same.is_empty() && listed.all(|server| same.iter().any(|other| other.servers.contains(server)))
+            let mut common_servers = address.servers.intersection(&self.own.servers);
+            !same.is_empty() && common_servers.all(|server| same.iter().any(|other| other.servers.contains(server)))
         };
-        self.shared.iter().find(|(key, address)| !permits(key) && !is_covered(address)).map(|(key, _)| key)
+        self.shared.iter().find(|(key, address)| !permits(key) && !is_overruled(address)).map(|(key, _)| key)
     }
 
     /// The keys under which a subject is locked. Two ids of the same registry share at least one key.

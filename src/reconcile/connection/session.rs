@@ -23,7 +23,7 @@ use crate::schema::Subject;
 pub struct Session {
     pub connection: Arc<Connection>,
     pub server: Arc<ServerInfo>,
-    /// Whose verdict a change must pass: the registry's, the engine's or both.
+    /// Whose compatibility check a change must pass: the registry's, or also the operator's own.
     pub verdict: VerdictChoice,
     pub env: Arc<Env>,
     began: Instant,
@@ -35,6 +35,7 @@ impl Session {
     pub async fn open(env: &Arc<Env>, connection: Arc<Connection>, priority: Priority) -> Result<(Session, Writer)> {
         let permit = connection.permits.acquire(priority).await;
         let server = connection.server().await?;
+        // A ClusterSchemaRegistry for the same registry may make the checks stricter.
         let (server, verdict) = governance::terms(env, &connection.resource, server)?;
         guard::expect_ready(&connection).await?;
         let writer = Writer::new(connection.clone(), env.clone());
@@ -50,11 +51,12 @@ impl Session {
         let connection = &self.connection;
         let context = if connection.has_contexts() { subject.context() } else { None };
         let read = connection.inherited(Section::Config, context.map_or(Scope::Global, Scope::Context));
-        // A read that guards no write serves the whole run.
+        // A run that writes needs a read from after this session began. A dry run can reuse any earlier read.
         let since = self.env.run.carries_out_plans.then_some(self.began);
         connection.parent_configs.get(context, since, Box::pin(read)).await
     }
 
+    /// The compatibility rules of this registry's product and release.
     pub fn profile(&self) -> Chosen {
         self.server.dialect().profile
     }
@@ -110,15 +112,18 @@ pub async fn begin<K: Managed, M>(
     state.missed_since = None;
     let resource = resource.0.as_ref().map_err(|invalid| {
         let message = format!("cannot decode SchemaRegistry {name:?}: {}", without_values(&invalid.error));
-        NoSession::Unavailable(RegistryFailure::of_registry(Reason::InvalidResource, message, false))
+        let is_transient = false;
+        NoSession::Unavailable(RegistryFailure::of_registry(Reason::InvalidResource, message, is_transient))
     })?;
 
     let connection = env.connect(resource).map_err(NoSession::Unavailable)?;
     let (session, writer) = Session::open(env, connection, priority).await.map_err(NoSession::Unavailable)?;
-    // Otherwise a Schema of the same apply could be registered under the previous global level.
+    // Wait for `spec.global`, or a Schema that was applied with it could be registered under the old global level.
     if env.run.watches_resources && session.connection.global_pending.load(std::sync::atomic::Ordering::Relaxed) {
         let message = format!("waiting for spec.global of registry {name:?} to be applied");
-        return Err(NoSession::Unavailable(RegistryFailure::of_registry(Reason::WaitingForConfig, message, true)));
+        let is_transient = true;
+        let failure = RegistryFailure::of_registry(Reason::WaitingForConfig, message, is_transient);
+        return Err(NoSession::Unavailable(failure));
     }
 
     // The resource, the subject's owner and the access rules may change during the waits, so they are checked last.

@@ -1,4 +1,6 @@
 //! One data-loss check for writes that are in progress at the same time.
+//!
+//! Before a write, the operator checks that the registry has not lost schema ids. Sharing that check saves requests.
 
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Weak};
@@ -9,7 +11,8 @@ use tokio::time::Instant;
 
 use crate::reconcile::Result;
 
-/// Equals the default concurrency: that many writes could also pass separate checks just before a data loss.
+/// The number of writes that may share one check. It equals the default concurrency, so sharing adds no risk: that many
+/// writes could also pass separate checks just before a data loss.
 const MAX_USERS: usize = 16;
 /// Much shorter than a registry restart, so that a shared result is still valid.
 const MAX_AGE: Duration = Duration::from_millis(500);

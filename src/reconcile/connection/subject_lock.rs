@@ -8,7 +8,8 @@ use tokio::sync::OwnedMutexGuard;
 use crate::schema::Subject;
 use crate::sync::lock;
 
-/// One of a registry's lock keys, and a subject without the default context.
+/// A server or identity of a registry, and a subject without the default context. Two registry resources for the same
+/// registry have at least one server or identity in common.
 type Key = (String, String);
 
 #[derive(Debug, Default)]
@@ -20,9 +21,9 @@ pub struct SubjectGuard(#[expect(dead_code, reason = "held, not read")] Vec<Owne
 
 impl SubjectLocks {
     /// Locks the subject under each of the registry's keys, in sorted order to prevent deadlocks.
-    pub async fn acquire(&self, registry: BTreeSet<&str>, subject: &Subject) -> SubjectGuard {
+    pub async fn acquire(&self, registry_keys: BTreeSet<&str>, subject: &Subject) -> SubjectGuard {
         let mut guards = Vec::new();
-        for registry_key in registry {
+        for registry_key in registry_keys {
             let mutex = self.mutex((registry_key.to_owned(), subject.without_default_context().to_owned()));
             guards.push(mutex.lock_owned().await);
         }

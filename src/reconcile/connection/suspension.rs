@@ -2,6 +2,9 @@
 //!
 //! A loss of ids is only suspected at first, because a registry node may lag. If it lasts for the confirmation time,
 //! the connection stays suspended until no id blocks writes and the restore has finished, or a user accepts the loss.
+//!
+//! No resource may use a suspended connection. *Known ids* are the schema ids that Schema statuses and backups record.
+//! In a *loss*, as after a wipe, the registry has given such an id to another schema, or may do so.
 
 use tokio::time::Instant;
 
@@ -28,7 +31,7 @@ pub enum Suspension {
 pub struct IdComparison<'a> {
     pub entries: &'a [Entry<'a>],
     pub findings: &'a Findings,
-    /// The accept-identity annotation.
+    /// The value of the accept-identity annotation. A user accepts a loss by changing it.
     pub epoch: Option<&'a str>,
 }
 
@@ -40,15 +43,18 @@ impl Suspension {
     /// The error for the resources that use the registry. It names no id, so that it stays the same during a restore.
     pub fn error(&self, resource: &SchemaRegistry) -> RegistryFailure {
         let registry = key_of(resource).name;
-        let unavailable = |message| RegistryFailure::of_registry(Reason::RegistryUnavailable, message, true);
+        let is_transient = !matches!(self, Suspension::Lost(_));
+        let unavailable = |message| RegistryFailure::of_registry(Reason::RegistryUnavailable, message, is_transient);
         match self {
             Suspension::Loading => unavailable(format!("registry {registry:?} is still loading its schemas")),
             Suspension::Suspect { .. } => {
                 unavailable(format!("registry {registry:?} does not return versions that it had"))
             }
-            Suspension::Lost(_) => {
-                RegistryFailure::of_registry(Reason::RegistryIdentityChanged, id_messages::stopped(resource), false)
-            }
+            Suspension::Lost(_) => RegistryFailure::of_registry(
+                Reason::RegistryIdentityChanged,
+                id_messages::stopped(resource),
+                is_transient,
+            ),
         }
     }
 

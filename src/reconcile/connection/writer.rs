@@ -2,6 +2,9 @@
 //!
 //! Opening a session also creates one [`Writer`], which a reconcile passes only to its apply step. The observe step
 //! gets only the session, which cannot write.
+//!
+//! A write is preceded by a *data-loss check*: that the registry still has the schema ids that statuses and backups
+//! record. A wiped registry would give those ids to other schemas.
 
 use std::sync::Arc;
 
@@ -61,6 +64,7 @@ impl Writer {
 
         guard::expect_ready(connection).await?;
         let has_contexts = connection.reader().has_contexts();
+        // Each context numbers its own ids, so each has its own check.
         let context = subject.map_or(GLOBAL, |subject| id_space(subject.as_str(), has_contexts));
 
         // Release the previous write's check first, so that it is reused only if another writer still holds it.
@@ -114,6 +118,7 @@ impl Writer {
     /// Tells the connections that back this registry up that the subject's ids are deleted on purpose. A backup may be
     /// running on either side of the request, so this is called before and after it.
     fn announce_purge(&self, subject: &Subject) {
+        // Peers are the other connections to the same storage. An edit of the spec may also have replaced this one.
         let peers = evidence::peers(&self.connection, &self.env);
         let current = self.env.connections.existing(&self.connection.resource);
         for connection in peers.iter().chain(&current).filter(|connection| connection.resource.spec.backup.is_some()) {

@@ -1,7 +1,11 @@
 //! Compares every known id with the registry, and suspends or resumes the connection.
 //!
 //! A comparison reads what the registry serves for each id. If ids are gone, it also reads the id counters, which show
-//! whether the registry would issue those ids again. The result is stored in the connection's ledger.
+//! whether the registry would issue those ids again. The connection keeps the result in its `ledger`.
+//!
+//! An id is *known* if a Schema's status or a backup records it, and *given up* if it was declared deleted on purpose.
+//! A context's *counter* is the highest id that it has issued; a *witness* is an existing id that is read to learn it.
+//! A *peer* is another connection to the same storage. A *purge* is a permanent delete.
 
 use std::cmp::Reverse;
 use std::collections::HashMap;
@@ -80,7 +84,7 @@ async fn compare_and_store(connection: &Connection, env: &Env, listing: Option<L
     let annotations = &evidence.annotations;
     let initial_suspension = connection.ledger.suspension();
     let active_suspension = match &initial_suspension {
-        // A user may declare the registry disposable during a loss.
+        // Setting `spec.disposable` says that the data does not matter, which ends a suspension.
         Some(_) if evidence::is_disposable(connection, env) => None,
         suspension => suspension.as_ref(),
     };
@@ -125,7 +129,7 @@ async fn compare_and_store(connection: &Connection, env: &Env, listing: Option<L
         return Err(transient_error(connection, "changed while its ids were compared"));
     }
 
-    // After a loss the backup fails, which the condition BackedUp then reports.
+    // A new loss triggers a backup attempt, so that its failure shows in the condition BackedUp.
     let is_new_loss = loss.is_none() && matches!(next_suspension, Some(Suspension::Lost(_)));
     if is_new_loss || previous_findings.is_some_and(|previous| changes_next_backup(&previous, &findings)) {
         state.wants_backup = true;
@@ -221,6 +225,7 @@ async fn observe<'a>(
     let served_but_unlisted = meaning_of_unlisted_id(connection);
     let mut observations = Vec::with_capacity(records.len());
     let mut failed_peers = Vec::new();
+    // How many reads in a row have confirmed that an id which the listing lacks is really gone.
     let mut confirmations = 0;
 
     for record in records {
@@ -349,6 +354,7 @@ impl Counters {
                 }
                 // A witness that is gone, or that this account may not read, proves nothing.
                 Ok(None) => {}
+                // `passes` means transient.
                 Err(failure) if failure.is_of_subject && !failure.passes => {}
                 Err(failure) => return Err(failure),
             }

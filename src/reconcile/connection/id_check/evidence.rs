@@ -31,7 +31,9 @@ pub struct Evidence<'a> {
     peers: Vec<Peer>,
     /// The Schemas of all registries.
     schemas: Vec<Arc<Guarded<CachedSchema>>>,
+    /// The ids that the backups hold.
     timeline: Option<Arc<Timeline>>,
+    /// The subjects that a deletion policy has deleted permanently since the last backup.
     purged_subjects: HashSet<String>,
 }
 
@@ -97,7 +99,8 @@ impl<'a> Evidence<'a> {
 
         evidence.schemas = env.resources.schemas();
         evidence.timeline = evidence.current_timeline();
-        // The statuses of other connections do not say whether they are from before this one's accepted loss.
+        // `epoch` is set once a user has accepted a loss. Peers are then ignored, because their Schemas' statuses do
+        // not say whether an id is from before that loss.
         if evidence.annotations.epoch.is_none() {
             evidence.peers = usable_peers(connection, env);
         }
@@ -148,6 +151,7 @@ impl<'a> Evidence<'a> {
             let Some(schema) = schema.known_part() else { continue };
             let Some(&(via, annotations)) = connections.get(&registry_of(schema)) else { continue };
             let Some(status) = &schema.status else { continue };
+            // Skip a status from before an accepted loss.
             if !annotations.counts(status) {
                 continue;
             }

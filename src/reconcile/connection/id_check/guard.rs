@@ -3,6 +3,10 @@
 //! A registry issues ids in ascending order. If the highest known id is 40, and the registry still serves the same
 //! schema under 40, its next id is above every known one. So one read is usually enough. All ids are compared only if
 //! the answer differs from what the last comparison found.
+//!
+//! An id is *known* if a Schema's status or a backup records it. The connection's `ledger` keeps the *findings* of the
+//! last comparison. A context's *counter* is the highest id that it has issued. A *peer* is another registry resource
+//! for the same storage; a ClusterSchemaRegistry *governs* the namespaced ones.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -45,7 +49,7 @@ fn expect_not_suspended(connection: &Connection) -> Result<()> {
 
 /// Fails unless it is safe to write to a subject of this context.
 pub async fn before_write(connection: &Connection, env: &Env, context: &str) -> Result<()> {
-    let mut first_unread = wait_for_backups(connection).await;
+    let mut unread_backups_error = wait_for_backups(connection).await;
     let mut peers = Vec::new();
     for resource in peers_that_can_block(connection, env) {
         let Some(known) = resource.known_part() else { continue };
@@ -54,15 +58,16 @@ pub async fn before_write(connection: &Connection, env: &Env, context: &str) -> 
                 peers.push(peer.clone());
                 check_peer(&peer, env, context).await?
             }
+            // The peer has an invalid URL, or cannot be decoded.
             Ok(Err(_)) | Err(_) => check_peer_without_connection(known)?,
         };
-        first_unread = first_unread.or(unread);
+        unread_backups_error = unread_backups_error.or(unread);
     }
 
     // In a cluster that was rebuilt from git, no status has an id, so only the backups could reveal a loss.
     let proof = check_highest(connection, env, context).await?;
     if proof == Proof::NothingIsKnown
-        && let Some(unread) = first_unread
+        && let Some(unread) = unread_backups_error
     {
         return Err(unread);
     }
@@ -89,6 +94,7 @@ fn expect_newest_backup_read(connection: &Connection) -> Result<()> {
 /// govern it, or else the peers that back its registry up. So a tenant's backups never stop a shared registry.
 fn peers_that_can_block(connection: &Connection, env: &Env) -> Vec<Arc<Guarded<SchemaRegistry>>> {
     let registry_id = env.registry_id(&connection.resource);
+    // `epoch` is set once a user has accepted a loss. A peer's backups may still hold the ids from before it.
     let uses_peer_backups = !connection.registry.is_cluster_scoped()
         && evidence::annotations(connection, env).epoch.is_none()
         && !evidence::is_disposable(connection, env);
@@ -99,7 +105,8 @@ fn peers_that_can_block(connection: &Connection, env: &Env) -> Vec<Arc<Guarded<S
         } else {
             uses_peer_backups && other.spec.backup.is_some() && key_of(other) != connection.registry
         };
-        // Until a shared registry answers at a new URL, nothing shows that it has moved to other storage.
+        // After an edit of its URL, a governing ClusterSchemaRegistry counts as the same storage until a probe
+        // succeeds.
         let may_not_have_moved = || registry_id.is_governed() && env.reported_by(other).is_none();
         is_candidate && (env.registry_id(other).shares_storage(&registry_id) || may_not_have_moved())
     };
@@ -265,6 +272,7 @@ fn take_highest<'a>(records: &mut Vec<IdToCheck<'a>>) -> Option<IdToCheck<'a>> {
 /// Whether the registry will not issue this id again. The counter is read each time, because it can fall when the
 /// registry's topic is compacted.
 async fn has_counter_reached(connection: &Connection, id: Id<'_>) -> Result<bool> {
+    // An id that existed at the last comparison. Reading it reveals the counter.
     let witness = connection.ledger.state().witnesses.get(id.context).copied();
     let Some(number) = witness else { return Ok(false) };
     let highest = read::highest_issued(connection, Id { number, ..id }).await?;

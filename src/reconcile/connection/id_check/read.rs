@@ -1,4 +1,7 @@
 //! Asks a registry which schema it has under one known id, and which is the highest id that it has issued.
+//!
+//! An id is *known* if a backup or a Schema's status records it. A backup records hashes of its schema (`Meaning`). A
+//! status records a fingerprint, or only the id.
 
 use std::sync::Arc;
 
@@ -92,6 +95,7 @@ async fn by_version_or_id(connection: &Connection, wanted: Archived) -> Result<O
     if connection.reader().dialect().has_native_api() {
         match connection.content_by_id(wanted).await {
             Ok(Some(found)) => return Ok(Some(found)),
+            // A transient error.
             Err(failure) if failure.passes => return Err(failure),
             // A gateway may hide that API, so a permanent error counts as not found.
             Ok(None) | Err(_) => {}
@@ -115,6 +119,7 @@ fn to_archived(stored: Stored, wanted: Archived) -> Archived {
     let references = stored.references.into_iter().map(|reference| ArchivedReference {
         name: reference.name,
         subject: reference.subject,
+        // -1 is the registry's number for "latest".
         version: reference.version.map_or(-1, Version::number),
         id: None,
     });
@@ -135,6 +140,7 @@ pub async fn highest_issued(connection: &Connection, witness: Id<'_>) -> Result<
         return Ok(Some(reported.max(witness.number)));
     }
 
+    // In a read by id, the subject only selects the context.
     let wanted = Archived { subject: witness.context.to_owned(), id: witness.number, ..Archived::default() };
     let mut found = connection.schema_by_id(&wanted).await?;
     if found.is_none() && connection.reader().dialect().has_native_api() {
