@@ -50,12 +50,14 @@ pub fn allows_blocking(rules: &[AccessRule], context: Option<&str>, namespace: &
     })
 }
 
-/// Whether a rule's patterns match a subject.
+/// Whether a rule's patterns match a subject. A rule without patterns matches every subject of the context.
 fn covers(rule: &AccessRule, context: Option<&str>, subject: &str) -> bool {
     let matches = |pattern: &String| matches_subject(pattern, context, subject);
     rule.subjects.as_ref().map_or(relative_to(context, subject).is_some(), |patterns| patterns.iter().any(matches))
 }
 
+/// Returns the first setting of the request that the rule forbids, as a message names it. By default, a rule allows
+/// every compatibility level, but no mode, no HardDelete and no override.
 fn forbidden_value(rule: &AccessRule, request: &Request) -> Option<String> {
     let allow = rule.allow.clone().unwrap_or_default();
     let allows_level = |level: &Level| allow.levels.as_ref().is_none_or(|levels| levels.contains(level));
@@ -68,6 +70,7 @@ fn forbidden_value(rule: &AccessRule, request: &Request) -> Option<String> {
     {
         return Some(format!("compatibility: {level}"));
     }
+    // A setting that bypasses the compatibility check needs the same permission as the level NONE.
     if let Some(setting) = request.weakens_check
         && !allows_level(&Level::None)
     {

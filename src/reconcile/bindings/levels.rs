@@ -1,4 +1,7 @@
 //! Which declared level is written to the registry, and which others a change must pass as well.
+//!
+//! A compatibility level can be declared in a Schema's `spec.compatibility` and in SubjectConfigs, but the registry
+//! stores only one for a subject. The SubjectConfig that owns the subject takes precedence over the Schema.
 
 use crate::api::Level;
 use crate::reconcile::ObjectKey;
@@ -26,13 +29,14 @@ pub struct ConfigLevel {
     pub standing: Standing,
 }
 
+/// Whether a SubjectConfig owns its subject. Of several for one subject, the oldest does.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Standing {
     /// It owns the subject.
     Owner,
     /// Another SubjectConfig owns the subject.
     Rival,
-    /// The files do not show that it is in force. It can only make the check stricter.
+    /// The command line cannot tell from the manifests whether it applies. It can only make the check stricter.
     Unknown,
 }
 
@@ -45,10 +49,10 @@ pub struct DeclaredLevels {
 }
 
 /// Combines a Schema's `spec.compatibility` with its SubjectConfigs. The Schema can tighten their level, never loosen it.
-pub fn declared_levels(schema: &ObjectKey, own: Option<Level>, configs: &[ConfigLevel]) -> DeclaredLevels {
+pub fn declared_levels(schema: &ObjectKey, schema_level: Option<Level>, configs: &[ConfigLevel]) -> DeclaredLevels {
     let declaration = |config: &ConfigLevel| (config.level, Declarer::Config(config.key.clone()));
     let of_owners = configs.iter().filter(|config| config.standing == Standing::Owner).map(declaration);
-    let mut by_precedence = of_owners.chain(own.map(|level| (level, Declarer::Schema)));
+    let mut by_precedence = of_owners.chain(schema_level.map(|level| (level, Declarer::Schema)));
     let written = by_precedence.next();
 
     let only_tightening = configs.iter().filter(|config| match config.standing {

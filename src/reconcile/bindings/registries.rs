@@ -1,4 +1,4 @@
-//! Which registry resources bind a Schema, and what they allow.
+//! Finds a Schema's *bindings*: the registry resources whose rules apply to it, and what they allow.
 //!
 //! A Schema names one registry resource, but others may point to the same registry. For example, a tenant's
 //! SchemaRegistry may have the URL of a ClusterSchemaRegistry. That one then *governs* it: its rules apply too.
@@ -24,9 +24,11 @@ pub struct RegistryResource<'a> {
 
 /// The rules for the users of one registry resource.
 pub struct Bindings<'a> {
+    /// The registry resource that the Schema names in `registryRef`.
     own: RegistryResource<'a>,
-    /// The registry resources around it, whichever registry they point to.
+    /// The other registry resources, whichever registry they point to.
     others: Vec<RegistryResource<'a>>,
+    /// Identifies the registry that `own` points to.
     pub id: RegistryId,
 }
 
@@ -49,6 +51,7 @@ impl Access {
 }
 
 impl RegistryResource<'_> {
+    /// Describes a resource from its spec and status alone, without asking its registry.
     pub fn unprobed(object: &SchemaRegistry) -> RegistryResource<'_> {
         RegistryResource {
             key: key_of(object),
@@ -136,6 +139,8 @@ impl<'a> Bindings<'a> {
         if own != Access::Granted {
             return own;
         }
+        // Several ClusterSchemaRegistries may govern one registry. `denied_by` finds a denial that no other one
+        // overrules.
         let may_permit = |key: &ObjectKey| {
             self.governing().any(|shared| shared.key == *key && !shared.access(namespace, request).is_denied())
         };
@@ -149,7 +154,8 @@ impl<'a> Bindings<'a> {
         }
     }
 
-    /// Whether an access rule lets the consumers of another namespace block changes to a subject. Unknown rules may.
+    /// Whether an access rule lets the consumers of another namespace block changes to a subject. Rules that cannot
+    /// be decoded are assumed to allow it.
     ///
     /// The consumer's own SchemaRegistry does not count, because its team could grant itself that right.
     pub fn lets_block(&self, consumers: &Namespace, subject: &str) -> bool {

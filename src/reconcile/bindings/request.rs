@@ -17,6 +17,7 @@ pub struct Request {
     pub weakens_check: Option<&'static str>,
     pub mode: Option<Mode>,
     pub deletion: AnyDeletionPolicy,
+    /// Whether it has `spec.override`, which registers an incompatible version.
     pub overrides: bool,
 }
 

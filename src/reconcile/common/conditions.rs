@@ -55,6 +55,7 @@ impl Verdict {
                 not_ready(Progress::Settled, format!("management is Observe, nothing was written: {message}"))
             }
             Reason::SubjectMissing => not_ready(Progress::Reconciling, message.clone()),
+            // A transient error.
             _ if failure.passes => not_ready(Progress::Reconciling, format!("{message}; retrying")),
             _ => not_ready(Progress::Stalled, message.clone()),
         }
@@ -128,7 +129,9 @@ pub fn conditions(verdict: &Verdict, before: &[Condition], generation: i64, now:
 
 /// The conditions of a paused resource, which keep the last observed generation.
 pub fn frozen(verdict: &Verdict, before: &[Condition], observed: Option<i64>, now: &Time) -> Vec<Condition> {
+    // The CRD's default is -1, which is not valid in a condition.
     let observed = observed.filter(|generation| *generation >= 0);
+    // The generation 0 is replaced below.
     let mut all = conditions(verdict, before, 0, now);
     for condition in &mut all {
         condition.observed_generation = observed;

@@ -19,13 +19,15 @@ pub enum Obstacle {
     /// The resource does not own the data in the registry, so that data is kept.
     #[error("{0}")]
     Keep(String),
-    /// The obstacle is unlikely to clear, unless other deletions are in progress.
+    /// The registry resource is gone, or another schema references the subject. This is retried only briefly, in case
+    /// other deletions in progress clear the obstacle.
     #[error("{0}")]
     Unable(String),
     /// A request to the registry failed, or its result is not confirmed yet.
     #[error("{}", .0.message)]
     Failed(RegistryFailure),
-    /// An override lowered the level and has not restored it yet. This also delays `deletionPolicy: Retain`.
+    /// `spec.override` lowered the subject's compatibility level, which is not restored yet. This also delays
+    /// `deletionPolicy: Retain`.
     #[error("{0}")]
     Restoring(String),
     /// A user has to act.
@@ -95,7 +97,8 @@ fn retired_connection(
     }
 
     connection.resume_for_finalizers(deleted_at);
-    // A retired connection reads no Secrets, so the advice to repair one would not help.
+    // This connection no longer reads Secrets, so its error would wrongly advise repairing one. Let the caller report
+    // the missing registry resource instead.
     if connection.lacks_credentials() {
         return None;
     }

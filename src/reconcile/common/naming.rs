@@ -57,6 +57,7 @@ pub fn schema_subject(schema: &Schema, text: &str, context: Option<&str>) -> Res
 
 /// Derives the record name that Confluent's serializers use. None if the text has none, or cannot be parsed.
 pub fn record_name(schema_type: SchemaType, text: &str) -> Option<String> {
+    // Skip a byte order mark.
     let text = text.trim_start_matches('\u{feff}');
     match schema_type {
         SchemaType::Avro => {

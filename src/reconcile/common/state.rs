@@ -59,7 +59,8 @@ impl<M: Default> StateStore<M> {
     /// Stores the state again, unless the object was deleted.
     pub fn put(&self, key: ObjectKey, state: ObjectState<M>, exists: impl FnOnce(&ObjectKey) -> bool) {
         self.lock().insert(key.clone(), Box::new(state));
-        // Checked after the insert, so that it cannot race with the delete event.
+        // Check after the insert. In the other order, a delete event in between would find nothing to remove, and the
+        // state would leak.
         if !exists(&key) {
             self.forget(&key);
         }
@@ -84,10 +85,15 @@ impl<M: Default> StateStore<M> {
 
 impl<M> ObjectState<M> {
     /// The time since this process first saw the generation. None if status had already observed it by then.
-    pub fn generation_age(&mut self, generation: i64, reported: Option<i64>, now: Instant) -> Option<Duration> {
+    pub fn generation_age(
+        &mut self,
+        generation: i64,
+        observed_generation: Option<i64>,
+        now: Instant,
+    ) -> Option<Duration> {
         if self.generation != Some(generation) {
             self.generation = Some(generation);
-            self.generation_since = if reported == Some(generation) { None } else { Some(now) };
+            self.generation_since = if observed_generation == Some(generation) { None } else { Some(now) };
         }
         self.generation_since.map(|since| now.duration_since(since))
     }
@@ -103,7 +109,7 @@ impl<M> ObjectState<M> {
     }
 }
 
-/// The period over which reverts are counted for the revert limit.
+/// A *revert* undoes another client's change in the registry. The number of reverts within this period is limited.
 const REVERT_WINDOW: SignedDuration = SignedDuration::from_hours(1);
 
 /// The times within the last hour, oldest first.

@@ -14,6 +14,7 @@ use crate::schema::Subject;
 impl Env {
     /// Whether a resource and its connection are unchanged since its reconcile began. If not, another one is queued.
     pub fn is_current<K: Managed>(&self, object: &K, connection: &Arc<Connection>) -> bool {
+        // Without watches, as on the command line, the resources cannot change during the run.
         if !self.run.watches_resources {
             return true;
         }
@@ -42,18 +43,21 @@ impl Env {
         }
     }
 
+    /// Evaluates the access rules of `registry`, and of the ClusterSchemaRegistries that point to the same registry.
     pub(crate) fn access(&self, registry: &SchemaRegistry, namespace: &str, request: &Request) -> Access {
         if self.run.is_authorized {
             return Access::Granted;
         }
-        let shared = self.resources.cluster_registries();
-        self.bindings(registry, &shared).access(self.namespace(namespace).as_ref(), request)
+        let cluster_registries = self.resources.cluster_registries();
+        self.bindings(registry, &cluster_registries).access(self.namespace(namespace).as_ref(), request)
     }
 }
 
-/// Changes wait, and resources that are in sync stay Ready.
+/// Access rules that cannot be decoded are a transient error of the registry: changes wait, and resources that are in
+/// sync stay Ready.
 impl From<UnknownRules> for RegistryFailure {
     fn from(unknown: UnknownRules) -> RegistryFailure {
-        RegistryFailure::of_registry(Reason::InvalidResource, unknown.to_string(), true)
+        let is_transient = true;
+        RegistryFailure::of_registry(Reason::InvalidResource, unknown.to_string(), is_transient)
     }
 }

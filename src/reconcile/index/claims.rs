@@ -21,9 +21,9 @@ impl Env {
         let schema: &Schema = cached;
         let key = key_of(schema);
         let reference = &schema.spec.registry_ref;
-        let reported = schema.status.as_ref().and_then(|status| status.subject.clone());
+        let in_status = schema.status.as_ref().and_then(|status| status.subject.clone());
         let is_registered = schema.status.as_ref().is_some_and(|status| status.last_applied.is_some());
-        if let Some(subject) = &reported
+        if let Some(subject) = &in_status
             && is_registered
         {
             return claimant(schema, reference, subject);
@@ -33,7 +33,7 @@ impl Env {
         let text = if schema.spec.subject_naming.is_some() { cached.text() } else { String::new() };
         let subject = match schema_subject(schema, &text, self.context(&key, reference).as_deref()) {
             Ok(declared) => declared,
-            Err(_) => reported.unwrap_or_else(|| unnamed(&key)),
+            Err(_) => in_status.unwrap_or_else(|| unnamed(&key)),
         };
         claimant(schema, reference, &subject)
     }
@@ -45,6 +45,7 @@ impl Env {
         claimant(config, reference, &subject.unwrap_or_else(|_| unnamed(&key)))
     }
 
+    /// A consumer's claim. If its status shows that its subject is an alias, it claims the alias's target.
     pub fn consumer_claimant(&self, consumer: &SchemaConsumer) -> Claimant {
         let subject = self.consumer_subject(consumer).unwrap_or_else(|_| unnamed(&key_of(consumer)));
         let status = consumer.status.as_ref().filter(|status| status.subject.as_ref() == Some(&subject));
@@ -57,9 +58,13 @@ impl Env {
         let key = key_of(consumer);
         let reference = &consumer.spec.registry_ref;
         let subject = consumer_subject(consumer, self.context(&key, reference).as_deref())?;
-        let is_missing = self.with_registry(&key.registry(reference), |_| ()).is_none();
-        let reported = consumer.status.as_ref().and_then(|status| status.subject.clone());
-        Ok(reported.filter(|reported| is_missing && reported.ends_with(&format!(":{subject}"))).unwrap_or(subject))
+        let is_registry_missing = self.with_registry(&key.registry(reference), |_| ()).is_none();
+        let in_status = consumer.status.as_ref().and_then(|status| status.subject.clone());
+        match in_status {
+            // For example, the status has `:.shop:orders` for the subject `orders`.
+            Some(qualified) if is_registry_missing && qualified.ends_with(&format!(":{subject}")) => Ok(qualified),
+            _ => Ok(subject),
+        }
     }
 
     /// The resources that claim a subject of a registry and have access to it, oldest first.
@@ -79,25 +84,31 @@ impl Env {
     }
 
     /// The resources of kind `wanted` that name the same subject and registry as the resource `key`.
-    fn rivals(&self, kind: ManagedKind, key: &ObjectKey, wanted: ManagedKind) -> Option<Vec<ObjectKey>> {
+    fn claimants_of_same_subject(
+        &self,
+        kind: ManagedKind,
+        key: &ObjectKey,
+        wanted: ManagedKind,
+    ) -> Option<Vec<ObjectKey>> {
         let claim = self.index().claims(kind).claimant(key).cloned()?;
         Some(self.claimants(wanted, &claim.subject, &self.registry_id_at(&claim.registry)?))
     }
 
     /// Whether a resource owns its subject. One without access is never in conflict; it gets AccessDenied later.
     pub fn claim(&self, kind: ManagedKind, key: &ObjectKey) -> Claim {
-        match self.rivals(kind, key, kind).as_deref() {
+        match self.claimants_of_same_subject(kind, key, kind).as_deref() {
             Some([owner, others @ ..]) if others.contains(key) => Claim::Conflict { owner: name_for(owner, key) },
-            // The owner may be in the namespace that cannot be listed.
-            _ if self.resources.is_incomplete() && self.reports_foreign_owner(kind, key) => {
+            // A watched namespace cannot be listed, and the owner may be there. Keep the conflict that the status
+            // shows.
+            _ if self.resources.is_incomplete() && self.status_has_foreign_owner(kind, key) => {
                 Claim::Conflict { owner: FOREIGN_OWNER.to_owned() }
             }
             _ => Claim::Owner,
         }
     }
 
-    fn reports_foreign_owner(&self, kind: ManagedKind, key: &ObjectKey) -> bool {
-        let reported = match kind {
+    fn status_has_foreign_owner(&self, kind: ManagedKind, key: &ObjectKey) -> bool {
+        let in_status = match kind {
             ManagedKind::Schema => self.with_schema(key, |schema| {
                 schema.status.iter().any(|status| is_owned_elsewhere(status.owned_elsewhere, &status.conditions))
             }),
@@ -106,17 +117,17 @@ impl Env {
             }),
             ManagedKind::SchemaConsumer => None,
         };
-        reported == Some(true)
+        in_status == Some(true)
     }
 
     /// The SubjectConfig that owns the subject of a Schema.
     pub fn config_of(&self, schema: &ObjectKey) -> Option<ObjectKey> {
-        self.rivals(ManagedKind::Schema, schema, ManagedKind::SubjectConfig)?.into_iter().next()
+        self.claimants_of_same_subject(ManagedKind::Schema, schema, ManagedKind::SubjectConfig)?.into_iter().next()
     }
 
     /// The Schema that owns the subject of a SubjectConfig.
     pub fn schema_of(&self, config: &ObjectKey) -> Option<ObjectKey> {
-        self.rivals(ManagedKind::SubjectConfig, config, ManagedKind::Schema)?.into_iter().next()
+        self.claimants_of_same_subject(ManagedKind::SubjectConfig, config, ManagedKind::Schema)?.into_iter().next()
     }
 }
 

@@ -1,4 +1,7 @@
 //! An index of the consumers of each subject, and of those that must be checked again. Pure: fed by the watches.
+//!
+//! A consumer is a SchemaConsumer, and its *producer* is the Schema of the subject that it reads. A *blocking* consumer
+//! stops the changes of that Schema that would break it.
 
 use std::collections::{BTreeSet, HashMap};
 use std::hash::{DefaultHasher, Hash, Hasher};
@@ -12,7 +15,8 @@ use crate::api::{Enforcement, Schema, SchemaConsumer, SchemaStatus, WaitingChang
 use crate::reconcile::{ObjectKey, Timings, key_of};
 use crate::schema::Subject;
 
-/// For how long a deletion is remembered. A Schema that is paused for longer waits once more for the consumer.
+/// For how long a consumer's deletion is remembered. A Schema that is first reconciled later than that, as after a
+/// pause, waits again for the consumer to be recreated.
 const DELETION_MEMORY: Duration = Duration::from_secs(3600);
 
 /// The consumers that block one Schema's change.
@@ -52,6 +56,7 @@ impl ConsumerIndex {
     pub fn set(&mut self, consumer: &SchemaConsumer, claimant: Claimant) -> Vec<String> {
         let key = key_of(consumer);
         let stamp = stamp(consumer);
+        // The status has the effective enforcement, which is Warn if no access rule lets the consumer block.
         let is_demoted = consumer.status.as_ref().is_some_and(|status| status.enforcement == Some(Enforcement::Warn));
         let is_blocking = consumer.spec.enforcement == Enforcement::Block && !is_demoted;
         let replacement_wait = is_blocking.then(|| Timings::of(&consumer.metadata).grace);
@@ -83,7 +88,7 @@ impl ConsumerIndex {
     pub fn remove(&mut self, key: &ObjectKey, now: Instant) -> Option<String> {
         self.outdated.remove(key);
         self.undecodable.remove(key);
-        let own = self.subjects.take(key).map(|claim| claim.subject);
+        let own_subject = self.subjects.take(key).map(|claim| claim.subject);
         let used = self.uses.remove(key);
 
         if let Some(wait) = self.entries.remove(key).and_then(|entry| entry.replacement_wait) {
@@ -92,9 +97,10 @@ impl ConsumerIndex {
                 Dependency::Schema(_) | Dependency::ConfigMap(_) => None,
             });
             self.replacement_deadlines.retain(|_, until| *until > now);
-            self.replacement_deadlines.extend(referenced.chain(own.clone()).map(|subject| (subject, now + wait)));
+            self.replacement_deadlines
+                .extend(referenced.chain(own_subject.clone()).map(|subject| (subject, now + wait)));
         }
-        own
+        own_subject
     }
 
     /// Notes that a consumer was deleted, as opposed to missing from a list. Call it before [`remove`](Self::remove).
@@ -103,7 +109,8 @@ impl ConsumerIndex {
         self.deleted.insert(key.clone(), now);
     }
 
-    /// Whether a consumer that is not cached was seen being deleted. A deletion reaches the cache before the index.
+    /// Whether a consumer that is not cached was seen being deleted. One that is still indexed counts too, because a
+    /// deletion reaches the cache before the index.
     pub fn has_seen_deletion(&self, key: &ObjectKey) -> bool {
         self.deleted.contains_key(key) || self.entries.contains_key(key) || self.undecodable.contains(key)
     }
@@ -143,11 +150,12 @@ impl ConsumerIndex {
     }
 
     /// Records which consumers block a Schema's change. Returns the consumers whose entry changed.
-    pub fn set_blocking_consumers(&mut self, schema: &ObjectKey, now: BlockingConsumers) -> Vec<ObjectKey> {
+    pub fn set_blocking_consumers(&mut self, schema: &ObjectKey, current: BlockingConsumers) -> Vec<ObjectKey> {
         let before = self.blocking_consumers.remove(schema).unwrap_or_default();
-        let changed = now.keys().chain(before.keys()).filter(|key| now.get(key) != before.get(key)).cloned().collect();
-        if !now.is_empty() {
-            self.blocking_consumers.insert(schema.clone(), now);
+        let changed =
+            current.keys().chain(before.keys()).filter(|key| current.get(key) != before.get(key)).cloned().collect();
+        if !current.is_empty() {
+            self.blocking_consumers.insert(schema.clone(), current);
         }
         changed
     }
@@ -168,9 +176,9 @@ pub fn stamp(consumer: &SchemaConsumer) -> u64 {
     find_condition(conditions, condition::STALLED).is_some().hash(&mut hasher);
     find_condition(conditions, condition::ROLLED_OUT).map(|rollout| &rollout.message).hash(&mut hasher);
     if let Some(status) = &consumer.status {
-        let is_plain = consumer.spec.schema_from.is_none() && consumer.spec.references.is_empty();
+        let is_self_contained = consumer.spec.schema_from.is_none() && consumer.spec.references.is_empty();
         let names_versions = consumer.spec.version.or(consumer.spec.oldest_version).is_some();
-        if !is_plain || names_versions {
+        if !is_self_contained || names_versions {
             let reason = find_condition(conditions, condition::READY).map(|ready| &ready.reason);
             let latest_version = if names_versions { status.latest_version } else { None };
             (&status.fingerprint, reason, latest_version).hash(&mut hasher);

@@ -1,4 +1,8 @@
 //! Finds the consumers of a subject, and decides which of them may block its Schema.
+//!
+//! A consumer is a SchemaConsumer, and its *producer* is the Schema of the subject that it reads. With `enforcement:
+//! Block`, it stops changes that would break it. A *claim* is a resource's entry in the index: its subject and its
+//! registry resource.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -15,7 +19,7 @@ use crate::reconcile::connection::registry_id::RegistryId;
 use crate::reconcile::{Env, ObjectKey, RegistryFailure, Result, key_of};
 use crate::schema::Subject;
 
-/// A Schema, as its consumers concern it.
+/// A Schema, with the registry resource and the subject that it writes to.
 pub struct Producer<'a> {
     pub key: ObjectKey,
     pub registry: &'a SchemaRegistry,
@@ -52,13 +56,15 @@ impl Env {
         claims.into_iter().filter(|claim| self.counts_for(producer, &id, claim)).map(|claim| claim.object).collect()
     }
 
-    /// Whether a consumer is admitted to the producer's registry `id`, or blocks and may use that registry.
+    /// Whether a consumer uses the producer's registry `id` and has access to it. A blocking consumer also counts while
+    /// it is unknown which registry it uses.
     fn counts_for(&self, producer: &Producer<'_>, id: &RegistryId, consumer: &Claimant) -> bool {
         let key = &consumer.object;
         if self.resources.consumer(key).is_none() {
             return false;
         }
-        let is_admitted = |own: &_| self.registry_id(own).is_same(id) && self.admit_consumer(own, key).is_ok();
+        let is_admitted =
+            |resource: &_| self.registry_id(resource).is_same(id) && self.admit_consumer(resource, key).is_ok();
         if self.with_registry(&consumer.registry, is_admitted) == Some(true) {
             return true;
         }
@@ -69,12 +75,12 @@ impl Env {
     /// Why it is not known whether a registry resource points to the registry `id`.
     pub fn why_registry_is_unknown(&self, registry: &ObjectKey, id: &RegistryId) -> Option<Reason> {
         // Two URLs can lead to one registry, which only a successful probe shows.
-        let is_unidentified = |own: &SchemaRegistry| {
+        let is_unidentified = |resource: &SchemaRegistry| {
             self.run.watches_resources
-                && own.spec.identity.is_none()
-                && own.status.as_ref().is_none_or(|status| status.identity.is_none())
-                && self.reported_by(own).is_none()
-                && !self.registry_id(own).is_same(id)
+                && resource.spec.identity.is_none()
+                && resource.status.as_ref().is_none_or(|status| status.identity.is_none())
+                && self.reported_by(resource).is_none()
+                && !self.registry_id(resource).is_same(id)
         };
         match self.with_registry(registry, is_unidentified) {
             None => Some(Reason::RegistryNotFound),
@@ -87,7 +93,8 @@ impl Env {
     /// Call it after reading the consumers. In the other order, one that is deleted in between is missed by both.
     pub fn replacement_wait(&self, subject: &Subject) -> Option<Duration> {
         let subject = subject.without_default_context();
-        // A deletion reaches the cache a moment before it reaches the index.
+        // A deletion reaches the cache a moment before the index, which starts the wait. In between, return a zero
+        // wait, so that the caller checks again.
         let readers = self.index().consumers.subjects.of_subject(subject);
         let referrers = self.index().consumers.uses.users(&Dependency::Subject(subject.to_owned()));
         let is_deletion_unindexed = readers.iter().chain(&referrers).any(|key| self.resources.consumer(key).is_none());
@@ -99,7 +106,8 @@ impl Env {
     pub fn admit_consumer(&self, registry: &SchemaRegistry, consumer: &ObjectKey) -> Result<()> {
         self.installation.allows(&key_of(registry))?;
         match self.access(registry, &consumer.namespace, &Request::default()) {
-            // Unknown rules must not release a change that the consumer holds.
+            // If the rules cannot be decoded, the consumer still counts. Otherwise a change that it blocks would be
+            // registered.
             Access::Granted | Access::Unknown(_) => Ok(()),
             Access::Denied { by, why } => {
                 Err(RegistryFailure::permanent(Reason::AccessDenied, denial(&by, ManagedKind::SchemaConsumer, why)))
@@ -109,18 +117,18 @@ impl Env {
 
     /// The enforcement of a cached consumer towards a Schema. One that cannot be decoded is assumed to ask for Block.
     pub fn enforcement_of(&self, consumer: &ObjectKey, producer: &Producer<'_>) -> Enforcement {
-        let declared = self.with_consumer(consumer, |own: &SchemaConsumer| own.spec.enforcement);
+        let declared = self.with_consumer(consumer, |cached: &SchemaConsumer| cached.spec.enforcement);
         self.enforcement(declared.unwrap_or(Enforcement::Block), &consumer.namespace, producer)
     }
 
     /// Whether a consumer asks for Block, and the access rules deny it that, or the use of its registry.
     pub fn is_denied_blocking(&self, key: &ObjectKey, producer: &Producer<'_>) -> bool {
-        let blocking = |own: &SchemaConsumer| {
-            (own.spec.enforcement == Enforcement::Block).then(|| key.registry(&own.spec.registry_ref))
+        let registry_if_blocking = |cached: &SchemaConsumer| {
+            (cached.spec.enforcement == Enforcement::Block).then(|| key.registry(&cached.spec.registry_ref))
         };
-        let Some(registry) = self.with_consumer(key, blocking).flatten() else { return false };
+        let Some(registry) = self.with_consumer(key, registry_if_blocking).flatten() else { return false };
         self.enforcement_of(key, producer) != Enforcement::Block
-            || self.with_registry(&registry, |own| self.admit_consumer(own, key).is_err()) == Some(true)
+            || self.with_registry(&registry, |resource| self.admit_consumer(resource, key).is_err()) == Some(true)
     }
 
     /// The effect on a Schema of the enforcement that a consumer in `namespace` declares.
@@ -131,6 +139,7 @@ impl Env {
         if declared == Enforcement::Block && may_block() { Enforcement::Block } else { Enforcement::Warn }
     }
 
+    /// Whether an access rule of the producer's registry lets the consumers in `namespace` block its subject.
     fn grants_blocking(&self, namespace: &str, producer: &Producer<'_>) -> bool {
         let Some(namespace) = self.namespace(namespace) else { return false };
         self.bindings(producer.registry, &self.resources.cluster_registries()).lets_block(&namespace, producer.subject)

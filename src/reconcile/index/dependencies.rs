@@ -71,8 +71,8 @@ impl Dependencies {
 
 /// The subject of a Schema. A derived name or a context is known only after the first reconcile.
 pub fn subject_of(schema: &Schema) -> Option<Subject> {
-    let reported = schema.status.as_ref().and_then(|status| status.subject.as_ref());
-    let name = reported.or(schema.spec.subject.as_ref()).or(schema.metadata.name.as_ref())?;
+    let in_status = schema.status.as_ref().and_then(|status| status.subject.as_ref());
+    let name = in_status.or(schema.spec.subject.as_ref()).or(schema.metadata.name.as_ref())?;
     Subject::parse(name).ok()
 }
 

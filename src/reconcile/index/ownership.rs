@@ -130,23 +130,24 @@ impl Claim {
     }
 }
 
-/// The owner's name as `reader` may see it. A name in another namespace is hidden.
-pub fn name_for(owner: &ObjectKey, reader: &ObjectKey) -> String {
-    if owner.namespace == reader.namespace { owner.name.clone() } else { FOREIGN_OWNER.to_owned() }
+/// The owner's name as `viewer` may see it. A name in another namespace is hidden.
+pub fn name_for(owner: &ObjectKey, viewer: &ObjectKey) -> String {
+    if owner.namespace == viewer.namespace { owner.name.clone() } else { FOREIGN_OWNER.to_owned() }
 }
 
 /// Builds the claim of a resource.
-pub fn claimant<K: ResourceExt + kube::Resource>(object: &K, reference: &RegistryRef, named: &str) -> Claimant {
+pub fn claimant<K: ResourceExt + kube::Resource>(object: &K, reference: &RegistryRef, subject_name: &str) -> Claimant {
     let key = key_of(object);
 
     // An invalid subject is claimed as written; the planner rejects it.
-    let subject = match Subject::parse(named) {
+    let subject = match Subject::parse(subject_name) {
         Ok(subject) => subject.without_default_context().to_owned(),
-        Err(_) => named.to_owned(),
+        Err(_) => subject_name.to_owned(),
     };
     Claimant {
         registry: key.registry(reference),
         subject,
+        // A resource that has not been created yet counts as the newest.
         created: object.creation_timestamp().map_or(i64::MAX, |created| created.0.as_second()),
         uid: object.uid().unwrap_or_default(),
         object: key,
