@@ -19,7 +19,10 @@ pub enum Position {
     Unknown,
 }
 
-/// `registered` has the latest version of each subject that came from git. `has_subjects` asks the registry.
+/// Finds the newest commit whose subjects the registry has.
+///
+/// `missing` are the Schemas whose subject the registry lacks. `registered` pairs other Schemas with their latest
+/// version in the registry. `has_subjects` asks whether the registry has every subject that is a key of the map.
 pub async fn position(
     missing: &[&PlacedSchema],
     registered: &[(&PlacedSchema, Snapshot)],
@@ -29,11 +32,12 @@ pub async fn position(
     let Some(ancestry) = earlier.git_history() else { return Ok(Position::Unknown) };
     let commits = ancestry.first_parents()?;
 
-    // Bisect. The registry lacks a subject of `commits[lacking]`, and has all those of `commits[complete]`.
+    // Bisect the commits, which start with HEAD. The registry lacks a subject of `commits[lacking]`, and has all those
+    // of `commits[complete]`.
     let mut lacking = 0;
     let mut complete = commits.len();
     while lacking + 1 < complete {
-        // The answer is usually near HEAD.
+        // The answer is usually near HEAD, so try the commits 1, 3, 7 and so on before halving.
         let next = lacking.midpoint(complete).min(2 * lacking + 1);
         if has_subjects(earlier.expected_after(ancestry, &commits[next], missing)?).await? {
             complete = next;
@@ -45,10 +49,11 @@ pub async fn position(
         return Ok(Position::Unknown);
     }
 
+    // A registry that is only behind has no text that is newer than the oldest commit that it lacks.
     let schemas: Vec<_> = registered.iter().map(|(placed, _)| *placed).collect();
-    let lines = earlier.lines_from(&commits[lacking], &schemas)?;
-    for ((placed, latest), line) in registered.iter().zip(lines) {
-        if !line.iter().any(|version| version.snapshot.has_same_text(latest)) {
+    let histories = earlier.lines_from(&commits[lacking], &schemas)?;
+    for ((placed, latest), history) in registered.iter().zip(histories) {
+        if !history.iter().any(|version| version.snapshot.has_same_text(latest)) {
             return Ok(Position::HasLaterText { subject: placed.subject.clone() });
         }
     }

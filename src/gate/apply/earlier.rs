@@ -2,6 +2,9 @@
 //!
 //! A *line* is the list of one Schema's versions along a chain of commits. The main line leads to HEAD, and each
 //! merged branch has its own.
+//!
+//! A `PlacedSchema` (`placed`) is a Schema with its subject and the catalog of resources around it. A *project* is a
+//! registrar.yaml with the schema files that it includes.
 
 use std::cell::OnceCell;
 use std::collections::{BTreeMap, BTreeSet, HashSet};
@@ -25,12 +28,14 @@ pub type Lines = Vec<Vec<Version>>;
 
 /// The earlier revisions of the input.
 pub struct Earlier<'a> {
+    /// The input: `head` is the working tree, and `base` has the files of `--against`.
     unit: &'a ReviewUnit,
     /// The first path of the command.
     path: PathBuf,
     source: HistorySource,
     /// Opened on first use, so that a run without changes needs no git.
     ancestry: OnceCell<Result<Option<Ancestry>, String>>,
+    /// Caches the result of `applied_revision`.
     applied: OnceCell<Option<Revision>>,
 }
 
@@ -41,7 +46,7 @@ pub enum HistorySource {
     Directory,
 }
 
-/// The subjects that were declared before. It has no default, because "new" needs proof.
+/// The subjects that earlier revisions declared. A subject counts as new only if these are known, and lack it.
 pub enum EarlierSubjects {
     /// Each subject with the revision that had it.
     Known(BTreeMap<String, String>),
@@ -114,9 +119,10 @@ impl<'a> Earlier<'a> {
         if let Some((name, hash)) = ahead {
             return Ok(Some((name, ancestry.revision(&hash)?)));
         }
-        let HistorySource::Git(Some(named)) = &self.source else { return Ok(None) };
-        let Some(hash) = ancestry.commit_outside_head(named)? else { return Ok(None) };
-        if ancestry.replaced_commit(named)?.is_some() {
+        let HistorySource::Git(Some(against_git)) = &self.source else { return Ok(None) };
+        let Some(hash) = ancestry.commit_outside_head(against_git)? else { return Ok(None) };
+        // HEAD supersedes a hotfix or a commit from before a rebase, so it is not behind that commit.
+        if ancestry.replaced_commit(against_git)?.is_some() {
             return Ok(None);
         }
         Ok(Some((format!("commit {hash:.8}"), ancestry.revision(&hash)?)))
@@ -127,6 +133,7 @@ impl<'a> Earlier<'a> {
         let Some((_, hash)) = self.branch_ahead()? else { return Ok(Vec::new()) };
         let mut lines = self.lines_from(&hash, schemas)?;
         for (line, main_line) in lines.iter_mut().zip(main_lines) {
+            // The line ends with the versions that HEAD has too. Keep only the newer ones.
             line.truncate(line.len().saturating_sub(main_line.len()));
         }
         Ok(lines)
@@ -155,20 +162,20 @@ impl<'a> Earlier<'a> {
     /// The commit of `--against-git`, if it was applied from another branch.
     pub fn applied_side_commit(&self) -> Result<Option<String>, CommandError> {
         match (&self.source, self.git_history()) {
-            (HistorySource::Git(Some(named)), Some(ancestry)) => ancestry.replaced_commit(named),
+            (HistorySource::Git(Some(against_git)), Some(ancestry)) => ancestry.replaced_commit(against_git),
             _ => Ok(None),
         }
     }
 
     /// The revision that was last applied, if that is known.
     pub fn applied_revision(&self) -> Result<Option<&Revision>, CommandError> {
-        let (HistorySource::Git(named), Some(ancestry)) = (&self.source, self.git_history()) else {
+        let (HistorySource::Git(against_git), Some(ancestry)) = (&self.source, self.git_history()) else {
             return Ok(self.unit.base.as_ref().map(|base| &base.tip));
         };
         if let Some(known) = self.applied.get() {
             return Ok(known.as_ref());
         }
-        let commit = self.applied_commit(ancestry, named.as_deref())?;
+        let commit = self.applied_commit(ancestry, against_git.as_deref())?;
         let revision = commit.map(|commit| ancestry.revision(&commit)).transpose()?;
         Ok(self.applied.get_or_init(|| revision).as_ref())
     }
@@ -184,7 +191,8 @@ impl<'a> Earlier<'a> {
         let Some(base) = &self.unit.base else { return Vec::new() };
         let pair = RevisionPair { earlier: &base.tip, later: &self.unit.head, later_tree: None };
         let mut lines = Lines::new();
-        for (placed, relatives) in schemas.iter().zip(pair.relatives(schemas, |_| false)) {
+        let follows_moves = |_: &PlacedSchema| false;
+        for (placed, relatives) in schemas.iter().zip(pair.relatives(schemas, follows_moves)) {
             let version = relatives.predecessors.first().and_then(|old| Version::declared_by(old, placed, "--against"));
             lines.push(Vec::from_iter(version));
         }
@@ -195,19 +203,19 @@ impl<'a> Earlier<'a> {
     /// declared, and the others that it declared in the same directories and projects.
     pub fn subjects(&self, missing: &[&PlacedSchema]) -> Result<EarlierSubjects, CommandError> {
         let unknown = |why: String| Ok(EarlierSubjects::Unknown(why));
-        let (ancestry, applied) = match (&self.source, self.ancestry()) {
+        let (ancestry, against_git) = match (&self.source, self.ancestry()) {
             (HistorySource::Directory, _) => {
                 return Ok(EarlierSubjects::Known(subjects_in(missing, &self.in_base(missing))));
             }
             (_, Err(why)) => return unknown(format!("git history cannot be read ({why}); correct that")),
             (_, Ok(None)) => return unknown(NO_HISTORY.to_owned()),
-            (HistorySource::Git(applied), Ok(Some(ancestry))) => (ancestry, applied),
+            (HistorySource::Git(against_git), Ok(Some(ancestry))) => (ancestry, against_git),
         };
         let directories: BTreeSet<_> = missing.iter().map(|placed| paths::parent(placed.path())).collect();
         if self.unit.environment.is_none() && directories.iter().any(|directory| git::is_ignored(directory)) {
             return unknown(NO_HISTORY.to_owned());
         }
-        let Some(commit) = self.applied_commit(ancestry, applied.as_deref())? else {
+        let Some(commit) = self.applied_commit(ancestry, against_git.as_deref())? else {
             if ancestry.is_shallow {
                 return unknown(format!("{SHALLOW}; run git fetch --unshallow"));
             }
@@ -215,7 +223,7 @@ impl<'a> Earlier<'a> {
         };
 
         let mut subjects = self.expected_after(ancestry, &commit, missing)?;
-        if applied.is_some() && !subjects.is_empty() {
+        if against_git.is_some() && !subjects.is_empty() {
             // A subject that was added and removed again before that commit may never have been applied.
             for placed in ancestry.absent_from(&commit, missing)? {
                 subjects.remove(&placed.subject);
@@ -233,7 +241,7 @@ impl<'a> Earlier<'a> {
     ) -> Result<BTreeMap<String, String>, CommandError> {
         let mut subjects = self.subjects_at(ancestry, commit, missing)?;
         if self.unit.environment.is_none() {
-            // A command that names only the new files must notice a wipe too.
+            // Include the other Schemas of these directories, so that `apply new.avsc` also notices a wiped registry.
             let directories: BTreeSet<_> = missing.iter().map(|placed| paths::parent(placed.path())).collect();
             let around = ancestry.revision_around(commit, directories.into_iter().map(Path::to_owned).collect())?;
             let registries: HashSet<_> = missing.iter().map(|placed| placed.resource.registry_key()).collect();
@@ -255,7 +263,8 @@ impl<'a> Earlier<'a> {
     ) -> Result<BTreeMap<String, String>, CommandError> {
         let mut lines = ancestry.versions(commit, &self.unit.head, schemas, HistoryDepth::Latest)?;
         for (placed, line) in schemas.iter().zip(&mut lines) {
-            // Commits from before the project file are read with today's rules, so they seem to have today's subjects.
+            // A commit without registrar.yaml is read with today's file, so it seems to have had today's subjects.
+            // Ignore such versions if `commit` does have the file.
             if let Some(project) = &placed.resource.source.project
                 && line.iter().any(|version| is_named_by(project, version))
                 && ancestry.has_file(commit, &project.file)?
@@ -266,9 +275,10 @@ impl<'a> Earlier<'a> {
         Ok(subjects_in(schemas, &lines))
     }
 
-    /// The commit that was last applied, if there is an earlier one. `named` is the value of `--against-git`.
-    fn applied_commit(&self, ancestry: &Ancestry, named: Option<&str>) -> Result<Option<String>, CommandError> {
-        Ok(match named {
+    /// The commit that was last applied, if there is an earlier one. Without `--against-git`, that is assumed to be
+    /// HEAD if Schemas have uncommitted edits, and otherwise its parent.
+    fn applied_commit(&self, ancestry: &Ancestry, against_git: Option<&str>) -> Result<Option<String>, CommandError> {
+        Ok(match against_git {
             Some(revision) => match ancestry.replaced_commit(revision)? {
                 Some(replaced) => Some(replaced),
                 None => Some(ancestry.merge_base(revision)?),
@@ -278,7 +288,7 @@ impl<'a> Earlier<'a> {
         })
     }
 
-    /// Whether a flag names what was last applied.
+    /// Whether `--against` or `--against-git` names what was last applied.
     pub fn is_named(&self) -> bool {
         !matches!(self.source, HistorySource::Git(None))
     }
@@ -286,9 +296,9 @@ impl<'a> Earlier<'a> {
     /// The versions of each Schema from the last applied revision backwards. Empty if that is not known.
     pub fn last_applied(&self, schemas: &[&PlacedSchema], depth: HistoryDepth) -> Result<Lines, CommandError> {
         let history = self.git_history();
-        let HistorySource::Git(named) = &self.source else { return Ok(self.in_base(schemas)) };
+        let HistorySource::Git(against_git) = &self.source else { return Ok(self.in_base(schemas)) };
         let Some(ancestry) = history else { return Ok(self.in_base(schemas)) };
-        let Some(commit) = self.applied_commit(ancestry, named.as_deref())? else { return Ok(Lines::new()) };
+        let Some(commit) = self.applied_commit(ancestry, against_git.as_deref())? else { return Ok(Lines::new()) };
         ancestry.versions(&commit, &self.unit.head, schemas, depth)
     }
 
@@ -332,5 +342,6 @@ fn is_still_declared(old: &PlacedSchema) -> bool {
     let source = &old.resource.source;
     let is_paused = old.resource.schema().is_some_and(is_paused);
     let is_applied = !(source.is_unnamed() || source.is_only_inlined || source.role == Role::Incidental || is_paused);
-    is_applied && source.path.exists() && Version::declared_by(old, old, "").is_some()
+    let has_valid_text = || Version::declared_by(old, old, "").is_some();
+    is_applied && source.path.exists() && has_valid_text()
 }

@@ -26,7 +26,7 @@ pub struct Withheld {
 
 /// Plans the global settings. Unless they are to be written, removes them from `manifests`.
 pub async fn withhold_unless_asked(
-    is_asked: bool,
+    has_global_flag: bool,
     selection: &Selection,
     checked: &mut CheckedResources,
     manifests: &mut Manifests,
@@ -40,10 +40,11 @@ pub async fn withhold_unless_asked(
         if resource.registry().is_none() || entry.action != Action::Valid || !used.contains(&resource.key) {
             continue;
         }
-        if is_asked && selection.writes(resource) {
+        if has_global_flag && selection.writes(resource) {
             report_global_settings(&selection.catalog, resource, entry, remote).await?;
             written.insert(resource.key.clone());
         } else {
+            // Plan into a scratch entry, only to get its diff lines, such as "~ compatibility: FULL".
             let mut unwritten = empty_entry(&selection.catalog, resource);
             report_global_settings(&selection.catalog, resource, &mut unwritten, remote).await?;
             changes.extend(unwritten.changes.iter().map(|change| change.trim_start_matches("~ ").to_owned()));
@@ -68,7 +69,8 @@ impl Withheld {
             return Ok(());
         }
         let as_declared = Manifests { registries: self.declared.clone(), ..manifests.clone() };
-        for (key, prediction) in plan_resources(as_declared, remote, false).await?.predictions {
+        let assumes_ownership = false;
+        for (key, prediction) in plan_resources(as_declared, remote, assumes_ownership).await?.predictions {
             let is_change = planned.predictions.get(&key).is_some_and(|own| own.expected == Expected::Update);
             if is_change && matches!(prediction.expected, Expected::Incompatible | Expected::Unknown) {
                 planned.predictions.insert(key, prediction);

@@ -1,4 +1,7 @@
 //! `apply`: plans the input against a registry, and carries the plan out unless any part of it is rejected.
+//!
+//! A *unit* is one rendered environment, such as a Kustomize overlay, or the files outside all environments. `apply`
+//! takes exactly one, whose `head` is the working tree. `checked` pairs each resource with its entry in the report.
 
 mod catch_up;
 mod earlier;
@@ -56,28 +59,30 @@ const UNFINISHED: &str = "not everything was applied; correct the cause, and the
 
 /// Runs `apply`. An ambiguous or incomplete input is refused before the registry is contacted.
 pub fn run(mut options: Options, permissions: Permissions, connect: &dyn Connect) -> Result<Report, CommandError> {
-    // Without this revision as a base, the input is the working tree, and not its merge with another branch.
+    // For `apply`, `--against-git` names the last applied commit. Take it out of the options, because `read_input`
+    // would merge the working tree with it, as for a pull request.
     let mut applied_revision = options.against_git.take();
     // CI services pass an empty value or zeros if there is no previous commit.
     applied_revision.take_if(|name| name.chars().all(|character| character == '0'));
     let disk = Disk::excluding_path(options.against.as_deref().map(paths::absolute));
-    let input = read_input(&options, &disk, true)?;
+    let asks_a_registry = true;
+    let input = read_input(&options, &disk, asks_a_registry)?;
     let unit = refusals::only_unit(&input.units)?;
-    let named = Scope::new(&options.paths, None)?.paths;
+    let argument_paths = Scope::new(&options.paths, None)?.paths;
     let selection = match unit.environment {
         Some(_) => Selection::of(&unit.head, None),
-        None => Selection::of(&unit.head, Some(&named)),
+        None => Selection::of(&unit.head, Some(&argument_paths)),
     };
 
     let mut reasons = refusals::of_resources(&selection);
     if unit.environment.is_none() {
-        reasons.extend(refusals::of_unrendered_files(&unit.head.inventory, &selection, &named, &disk));
+        reasons.extend(refusals::of_unrendered_files(&unit.head.inventory, &selection, &argument_paths, &disk));
     }
     refuse(reasons)?;
 
     let source =
         if options.against.is_some() { HistorySource::Directory } else { HistorySource::Git(applied_revision) };
-    let earlier = Earlier::new(unit, named.first().cloned().unwrap_or_default(), source);
+    let earlier = Earlier::new(unit, argument_paths.first().cloned().unwrap_or_default(), source);
     earlier.require_named_revision()?;
     let review = Review { options: &options, is_plan: true, connect, disk: &disk, input: &input };
     block_on(async {
@@ -94,6 +99,7 @@ struct Apply<'a> {
     review: &'a Review<'a>,
     unit: &'a ReviewUnit,
     selection: &'a Selection,
+    /// The history that shows what was applied before.
     earlier: &'a Earlier<'a>,
     remote: &'a RegistryConnection,
 }
@@ -126,7 +132,7 @@ impl Apply<'_> {
                 .await?;
         }
 
-        // These come first, because they may be the cause of a rejection.
+        // Refuse before reporting rejections, because a dependency that is left out may be their cause.
         let mut reasons = refusals::of_unwritten(self.selection, &checked);
         reasons.extend(unnamed::refusals(self.selection, &checked));
         refuse(reasons)?;
@@ -135,7 +141,8 @@ impl Apply<'_> {
         let mut notes = Vec::from_iter(withheld.note());
         notes.extend(unnamed::note(self.selection, &checked));
         let mut plan = self.report(&checked, &notes);
-        if plan.exit_code(false) != 0 {
+        let changes_count_as_failure = false;
+        if plan.exit_code(changes_count_as_failure) != 0 {
             plan.notes.push("nothing was written".to_owned());
             return Ok(plan);
         }
@@ -189,7 +196,9 @@ impl Apply<'_> {
         for placed in &self.unit.head.schemas {
             match (actions.get(&placed.resource.id), ownership.records.get(&placed.resource.key)) {
                 (Some(Action::Create), _) => subjects.missing.push(placed),
+                // The registry's latest version is an earlier text from git.
                 (Some(_), Some(record)) => subjects.registered.push((placed, record.registered.clone())),
+                // No other client wrote the latest version, so it is the current text.
                 (Some(_), None) if !ownership.foreign.contains(&placed.resource.key) => {
                     subjects.registered.extend(placed.snapshot().map(|text| (placed, text)));
                 }
@@ -218,21 +227,25 @@ impl Apply<'_> {
     fn report(&self, checked: &CheckedResources, notes: &[String]) -> Report {
         let head = &self.unit.head;
         let options = self.review.options;
-        let mut own: CheckedResources =
+        let mut selected: CheckedResources =
             checked.iter().filter(|(resource, _)| self.selection.writes(resource)).cloned().collect();
         // A consumer causes no write, so it stops the run only if it blocks the change of a Schema.
-        consumer_entries::downgrade_expected_errors(&mut own, |_| true);
+        consumer_entries::downgrade_expected_errors(&mut selected, |_| true);
         let judge = Judge::new(head, None, Assumptions { level: None, profile: options.profile });
-        let mut own = judge.add_warnings_and_drop_unreported(own);
-        for (_, entry) in own.iter_mut().filter(|(_, entry)| entry.action == Action::Unchanged) {
+        let mut selected = judge.add_warnings_and_drop_unreported(selected);
+        // If serializers cannot find an unchanged Schema, this run is not the cause.
+        for (_, entry) in selected.iter_mut().filter(|(_, entry)| entry.action == Action::Unchanged) {
             entry.findings.iter_mut().for_each(|finding| finding.is_old = is_about_lookups(&finding.code));
         }
-        let mut files = file_outcomes::file_entries(head, None, &own, &Vec::new(), &self.selection.skipped);
+        let mut files = file_outcomes::file_entries(head, None, &selected, &Vec::new(), &self.selection.skipped);
         if self.unit.environment.is_none() {
             file_outcomes::attach_findings(&mut files, self.file_warnings());
         }
         let mut report = Report {
-            entries: own.into_iter().map(|(resource, entry)| without_acknowledged(head, &resource, entry)).collect(),
+            entries: selected
+                .into_iter()
+                .map(|(resource, entry)| without_acknowledged(head, &resource, entry))
+                .collect(),
             files,
             notes: [&self.unit.notes[..], &self.review.input.notes, notes].concat(),
             fail_on: options.fail_on.clone(),

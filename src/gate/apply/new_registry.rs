@@ -24,12 +24,13 @@ const IF_NEVER_APPLIED: &str =
 pub struct Subjects<'a> {
     /// The Schemas whose subject the plan creates.
     pub missing: Vec<&'a PlacedSchema>,
+    /// The input's other subjects, which the plan does not create.
     pub present: Vec<&'a str>,
     /// The Schemas whose subject's latest version is in git, each with that version.
     pub registered: Vec<(&'a PlacedSchema, Snapshot)>,
 }
 
-/// Returns a message if the registry may have lost data. With `catches_up`, it may also just be behind.
+/// Returns a message if the registry may have lost data. `catches_up` accepts one that only seems to have missed runs.
 pub async fn possible_data_loss(
     subjects: &Subjects<'_>,
     catches_up: bool,
@@ -56,6 +57,7 @@ pub async fn possible_data_loss(
     };
     let Some(problem) = first_absent(expected, present, remote).await? else { return Ok(None) };
 
+    // A context has only other clients' subjects, so nothing shows which commit was last applied to it.
     if !contexts_without_our_subjects(missing, present, remote).is_empty() {
         return Ok(Some(if earlier.is_named() {
             format!("{problem}; {IF_WIPED}; {IF_NEVER_APPLIED}")
@@ -122,7 +124,7 @@ async fn describe_empty_context(
     }
     let subjects = match connection.subjects().await {
         Ok(Some(subjects)) => subjects,
-        // Only a long list is truncated.
+        // The list is too long to be read, so the registry is not empty.
         Ok(None) => return Ok(None),
         Err(failure) if failure.reason == Reason::RegistryUnauthorized => {
             return Ok(Some("this account may not list the subjects, so the registry may be empty".to_owned()));

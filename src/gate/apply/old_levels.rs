@@ -1,6 +1,7 @@
 //! Keeps a checkout that is behind from putting a looser level back.
 //!
-//! Ancestors cannot show that, because a level often returns to an earlier value. Only the later commits can.
+//! For example, main tightens BACKWARD to FULL, and then the pipeline of an older commit runs again. That commit's own
+//! history cannot show the problem, so the later commits are read. `a.implies(b)` means that `a` is at least as strict.
 
 use super::earlier::Earlier;
 use super::ownership::Ownership;
@@ -26,16 +27,16 @@ pub async fn reject(
     let Some((branch, later)) = earlier.later_revision()? else { return Ok(()) };
     for (resource, entry) in planned.iter_mut().filter(|(_, entry)| entry.action == Action::Update) {
         let Some(subject) = entry.subject.as_deref().and_then(|name| Subject::parse(name).ok()) else { continue };
-        let Some(own) = declared_level(head, subject.as_str()) else { continue };
+        let Some(in_checkout) = declared_level(head, subject.as_str()) else { continue };
         let Some(newer) = declared_level(&later, subject.as_str()) else { continue };
-        if own.implies(newer) {
+        if in_checkout.implies(newer) {
             continue;
         }
         let in_force = remote.session.connection.level(&subject, &remote.session.server.global).await?;
         if in_force.is_some_and(|in_force| in_force.level == newer) {
             let message = format!(
                 "this checkout is behind {branch}, and would loosen the level from {newer}, which {branch} declares, to \
-                 {own}; apply the newest commit, or add --adopt to loosen it all the same"
+                 {in_checkout}; apply the newest commit, or add --adopt to loosen it all the same"
             );
             entry.summary.clear();
             entry.reject(Reason::NotLatest, message, resource.document.locate_field("/spec/compatibility"));
@@ -59,14 +60,15 @@ pub async fn reject_beside_foreign_versions(
         if !head.schemas_of_subject(subject.as_str()).any(|placed| ownership.foreign.contains(&placed.resource.key)) {
             continue;
         }
-        let Some(own) = declared_level(head, subject.as_str()) else { continue };
+        let Some(in_checkout) = declared_level(head, subject.as_str()) else { continue };
         let in_force = remote.session.connection.level(&subject, &remote.session.server.global).await?;
+        // `own` is the level that is set on the subject itself, as opposed to an inherited one.
         let Some(current) = in_force.and_then(|in_force| in_force.own) else { continue };
         let applied = earlier.applied_revision()?.and_then(|revision| declared_level(revision, subject.as_str()));
-        if !own.implies(current) && applied != Some(current) {
+        if !in_checkout.implies(current) && applied != Some(current) {
             let message = format!(
                 "the subject's latest version is not in this checkout, which would loosen its level from {current} to \
-                 {own}; apply the newest commit, or add --adopt to loosen it all the same"
+                 {in_checkout}; apply the newest commit, or add --adopt to loosen it all the same"
             );
             entry.summary.clear();
             entry.reject(Reason::NotLatest, message, resource.document.locate_field("/spec/compatibility"));

@@ -93,7 +93,10 @@ pub fn report_outcome(
     report_predictions(catalog, checked, &failures);
 }
 
-/// Adds the advice that only the write has shown. Without a new version, most advice is about an earlier change.
+/// Adds the advice that only the write has shown.
+///
+/// Without a new version, only advice about a *gap* is current: the registry differs from the files, although there is
+/// nothing to write. The rest is about an earlier change.
 fn add_later_advice(entry: &mut Entry, after: Registration, is_new_version: bool, location: impl Fn() -> Location) {
     entry.findings.retain(|finding| !is_about_a_gap(&finding.code));
     let planned: Vec<_> = entry.findings.iter().map(|finding| finding.code.clone()).collect();
@@ -103,6 +106,8 @@ fn add_later_advice(entry: &mut Entry, after: Registration, is_new_version: bool
             entry.warn(&advice.code, advice.message, location());
         }
     }
+    // Obstacles keep producers from finding their version. Replace the predicted ones with the observed ones, except
+    // those that come from comparing the old version with the new.
     if let Some(found) = after.obstacles {
         let obstacles = entry.obstacles.get_or_insert_default();
         obstacles.retain(Obstacle::is_of_change);

@@ -3,6 +3,9 @@
 //! The operator knows that from `status.lastApplied`. `apply` keeps no status, so it searches git history for the
 //! version of the Schema that the registry has, and rebuilds the status from it. The operator's own dry run compares
 //! the two, so there is one meaning of "the same schema".
+//!
+//! A *line* is the list of one Schema's versions along a chain of commits, newest first. The main line leads to HEAD. A
+//! `PlacedSchema` (`placed`) is a Schema with its subject and the catalog of resources around it.
 
 use std::collections::{HashMap, HashSet};
 
@@ -89,6 +92,7 @@ impl OwnershipSearch<'_> {
         let later_lines = self.earlier.later_lines(schemas, &main_lines)?;
         let applied_later = self.newest_in_sync(schemas, &later_lines).await?;
         let outdated = applied_later.iter().map(|found| found.placed.resource.key.clone()).collect();
+        // The caller fills in `foreign`, which needs the result of its dry run.
         Ok(Ownership { records, outdated, foreign: HashSet::new() })
     }
 
@@ -104,7 +108,8 @@ impl OwnershipSearch<'_> {
         for ((placed, side_line), main_line) in schemas.iter().zip(&side_lines).zip(&main_lines) {
             let Some(record) = records.get_mut(&placed.resource.key) else { continue };
             let Some(current) = placed.snapshot() else { continue };
-            // To lack the hotfix is not to revert it. This branch must have returned to its text since they parted.
+            // A branch that merely lacks the hotfix must not undo it. It is a revert only if this branch has gone back
+            // to the current text more often than the side branch has.
             record.allows_rollback &=
                 !Returns::in_history(main_line, &current).are_within(Returns::in_history(side_line, &current));
         }
@@ -121,7 +126,7 @@ impl OwnershipSearch<'_> {
         for InSync { placed, line, age, status } in self.newest_in_sync(schemas, lines).await? {
             let in_history = Returns::in_history(line, &line[age].snapshot);
             let in_registry = Returns::in_registry(placed, line, &self.remote.session.connection).await?;
-            // If the registry has returned to this version more often than history has, a newer commit did that.
+            // For example, history has A, B and the registry has A, B, A. A commit that we lack has then reverted B.
             if !in_registry.are_within(in_history) {
                 continue;
             }
@@ -190,7 +195,8 @@ impl OwnershipSearch<'_> {
             return Ok(HashMap::new());
         }
         let manifests = Manifests { registries: self.manifests.registries.clone(), schemas, ..Manifests::default() };
-        let planned = plan_resources(manifests, self.remote, false).await?;
+        let assumes_ownership = false;
+        let planned = plan_resources(manifests, self.remote, assumes_ownership).await?;
         let mut statuses = HashMap::new();
         for schema in planned.schemas {
             let key = key_of(&schema);
@@ -232,6 +238,7 @@ fn earlier_schema(current: &PlacedSchema, earlier: &Version, registered: &[Store
         references: references.collect::<Option<_>>()?,
         metadata: old.metadata.clone(),
         rule_set: old.rule_set.clone(),
+        // With these settings, the plan is "unchanged" only if this version is the subject's latest.
         compatibility: None,
         breaking_change: None,
         adoption: Adoption::IfLatest,

@@ -2,6 +2,8 @@
 //!
 //! The first dry run has no statuses. If it finds Schemas that may have been edited, their statuses are rebuilt from
 //! git history (see `ownership`), and the dry run is repeated for them.
+//!
+//! A `PlacedSchema` (`placed`) is a Schema with its subject and the catalog of resources around it.
 
 use std::collections::HashSet;
 
@@ -21,6 +23,9 @@ use crate::repository::error::CommandError;
 use crate::repository::past::lineage::HistoryDepth;
 use crate::repository::past::revision::PlacedSchema;
 
+/// `apply` never assumes that a Schema registered its subject's latest version. History has to show it.
+const ASSUMES_OWNERSHIP: bool = false;
+
 pub struct Planner<'a> {
     pub permissions: Permissions,
     /// The Schemas to write.
@@ -37,7 +42,7 @@ impl Planner<'_> {
     /// Plans `manifests`, and leaves them with the statuses and settings of the last dry run.
     pub async fn plan(&self, manifests: &mut Manifests) -> Result<(Planned, Ownership), CommandError> {
         self.prepare(manifests);
-        let mut planned = plan_resources(manifests.clone(), self.remote, false).await?;
+        let mut planned = plan_resources(manifests.clone(), self.remote, ASSUMES_OWNERSHIP).await?;
         if self.add_policy_baselines(manifests, &planned).await? {
             planned = self.plan_again(manifests, planned, &[]).await?;
         }
@@ -48,7 +53,8 @@ impl Planner<'_> {
         }
 
         let edited: Vec<_> = self.schemas.iter().copied().filter(|placed| may_be_edited(placed, &planned)).collect();
-        // History was not consulted for a Schema without a verdict, so a later plan must not pass it.
+        // If the registry gave no answer for a Schema, keep this failing plan. A second dry run might get an answer,
+        // and pass that Schema without its history having been checked.
         if edited.is_empty() || self.schemas.iter().any(|placed| has_no_verdict(placed, &planned)) {
             return Ok((planned, Ownership::default()));
         }
@@ -77,8 +83,8 @@ impl Planner<'_> {
         }
     }
 
-    /// Turns `driftPolicy: Ignore` off for a Schema that was reverted since the last run, below another client's version.
-    /// Its text is a live version, but the edit would not be written.
+    /// Turns `driftPolicy: Ignore` off for a Schema that was reverted after another client registered a version.
+    /// Otherwise the old text would count as in sync, and the revert would silently not be written.
     fn report_drift_of_reverts(
         &self,
         manifests: &mut Manifests,
@@ -98,6 +104,7 @@ impl Planner<'_> {
         let mut reverted = HashSet::new();
         for (placed, line) in ignoring.iter().zip(self.earlier.last_applied(&ignoring, HistoryDepth::Subject)?) {
             let Some(current) = placed.snapshot() else { continue };
+            // `line` starts with the last applied version, so a match further back is a revert.
             let age = line.iter().position(|version| is_same_version(&version.snapshot, &current));
             if age.is_some_and(|age| age > 0) {
                 reverted.insert(&placed.resource.key);
@@ -157,7 +164,8 @@ impl Planner<'_> {
         if schemas.is_empty() {
             return Ok(false);
         }
-        // An earlier commit may have been rejected. Unless a flag names it, it counts only for an empty registry.
+        // A policy may have rejected the previous commit, whose violations must not then pass as old. Trust it only if
+        // `--against` or `--against-git` names it, or if an empty registry is being filled.
         if !self.earlier.is_named() && !self.is_registry_known_to_be_empty().await {
             return Ok(false);
         }
@@ -183,31 +191,32 @@ impl Planner<'_> {
     async fn plan_again(
         &self,
         manifests: &Manifests,
-        mut earlier: Planned,
+        mut settled: Planned,
         edited: &[&PlacedSchema],
     ) -> Result<Planned, CommandError> {
         let edited: HashSet<_> = edited.iter().map(|placed| &placed.resource.key).collect();
-        let mut open_subjects = HashSet::new();
+        // Remove Schemas from the previous result until none of the rest references a removed one.
+        let mut replanned_subjects = HashSet::new();
         loop {
-            let is_open = |schema: &mut Schema| {
+            let needs_replanning = |schema: &mut Schema| {
                 let key = key_of(schema);
                 let Some(status) = &schema.status else { return true };
                 edited.contains(&key)
                     || status
                         .references
                         .iter()
-                        .any(|reference| open_subjects.contains(without_context(&reference.subject)))
-                    || earlier
+                        .any(|reference| replanned_subjects.contains(without_context(&reference.subject)))
+                    || settled
                         .predictions
                         .get(&(ManagedKind::Schema, key))
                         .is_none_or(|own| own.expected != Expected::Unchanged)
             };
-            let open: Vec<_> = earlier.schemas.extract_if(.., is_open).collect();
-            if open.is_empty() {
-                return plan_unsettled(manifests.clone(), earlier, self.remote, false).await;
+            let replanned: Vec<_> = settled.schemas.extract_if(.., needs_replanning).collect();
+            if replanned.is_empty() {
+                return plan_unsettled(manifests.clone(), settled, self.remote, ASSUMES_OWNERSHIP).await;
             }
-            let subjects = open.iter().filter_map(|schema| schema.status.as_ref()?.subject.as_deref());
-            open_subjects.extend(subjects.map(|subject| without_context(subject).to_owned()));
+            let subjects = replanned.iter().filter_map(|schema| schema.status.as_ref()?.subject.as_deref());
+            replanned_subjects.extend(subjects.map(|subject| without_context(subject).to_owned()));
         }
     }
 }

@@ -1,6 +1,9 @@
 //! Warns in a pull request of what `apply` would refuse after the merge. No IO.
 //!
 //! The operator accepts all of it. So there is no warning where the files show that the operator deploys them.
+//!
+//! `head` is the working tree, and the *base* is the revision that it is compared with. A *project* is a registrar.yaml
+//! with the schema files that it includes.
 
 use super::selection::Selection;
 use super::{refusals, unnamed};
@@ -25,7 +28,7 @@ pub fn add_warnings(head: &Revision, base: Option<&Revision>, checked: &mut Chec
 
     let selection = Selection::of(head, None);
     let referenced = unnamed::reference_names(&selection);
-    // A project's unnamed file has a warning already, because producers would not find it either.
+    // Only for schema files outside any project. In a project, a file without a subject has a warning already.
     for (resource, entry) in checked.iter_mut().filter(|(resource, _)| resource.source.role == Role::Loose) {
         if let Some(why) = unnamed::refusal(&selection, &referenced, resource, entry) {
             let message = format!("apply would refuse this file: {why}");
@@ -40,6 +43,7 @@ pub fn add_warnings(head: &Revision, base: Option<&Revision>, checked: &mut Chec
         let old = refusals::of_resources(&Selection::of(base, None));
         reasons.retain(|reason| !old.contains(reason));
     }
+    // These reasons concern the whole input, so they go on the first Schema that is written.
     let (resource, entry) =
         checked.iter_mut().find(|(resource, entry)| is_written(entry) && selection.writes(resource))?;
     for why in reasons {
@@ -53,6 +57,7 @@ fn is_written(entry: &Entry) -> bool {
     entry.kind == "Schema" && matches!(entry.action, Action::Create | Action::Update)
 }
 
+/// Whether the repository has manifests from `generate`, which shows that the operator deploys its schemas.
 fn has_generated_files(head: &Revision) -> bool {
     let inventory = &head.inventory;
     let outputs: Vec<_> = inventory.projects.active.iter().filter_map(|project| project.output.as_ref()).collect();
@@ -62,7 +67,9 @@ fn has_generated_files(head: &Revision) -> bool {
         || inventory.resources.iter().any(|resource| resource.source.role == Role::Generated)
 }
 
-/// An override needs a declared level, which is all that `apply` can restore after a crash.
+/// Asks for a declared level wherever an override is used or offered.
+///
+/// An override lowers the level for a moment. After a crash, `apply` can restore only a level that is declared.
 pub fn ask_for_levels_of_overrides(head: &Revision, checked: &mut CheckedResources) {
     for (resource, entry) in checked {
         let (Some(level), Some(subject)) = (entry.broken_level, &entry.subject) else { continue };

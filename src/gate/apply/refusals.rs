@@ -1,6 +1,10 @@
 //! Finds the reasons to refuse an input that does not say exactly what belongs in this registry.
 //!
 //! Examples are resources for several registries, a variable without a value, and a template that was not rendered.
+//!
+//! A *unit* is one rendered environment, such as a Kustomize overlay, or the files outside all environments. A resource
+//! is *reported* if it gets an entry in the report, and is not only read as context for others. An *incidental* file is
+//! a schema file beside manifests that nothing declares.
 
 use std::collections::{BTreeSet, HashSet};
 use std::path::PathBuf;
@@ -79,6 +83,7 @@ pub fn of_resources(selection: &Selection) -> Vec<String> {
         }
         if let Some(pointer) = resource.source.unfilled_fields.iter().find(|pointer| decides_a_write(resource, pointer))
         {
+            // "/spec/subject" becomes "spec.subject".
             let field = pointer[1..].replace('/', ".");
             reasons.push(format!(
                 "{file}: {field} has a variable without a value; fill it in, or add --render if Flux does"
@@ -111,6 +116,7 @@ fn several_registries(selection: &Selection) -> Option<String> {
         selection.written().filter(|resource| resource.schema().is_some() || resource.config().is_some()).collect();
     let name = |resource: &Resource| resource.registry_key().map(|key| key.name).unwrap_or_default();
     let first = users.first()?;
+    // If the input lacks a registry resource, only the names in `registryRef` can be compared.
     let is_same =
         |other: &Resource| selection.catalog.share_settings(first, other).unwrap_or(name(first) == name(other));
     if users.iter().all(|other| is_same(other)) {
@@ -162,7 +168,7 @@ fn decides_a_write(resource: &Resource, pointer: &str) -> bool {
 pub fn of_unrendered_files(
     inventory: &Inventory,
     selection: &Selection,
-    named: &[PathBuf],
+    argument_paths: &[PathBuf],
     disk: &Disk,
 ) -> Vec<String> {
     let incomplete = inventory.files.values().filter_map(|file| match file.state {
@@ -172,9 +178,10 @@ pub fn of_unrendered_files(
     let mut reasons: Vec<_> = incomplete.collect();
     if reasons.is_empty() && selection.written().any(|resource| resource.source.overlay.is_some()) {
         let files = CachedTree::new(disk);
-        let found = Search::new(disk, named, Vec::new(), Vec::new()).find(&files, None, false);
+        let is_earlier_revision = false;
+        let found = Search::new(disk, argument_paths, Vec::new(), Vec::new()).find(&files, None, is_earlier_revision);
         for environment in found.selected.iter().chain(&found.possible) {
-            let is_named = named.iter().any(|path| paths::one_contains_the_other(path, environment.root()));
+            let is_named = argument_paths.iter().any(|path| paths::one_contains_the_other(path, environment.root()));
             let transforming = transforming_files(environment, &inputs_of(environment, &files), &files);
             if is_named && let Some(file) = transforming.first() {
                 let file = paths::display(file);
@@ -209,6 +216,7 @@ fn problem_of_unwritten(selection: &Selection, resource: &Resource, entry: &Entr
     }
 
     // An invalid Schema makes its users fail anyway. Any other invalid resource may declare a level or a consumer.
+    // An unready consumer is valid, and so was taken into account.
     if resource.kind == "Schema" || entry.is_unready || entry.action != Action::Rejected {
         return None;
     }

@@ -2,6 +2,9 @@
 //!
 //! Suppose that this checkout's history is A, B, and the registry has A, B, A. Its latest version is in our history,
 //! but a newer commit has reverted B. Only the counts show that B must not be registered again.
+//!
+//! A `line` is one Schema's versions in git, newest first. A *pin* is a reference to a fixed version number, and the
+//! *data contract* is a version's metadata and rule set.
 
 use crate::api::SchemaSpec;
 use crate::reconcile::Connection;
@@ -15,7 +18,7 @@ use crate::repository::past::revision::PlacedSchema;
 use crate::repository::resources::catalog::Snapshot;
 use crate::schema::{CanonicalForm, Subject};
 
-/// How often a version was the first, or followed another one.
+/// How often a version became the latest one. In A, A, B, A that is twice for A, and once for B.
 #[derive(Clone, Copy)]
 pub struct Returns {
     /// By its text alone.
@@ -44,6 +47,7 @@ impl Returns {
     ) -> Result<Returns, CommandError> {
         let versions = registered_versions(placed, line, connection).await?;
         let Some(latest @ RegisteredVersion { form: Some(latest_form), .. }) = versions.first() else {
+            // Without a latest text that can be compared, assume that it was registered once.
             return Ok(Returns { to_text: 1, to_version: 1 });
         };
         Ok(Returns {

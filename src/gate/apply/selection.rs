@@ -1,4 +1,8 @@
 //! Selects the resources that `apply` writes, and those that it needs to judge them. No IO.
+//!
+//! The *named* paths are the command's arguments, and `head` is the working tree. A resource is *reported* if it gets
+//! an entry in the report, and is not only read as context for others. A `Catalog` holds the resources among which
+//! references and settings are looked up.
 
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::path::{Path, PathBuf};
@@ -39,6 +43,7 @@ impl Selection {
         }
 
         let needed = needed_for(head, &written);
+        // Kinds without a subject, such as registries and ConfigMaps, are always kept.
         let is_kept = |resource: &&Rc<Resource>| resource.managed_kind().is_none() || needed.contains(&resource.id);
         let mut resources: Vec<_> = head.inventory.resources.iter().filter(is_kept).cloned().collect();
 
@@ -109,7 +114,7 @@ fn registries_with_global_levels(head: &Revision, written: &HashSet<ResourceId>)
         let Some(key) = resource.registry_key() else { continue };
 
         let declared = catalog.registries_of(resource).next();
-        // An invalid resource is reported as it is.
+        // Leave a resource alone if it has its own level, or is invalid and has to be reported as it was written.
         if declared.is_some_and(|declared| declared.registry().is_none_or(has_global_level)) {
             continue;
         }

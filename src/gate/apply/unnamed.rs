@@ -28,7 +28,7 @@ pub fn reference_names(selection: &Selection) -> ReferenceNames<'_> {
     names
 }
 
-/// Takes the IDL records that are only inlined out of a plan, unless the registry has a subject for them already.
+/// Drops the Avro IDL records that are only used inside other records, unless they have a subject in the registry.
 pub fn leave_out_inlined_records(checked: &mut CheckedResources, planned: &mut Planned) {
     checked.retain(|(resource, entry)| {
         let is_unneeded = resource.source.is_only_inlined && entry.action == Action::Create;
@@ -51,6 +51,7 @@ pub fn refusals(selection: &Selection, planned: &CheckedResources) -> Vec<String
     reasons
 }
 
+/// Says why `apply` must not create this resource's subject. None if it may.
 pub fn refusal(
     selection: &Selection,
     referenced: &ReferenceNames<'_>,
@@ -84,6 +85,7 @@ pub fn note(selection: &Selection, planned: &CheckedResources) -> Option<String>
     let mut subjects = Vec::new();
     for (resource, entry) in planned {
         let Some(plain) = &resource.source.plain else { continue };
+        // A file with several schemas, such as Avro IDL, has a `part` for each.
         let path = plain.part.as_ref().unwrap_or(&plain.name);
         let is_path = entry.subject.as_ref() == Some(path) && !names_a_subject(path) && !resource.source.is_unnamed();
         if is_path && creates_subject(selection, resource, entry) && !referenced.contains_key(&resource.key.name) {

@@ -43,7 +43,7 @@ pub enum Ending {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Stage {
     New,
-    /// It was in sync, but a Schema has seen another level.
+    /// A SubjectConfig that was in sync, until a Schema found that another client had changed the level.
     Woken,
     /// It waits for another resource of this run.
     Waiting,
@@ -127,7 +127,7 @@ impl Job<SubjectConfig, ConfigState> {
 
 impl Job<Schema, SchemaState> {
     pub async fn reconcile(&mut self, env: &Arc<Env>, objects: &MemoryStore) {
-        // An interrupt may end this reconcile after its write.
+        // An interrupt may cancel this future after its write. The job then ends as `Left`, without an outdated error.
         self.stage = Stage::Retrying;
         self.problem = None;
 
@@ -140,16 +140,20 @@ impl Job<Schema, SchemaState> {
                 advice: status.advice.clone(),
                 obstacles: outcome.observed.settings.findability.as_ref().map(|found| found.obstacles.clone()),
             };
+            // The status now records the write, so the reconciler's state no longer has to.
             self.state.get_or_insert_default().own.confirm_reported(applied_from(&status).as_ref());
             self.object.status = Some(status);
+            // Hide a version that is about to be replaced from the Schemas that reference this one.
             if !outcome.is_provisional() {
                 store(&objects.schemas, self.object.clone().into());
             }
         }
 
         if let Err(failure) = expect_no_version_between(&self.object, &outcome, env).await {
+            // Mark the failure as not transient (`passes`), so that the job is not retried.
             self.record(Prediction::of(Verdict::of(&RegistryFailure { passes: false, ..failure }), None));
         } else if self.stage == Stage::InSync && outcome.observed.inputs.is_following() {
+            // A reference with `follow: Always` has yet to move to its target's new version.
             self.stage = Stage::Waiting;
         } else if self.stage == Stage::InSync {
             self.state = None;
@@ -159,6 +163,7 @@ impl Job<Schema, SchemaState> {
 
 /// Fails if another client registered a different schema between the version that was planned on and ours.
 ///
+/// For example, the plan saw version 3 and our write became version 5, so we have replaced a version 4 unseen.
 /// No registry can make a write depend on the latest version, so this race can only be detected afterwards.
 async fn expect_no_version_between(schema: &Schema, outcome: &Outcome, env: &Env) -> Result<()> {
     let observed = &outcome.observed;
@@ -171,6 +176,7 @@ async fn expect_no_version_between(schema: &Schema, outcome: &Outcome, env: &Env
     let registry_key = key_of(schema).registry(&schema.spec.registry_ref);
     let Some(connection) = env.with_registry(&registry_key, |registry| env.connect(registry)) else { return Ok(()) };
     let applied = outcome.before.last_applied.as_ref().map(|applied| applied.version);
+    // Versions start at 1, so 0 stands for an empty subject.
     let last_known = observed.provenance.planned_on.max(applied).unwrap_or(0);
     if own.version.number() <= last_known + 1 {
         return Ok(());
@@ -180,7 +186,7 @@ async fn expect_no_version_between(schema: &Schema, outcome: &Outcome, env: &Env
     let is_between = |version: &Version| version.number() > last_known && *version < own.version;
     let Some(other) = connection.versions(subject).await?.into_iter().rfind(is_between) else { return Ok(()) };
 
-    // Two runs of one revert may each register its text.
+    // The same content is harmless: two concurrent runs of one commit may each have registered it.
     let other_content = connection.version(subject, other).await?.map(|stored| (stored.text, stored.references));
     let own_content = connection.version(subject, own.version).await?.map(|stored| (stored.text, stored.references));
     if other_content == own_content {

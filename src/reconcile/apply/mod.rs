@@ -1,6 +1,9 @@
 //! Carries out a dry run's plan with the operator's loop, without an API server.
 //!
 //! This stands in for the controller: it keeps the statuses in memory, and reconciles each resource until it settles.
+//!
+//! A resource has *settled* once it is in sync or has failed. An *override* registers an incompatible version by
+//! lowering the subject's level for a moment.
 
 mod job;
 
@@ -25,11 +28,13 @@ use crate::reconcile::subject_config::state::ConfigState;
 use crate::reconcile::{Env, RegistryFailure, RunSettings, key_of};
 use crate::registry::credentials::Objects;
 
-/// For how long errors are retried after a resource has last settled. An override's late request may arrive for 30 s.
+/// How long errors are retried after a resource has last settled. It outlasts the 30 s in which an override's timed-out
+/// request may still reach the registry.
 const RETRY_TIMEOUT: Duration = Duration::from_secs(45);
 const FIRST_PAUSE: Duration = Duration::from_millis(10);
 const LONGEST_PAUSE: Duration = Duration::from_secs(1);
-/// Adopting a version and following a reference take one pass each.
+/// How many passes in a row may settle nothing. A Schema can need one to adopt an existing version, and another to move
+/// a `follow: Always` reference, before it settles.
 const MAX_IDLE_PASSES: u32 = 3;
 
 /// The resources of one apply, and the environment in which they are reconciled.
@@ -48,6 +53,7 @@ impl Run {
             predictions.get(&(kind, key)).is_some_and(|prediction| prediction.expected == Expected::Unchanged)
         };
         let latest = |schema: &Schema| schema.status.as_ref().and_then(|status| status.latest_version);
+        // The latest version that the plan saw, or 0 for an empty subject. It reveals other clients' writes since then.
         let planned_on = schemas.iter().map(|schema| (key_of(schema), latest(schema).unwrap_or(0))).collect();
         // Loading resets a status, but other Schemas need the whole status of one that is not reconciled.
         let unchanged = schemas.iter().filter(|schema| is_unchanged(ManagedKind::Schema, key_of(*schema)));
@@ -81,6 +87,7 @@ impl Run {
         for connection in connections.iter().filter(|connection| connection.resource.spec.global.is_some()) {
             global::drive(connection, &self.env, &mut Tracker::default()).await?;
         }
+        // Refresh every cached copy, because several connections may lead to one registry.
         for connection in &connections {
             connection.set_global(connection.global().await?);
         }
@@ -94,6 +101,7 @@ impl Run {
         let env = self.env.clone();
         let interrupted = async {
             interrupt.await;
+            // Each override holds a read lock until it has restored the level.
             env.lowered.write().await
         };
         tokio::select! {
@@ -123,6 +131,7 @@ impl Run {
                 return;
             }
 
+            // The exponent is capped to avoid an overflow.
             let backoff = FIRST_PAUSE * 2_u32.pow(idle_passes.min(10));
             tokio::time::sleep(backoff.min(LONGEST_PAUSE)).await;
             self.try_unavailable_registries().await;
@@ -134,7 +143,7 @@ impl Run {
         configs.chain(self.schemas.iter().map(|job| job.stage))
     }
 
-    /// Reconciles each resource that is due, levels first. Returns the number that have settled.
+    /// Reconciles each resource that is due, SubjectConfigs first. Returns the number that have settled.
     async fn pass(&mut self, has_failed: &Cell<bool>, progress: &dyn Fn()) -> usize {
         self.wake_awaited_configs();
         let env = &self.env;
@@ -152,6 +161,7 @@ impl Run {
 
         let configs = stream::iter(self.configs.iter_mut().filter(|job| job.stage.is_due(has_failed.get())));
         let reconcile = async |job: &mut Job<SubjectConfig, ConfigState>| {
+            // A woken SubjectConfig had settled before, and is not counted again.
             let is_first_result = job.stage != Stage::Woken;
             job.reconcile(env, objects).await;
             record(job.stage, is_first_result);
@@ -161,7 +171,8 @@ impl Run {
         let schemas = stream::iter(self.schemas.iter_mut().filter(|job| job.stage.is_due(has_failed.get())));
         let reconcile = async |job: &mut Job<Schema, SchemaState>| {
             job.reconcile(env, objects).await;
-            record(job.stage, true);
+            let is_first_result = true;
+            record(job.stage, is_first_result);
         };
         schemas.for_each_concurrent(CONCURRENCY, &reconcile).await;
         settled.get()

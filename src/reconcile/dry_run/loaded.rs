@@ -1,4 +1,7 @@
 //! Loads manifests into an environment, as the watches would load them from an API server.
+//!
+//! The *environment*, `Env`, is what the reconcilers share: resources, connections, and the index of who claims which
+//! subject. To *probe* a registry is to ask for its product and identity.
 
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
@@ -15,6 +18,9 @@ use crate::reconcile::connection::pool::Connections;
 use crate::reconcile::index::ownership::Claimant;
 use crate::reconcile::{Connection, Env, ObjectKey, RegistryFailure, RunSettings, key_of};
 use crate::registry::credentials::{self, Objects};
+
+/// The generation of every loaded resource, since no API server assigns one.
+const GENERATION: i64 = 1;
 
 /// Two manifests claim one name or one subject. Without creation times, neither can be chosen as the owner.
 #[derive(Debug, thiserror::Error)]
@@ -36,7 +42,8 @@ pub struct Loaded {
 
 /// The environment of a dry run, whose connections use `secrets`.
 pub fn environment(objects: Arc<MemoryStore>, secrets: Objects) -> Env {
-    let connections = Connections::new(false, move |connection, spec| probe(connection, &spec, &secrets));
+    let allow_link_local = false;
+    let connections = Connections::new(allow_link_local, move |connection, spec| probe(connection, &spec, &secrets));
     Env::new(objects, connections, RunSettings::DRY_RUN)
 }
 
@@ -67,13 +74,14 @@ pub async fn load(
         if let Ok(connection) = env.connect(&registry) {
             let _ = connection.server().await;
             if is_for_apply && !env.run.carries_out_plans {
+                // If many subjects are new, one listing replaces a request for each.
                 connection.absences.enable();
             }
         }
     }
 
     for config in &mut configs {
-        config.metadata.generation = Some(1);
+        config.metadata.generation = Some(GENERATION);
         if let Some(status) = &mut config.status {
             status.observed_generation = None;
             status.conditions.clear();
@@ -100,9 +108,10 @@ pub async fn load(
 fn planned_globals(registries: &[SchemaRegistry]) -> HashMap<ObjectKey, GlobalConfig> {
     let mut planned = HashMap::new();
     for registry in registries {
-        let around =
+        // Other resources may point to the same registry. `Bindings` picks those whose global settings apply.
+        let candidates =
             registries.iter().filter(|other| other.spec.global.is_some() || key_of(*other).is_cluster_scoped());
-        let bindings = Bindings::new(RegistryResource::unprobed(registry), around.map(RegistryResource::unprobed));
+        let bindings = Bindings::new(RegistryResource::unprobed(registry), candidates.map(RegistryResource::unprobed));
         if let Some(global) = bindings.global_sources().first().and_then(|source| source.object.spec.global.clone()) {
             planned.insert(key_of(registry), global);
         }
@@ -115,10 +124,10 @@ fn keep_applied_record(schema: &mut Schema, unedited: &HashSet<ObjectKey>) {
     let SchemaStatus { last_applied, references, declared_entries, registry_epoch, .. } =
         schema.status.take().unwrap_or_default();
     // An observed generation that equals the generation marks the spec as not edited.
-    let observed_generation = if unedited.contains(&key_of(schema)) { Some(1) } else { None };
+    let observed_generation = if unedited.contains(&key_of(schema)) { Some(GENERATION) } else { None };
     let kept = SchemaStatus { last_applied, references, declared_entries, registry_epoch, ..SchemaStatus::default() };
     schema.status = Some(SchemaStatus { observed_generation, ..kept });
-    schema.metadata.generation = Some(1);
+    schema.metadata.generation = Some(GENERATION);
 }
 
 /// Reduces a status to what the consumer has read: its alias, its referenced versions and its subject's latest version.
@@ -158,10 +167,11 @@ fn claim(kind: ManagedKind, claimant: Claimant, env: &Env) -> Result<(), Duplica
 /// Gives a new connection its credentials, and probes the registry.
 fn probe(connection: Arc<Connection>, spec: &SchemaRegistrySpec, secrets: &Objects) -> BoxFuture<'static, ()> {
     connection.set_credentials(credentials::build(spec, secrets).map_err(|error| {
+        let is_transient = false;
         RegistryFailure::of_registry(
             Reason::InvalidCredentials,
             format!("registry {:?}: {error}", connection.registry.name),
-            false,
+            is_transient,
         )
     }));
     Box::pin(async move {

@@ -54,6 +54,7 @@ impl Manifests {
     }
 }
 
+/// The objects of one kind. In a watch cache, `Guarded` may hold a decoding error. Here it never does.
 type Objects<K> = Mutex<HashMap<ObjectKey, Arc<Guarded<K>>>>;
 
 /// Stands in for the watch caches. Planned statuses are stored here, because other resources depend on them.

@@ -25,7 +25,8 @@ pub(crate) type Predictions = HashMap<PredictionKey, Prediction>;
 
 pub(crate) const CONCURRENCY: usize = 16;
 
-/// Adopting a version and following a reference take one pass each.
+/// How many passes in a row may finish no Schema. One can be needed to adopt an existing version, and another to move a
+/// `follow: Always` reference.
 const MAX_IDLE_PASSES: u32 = 2;
 
 /// The resources in their input order, each with the status that `management: Observe` would give it.
@@ -42,7 +43,8 @@ pub struct Planned {
 
 /// Plans every resource. A Schema without `lastApplied` and conditions is assumed to have registered its subject's latest version.
 pub async fn plan(manifests: Manifests) -> Result<Planned, Duplicate> {
-    plan_with(manifests, Planned::default(), Objects::new(), true, &|| {}).await
+    let assumes_ownership = true;
+    plan_with(manifests, Planned::default(), Objects::new(), assumes_ownership, &|| {}).await
 }
 
 /// [`plan`] with credentials. Calls `progress` after each resource.
@@ -59,15 +61,16 @@ pub(crate) async fn plan_with(
         |env, manifests: &Manifests| Env { assumed_owners: assumed_owners(manifests, assumes_ownership), ..env };
     let Loaded { env, objects, mut configs, mut schemas, mut consumers } = load(manifests, secrets, adjust).await?;
 
-    let open_configs = restore_settled(&mut configs, settled.configs, |config| store(&objects.configs, config));
-    let open_schemas = restore_settled(&mut schemas, settled.schemas, |schema| store(&objects.schemas, schema.into()));
+    let configs_to_plan = restore_settled(&mut configs, settled.configs, |config| store(&objects.configs, config));
+    let schemas_to_plan =
+        restore_settled(&mut schemas, settled.schemas, |schema| store(&objects.schemas, schema.into()));
     let mut predictions = settled.predictions;
 
     // Levels first: a Schema is evaluated at the level that its SubjectConfig would set.
-    let of_configs = stream::iter(open_configs).map(|config| plan_config(config, &objects, &env, progress));
+    let of_configs = stream::iter(configs_to_plan).map(|config| plan_config(config, &objects, &env, progress));
     predictions.extend(of_configs.buffer_unordered(CONCURRENCY).collect::<Vec<_>>().await);
 
-    predictions.extend(plan_schemas(open_schemas, &objects, &env, progress).await);
+    predictions.extend(plan_schemas(schemas_to_plan, &objects, &env, progress).await);
 
     // Consumers last: they read the versions that would be registered.
     let of_consumers = stream::iter(&mut consumers).map(|consumer| plan_consumer(consumer, &env, progress));
@@ -78,16 +81,16 @@ pub(crate) async fn plan_with(
 /// Replaces each settled resource with its planned form, and passes that to `publish`. Returns the other resources.
 fn restore_settled<K: Resource + Clone>(all: &mut [K], settled: Vec<K>, publish: impl Fn(K)) -> Vec<&mut K> {
     let mut settled: HashMap<_, _> = settled.into_iter().map(|object| (key_of(&object), object)).collect();
-    let mut open = Vec::new();
+    let mut to_plan = Vec::new();
     for object in all {
         if let Some(planned) = settled.remove(&key_of(object)) {
             publish(planned.clone());
             *object = planned;
         } else {
-            open.push(object);
+            to_plan.push(object);
         }
     }
-    open
+    to_plan
 }
 
 async fn plan_config(
@@ -131,7 +134,7 @@ async fn plan_schemas(
     env: &Arc<Env>,
     progress: &(dyn Fn() + Sync),
 ) -> Predictions {
-    // The first pass replaces the statuses that show this.
+    // Find the edited Schemas now, because the first pass overwrites the statuses that `may_be_edited` reads.
     let edited: &HashSet<_> =
         &waiting.iter().filter(|schema| may_be_edited(schema, env)).map(|schema| key_of(&**schema)).collect();
     let mut predictions = Predictions::new();
@@ -147,6 +150,7 @@ async fn plan_schemas(
         let mut pass = stream::iter(std::mem::take(&mut waiting)).map(drive).buffer_unordered(CONCURRENCY);
         while let Some((outcome, schema)) = pass.next().await {
             schema.status = schema::report::status::status(&outcome.observed, &outcome.plan, &outcome.before);
+            // Hide a version that is about to be replaced from the Schemas that reference this one.
             if !outcome.is_provisional() {
                 store(&objects.schemas, as_applied(schema.clone(), &outcome).into());
             }
@@ -167,10 +171,11 @@ async fn plan_schemas(
 /// Whether the plan of a Schema may change once other Schemas have been planned.
 fn needs_another_pass(outcome: &Outcome) -> bool {
     let inputs = &outcome.observed.inputs;
-    // Even a reference that does not follow needs its target's plan, to say that it falls behind.
+    // Even without `follow: Always`, the target's plan is needed, to warn that the reference will be outdated.
     let awaits_target =
         inputs.declared.iter().any(|reference| matches!(reference.available, Available::Pending { .. }));
-    inputs.is_following()
+    let has_reference_to_move = inputs.is_following();
+    has_reference_to_move
         || awaits_target
         || outcome.observed.consumers.verdicts.as_ref().is_some_and(|verdicts| verdicts.is_provisional)
         || matches!(inputs.error, Some(InputError::NotReady { .. } | InputError::VersionNotFound { .. }))
@@ -195,7 +200,7 @@ fn as_applied(mut schema: Schema, outcome: &Outcome) -> Schema {
         ready.status = "True".into();
     }
 
-    // A normalized version has the fingerprint of the one before it.
+    // There is no candidate if the plan only registers the same schema in normalized form. The fingerprint then stays.
     let applied = status.last_applied.as_ref().map(|applied| applied.fingerprint.clone());
     let fingerprint = status.candidate.take().or(applied);
     if let Some(fingerprint) = fingerprint

@@ -1,4 +1,7 @@
 //! The result of a dry run, as the command line and the webhook use it. Pure.
+//!
+//! The *engine* is our own compatibility checker. An *override* (`spec.override`) permits one incompatible change, and
+//! *advice* is a warning that changes no verdict.
 
 use std::sync::Arc;
 
@@ -56,7 +59,8 @@ pub struct Prediction {
     pub compatibility: String,
     /// The new and the replaced fingerprint, if an override would permit the change.
     pub offer: Option<(String, String)>,
-    /// The advice on what the registry lacks, for a version that needs no change.
+    /// The advice that the registry differs from the spec although there is nothing to write, as when it ignores an
+    /// edit.
     pub gaps: Vec<AdviceStatus>,
     /// Why producers may not find their version. None if that is not known.
     pub(crate) obstacles: Option<Vec<Obstacle>>,
@@ -136,6 +140,7 @@ impl Prediction {
         if let Some(compatibility) = &status.compatibility {
             prediction.violations = compatibility.violations.clone();
         }
+        // The candidate is the text that would become the next version.
         if status.candidate.is_some() {
             prediction.advice = Some(status.advice.clone());
         } else {
@@ -153,6 +158,7 @@ impl Prediction {
             && verdicts::can_be_overridden(plan)
         {
             prediction.offer = Some((new.to_owned(), old.to_owned()));
+            // Append no offer to the sentence, because callers present `offer` themselves.
             prediction.compatibility = verdicts::compatible_with_offer(observed, plan, "");
         } else {
             prediction.compatibility = verdicts::compatible(observed, plan);
@@ -162,8 +168,8 @@ impl Prediction {
 
     pub fn of_config(outcome: &subject_config::drive::Outcome, status: Option<&SubjectConfigStatus>) -> Prediction {
         let Some(status) = status else { return Prediction::registry_unreadable() };
-        let base = Prediction::of(subject_config::status::verdict(outcome), status.plan.clone());
-        Prediction { obstacles: outcome.obstacles.clone(), ..base }
+        let prediction = Prediction::of(subject_config::status::verdict(outcome), status.plan.clone());
+        Prediction { obstacles: outcome.obstacles.clone(), ..prediction }
     }
 
     /// The prediction for a consumer. `status` is the status that `observed` would produce.
@@ -172,9 +178,9 @@ impl Prediction {
         let Some(verdict) = consumer::status::verdict(observed, &Default::default()) else {
             return Prediction::registry_unreadable();
         };
-        let base = Prediction::of(verdict, None);
+        let prediction = Prediction::of(verdict, None);
         // A consumer causes no write, not even for a subject that is missing.
-        let expected = if base.expected == Expected::Update { Expected::Blocked } else { base.expected };
-        Prediction { expected, advice: Some(status.advice.clone()), ..base }
+        let expected = if prediction.expected == Expected::Update { Expected::Blocked } else { prediction.expected };
+        Prediction { expected, advice: Some(status.advice.clone()), ..prediction }
     }
 }

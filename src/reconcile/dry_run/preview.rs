@@ -1,6 +1,9 @@
 //! Plans one resource that is not stored yet, among the operator's live resources.
 //!
 //! The plan runs in a temporary environment with a read-only connection, so the live index does not change.
+//!
+//! The admission webhook uses this. The *index* records the *claims*: which resources name which subject. A `Producer`
+//! is the Schema of a subject, as its SchemaConsumers see it.
 
 use std::sync::Arc;
 
@@ -59,6 +62,7 @@ pub async fn preview_consumer(
 ) -> Result<Option<SchemaConsumerStatus>> {
     let env = read_only(registry, live).await?;
     let (before, observed) = consumer::drive::drive(consumer, &env, &mut ObjectState::default()).await;
+    // Only the live index knows which Schema owns the subject.
     Ok(consumer::status::status(&Observed { owner: owner::find(consumer, &before, live), ..observed }, &before))
 }
 
