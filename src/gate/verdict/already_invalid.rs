@@ -1,4 +1,6 @@
 //! Turns errors that a change did not cause into warnings, so that one bad file does not fail every pull request. No IO.
+//!
+//! `head` is the working tree, and the *base* is the revision that it is compared with.
 
 use std::collections::{BTreeSet, HashMap};
 use std::rc::Rc;
@@ -48,6 +50,7 @@ pub fn excuse_unchanged_failures(
     }
 }
 
+/// Whether a resource failed by itself, and not in a comparison with an earlier version.
 fn is_invalid(entry: &Entry) -> bool {
     matches!(entry.action, Action::Rejected | Action::Unknown) && !entry.is_incompatible
 }

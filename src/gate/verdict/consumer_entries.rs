@@ -1,4 +1,7 @@
 //! The entries of SchemaConsumers: whether each can read its subject once the change is applied. No IO.
+//!
+//! A consumer's *reader* is the schema that it decodes with. A `Catalog` holds the resources of one revision, and
+//! `earlier` is the one before the change.
 
 use std::collections::HashSet;
 use std::rc::Rc;
@@ -44,6 +47,7 @@ pub fn review_consumer(
         (Err(NoReader::Invalid(fault)), _) => Err(fault),
         (Ok(reader), Some(LatestVersion { snapshot, name })) => {
             let source = Ok(Source::stored(&snapshot.stored, snapshot.references));
+            // The real version number is unknown offline, so `FIRST` is a placeholder.
             readability::check(&reader, &[Writer { version: Version::FIRST, name, source }], &[])
         }
         (Ok(reader), None) => match parse_reader(&reader, None) {
@@ -63,7 +67,7 @@ pub fn review_consumer(
         }
         Err(fault) => report_not_ready(catalog, resource, (Fault::reason(&fault), &fault.to_string()), entry),
     }
-    // Only the latest version was compared.
+    // Only the latest version was compared, which is not enough for a consumer that also reads older ones.
     resource.consumer().is_some_and(|consumer| consumer.spec.oldest_version.is_none())
 }
 
@@ -89,11 +93,11 @@ pub fn add_advice(catalog: &Catalog, resource: &Resource, all: Vec<AdviceStatus>
     }
 }
 
-/// Warns if `enforcement: Block` would act as Warn.
-pub fn check_enforcement(catalog: &Catalog, resource: &Resource, producer: &Resource, entry: &mut Entry) {
+/// Warns if `enforcement: Block` would act as Warn, because the consumer may not block this subject's Schema.
+pub fn check_enforcement(catalog: &Catalog, resource: &Resource, subject_schema: &Resource, entry: &mut Entry) {
     let Some(subject) = &entry.subject else { return };
     let Some(declared) = resource.consumer() else { return };
-    let Some(effective) = catalog.with_effective_enforcement(resource, Some(producer), subject) else { return };
+    let Some(effective) = catalog.with_effective_enforcement(resource, Some(subject_schema), subject) else { return };
     if declared.spec.enforcement == Enforcement::Block && effective.enforcement != Enforcement::Block {
         let AdviceStatus { code, message, .. } = block_not_allowed();
         entry.warn(&code, message, resource.document.locate_field("/spec/enforcement"));

@@ -1,4 +1,8 @@
 //! Judges a Schema's change against the consumers of its subject, and reports each affected one. No IO.
+//!
+//! The *base* is the revision that the change is compared with. A `PlacedSchema` (`placed`) is a Schema with its
+//! subject and the catalog of resources around it. A *blocking* consumer has `enforcement: Block`, so a change that
+//! breaks it is rejected.
 
 use super::details::{EntryDetails, location_in_text};
 use crate::api::{Enforcement, Reason};
@@ -77,12 +81,17 @@ pub fn judge_change_for_consumers(
 /// Judges the consumers if the cluster shows that the base lacks the subject's latest version. Otherwise returns None.
 ///
 /// Old problems cannot be told from new ones then, so a consumer is safe only if it has none with the new text.
-pub fn judge_without_latest(placed: &PlacedSchema, has_base: bool, new: &Snapshot) -> Option<ConsumerVerdicts> {
+pub fn judge_without_latest(
+    placed: &PlacedSchema,
+    has_version_in_base: bool,
+    new: &Snapshot,
+) -> Option<ConsumerVerdicts> {
     let PlacedSchema { catalog, resource, subject, .. } = placed;
     let consumers: Vec<_> = catalog.consumers_of(resource, subject).collect();
+    // The statuses come from `--cluster`. For example, another client has registered a newer version.
     let base_lacks_latest = match &resource.schema()?.status {
-        Some(status) if status.latest_version.is_some() => !has_base || !deployed::is_latest(status),
-        _ => !has_base && consumers.iter().any(|consumer| has_seen_a_version(consumer)),
+        Some(status) if status.latest_version.is_some() => !has_version_in_base || !deployed::is_latest(status),
+        _ => !has_version_in_base && consumers.iter().any(|consumer| has_seen_a_version(consumer)),
     };
     if !base_lacks_latest {
         return None;
@@ -142,7 +151,8 @@ impl EntryDetails<'_> {
         let location = || location_in_text(self.catalog, self.resource, None);
         let acknowledged = self.resource.schema().map_or(&[][..], |schema| &schema.spec.acknowledge);
         for affected in all.iter().take(MAX_LISTED) {
-            let advice = affected.advice(false);
+            let is_registered = false;
+            let advice = affected.advice(is_registered);
             if affected.blocks() && is_blocked {
                 let reason =
                     if affected.is_evaluated() { Reason::BreaksConsumers } else { Reason::WaitingForConsumers };

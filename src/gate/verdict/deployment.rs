@@ -1,6 +1,10 @@
 //! Warns of deployment details that make a passing verdict misleading. No IO.
 //!
 //! For example, a new name prefix in an overlay moves a Schema to an empty subject, where any text is accepted.
+//!
+//! An *environment* is a set of manifests that are deployed together, such as an overlay. A *deployer* is the Flux or
+//! Argo CD resource that applies one. A `PlacedSchema` (`placed`) is a Schema with its subject and the catalog of
+//! resources around it.
 
 use super::levels;
 use super::offline::{Assumptions, Compatibility, SchemaReview};

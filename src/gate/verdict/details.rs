@@ -1,4 +1,7 @@
 //! Adds locations, the structural diff and counterexamples to the engine's result.
+//!
+//! The *engine* is our own compatibility checker. Its input, `Work`, has the *candidate* (the new text) and the earlier
+//! versions. A *profile* is the rules of one registry release.
 
 use std::rc::Rc;
 
@@ -32,6 +35,7 @@ pub struct EntryDetails<'a> {
     /// The input of the comparison, if there was one.
     pub work: Option<&'a Work>,
     pub entry: &'a mut Entry,
+    /// Limits the number of searches for counterexamples.
     pub searches: &'a mut SearchBudget,
 }
 
@@ -57,7 +61,8 @@ pub fn location_of_reason(catalog: &Catalog, resource: &Rc<Resource>, reason: &s
 /// Returns None if the text is valid, or cannot be resolved.
 fn offset_of_parse_error(catalog: &Catalog, resource: &Rc<Resource>) -> Option<usize> {
     let snapshot = catalog.snapshot(resource, resource.text_and_references()?).ok()?;
-    super::invalid::find_first_error(&snapshot, &CONFLUENT_8_3, true)?.offset
+    let has_all_references = true;
+    super::invalid::find_first_error(&snapshot, &CONFLUENT_8_3, has_all_references)?.offset
 }
 
 impl EntryDetails<'_> {
@@ -103,6 +108,7 @@ impl EntryDetails<'_> {
 
     /// Adds the advice as warnings, with a counterexample if a field is renamed without an alias.
     pub fn add_advice(&mut self, all: Vec<AdviceStatus>) {
+        // An Avro union is written as a JSON array.
         self.entry.is_union = self.work.is_some_and(|work| work.text.trim_start().starts_with('['));
         if all.iter().any(|advice| advice.code == Code::RenameWithoutAlias.as_str())
             && let Some((old, new)) = self.decoding_sides(None)
@@ -149,6 +155,7 @@ struct LocatedViolation {
 /// Repeats the comparison to find a violation's direction and place. If that fails, it is reported without them.
 fn locate_violation(work: &Work, violation: &Explained) -> Option<LocatedViolation> {
     let version = violation.version?;
+    // If the registry's rules for this format are unknown, Confluent's serve to find the place.
     let profile = if work.profile.judges(work.schema_type) { work.profile } else { &CONFLUENT_7_9 };
     let old = work.history.parse(version, profile)?.schema.ok()?;
     let new = formats::read(work.schema_type, &work.text, &borrowed(&work.references), work.reading, profile).ok()?;

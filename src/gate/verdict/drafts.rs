@@ -20,11 +20,13 @@ pub fn was_enforced_since(versions: &[Version], first: usize, level: Level, curr
     };
     let has_override =
         |old: &PlacedSchema| old.resource.schema().is_some_and(|schema| schema.spec.breaking_change.is_some());
+    // `versions` is oldest first. Check each in the first and in the last commit that had its text.
     let mut revisions = versions[first..].iter().flat_map(|version| [&version.as_first_committed, &version.placed]);
     if !revisions.all(|old| declares(old) && !has_override(old)) {
         return false;
     }
-    // History follows the Schema's own files. A SubjectConfig is known to be older only if the version before had it.
+    // Only commits that touch the Schema's own files are read, so it is unknown when a SubjectConfig was added. Its
+    // level was certainly in force only if the version before had it too.
     let has_config = levels::config_resources(&versions[first].as_first_committed).next().is_some();
     !has_config || versions[..first].last().is_some_and(|before| declares(&before.placed))
 }

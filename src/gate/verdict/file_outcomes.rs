@@ -1,6 +1,11 @@
 //! Gives every file that may hold a schema an outcome, so that none is skipped silently. No IO.
 //!
 //! Also warns of outdated generated files, and of entries in registrar.yaml that match nothing.
+//!
+//! `head` is the working tree, and the *base* is the revision that it is compared with. A *project* is a registrar.yaml
+//! with the schema files that it includes. A *plain* file is a schema in its own file, such as an `.avsc`. The
+//! `generate` command turns a project's plain files into manifests. An up-to-date one is `Covered` by its source, and
+//! only an outdated one has `Role::Generated`.
 
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::path::{Path, PathBuf};
@@ -33,6 +38,7 @@ enum FileChange {
 /// What the base says about a file.
 struct FileHistory {
     change: FileChange,
+    /// Whether the check read resources or a schema from it.
     was_used: bool,
     was_plain_schema: bool,
 }
@@ -111,6 +117,7 @@ fn status_of_used_file(path: &Path, actions: &ActionsByFile<'_>, change: FileCha
     }
     let is_unchanged = match change {
         FileChange::NoBase => all_are(Action::Unchanged),
+        // Also true for a file without any action, such as one that only has a ConfigMap.
         FileChange::Unchanged => actions.iter().all(|action| matches!(action, Action::Unchanged | Action::Valid)),
         FileChange::Changed => false,
     };
@@ -179,8 +186,9 @@ pub fn mark_old_warnings(warnings: &mut [Diagnostic], head: &Revision, base: &Re
         return;
     }
     // A base without a project file is read with that of the working tree, whose entries are then all new.
-    let is_own = |project: &&Rc<Project>| !head.inventory.projects.active.iter().any(|new| Rc::ptr_eq(project, new));
-    let projects = base.inventory.projects.active.iter().filter(is_own);
+    let is_from_base =
+        |project: &&Rc<Project>| !head.inventory.projects.active.iter().any(|new| Rc::ptr_eq(project, new));
+    let projects = base.inventory.projects.active.iter().filter(is_from_base);
     let old: Vec<_> = projects.flat_map(|project| unused_entries(project, base, rendered_subjects)).collect();
     for warning in warnings {
         warning.is_old =
@@ -240,7 +248,8 @@ fn replaces(new: &Diagnostic, known: &Diagnostic) -> bool {
 
 /// Warns of each file that `generate` would change or add, unless the project commits none of its output.
 fn stale_output(head: &Inventory) -> Vec<Diagnostic> {
-    // An outer project also generates the files that a nested one owns.
+    // A plain file that a nested project owns is `Shadowed` in the outer one, which still generates a manifest for it.
+    // That manifest is up to date if it equals the shadowed resource.
     let mut shadowed = HashMap::new();
     let mut generated_files = HashSet::new();
     for resource in &head.resources {
@@ -287,6 +296,7 @@ fn has_generated_file(resource: &Resource, output: &Path, head: &Inventory) -> b
 
 /// Whether the `output` directory has a generated file, whether outdated or not.
 fn has_any_output(output: &Path, head: &Inventory, generated_files: &HashSet<&PathBuf>) -> bool {
+    // The map is sorted by path, so the files of a directory are adjacent.
     let mut files_below = head.files.range(output.to_owned()..).take_while(|(path, _)| path.starts_with(output));
     files_below.any(|(path, file)| generated_files.contains(path) || matches!(file.state, FileState::Covered(_)))
 }

@@ -1,6 +1,8 @@
 //! Compares a changed text that got no verdict with the text that the base has at the same place. No IO.
 //!
 //! This is the fallback for a schema in a file that the check cannot turn into resources, such as a disabled template.
+//!
+//! The *base* is the revision that the change is compared with.
 
 use crate::api::{Level, Reason};
 use crate::compat::model::profile::Profile;
@@ -37,6 +39,7 @@ enum Outcome {
 /// Returns an error for a break in a Schema resource, and otherwise a warning with the result of the comparison.
 pub fn finding_for_text(text: &UnjudgedText, file_content: &str, comparison: &InPlaceComparison<'_>) -> Diagnostic {
     let (declared_level, break_is_error) = match text.current.owner {
+        // Only a text that is known to be in a Schema resource can fail the check.
         Owner::NestedSchema(level) => (level, true),
         Owner::TemplatedSchema(level) => (level, comparison.renders),
         Owner::Unknown => (None, false),
@@ -72,6 +75,7 @@ fn rejection(violation: Explained, level: Level, location: Location) -> Diagnost
 fn compare(text: &UnjudgedText, level: Level, profile: &'static Profile) -> Outcome {
     let Some(earlier) = &text.earlier else { return Outcome::New };
     let EmbeddedText { schema_type, text, .. } = &text.current;
+    // Present the earlier text as a subject's only version. Its subject and id are placeholders.
     let stored = Stored {
         subject: String::new(),
         version: Version::FIRST,

@@ -1,4 +1,7 @@
 //! Explains why a Schema's text is invalid, and finds the position of the error. No IO.
+//!
+//! A `Snapshot` is a Schema's text with the texts of its references. A `Profile` is the rules of one registry release.
+//! A *plain* file is a schema in its own file, such as an `.avsc`.
 
 use crate::api::SchemaType;
 use crate::compat::formats::Unreadable;
@@ -17,6 +20,9 @@ use crate::schema::{CanonicalForm, Reading, avro, comment_hides_definitions, is_
 /// The import prefixes of the Protobuf files that registries have built in.
 const BUILT_IN: [&str; 3] = ["google/protobuf/", "google/type/", "confluent/"];
 
+/// How many prefixes of a JSON pointer are tried to locate an error.
+const MAX_POINTER_PREFIXES: usize = 8;
+
 pub struct SchemaError {
     pub message: String,
     /// The byte offset of the error in the schema's text.
@@ -33,8 +39,8 @@ pub enum SchemaErrorCause {
     Other,
 }
 
-/// Finds the first error. Unless `is_complete`, some references are missing and only the syntax is checked.
-pub fn find_first_error(snapshot: &Snapshot, profile: &Profile, is_complete: bool) -> Option<SchemaError> {
+/// Finds the first error. Without `has_all_references`, only the syntax is checked.
+pub fn find_first_error(snapshot: &Snapshot, profile: &Profile, has_all_references: bool) -> Option<SchemaError> {
     let schema_type = snapshot.stored.schema_type;
     let text = &*snapshot.stored.text;
     let invalid = |message: String, offset| SchemaError { message, offset, cause: SchemaErrorCause::Other };
@@ -42,17 +48,18 @@ pub fn find_first_error(snapshot: &Snapshot, profile: &Profile, is_complete: boo
         return Some(invalid(InputError::FoldedComment.to_string(), None));
     }
 
+    // Fall back to Confluent's parser if the profile has no rules for this format.
     let profile = if profile.judges(schema_type) { profile } else { &CONFLUENT_8_3 };
     let Err(error) = snapshot.parse(Reading::New, profile) else { return None };
 
     // A likely cause is more useful than the parser's message.
     if let Some(wrong_type) = is_plainly_another_type(schema_type, text)
         && error.is_refusal()
-        && (is_complete || CanonicalForm::read(schema_type, text).is_err())
+        && (has_all_references || CanonicalForm::read(schema_type, text).is_err())
     {
         return Some(invalid(wrong_type.to_string(), None));
     }
-    if is_complete
+    if has_all_references
         && matches!(error, Unreadable::Undefined(_) | Unreadable::Elsewhere(_))
         && let Some(missing) = missing_reference(snapshot)
     {
@@ -60,8 +67,8 @@ pub fn find_first_error(snapshot: &Snapshot, profile: &Profile, is_complete: boo
     }
 
     let message = match error {
-        Unreadable::Undefined(why) if is_complete => format!("{why}; define it, or add the schema that does"),
-        Unreadable::Invalid(why) if is_complete => why,
+        Unreadable::Undefined(why) if has_all_references => format!("{why}; define it, or add the schema that does"),
+        Unreadable::Invalid(why) if has_all_references => why,
         // The registry may still accept this text, so only a syntax error counts.
         _ => match CanonicalForm::read(schema_type, text) {
             Ok(_) => return None,
@@ -115,6 +122,7 @@ fn missing_document(snapshot: &Snapshot) -> Option<SchemaError> {
     let text = &*snapshot.stored.text;
     let (target, is_url) = match json::parse(text, &borrowed(&snapshot.references), Reading::New).err()? {
         json::ParseError::NotReferred { name, .. } => (name, false),
+        // A `$ref` to a meta-schema is not a missing reference.
         json::ParseError::Elsewhere(name) if !name.contains("//json-schema.org/") => {
             (name.clone(), name.starts_with("http"))
         }
@@ -158,6 +166,7 @@ fn missing_document(snapshot: &Snapshot) -> Option<SchemaError> {
     Some(SchemaError { message, offset: link.map(|link| link.offset), cause })
 }
 
+/// Returns the `host` of `scheme://host/path`.
 fn host_of(url: &str) -> Option<&str> {
     url.split('/').nth(2)
 }
@@ -186,7 +195,7 @@ fn error_offset(snapshot: &Snapshot, profile: &Profile) -> Option<usize> {
             json::ParseError::NotASchema { at: pointer, .. } | json::ParseError::NotReferred { at: pointer, .. } => {
                 // The pointer may continue in another document, so try its parents too.
                 let ends = [pointer.len()].into_iter().chain(pointer.rmatch_indices('/').map(|(index, _)| index));
-                ends.take(8).find_map(|end| offset_of_path(SchemaType::Json, text, &pointer[..end]))
+                ends.take(MAX_POINTER_PREFIXES).find_map(|end| offset_of_path(SchemaType::Json, text, &pointer[..end]))
             }
             _ => None,
         },

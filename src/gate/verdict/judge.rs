@@ -2,6 +2,11 @@
 //!
 //! Resources are checked by *deployment set*. A set has its own resources, and a *catalog* in which their references
 //! and settings are looked up. An *incidental* file is a plain schema file beside manifests that no project includes.
+//!
+//! The first set is the *main* one. Further sets hold what cannot join it, such as a second overlay's copy of a Schema.
+//! `head` is the working tree, and the *base* is the revision that it is compared with. A `PlacedSchema` (`placed`) is
+//! a Schema with its subject and the catalog of resources around it. A resource is *reported* if it gets an entry in
+//! the report, and is not only read as context for others.
 
 use std::collections::{HashMap, HashSet};
 use std::rc::Rc;
@@ -44,6 +49,7 @@ pub struct Judge<'a> {
     /// The policies of each Schema in `head`. Empty if they are not judged.
     scopes: &'a [Scope],
     validator: Validator,
+    /// Limits the number of searches for counterexamples.
     searches: SearchBudget,
 }
 
@@ -129,7 +135,8 @@ impl<'a> Judge<'a> {
         entry: &Entry,
         rejected: &HashSet<ResourceId>,
     ) -> Option<LatestVersion> {
-        let (catalog, schema) = self.producer_schema(consumer, entry)?;
+        let (catalog, schema) = self.schema_read_by(consumer, entry)?;
+        // A rejected change is not registered, so the base's version stays the latest.
         if rejected.contains(&schema.id) {
             let latest = self.past_of(schema)?.versions().last()?;
             return Some(LatestVersion {
@@ -146,7 +153,7 @@ impl<'a> Judge<'a> {
     }
 
     /// Finds the Schema of a consumer's subject, with its catalog. A resource takes precedence over an incidental file.
-    fn producer_schema(&self, consumer: &Resource, entry: &Entry) -> Option<(&'a Catalog, &'a Rc<Resource>)> {
+    fn schema_read_by(&self, consumer: &Resource, entry: &Entry) -> Option<(&'a Catalog, &'a Rc<Resource>)> {
         let subject = entry.subject.as_ref()?;
         let main = &*self.head.sets.first()?.catalog;
         let reported = self
@@ -264,7 +271,8 @@ impl<'a> Judge<'a> {
 
         for (resource, entry) in &mut checked {
             self.compare_unregistered_with_base(resource, entry, is_plan);
-            // The operator registers every generated Schema, whereas `apply` leaves out a record that is only inlined.
+            // `apply` creates no subject for an Avro IDL record that is only used inside other records. The operator
+            // does, if a manifest was generated for it.
             if entry.action == Action::Create && resource.source.is_only_inlined && !self.has_generated_file(resource) {
                 *entry = Entry { action: Action::Unchanged, ..preflight::empty_entry(&set.catalog, resource) };
             }
@@ -285,11 +293,12 @@ impl<'a> Judge<'a> {
     /// Collects the policies of each Schema, in the form that the reconciler takes.
     fn given_policies(&self, catalog: &Catalog) -> HashMap<ObjectKey, GivenPolicies> {
         let mut by_schema = HashMap::new();
-        // A plain copy of a resource may have the same name.
+        // Skip incidental files: one that copies a Schema resource may have its name, and would replace its policies.
         for resource in catalog.of_kind("Schema").filter(|resource| resource.source.role != Role::Incidental) {
             let Some(placed) = self.placed_schema(resource) else { continue };
             let Some(scope) = self.policy_scope(resource) else { continue };
             let latest = self.past_of(resource).and_then(|past| past.versions().last());
+            // If the registry lacks the subject, policies compare with the base's version instead.
             let stand_in = policies::stand_in(placed, latest);
             by_schema.insert(resource.key.clone(), GivenPolicies { scope: scope.clone(), stand_in });
         }
@@ -380,7 +389,7 @@ impl<'a> Judge<'a> {
     fn finish_consumer_entries(&self, all: &mut CheckedResources) {
         let Some(main) = self.head.sets.first() else { return };
         for (resource, entry) in all.iter_mut().filter(|(resource, _)| resource.consumer().is_some()) {
-            if let Some((catalog, schema)) = self.producer_schema(resource, entry) {
+            if let Some((catalog, schema)) = self.schema_read_by(resource, entry) {
                 consumer_entries::check_enforcement(catalog, resource, schema, entry);
             }
         }
@@ -391,6 +400,7 @@ impl<'a> Judge<'a> {
         consumer_entries::downgrade_expected_errors(all, is_unchanged);
     }
 
+    /// Warns where a Kafka producer's serializer would not find its schema in the registry.
     fn add_producer_advice(&self, all: &mut CheckedResources) {
         let mut producers = ProducerAdvice::new(self.assumptions.profile);
         // A shared cause is reported on the first Schema that has it, which should be a changed one.

@@ -2,6 +2,10 @@
 //!
 //! The operator reads the level in force from the registry. Here it is predicted: the declared level, else the one that
 //! an earlier revision has left in the registry, else the global one.
+//!
+//! A `PlacedSchema` (`placed`) is a Schema with its subject and the catalog of resources around it. Its `predecessor`
+//! is the same Schema before the change. A registry resource *binds* a Schema if its settings apply to it. That
+//! includes a ClusterSchemaRegistry with the same URL as the resource that the Schema names.
 
 use std::rc::Rc;
 
@@ -14,7 +18,8 @@ use crate::repository::past::revision::PlacedSchema;
 use crate::repository::resources::resource::Resource;
 use crate::schema::Subject;
 
-/// The SubjectConfigs for a Schema's subject and registry. An unknown registry counts if the subject has one Schema.
+/// The SubjectConfigs for a Schema's subject and registry. If the files do not show whether both use the same registry,
+/// they are assumed to, unless several Schemas have that subject.
 pub fn config_resources(placed: &PlacedSchema) -> impl Iterator<Item = &Rc<Resource>> {
     let PlacedSchema { catalog, resource, subject, .. } = placed;
     let is_only_schema = catalog.of_subject("Schema", subject).count() == 1;
@@ -22,7 +27,8 @@ pub fn config_resources(placed: &PlacedSchema) -> impl Iterator<Item = &Rc<Resou
     all.filter(move |config| catalog.share_settings(resource, config).unwrap_or(is_only_schema))
 }
 
-/// A SubjectConfig that access rules deny writes nothing, but it may have written its level before.
+/// Whether a SubjectConfig certainly sets the level (`Owner`), or only may (`Unknown`). One that access rules deny
+/// writes nothing now, but may have written its level before.
 fn standing_of(config: &Resource, placed: &PlacedSchema) -> Standing {
     let access = Subject::parse(&placed.subject).ok().and_then(|subject| placed.catalog.access_of(config, &subject));
     let is_denied = access.is_some_and(|access| access.is_denied());
@@ -78,6 +84,8 @@ pub fn subject_settings(placed: &PlacedSchema, predecessor: Option<&PlacedSchema
     let current = subject_configs_for(placed);
     let mut earlier = predecessor.map(subject_configs_for).unwrap_or_default();
     earlier.retain(|config| !current.is_empty() || config.deletion_policy != Some(ConfigDeletionPolicy::Reset));
+    // The last value of a setting wins: current SubjectConfigs beat earlier ones, and the first current one beats the
+    // rest.
     earlier.into_iter().chain(current.into_iter().rev()).flat_map(settings::declared).collect()
 }
 
@@ -92,12 +100,17 @@ fn retained_level(old: &PlacedSchema) -> Option<Level> {
     }
 }
 
-/// The levels that a change must pass, in the operator's order: the registry's comes last. `flag` is `--level`.
-pub fn levels_to_pass(placed: &PlacedSchema, predecessor: Option<&PlacedSchema>, flag: Option<Level>) -> Vec<Level> {
+/// The levels that a change must pass, in the operator's order: the registry's comes last.
+pub fn levels_to_pass(
+    placed: &PlacedSchema,
+    predecessor: Option<&PlacedSchema>,
+    level_flag: Option<Level>,
+) -> Vec<Level> {
+    // The registry enforces the `written` level. The operator itself checks the `required` ones.
     let DeclaredLevels { written, required } = levels_declared_for(placed);
     let in_registry = match written {
         Some((level, _)) => vec![level],
-        None => default_levels(placed, predecessor, flag),
+        None => default_levels(placed, predecessor, level_flag),
     };
     let mut levels = in_registry.into_iter().chain(required.into_iter().map(|(level, _)| level));
     let enforced = levels.next().unwrap_or(Level::Backward);
@@ -105,14 +118,15 @@ pub fn levels_to_pass(placed: &PlacedSchema, predecessor: Option<&PlacedSchema>,
 }
 
 /// The levels that a subject without a declared one may have. There are several if its registry is in doubt.
-fn default_levels(placed: &PlacedSchema, predecessor: Option<&PlacedSchema>, flag: Option<Level>) -> Vec<Level> {
+fn default_levels(placed: &PlacedSchema, predecessor: Option<&PlacedSchema>, level_flag: Option<Level>) -> Vec<Level> {
     if let Some(retained) = predecessor.and_then(retained_level) {
         return vec![retained];
     }
-    let reported = || placed.resource.schema()?.status.as_ref()?.compatibility.as_ref()?.level;
-    let assumed = flag.or(placed.project_level).or_else(reported).unwrap_or(Level::Backward);
+    let level_in_status = || placed.resource.schema()?.status.as_ref()?.compatibility.as_ref()?.level;
+    let assumed = level_flag.or(placed.project_level).or_else(level_in_status).unwrap_or(Level::Backward);
     let registries: Vec<_> = placed.catalog.registries_of(&placed.resource).collect();
     let mut levels = Vec::new();
+    // No registry resource is certain to be deployed with the Schema. That includes having none at all.
     if registries.iter().all(|registry| registry.source.may_not_apply) {
         levels.push(assumed);
     }
@@ -130,6 +144,7 @@ fn global_levels(registry: &Resource, placed: &PlacedSchema, assumed: Level) -> 
     for source in bindings.global_sources() {
         let Some(level) = source.object.spec.global.as_ref().and_then(|global| global.compatibility) else { continue };
         levels.push(level);
+        // It is the Schema's own registry resource, or one that is known to be deployed with it.
         is_certain |= registry.is_origin_of(source)
             || placed.catalog.origin_of(source).is_some_and(|other| other.certainly_binds(&placed.resource));
     }
@@ -144,6 +159,7 @@ fn global_levels(registry: &Resource, placed: &PlacedSchema, assumed: Level) -> 
 /// The weakest level that implies all of these.
 fn weakest_implying_all(levels: &[Level]) -> Level {
     let implies_all = |candidate: &Level| levels.iter().all(|level| candidate.implies(*level));
+    // `ALL` lists each level before those that are stricter.
     Level::ALL.into_iter().find(implies_all).unwrap_or(Level::FullTransitive)
 }
 
@@ -151,9 +167,9 @@ fn weakest_implying_all(levels: &[Level]) -> Level {
 pub fn loosened_level(
     placed: &PlacedSchema,
     predecessor: Option<&PlacedSchema>,
-    flag: Option<Level>,
+    level_flag: Option<Level>,
 ) -> Option<(Level, Level)> {
-    let old = weakest_implying_all(&levels_to_pass(predecessor?, None, flag));
-    let new = weakest_implying_all(&levels_to_pass(placed, predecessor, flag));
+    let old = weakest_implying_all(&levels_to_pass(predecessor?, None, level_flag));
+    let new = weakest_implying_all(&levels_to_pass(placed, predecessor, level_flag));
     (!new.implies(old)).then_some((old, new))
 }

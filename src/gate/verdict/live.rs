@@ -1,4 +1,8 @@
 //! Runs the operator's reconcile as a dry run against a registry, and turns each status into a report entry.
+//!
+//! The *base* is the revision that the change is compared with. A `Catalog` holds the resources among which references
+//! and settings are looked up. `checked` pairs each resource with its entry in the report. An entry with
+//! `Action::Valid` has passed validation, and has no verdict yet.
 
 use std::collections::HashMap;
 use std::rc::Rc;
@@ -47,17 +51,19 @@ pub async fn review_against_registry(
     if let Some((base_catalog, base_resources)) = base {
         add_statuses_from_base(&mut input, base_catalog, base_resources, remote).await?;
     }
-    let has_status = input.schemas.iter().all(|schema| schema.status.is_some());
-    let Planned { predictions, .. } = plan_resources(input, remote, base.is_none()).await?;
+    let all_have_status = input.schemas.iter().all(|schema| schema.status.is_some());
+    let assumes_ownership = base.is_none();
+    let Planned { predictions, .. } = plan_resources(input, remote, assumes_ownership).await?;
     report_predictions(catalog, checked, &predictions);
     for (resource, entry) in checked.iter_mut().filter(|(_, entry)| entry.action == Action::Valid) {
+        // Only a registry resource has bindings: its registry's identity, and the other resources that point to it.
         let Some(bindings) = catalog.bindings(resource) else { continue };
         if used.as_ref().is_none_or(|used| used.shares_settings(&bindings.id)) {
             report_global_settings(catalog, resource, entry, remote).await?;
         }
     }
     let has_compared = predictions.values().any(|prediction| prediction.compared.is_some());
-    if base.is_none() && !has_status && has_compared {
+    if base.is_none() && !all_have_status && has_compared {
         return Ok(vec![OWNERSHIP_ASSUMED.to_owned()]);
     }
     Ok(Vec::new())
@@ -67,9 +73,9 @@ pub async fn review_against_registry(
 fn used_registry(catalog: &Catalog, checked: &CheckedResources) -> Result<Option<RegistryId>, CommandError> {
     let mut used: Vec<RegistryId> = Vec::new();
     for (resource, _) in checked {
-        // A consumer may reach its producer's registry through another URL.
-        let has_producer = resource.consumer().is_some() && producer_schema(catalog, resource).is_some();
-        if has_producer || matches!(resource.source.role, Role::Cluster | Role::Context) {
+        // A consumer may reach the registry of its subject's Schema through another URL, so only that Schema counts.
+        let has_schema_in_input = resource.consumer().is_some() && producer_schema(catalog, resource).is_some();
+        if has_schema_in_input || matches!(resource.source.role, Role::Cluster | Role::Context) {
             continue;
         }
         if let Some(id) = catalog.registry_id(resource)
@@ -116,6 +122,7 @@ pub async fn report_global_settings(
     if registry.spec.global.is_some()
         && let Some(bindings) = catalog.bindings(resource)
     {
+        // If a ClusterSchemaRegistry manages this registry's global settings, this resource may not set them.
         let mut managers = bindings.global_managers().filter_map(|shared| catalog.origin_of(shared));
         if let Some(shared) = managers.find(|shared| shared.certainly_binds(resource)) {
             let denied = global::managed_by(&shared.key);
@@ -163,6 +170,7 @@ async fn add_statuses_from_base(
     remote: &RegistryConnection,
 ) -> Result<(), CommandError> {
     let mut before = valid_manifests(base, checked, remote);
+    // Plan only the resources whose statuses are needed, and let no consumer block them.
     before.configs.clear();
     before.consumers.retain(|consumer| !consumer.spec.references.is_empty());
     for consumer in &mut before.consumers {
@@ -177,7 +185,8 @@ async fn add_statuses_from_base(
     for schema in &mut before.schemas {
         schema.spec.drift_policy = DriftPolicy::Ignore;
     }
-    let Planned { schemas, consumers, .. } = plan_resources(before, remote, true).await?;
+    let assumes_ownership = true;
+    let Planned { schemas, consumers, .. } = plan_resources(before, remote, assumes_ownership).await?;
 
     let mut of_consumers: HashMap<_, _> =
         consumers.into_iter().map(|consumer| (key_of(&consumer), consumer.status)).collect();
@@ -214,11 +223,14 @@ fn report_planned_outcome(prediction: Prediction, details: &mut EntryDetails<'_>
     details.entry.broken_level = prediction.broken_level;
 
     if action != Action::Unknown {
-        details.add_consumers(&prediction.consumers, action != Action::Rejected);
+        // A change that breaks a blocking consumer passes only with an override.
+        let is_overridden = action != Action::Rejected;
+        details.add_consumers(&prediction.consumers, is_overridden);
     }
-    // Where something else stops the change, the registry's latest version may not be its predecessor.
+    // Skip the policies if something else, such as drift, stops the change: they may have compared the wrong version.
     if matches!(action, Action::Create | Action::Update) || *reason == Reason::PolicyViolation {
-        details.add_policy_review(&prediction.policies, false);
+        let needs_registry = false;
+        details.add_policy_review(&prediction.policies, needs_registry);
     }
 
     details.entry.obstacles = prediction.obstacles;
@@ -309,6 +321,9 @@ fn report_estimate(work: &crate::reconcile::schema::evaluate::Work, details: &mu
     }
 }
 
+/// Lists the changes of `spec.global` in `entry`, and predicts their outcome. None if there is nothing to write.
+///
+/// In a dry run, a pending write is an obstacle too, and becomes the prediction of an update.
 async fn predict_global(
     spec: &SchemaRegistrySpec,
     entry: &mut Entry,

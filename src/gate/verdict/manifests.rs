@@ -1,4 +1,8 @@
 //! Turns the checked resources into the input of the operator's dry run. No IO.
+//!
+//! A registry resource *binds* a Schema if its rules apply to it. That includes a ClusterSchemaRegistry with the same
+//! URL as the resource that the Schema names. A *plain* file is a schema in its own file, such as an `.avsc`. A
+//! resource is *reported* if it gets an entry in the report, and is not only read as context for others.
 
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -38,8 +42,9 @@ pub fn valid_manifests(catalog: &Catalog, checked: &CheckedResources, remote: &R
         }
     }
 
+    // The registry spec that was built from `--registry` and the related flags.
     let flags = &remote.session.connection.resource.spec;
-    let mut binding = BTreeMap::new();
+    let mut other_binding_registries = BTreeMap::new();
     for (key, user) in &used_registries {
         let spec = catalog.registry_of(user).map_or(flags, |registry| &registry.spec);
         all.registries.push(connected_by_flags(key, spec, flags));
@@ -50,14 +55,15 @@ pub fn valid_manifests(catalog: &Catalog, checked: &CheckedResources, remote: &R
         {
             let Some(registry) = other.registry() else { continue };
             let mut spec = registry.spec.clone();
-            // Otherwise the registry itself shows which global settings are in force.
+            // Plan with its global settings only if it will certainly write them. Otherwise the registry's current ones
+            // count.
             if !other.certainly_binds(user) || spec.management != Management::Full {
                 spec.global = None;
             }
-            binding.insert(&other.key, connected_by_flags(&other.key, &spec, flags));
+            other_binding_registries.insert(&other.key, connected_by_flags(&other.key, &spec, flags));
         }
     }
-    all.registries.extend(binding.into_values());
+    all.registries.extend(other_binding_registries.into_values());
     all
 }
 
@@ -69,14 +75,14 @@ fn is_plain_copy(catalog: &Catalog, resource: &Resource) -> bool {
 
 /// A consumer with the enforcement that the access rules allow it. None if it has nothing to do with the input.
 fn effective_consumer(catalog: &Catalog, resource: &Rc<Resource>) -> Option<SchemaConsumer> {
-    let producer = producer_schema(catalog, resource).map(|schema| &**schema);
-    if producer.is_none() && !resource.is_reported() {
+    let subject_schema = producer_schema(catalog, resource).map(|schema| &**schema);
+    if subject_schema.is_none() && !resource.is_reported() {
         return None;
     }
     // The dry run reports an invalid subject.
     let subject = catalog.subject_of(resource)?.unwrap_or_default();
     let mut consumer = SchemaConsumer { metadata: object_metadata(&resource.key), ..resource.consumer()?.clone() };
-    consumer.spec.enforcement = catalog.with_effective_enforcement(resource, producer, &subject)?.enforcement;
+    consumer.spec.enforcement = catalog.with_effective_enforcement(resource, subject_schema, &subject)?.enforcement;
     Some(consumer)
 }
 
@@ -84,6 +90,7 @@ fn effective_consumer(catalog: &Catalog, resource: &Rc<Resource>) -> Option<Sche
 fn connected_by_flags(key: &ObjectKey, declared: &SchemaRegistrySpec, flags: &SchemaRegistrySpec) -> SchemaRegistry {
     let SchemaRegistrySpec { global, context, role, verdict, management, mut implementation, mut headers, .. } =
         declared.clone();
+    // Keep the headers with a literal value, unless a flag sets the same one.
     headers.retain(|header| {
         header.value.is_some() && !flags.headers.iter().any(|own| own.name.eq_ignore_ascii_case(&header.name))
     });

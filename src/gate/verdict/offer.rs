@@ -2,6 +2,9 @@
 //!
 //! An override names one change by the fingerprints of the new and the old schema. The usual fingerprint includes the
 //! version numbers of references, which only a registry knows. A *content fingerprint* covers their texts instead.
+//!
+//! `Work` is the input of a comparison: the new text and the earlier versions. A *project* is a registrar.yaml with the
+//! schema files that it includes.
 
 use crate::api::{Level, Override, SchemaSpec};
 use crate::compat::assess::Versions;

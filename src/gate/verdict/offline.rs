@@ -1,6 +1,10 @@
 //! Judges a Schema without a registry, by treating its versions in the base as the subject's history.
 //!
 //! The operator's engine compares the texts, `rules` decides the verdict, and this module records it in the report.
+//!
+//! The *base* is the revision that the change is compared with. A `PlacedSchema` (`placed`) is a Schema with its
+//! subject and the catalog of resources around it. Its *predecessor* is the same Schema in the base, and a `Snapshot`
+//! is its text with those of its references. Lists of versions are oldest first.
 
 use super::details::{EntryDetails, location_in_text, location_of_reason};
 use super::drafts;
@@ -32,6 +36,7 @@ use crate::schema::Reading;
 pub struct Assumptions {
     /// The value of `--level`.
     pub level: Option<Level>,
+    /// The compatibility rules of one registry release.
     pub profile: &'static Profile,
 }
 
@@ -132,6 +137,7 @@ impl<'a> SchemaReview<'a> {
     fn is_registered(&self) -> bool {
         let Some(old) = self.predecessor() else { return false };
         let Some(latest) = self.earlier_versions().last() else { return false };
+        // A schema file that registrar.yaml only now includes has not been deployed before.
         let is_newly_declared = old.resource.is_outside_project() && !self.placed.resource.is_outside_project();
         !is_newly_declared && self.placed.has_subject_of(&latest.snapshot)
     }
@@ -147,8 +153,9 @@ impl<'a> SchemaReview<'a> {
             return;
         }
 
-        let external = catalog.external_reference(&self.snapshot);
-        let has_all_references = external.is_none();
+        // The name of a reference whose text only the registry has.
+        let external_reference = catalog.external_reference(&self.snapshot);
+        let has_all_references = external_reference.is_none();
         if let Some(invalid) = invalid::find_first_error(&self.snapshot, self.assumptions.profile, has_all_references) {
             let location = location_in_text(catalog, resource, invalid.offset);
             if invalid.cause != invalid::SchemaErrorCause::RemoteReference {
@@ -164,13 +171,13 @@ impl<'a> SchemaReview<'a> {
             result = self.evaluate_against_base(versions);
         }
         let EngineResult { latest, work, evaluation } = result;
-        let permission = self.override_effect(latest, &work);
+        let override_effect = self.override_effect(latest, &work);
         let verdict = rules::decide(&Facts {
             earlier: self.earlier_version_facts(),
             level: work.level,
             answer: evaluation.answer,
-            external_reference: external.as_deref(),
-            permission,
+            external_reference: external_reference.as_deref(),
+            permission: override_effect,
         });
 
         let mut details = EntryDetails { catalog, resource, work: Some(&work), entry, searches };
@@ -188,7 +195,7 @@ impl<'a> SchemaReview<'a> {
             }
             _ => {}
         }
-        self.review_consumers(latest, permission, &work, &mut details);
+        self.review_consumers(latest, override_effect, &work, &mut details);
 
         let mut advice: Vec<_> = evaluation.advice.iter().map(advice_status).collect();
         advice.retain(|advice| !self.schema.spec.acknowledge.iter().any(|known| acknowledges(known, advice)));
@@ -272,7 +279,7 @@ impl<'a> SchemaReview<'a> {
     fn review_consumers(
         &self,
         latest: Option<&Version>,
-        permission: OverrideEffect,
+        override_effect: OverrideEffect,
         work: &Work,
         details: &mut EntryDetails<'_>,
     ) {
@@ -286,8 +293,8 @@ impl<'a> SchemaReview<'a> {
                 &old.snapshot,
                 &self.snapshot,
             );
-            // An override that only passes consumers lowers no level, so a foreign level does not deny it.
-            let is_overridden = matches!(permission, OverrideEffect::Granted | OverrideEffect::Denied);
+            // `Denied` only forbids lowering another namespace's level. Bypassing a consumer lowers no level.
+            let is_overridden = matches!(override_effect, OverrideEffect::Granted | OverrideEffect::Denied);
             let is_blocked = details.add_consumers(&verdicts.affected, is_overridden);
             if is_blocked {
                 self.offer_override(old, work, details.entry);
@@ -297,7 +304,9 @@ impl<'a> SchemaReview<'a> {
         if matches!(details.entry.action, Action::Create | Action::Update)
             && let Some(verdicts) = consumer_impact::judge_without_latest(self.placed, latest.is_some(), &self.snapshot)
         {
-            details.add_unknown_consumers(&verdicts, false);
+            // An override names the version that it replaces, which is unknown here.
+            let is_overridden = false;
+            details.add_unknown_consumers(&verdicts, is_overridden);
         }
     }
 
@@ -316,7 +325,9 @@ impl<'a> SchemaReview<'a> {
         result
     }
 
-    /// Warns of each [draft](drafts) that a rejected change breaks, and returns the other versions. None if there is none.
+    /// Warns of each draft that a rejected change breaks, and returns the other versions. None without such a draft.
+    ///
+    /// A [draft](drafts) is an old text in git that the base's latest text breaks too, so both cannot be registered.
     fn leave_out_drafts(&self, result: &EngineResult<'_>, entry: &mut Entry) -> Option<Vec<Version>> {
         let level = result.work.level;
         if result.evaluation.answer != Answer::Incompatible || !level.is_transitive() {
@@ -361,7 +372,7 @@ impl<'a> SchemaReview<'a> {
         let own = violations(self);
         let first = own.first()?;
         let of_base = violations(base);
-        // A path has positions, which an unrelated edit moves. The sentence names the field instead.
+        // Compare messages, which name the field. Paths such as /fields/2 shift when an unrelated field is added.
         let are_all_old =
             own.iter().all(|new| of_base.iter().any(|known| known.rule == new.rule && known.message == new.message));
         are_all_old.then(|| first.message.clone())
@@ -395,6 +406,7 @@ impl<'a> SchemaReview<'a> {
     /// Builds the history that the registry would compare this Schema with, including its compatibility groups.
     fn registry_history(&self, versions: &[Version]) -> History {
         let settings = levels::subject_settings(self.placed, self.predecessor());
+        // With `compatibilityGroup`, only versions with the same value of this metadata property are compared.
         let property = Comparison::of(&settings).group;
         let mut group = None;
         let registered = versions.iter().map(|version| {

@@ -2,6 +2,10 @@
 //!
 //! A Schema's [`Scope`] has the policies of the working tree and the *former* ones of the base. A *trap* is something
 //! in a first version that makes later changes hard, and only gets advice.
+//!
+//! The *base* is the revision that the change is compared with. A `PlacedSchema` (`placed`) is a Schema with its
+//! subject and the catalog of resources around it. An *incidental* file is a schema file beside manifests that nothing
+//! declares.
 
 use std::cell::RefCell;
 use std::collections::HashMap;
@@ -51,12 +55,12 @@ impl<'a> Policies<'a> {
         self.scope_with(placed, past, None)
     }
 
-    /// Like [`scope_of`](Self::scope_of), with a further set that no file declares.
+    /// Like [`scope_of`](Self::scope_of), with an extra set that no file declares.
     pub fn scope_with(
         &self,
         placed: &PlacedSchema,
         past: Option<&SchemaPast>,
-        further: Option<PolicySet>,
+        extra_set: Option<PolicySet>,
     ) -> Result<Scope, CommandError> {
         let PlacedSchema { resource, catalog, subject, .. } = placed;
         let Some(schema) = resource.schema() else { return Ok(Scope::default()) };
@@ -64,7 +68,7 @@ impl<'a> Policies<'a> {
             return Ok(Scope::default());
         }
 
-        let sets: Vec<_> = self.head.of_schema(resource, catalog)?.into_iter().chain(further.clone()).collect();
+        let sets: Vec<_> = self.head.of_schema(resource, catalog)?.into_iter().chain(extra_set.clone()).collect();
         let predecessor = past.and_then(|past| past.predecessors.first());
         let former_sets = self.former_sets(placed, predecessor);
         let mut scope = Scope { sets, former_sets, is_key: is_key(schema, subject), ..Scope::default() };
@@ -82,7 +86,7 @@ impl<'a> Policies<'a> {
             scope.former_sets.retain(|former| !scope.sets.iter().any(|set| self.is_same(set, former)));
         }
         if !schema.spec.references.is_empty() {
-            scope.sets_of_imports = self.sets_of_imports(placed, further)?;
+            scope.sets_of_imports = self.sets_of_imports(placed, extra_set)?;
         }
         let settings = levels::subject_settings(placed, predecessor);
         if let Ok(subject) = Subject::parse(subject) {
@@ -95,18 +99,21 @@ impl<'a> Policies<'a> {
     fn sets_of_imports(
         &self,
         importer: &PlacedSchema,
-        further: Option<PolicySet>,
+        extra_set: Option<PolicySet>,
     ) -> Result<HashMap<String, Vec<PolicySet>>, CommandError> {
         let catalog = &importer.catalog;
         let mut all = HashMap::new();
+        // The first element is the importer itself.
         for resource in catalog.dependency_closure(&importer.resource).iter().skip(1) {
             let Some(Ok(subject)) = catalog.subject_of(resource) else { continue };
             let sets = self.head.of_schema(resource, catalog)?;
-            all.insert(subject, sets.into_iter().chain(further.clone()).collect());
+            all.insert(subject, sets.into_iter().chain(extra_set.clone()).collect());
         }
         Ok(all)
     }
 
+    /// The base's resources around the Schema's earlier revision. For a new Schema, the base's main set, which is
+    /// first.
     fn base_catalog<'c>(&'c self, predecessor: Option<&'c PlacedSchema>) -> Option<&'c Catalog> {
         let main = self.base.as_ref()?.revision.sets.first();
         predecessor.map(|old| &*old.catalog).or(main.map(|main| &*main.catalog))
@@ -147,11 +154,12 @@ pub fn rejections(deployed: &Resource) -> Vec<ViolatedRule> {
     if !status.violated_rules.is_empty() {
         return status.violated_rules.clone();
     }
+    // Without `violatedRules`, recover the rules from the advice messages.
     let violations = status.advice.iter().filter(|advice| advice.code == Reason::PolicyViolation.as_str());
     violations.filter_map(|advice| recorded::violated_rule(&advice.message, advice.path.as_deref())).collect()
 }
 
-/// The version that stands in for a Schema's previous one in a registry that has none.
+/// Returns the base's `latest` version, for policies to compare with if the registry lacks the subject.
 pub fn stand_in(placed: &PlacedSchema, latest: Option<&Version>) -> Option<policy::Version> {
     latest.filter(|old| placed.has_subject_of(&old.snapshot)).map(|old| earlier_version(old, None))
 }
@@ -159,6 +167,7 @@ pub fn stand_in(placed: &PlacedSchema, latest: Option<&Version>) -> Option<polic
 /// Converts a Schema's text to the form that policies check. It inherits the tags of `previous`.
 pub fn as_version(placed: &PlacedSchema, snapshot: &Snapshot, previous: Option<&policy::Version>) -> policy::Version {
     let mut version = policy_version(&snapshot.stored, &snapshot.references);
+    // Only the registry has the text of these references, so list each as an import without one.
     for reference in placed.catalog.external_references(snapshot) {
         let known = version.imports.iter().position(|import| import.name == reference.name);
         let subject = known
@@ -186,11 +195,13 @@ pub fn past_of(placed: &PlacedSchema, versions: &[Version], other_latest_version
     for old in versions.iter().filter(own) {
         all.push(earlier_version(old, all.last()));
     }
+    // If the base declares the subject several times, any of those texts may be the latest.
     let rivals = other_latest_versions.iter().filter(own).map(|rival| earlier_version(rival, None)).collect();
     Past { previous: all.pop(), rivals, older: all.into_iter().rev().collect(), gap: None }
 }
 
-/// Whether the policies need all versions of a Schema. Declared tags replace those that earlier versions passed on.
+/// Whether the policies need all versions of a Schema. A rule on tags does if the Schema declares metadata, because
+/// that replaces the tags that it would inherit from any earlier version.
 pub fn needs_history(placed: &PlacedSchema, scope: &Scope) -> bool {
     let has_metadata = placed.resource.schema().is_some_and(|schema| schema.spec.metadata.is_some());
     (has_metadata && scope.has_tags_rule()) || scope.needs_all_versions()
@@ -203,7 +214,7 @@ pub struct OfflineReview<'a> {
     /// None without a base. Any violation may then be an old one, and so is only a warning.
     past: Option<Past>,
     /// The levels under which a first version gets advice.
-    first_levels: Vec<Level>,
+    levels_for_traps: Vec<Level>,
 }
 
 impl<'a> OfflineReview<'a> {
@@ -215,11 +226,11 @@ impl<'a> OfflineReview<'a> {
         assumptions: Assumptions,
         entry: &Entry,
     ) -> Option<OfflineReview<'a>> {
-        let is_first = past.is_some_and(|history| {
+        let is_first_version = past.is_some_and(|history| {
             matches!(history.past, schema_past::Past::Absent) && history.predecessors.is_empty()
         });
         let is_valid = matches!(entry.action, Action::Create | Action::Update | Action::Valid) || entry.is_incompatible;
-        let needs_review = is_valid && (is_first || scope.has_policies());
+        let needs_review = is_valid && (is_first_version || scope.has_policies());
         if !needs_review {
             return None;
         }
@@ -227,12 +238,12 @@ impl<'a> OfflineReview<'a> {
         let snapshot = placed.snapshot()?;
         let past = past.map(|past| past_of(placed, past.versions(), &past.other_latest_versions));
         let candidate = as_version(placed, &snapshot, past.as_ref().and_then(|past| past.previous.as_ref()));
-        let mut first_levels = Vec::new();
-        if is_first && gets_advice(placed, candidate.schema_type, scope, assumptions) {
-            first_levels.extend(levels::levels_to_pass(placed, None, assumptions.level));
-            first_levels.extend(scope.levels());
+        let mut levels_for_traps = Vec::new();
+        if is_first_version && gets_advice(placed, candidate.schema_type, scope, assumptions) {
+            levels_for_traps.extend(levels::levels_to_pass(placed, None, assumptions.level));
+            levels_for_traps.extend(scope.levels());
         }
-        Some(OfflineReview { scope, candidate, past, first_levels })
+        Some(OfflineReview { scope, candidate, past, levels_for_traps })
     }
 
     /// Checks the policies. Also returns whether some reference's text is only in the registry.
@@ -243,7 +254,7 @@ impl<'a> OfflineReview<'a> {
         if !has_base {
             violations.iter_mut().for_each(|violation| violation.enforcement = Enforcement::Warn);
         }
-        let trap = policy::trap(&self.candidate, &self.first_levels);
+        let trap = policy::trap(&self.candidate, &self.levels_for_traps);
         let mut versions = past.previous.iter().chain(&past.rivals).chain(&past.older).chain([&self.candidate]);
         (PolicyReview::new(violations, trap), versions.any(policy::Version::has_unread_import))
     }
@@ -258,12 +269,13 @@ fn gets_advice(placed: &PlacedSchema, schema_type: SchemaType, scope: &Scope, as
 }
 
 impl EntryDetails<'_> {
-    /// Adds the violations and the advice. `needs_registry` says that a registry has what an unchecked rule lacks.
+    /// Adds the violations and the advice. `needs_registry` says that only a registry has some reference's text.
     pub fn add_policy_review(&mut self, PolicyReview { violations, trap }: &PolicyReview, needs_registry: bool) {
         let known = self.resource.schema().map_or(&[][..], |schema| &schema.spec.acknowledge);
-        let is_new = |advice: &AdviceStatus| !known.iter().any(|known| acknowledges(known, advice));
+        let is_unacknowledged = |advice: &AdviceStatus| !known.iter().any(|known| acknowledges(known, advice));
         let locate = |offset| location_in_text(self.catalog, self.resource, offset);
-        let shown = violations.iter().filter(|violation| violation.blocks() || is_new(&violation_advice(violation)));
+        let shown =
+            violations.iter().filter(|violation| violation.blocks() || is_unacknowledged(&violation_advice(violation)));
         for violation in shown.take(MAX_LISTED) {
             let (code, fix) = if violation.blocks() && violation.problem.is_unchecked && needs_registry {
                 (codes::NOT_CHECKED, "check it with --registry".to_owned())
@@ -277,7 +289,7 @@ impl EntryDetails<'_> {
 
         if let Some(trap) = trap {
             let advice = trap_advice(trap);
-            if is_new(&advice) {
+            if is_unacknowledged(&advice) {
                 self.entry.warn(&advice.code, advice.message, locate(trap.problem.offset));
             }
         }

@@ -1,4 +1,7 @@
 //! The checks that need neither a registry nor history: CRD validation, subjects, duplicates and access rules.
+//!
+//! A `Catalog` holds the resources among which references and settings are looked up. A *plain* file is a schema in its
+//! own file, such as an `.avsc`. A *project* is a registrar.yaml with the schema files that it includes.
 
 use std::rc::Rc;
 
@@ -33,6 +36,7 @@ fn check_resource(validator: &mut Validator, catalog: &Catalog, resource: &Resou
     let document = &resource.document;
     let mut entry = empty_entry(catalog, resource);
     for (pointer, why) in validator.validate(&document.value) {
+        // "/spec/subject" becomes "spec.subject".
         let field = pointer[1..].replace('/', ".");
         entry.reject(Reason::InvalidResource, format!("{field}: {why}"), document.locate_field(&pointer));
     }
@@ -50,6 +54,7 @@ fn check_resource(validator: &mut Validator, catalog: &Catalog, resource: &Resou
 
 /// Why a resource cannot be judged: its rules are unknown, or it cannot be derived reliably from its plain file.
 fn why_there_is_no_verdict(catalog: &Catalog, resource: &Resource) -> Option<String> {
+    // The bindings are the registry resources whose rules apply to this Schema.
     if resource.schema().is_some()
         && !resource.is_outside_project()
         && let Some(bindings) = catalog.bindings_of(resource)
@@ -77,7 +82,8 @@ pub fn empty_entry(catalog: &Catalog, resource: &Resource) -> Entry {
     }
 }
 
-/// Only rendering shows whether the manifests of two overlays meet.
+/// Whether two resources certainly reach the same cluster. That is unknown for two unrendered overlays, for a schema
+/// file that nothing declares (`Incidental`), and for a resource outside the checked paths (`Context`).
 fn are_deployed_together(one: &Resource, other: &Resource) -> bool {
     let roles = [one, other].map(|resource| resource.source.role);
     let are_apart = roles == [Role::Manifest; 2] && one.source.overlay != other.source.overlay;
@@ -147,7 +153,7 @@ pub fn overrides_foreign_level(catalog: &Catalog, schema: &Resource, subject: &s
         .any(|config| !may_override(&schema.key, &config.key, &registry, id.as_ref()))
 }
 
-/// The error for an edit that the API server or the operator rejects because it would move the resource.
+/// The error for an edit that the API server or the operator rejects because it changes the subject or the registry.
 pub fn immutable_change(
     (catalog, resource): (&Catalog, &Resource),
     (base, old): (&Catalog, &Resource),
@@ -157,8 +163,10 @@ pub fn immutable_change(
     }
     let from = base.subject_of(old)?.ok()?;
     let to = catalog.subject_of(resource)?.ok()?;
-    let naming = |side: &Resource| side.document.value["spec"]["subjectNaming"].is_object();
-    let is_moved = from != to || old.registry_key() != resource.registry_key() || naming(old) != naming(resource);
+    let has_subject_naming = |side: &Resource| side.document.value["spec"]["subjectNaming"].is_object();
+    let is_moved = from != to
+        || old.registry_key() != resource.registry_key()
+        || has_subject_naming(old) != has_subject_naming(resource);
     is_moved.then(|| {
         format!(
             "the subject ({from:?}) and registryRef are immutable; restore them, or create a resource with another name"

@@ -1,6 +1,8 @@
 //! Decides the verdict on one changed Schema, without a registry. Pure.
 //!
 //! The first rule that applies wins.
+//!
+//! The *base* is the revision that the change is compared with. The *engine* is our own compatibility checker.
 
 use crate::api::Level;
 use crate::compat::verdicts::Answer;
@@ -26,6 +28,7 @@ pub enum EarlierVersions<'a> {
     Unknown(&'a str),
     Nothing,
     InvalidText,
+    /// At least one valid version.
     Version,
 }
 
@@ -45,6 +48,7 @@ pub enum OverrideEffect {
 pub enum Verdict<'a> {
     OnlyValidated,
     New,
+    /// Its text in the base was invalid, so this is the first version.
     Repaired,
     AcceptedAtNone,
     Compatible,
@@ -60,6 +64,7 @@ pub enum Obstacle<'a> {
     IncompleteBase(&'a str),
     ExternalReference(&'a str),
     OverrideFingerprints,
+    /// The engine does not know how this registry judges the change.
     UnknownRules,
 }
 

@@ -2,6 +2,9 @@
 //!
 //! An *incidental* file is a plain schema file next to resources that no project includes. It may be anything, such as
 //! a gRPC definition with external imports. Only a breaking change, or an edit that makes it invalid, is an error.
+//!
+//! `head` is the working tree, and the *base* is the revision that it is compared with. A *project* is a registrar.yaml
+//! with the schema files that it includes.
 
 use std::collections::HashMap;
 use std::path::PathBuf;
@@ -107,6 +110,7 @@ fn schema_text(resource: &Resource) -> &str {
 /// Whether an entry has nothing to report, and is for outdated generated output or for a resource that only the base
 /// has.
 fn is_redundant(head: &Revision, resource: &Resource, entry: &Entry) -> bool {
+    // A second Schema of the subject is the file that this manifest was generated from, and has its own entry.
     let has_source = resource.source.role == Role::Generated
         && entry.subject.as_ref().is_some_and(|subject| head.schemas_of_subject(subject).count() > 1);
     let has_nothing_to_report = matches!(entry.action, Action::Unchanged | Action::Valid) && entry.findings.is_empty();

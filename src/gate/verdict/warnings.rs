@@ -1,5 +1,9 @@
 //! Warns of changes that break nothing by themselves, but that a reviewer has to see: a looser level, a new subject for
 //! an existing file, or a deletion. No IO.
+//!
+//! `head` is the working tree, and the *base* is the revision that it is compared with. A `PlacedSchema` (`placed`) is
+//! a Schema with its subject and the catalog of resources around it. Its `past` has its versions in the base, oldest
+//! first, and its *predecessors*: the same Schema in the base, possibly under another name or path.
 
 use std::collections::HashSet;
 use std::rc::Rc;
@@ -90,7 +94,7 @@ fn warn_of_changed_subject(placed: &PlacedSchema, past: &SchemaPast, entry: &mut
     }
     let from = &old.subject;
     let to = &placed.subject;
-    // The subject of an import has to follow its path.
+    // Serializers look up a Protobuf import by its path, so moving that file has to change its subject.
     if is_import_path(to) && is_import_path(from) && is_referenced(placed) {
         return;
     }
@@ -150,9 +154,9 @@ pub fn add_setting_warnings(resource: &Resource, in_base: &Resource, entry: &mut
 /// Warns of each destructive deletion policy that Flux's `force` could trigger.
 ///
 /// With `force`, Flux deletes a resource whose edit the API server rejects, so a typo is enough. Any Kustomization in
-/// `input` is assumed to apply any resource.
-pub fn warn_of_forced_deletions(input: &[Rc<Resource>], checked: &mut CheckedResources) {
-    let kustomization = input.iter().find(|resource| flux::forces_all(&resource.document));
+/// `kustomizations` is assumed to apply any resource.
+pub fn warn_of_forced_deletions(kustomizations: &[Rc<Resource>], checked: &mut CheckedResources) {
+    let kustomization = kustomizations.iter().find(|resource| flux::forces_all(&resource.document));
     for (resource, entry) in checked {
         // Read the raw document, because a resource with such a typo cannot be decoded.
         let document = &resource.document;
@@ -173,14 +177,18 @@ pub fn warn_of_forced_deletions(input: &[Rc<Resource>], checked: &mut CheckedRes
 }
 
 /// Warns of each Flux Kustomization whose patches could give a changed Schema another verdict, unless it is among the
-/// names that were `applied`.
-pub fn flux_patch_warnings(input: &[Rc<Resource>], applied: &HashSet<String>, report: &Report) -> Vec<Diagnostic> {
+/// names in `applied`, whose patches the check has rendered.
+pub fn flux_patch_warnings(
+    kustomizations: &[Rc<Resource>],
+    applied: &HashSet<String>,
+    report: &Report,
+) -> Vec<Diagnostic> {
     if report.count_with_action(Action::Update) == 0 {
         return Vec::new();
     }
     let message = "Flux applies these patches, but they are not checked; use --render and a path in this repository, or list this file under exclude in registrar.yaml";
     let mut warnings = Vec::new();
-    for kustomization in input {
+    for kustomization in kustomizations {
         if flux::patches_our_resources(&kustomization.document) && !applied.contains(&kustomization.key.name) {
             let location = kustomization.document.locate_field("/spec/patches");
             warnings.push(Diagnostic::warning(codes::FILE_SKIPPED, message, location));

@@ -2,6 +2,8 @@
 //!
 //! A version is *hidden* if it is still registered, but a lookup of its text no longer finds it. That can happen when
 //! normalization is switched on, or when the *contract* (the metadata and rules of a version) changes.
+//!
+//! The *base* is the revision that the change is compared with.
 
 use serde_json::Value;
 
@@ -43,6 +45,7 @@ impl Side<'_> {
         referenced.chain([&*self.snapshot.stored.text])
     }
 
+    /// Whether the file had Windows line endings in a doc comment.
     fn had_crlf_in_doc(&self) -> bool {
         self.snapshot.resource.source.plain.as_ref().is_some_and(|plain| plain.body.had_crlf_in_doc)
     }
@@ -82,7 +85,9 @@ impl<'a> Change<'a> {
             && old.had_crlf_in_doc() == new.had_crlf_in_doc()
     }
 
+    /// Lists the ways in which this change makes a producer's lookup fail.
     pub fn obstacles(&self) -> Vec<Obstacle> {
+        // Avro's Java generator can add `avro.java.string` properties, which make it another text for the registry.
         let had_java_strings = self.old.texts().any(has_java_strings);
         let now_has_java_strings = self.new.texts().any(has_java_strings);
 
@@ -116,6 +121,7 @@ impl<'a> Change<'a> {
         }
 
         let keeps_text = old.snapshot.has_same_text(new.snapshot) && old.snapshot.has_same_references(new.snapshot);
+        // The same text gets a new version number, which matters to the Protobuf schemas that import it.
         if keeps_text && is_import_path(&new.snapshot.stored.subject) {
             return Some(Obstacle::ImportRenumbered);
         }

@@ -1,4 +1,8 @@
 //! Predicts from the files of one revision why a producer's lookup of its schema would fail.
+//!
+//! A serializer with `auto.register.schemas=false` looks up its own text. An *obstacle* is a reason why that fails. A
+//! `PlacedSchema` (`placed`) is a Schema with its subject and the catalog of resources around it. A *plain* file is a
+//! schema in its own file, such as an `.avsc`.
 
 use crate::api::{Schema, SchemaType};
 use crate::gate::verdict::levels;
@@ -34,6 +38,7 @@ pub fn predicted_obstacles(placed: &PlacedSchema, snapshot: &Snapshot, is_on_con
     let requests = Requests::of(&with_references(&snapshot.stored, placed.resource.schema(), snapshot), &referenced);
 
     let mut obstacles = requests.obstacles();
+    // If the subject's settings normalize every request, the producer's spelling does not matter.
     if is_on_confluent && normalizes(&declared_settings(placed, None)) != Some(true) {
         obstacles.extend(requests.normalization_obstacle(schema_is_normalized));
         // A producer that normalizes its schema also normalizes the imports that it looks up.

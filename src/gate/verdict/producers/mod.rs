@@ -3,6 +3,9 @@
 //! A producer with `auto.register.schemas=false` looks up the text that it was built with. An *obstacle* makes
 //! that lookup fail although the schema is registered, such as a Protobuf import under an unexpected subject. Only
 //! the Schemas that a change touches get warnings, and each cause is reported once.
+//!
+//! A `PlacedSchema` (`placed`) is a Schema with its subject and the catalog of resources around it. A *plain* file is a
+//! schema in its own file, such as an `.avsc`.
 
 mod change;
 mod files;
@@ -29,6 +32,7 @@ use crate::repository::resources::resource::{Resource, ResourceId, Role};
 
 /// Collects the warnings: call `review` for each Schema, and then `report`.
 pub struct ProducerAdvice {
+    /// The registry release to assume, unless a registry resource names its implementation.
     profile: &'static Profile,
     /// The warnings of the first Schema that has each cause.
     warnings: HashMap<ResourceId, Vec<Diagnostic>>,
@@ -63,6 +67,7 @@ impl ProducerAdvice {
         }
         let change = past.and_then(|past| Change::since(past, placed, &snapshot));
         if entry.action == Action::Unchanged && change.as_ref().is_some_and(Change::is_empty) {
+            // Advice that the registry differs from the files (a gap) is not caused by this change.
             entry.findings.retain(|finding| !is_about_a_gap(&finding.code));
             return;
         }

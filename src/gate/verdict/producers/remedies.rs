@@ -1,6 +1,9 @@
 //! Says how to fix a producer's failing lookup.
 //!
 //! The operator's advice names fields of a Schema's spec. A plain file has no spec, so its advice names registrar.yaml.
+//!
+//! A *plain* file is a schema in its own file, such as an `.avsc`. A *rule* in registrar.yaml gives such files their
+//! subject. An `Obstacle` is the reason why a serializer does not find its schema in the registry.
 
 use crate::api::{AdviceStatus, SchemaType};
 use crate::reconcile::producer::obstacle::Obstacle;
