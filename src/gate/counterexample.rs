@@ -22,6 +22,7 @@ use crate::schema::Reference;
 
 const MAX_SEARCHES: usize = 10;
 const MAX_SCHEMA_BYTES: usize = 128 << 10;
+/// The most values in one generated record, so that a recursive schema ends.
 const MAX_NODES: usize = 400;
 const MAX_SHOWN_LENGTH: usize = 300;
 const RECORDS_TO_TRY: u64 = 100;
@@ -127,6 +128,7 @@ impl DecodingSide {
     }
 }
 
+/// Builds a decoder. Each list has the referenced schemas first, and the main schema last.
 fn decoder<'a>(writer: &'a [Schema], reader: &'a [Schema]) -> Option<GenericDatumReader<'a>> {
     let builder = GenericDatumReader::builder(writer.last()?).writer_schemata(writer.iter().collect()).ok()?;
     builder.reader_schema(reader.last()?).reader_schemata(reader.iter().collect()).ok()?.build().ok()
@@ -145,7 +147,7 @@ fn find_smallest_example(writer: &DecodingSide, reader: &DecodingSide, goal: Goa
     let mut examples = Vec::new();
     for seed in 0..RECORDS_TO_TRY {
         let rng = fastrand::Rng::with_seed(seed);
-        let mut generator = ValueGenerator { names: resolved.get_names(), rng, nodes: MAX_NODES };
+        let mut generator = ValueGenerator { names: resolved.get_names(), rng, remaining_nodes: MAX_NODES };
         let Some(value) = generator.generate_value(root, None) else { continue };
         let Ok(bytes) = encoder.write_value_to_vec(value) else { continue };
         // A record that its own schema cannot decode proves nothing.
@@ -191,13 +193,13 @@ struct ValueGenerator<'a> {
     names: &'a NamesRef<'a>,
     rng: fastrand::Rng,
     /// The remaining size budget.
-    nodes: usize,
+    remaining_nodes: usize,
 }
 
 impl ValueGenerator<'_> {
     /// Generates a random value. None if it grows too large, or has an unsupported type.
     fn generate_value(&mut self, schema: &Schema, namespace: Option<&str>) -> Option<Value> {
-        self.nodes = self.nodes.checked_sub(1)?;
+        self.remaining_nodes = self.remaining_nodes.checked_sub(1)?;
         let has_item = self.rng.u8(..2) == 1;
         // The larger number does not fit an int.
         let long = if self.rng.bool() { 42 } else { 5_000_000_000 };

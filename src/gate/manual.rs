@@ -12,6 +12,8 @@ pub struct Row {
 }
 
 impl Row {
+    /// Yields the codes, which are the words between backticks in the first cell. Outside the table of policy rules, a
+    /// code starts with a capital or `*`.
     pub fn codes(&self) -> impl Iterator<Item = &'static str> {
         self.cells[0].split('`').skip(1).step_by(2).filter(|word| {
             self.header[0] == "Policy rule" || word.starts_with(|c: char| c.is_ascii_uppercase() || c == '*')
@@ -19,6 +21,7 @@ impl Row {
     }
 }
 
+/// Parses the rows of all Markdown tables in `pages`.
 pub fn documentation_rows(pages: &[&'static str]) -> Vec<Row> {
     let cells = |line: &'static str| line.trim_matches('|').split(" |").map(str::trim).collect();
     let tables = pages
@@ -31,7 +34,7 @@ pub fn documentation_rows(pages: &[&'static str]) -> Vec<Row> {
         .collect()
 }
 
-/// The spelling of a warning's code.
+/// Looks up a warning's code in any letter case, and returns the manual's spelling.
 pub fn canonical_warning_code(word: &str) -> Result<&'static str, String> {
     let all: Vec<_> = documentation_rows(&WARNINGS).iter().flat_map(Row::codes).collect();
     let found = all.iter().find(|known| known.eq_ignore_ascii_case(word)).copied();

@@ -3,6 +3,10 @@
 //! For example, a Schema in an overlay references a Schema whose file is in no environment. When that file changes, the
 //! first Schema is not checked again. Each warning is a [`ConditionalWarning`], shown only if a Schema that it
 //! concerns changes.
+//!
+//! An *environment* is a set of manifests that are deployed together. A *plain* file is a schema in its own file, such
+//! as an `.avsc`. A resource is *reported* if it gets an entry in the report, and is not only read as context for
+//! others.
 
 use std::rc::Rc;
 

@@ -3,6 +3,8 @@
 //! An *environment* is a set of manifests that are deployed together: an overlay, a chart with its values, or a
 //! directory. A *deployer* is the Flux or Argo CD resource that applies one. Up to three revisions are rendered: `head`
 //! is the working tree, `tip` is the base, and `fork` is their merge base.
+//!
+//! The *base* is the revision that the change is compared with. *Our resources* are those of this operator's kinds.
 
 use std::collections::HashSet;
 use std::path::{Path, PathBuf};
@@ -23,6 +25,10 @@ use crate::repository::renderers::definition::Environment;
 use crate::repository::renderers::inputs::Inputs;
 use crate::repository::renderers::selection::inputs_of;
 
+// Values for the `is_earlier` parameter of searching and rendering.
+const IN_WORKING_TREE: bool = false;
+const IN_EARLIER_REVISION: bool = true;
+
 /// The environments of a command.
 #[derive(Default)]
 pub struct Environments {
@@ -33,6 +39,7 @@ pub struct Environments {
     /// The input files of the environments that the change does not touch, and that were not rendered.
     pub untouched_files: HashSet<PathBuf>,
     pub warnings: Vec<Diagnostic>,
+    /// Shown only if the change updates a Schema that they concern.
     pub conditional_warnings: Vec<ConditionalWarning>,
     pub notes: Vec<String>,
 }
@@ -73,6 +80,7 @@ pub struct EnvironmentSearch<'a> {
     pub tip: Option<&'a CachedTree<'a>>,
     /// The merge base, if that is an earlier commit than `tip`.
     pub fork: Option<&'a CachedTree<'a>>,
+    /// The files that differ from the base. None unless the base is a copy of the repository.
     pub change: Option<&'a Change<'a>>,
     /// Whether the result also depends on a registry or a cluster, which may differ from an unchanged file.
     pub is_live: bool,
@@ -95,13 +103,13 @@ impl<'a> EnvironmentSearch<'a> {
         let may_skip_untouched = !self.is_live && !has_filter;
         if may_skip_untouched && let Some(change) = self.change {
             // This search runs neither helm nor kustomize.
-            let found = search.find(self.head, None, false);
+            let found = search.find(self.head, None, IN_WORKING_TREE);
             if !change.may_affect_any(&found, files) {
                 return Ok(self.all_untouched(found));
             }
         }
 
-        let found = search.find(self.head, Some(&self.reader.outputs), false);
+        let found = search.find(self.head, Some(&self.reader.outputs), IN_WORKING_TREE);
         let tip = self.tip.map(|files| self.find_in_earlier_revision(files));
         let fork = self.fork.map(|files| self.find_in_earlier_revision(files));
 
@@ -129,17 +137,19 @@ impl<'a> EnvironmentSearch<'a> {
     }
 
     fn find_in_earlier_revision(&self, files: &'a CachedTree<'a>) -> EarlierRevision<'a> {
-        let found = self.reader.search.find(files, Some(&self.reader.outputs), true);
+        let found = self.reader.search.find(files, Some(&self.reader.outputs), IN_EARLIER_REVISION);
         EarlierRevision { files, found }
     }
 
     /// Reads the environments that are plain directories of manifests. The others need `--render`, and get warnings.
     fn read_without_rendering(&self, files: &Inventory) -> Result<Environments, CommandError> {
         let search = &self.reader.search;
+        // A directory is an environment if registrar.yaml lists it, or if another one has a copy of its resources.
         let has_directories =
             search.has_copies() || files.projects.all().iter().any(|project| !project.environments.is_empty());
         let needs_search = self.change.is_some() || has_directories;
-        let found = if needs_search { search.find(self.head, None, false) } else { FoundEnvironments::default() };
+        let found =
+            if needs_search { search.find(self.head, None, IN_WORKING_TREE) } else { FoundEnvironments::default() };
 
         let mut directories = Vec::new();
         if !self.is_live {
@@ -228,7 +238,7 @@ impl<'a> EnvironmentSearch<'a> {
             return;
         }
 
-        let heads = self.reader.render(&touched, self.head, false);
+        let heads = self.reader.render(&touched, self.head, IN_WORKING_TREE);
         let bases = self.reader.render_earlier(&touched, before.files, &before.found);
         let still_exists = |old: &Environment| environments.iter().any(|current| is_same_environment(current, old));
         let is_unchanged = before.found.selected.iter().all(still_exists)
@@ -252,7 +262,7 @@ impl<'a> EnvironmentSearch<'a> {
         result: &mut Environments,
     ) -> Result<(), CommandError> {
         let environments: Vec<_> = wanted.iter().map(|(environment, _)| *environment).collect();
-        let renderings = self.reader.render(&environments, self.head, false);
+        let renderings = self.reader.render(&environments, self.head, IN_WORKING_TREE);
 
         let mut errors = Vec::new();
         for (&(environment, purpose), rendering) in wanted.iter().zip(renderings) {
@@ -320,6 +330,7 @@ impl<'a> EnvironmentSearch<'a> {
             return true;
         }
 
+        // Helm always reads a chart's values.yaml, even for an environment that does not list it.
         let values_of_others: Vec<&Path> = all
             .iter()
             .flat_map(|other| &other.values)
@@ -366,7 +377,7 @@ impl<'a> EnvironmentSearch<'a> {
     }
 }
 
-/// Whether a deployer needs values that are not in the repository, and registrar.yaml lists its chart with others.
+/// Whether a deployer needs values that are not in the repository, and registrar.yaml lists the same chart.
 fn has_listed_stand_in(environment: &Environment, all: &[&Environment]) -> bool {
     environment.deployer.as_ref().is_some_and(|deployer| !deployer.missing_values.is_empty())
         && all.iter().any(|other| other.project_file.is_some() && other.root() == environment.root())

@@ -1,6 +1,10 @@
 //! Handles the environments that the base has and the working tree lacks.
 //!
 //! Either the change removes or renames such an environment, or the base gained it after the branch was created.
+//!
+//! An *environment* is a set of manifests that are deployed together, by a *deployer* such as a Flux Kustomization. The
+//! *base* is the branch that the change is compared with: `tip` is its newest commit, and `fork` the merge base, if
+//! older.
 
 use super::environments::{EarlierRevision, EnvironmentSearch, Environments, FormerEnvironment};
 use super::unrendered::{self, file_skipped};
@@ -31,7 +35,8 @@ impl EnvironmentSearch<'_> {
             result.warnings.push(file_skipped(&unrendered::defining_file(environment, tip.files), message));
         }
 
-        let renderings = self.reader.render(&former, tip.files, true);
+        let is_earlier_revision = true;
+        let renderings = self.reader.render(&former, tip.files, is_earlier_revision);
         for (&environment, rendering) in former.iter().zip(renderings) {
             let is_removed = is_removed(environment, self.head, found);
             // An environment also disappears when the manifests that contain its deployer stop rendering.

@@ -2,6 +2,11 @@
 //!
 //! For example, a pull request edits a schema in a Helm template that no known values enable. No rendering contains
 //! that text, so the check would otherwise pass without mentioning it.
+//!
+//! A text is *judged* if it is in a resource that gets a verdict. *Our* kinds are this operator's. An *environment* is
+//! a set of manifests that are deployed together, such as an overlay. A *deployer* is the Flux or Argo CD resource that
+//! applies one. `head` is the working tree, and the *base* is the revision that it is compared with. A *plain* file is
+//! a schema in its own file, such as an `.avsc`.
 
 use std::cell::LazyCell;
 use std::collections::HashSet;
@@ -39,6 +44,7 @@ const RENDERING_ADVICE: &str =
 #[derive(Default)]
 pub struct Gaps {
     pub findings: Vec<Diagnostic>,
+    /// Shown only if the change updates a Schema that they concern.
     pub conditional_warnings: Vec<ConditionalWarning>,
     /// The number of changed texts that were only compared with the base's text at the same place, and rejected.
     pub rejected_texts: usize,
@@ -205,6 +211,7 @@ impl CoveragePass<'_> {
         warnings
     }
 
+    /// Whether the command was asked to check a file. A copy or generated file (`Covered`) is checked as its original.
     fn is_in_scope(&self, file: &Path) -> bool {
         if self.options.environment.is_some() {
             return self.is_in_judged_environment(file);
@@ -291,6 +298,7 @@ impl CoveragePass<'_> {
 
             let text = files.text(template);
             let changed_schema = inputs.changed_files(self.change.changes).find(|file| self.is_unrendered_schema(file));
+            // A Helm template reads other files of its chart through `.Files`.
             if let Some(schema) = changed_schema
                 && text.contains(".Files")
             {

@@ -2,6 +2,11 @@
 //!
 //! The input is split into *units* that are checked separately: one for each rendered environment, such as a Kustomize
 //! overlay, and one for the remaining files. A *deployer* is a Flux or Argo CD resource that applies an environment.
+//!
+//! The *base* is the revision that the change is compared with, and `origin` is where it is read from. `tip` is its
+//! newest commit, `fork` the merge base, and `head` the working tree. A *project* is a registrar.yaml with the schema
+//! files that it includes. A resource is *reported* if it gets an entry in the report, and is not only read as context
+//! for others.
 
 use std::cell::RefCell;
 use std::collections::{HashMap, HashSet};
@@ -46,6 +51,7 @@ pub struct CheckInput {
     pub possible_units: Vec<(ReviewUnit, PathBuf)>,
     /// The environments that the change removes, each with its name.
     pub removed_environments: Vec<(String, Revision)>,
+    /// The Schemas that have left an environment. A Schema that is new elsewhere may be one of them, moved.
     pub removed_schemas: RemovedSchemas,
     /// The files of the environments that only the base has.
     former_files: HashSet<PathBuf>,
@@ -55,11 +61,12 @@ pub struct CheckInput {
     pub applied_deployers: HashSet<String>,
     /// Whether deployers are the only way in which manifests reach a cluster, as far as the files show.
     pub has_only_known_deployers: bool,
-    /// None unless the base is a copy of the repository.
+    /// The changes that get no verdict. None unless the base is a copy of the repository.
     pub gaps: Option<Gaps>,
     /// The files in and around the checked paths that cannot be parsed.
     pub unread_files: Vec<UnreadFile>,
     pub warnings: Vec<Diagnostic>,
+    /// Shown only if the change updates a Schema that they concern.
     pub conditional_warnings: Vec<ConditionalWarning>,
     pub notes: Vec<String>,
 }
@@ -99,6 +106,7 @@ pub fn read_input(options: &Options, disk: &Disk, is_live: bool) -> Result<Check
     let has_nothing_to_check = !has_environments && !has_schemas(&files);
     if has_environments {
         files = Inventory::load(disk, &mut classifier.borrow_mut(), &scope)?;
+        // `open_revisions` has already failed for any missing path that the change does not delete.
         files.errors.retain(|error| !matches!(error, CommandError::Missing(_)));
     }
 
@@ -106,11 +114,11 @@ pub fn read_input(options: &Options, disk: &Disk, is_live: bool) -> Result<Check
         origin.report_missing_submodules(&scope.paths, &mut files)?;
     }
     let rendered_resources = judged_renderings(&environments).flat_map(|rendering| &rendering.resources);
-    let all: Vec<_> = rendered_resources.chain(&files.resources).cloned().collect();
+    let judged_resources: Vec<_> = rendered_resources.chain(&files.resources).cloned().collect();
     if has_nothing_to_check {
         require_reason_for_empty_input(options, &files, &scope, origin.as_ref(), &classifier)?;
     }
-    require_registry(&all, options.registry_name.as_deref())?;
+    require_registry(&judged_resources, options.registry_name.as_deref())?;
 
     let outside = rest_of_projects(disk, &mut classifier.borrow_mut(), &scope, &files)?;
     let neighbours = Neighbours::new(&environments.rendered, &files.resources, &outside.resources);
@@ -136,7 +144,8 @@ pub fn read_input(options: &Options, disk: &Disk, is_live: bool) -> Result<Check
         };
         gaps = Some(coverage.find_gaps(&texts));
     }
-    let setting_warnings = cross_environment::settings_of_possible_environments(&environments.rendered, &all, &head);
+    let setting_warnings =
+        cross_environment::settings_of_possible_environments(&environments.rendered, &judged_resources, &head);
     environments.conditional_warnings.extend(setting_warnings.into_iter().chain(text_warnings));
 
     let scope = Scope { working_tree_projects: Some(files.projects.clone()), ..scope };
@@ -163,6 +172,7 @@ pub fn read_input(options: &Options, disk: &Disk, is_live: bool) -> Result<Check
             _ => input.units.push(unit),
         }
     }
+    // Put the Schemas that left an existing environment before those of the former environments.
     input.removed_schemas.schemas.splice(0..0, input.units.iter().flat_map(ReviewUnit::schemas_that_left));
     Ok(input)
 }
@@ -225,11 +235,11 @@ fn flux_kustomizations_in(inventory: &Inventory) -> Vec<Rc<Resource>> {
 }
 
 fn has_schemas(files: &Inventory) -> bool {
-    let is_reported = |state: &FileState| {
+    let may_hold_a_schema = |state: &FileState| {
         matches!(state, FileState::Invalid { is_declared: true, .. } | FileState::Failed(_) | FileState::Incomplete(_))
     };
     files.resources.iter().any(|resource| resource.is_reported())
-        || files.files.values().any(|file| is_reported(&file.state))
+        || files.files.values().any(|file| may_hold_a_schema(&file.state))
 }
 
 /// Fails for paths without any schema, because those are usually a mistake. The exceptions are a project's directory,
@@ -271,6 +281,7 @@ fn rest_of_projects(
     let mut directories = Vec::new();
     for path in &scope.paths {
         let project = checked.projects.nearest_project(path);
+        // Without a registrar.yaml, the nearest project is a default one that has no path.
         if project.file.is_absolute() && path.starts_with(project.directory()) {
             directories.push(project.directory().to_owned());
         }
@@ -359,9 +370,10 @@ impl CheckInput {
 
     /// Whether an environment reports on a resource that has disappeared from the remaining files.
     pub fn is_in_environment(&self, old: &Resource, entry: &Entry) -> bool {
-        let was_only_a_text = old.is_outside_project() && self.former_files.contains(&old.source.path);
+        let was_schema_file_of_former_environment =
+            old.is_outside_project() && self.former_files.contains(&old.source.path);
         let mut removed = self.removed_environments.iter().flat_map(|(_, revision)| &revision.schemas);
-        was_only_a_text
+        was_schema_file_of_former_environment
             || (old.kind == "Schema" && removed.any(|placed| placed.path() == old.source.path))
             || self.environment_units().any(|unit| unit_reports_on(unit, old, entry))
     }

@@ -78,6 +78,7 @@ pub fn unchecked_parts(review: &Review<'_>, report: &Report) -> Result<Vec<Diagn
     findings.extend(input.warnings.iter().cloned());
     findings.extend(warnings::flux_patch_warnings(&input.flux_kustomizations, &input.applied_deployers, report));
 
+    // These environments may not be deployed, so their problems become warnings.
     for (unit, file) in &input.possible_units {
         let name = unit.environment.as_deref().unwrap_or_default();
         let unit_report = review.report_on(unit, &mut HashSet::new())?;

@@ -2,6 +2,11 @@
 //!
 //! A *unit* is one environment, or the files outside all environments. A Schema's *past* is what the base knows about
 //! it: its earlier versions, and the Schemas that it *continues*, possibly under another name or in another file.
+//!
+//! An *environment* is a set of manifests that are deployed together, such as an overlay. A *deployer* is the Flux or
+//! Argo CD resource that applies one. `head` is the working tree, and the *base* is the revision that it is compared
+//! with. A `PlacedSchema` (`placed`) is a Schema with its subject and the catalog of resources around it. `checked`
+//! pairs each resource with its entry in the report.
 
 use std::collections::{HashMap, HashSet};
 use std::path::Path;
@@ -40,6 +45,7 @@ const POLICIES_ONLY_WARN: &str =
 
 pub struct Review<'a> {
     pub options: &'a Options,
+    /// Whether the command is `plan` or `apply`, as opposed to `check`.
     pub is_plan: bool,
     pub connect: &'a dyn Connect,
     pub disk: &'a Disk,
@@ -49,6 +55,7 @@ pub struct Review<'a> {
 impl Review<'_> {
     /// Judges every unit, and combines the reports.
     pub fn report_on_all(&self) -> Result<Report, CommandError> {
+        // The base's Schemas that have a successor in some unit, and so were not removed.
         let mut continued = HashSet::new();
         let mut reports = Vec::new();
         for unit in &self.input.units {
@@ -87,12 +94,12 @@ impl Review<'_> {
         let head = &unit.head;
         let base = unit.base.as_ref();
         let mut notes = unit.notes.clone();
-        let (pasts, scopes) = self.pasts_and_policies(unit, &mut notes)?;
+        let (pasts, policy_scopes) = self.pasts_and_policies(unit, &mut notes)?;
         continued.extend(pasts.iter().flat_map(|past| &past.predecessors).map(|old| old.resource.id));
 
         let base_with_pasts = base.map(|base| (&base.tip, pasts.as_slice()));
-        let mut judge = Judge::new(head, base_with_pasts, self.assumptions()).with_policies(&scopes);
-        let (mut checked, verdict_notes) = if self.is_live() {
+        let mut judge = Judge::new(head, base_with_pasts, self.assumptions()).with_policies(&policy_scopes);
+        let (mut checked, verdict_notes) = if self.asks_a_registry() {
             block_on(async { judge.check_against_registry(&self.connect.open().await?, self.is_plan).await })?
         } else {
             judge.check_offline()
@@ -102,6 +109,7 @@ impl Review<'_> {
         // Files that are not deployed, or that were invalid before, should not fail this change.
         let before = base.and_then(Base::inventory_before_change);
         let skipped = undeclared::drop_invalid_undeclared_files(head, before, &judge, &mut checked, self.is_plan);
+        // `before` is None if the base is a cluster, which has no files.
         if before.is_some()
             && let Some(base) = base
         {
@@ -114,8 +122,8 @@ impl Review<'_> {
             notes.extend(predicted::add_warnings(head, base.map(|base| &base.tip), &mut checked));
         }
         self.add_deployment_warnings(unit, &mut checked, &removed);
-        if !self.is_live() {
-            notes.extend(self.offline_notes(unit, &checked, &scopes));
+        if !self.asks_a_registry() {
+            notes.extend(self.offline_notes(unit, &checked, &policy_scopes));
         }
 
         let mut files = file_outcomes::file_entries(head, before, &checked, &removed, &skipped);
@@ -163,12 +171,12 @@ impl Review<'_> {
     }
 
     /// Lists what a check without a registry had to assume or leave out.
-    fn offline_notes(&self, unit: &ReviewUnit, checked: &CheckedResources, scopes: &[Scope]) -> Vec<String> {
+    fn offline_notes(&self, unit: &ReviewUnit, checked: &CheckedResources, policy_scopes: &[Scope]) -> Vec<String> {
         let mut notes = Vec::new();
         if let Some(note) = note_on_assumptions(unit, checked) {
             notes.push(note.to_owned());
         }
-        if unit.base.is_none() && scopes.iter().any(Scope::may_block) {
+        if unit.base.is_none() && policy_scopes.iter().any(Scope::may_block) {
             notes.push(POLICIES_ONLY_WARN.to_owned());
         }
         notes.extend(unit.head.inventory.projects.all().iter().filter_map(|project| self.level_note(project)));
@@ -177,8 +185,8 @@ impl Review<'_> {
 
     /// Whether a manifest needs a kustomization or a deployer that names it, to reach a cluster.
     fn needs_to_be_listed(&self, file: &Path) -> bool {
-        let top = self.disk.top_of(file).unwrap_or(paths::current_directory());
-        let mut folders = file.ancestors().skip(1).take_while(|folder| folder.starts_with(top));
+        let repository_root = self.disk.top_of(file).unwrap_or(paths::current_directory());
+        let mut folders = file.ancestors().skip(1).take_while(|folder| folder.starts_with(repository_root));
         self.input.has_only_known_deployers || folders.any(|folder| Kustomization::file_in(self.disk, folder).is_some())
     }
 
@@ -205,7 +213,7 @@ impl Review<'_> {
     ) -> Vec<Diagnostic> {
         let Some(gaps) = &self.input.gaps else { return Vec::new() };
         // A registry knows the real level.
-        if self.is_live() || gaps.unread_levels.is_empty() {
+        if self.asks_a_registry() || gaps.unread_levels.is_empty() {
             return Vec::new();
         }
 
@@ -228,7 +236,7 @@ impl Review<'_> {
         Assumptions { level: self.options.level, profile: self.options.profile }
     }
 
-    fn is_live(&self) -> bool {
+    fn asks_a_registry(&self) -> bool {
         self.options.asks_a_registry(self.is_plan)
     }
 
@@ -245,15 +253,16 @@ impl Review<'_> {
         };
         let mut pasts =
             base.schema_pasts(head, self.disk, &self.input.removed_schemas, self.options.allow_empty_base)?;
-        let mut scopes = self.policy_scopes(unit, &pasts)?;
+        let mut policy_scopes = self.policy_scopes(unit, &pasts)?;
         notes.extend(base.note.clone());
 
-        if !self.is_live() {
+        if !self.asks_a_registry() {
+            // With `--cluster`, the statuses show which texts a policy has rejected.
             let deployed = unit.deployed.as_ref().unwrap_or(base);
-            notes.extend(add_rejections(head, &deployed.tip, &mut scopes));
+            notes.extend(add_rejections(head, &deployed.tip, &mut policy_scopes));
 
             let scope_by_id: HashMap<_, _> =
-                head.schemas.iter().map(|placed| placed.resource.id).zip(&scopes).collect();
+                head.schemas.iter().map(|placed| placed.resource.id).zip(&policy_scopes).collect();
             let history_notes = base.add_history(head, &mut pasts, |placed, past| {
                 self.needs_history(placed, past, scope_by_id.get(&placed.resource.id).copied())
             })?;
@@ -262,18 +271,18 @@ impl Review<'_> {
         if let Some(deployed) = &unit.deployed {
             deployed.fill_missing_pasts(head, self.disk, &mut pasts)?;
         }
-        Ok((pasts, scopes))
+        Ok((pasts, policy_scopes))
     }
 
     /// Finds the policies that apply to each Schema of a unit.
     fn policy_scopes(&self, unit: &ReviewUnit, pasts: &[SchemaPast]) -> Result<Vec<Scope>, CommandError> {
         let in_base = unit.base.as_ref().map(|base| DeclaredPolicies::new(&base.tip, base.tree()));
         let declared = Policies::new(DeclaredPolicies::new(&unit.head, Some(self.disk)), in_base);
-        let mut scopes = Vec::new();
+        let mut policy_scopes = Vec::new();
         for (index, placed) in unit.head.schemas.iter().enumerate() {
-            scopes.push(declared.scope_of(placed, pasts.get(index))?);
+            policy_scopes.push(declared.scope_of(placed, pasts.get(index))?);
         }
-        Ok(scopes)
+        Ok(policy_scopes)
     }
 
     /// Whether a level or a policy compares a Schema with versions that are older than the base.
@@ -297,11 +306,11 @@ impl Review<'_> {
 }
 
 /// Copies the policy rejections of each deployed Schema into its scope. Returns a note for each rejected Schema.
-fn add_rejections(head: &Revision, deployed: &Revision, scopes: &mut [Scope]) -> Vec<String> {
+fn add_rejections(head: &Revision, deployed: &Revision, policy_scopes: &mut [Scope]) -> Vec<String> {
     let rejected = deployed.schemas.iter().map(|old| (&old.resource.key, policies::rejections(&old.resource)));
     let rejected: HashMap<_, _> = rejected.filter(|(_, rules)| !rules.is_empty()).collect();
     let mut notes = Vec::new();
-    for (placed, scope) in head.schemas.iter().zip(scopes) {
+    for (placed, scope) in head.schemas.iter().zip(policy_scopes) {
         let Some(rules) = rejected.get(&placed.resource.key) else { continue };
         scope.rejections = rules.clone();
         notes.push(format!(

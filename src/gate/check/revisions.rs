@@ -1,4 +1,6 @@
 //! Reads the working tree, opens the base, and finds the files that differ.
+//!
+//! The *base* is the git revision or directory that the change is compared with.
 
 use std::collections::HashMap;
 use std::path::PathBuf;
@@ -72,6 +74,7 @@ pub fn open_revisions(
                 classifier.compare_resources(path, new, (before, old))
             })?,
         };
+        // Avoids parsing the unchanged files again for the base.
         classifier.reuse_unchanged(before, &found);
         changes = Some(found);
     }

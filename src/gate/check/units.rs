@@ -2,6 +2,10 @@
 //!
 //! A unit has its own resources, its base, and its *context*: the resources elsewhere in the repository that affect its
 //! verdicts. For example, another team's overlay may declare a consumer of one of its subjects.
+//!
+//! An *environment* is a set of manifests that are deployed together, such as an overlay. A *deployer* is the Flux or
+//! Argo CD resource that applies one. The *base* is the revision that the change is compared with: `tip` is its newest
+//! commit, and `fork` the merge base.
 
 use std::rc::Rc;
 
@@ -23,9 +27,13 @@ use crate::repository::resources::context::{Group, related_resources};
 use crate::repository::resources::place::Place;
 use crate::repository::resources::resource::Resource;
 
+/// The digest of a file whose content could not be read.
+const NO_DIGEST: u64 = 0;
+
 /// One rendered environment, or the files outside all of them.
 pub struct ReviewUnit {
     pub environment: Option<String>,
+    /// Where the environment is in the repository. It helps to recognise a Schema that has moved.
     place: Place,
     /// Whether it is a plain folder that is only an environment because another one has the same resource.
     pub is_guessed_from_copies: bool,
@@ -125,6 +133,7 @@ fn with_former_texts(current: &[Rc<Resource>], mut former: Vec<Rc<Resource>>) ->
     let is_same = |left: &Resource, right: &Resource| left.kind == right.kind && left.key == right.key;
     let has_text = |resource: &Resource| matches!(&*resource.kind, "Schema" | "ConfigMap");
 
+    // A namesake that may not be deployed with this unit does not count as the same resource.
     let is_removed = |old: &Resource| !current.iter().any(|new| is_same(new, old) && !new.source.may_not_apply);
     former.retain(|old| has_text(old) || (old.config().is_some() && is_removed(old)));
 
@@ -156,6 +165,7 @@ impl Neighbour {
 
 fn group_of(environment: &Environment, resources: &[Rc<Resource>]) -> Group {
     let place = Place::of_paths(environment.places());
+    // The outermost path that leads to a deployer, such as clusters/prod, identifies its cluster.
     let cluster = environment.deployer.as_ref().and_then(|deployer| deployer.route.first());
     Group::new(resources, Some(place)).in_cluster(cluster.cloned())
 }
@@ -209,13 +219,14 @@ impl UnitBuilder<'_> {
         let mut base = match (self.origin.cloned(), rendered_base) {
             (Some(origin), Some(rendered)) => Some(Base::of_environment(origin, loader.clone(), rendered, &head)?),
             (Some(origin), None) => Some(Base::of_files(origin, loader.clone())?),
+            // Without `--against` or `--against-git`, the cluster is the base.
             (None, _) => deployed.take(),
         };
 
         // A file that was already unreadable, with the same content, does not fail this change.
         if let Some(before) = base.as_ref().and_then(Base::inventory_before_change) {
             head.excuse_failures(|path, file| {
-                before.has_failed(path) && before.files[path].digest == file.digest && file.digest != 0
+                before.has_failed(path) && before.files[path].digest == file.digest && file.digest != NO_DIGEST
             });
         }
         let mut head = head.require_complete()?;
@@ -230,8 +241,9 @@ impl UnitBuilder<'_> {
             // A consumer that is no longer under the named paths may only have moved, so it does not count as removed.
             let checks_everything = loader.scope.paths.iter().any(|path| paths::current_directory().starts_with(path));
             let before = base.iter().flat_map(|base| &base.tip.inventory.resources);
-            let removed: Vec<_> = before.filter(|old| checks_everything || old.consumer().is_none()).cloned().collect();
-            cluster.add_cluster_resources(&mut head.resources, &removed);
+            let possibly_removed: Vec<_> =
+                before.filter(|old| checks_everything || old.consumer().is_none()).cloned().collect();
+            cluster.add_cluster_resources(&mut head.resources, &possibly_removed);
         }
 
         let notes = loader.cluster.as_ref().map(|cluster| cluster.notes.clone()).unwrap_or_default();

@@ -1,4 +1,4 @@
-//! Withholds the verdict on a change if a file that may bind it could not be read.
+//! Withholds the verdict on a change if a file that may have rules for it could not be read.
 //!
 //! For example, `check app` also reads `platform/` for levels. A syntax error there must not make a level disappear, but
 //! it must not stop the changes of other subjects either.
@@ -59,12 +59,14 @@ pub fn unread_files(inventory: &Inventory, tree: &dyn Tree) -> Vec<UnreadFile> {
 }
 
 impl UnreadFile {
-    fn may_bind(&self, schema: &PlacedSchema) -> bool {
+    fn may_have_rules_for(&self, schema: &PlacedSchema) -> bool {
+        // Strip the context: ":.shop:orders" becomes "orders".
         let subject = schema.subject.rsplit(':').next().unwrap_or_default();
         let has_rule = RULE_WORDS.iter().any(|word| self.text.contains(word)) && has_word(&self.text, subject);
         has_rule || self.may_have_shared_registry_of(schema)
     }
 
+    /// Whether the file may declare a ClusterSchemaRegistry for the Schema's registry, whose rules would apply too.
     /// A namespaced registry resource does not count, so that one tenant cannot stop the others.
     fn may_have_shared_registry_of(&self, PlacedSchema { catalog, resource, .. }: &PlacedSchema) -> bool {
         if !self.text.contains("ClusterSchemaRegistry") || !self.text.contains("url") {
@@ -88,7 +90,7 @@ fn has_word(text: &str, name: &str) -> bool {
     })
 }
 
-/// Marks each change as not checked that has passed, but that one of the files may bind.
+/// Marks each change as not checked that has passed, but that one of the files may have rules for.
 pub fn withhold_verdicts(unread: &[UnreadFile], head: &Revision, checked: &mut CheckedResources) {
     let mut validator = Validator::new();
     for (resource, entry) in checked.iter_mut().filter(|(_, entry)| entry.action == Action::Update) {
@@ -96,7 +98,7 @@ pub fn withhold_verdicts(unread: &[UnreadFile], head: &Revision, checked: &mut C
         let Some(placed) = head.schemas_of_subject(subject).find(|placed| placed.resource.id == resource.id) else {
             continue;
         };
-        let of_file = unread.iter().find(|file| file.may_bind(placed)).map(|file| file.error.clone());
+        let of_file = unread.iter().find(|file| file.may_have_rules_for(placed)).map(|file| file.error.clone());
         let Some(error) = of_file.or_else(|| error_in_outside_config(placed, &mut validator)) else { continue };
 
         let message = format!("a file that may have rules for this subject cannot be read; correct {error}");
@@ -106,6 +108,8 @@ pub fn withhold_verdicts(unread: &[UnreadFile], head: &Revision, checked: &mut C
     }
 }
 
+/// Validates the Schema's SubjectConfigs that are outside the checked paths, and returns the first error.
+///
 /// A SubjectConfig outside the checked paths gets no report of its own, so a misspelt key would drop its level silently.
 fn error_in_outside_config(placed: &PlacedSchema, validator: &mut Validator) -> Option<String> {
     let mut outside = config_resources(placed).filter(|config| config.source.role == Role::Context);

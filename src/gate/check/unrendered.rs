@@ -2,6 +2,9 @@
 //!
 //! For example, the command lacks `--render`, or a *deployer* (the Flux or Argo CD resource that applies an
 //! environment) takes values from outside the repository.
+//!
+//! An *environment* is a set of manifests that are deployed together, such as an overlay. Its *inputs* are the files
+//! that rendering reads. A *possible* one is not known to be deployed. `change.head` is the working tree.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -68,8 +71,8 @@ pub fn warnings_without_rendering(found: &FoundEnvironments, change: &Change<'_>
         if environment.directory.is_some() {
             continue;
         }
-        let foreign_level = level_files.iter().find(|file| !inputs.files.contains(*file));
-        if let Some(unchecked) = find_unchecked_change(environment, change, foreign_level) {
+        let level_file_elsewhere = level_files.iter().find(|file| !inputs.files.contains(*file));
+        if let Some(unchecked) = find_unchecked_change(environment, change, level_file_elsewhere) {
             affected.entry(unchecked).or_default().push(&environment.name);
         }
     }
@@ -121,6 +124,7 @@ pub fn unlisted_warnings(possible: &[Environment], change: &Change<'_>) -> Vec<D
 pub fn failed_possible_warning(environment: &Environment, inputs: &Inputs, change: &Change<'_>) -> Option<Diagnostic> {
     let own_file = environment.values.last().unwrap_or(&inputs.main_file);
     let unchecked = find_unchecked_change(environment, change, Some(own_file))?;
+    // An edit of values-dev.yaml does not affect the environment of values-prod.yaml.
     let is_other_values_file = environment.chart.is_some()
         && unchecked.changed != *own_file
         && paths::file_name(&unchecked.changed).starts_with("values-");

@@ -1,4 +1,6 @@
 //! Combines the reports of several environments, so that each result and each finding appears once. No IO.
+//!
+//! An *environment* is a set of manifests that are deployed together, such as the overlays dev and prod.
 
 use std::collections::hash_map::Entry as Slot;
 use std::collections::{BTreeMap, HashMap};
@@ -66,8 +68,9 @@ fn merge_entries(separate: Vec<Entry>) -> Vec<Entry> {
 
 /// Whether two entries of one file are the same resource in other environments, with the same result.
 fn is_same_entry_apart_from_environment(known: &Entry, new: &Entry) -> bool {
-    // Only a subject's Schema and SubjectConfig can be recognised under another name.
+    // An overlay may add a name prefix. A subject has one Schema and one SubjectConfig, so those match by subject.
     let is_same_resource = known.name == new.name || matches!(&*new.kind, "Schema" | "SubjectConfig");
+    // Entries arrive one environment after another, so only the last one of `known` can be the same.
     let is_other_environment = !new.environments.is_empty() && !known.environments.ends_with(&new.environments);
     is_same_resource
         && is_other_environment

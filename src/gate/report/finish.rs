@@ -4,7 +4,8 @@ use std::collections::BTreeMap;
 
 use super::{Diagnostic, Report};
 
-/// A plain file has no spec. These are its names for the fields that the operator's messages mention.
+/// Replacements for the spec fields in the operator's messages, for a plain schema file such as an `.avsc`, which has
+/// no spec. `spec.schemaType` must come before its prefix `spec.schema`.
 const KEYS_OF_FIELDS: [(&str, &str); 7] = [
     ("spec.override", "the override in registrar.yaml"),
     ("spec.compatibility", "compatibility in registrar.yaml"),
@@ -19,10 +20,10 @@ impl Report {
     pub fn finish(&mut self) {
         self.count_old_warnings();
         for entry in self.entries.iter_mut().filter(|entry| entry.is_plain) {
-            name_project_keys(&mut entry.summary);
+            replace_spec_fields(&mut entry.summary);
             for finding in &mut entry.findings {
-                name_project_keys(&mut finding.message);
-                finding.hint.iter_mut().for_each(name_project_keys);
+                replace_spec_fields(&mut finding.message);
+                finding.hint.iter_mut().for_each(replace_spec_fields);
             }
         }
     }
@@ -49,12 +50,12 @@ impl Report {
     }
 }
 
-fn name_project_keys(message: &mut String) {
+fn replace_spec_fields(message: &mut String) {
     if !message.contains("spec.") {
         return;
     }
     let mut parts: Vec<_> = message.split('"').map(str::to_owned).collect();
-    // Every second part is in quotes, and so is the user's own text.
+    // Skip the parts in quotes, which are the user's own text.
     for part in parts.iter_mut().step_by(2) {
         for (field, key) in KEYS_OF_FIELDS {
             *part = part.replace(field, key);

@@ -1,4 +1,8 @@
 //! The report as data. Its JSON form is stable: keys may be added.
+//!
+//! The *base* is the revision that the change is compared with. An *environment* is a set of manifests that are
+//! deployed together. An *override* permits one incompatible change, which it names by two fingerprints. A *plain* file
+//! is a schema in its own file, such as an `.avsc`.
 
 pub mod combine;
 pub mod coverage;
@@ -29,12 +33,12 @@ pub struct Report {
     pub is_verbose: bool,
 }
 
-/// The outcome of one candidate file.
+/// The outcome of one file that may hold a schema.
 #[derive(Serialize)]
 pub struct FileEntry {
     pub file: String,
     pub status: Status,
-    /// Why it was skipped, or the file that stands for it.
+    /// Why it was skipped, or the original that is checked in place of this copy.
     pub reason: Option<String>,
     /// The findings that concern the file as a whole.
     pub findings: Vec<Diagnostic>,
@@ -111,6 +115,7 @@ pub struct Entry {
     /// The structural diff; each line starts with +, - or ~.
     pub changes: Vec<String>,
     pub findings: Vec<Diagnostic>,
+    /// Descriptions of sample records that demonstrate a break.
     pub counterexamples: Vec<String>,
     #[serde(rename = "override")]
     pub offer: Option<OverrideOffer>,
