@@ -1,5 +1,9 @@
 //! Reads the versions that policies compare with. Unlike a level, they count soft-deleted versions and every
 //! compatibility group.
+//!
+//! A *policy* is a set of rules for schemas in a registry resource, and `scope` has those of one subject. `Version` is
+//! a text with its imports and field tags, while `schema::Version` is only a number. `Past::gap` says why some versions
+//! are unknown.
 
 use std::collections::BTreeSet;
 
@@ -92,6 +96,7 @@ impl PastReader<'_> {
             match previous {
                 Some(previous) if number < previous => past.older.push(version),
                 Some(previous) if number == previous => past.previous = Some(version),
+                // Newer than `previous`, such as a soft-deleted version that producers may still write.
                 _ => past.rivals.push(version),
             }
         }
@@ -159,6 +164,7 @@ pub fn policy_version(stored: &Stored, references: &[Named]) -> Version {
 }
 
 fn fetched_import(Named { name, stored }: &Named) -> Import {
+    // `:.:` names the default context.
     let subject = stored.subject.strip_prefix(":.:").unwrap_or(&stored.subject);
     Import { name: name.clone(), subject: subject.to_owned(), text: Some(stored.text.clone()) }
 }

@@ -2,6 +2,9 @@
 //!
 //! A subject's `compatibilityGroup` setting names a metadata property, such as `major`. A candidate is then compared
 //! only with the versions that have the same value for it: its *compatibility group*.
+//!
+//! The *engine* is the operator's own compatibility checker. The *candidate* is the schema that would become the next
+//! version. A `Profile` has the rules of one registry release.
 
 pub mod for_policies;
 pub mod references;
@@ -39,7 +42,7 @@ pub struct Texts {
 /// The live versions that a schema is compared with, oldest first.
 #[derive(Debug, Default)]
 pub struct History {
-    /// The subject's compatibility policy.
+    /// The subject's `compatibilityPolicy` setting: strict or lenient.
     pub policy: Policy,
     /// Names for versions that have no number in a registry.
     labels: BTreeMap<Version, String>,
@@ -104,6 +107,7 @@ pub async fn read_listed(
     texts.versions.retain(|version, _| live.contains(version));
     let mut bytes = 0;
     let mut versions = Vec::with_capacity(live.len());
+    // Newest first, so that the limits cut off the oldest versions.
     for (count, version) in live.iter().rev().enumerate() {
         let resolved = if count < MAX_VERSIONS && bytes < MAX_BYTES {
             read_with_references(connection, subject, *version, texts).await?
@@ -218,8 +222,8 @@ impl Resolved {
         self.stored.properties.get(property).cloned()
     }
 
-    /// Parses the version with its own references. Apicurio uses the candidate's instead, and so misses breaking
-    /// changes in referenced schemas.
+    /// Parses the version with its own references. This differs on purpose from Apicurio, which uses the candidate's
+    /// references and so misses breaking changes in referenced schemas.
     fn read(&self, profile: &Profile) -> Result<Parsed, Unreadable> {
         formats::read(self.stored.schema_type, &self.stored.text, &borrowed(&self.references), Reading::Stored, profile)
     }

@@ -20,7 +20,7 @@ pub struct Named {
     pub stored: Stored,
 }
 
-/// References in the form that the engine reads.
+/// References in the form that the schema parsers take.
 pub fn borrowed(all: &[Named]) -> Vec<Reference<'_>> {
     all.iter().map(|named| Reference { name: &named.name, text: &named.stored.text }).collect()
 }
@@ -40,7 +40,7 @@ pub enum Unresolved {
     TooMany,
 }
 
-/// Fetches all transitive references, dependencies first. Like registries, it uses each name once.
+/// Fetches all transitive references, dependencies first. As in registries, the first use of a name wins.
 ///
 /// `replacement` stands in for every version of its subject, to evaluate a version before anything references it.
 pub async fn resolve(
@@ -138,6 +138,7 @@ pub(crate) async fn version_of(
 /// Moves a permanent error into the inner `Result`. Transient errors stay outside and are retried.
 pub(crate) fn readable<T>(result: Result<T>, what: impl Fn() -> String) -> Result<Result<T, String>> {
     match result {
+        // `passes` means transient.
         Err(failure) if !failure.passes => Ok(Err(format!("{} cannot be read: {}", what(), failure.message))),
         other => other.map(Ok),
     }

@@ -34,6 +34,7 @@ pub fn may_include(status: &SchemaStatus, consumer: &ObjectKey) -> bool {
 fn may_omit_blockers(status: &SchemaStatus) -> bool {
     let Some(consumers) = &status.consumers else { return false };
     let listed = consumers.broken.len();
+    // `broken_count` is the total, including the consumers that are not listed.
     let is_truncated = consumers.broken_count > i64::try_from(listed).ok();
     is_truncated && entries(status).count() == listed
 }
@@ -44,12 +45,12 @@ pub enum Identification {
     Known,
     /// It has not been reconciled since it was created or edited.
     Pending,
-    /// It has not read its subject, so a context or an alias may be unknown.
+    /// Its reconcile failed early, so a registry context or an alias may still lead it to another subject.
     Failed,
 }
 
 pub fn identification(consumer: &SchemaConsumer) -> Identification {
-    /// The reasons that prove that its subject was looked up, or that it has no right to it.
+    /// The reasons that prove that the consumer's subject was looked up, or that the consumer may not access it.
     const KNOWN: [Reason; 5] =
         [Reason::Readable, Reason::Unreadable, Reason::SubjectMissing, Reason::VersionMissing, Reason::AccessDenied];
     match consumer.status.as_ref().filter(|status| status.observed_generation == consumer.metadata.generation) {

@@ -1,4 +1,7 @@
 //! Verifies converged Schemas after a restart with a few bulk reads, instead of two requests each.
+//!
+//! A Schema is *converged* if it is Ready at its current generation. The *listing* has the latest version of every
+//! subject. A *drift check* is the periodic full reconcile that looks for external changes.
 
 use std::sync::atomic::Ordering;
 use std::time::Duration;
@@ -19,6 +22,10 @@ use crate::schema::{CanonicalForm, Fingerprint, Subject};
 /// Below this number of Schemas, a full reconcile of each takes only seconds, so no bulk read is made.
 const MIN_SCHEMAS: usize = 200;
 const PAGE: usize = 256;
+/// A page whose reply is too large is requested again, this many times smaller.
+const PAGE_DIVISOR: usize = 4;
+/// The listing stops after this many subjects for each Schema.
+const MAX_SUBJECTS_PER_SCHEMA: usize = 10;
 /// For how long a listing counts as current.
 const MAX_AGE: Duration = Duration::from_secs(30);
 
@@ -33,12 +40,14 @@ pub async fn verify(schema: &Schema, env: &Env) -> Option<()> {
     }
 
     let cached_registry = env.registry(&key.namespace, &schema.spec.registry_ref)?;
+    // The cache holds an error for a resource that cannot be decoded.
     let registry = cached_registry.0.as_ref().ok()?;
-    // Only a full reconcile records that a user has accepted a new registry identity.
+    // A user has accepted a replaced or wiped registry since this status was written. A full reconcile records that.
     if !Annotations::of(registry).counts(status) {
         return None;
     }
     let connection = env.connect(registry).ok()?;
+    // Once the first drift check has begun, reconciles must read the registry itself.
     if connection.is_swept.load(Ordering::Relaxed) {
         return None;
     }
@@ -107,6 +116,7 @@ struct Current<'a> {
     level: Option<Level>,
     /// Whether the Schema owns the subject and has access to it.
     is_owner: bool,
+    /// The number of SchemaConsumers that read the subject.
     consumers: usize,
 }
 
@@ -114,6 +124,7 @@ impl Current<'_> {
     fn confirms(&self, status: &SchemaStatus) -> bool {
         let (Some(applied), Some(reported)) = (&status.last_applied, &status.compatibility) else { return false };
         let consumers = status.consumers.as_ref().map_or(0, |consumers| consumers.count);
+        // `applied.stored` is set if the registry stored another text than the one that was sent.
         self.age < MAX_AGE
             && self.latest == (applied.version, applied.id, applied.stored.as_ref().unwrap_or(&applied.fingerprint))
             && status.latest_version == Some(applied.version)
@@ -133,7 +144,7 @@ where
     let mut offset = 0;
     let mut limit = PAGE;
     // Reading all of a registry that mostly has other subjects would cost more than it saves.
-    while count >= MIN_SCHEMAS && offset < count * 10 {
+    while count >= MIN_SCHEMAS && offset < count * MAX_SUBJECTS_PER_SCHEMA {
         match page(offset, limit).await {
             Ok(page) if !page.is_empty() => {
                 offset += page.len();
@@ -143,7 +154,7 @@ where
                     all.extend(entries);
                 }
             }
-            Err(RegistryError::ReplyTooLarge { .. }) if limit > 4 => limit /= 4,
+            Err(RegistryError::ReplyTooLarge { .. }) if limit > PAGE_DIVISOR => limit /= PAGE_DIVISOR,
             _ => break,
         }
     }

@@ -1,4 +1,6 @@
 //! Computes canonical forms of the spec (cached) and of stored versions.
+//!
+//! A *canonical form* is a schema without irrelevant differences such as white space. Its hash is the *fingerprint*.
 
 use std::sync::Arc;
 
@@ -29,6 +31,7 @@ pub async fn form_of(
     state.own.text_digest = digest;
     match &state.own.form {
         Some((known, form)) if *known == generation && is_same_text => return form.clone(),
+        // The cached form is of another text or generation, so the Schema was edited.
         Some(_) => state.mark_edited(Instant::now()),
         None => {}
     }
@@ -72,7 +75,8 @@ pub fn with_references(form: CanonicalForm, subject: &Subject, references: &[Ref
     )
 }
 
-/// The references of a stored version. The registry does not return their ids.
+/// The references of a stored version. The id is 0, because the registry does not return it. The version -1 means
+/// "latest".
 pub fn references_of(stored: &Stored) -> Vec<ReferenceStatus> {
     let all = stored.references.iter().cloned();
     all.map(|reference| ReferenceStatus {

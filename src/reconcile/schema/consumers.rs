@@ -2,6 +2,10 @@
 //!
 //! It reads their specs, not their statuses, so the order in which the resources of one apply are reconciled does not
 //! matter.
+//!
+//! A *consumer* is a SchemaConsumer resource, and the *producer* is the Schema whose subject it reads. One with
+//! `enforcement: Block` *holds* a change that would break it. A change's *predecessors* are the versions that
+//! applications may be writing now: the latest one, and the one that this Schema last applied.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -24,6 +28,8 @@ use crate::schema::{Reading, Subject, Version};
 
 /// The number of consumers that are loaded and judged together. Bounds memory.
 const BATCH: usize = 32;
+/// A consumer whose reconcile failed is polled this many times less often than one that awaits its reconcile.
+const FAILED_POLL_FACTOR: u32 = 15;
 
 /// The consumers of a Schema's subject, each with a hash that changes when its verdict may change.
 fn find(schema: &Schema, subject: &Subject, session: &Session) -> Vec<(Consumer, u64)> {
@@ -58,7 +64,7 @@ fn as_seen_by(producer: &Producer<'_>, key: ObjectKey, session: &Session) -> Con
 
 /// The consumers that a change is judged against.
 #[derive(Default)]
-struct Readers {
+struct SubjectConsumers {
     present: Vec<Consumer>,
     /// The consumers that block the change according to status, and are gone although no deletion was observed.
     missing: Vec<Consumer>,
@@ -76,32 +82,38 @@ pub async fn of_candidate(
 ) -> Result<ConsumerVerdicts> {
     let env = &target.session.env;
     let present = find(schema, &target.subject, &target.session).into_iter().map(|(consumer, _)| consumer).collect();
-    let mut readers = Readers { present, ..Readers::default() };
+    let mut consumers = SubjectConsumers { present, ..SubjectConsumers::default() };
     if env.run.stores_statuses {
-        add_recorded_blockers(&mut readers, schema, before, observed, target, state);
+        add_recorded_blockers(&mut consumers, schema, before, observed, target, state);
     }
 
-    // A consumer can be recreated during the judging, or deleted during it, so the wait is read on both sides.
-    let earlier_wait = env.replacement_wait(&target.subject);
+    // A change waits briefly after a blocking consumer is deleted, in case it is recreated. If that happens while we
+    // judge, the wait ends although the consumer was not judged. If one is deleted meanwhile, a wait starts. So read
+    // the wait before and after, and keep the longer one.
+    let wait_before_judging = env.replacement_wait(&target.subject);
+    // The planner needs `is_risky` even without known consumers, if some may be about to appear or cannot be listed.
     let needs_risk = observed.may_be_tightened.is_some() || observed.consumers.are_hidden;
     let mut verdicts = ConsumerVerdicts::default();
-    if needs_risk || !readers.present.is_empty() || !readers.missing.is_empty() {
+    if needs_risk || !consumers.present.is_empty() || !consumers.missing.is_empty() {
         let predecessors = match observed.latest() {
             Some(latest) => Some(live_predecessors(latest.version, observed, target, &mut state.texts).await?),
-            None => deleted_predecessors(&mut readers, observed, target).await?,
+            None => deleted_predecessors(&mut consumers, observed, target).await?,
         };
         if let Some(predecessors) = predecessors {
-            verdicts = judge(readers, predecessors, Reading::New, target).await?;
+            verdicts = judge(consumers, predecessors, Reading::New, target).await?;
         }
     }
-    Ok(ConsumerVerdicts { replacement_wait: earlier_wait.max(env.replacement_wait(&target.subject)), ..verdicts })
+    Ok(ConsumerVerdicts {
+        replacement_wait: wait_before_judging.max(env.replacement_wait(&target.subject)),
+        ..verdicts
+    })
 }
 
 /// Adds the consumers that block the change according to status, but that the index does not list for the subject.
 ///
 /// For example, a restore of the cluster may create the Schema before its consumers. The change must stay blocked.
 fn add_recorded_blockers(
-    readers: &mut Readers,
+    consumers: &mut SubjectConsumers,
     schema: &Schema,
     before: &SchemaStatus,
     observed: &Observed,
@@ -113,44 +125,45 @@ fn add_recorded_blockers(
     let producer = producer(schema, &target.subject, session);
     let mut waits = Vec::new();
     for (key, contact) in blocking_consumers::recorded(before) {
-        if readers.present.iter().any(|consumer| consumer.key == key) {
+        if consumers.present.iter().any(|consumer| consumer.key == key) {
             continue;
         }
         if session.env.resources.consumer(&key).is_none() {
             if !session.env.index().consumers.has_seen_deletion(&key) {
                 let contact = contact.map(str::to_owned);
-                readers.missing.push(Consumer { contact, ..Consumer::new(key, None, Enforcement::Block) });
+                consumers.missing.push(Consumer { contact, ..Consumer::new(key, None, Enforcement::Block) });
             }
             continue;
         }
+        // The consumer exists. It keeps blocking until its own status shows which subject it reads.
         let wait = match session.env.with_consumer(&key, blocking_consumers::identification) {
             Some(Identification::Pending) => timings.hold_poll,
-            Some(Identification::Failed) => 15 * timings.hold_poll,
+            Some(Identification::Failed) => FAILED_POLL_FACTOR * timings.hold_poll,
             Some(Identification::Known) | None => continue,
         };
         let consumer = as_seen_by(&producer, key, session);
         if consumer.enforcement == Enforcement::Block {
-            readers.present.push(consumer);
+            consumers.present.push(consumer);
             waits.push(wait);
         }
     }
 
     // A missing consumer blocks only for a limited time.
-    if readers.missing.is_empty() {
+    if consumers.missing.is_empty() {
         state.blocker_missing_since = None;
     } else {
         let missing_for = state.blocker_missing_since.get_or_insert_with(Instant::now).elapsed();
         match timings.missing_holder.checked_sub(missing_for) {
             Some(left) => waits.push(left),
-            None => readers.missing.clear(),
+            None => consumers.missing.clear(),
         }
     }
-    readers.recheck_in = waits.into_iter().min();
+    consumers.recheck_in = waits.into_iter().min();
 
     // After an invalid edit, the status no longer says which change was held.
     let own = observed.spec.fingerprint.as_ref().ok().map(|own| own.as_str());
     let is_same_change = before.candidate.as_deref().is_none_or(|held| Some(held) == own);
-    for consumer in readers.present.iter_mut().chain(&mut readers.missing) {
+    for consumer in consumers.present.iter_mut().chain(&mut consumers.missing) {
         consumer.has_held = is_same_change && blocking_consumers::may_include(before, &consumer.key);
     }
 }
@@ -168,18 +181,19 @@ async fn live_predecessors(
         return Ok(live);
     }
 
+    // The applied version is unknown or was deleted, so the newest soft-deleted version takes its place.
     let Some(number) = highest_deleted_after(Some(latest), target).await? else { return Ok(live) };
     match load_deleted(number, target).await? {
         Some(deleted) => Ok(Predecessors { applied: Some(deleted), ..live }),
-        // The live versions alone do not show what producers write.
+        // Applications may write a version that cannot be read, so the predecessors are unknown.
         None => Ok(Predecessors::default()),
     }
 }
 
 /// Loads the deleted version that a first version is compared with. None if nothing shows that the subject has had
-/// versions. After a permanent delete, drops the readers that cannot have read any.
+/// versions. After a permanent delete, drops the consumers that cannot have read any.
 async fn deleted_predecessors(
-    readers: &mut Readers,
+    consumers: &mut SubjectConsumers,
     observed: &Observed,
     target: &Target,
 ) -> Result<Option<Predecessors>> {
@@ -188,7 +202,7 @@ async fn deleted_predecessors(
     }
 
     let has_applied = observed.last_applied.is_some();
-    // The text that was lost is registered again, so nothing changes for its readers.
+    // The text that was lost is registered again, so nothing changes for its consumers.
     if has_applied && !observed.is_pending() {
         return Ok(None);
     }
@@ -196,13 +210,14 @@ async fn deleted_predecessors(
     if !has_applied {
         // After a permanent delete, only the consumers' statuses show that there were versions.
         let env = &target.session.env;
-        readers
+        consumers
             .present
             .retain(|consumer| consumer.has_held || env.with_consumer(&consumer.key, has_read_a_version) == Some(true));
-        if readers.present.is_empty() && readers.missing.is_empty() {
+        if consumers.present.is_empty() && consumers.missing.is_empty() {
             return Ok(None);
         }
     }
+    // There were versions, but their texts are unknown.
     Ok(Some(Predecessors::default()))
 }
 
@@ -237,8 +252,11 @@ pub async fn of_latest(
         return Ok(ConsumerVerdicts::default());
     };
     let predecessors = predecessors(previous, state.applied_before, target, &mut Texts::default()).await?;
-    let readers = Readers { present: all.into_iter().map(|(consumer, _)| consumer).collect(), ..Readers::default() };
-    let verdicts = judge(readers, predecessors, Reading::Stored, target).await?;
+    let consumers = SubjectConsumers {
+        present: all.into_iter().map(|(consumer, _)| consumer).collect(),
+        ..SubjectConsumers::default()
+    };
+    let verdicts = judge(consumers, predecessors, Reading::Stored, target).await?;
     state.consumers = if verdicts.affected.is_empty() { None } else { Some(Box::new((key, verdicts.clone()))) };
     Ok(verdicts)
 }
@@ -278,15 +296,15 @@ async fn load_references(stored: Option<Stored>, target: &Target) -> Result<Opti
     Ok(references.ok().map(|references| Source::stored(&stored, references)))
 }
 
-/// Judges the change from `predecessors` to the spec for each reader. If a comparison cannot run, the change counts as
+/// Judges the change from `predecessors` to the spec for each consumer. If a comparison fails, the change counts as
 /// risky and its consumers as not analysed.
 async fn judge(
-    readers: Readers,
+    consumers: SubjectConsumers,
     predecessors: Predecessors,
     reading: Reading,
     target: &Target,
 ) -> Result<ConsumerVerdicts> {
-    let Readers { present, missing, recheck_in } = readers;
+    let SubjectConsumers { present, missing, recheck_in } = consumers;
     let Target { session, subject, candidate, .. } = target;
     let mut verdicts = ConsumerVerdicts { is_risky: true, recheck_in, ..ConsumerVerdicts::default() };
     let Ok(references) = target.referenced().await? else {
@@ -307,7 +325,8 @@ async fn judge(
         verdicts.affected = affected.unwrap_or_else(|| unanalysed(&missing));
     }
 
-    let mut loader = Loader::new(session, subject, schemas.predecessors.latest.as_ref(), reading == Reading::New);
+    let is_pending_change = reading == Reading::New;
+    let mut loader = Loader::new(session, subject, schemas.predecessors.latest.as_ref(), is_pending_change);
     for batch in present.chunks(BATCH) {
         let loaded = loader.load(batch).await?;
         verdicts.is_provisional |= loaded.iter().any(is_provisional);

@@ -2,6 +2,9 @@
 //!
 //! An entry is one property, the tags of one field, one sensitive name or one rule. Only the parts that the spec
 //! declares are compared, and the subject's default and override settings add entries to every version.
+//!
+//! The contract is a version's `metadata` and `ruleSet`. A *part* is one of their keys, such as `tags`. `Contracts`
+//! says which parts a registry product can store.
 
 use serde_json::{Value, json};
 use sha2::{Digest, Sha256};
@@ -98,7 +101,7 @@ impl Entry {
     }
 }
 
-/// Splits a contract into its entries. Omits empty ones, and the property `confluent:version`.
+/// Splits a contract into its entries. Omits empty ones, and `confluent:version`, which only numbers versions.
 fn entries(contract: &Contract) -> Vec<Entry> {
     let mut all = Vec::new();
     for (field, parts) in contract {
@@ -251,8 +254,8 @@ pub fn record(declared: &Contract) -> Option<String> {
     Some(digests.join(" "))
 }
 
-/// Keeps the `undeclared` entries that the applied version also had without its spec declaring them. `record` is that
-/// spec's `status.declaredEntries`.
+/// Keeps the `undeclared` entries that came from elsewhere, as opposed to those that an edit has just removed from the
+/// spec. They are in the last `applied` version, but not in `record`, its `status.declaredEntries`.
 pub fn inherited(mut undeclared: Vec<Entry>, applied: &Contract, record: &str) -> Vec<Entry> {
     let applied = entries(applied);
     undeclared.retain(|entry| entry.find_in(&applied).is_some() && !record.contains(&entry.digest()));
@@ -263,6 +266,7 @@ pub fn inherited(mut undeclared: Vec<Entry>, applied: &Contract, record: &str) -
 /// supplies.
 pub fn undeclared(declared: &Contract, stored: &Contract, settings: &Settings) -> Vec<Entry> {
     let mut difference = Difference::of(declared, stored, settings);
+    // Set the tags aside, so that they stay even if a setting tags the same field.
     let tags: Vec<_> = difference.extra.extract_if(.., |entry| entry.part == "tags").collect();
     difference.ignore_outdated_settings(settings);
     let mut all = [tags, difference.extra].concat();

@@ -1,4 +1,10 @@
 //! The output of the `Schema` planner.
+//!
+//! "The spec" is the schema that the resource declares. The *candidate* is the schema that would become the next
+//! version. The *engine* is the operator's own compatibility checker. The *last applied* version is the one that the
+//! resource last registered or adopted. An *override* (`spec.override`) permits one breaking change, if necessary by
+//! lowering the level to NONE for one request. "The same apply" is one `kubectl apply` or GitOps sync, whose resources
+//! arrive in any order.
 
 use std::time::Duration;
 
@@ -74,6 +80,7 @@ pub enum Change {
 pub enum Wait {
     /// The registry resource does not exist yet.
     RegistryNotFound,
+    /// The registry returned a transient error, or did not answer.
     RegistryAway(RegistryFailure),
     /// Writing the level failed, or the write has not been read back.
     Level(RegistryFailure),
@@ -90,25 +97,19 @@ pub enum Wait {
     /// The change may break a blocking consumer that cannot be listed, or cannot be evaluated yet.
     Consumers,
     /// The spec or level has just changed, and the rest of the same apply may follow.
-    Grace {
-        left: Duration,
-    },
+    Grace { left: Duration },
     /// The registry returned an error for the candidate; a retry is scheduled.
-    RegistryFailed {
-        message: String,
-    },
+    RegistryFailed { message: String },
 }
 
 /// Why the candidate cannot be registered.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Refused {
     /// It violates the effective level.
-    Incompatible {
-        refusal: Rejection,
-        compared: Vec<Version>,
-    },
+    Incompatible { refusal: Rejection, compared: Vec<Version> },
     /// The registry would accept it, but the engine finds a violation.
     ByEngine,
+    /// The subject name is invalid.
     Subject(String),
     /// The text does not parse.
     Text(String),
@@ -165,6 +166,7 @@ pub enum Blocked {
     LevelNotHeld {
         demanded: Level,
     },
+    /// The registry's mode forbids writes to the subject.
     ReadOnly(String),
     /// The change violates a policy with `enforcement: Block`.
     ByPolicy,
@@ -197,7 +199,7 @@ impl Plan {
         matches!(self, Plan::Act(_) | Plan::SetLevel(_) | Plan::Normalize | Plan::Override(_)) || self.is_record()
     }
 
-    /// Whether consumers hold the change.
+    /// Whether the change is held back because it breaks a consumer, or may do so.
     pub(crate) fn is_held(&self) -> bool {
         matches!(
             self,

@@ -23,6 +23,7 @@ use crate::schema::Subject;
 /// The input of the planner.
 #[derive(Clone, Debug, Default)]
 struct Observed {
+    /// Whether the policy is `HardDelete`: a soft delete, followed by a permanent one.
     is_hard: bool,
     /// Whether the subject has live versions.
     is_live: bool,
@@ -70,7 +71,8 @@ fn plan(observed: &Observed) -> Plan {
     {
         return Plan::Foreign(version);
     }
-    if observed.referrers.as_ref().is_some_and(|referrers| *referrers != Referrers::default()) {
+    let has_referrers = observed.referrers.as_ref().is_some_and(|referrers| *referrers != Referrers::default());
+    if has_referrers {
         return Plan::Referenced;
     }
     if observed.is_live {
@@ -98,6 +100,7 @@ fn plan_soft_delete(observed: &Observed) -> Plan {
     } else if observed.awaits_replacement {
         Plan::AwaitReplacement
     } else if observed.referrers.is_none() {
+        // The reads contradict each other, so read again before deleting.
         Plan::ConfirmAbsence
     } else {
         Plan::Write(Delete::Soft)
@@ -106,6 +109,7 @@ fn plan_soft_delete(observed: &Observed) -> Plan {
 
 /// Deletes the subject of a Schema that was read from the API server. Returns the event message.
 pub async fn drive(schema: &Schema, env: &Arc<Env>, state: &mut ObjectState<SchemaState>) -> Result<String, Obstacle> {
+    // A status with another UID was copied or restored, and does not prove that this resource owns the subject.
     let status = schema.status.as_ref().filter(|status| status.observed_uid == schema.metadata.uid);
     let applied = status.and_then(|status| status.last_applied.as_ref());
     let (Some(applied), Some(subject)) = (applied, subject_of(schema)) else {
@@ -179,6 +183,7 @@ async fn observe(
 ) -> Result<Observed> {
     let connection = &session.connection;
     let is_hard = schema.spec.deletion_policy == Some(DeletionPolicy::HardDelete);
+    // Taken, so that a failed read restarts the timer.
     let absent_since = state.absent_since.take();
     // This read also fails for an alias, whose deletion would delete its target.
     let latest = connection.latest(subject).await?;
@@ -189,6 +194,7 @@ async fn observe(
     };
 
     let was_deleted_by_us = latest.is_none() && state.deleted.is_some();
+    // A wiped registry reuses numbers and ids, so the schema behind the id is compared too.
     let is_applied = version == Some(applied.version)
         && latest.as_ref().is_none_or(|latest| latest.id.0 == applied.id)
         && (was_deleted_by_us || has_applied_schema(schema, applied, session).await?);

@@ -1,4 +1,7 @@
 //! Finds the Schemas that could not move to this Schema's new version. Reads only, and never blocks a change.
+//!
+//! A *dependent* is a Schema that references this one. It is *broken* if referencing the new version would violate the
+//! compatibility level of its own subject. `target` has the Schema's own subject and text, and the registry session.
 
 use super::observe::referents::share_registry;
 use super::state::{DependentKey, DependentVerdicts};
@@ -17,6 +20,7 @@ pub async fn broken(
 ) -> Result<Vec<BrokenDependent>> {
     let env = &target.session.env;
     let dependents = env.index().dependencies.dependents(schema);
+    // Refill the cache, so that it drops the entries that are no longer used.
     let mut previous = std::mem::take(cache);
     let mut broken = Vec::new();
     for key in dependents {
@@ -33,6 +37,7 @@ pub async fn broken(
             let is_same_namespace = key.namespace == key_of(schema).namespace;
             broken.push(BrokenDependent {
                 message: one_line(&format!("would violate {}: {violation}", cache_key.level), 300),
+                // Status does not reveal the names of resources in other namespaces.
                 name: is_same_namespace.then_some(key.name),
                 subject: cache_key.subject.to_string(),
             });

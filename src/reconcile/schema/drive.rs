@@ -1,4 +1,7 @@
 //! The observe, plan and apply loop for one Schema.
+//!
+//! `before` is the status from before this reconcile. `target` has the Schema's own subject and text, and the registry
+//! session. A write is *read back* once a read of the registry returns it.
 
 use std::sync::Arc;
 
@@ -33,13 +36,14 @@ pub struct Outcome {
     pub registered: Option<Change>,
     /// The inputs of the comparison, for the command line and the webhook.
     pub compared: Option<Arc<evaluate::Work>>,
-    /// The data-loss check. Kept until the status is written, so that concurrent writes can share it until then.
+    /// The check, made before a write, that the registry has lost no data. Kept until the status is written, so that
+    /// concurrent writes can share it until then.
     pub check: Option<Arc<SharedCheck>>,
 }
 
 impl Outcome {
-    /// Whether it is in sync only until a followed reference has settled. A command keeps such a status from the
-    /// Schema's dependents, which would otherwise go ahead with a version that is about to be replaced.
+    /// Whether the Schema is in sync, but a `follow: Always` reference is about to give it a new version. The command
+    /// line hides such a status from the Schemas that reference this one, which would otherwise use the old version.
     pub(crate) fn is_provisional(&self) -> bool {
         matches!(self.plan, Plan::InSync(_)) && self.registered.is_none() && self.observed.inputs.is_following()
     }
@@ -60,11 +64,13 @@ pub async fn drive(schema: &Schema, env: &Arc<Env>, state: &mut ObjectState<Sche
 
     let state = &mut state.own;
     let plan = run_steps(schema, &before, &mut observed, &target, &mut writer, state).await;
+    // This reconcile only records the level that an override will lower, so there is nothing to restore yet.
     if plan == Plan::RecordOverride {
         state.journal = Journal::Closed;
     }
     timeouts::count(&target.timed_out, &observed, &plan, state);
 
+    // `shown` is the write that this reconcile has read back.
     let registered = state.shown.take();
     for update in observe_for_status(schema, &before, &observed, &plan, registered, &target, state).await {
         observed.update(update);
@@ -131,6 +137,7 @@ async fn observe_for_status(
 ) -> Vec<Update> {
     let mut updates = Vec::new();
     if let Plan::InSync(why) = plan {
+        // The edit is complete, unless a `follow: Always` reference still has to be updated.
         state.has_pending_edit &= observed.inputs.is_following();
         let applied = before.last_applied.as_ref().and_then(|applied| Version::new(applied.version));
         if observed.latest().is_some_and(|latest| latest.is_spec() && Some(latest.version) > applied) {
@@ -141,7 +148,8 @@ async fn observe_for_status(
             updates.extend(consumers_in_sync(schema, observed, before, target, state).await);
         }
         if registered.is_some() {
-            updates.extend(normalize::observe(observed, target, false).await);
+            let may_register = false;
+            updates.extend(normalize::observe(observed, target, may_register).await);
         }
     }
 
@@ -179,16 +187,17 @@ async fn evaluate_in_sync(
     let has_verdicts = before.compatibility.as_ref().is_some_and(|reported| {
         reported.level == observed.known_level() && (latest == Version::FIRST || reported.levels.is_some())
     });
-    let is_reported = before.observed_generation == Some(observed.generation)
+    let is_in_status = before.observed_generation == Some(observed.generation)
         && status::has_applied(before, observed)
         && before.latest_version == Some(latest.number())
         && has_verdicts;
 
+    // A first version has no predecessors, which saves the request.
     let live = if latest == Version::FIRST { Vec::new() } else { target.versions().await.ok()? };
     let has_same_versions = state.evaluated_versions.as_ref().is_none_or(|previous| *previous == live);
     state.evaluated_versions = Some(live);
 
-    if observed.judged.is_some() || (is_reported && has_same_versions) {
+    if observed.judged.is_some() || (is_in_status && has_same_versions) {
         return None;
     }
     evaluate::evaluate_latest(observed, target, state).await.ok()
@@ -222,6 +231,7 @@ fn publish_planned(observed: &Observed, target: &Target) {
     let stored = Stored { version: next_version(observed), ..target.as_stored() };
     let env = &target.session.env;
     let registry_id = target.session.registry_id();
+    // Several registry resources may point to the same registry.
     for connection in env.connections.all() {
         if env.registry_id(&connection.resource).is_same(&registry_id) {
             connection.versions.plan(stored.clone());

@@ -1,4 +1,9 @@
 //! Runs the engine on a schema and the subject's live versions. Reads only.
+//!
+//! The *engine* is the operator's own compatibility checker. The *candidate* is the schema that would become the next
+//! version. A *profile* has the rules of one registry release, and *judges* a format if its rules for that format are
+//! known. `Reading` says whether a text is parsed as a new schema or as a stored version. A *hint* is a verified edit
+//! that fixes a violation.
 
 use super::report::advice::fetched_url;
 use super::state::{EvaluationKey, LevelToCheck};
@@ -99,11 +104,13 @@ async fn compare(to_check: LevelToCheck, observed: &Observed, target: &Target, h
     let LevelToCheck { level, is_operator_only } = to_check;
     let reading = if observed.latest().is_some_and(|latest| latest.is_spec()) { Reading::Stored } else { Reading::New };
     let Ok(references) = target.referenced().await? else { return Ok(unknown()) };
+    // The references whose text differs from the one that the latest version uses.
     let changed = history.changed_references(&references);
     let has_same_text = observed.latest().is_some_and(|latest| latest.has_same_text);
-    let bump = if has_same_text && reading == Reading::New { advice::reference_bump(&changed) } else { None };
+    let reference_advice =
+        if has_same_text && reading == Reading::New { advice::reference_bump(&changed) } else { None };
 
-    let is_unchecked = !changed.is_empty() && target.session.quirks().ignores_referenced_changes;
+    let registry_misses_change = !changed.is_empty() && target.session.quirks().ignores_referenced_changes;
     let work = Work {
         references,
         schema_type: target.candidate.schema_type,
@@ -111,11 +118,17 @@ async fn compare(to_check: LevelToCheck, observed: &Observed, target: &Target, h
         reading,
         history,
         level,
-        profile: if is_unchecked || is_operator_only { profile_or_confluent(target) } else { profile(target) },
+        // Where the registry will not check the change, the engine needs some rules to decide by.
+        profile: if registry_misses_change || is_operator_only {
+            profile_or_confluent(target)
+        } else {
+            profile(target)
+        },
         is_key: target.is_key,
     };
     let work = std::sync::Arc::new(work);
     if reading == Reading::New {
+        // Kept so that the caller can show a violation in its source text.
         target.compared.get_or_init(|| work.clone());
     }
 
@@ -124,7 +137,7 @@ async fn compare(to_check: LevelToCheck, observed: &Observed, target: &Target, h
         ..work.evaluate()
     };
     let mut evaluation = target.session.blocking(evaluate).await.unwrap_or_else(unknown);
-    evaluation.advice.extend(bump);
+    evaluation.advice.extend(reference_advice);
     Ok(evaluation)
 }
 
@@ -161,6 +174,7 @@ pub async fn why_invalid(target: &Target) -> Result<Option<String>> {
 
 fn parse_error(schema_type: SchemaType, text: &str, references: &[Named], profile: &Profile) -> Option<String> {
     let error = formats::read(schema_type, text, &borrowed(references), Reading::New, profile).err()?;
+    // Report only errors for which the registry would reject the text, not limits of our parser.
     if !error.is_refusal() {
         return None;
     }
@@ -207,6 +221,7 @@ pub struct Work {
     pub history: History,
     pub level: Level,
     pub profile: &'static Profile,
+    /// Whether the schema describes record keys, as opposed to values.
     pub is_key: bool,
 }
 
@@ -228,11 +243,11 @@ impl Work {
             && is_recursive_in_newer_draft(&self.text)
         {
             // The engine is inexact for such schemas, so it leaves a rejection to the registry.
-            let unless_rejected =
+            let rejection_to_unknown =
                 |verdict| if verdict == LevelVerdict::Incompatible { LevelVerdict::Unknown } else { verdict };
             evaluation.answer = EngineAnswer::Unknown;
             evaluation.levels =
-                evaluation.levels.map(|levels| Level::ALL.map(|level| unless_rejected(levels.of(level))).into());
+                evaluation.levels.map(|levels| Level::ALL.map(|level| rejection_to_unknown(levels.of(level))).into());
         }
         evaluation
     }

@@ -1,4 +1,12 @@
 //! The input of the `Schema` planner: plain data, collected by `observe`.
+//!
+//! "The spec" is the schema that the resource declares. The *candidate* is the schema that would become the next
+//! version. The *engine* is the operator's own compatibility checker. A *contract* is a version's `metadata` and
+//! `ruleSet`. An *override* (`spec.override`) permits one breaking change, if necessary by lowering the level to NONE
+//! for one request. A consumer (a SchemaConsumer resource) *holds* a change that is not registered because it may break
+//! that consumer. "The same apply" is one `kubectl apply` or GitOps sync, whose resources arrive in any order.
+//!
+//! A *fingerprint* is a hash of a schema's canonical form. A write is *read back* once a read returns it.
 
 use std::time::Duration;
 
@@ -32,6 +40,7 @@ pub struct Observed {
     pub timings: Timings,
     /// The paused object, if any: this resource or its registry resource.
     pub paused_by: Option<String>,
+    /// Whether this resource owns the subject, or another one does.
     pub claim: Claim,
     pub spec: Spec,
     /// The version that the resource last registered or adopted.
@@ -44,6 +53,7 @@ pub struct Observed {
     pub registry: RegistryView,
     /// How much longer to wait in case the same apply sets a stricter level.
     pub may_be_tightened: Option<Duration>,
+    /// Whether the level of the subject's SubjectConfig is in effect.
     pub config: ConfigView,
     /// The error for an undefined name in a spec that is not registered yet.
     pub undefined: Option<String>,
@@ -67,10 +77,11 @@ pub struct Observed {
     pub failed: Option<Failed>,
     /// The engine's result for the candidate or, when in sync, for the latest version.
     pub judged: Option<Evaluation>,
+    /// `spec.acknowledge`: the advice to leave out of status.
     pub acknowledged: Vec<Acknowledgement>,
     /// The consumers of the subject.
     pub consumers: Consumers,
-    /// None unless an edit is waiting, and the subject was read.
+    /// The result of checking a pending edit against the policies. None without one, or if the subject was not read.
     pub policies: Option<PolicyReview>,
 }
 
@@ -92,7 +103,7 @@ pub struct Consumers {
 pub struct ConsumerVerdicts {
     /// Blocking ones first.
     pub affected: Vec<Affected>,
-    /// Whether the change could break a reader of everything.
+    /// Whether the change could break a consumer that reads every field.
     pub is_risky: bool,
     /// For how long a deleted blocking consumer may still be created again.
     pub(crate) replacement_wait: Option<Duration>,
@@ -121,10 +132,11 @@ impl Consumers {
 /// How far the stored status and the last read can be trusted.
 #[derive(Clone, Debug, Default)]
 pub struct Provenance {
+    /// The resource's `metadata.uid`.
     pub(crate) uid: Option<String>,
     /// Whether the operator did not write the stored status for this object.
     pub(crate) is_restored: bool,
-    /// The registry's accept-identity annotation.
+    /// The registry resource's accept-identity annotation, with which a user accepts a replaced or wiped registry.
     pub(crate) epoch: Option<String>,
     /// None if the ids in the stored status were not checked.
     pub(crate) recorded_ids: Option<RecordedIds>,
@@ -135,7 +147,7 @@ pub struct Provenance {
     /// The candidate's fingerprint, if the stored status was written while a change was in progress.
     pub(crate) interrupted: Option<Fingerprint>,
     pub(crate) former: FormerFingerprints,
-    /// In `apply`, the latest version that the plan saw, or 0.
+    /// In the `apply` command, the latest version at the time of planning. 0 if the subject had none.
     pub(crate) planned_on: Option<i64>,
 }
 
@@ -143,11 +155,12 @@ pub struct Provenance {
 #[derive(Clone, Debug, Default)]
 pub struct RecordedIds {
     pub missing_versions: Vec<crate::api::MissingVersion>,
-    /// Also true if that id has been given up.
+    /// Whether the last applied id no longer stands for its schema, even if a user has accepted that loss.
     pub is_applied_id_gone: bool,
 }
 
-/// Fingerprints of algorithm 2, which an `override` block from an earlier release names.
+/// Other fingerprints by which `spec.override` may name the spec and the latest version, such as those of the hash
+/// algorithm of an earlier release.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct FormerFingerprints {
     pub spec: Option<Fingerprint>,
@@ -198,7 +211,7 @@ pub struct SettingsState {
     pub(crate) advice: Vec<AdviceStatus>,
 }
 
-/// Whether producers find the spec, and the versions before it.
+/// Whether Kafka producers find the spec, and the versions before it, when they look their schema up by its text.
 #[derive(Clone, Debug, Default)]
 pub struct Findability {
     pub(crate) obstacles: Vec<Obstacle>,
@@ -213,11 +226,13 @@ pub struct Levels {
     pub owner: Option<Declarer>,
     /// Declared levels that the registry does not enforce. The operator does.
     pub required: Vec<(Level, Declarer)>,
-    /// `spec.compatibility`, if it still has to be written. `step` is that request, and `error` is why it cannot be
-    /// sent.
+    /// `spec.compatibility`, if it still has to be written.
     pub due: Option<Level>,
+    /// The request that writes `due`.
     pub step: Option<crate::reconcile::settings::Step>,
+    /// Why `due` cannot be written.
     pub error: Option<RegistryFailure>,
+    /// The inherited settings that are copied to the subject, because one with its own level inherits nothing.
     pub inheritance: Option<Inheritance>,
 }
 
@@ -231,6 +246,7 @@ pub struct Inputs {
     /// How much longer to wait for referenced Schemas from the same apply.
     pub(crate) settling: Option<Duration>,
     pub(crate) config_map_version: Option<String>,
+    /// The entries of `spec.references`.
     pub(crate) declared: Vec<Declared>,
     /// The version chosen for each entry of `declared`.
     pub(crate) resolved: Option<Vec<ReferenceStatus>>,
@@ -238,6 +254,7 @@ pub struct Inputs {
     pub(crate) times_out: bool,
     /// The time until the text is sent again despite its timeouts. None if it is never sent again.
     pub(crate) timeout_pause: Option<Duration>,
+    /// Whether the text uses a JSON Schema draft that the registry cannot compare.
     pub(crate) has_unsupported_draft: bool,
     /// Another format in which the registry already stores, or would store, the same text.
     pub(crate) type_clash: Option<SchemaType>,
@@ -429,7 +446,7 @@ impl Answer {
 }
 
 impl Inputs {
-    /// Whether a `follow: Always` reference has yet to move.
+    /// Whether a `follow: Always` reference is behind the newest version of its target, or waits for a new one.
     pub(crate) fn is_following(&self) -> bool {
         self.declared.iter().zip(self.resolved.iter().flatten()).any(|(declared, used)| {
             let is_behind = declared.newer_than(used.version).is_some();
@@ -561,7 +578,7 @@ impl Observed {
         self.override_names_change() && self.consumer_beyond_override().is_none()
     }
 
-    /// A blocking consumer that `spec.override` did not pass when it was last used.
+    /// A blocking consumer that `spec.override` did not bypass when it was last used.
     pub(crate) fn consumer_beyond_override(&self) -> Option<&Affected> {
         let record = self.settings.override_record.as_ref()?;
         let was_used = record.version.is_some() && Some(&record.request) == self.settings.requested_override.as_ref();

@@ -3,6 +3,9 @@
 //! One reconcile records the level in `status.override`. Only a later one that finds it there lowers the level. The
 //! record stays until reads confirm the level and no request can still arrive, so neither a crash nor a timeout leaves
 //! the subject unprotected.
+//!
+//! `state.journal` is what this process knows about that record: `Inherited` from an earlier process, `Open` while the
+//! level may be NONE, and `Closed` otherwise.
 
 use std::sync::Arc;
 
@@ -29,16 +32,20 @@ const UNDECLARED_LEVEL: &str = "an override lowers the level for one request, an
 /// Denies an override of a level that could not be restored. Also denies one of a level that another namespace's
 /// SubjectConfig sets, unless a ClusterSchemaRegistry allows it.
 pub fn denial(schema: &Schema, session: &Session) -> Option<RegistryFailure> {
-    schema.spec.breaking_change.as_ref()?;
+    // `breaking_change` is the field `spec.override`.
+    let _requested_override = schema.spec.breaking_change.as_ref()?;
     let env = &session.env;
     let key = key_of(schema);
     let denied = |why: &str| RegistryFailure::permanent(Reason::AccessDenied, why.to_owned());
     let config = env.config_of(&key);
     let level_of_config = || env.with_config(config.as_ref()?, |config| config.spec.compatibility)?;
+    // On the command line, status is lost in a crash, so only a declared level could be restored.
     if env.has_volatile_statuses && schema.spec.compatibility.or_else(level_of_config).is_none() {
         return Some(denied(UNDECLARED_LEVEL));
     }
-    let is_allowed = may_override(&key, &config?, &session.connection.registry, Some(&session.registry_id()));
+    // Without a SubjectConfig, no other namespace has a say.
+    let config = config?;
+    let is_allowed = may_override(&key, &config, &session.connection.registry, Some(&session.registry_id()));
     (!is_allowed).then(|| denied(FOREIGN_LEVEL))
 }
 
@@ -77,7 +84,8 @@ pub async fn restore(
         let late_writes = &session.env.late_writes;
         let result = async {
             let assessment = task.assess(&mut state.settings).await?;
-            // A lagging node may not show NONE yet, so keep the record open and check again.
+            // NONE may still appear: an earlier process may have a request in flight, or a lagging node does not show
+            // our own write yet. So keep the record open and check again.
             if state.journal == Journal::Inherited || (was_lowered && assessment.changes.config.is_none()) {
                 late_writes.expect(subject.as_str(), session.connection.timings.late_write_window);
                 state.journal = Journal::Open;
@@ -113,5 +121,6 @@ pub async fn recover(schema: &Schema, status: &SchemaStatus, env: &Arc<Env>, sta
 
     let (session, mut writer, _guard) =
         deletion::open(env, schema, &subject, None).await.map_err(|why| not_restored(level, &why))?;
-    restore(&session, &subject, record, false, &mut writer, state).await
+    let was_lowered = false;
+    restore(&session, &subject, record, was_lowered, &mut writer, state).await
 }

@@ -3,6 +3,15 @@
 //! A total function of [`Observed`], without IO or clock. A rule returns None if it does not apply, and the first one
 //! that applies wins. [`RULES`] compare the spec with the subject. If a version has to be registered, [`CHANGE_RULES`]
 //! look for an obstacle. If the subject is in sync, [`SETTINGS_RULES`] look for a setting to write.
+//!
+//! "The spec" is the schema that the resource declares. The *last applied* version is the one that the resource last
+//! registered or adopted. A *reading* is the subject as this reconcile read it from the registry. The *engine* is the
+//! operator's own compatibility checker. An *override* (`spec.override`) permits one breaking change, if necessary by
+//! lowering the level to NONE for one request. A consumer (a SchemaConsumer resource) *holds* a change that is not
+//! registered because it may break that consumer.
+//!
+//! "The same apply" is one `kubectl apply` or GitOps sync, whose resources arrive in any order. So some decisions wait
+//! for a short *grace period* after an edit.
 
 use super::decision::RevertHindrance;
 use super::observed::{Latest, Sameness, SubjectSnapshot};
@@ -22,7 +31,7 @@ pub const REVERTS_AN_HOUR: usize = 3;
 
 /// Returns the next step or the final result for a Schema.
 pub fn plan(observed: &Observed) -> Plan {
-    let plan = first_match(RULES, observed).unwrap_or_else(|| plan_change(observed, next_version(observed)));
+    let plan = first_match(RULES, observed).unwrap_or_else(|| plan_change(observed, first_or_next(observed)));
     match plan {
         Plan::InSync(_) => first_match(SETTINGS_RULES, observed).unwrap_or(plan),
         _ => plan,
@@ -113,6 +122,7 @@ fn overridden(observed: &Observed, change: Change) -> Option<Plan> {
     Some(match (&observed.settings.override_denied, reading.management) {
         (Some(denied), _) => Plan::Blocked(Blocked::RegistryTrouble(denied.clone())),
         (None, Management::Observe) => Plan::Planned(Step::Register(change)),
+        // Status must record the current level before it is lowered, so that it can be restored after a crash.
         (None, Management::Full) if observed.has_override_journal() => Plan::Override(change),
         (None, Management::Full) => Plan::RecordOverride,
     })
@@ -183,6 +193,7 @@ fn invalid_text(observed: &Observed) -> Option<Plan> {
 fn registry_unavailable(observed: &Observed) -> Option<Plan> {
     let failure = match &observed.registry {
         RegistryView::Read(_) | RegistryView::NotFound { .. } => return None,
+        // The registry was not read, so there is nothing new to report.
         RegistryView::NotLooked => return Some(Plan::Keep),
         RegistryView::Away(failure) => failure,
     };
@@ -191,6 +202,7 @@ fn registry_unavailable(observed: &Observed) -> Option<Plan> {
     Some(if must_report { unavailable(failure.clone()) } else { Plan::Keep })
 }
 
+/// Waits if the failure is transient (`passes`), and stalls otherwise.
 fn unavailable(failure: RegistryFailure) -> Plan {
     if failure.passes {
         Plan::Wait(Wait::RegistryAway(failure))
@@ -226,6 +238,7 @@ fn set_level(observed: &Observed) -> Option<Plan> {
     let level = observed.settings.levels.due?;
     let reading = observed.reading()?;
     match &observed.settings.levels.error {
+        // The error is transient.
         Some(error) if error.passes => return Some(Plan::Wait(Wait::Level(error.clone()))),
         Some(error) => return Some(Plan::Blocked(Blocked::RegistryTrouble(error.clone()))),
         None => {}
@@ -263,6 +276,7 @@ fn level_first(observed: &Observed, change: Change) -> Option<Plan> {
     if change == Change::First {
         return None;
     }
+    // With `management: Observe`, go on, so that status describes the change and not only the level.
     set_level(observed).filter(|plan| !matches!(plan, Plan::PlannedLevel(_)))
 }
 
@@ -275,7 +289,8 @@ fn in_sync(observed: &Observed) -> Option<Plan> {
     }
 }
 
-/// `apply` writes only on top of the version that its plan saw, because a later one may come from a newer commit.
+/// The `apply` command plans first, and writes only on top of the version that it saw then. A later version may come
+/// from a newer commit.
 fn changed_since_plan(observed: &Observed) -> Option<Plan> {
     let planned_on = observed.provenance.planned_on?;
     let latest = observed.latest()?.version;
@@ -310,14 +325,15 @@ fn replacement(observed: &Observed, deleted: Version) -> Option<Change> {
     if let Some(version) = reading.spec_at {
         return reading.can_make_latest.then_some(Change::Revert(version));
     }
-    // An edit must not skip the review of an external version.
+    // Another client has registered a version since. An edited spec must not overwrite it without a user's review.
     if observed.is_pending() && observed.latest().is_some_and(|latest| latest.version >= deleted) {
         return None;
     }
-    Some(next_version(observed))
+    Some(first_or_next(observed))
 }
 
-/// The spec was edited, and the deleted version's id still stands for its schema. So nothing needs a restore.
+/// Whether a user deleted a bad version and corrected the spec. The registry still serves the deleted version's id, so
+/// records with it stay readable, and the edit can proceed like any other.
 fn corrects_deleted_version(observed: &Observed, deleted: Version) -> bool {
     observed.is_pending()
         && !observed.settings.is_disposable
@@ -370,6 +386,7 @@ fn not_adopted(observed: &Observed) -> Option<Plan> {
 fn overwrites_foreign(observed: &Observed) -> Option<Plan> {
     let applied = observed.last_applied.as_ref()?.version;
     let latest = observed.latest()?.version;
+    // `lost` lists the external changes that the spec would undo. `spec_at` is the older version that equals the spec.
     let SubjectSnapshot { lost, spec_at, can_make_latest, .. } = observed.reading()?;
     if latest <= applied || observed.spec.adoption == Adoption::Update {
         return None;
@@ -404,7 +421,7 @@ fn waiting_for_config(observed: &Observed, _: Change) -> Option<Plan> {
 
 /// A blocking policy rejects the change. This comes before the level, because no override passes it.
 fn violates_policy(observed: &Observed, _: Change) -> Option<Plan> {
-    observed.blocking_violations().next()?;
+    let _first_violation = observed.blocking_violations().next()?;
     // The same apply may add an exception.
     Some(after_grace(observed, Plan::Blocked(Blocked::ByPolicy)))
 }
@@ -440,11 +457,12 @@ fn times_out(observed: &Observed, _: Change) -> Option<Plan> {
 
 /// The registry returned an error for this candidate, and the backoff has not expired.
 fn failing(observed: &Observed, _: Change) -> Option<Plan> {
-    let in_backoff = observed.failed.as_ref().filter(|failed| failed.rest.is_some())?;
-    Some(failed(observed, in_backoff))
+    let failure = observed.failed.as_ref()?;
+    let is_in_backoff = failure.rest.is_some();
+    if is_in_backoff { Some(failed(observed, failure)) } else { None }
 }
 
-/// The engine runs before any write. A first version needs it only for consumers, in case the subject has had others.
+/// The engine runs before any write. A first version skips it, unless consumers may still read deleted versions.
 fn evaluate_first(observed: &Observed, change: Change) -> Option<Plan> {
     let consumers = &observed.consumers;
     let may_have_consumers = consumers.count > Some(0) || consumers.are_hidden || consumers.has_recorded_hold;
@@ -460,6 +478,7 @@ fn level_not_held(observed: &Observed, change: Change) -> Option<Plan> {
     }
     let declared = observed.unheld_level()?;
     let answer = observed.judged.as_ref()?.answer;
+    // The engine decides if it may reject changes for this registry, or if only the operator enforces this level.
     let can_decide = observed.reading()?.engine_binds || observed.settings.required_by.is_some();
     let obstacle = match answer {
         EngineAnswer::Compatible if can_decide => return None,
@@ -480,9 +499,10 @@ fn passes_so_far(observed: &Observed) -> bool {
     !observed.engine_refuses() && observed.answer.as_ref().is_none_or(|answer| matches!(answer, Answer::WouldTake))
 }
 
-/// A blocked change that the engine cannot clear is checked by the registry. Otherwise an override that is offered for
-/// the consumers would also pass a violation of the level that nobody has seen.
+/// Consumers hold the change, and the engine cannot confirm that it is compatible: ask the registry first. Status will
+/// offer an override for the consumers, which would also bypass a violation of the level that nobody has seen.
 fn check_before_consumers(observed: &Observed, change: Change) -> Option<Plan> {
+    // `Gap::OF_CHANGE` means that the change itself could not be analysed.
     let is_unanalysed = observed.consumers.blocking().any(|affected| affected.gap() == Some(Gap::OF_CHANGE));
     let is_undecided = is_unanalysed || observed.judged.as_ref()?.answer != EngineAnswer::Compatible;
     let needs_check =
@@ -490,7 +510,7 @@ fn check_before_consumers(observed: &Observed, change: Change) -> Option<Plan> {
     needs_check.then_some(Plan::Act(Step::Check(change)))
 }
 
-/// The change breaks a blocking consumer, or may break one whose code is unknown. `spec.override` bypasses both, once
+/// The change breaks a blocking consumer, or may break one that is not evaluated. `spec.override` bypasses both, once
 /// status records that.
 fn held_by_consumers(observed: &Observed, _: Change) -> Option<Plan> {
     if !(observed.consumers.may_hold() && passes_so_far(observed)) {
@@ -500,6 +520,7 @@ fn held_by_consumers(observed: &Observed, _: Change) -> Option<Plan> {
         // The same apply may update the consumer.
         return Some(after_grace(observed, hold(observed)));
     }
+    // A record with a version is from an earlier use of the override.
     let is_recorded = observed.settings.override_record.as_ref().is_some_and(|record| {
         record.version.is_none() && Some(&record.request) == observed.settings.requested_override.as_ref()
     });
@@ -537,6 +558,7 @@ fn observed_only(observed: &Observed, change: Change) -> Option<Plan> {
         None if nothing_to_ask => Some(Plan::Planned(Step::Register(change))),
         None => Some(Plan::Act(Step::Check(change))),
         Some(Answer::WouldTake) if !observed.engine_refuses() => Some(Plan::Planned(Step::Register(change))),
+        // `grace` and `verdict` handle rejections and errors.
         Some(_) => None,
     }
 }
@@ -562,7 +584,7 @@ fn verdict(observed: &Observed, _: Change) -> Option<Plan> {
             Plan::Refused(Refused::Incompatible { refusal: rejection.clone(), compared: compared.clone() })
         }
         Answer::Invalid { message } => {
-            another_type(observed).unwrap_or_else(|| Plan::Refused(Refused::Invalid(message.clone())))
+            rejected_type_change(observed).unwrap_or_else(|| Plan::Refused(Refused::Invalid(message.clone())))
         }
         Answer::Refused { message } | Answer::ReadOnly { message } => Plan::Refused(Refused::NotTaken(message.clone())),
         Answer::Away(failure) => unavailable(failure.clone()),
@@ -590,7 +612,7 @@ fn may_be_tightened(observed: &Observed, change: Change) -> Option<Plan> {
 
 /// A registry error for this candidate is retried, then stalls. If the schema type changed, that is reported instead.
 fn failed(observed: &Observed, failed: &Failed) -> Plan {
-    if let Some(refused) = another_type(observed) {
+    if let Some(refused) = rejected_type_change(observed) {
         return refused;
     }
     let message = failed.message.clone();
@@ -602,7 +624,7 @@ fn failed(observed: &Observed, failed: &Failed) -> Plan {
 }
 
 /// Only NONE allows another schema type. Apicurio returns 500 or 422 for it instead of a verdict.
-fn another_type(observed: &Observed) -> Option<Plan> {
+fn rejected_type_change(observed: &Observed) -> Option<Plan> {
     let latest = observed.latest()?;
     let level = observed.reading()?.level.level;
     if latest.schema_type == observed.spec.schema_type || level == Level::None {
@@ -613,7 +635,7 @@ fn another_type(observed: &Observed) -> Option<Plan> {
     Some(Plan::Refused(Refused::Incompatible { refusal: rejection, compared: vec![latest.version] }))
 }
 
-fn next_version(observed: &Observed) -> Change {
+fn first_or_next(observed: &Observed) -> Change {
     if observed.latest().is_some() { Change::Next } else { Change::First }
 }
 

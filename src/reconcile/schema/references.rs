@@ -1,4 +1,7 @@
 //! Decides which version each reference of a `Schema` points to. Pure.
+//!
+//! A reference is *pinned* if the spec gives a version number. Any other one is updated when the referring schema
+//! changes or, with `follow: Always`, as soon as its target has a new version.
 
 use std::collections::{HashMap, VecDeque};
 
@@ -15,7 +18,7 @@ pub struct Declared {
     pub subject: String,
     pub follow: Follow,
     pub available: Available,
-    /// An older version with the text of the current one, if producers find that instead.
+    /// An older version with the same text as the current one, if a Kafka producer's lookup by text returns that one.
     pub lookup_version: Option<i64>,
 }
 
@@ -115,7 +118,8 @@ pub fn choose(declared: &[Declared], unchanged: Option<&[ReferenceStatus]>) -> R
         return Ok(chosen);
     }
 
-    // A version is registered anyway, so it takes the versions that producers send.
+    // A new version is needed anyway. Let it reference the versions that a producer's lookup returns for the imports,
+    // because the producer sends those numbers when it looks up the referring schema.
     for (reference, version) in declared.iter().zip(&mut chosen) {
         if let Some(older) = reference.lookup_version
             && reference.available == Available::Current(*version)
@@ -129,10 +133,10 @@ pub fn choose(declared: &[Declared], unchanged: Option<&[ReferenceStatus]>) -> R
 /// Fails if one name stands for two versions of a subject: registries silently use whichever they reach first.
 /// `used` holds every direct and indirect reference, with the subject that declares it.
 pub fn reject_mixed_versions(used: &[(&str, ReferenceStatus)]) -> Result<(), InputError> {
-    let mut first = HashMap::new();
+    let mut first_uses = HashMap::new();
     for (user, reference) in used {
         let this = (reference.version, *user);
-        let other = *first.entry((&reference.name, &reference.subject)).or_insert(this);
+        let other = *first_uses.entry((&reference.name, &reference.subject)).or_insert(this);
         let (older, user) = this.min(other);
         let (newer, _) = this.max(other);
         if older != newer {

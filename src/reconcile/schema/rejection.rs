@@ -1,4 +1,6 @@
 //! Caches the registry's rejection of a candidate, so that it is not posted again until something changes.
+//!
+//! The *candidate* is the schema that would become the next version.
 
 use super::{Answer, Observed, Target};
 use crate::api::Level;
@@ -17,6 +19,7 @@ pub struct CachedRejection {
 struct CacheKey {
     generation: i64,
     candidate: Fingerprint,
+    /// The registry's identity and release.
     registry: (RegistryId, Option<String>),
     level: Level,
     settings: Settings,

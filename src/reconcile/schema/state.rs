@@ -1,4 +1,11 @@
 //! The in-memory state of one Schema between reconciles.
+//!
+//! "The spec" is the schema that the resource declares. The *candidate* is the schema that would become the next
+//! version. The *last applied* version is the one that the resource last registered or adopted. A *form* is a schema's
+//! canonical form, and a *fingerprint* is its hash. The *engine* is the operator's own compatibility checker.
+//!
+//! A registry node may lag behind, so a write counts only once it is *read back*. It moves from `unread_write` (sent)
+//! to `shown` and `unreported` (a read has returned it), and is forgotten once status records it.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -36,6 +43,7 @@ pub struct SchemaState {
     pub(crate) has_pending_edit: bool,
     /// The generation whose override the registry did not accept.
     pub(crate) override_failed: Option<i64>,
+    /// Set while `spec.override` is not retried after a permanent error.
     pub(super) override_pause: Option<Box<OverridePause>>,
     /// The current input error, and when it first occurred.
     pub(crate) input_error: Option<(InputError, Instant)>,
@@ -53,12 +61,13 @@ pub struct SchemaState {
     pub(crate) rejected_under: Option<(Fingerprint, Level)>,
     /// The registry's last rejection, reused until something changes.
     pub(crate) rejection: Option<Box<super::rejection::CachedRejection>>,
-    /// Only for a Schema with a data contract.
+    /// Cached to check whether producers still find these versions. Only for a Schema with `metadata` or a `ruleSet`.
     pub(crate) recent_versions: Option<Box<RecentVersions>>,
     /// The last search of the history for the spec.
     pub(crate) search: Option<Search>,
     /// The writes of the subject's settings.
     pub(crate) settings: Tracker,
+    /// Whether an override may have left the subject's level at NONE.
     pub(crate) journal: Journal,
     /// The last delete that the registry accepted.
     pub(crate) deleted: Option<Delete>,
@@ -98,7 +107,8 @@ pub(crate) struct RecentVersions {
     pub versions: Vec<Registered>,
 }
 
-/// What this process knows about the level that `status.override` records.
+/// What this process knows about an override, which records the level in status, lowers it to NONE for one request, and
+/// restores it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) enum Journal {
     /// An earlier process wrote the record, and may still have requests in flight.
@@ -140,6 +150,7 @@ impl SchemaState {
         last_read: Option<Version>,
         now: Instant,
     ) -> Option<Duration> {
+        // None sorts first, so a subject that has lost all versions counts as older.
         let is_older = reading.latest.as_ref().map(|latest| latest.version) < last_read;
         if !is_older {
             self.regressed_since = None;
@@ -186,12 +197,13 @@ impl SchemaState {
     /// Records a registry error for the current spec.
     pub fn fail(&mut self, observed: &Observed, message: String, now: Instant) {
         if let Some(key) = failure_key(observed) {
-            self.failures.add(key, message, now, fastrand::f64());
+            let jitter = fastrand::f64();
+            self.failures.add(key, message, now, jitter);
         }
     }
 
-    /// Marks the latest version as equal to the spec if the register call returned its id. Some lookups do not show
-    /// that.
+    /// Marks the latest version as equal to the spec if registering the spec returned that version's id. The registry
+    /// then treats the two texts as one schema, even if its lookup endpoint does not say so.
     pub fn as_taken(&mut self, observed: &Observed, mut reading: SubjectSnapshot) -> SubjectSnapshot {
         let Some((candidate, id)) = &self.taken_as else { return reading };
         let Some(latest) = &mut reading.latest else { return reading };
@@ -211,7 +223,7 @@ impl SchemaState {
         self.unread_write.as_ref().is_some_and(|write| observed.spec.fingerprint.as_ref() != Ok(&write.fingerprint))
     }
 
-    /// If the latest version is that earlier write, records and returns it.
+    /// Confirms a write that was sent before the spec was edited again, if it became `latest`, whose form is `form`.
     pub(crate) fn confirm_earlier_write(&mut self, latest: &Stored, form: Option<&CanonicalForm>) -> Option<Applied> {
         let write = self.unread_write.take_if(|write| {
             write.id == Some(latest.id) || form.is_some_and(|form| form.fingerprint() == write.fingerprint)
@@ -224,16 +236,17 @@ impl SchemaState {
 
     /// Returns the pending write. If this snapshot confirms it, moves it to `shown` instead.
     pub fn unread(&mut self, observed: &Observed, reading: &SubjectSnapshot, now: Instant) -> Option<Unread> {
-        let is_earlier = self.has_earlier_write(observed);
+        let is_of_earlier_spec = self.has_earlier_write(observed);
         let write = self.unread_write.as_mut()?;
         let is_latest = reading.latest.as_ref().is_some_and(|latest| latest.is_spec());
+        // An appended version also counts if another client has already registered a newer one.
         let is_confirmed =
             is_latest || (write.change.placement() == Placement::Append && reading.spec_at.is_some() && !reading.lags);
         let absent = now.duration_since(*write.absent_since.get_or_insert(now));
         // `confirm_earlier_write` confirms a write of an earlier spec. Here it can only time out.
-        let is_settled = if is_earlier { absent >= observed.timings.readback_timeout } else { is_confirmed };
+        let is_settled = if is_of_earlier_spec { absent >= observed.timings.readback_timeout } else { is_confirmed };
         if is_settled {
-            self.shown = if is_earlier { None } else { Some(write.change) };
+            self.shown = if is_of_earlier_spec { None } else { Some(write.change) };
             self.unread_write = None;
             return None;
         }
@@ -277,6 +290,7 @@ impl SchemaState {
                 Some(Duration::ZERO)
             }
             None => {
+                // The first observation is not a change.
                 self.level = Some((level, None));
                 None
             }

@@ -1,4 +1,7 @@
 //! The subject and the candidate of one reconcile, with the registry session that serves them.
+//!
+//! The *candidate* is the schema that would become the next version. A *contract* is a version's `metadata` and
+//! `ruleSet`. A *lookup* is the request that asks the registry which version has a given text.
 
 use std::sync::Arc;
 
@@ -31,6 +34,7 @@ pub struct Target {
     pub candidate: Candidate,
     /// The declared metadata and rule set.
     pub contract: Contract,
+    /// Whether the schema describes record keys, as opposed to values.
     pub is_key: bool,
     /// Whether a manifest without a status is assumed to have registered the latest version.
     pub is_assumed_owner: bool,
@@ -44,9 +48,9 @@ pub struct Target {
     pub form: Arc<CanonicalForm>,
     /// The form in which the registry stores the candidate, if that is known to be another one.
     pub spelling: std::sync::OnceLock<CanonicalForm>,
-    /// The inputs of the first comparison.
+    /// The inputs of the first compatibility check, kept to show a violation in its source text.
     pub compared: std::sync::OnceLock<Arc<crate::reconcile::schema::evaluate::Work>>,
-    /// Whether the candidate may still be sent to the registry.
+    /// False if requests with this text keep timing out, so that it is no longer sent.
     pub may_send: bool,
     pub timed_out: TimedOut,
     /// Excludes other reconciles of the subject.
@@ -90,7 +94,8 @@ impl Target {
         connection.effective_settings(&self.subject).await
     }
 
-    /// The names that the next version would reserve, if the registry validates them and either version has any.
+    /// The field names that the next version would reserve. None if `validateFields` is off, or if neither the latest
+    /// nor the next version reserves any.
     pub async fn reserved_fields(&self, observed: &Observed, planned: &Settings) -> Result<Option<String>> {
         let mut settings = self.effective_settings().await?;
         settings.extend(planned.clone());
@@ -154,7 +159,8 @@ impl Target {
             && (uses("2019-09") || uses("2020-12"))
     }
 
-    /// Whether an import is referenced as the version that its lookup returns. That may roll its importer back.
+    /// Whether a Protobuf import is referenced at the version that a lookup of its text returns, as serializers do. The
+    /// candidate may then equal an older version, so the registry must be able to make that one the latest again.
     pub(crate) fn references_by_lookup(&self) -> bool {
         self.candidate.schema_type == SchemaType::Protobuf
             && self.session.quirks().normalizes_like_confluent
@@ -200,7 +206,8 @@ impl Target {
         .collect()
     }
 
-    /// Every version that the candidate references, directly or indirectly.
+    /// Every version that the candidate references, directly or indirectly. The outer error is transient, and the inner
+    /// one says why a reference cannot be resolved.
     pub async fn referenced(&self) -> Result<Result<Vec<Named>, Unresolved>> {
         references::resolve(self.subject.as_str(), &self.stored_references(), &self.session.connection, None).await
     }

@@ -35,6 +35,7 @@ impl TimedOut {
 /// registry resource, or a user's request, ends the pause.
 pub fn observe(observed: &Observed, quirks: Quirks, state: &SchemaState) -> (bool, Option<Duration>) {
     let key = (state.text_digest, observed.generation);
+    // The time since the last timeout. None until there have been `MAX_TIMEOUTS`.
     let since_last = state.timeouts.elapsed(&key, MAX_TIMEOUTS, Instant::now());
     let may_freeze = quirks.may_freeze_on_protobuf && observed.spec.schema_type == SchemaType::Protobuf;
     pause(since_last, may_freeze)
@@ -53,13 +54,16 @@ fn pause(since_last: Option<Duration>, may_freeze: bool) -> (bool, Option<Durati
 
 /// Counts a timeout of this reconcile. A final result without a timeout resets the count.
 pub fn count(timed_out: &TimedOut, observed: &Observed, plan: &Plan, state: &mut SchemaState) {
-    let is_result = match plan {
+    let is_final_result = match plan {
         Plan::Blocked(Blocked::TimesOut | Blocked::RegistryFails { .. }) => false,
         plan => matches!(plan, Plan::InSync(_) | Plan::Planned(_) | Plan::Refused(_) | Plan::Blocked(_)),
     };
     if timed_out.0.load(Ordering::Relaxed) {
-        state.timeouts.add((state.text_digest, observed.generation), String::new(), Instant::now(), 0.0);
-    } else if is_result && !observed.inputs.times_out {
+        // Only the count and the time are used.
+        let no_message = String::new();
+        let no_jitter = 0.0;
+        state.timeouts.add((state.text_digest, observed.generation), no_message, Instant::now(), no_jitter);
+    } else if is_final_result && !observed.inputs.times_out {
         state.timeouts.forget();
     }
 }

@@ -1,4 +1,8 @@
 //! The results of observing and applying, and the one function that merges them into [`Observed`].
+//!
+//! [`Observed`] is the planner's input for one Schema. The *candidate* is the schema that would become the next
+//! version. The *engine* is the operator's own compatibility checker. An *override* (`spec.override`) permits one
+//! breaking change, if necessary by lowering the level to NONE for one request.
 
 use std::time::Duration;
 
@@ -14,10 +18,12 @@ use crate::schema::Fingerprint;
 
 /// The result of one observe stage or apply step.
 pub enum Update {
+    /// Why no session with the registry was opened.
     NoSession(NoSession),
     Session(SessionFacts),
     References(Resolution),
     Subject(Box<SubjectRead>),
+    /// Whether the registry still serves the schema ids in status.
     RecordedIds(RecordedIds),
     /// A read failed.
     Unavailable {
@@ -35,6 +41,7 @@ pub enum Update {
         /// Whether the latest version has to be registered again, normalized.
         is_due: bool,
     },
+    /// Whether Kafka producers find the schema when they look it up by its text.
     Findability(Findability),
     /// The engine's result.
     Evaluation {
@@ -59,6 +66,7 @@ pub enum Update {
         /// Why the original level may not be restored yet.
         restore_error: Option<RegistryFailure>,
     },
+    /// The Schemas that reference this one, and could not use its new version.
     Dependents(Vec<BrokenDependent>),
     Consumers(ConsumerVerdicts),
     Policies(PolicyReview),
@@ -67,6 +75,7 @@ pub enum Update {
 /// What follows from the registry's product, role and identity.
 pub struct SessionFacts {
     pub is_replica: bool,
+    /// Whether a loss of the registry's data does not matter.
     pub is_disposable: bool,
     /// Whether the text is no longer sent, because requests with it keep timing out.
     pub times_out: bool,
@@ -75,6 +84,7 @@ pub struct SessionFacts {
     pub has_unsupported_draft: bool,
     pub override_denied: Option<RegistryFailure>,
     pub consumer_count: usize,
+    /// Whether there may be consumers that the operator is not allowed to list.
     pub hides_consumers: bool,
 }
 
@@ -159,6 +169,7 @@ impl Observed {
                 snapshot.level = level.unwrap_or(snapshot.level);
                 self.settings.levels = *levels;
                 self.config = config;
+                // An edit and a change of level each delay the report of a rejection. The longer delay applies.
                 self.grace_left = self.grace_left.max(grace_left);
             }
             Update::LevelFailed(failure) => self.settings.levels.error = Some(failure),

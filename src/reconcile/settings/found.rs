@@ -2,6 +2,8 @@
 //!
 //! Confluent takes a whole config from the narrowest scope that has one: the subject, then its context or else the
 //! global scope, then `:.__GLOBAL:`. A config without a level has the server's default level, not its parent's.
+//!
+//! A *scope* is a subject, a context or the whole registry. Its *parent* is the scope that it inherits from.
 
 use serde_json::Value;
 
@@ -25,7 +27,9 @@ pub struct Found {
     pub own_mode: Option<Mode>,
     /// The effective mode, if it was read.
     pub mode: Option<Mode>,
+    /// Whether the registry supports config settings other than the level.
     pub has_settings: bool,
+    /// Whether the registry enforces modes, such as READONLY.
     pub has_modes: bool,
     /// Whether an unset level is indistinguishable from NONE, as in Apicurio. Deleting the level NONE then does
     /// nothing.
@@ -41,6 +45,7 @@ impl Found {
     /// The parent's config after the planned writes.
     pub fn next_parent(&self) -> Settings {
         let planned = self.planned.iter().filter(|(name, _)| *name != MODE);
+        // The planned values come last, so they replace the current ones.
         self.parent.iter().flatten().chain(planned).map(|(name, value)| (name.clone(), value.clone())).collect()
     }
 
@@ -95,7 +100,7 @@ async fn with_subject_config(
     if found.has_settings {
         let own = match known {
             Some(own) => own,
-            None => connection.read_settings(Section::Config, Scope::Subject(subject), false).await?,
+            None => connection.read_settings(Section::Config, Scope::Subject(subject), /* inherit */ false).await?,
         };
         if !own.is_empty() {
             found.own = Some(own);
@@ -124,11 +129,11 @@ async fn with_subject_config(
     Ok(found)
 }
 
-/// Adds the scope's own and effective mode. Unless `is_managed`, a denied read is not an error.
-pub async fn with_modes(connection: &Connection, scope: Scope<'_>, found: Found, is_managed: bool) -> Result<Found> {
+/// Adds the scope's own and effective mode. Unless `manages_mode`, a denied read is not an error.
+pub async fn with_modes(connection: &Connection, scope: Scope<'_>, found: Found, manages_mode: bool) -> Result<Found> {
     let (own, inherited) = match own_or_inherited(connection, Section::Mode, scope).await {
         // The write itself then reports a read-only scope.
-        Err(failure) if failure.reason == Reason::RegistryUnauthorized && !is_managed => (None, None),
+        Err(failure) if failure.reason == Reason::RegistryUnauthorized && !manages_mode => (None, None),
         result => result?,
     };
     let own_mode = own.as_ref().and_then(mode_of);
@@ -136,14 +141,14 @@ pub async fn with_modes(connection: &Connection, scope: Scope<'_>, found: Found,
     Ok(Found { own_mode, mode: own_mode.or(mode_of(&found.planned)).or(inherited_mode), ..found })
 }
 
-/// Returns the scope's own settings or else its inherited ones, never both. The global scope returns the server's
-/// default if it has no config. That is detected if it differs from the effective config, and is harmless otherwise.
+/// Returns `(own, inherited)`, of which at most one is set. A global scope without a config answers with the server's
+/// default, as if that were its own. So if the answer differs from the effective config, the scope has none.
 async fn own_or_inherited(
     connection: &Connection,
     section: Section,
     scope: Scope<'_>,
 ) -> Result<(Option<Settings>, Option<Settings>)> {
-    let own = connection.read_settings(section, scope, false).await?;
+    let own = connection.read_settings(section, scope, /* inherit */ false).await?;
     let may_inherit = own.is_empty() || (matches!(scope, Scope::Global) && connection.has_contexts());
     let effective = if may_inherit { connection.inherited(section, scope).await? } else { None };
     Ok(match effective {

@@ -41,6 +41,7 @@ pub async fn drive(connection: &Arc<Connection>, env: &Arc<Env>, tracker: &mut T
 /// subject to a ClusterSchemaRegistry.
 pub fn check_owner(registry: &SchemaRegistry, env: &Env) -> Result<()> {
     let all = env.resources.registries();
+    // `bindings` has the registry resources whose rules apply to this one.
     let bindings = env.bindings(registry, &all);
     if let Some(shared) = bindings.global_managers().map(|shared| &shared.key).min() {
         return Err(managed_by(shared));

@@ -1,6 +1,9 @@
 //! The writes that would take a scope from its current settings to a goal. Pure.
 //!
 //! They depend only on what was read, so an interrupted sequence continues from wherever it stopped.
+//!
+//! A *scope* is a subject, a context or the whole registry. Its settings have two *sections*, `/config` and `/mode`. A
+//! subject with its own config inherits nothing, so the operator writes *copies* of the inherited settings into it.
 
 use super::inheritance::is_unchanged_copy;
 use super::{Copying, Found, Inheritance, differing, only_level};
@@ -18,7 +21,7 @@ pub enum Goal {
     /// The scope inherits these settings again, unless another client changed them. The list is
     /// `status.inheritedSettings`.
     Reset(Settings, Vec<String>),
-    /// The scope has the level from before an override.
+    /// The scope has the level that it had before `spec.override` lowered it to NONE.
     Restored { level: Level, was_inherited: bool },
 }
 
@@ -109,14 +112,15 @@ fn reset(declared: &Settings, copies: &[String], found: &Found) -> Changes {
     own.remove(MODE);
     let mut ours = requested.clone();
     ours.remove(MODE);
-    let has_others =
+    let has_foreign_settings =
         own.iter().any(|(name, value)| !ours.contains_key(name) && !is_unchanged_copy(copies, name, value));
     let config = if ours.is_empty() {
         None
-    } else if has_others {
+    } else if has_foreign_settings {
         // Removing the config would also remove another client's settings.
         set(Section::Config, differing(&ours, &own))
     } else {
+        // BACKWARD is the usual default, in case the parent's level cannot be read.
         Some(remove_config(found, Level::Backward))
     };
     Changes { config, mode, requested, ..Changes::default() }
@@ -143,9 +147,9 @@ fn restore(saved: Level, was_inherited: bool, found: &Found) -> Changes {
     let own = found.own.clone().unwrap_or_default();
     let parent = found.parent.as_ref();
     let level = if was_inherited { parent.and_then(level_of).unwrap_or(saved) } else { saved };
-    let has_others = parent.is_some_and(|parent| differing(&own, parent).keys().any(|name| name != LEVEL));
+    let has_foreign_settings = parent.is_some_and(|parent| differing(&own, parent).keys().any(|name| name != LEVEL));
     let config = match level_of(&own) {
-        Some(now) if was_inherited && !has_others && [Level::None, saved, level].contains(&now) => {
+        Some(now) if was_inherited && !has_foreign_settings && [Level::None, saved, level].contains(&now) => {
             Some(remove_config(found, level))
         }
         Some(Level::None) if level != Level::None => set(Section::Config, only_level(level)),
@@ -158,7 +162,7 @@ fn restore(saved: Level, was_inherited: bool, found: &Found) -> Changes {
 fn remove_config(found: &Found, assumed: Level) -> Step {
     let inherited = found.parent.as_ref().and_then(level_of).unwrap_or(assumed);
     let own_level = found.own.as_ref().and_then(level_of);
-    // Such a registry ignores the deletion of NONE, so another level has to be set first.
+    // Apicurio shows an unset level as NONE, and ignores the deletion of NONE. So another level has to be set first.
     if found.hides_unset && own_level == Some(Level::None) && inherited != Level::None {
         Step::Set(Section::Config, only_level(inherited))
     } else {

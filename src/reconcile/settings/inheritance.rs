@@ -28,7 +28,7 @@ const MAX_COPIES: usize = 16;
 pub struct Copying {
     /// `status.inheritedSettings`.
     pub recorded: Option<Vec<String>>,
-    /// Whether the resource has not reported its settings yet.
+    /// Whether the resource has not written these settings to its status yet.
     pub is_new: bool,
     /// The settings that the subject's other resource (its Schema or SubjectConfig) declares. They are never copied.
     pub reserved: Settings,
@@ -54,6 +54,7 @@ impl Inheritance {
     pub(crate) fn of(found: &Found, declared: &Settings, copying: &Copying) -> Inheritance {
         let parent = match &found.parent {
             Some(parent) if found.has_settings => parent.clone(),
+            // The parent cannot be read, or the registry has only levels, so keep the record as it is.
             _ => return Inheritance { copies: copying.recorded.clone(), ..Inheritance::default() },
         };
         let mut configs =
@@ -62,8 +63,8 @@ impl Inheritance {
         configs.remove_all(&copying.reserved);
 
         let is_first = found.own.is_none();
-        // A recreated resource recognises its predecessor's copies by their values. It has to declare the level,
-        // because an undeclared one may have been set by hand, even if it equals the parent's.
+        // A resource that was deleted and created again has lost its list of copies, so values that equal the parent's
+        // count as copies. This applies only if it declares the level: an undeclared one may have been set by hand.
         let may_be_recreated = copying.is_new && copying.recorded.is_none() && declared.contains_key(LEVEL);
         let starts_copying = is_first || (may_be_recreated && configs.looks_copied());
         if !starts_copying && copying.recorded.is_none() {

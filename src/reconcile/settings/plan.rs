@@ -1,4 +1,7 @@
 //! Chooses the next write of a scope's settings, or says why there is none. Pure.
+//!
+//! A *scope* is a subject, a context or the whole registry. A subject with its own config inherits nothing, so the
+//! operator writes *copies* of the inherited settings into it.
 
 use super::goal::Changes;
 use super::{Found, Step};
@@ -74,7 +77,8 @@ pub fn plan(changes: &Changes, found: &Found, management: Management, attempt: i
     }
 }
 
-/// Whether the step removes a config that reads the same before and after. See [`Found::hides_unset`].
+/// Whether the step removes a config that reads the same before and after, as on Apicurio, which shows an unset level
+/// as NONE.
 fn is_invisible_removal(step: &Step, found: &Found) -> bool {
     *step == Step::Remove(Section::Config) && found.hides_unset && found.own == found.parent
 }

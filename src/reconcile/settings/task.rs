@@ -1,4 +1,7 @@
 //! Observes, plans and applies the settings of one scope. Every write of a level, mode or other setting passes here.
+//!
+//! A *scope* is a subject, a context or the whole registry. A write is *read back* once a read returns it, and the
+//! `Tracker` remembers it until then.
 
 use super::global::check_owner;
 use super::goal::Changes;
@@ -45,6 +48,7 @@ impl<'a> Task<'a> {
         let mut found = found::read(self.session, self.scope, self.known_config.clone()).await?;
         found.planned =
             planned_parent(self.session, self.scope).into_iter().filter(|(name, _)| found.supports(name)).collect();
+        // A read-only mode would forbid a write of the config.
         let needs_mode = self.known_mode.is_none() && self.goal.changes(&found).config.is_some();
         if found.has_modes && (self.goal.has_mode() || needs_mode) {
             found = found::with_modes(connection, self.scope, found, self.goal.has_mode()).await?;
@@ -69,6 +73,8 @@ impl<'a> Task<'a> {
             Step::Set(section, settings) => (*section, Some(settings)),
             Step::Remove(section) => (*section, None),
         };
+        // The guard blocks writes to a registry that may have lost data. Restoring a lowered level must never be
+        // blocked.
         let guard = if matches!(self.goal, Goal::Restored { .. }) { Guard::Waived } else { Guard::Required };
         let registry = &self.session.connection.registry.name;
         let scope = self.scope;
@@ -79,6 +85,7 @@ impl<'a> Task<'a> {
                 );
                 Err(RegistryFailure::transient(Reason::SubjectMissing, message))
             }
+            // Removing something that is absent succeeds. The read-back shows whether the step had its effect.
             Written::Done | Written::Absent | Written::Referenced => {
                 tracker.accept(step);
                 Ok(true)
@@ -204,7 +211,7 @@ fn describe(requested: &Settings) -> String {
     }
 }
 
-/// Returns `spec.global`, if it is only planned and the scope is a subject that inherits from it.
+/// Returns the `spec.global` settings that a dry run would write, if the scope is a subject that inherits from them.
 pub fn planned_parent(Session { connection, env, .. }: &Session, scope: Scope<'_>) -> Settings {
     let Scope::Subject(subject) = scope else { return Settings::new() };
     let spec = &connection.resource.spec;
@@ -216,5 +223,6 @@ pub fn planned_parent(Session { connection, env, .. }: &Session, scope: Scope<'_
     if spec.global.is_some() && check_owner(&connection.resource, env).is_ok() {
         return found::declared(&spec.global);
     }
+    // Another registry resource in the same dry run may declare them.
     found::declared(&env.planned_globals.get(&connection.registry))
 }

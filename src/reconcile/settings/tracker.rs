@@ -1,4 +1,7 @@
 //! Remembers the writes to one scope until they are read back.
+//!
+//! A *scope* is a subject, a context or the whole registry. A `Step` is one request that changes its settings. A
+//! registry may accept a step and show it late, or never.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -48,6 +51,7 @@ impl Tracker {
 
     /// Returns what became of the last attempt at a step, and so whether it may be sent now.
     pub fn attempt(&self, step: &Step, readback_timeout: Duration) -> Attempt {
+        // `rest` is the remaining backoff.
         if let Some(failed) = self.failures.of(step, Instant::now()).filter(|failed| failed.rest.is_some()) {
             return Attempt::Failed(failed);
         }
@@ -71,7 +75,8 @@ impl Tracker {
     }
 
     pub fn fail(&mut self, step: &Step, message: String) {
-        self.failures.add(step.clone(), message, Instant::now(), fastrand::f64());
+        let jitter = fastrand::f64();
+        self.failures.add(step.clone(), message, Instant::now(), jitter);
     }
 }
 

@@ -1,4 +1,7 @@
 //! Asks the registry's compatibility endpoint, and explains its rejections. Reads only.
+//!
+//! The *candidate* is the schema that would become the next version. The *engine* is the operator's own compatibility
+//! checker. A *compatibility group* limits the comparison to the versions that share a metadata property.
 
 use serde_json::json;
 use tokio::time::Instant;
@@ -39,6 +42,7 @@ impl Application<'_> {
         };
         let check = if !reading.can_check || Comparison::of(&settings).group.is_some() {
             updates.push(Update::NoCheck);
+            // The engine's verdict stands in for the registry's, and its violations will supply the message.
             let unexplained = Check::Incompatible(Rejection { message: String::new(), violations: Vec::new() });
             if observed.engine_refuses() { unexplained } else { Check::Unavailable }
         } else {
@@ -52,6 +56,7 @@ impl Application<'_> {
                 Answer::Incompatible { refusal, compared: compared(observed, target).await }
             }
             Check::Invalid { message } => invalid(message, target).await,
+            // An error instead of a verdict. It is counted, and retried with backoff.
             Check::CandidateFailed { message } => {
                 self.state.fail(observed, explain_failure(message, target), Instant::now());
                 return Ok(());
@@ -162,5 +167,6 @@ async fn compared(observed: &Observed, target: &Target) -> Vec<Version> {
     if !reading.level.level.is_transitive() {
         return latest();
     }
+    // The list is only shown to the user, so a failed read is not an error.
     target.versions().await.unwrap_or_else(|_| latest())
 }

@@ -41,6 +41,7 @@ impl Application<'_> {
 
     async fn run(&mut self, plan: &Plan, updates: &mut Vec<Update>) -> Result<()> {
         if matches!(plan, Plan::Override(_) | Plan::SetLevel(_)) {
+            // These steps change the subject's config, so drop the cached one.
             *lock(&self.target.own_config) = None;
         }
         match *plan {
@@ -50,9 +51,10 @@ impl Application<'_> {
                 ReadBack::Needed => updates.push(self.read_back().await),
                 ReadBack::NotNeeded => {}
             },
-            Plan::Override(change) => updates.extend(self.register_unchecked(change).await),
+            Plan::Override(change) => updates.extend(self.register_with_override(change).await),
             Plan::SetLevel(level) => updates.push(self.set_level(level).await.unwrap_or_else(Update::LevelFailed)),
             Plan::Normalize => self.normalize(updates).await?,
+            // The other plans need no request.
             _ => {}
         }
         Ok(())
@@ -73,6 +75,7 @@ impl Application<'_> {
             Ok(update) => update,
             Err(failure) => observe::unavailable(failure, self.target, self.state).await,
         };
+        // `shown` is set if this read confirmed the write.
         if self.state.shown.is_some() {
             self.state.failures.forget();
         }
@@ -87,13 +90,15 @@ impl Application<'_> {
         levels::observe(self.schema, self.before, self.observed, self.target, self.state).await
     }
 
-    /// Lowers the level, registers, and restores the level before it reads the version back.
-    async fn register_unchecked(&mut self, change: Change) -> Vec<Update> {
+    /// Carries out `spec.override`: lowers the level to NONE, registers, restores the level, and reads the version
+    /// back.
+    async fn register_with_override(&mut self, change: Change) -> Vec<Update> {
         let Target { session, subject, .. } = self.target;
         let mut updates = Vec::new();
         let Some(record) = &self.observed.settings.override_record else { return updates };
         let _delays_shutdown = session.env.lowered.read().await;
         self.state.rejection = None;
+        // From here on, a later reconcile has to restore the level if this one does not.
         self.state.journal = Journal::Open;
 
         let lowered = overrides::lower(session, subject, record, self.writer, &mut self.state.settings).await;
@@ -116,7 +121,9 @@ impl Application<'_> {
             Ok(ReadBack::NotNeeded) => {}
             Err(failure) => {
                 let mut failure = RegistryFailure { is_of_subject: true, ..failure };
-                if is_lowered && !failure.passes {
+                // Each retry would lower the level again, so pause after an error that a retry will not fix.
+                let is_permanent = !failure.passes;
+                if is_lowered && is_permanent {
                     let pause = OverridePause::after(failure, self.observed.generation);
                     failure = pause.failure();
                     self.state.override_pause = Some(Box::new(pause));
@@ -134,7 +141,8 @@ impl Application<'_> {
         match result.map_err(|error| target.session.connection.describe(&error))? {
             Register::ReadOnly { message } => updates.push(Update::Answer(Answer::ReadOnly { message })),
             Register::Accepted { id } => {
-                updates.push(normalize::observe(observed, target, false).await?);
+                let may_register = false;
+                updates.push(normalize::observe(observed, target, may_register).await?);
                 self.record_write(Change::Next, Ok(id), updates);
                 updates.push(self.read_back().await);
             }

@@ -1,4 +1,7 @@
 //! Registers the candidate, and records the write until it is read back.
+//!
+//! The *candidate* is the schema that would become the next version. A write is *read back* once a read returns it,
+//! which takes a while on a lagging registry node.
 
 use tokio::time::Instant;
 
@@ -17,13 +20,14 @@ impl Application<'_> {
         let Self { observed, target, .. } = *self;
         let connection = &target.session.connection;
 
-        // The read-back timed out, so the write counts as failed and is retried with backoff.
+        // With an unconfirmed write, the planner chooses this step only after the read-back has timed out. That write
+        // counts as failed, and is retried with backoff.
         if let Some(write) = self.state.unread_write.take() {
             if write.timed_out {
                 target.timed_out.set();
             }
             let message = match write.said {
-                Some(said) => format!("{said}; the version was not stored"),
+                Some(error) => format!("{error}; the version was not stored"),
                 None => "it accepts the schema but does not return it".to_owned(),
             };
             self.state.fail(observed, message, Instant::now());
@@ -70,7 +74,8 @@ impl Application<'_> {
         Ok(ReadBack::NotNeeded)
     }
 
-    /// Records a write that was or may have been accepted. Both count towards the revert limit.
+    /// Records a write that was accepted (`Ok`) or whose outcome is unknown (`Err`). If it undoes an external change,
+    /// it counts towards the hourly limit on reverts in both cases.
     pub(super) fn record_write(
         &mut self,
         change: Change,

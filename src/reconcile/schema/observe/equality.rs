@@ -1,5 +1,10 @@
 //! Decides whether a stored version is the spec: its resolved schema, its references and its declared contract.
 //! Reads only, and never asks the registry's lookup.
+//!
+//! "The spec" is the schema that the resource declares. The *last applied* version is the one that the resource last
+//! registered or adopted. A *form* is a schema's canonical form, and a *fingerprint* is its hash. A *contract* is a
+//! version's `metadata` and `ruleSet`. Its *entries* are single properties, tags and rules; an *extra* one is stored
+//! but not declared. A *manifest* is a Schema that the command line read from a file, without a status.
 
 use crate::api::{Adoption, DriftPolicy};
 use crate::reconcile::Result;
@@ -16,6 +21,7 @@ use crate::schema::{CanonicalForm, Version};
 pub struct Baseline<'a> {
     pub observed: &'a Observed,
     pub target: &'a Target,
+    /// Like `observed.last_applied`, but includes writes that status does not record yet.
     pub applied: Option<Applied>,
 }
 
@@ -70,6 +76,7 @@ pub async fn compare(baseline: &Baseline<'_>, stored: &Stored) -> Result<Equalit
     let target = baseline.target;
     let has_schema = match form_in(target, stored).await {
         Some(form) => {
+            // `spelling` is the spec as the registry rewrites it, if that is known.
             target.spelling.get() == Some(&form) || is_same_schema(target, &target.form, &form, stored).await?
         }
         None => false,
@@ -85,6 +92,7 @@ pub async fn is_same_schema(
     theirs: &CanonicalForm,
     stored: &Stored,
 ) -> Result<bool> {
+    // Fetch the references only if resolving imported type names could make the two equal.
     if !ours.may_equal_when_linked(theirs) {
         return Ok(ours == theirs);
     }
@@ -168,9 +176,11 @@ async fn ignore_accepted_extras(
 
 /// Keeps the `undeclared` entries that were already in the subject and that this resource never declared.
 async fn inherited(baseline: &Baseline<'_>, applied: &Applied, undeclared: Vec<Entry>) -> Result<Vec<Entry>> {
+    // Without `status.declaredEntries`, any of these entries may be one that the pending edit removes on purpose.
     let record = baseline.observed.contract.recorded.as_deref();
-    let is_known = record.is_some() || !baseline.is_pending() || removes_nothing(baseline.target, applied).await?;
-    if !is_known {
+    let can_detect_removals =
+        record.is_some() || !baseline.is_pending() || removes_nothing(baseline.target, applied).await?;
+    if !can_detect_removals {
         return Ok(Vec::new());
     }
     let applied_contract = baseline.target.stored_contract(applied.version).await?;

@@ -3,6 +3,9 @@
 //! With `auto.register.schemas=false`, a serializer looks its schema up, and fails on a miss. That can happen
 //! although the schema is registered, for example if it was stored normalized. For a registered spec, this module sends
 //! the serializer's requests. For a pending one, it predicts the result from the texts.
+//!
+//! "The spec" is the schema that the resource declares. A *respelled* version is the same schema in another order or
+//! spelling. `Asked` is a result whose error means that the registry could not be asked, or did not answer.
 
 use super::hidden_versions;
 use crate::api::{ManagedKind, Schema, SchemaType};
@@ -54,7 +57,9 @@ fn declared_settings(schema: &Schema, target: &Target) -> Settings {
 /// A producer that is built from the spec, and normalizes if the spec does.
 struct Producer<'a> {
     target: &'a Target,
+    /// The lookups that its serializer sends, for the imports and for its `own` text.
     requests: Requests,
+    /// See [`declared_settings`].
     declared: Settings,
 }
 
@@ -66,6 +71,7 @@ impl Producer<'_> {
         if obstacles.is_empty() {
             obstacles.extend(self.check_imports().await?);
         }
+        // Avro classes that are generated with `stringType=String` add a property to the schema that they look up.
         if let Some(latest) = latest {
             let candidate_has_java_strings = has_java_strings(&self.target.candidate.text);
             obstacles.extend(change_of_java_strings(latest.has_java_strings, candidate_has_java_strings));
@@ -104,6 +110,7 @@ impl Producer<'_> {
                 found.obstacles.extend(self.avro_without_normalization().await?);
                 found.obstacles.extend(self.ending_normalization().await?);
             }
+            // The predicted obstacle already explains the miss.
             _ if !found.obstacles.is_empty() => {}
             Answer::StoppedAtImport(obstacle) => found.obstacles.push(obstacle),
             Answer::Absent => found.obstacles.extend(self.explain_miss(latest).await?),
@@ -145,7 +152,7 @@ impl Producer<'_> {
     /// Checks whether a normalized Avro schema is found without `normalize.schemas`, which Avro producers rarely set.
     async fn avro_without_normalization(&self) -> Asked<Option<Obstacle>> {
         let is_normalized_avro = self.format() == SchemaType::Avro && self.spec_normalizes();
-        let is_missed = is_normalized_avro && self.send(false).await? == Answer::Absent;
+        let is_missed = is_normalized_avro && self.send(/* normalize */ false).await? == Answer::Absent;
         Ok(is_missed.then_some(Obstacle::StoredNormalized))
     }
 
@@ -168,6 +175,7 @@ impl Producer<'_> {
         let effective = self.effective_settings().await?;
         let hidden_by =
             |setting| Obstacle::HiddenBySetting { setting, versions: format!("version {}", latest.version) };
+        // A setting such as `defaultMetadata` adds a data contract to each lookup, which this version may lack.
         if let Some(setting) = contract_setting(&effective) {
             let own = Stored { version: latest.version, ..self.target.as_stored() };
             if lookup::finds_with_own_contract(&self.target.session.connection, &own, self.normalizes_lookups()).await?
@@ -183,13 +191,15 @@ impl Producer<'_> {
             _ if self.spec_normalizes() => Some(Obstacle::StoredUnnormalized(format)),
             _ => {
                 // `spec.normalize` registers no new version of an Avro text.
-                let normalizing_helps = format != SchemaType::Avro || self.send(true).await? != Answer::Absent;
+                let normalizing_helps =
+                    format != SchemaType::Avro || self.send(/* normalize */ true).await? != Answer::Absent;
                 Some(Obstacle::Respelled { format, normalizing_helps })
             }
         })
     }
 
     async fn send(&self, normalize: bool) -> Asked<Answer> {
+        // Requests with this text keep timing out.
         if !self.target.may_send {
             return Err(Unanswered::NotAskable);
         }

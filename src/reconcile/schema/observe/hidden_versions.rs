@@ -28,7 +28,8 @@ pub async fn observe(observed: &Observed, target: &Target, state: &mut SchemaSta
     if !latest.is_spec() {
         return hidden_by_candidate(observed, latest, target, state).await;
     }
-    // Only a status keeps the advice. A command reports it once, with the change.
+    // The spec is registered. The operator keeps the warning in status, while the command line shows it only for a
+    // pending change.
     if latest.version == Version::FIRST || !target.session.env.run.stores_statuses {
         return Ok(Vec::new());
     }
@@ -66,6 +67,7 @@ async fn hidden_by_candidate(
     let next = lookup_identity(target.as_stored(), contract, target).await?;
     let versions = recent_versions(latest, target, state).await?;
     let mut all = as_obstacles(&newly_hidden_versions(&versions, next.clone()), target);
+    // For a Protobuf import, a lookup that returns a new version number changes the references that importers send.
     if is_import_path(target.subject.as_str()) && is_renumbered(&versions, &next) {
         all.push(Obstacle::ImportRenumbered);
     }

@@ -1,4 +1,9 @@
 //! Finds the spec and the last applied schema among a subject's versions, without relying on the registry's lookup.
+//!
+//! "The spec" is the schema that the resource declares. The *last applied* version is the one that the resource last
+//! registered or adopted. A *lookup* is the request that asks the registry which version has a given text. A *contract*
+//! is a version's `metadata` and `ruleSet`. A *manifest* is a Schema that the command line read from a file, without a
+//! status.
 
 use super::equality::{self, Baseline};
 use crate::api::DriftPolicy;
@@ -27,6 +32,7 @@ pub async fn find_in_history(baseline: &Baseline<'_>, latest: &Stored, state: &m
     }
 
     let connection = &target.session.connection;
+    // Newest first, so the newest match wins.
     for &version in key.versions.iter().rev().take(MAX_VERSIONS).filter(|version| **version < latest.version) {
         let Some(stored) = history::stored(connection, &target.subject, version, &mut state.texts).await? else {
             continue;
@@ -38,6 +44,7 @@ pub async fn find_in_history(baseline: &Baseline<'_>, latest: &Stored, state: &m
         if found.schema.is_none() && (equality.has_schema || is_older_text) {
             found.schema = Some(version);
         }
+        // Some registries drop rules, so a version that lacks only those counts as the spec.
         if equality.holds() || (equality.has_schema && equality.contract.lacks_only_rules()) {
             found.spec = Some(version);
             break;
@@ -53,6 +60,7 @@ pub async fn recover_interrupted(
     latest: &Stored,
     form: &CanonicalForm,
 ) -> Result<Option<Applied>> {
+    // `interrupted` is the fingerprint of the schema that was being registered when status was last written.
     let Some(fingerprint) = baseline.observed.provenance.interrupted.clone() else { return Ok(None) };
     let is_newer = baseline.applied.as_ref().is_none_or(|applied| latest.version > applied.version);
     let is_current_spec = baseline.observed.spec.fingerprint.as_ref() == Ok(&fingerprint);
@@ -69,8 +77,8 @@ pub async fn recover_interrupted(
     Ok(Some(Applied { fingerprint, version: latest.version, id: latest.id, stored }))
 }
 
-/// Determines the last applied version if status may be lost or restored from a backup, and the spec is not the latest
-/// version.
+/// Determines the last applied version if status may be lost or restored from a backup. Called if the spec is not the
+/// latest version. `spec_at` is the older version that equals the spec.
 pub async fn recover_applied(
     baseline: &Baseline<'_>,
     latest: Version,

@@ -1,4 +1,9 @@
 //! The first stage: everything about a Schema that needs no registry.
+//!
+//! The result is the planner's input, which later stages complete. A *form* is a schema's canonical form, and a
+//! *fingerprint* is its hash. A *claim* is a resource's entry in the index that decides which resource owns a subject.
+//! An *override* (`spec.override`) permits one breaking change, if necessary by lowering the level to NONE for one
+//! request.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -21,6 +26,8 @@ use crate::reconcile::schema::{
 };
 use crate::reconcile::{Claim, Env, InputError, ObjectState, RegistryFailure, Timings, key_of, within_the_hour};
 use crate::schema::{CanonicalForm, Fingerprint, Subject, Version, comment_hides_definitions};
+
+const BYTE_ORDER_MARK: char = '\u{feff}';
 
 /// The schema text of a spec that is valid enough to send to a registry.
 pub struct ValidSpec {
@@ -50,6 +57,7 @@ pub async fn observe(
     let mut provenance = provenance(schema, before, env, &state.own);
     let is_edited = before.observed_generation != Some(generation);
     state.own.has_pending_edit |= before.last_applied.is_some() && is_edited && !provenance.is_restored;
+    // A failed override is tried again after an edit, or if a user requests a reconcile.
     state.own.override_failed.take_if(|failed| state.is_requested || *failed != generation);
 
     let (name, naming_error) = subject_name(schema, before, &text, env);
@@ -70,6 +78,7 @@ pub async fn observe(
         registry = RegistryView::NotFound { missed_for: state.missed_for(Instant::now(), env.run) };
     }
 
+    // A version that was registered, but is not in status yet, takes precedence.
     let mut last_applied = state.own.unreported.clone().or_else(|| applied_from(before));
     let mut fingerprint = form.clone().map(|(_, fingerprint)| fingerprint);
     let mut declared = Vec::new();
@@ -82,6 +91,7 @@ pub async fn observe(
     {
         let with_applied_references = || with_references((*form).clone(), &subject, &before.references);
         if let Some(applied) = &mut last_applied {
+            // Status may have a fingerprint of an earlier release's algorithm.
             provenance.former.kept = migrate::by_spec(applied, with_applied_references);
         }
         match referents::declared(schema, &subject, env) {
@@ -117,6 +127,7 @@ pub async fn observe(
         reverts: within_the_hour(before.reverts.iter().chain(&state.own.reverts), &env.now()),
         registry_name: spec.registry_ref.name.clone(),
         registry,
+        // Right after an edit, the same `kubectl apply` may still bring a stricter level.
         may_be_tightened: age.and_then(|age| timings.grace.checked_sub(age)),
         config: ConfigView::Settled,
         undefined: None,
@@ -175,12 +186,13 @@ struct SchemaText {
 /// Reads the text from `spec.schema`, or from the ConfigMap in `spec.schemaFrom`.
 async fn read_text(schema: &Schema, env: &Env) -> SchemaText {
     let (text, config_map_version): (Arc<str>, _) = match &schema.spec.schema_from {
-        None => (schema.spec.schema.trim_start_matches('\u{feff}').into(), None),
+        None => (schema.spec.schema.trim_start_matches(BYTE_ORDER_MARK).into(), None),
         Some(source) => match env.resources.schema_text(&key_of(schema).namespace, &source.config_map_key_ref).await {
             Ok((text, version)) => (text.into(), version),
             Err(error) => return SchemaText { text: "".into(), config_map_version: None, error: Some(error) },
         },
     };
+    // YAML's folded style (`>`) joins lines, so a `//` comment swallows the definitions after it.
     let is_folded = schema.spec.schema_type == SchemaType::Protobuf && comment_hides_definitions(&text);
     SchemaText { text, config_map_version, error: is_folded.then_some(InputError::FoldedComment) }
 }

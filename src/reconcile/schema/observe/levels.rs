@@ -1,5 +1,9 @@
 //! The levels declared for a Schema's subject: who sets the registry's level, and which others a change must pass.
 //! Reads only.
+//!
+//! A Schema and several SubjectConfigs may each declare a compatibility level. One of them is written to the registry,
+//! and the operator enforces the others itself. A *rival* is a SubjectConfig in another namespace than the one that
+//! owns the subject. `before` is the status from before this reconcile.
 
 use tokio::time::Instant;
 
@@ -28,7 +32,7 @@ pub async fn observe(
     let mut level = observed.reading().filter(|reading| reading.level_is_known).map(|reading| reading.level);
     let mut view = ConfigView::Settled;
 
-    // Read last, to get the freshest status.
+    // The SubjectConfig is read from the cache only now, after the registry requests, to get its freshest status.
     let owner = env.config_of(&key);
     let config = match &owner {
         Some(owner) if !observed.settings.is_replica => env.with_config(owner, Clone::clone),
@@ -45,14 +49,15 @@ pub async fn observe(
         // The level of a SubjectConfig that cannot be decoded is unknown, so the Schema must not write its own.
         if env.resources.config(owner).is_some_and(|cached| cached.0.is_err()) {
             let message = "the SubjectConfig of this subject cannot be decoded; ask its owner to correct it";
-            return Err(RegistryFailure::of_registry(Reason::InvalidResource, message.to_owned(), true));
+            let is_transient = true;
+            return Err(RegistryFailure::of_registry(Reason::InvalidResource, message.to_owned(), is_transient));
         }
         config_levels.extend(levels_of_rivals(owner, target));
     }
 
-    let bound = declared_levels(&key, schema.spec.compatibility, &config_levels);
-    let mut levels = Levels { required: bound.required, ..Levels::default() };
-    if let Some((own_level, Declarer::Schema)) = bound.written {
+    let declarations = declared_levels(&key, schema.spec.compatibility, &config_levels);
+    let mut levels = Levels { required: declarations.required, ..Levels::default() };
+    if let Some((own_level, Declarer::Schema)) = declarations.written {
         if !observed.settings.is_replica {
             let copying = copied_settings(before, observed, config.as_ref());
             let known_config = lock(&target.own_config).clone();
@@ -73,7 +78,7 @@ pub async fn observe(
             levels.required.insert(0, (own_level, Declarer::Schema));
         }
     } else {
-        levels.owner = bound.written.map(|(_, config)| config);
+        levels.owner = declarations.written.map(|(_, config)| config);
     }
 
     // Start the grace period when the level changes, because the same apply may also change the spec.
@@ -82,7 +87,8 @@ pub async fn observe(
     Ok(Update::Levels(Box::new(levels), view, level, grace_left))
 }
 
-/// The subject's mode, if a dry run has planned it, or if this reconcile already has it for a new version.
+/// The subject's mode, if a dry run has planned it or this reconcile has it. It is usually not read for a Schema that
+/// is in sync.
 fn known_mode(observed: &Observed, target: &Target) -> Option<Mode> {
     let planned = mode_of(&target.planned);
     if planned.is_some() || observed.latest().is_some_and(|latest| latest.is_spec()) {
@@ -168,6 +174,7 @@ async fn observe_config(
     else {
         return Ok((ConfigView::Settled, level));
     };
+    // Nothing is written, so evaluate as if the declared level had been set.
     if target.session.connection.management == Management::Observe && (level.is_some() || !is_converged(config)) {
         return Ok((ConfigView::Settled, planned(declared, level, observed)));
     }
@@ -184,8 +191,8 @@ async fn observe_config(
 }
 
 /// Classifies a difference between the declared and the effective level.
-fn unheld(declared: Level, in_force: Level, is_set_next: bool) -> ConfigView {
-    if is_set_next {
+fn unheld(declared: Level, in_force: Level, config_will_restore_it: bool) -> ConfigView {
+    if config_will_restore_it {
         ConfigView::Overruled
     } else if in_force.implies(declared) {
         ConfigView::Settled
@@ -209,9 +216,9 @@ mod tests {
     #[case::effective_level_is_stricter(Level::FullTransitive, false, ConfigView::Settled)]
     fn effective_level_that_differs_from_the_declared_one_is_classified(
         #[case] in_force: Level,
-        #[case] is_set_next: bool,
+        #[case] config_will_restore_it: bool,
         #[case] expected: ConfigView,
     ) {
-        assert_eq!(unheld(Level::Full, in_force, is_set_next), expected);
+        assert_eq!(unheld(Level::Full, in_force, config_will_restore_it), expected);
     }
 }

@@ -1,4 +1,8 @@
 //! Migrates `status.lastApplied` to the current fingerprint algorithm, so that an upgrade never looks like an edit.
+//!
+//! A *fingerprint* is a hash of a schema's canonical form, and names the algorithm that made it. The record has that of
+//! the spec (`fingerprint`) and, if the registry stored another text, that text's (`stored`). Users copy fingerprints
+//! into `spec.override` to permit one breaking change, so those must keep matching.
 
 use std::sync::Arc;
 
@@ -10,6 +14,9 @@ use crate::reconcile::schema::update::OverrideFingerprints;
 use crate::reconcile::schema::{Applied, Observed, Target, form_in};
 use crate::registry::Stored;
 use crate::schema::{CanonicalForm, Fingerprint};
+
+/// The number of the fingerprint algorithm before the current one.
+const PREVIOUS_ALGORITHM: u32 = 2;
 
 /// Migrates the record in place, without a request, if the spec is unchanged. `form` is the spec with the references
 /// in status. Returns the new and the old fingerprint if status has to keep the old one.
@@ -26,10 +33,13 @@ pub fn by_spec(applied: &mut Applied, form: impl FnOnce() -> CanonicalForm) -> O
     let current = form.fingerprint();
     // An override block may name the old fingerprint. Status keeps it, unless it can be derived from the new
     // fingerprint or from the stored text.
-    let is_kept = former.algorithm() == Some(2) && applied.stored.is_some() && !current.has_same_hash(former.as_str());
+    let is_kept = former.algorithm() == Some(PREVIOUS_ALGORITHM)
+        && applied.stored.is_some()
+        && !current.has_same_hash(former.as_str());
 
     applied.fingerprint = current.clone();
-    // The stored text matched the spec under the old algorithm, but may not match under the current one.
+    // The stored text matched the spec under the old algorithm, but may not match under the current one. An old
+    // fingerprint here makes `by_stored` compute it again.
     if applied.stored.is_none() {
         applied.stored = Some(former.clone());
     }
@@ -51,16 +61,16 @@ pub async fn by_stored(baseline: &Baseline<'_>, latest: Option<&Stored>) -> Resu
     let Some(stored) = stored.filter(|stored| stored.id == applied.id) else { return Ok(None) };
     let Some(form) = form_in(baseline.target, &stored).await else { return Ok(None) };
     // Fingerprints of older algorithms can be verified. For one from a newer release, a matching id must suffice.
-    let is_recorded = recorded.algorithm() > Some(2) || form.has_fingerprint(recorded.as_str());
+    let is_recorded = recorded.algorithm() > Some(PREVIOUS_ALGORITHM) || form.has_fingerprint(recorded.as_str());
     if !is_recorded {
         return Ok(None);
     }
 
     let current = form.fingerprint();
-    let is_named_by_overrides = applied.fingerprint.algorithm() == Some(2) && applied.stored.is_some();
+    let is_named_by_overrides = applied.fingerprint.algorithm() == Some(PREVIOUS_ALGORITHM) && applied.stored.is_some();
     // An edit that only the old algorithm detects stays pending. Otherwise the upgrade could trigger a revert.
-    let hides_edit =
-        applied.fingerprint.algorithm() == Some(2) && baseline.observed.spec.fingerprint.as_ref() == Ok(&current);
+    let hides_edit = applied.fingerprint.algorithm() == Some(PREVIOUS_ALGORITHM)
+        && baseline.observed.spec.fingerprint.as_ref() == Ok(&current);
     if !applied.fingerprint.is_of_present_algorithm() && !is_named_by_overrides && !hides_edit {
         applied.fingerprint = current.clone();
     }
@@ -69,7 +79,7 @@ pub async fn by_stored(baseline: &Baseline<'_>, latest: Option<&Stored>) -> Resu
 }
 
 /// Computes other fingerprints of the spec and of the latest version, if an `override` block uses their kind: those
-/// of algorithm 2, or those computed from the content.
+/// of the previous algorithm, or those computed from the content.
 pub async fn for_override(
     observed: &Observed,
     target: &Target,
@@ -102,7 +112,7 @@ pub async fn for_override(
 
 fn uses_other_algorithm(request: &Override) -> bool {
     Fingerprint::is_by_content(&request.fingerprint)
-        || Fingerprint::from_status(&request.fingerprint).algorithm() == Some(2)
+        || Fingerprint::from_status(&request.fingerprint).algorithm() == Some(PREVIOUS_ALGORITHM)
 }
 
 async fn content_fingerprint(

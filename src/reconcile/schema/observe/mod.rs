@@ -1,5 +1,8 @@
 //! Collects the planner's input for one `Schema`, in stages: inputs, references, subject, ids, levels, policies.
 //! Reads only.
+//!
+//! `before` is the status from before this reconcile. `restoring` is set if `spec.override` lowered the subject's
+//! level, and it could not be restored yet.
 
 pub mod equality;
 pub mod findable;
@@ -57,6 +60,7 @@ pub async fn observe(
         }
     };
 
+    // A user can request a reconcile with an annotation. That clears every backoff and the cached rejection.
     let is_requested = state.is_requested;
     let state = &mut state.own;
     state.failures.begin(&session.connection, is_requested);
@@ -131,9 +135,9 @@ async fn read_registry(
     observed.update(Update::Assumed(assumed));
     observed.update(levels::observe(schema, before, observed, target, state).await?);
 
-    // Without a lasting status, nothing shows whether the spec was edited.
+    // On the command line, no stored status shows whether the spec was edited.
     let may_be_edited = state.has_pending_edit || target.session.env.has_volatile_statuses;
-    // A reference that is about to move brings a normalized version anyway.
+    // If a `follow: Always` reference is about to be updated, that registers a normalized version anyway.
     let may_register = may_be_edited && !observed.inputs.is_following();
     observed.update(normalize::observe(observed, target, may_register).await?);
 

@@ -30,7 +30,9 @@ pub async fn observe(observed: &Observed, target: &Target, was_edited: bool) -> 
             Ok(Update::Normalization { advice: vec![plain(NORMALIZE_IGNORED, IGNORED.to_owned())], is_due: false })
         }
         Some(true) if was_edited && target.candidate.schema_type != SchemaType::Avro => {
-            let result = connection.lookup(&target.subject, target.submission(), true).await;
+            // If a normalizing lookup misses, the latest version was stored without normalization.
+            let normalize = true;
+            let result = connection.lookup(&target.subject, target.submission(), normalize).await;
             let normalized = result.map_err(|error| connection.describe(&error))?;
             Ok(Update::Normalization { advice: Vec::new(), is_due: normalized == Lookup::Absent })
         }

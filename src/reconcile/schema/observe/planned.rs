@@ -2,6 +2,10 @@
 //!
 //! One commit may set a SubjectConfig to FULL and edit the Schema. A real apply writes the level first, so a dry run
 //! has to assume FULL although the registry does not have it yet.
+//!
+//! A subject's *parent* is the context or global config that it inherits from. A subject with its own config inherits
+//! nothing, so the operator writes *copies* of the inherited settings into it. "The check" is the registry's
+//! compatibility endpoint, which knows only the current settings.
 
 use crate::api::{Level, ManagedKind, Management, Schema, VerdictChoice};
 use crate::reconcile::common::object::key_of;
@@ -31,7 +35,7 @@ pub async fn observe(schema: &Schema, observed: &Observed, target: &Target) -> R
     }
 
     let Prediction { changed: planned, is_level_guessed } = match predict(session, &target.subject).await {
-        // The SubjectConfig or registry resource reports that its account cannot read the settings.
+        // A permanent error for this subject, such as a denied read. The SubjectConfig or registry resource reports it.
         Err(failure) if failure.is_of_subject && !failure.passes => Default::default(),
         result => result?,
     };
@@ -42,9 +46,9 @@ pub async fn observe(schema: &Schema, observed: &Observed, target: &Target) -> R
 
     let level = level_of(&planned);
     let changes_check = planned.keys().any(|name| name != LEVEL && name != MODE);
-    let is_checked =
+    let registry_can_check =
         !changes_check && level.is_none() && observed.latest().is_some() && observed.known_level() != Some(Level::None);
-    let has_reserved = !is_checked && target.reserved_fields(observed, &planned).await?.is_some();
+    let has_reserved = !registry_can_check && target.reserved_fields(observed, &planned).await?.is_some();
     let caveat = if has_reserved {
         Some(RESERVED_FIELDS_CAVEAT)
     } else if is_level_guessed {
@@ -56,6 +60,7 @@ pub async fn observe(schema: &Schema, observed: &Observed, target: &Target) -> R
         level,
         mode: mode_of(&planned),
         changes_check,
+        // The operator's own checker then decides, unless the user has left verdicts to the registry.
         engine_binds: changes_check && session.verdict != VerdictChoice::Registry,
         caveat,
     };
@@ -66,6 +71,7 @@ pub async fn observe(schema: &Schema, observed: &Observed, target: &Target) -> R
 #[derive(Default)]
 struct Prediction {
     changed: Settings,
+    /// Whether the parent's level changes, and it is unknown whether the subject's level will follow.
     is_level_guessed: bool,
 }
 
@@ -76,6 +82,7 @@ async fn predict(session: &Session, subject: &Subject) -> Result<Prediction> {
     let kind = ManagedKind::SubjectConfig;
     let owner = env.claimants(kind, subject.without_default_context(), &session.registry_id()).into_iter().next();
     let config = owner.and_then(|key| env.with_config(&key, Clone::clone)).filter(|config| is_active(config, env));
+    // `assumed_owners` has the resources without a status.
     let is_new = config.as_ref().is_some_and(|config| env.assumed_owners.contains(&(kind, key_of(config))));
     let declared = config.as_ref().map(|config| declared(&config.spec)).unwrap_or_default();
     if declared.is_empty() && planned_parent(session, scope).is_empty() {
@@ -88,7 +95,8 @@ async fn predict(session: &Session, subject: &Subject) -> Result<Prediction> {
     let task = Task::of(session, subject, Goal::Declared(declared, Some(copying)));
     let Assessment { mut found, changes, decision } = task.assess(&mut Tracker::default()).await?;
     if found.mode.is_none() && found.planned.contains_key(MODE) {
-        found = with_modes(&session.connection, scope, found, false).await?;
+        let manages_mode = false;
+        found = with_modes(&session.connection, scope, found, manages_mode).await?;
     }
 
     let mut next = found.effective();

@@ -2,6 +2,10 @@
 //!
 //! - A *trap* is something in a first version that makes later changes hard. It only gets advice.
 //! - A *stand-in* is the Schema's text in the base. A dry run uses it as the previous version if the registry has none.
+//!
+//! A *policy* is a set of rules for schemas in a registry resource. A `Scope` has the policies for one subject. The
+//! *base* is the git revision or directory that the command line compares with. A violation that the previous version
+//! also has does not count against a change.
 
 use crate::api::{Enforcement, ManagedKind, Reason, Schema, SchemaType};
 use crate::matching::Namespace;
@@ -44,6 +48,7 @@ pub async fn observe(
 fn policies_of(schema: &Schema, target: &Target) -> Result<GivenPolicies> {
     let env = &target.session.env;
     let key = key_of(schema);
+    // The command line supplies the policies that it found in files.
     if let Some(given) = env.given_policies.get(&key) {
         return Ok(given.clone());
     }
@@ -65,6 +70,7 @@ fn sets_of(key: &ObjectKey, env: &Env) -> Result<Vec<PolicySet>> {
         let message = format!("the policies of {} cannot be read; the change waits for them", registry_name(key));
         return Err(RegistryFailure::transient(Reason::RegistryNotFound, message));
     };
+    // The policies of a ClusterSchemaRegistry may apply too. `bindings` has every resource whose rules do.
     let cluster_registries = env.resources.cluster_registries();
     let bindings = env.bindings(registry, &cluster_registries);
     bindings.require_known()?;
@@ -119,7 +125,7 @@ async fn judge(
 
     let mut reader = PastReader { connection, subject: &target.subject, scope, texts: &mut state.texts };
     let registered = reader.before_next(observed.latest().map(|latest| latest.version)).await?;
-    // Nothing proves that a stand-in was ever accepted, so what it excuses is still reported.
+    // A stand-in may never have been registered. So the candidate is also checked without it, which can add a warning.
     let uses_stand_in = registered.previous.is_none() && stand_in.is_some();
     let past = complete_past(registered, stand_in, observed);
 
@@ -176,7 +182,8 @@ async fn trap(scope: &Scope, observed: &Observed, target: &Target) -> Option<Tra
     let session = &target.session;
     let declared = &observed.settings.levels;
     let is_json = target.candidate.schema_type == SchemaType::Json;
-    // `apply` registers the version at once, so its advice would come too late.
+    // No advice for keys, or where the registry's JSON rules are unknown. Nor in the `apply` command (volatile
+    // statuses), which registers the version at once.
     if scope.is_key
         || session.env.has_volatile_statuses
         || (is_json && !session.profile().profile.judges(SchemaType::Json))

@@ -2,6 +2,9 @@
 //!
 //! For example, status records id 42, and the registry is then restored from an older backup. Kafka records still carry
 //! that id, so it is kept in `status.missingVersions`.
+//!
+//! The connection's *ledger* has the findings of the last comparison of all recorded ids with the registry. Setting
+//! `wants_comparison` requests a new one. `before` is the status from before this reconcile.
 
 use crate::api::{MissingVersion, Schema, SchemaStatus};
 use crate::ids::account::Served;
@@ -51,10 +54,12 @@ pub async fn observe(schema: &Schema, before: &SchemaStatus, observed: &Observed
         }
 
         match served {
+            // The id was reused. Compare all ids now, and fail if that suspends writes to the registry.
             Served::OtherSchema => {
                 compare::compare_unless_suspended(connection, env).await?;
                 guard::expect_ready(connection).await?;
             }
+            // This may be a deliberate delete. Fail only if the registry has lost data.
             Served::Nothing => {
                 guard::check_highest(connection, env, known.id.context).await?;
             }
@@ -76,10 +81,11 @@ pub async fn observe(schema: &Schema, before: &SchemaStatus, observed: &Observed
 fn is_confirmed(known: &Known<'_>, before: &SchemaStatus, observed: &Observed) -> bool {
     let (Some(reading), Some(latest)) = (observed.reading(), observed.latest()) else { return false };
     let is_latest = (latest.version.number(), latest.id.0) == (known.version, known.id.number);
+    // Status has no fingerprint for this id, so only the numbers can be compared.
     if !known.has_schema() {
         return is_latest || latest.version.number() > known.version;
     }
-    // After a rollback, another client may have registered the edited spec under the same version and id.
+    // After the registry lost data, another client may have registered the edited spec under the same version and id.
     let spec = observed.spec.fingerprint.as_ref().ok().map(|fingerprint| fingerprint.as_str());
     let is_spec_recorded = before.last_applied.as_ref().map(|applied| applied.fingerprint.as_str()) == spec;
     is_latest

@@ -1,4 +1,9 @@
 //! Looks up the targets of a Schema's references among the watched Schemas. Makes no request.
+//!
+//! A reference names a subject, or with `schemaRef` a Schema in the same namespace: its *referent*. That Schema's state
+//! is `Current` if it is Ready, `Pending` if it may get a new version soon, and `Stuck` otherwise. `Unknown` means that
+//! the version has to be read from the registry. A reference with `follow: Always` is updated whenever its target has a
+//! new version.
 
 use crate::api::{Follow, Reason, RegistryRef, Schema, SchemaReference, condition, find_condition};
 use crate::reconcile::index::dependencies::config_map_of;
@@ -42,7 +47,8 @@ fn find_schema_path(
     find_path(&start.name, edges, is_goal)
 }
 
-/// `status.lookupVersion` of the Schema that a `schemaRef` names.
+/// `status.lookupVersion` of the Schema that a `schemaRef` names: an older version with the same text as its latest,
+/// which Kafka producers find instead.
 fn lookup_version(from: &ObjectKey, reference: &SchemaReference, env: &Env) -> Option<i64> {
     let key = from.sibling(&reference.schema_ref.as_ref()?.name);
     env.with_schema(&key, |target| target.status.as_ref()?.lookup_version)?
@@ -57,9 +63,10 @@ fn state_by_subject(from: &Schema, reference: &SchemaReference, env: &Env) -> Av
     let key = key_of(from);
     let Some(owner_name) = owner(from, reference, env) else { return Available::Unknown };
     let owner_key = key.sibling(&owner_name);
-    let owner_state = env.with_schema(&owner_key, |owner| reported_state(owner, env));
+    let owner_state = env.with_schema(&owner_key, |owner| state_from_status(owner, env));
     let Some(pending @ Available::Pending { .. }) = owner_state else { return Available::Unknown };
 
+    // Two Schemas that depend on each other would wait forever.
     let path_back = find_schema_path(&owner_key, env, |schema| dependencies(schema, env), |name| name == key.name);
     if path_back.is_some() { Available::Unknown } else { pending }
 }
@@ -74,7 +81,7 @@ fn owner(from: &Schema, reference: &SchemaReference, env: &Env) -> Option<String
     if let Some(target) = &reference.schema_ref {
         return Some(target.name.clone());
     }
-    // Use the subject from the claim, which includes the registry's context even before the first status is written.
+    // Prefer the subject in the ownership index, which includes the registry's context even before the first status.
     let claimed = env.index().schemas.claimant(&key_of(from)).and_then(|claim| Subject::parse(&claim.subject).ok());
     let subject = claimed.or_else(|| subject_of(from))?.qualify(reference.subject.as_ref()?);
     let claimants = env.index().schemas.of_subject(&subject);
@@ -98,6 +105,7 @@ fn is_same_registry(one: &ObjectKey, other: &ObjectKey, env: &Env) -> bool {
     }
     match (env.registry_id_at(one), env.registry_id_at(other)) {
         (Some(one), Some(other)) => one.is_same(&other),
+        // Two unknown registries count as the same; a known and an unknown one do not.
         (one, other) => one == other,
     }
 }
@@ -125,7 +133,7 @@ pub fn referent(
 
     // Without the `:.:` prefix, the registry would look the subject up in the context of the referring subject.
     let prefix = if from_subject.context().is_some() && subject.context().is_none() { ":.:" } else { "" };
-    let available = match reported_state(target, env) {
+    let available = match state_from_status(target, env) {
         Available::Current(_) if is_about_to_follow(target, env) => Available::Pending { schema },
         available => available,
     };
@@ -133,7 +141,7 @@ pub fn referent(
 }
 
 /// The state of a Schema according to status. One that waits for a stuck Schema is stuck too.
-fn reported_state(target: &Schema, env: &Env) -> Available {
+fn state_from_status(target: &Schema, env: &Env) -> Available {
     let key = key_of(target);
     let state_of = |name: &str| env.with_schema(&key.sibling(name), |schema| own_state(schema, env));
     let is_stuck = |name: &str| matches!(state_of(name), Some(Available::Stuck { .. }));
@@ -185,24 +193,24 @@ fn is_about_to_follow(target: &Schema, env: &Env) -> bool {
 }
 
 fn is_ready(schema: &Schema, env: &Env) -> bool {
-    matches!(reported_state(schema, env), Available::Current(_))
+    matches!(state_from_status(schema, env), Available::Current(_))
 }
 
 /// Lists the `schemaRef` targets with `follow: Always`, if the Schema is Ready.
 fn followed_schemas(schema: &Schema, env: &Env) -> Vec<String> {
-    let names: Vec<_> = following(schema).filter_map(schema_ref_name).collect();
+    let names: Vec<_> = follow_always_references(schema).filter_map(schema_ref_name).collect();
     if names.is_empty() || is_ready(schema, env) { names } else { Vec::new() }
 }
 
 /// Whether a directly followed Schema has, or may soon have, a version that this one does not use.
 fn lags_behind(schema: &Schema, env: &Env) -> bool {
-    following(schema).any(|reference| is_reference_behind(schema, reference, env))
+    follow_always_references(schema).any(|reference| is_reference_behind(schema, reference, env))
 }
 
 fn is_reference_behind(schema: &Schema, reference: &SchemaReference, env: &Env) -> bool {
     let Some(target) = &reference.schema_ref else { return false };
     let key = key_of(schema);
-    let current = match env.with_schema(&key.sibling(&target.name), |target| reported_state(target, env)) {
+    let current = match env.with_schema(&key.sibling(&target.name), |target| state_from_status(target, env)) {
         Some(Available::Current(version)) => version,
         Some(Available::Pending { .. }) => return true,
         _ => return false,
@@ -214,7 +222,7 @@ fn is_reference_behind(schema: &Schema, reference: &SchemaReference, env: &Env) 
     status.references.iter().any(|used| used.name == reference.name && is_behind(used.version))
 }
 
-fn following(schema: &Schema) -> impl Iterator<Item = &SchemaReference> {
+fn follow_always_references(schema: &Schema) -> impl Iterator<Item = &SchemaReference> {
     schema.spec.references.iter().filter(|reference| reference.follow == Follow::Always)
 }
 

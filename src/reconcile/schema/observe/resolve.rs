@@ -1,4 +1,12 @@
 //! Resolves a Schema's references to versions in the registry. Reads only.
+//!
+//! `target` has the Schema's own subject and text, and the registry session. A *form* is a schema's canonical form, and
+//! a *fingerprint* is its hash. A *lookup* is the request that asks the registry which version has a given text. "The
+//! same apply" is one `kubectl apply` or GitOps sync, whose resources arrive in any order.
+//!
+//! A reference is *pinned* if the spec gives a version number. Any other one is updated when the schema changes or,
+//! with `follow: Always`, whenever its subject has a new version. A Schema *adopts* a latest version that already
+//! equals its spec, and keeps that version's references.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -14,6 +22,9 @@ use crate::reconcile::schema::{Observed, SchemaState, Target, form_in, reference
 use crate::reconcile::{Connection, InputError, RegistryFailure, Result};
 use crate::registry::Stored;
 use crate::schema::{CanonicalForm, Fingerprint, Subject, Version};
+
+/// Stands for a version that is not chosen yet. Real versions start at 1.
+const UNRESOLVED_VERSION: i64 = 0;
 
 /// Why references were not resolved.
 enum Unresolved {
@@ -47,7 +58,7 @@ pub fn estimate_fingerprint(
     } else {
         form.clone().with_references(
             subject,
-            declared.iter().map(|reference| (reference.name.as_str(), reference.subject.as_str(), 0)),
+            declared.iter().map(|reference| (reference.name.as_str(), reference.subject.as_str(), UNRESOLVED_VERSION)),
         )
     };
     form.fingerprint()
@@ -63,9 +74,10 @@ pub async fn resolve(
     state: &mut SchemaState,
 ) -> Result<Resolution> {
     let mut resolution = Resolution { declared: observed.inputs.declared.clone(), ..Resolution::default() };
-    let is_reverting = state.misses_applied() && observed.replaces_missing_version();
-    // A version that was lost with its references is registered again like a changed one, after those.
-    let is_pending = observed.is_pending() || (is_reverting && !are_intact(target, applied).await?);
+    let replaces_lost_version = state.misses_applied() && observed.replaces_missing_version();
+    // If the registry lost the referenced versions too, they may come back under other numbers. So resolve the
+    // references afresh, as after an edit.
+    let is_pending = observed.is_pending() || (replaces_lost_version && !are_intact(target, applied).await?);
     match choose_versions(&mut resolution, observed, target, applied, age, is_pending).await {
         Ok(()) => state.input_error = None,
         Err(Unresolved::Input(error)) => {
@@ -192,6 +204,7 @@ fn spell_imports(target: &mut Target, registered: &[ReferenceStatus]) {
     };
     let is_new_version = target.references.iter().any(|chosen| registered_as(chosen).is_none());
     for reference in &mut target.references {
+        // Only for a subject that is named after the import path, as serializers name it.
         if target.subject.qualify(&reference.subject) == target.subject.qualify(&reference.name) {
             reference.subject = match registered_as(reference) {
                 Some(registered) if !is_new_version => registered.subject.clone(),
@@ -213,7 +226,8 @@ async fn lookup_version(target: &Target, import: Stored) -> Result<Option<i64>> 
     };
     match ask.await {
         Ok(Answer::Found(found)) if found < version => Ok(Some(found.number())),
-        // Without the answer, a following reference would move although its text is the same.
+        // Retry after a transient failure. Returning None would update a `follow: Always` reference to a newer version
+        // that has the same text.
         Err(Unanswered::Failed(failure)) if failure.passes => Err(failure),
         _ => Ok(None),
     }
@@ -221,9 +235,9 @@ async fn lookup_version(target: &Target, import: Stored) -> Result<Option<i64>> 
 
 /// Fails if two versions of one import are used, unless the registry's lookup treats them as the same text.
 async fn reject_mixed_texts(target: &Target, mut used: Vec<(&str, ReferenceStatus)>) -> Result<(), Unresolved> {
-    for (user, reference) in &mut used {
-        if let Ok(user) = Subject::parse(user) {
-            reference.subject = user.qualify(&reference.subject);
+    for (referrer, reference) in &mut used {
+        if let Ok(referrer) = Subject::parse(referrer) {
+            reference.subject = referrer.qualify(&reference.subject);
         }
     }
     let Err(conflict) = reject_mixed_versions(&used) else { return Ok(()) };
@@ -255,6 +269,7 @@ fn all_references<'a>(target: &'a Target, referenced: &'a [Named]) -> Vec<(&'a s
     for reference in &target.references {
         all.push((target.subject.as_str(), reference.clone()));
     }
+    // A stored reference to "latest" has the version -1.
     all.retain(|(_, reference)| reference.version > 0);
     all
 }
@@ -280,7 +295,8 @@ async fn adoptable(target: &Target, declared: &[Declared]) -> Result<Option<Vec<
     Ok(None)
 }
 
-/// The id of a version that a registered one refers to. A restore may have put it under a soft-deleted spare number.
+/// The id of a version that the adopted one references. Also looks among soft-deleted versions, where a restore from a
+/// backup may have put it.
 async fn adopted_id(target: &Target, declared: &Declared, version: i64) -> Result<i64, Unresolved> {
     let missing = match fetch(target, declared, Some(version)).await {
         Err(Unresolved::Input(missing @ InputError::VersionNotFound { .. })) => missing,
@@ -296,7 +312,8 @@ async fn fetch(target: &Target, declared: &Declared, version: Option<i64>) -> Re
     fetch_referenced(&target.session.connection, from, declared, version).await?.map_err(Unresolved::Input)
 }
 
-/// Reads a referenced version, or the latest one, for a schema of this subject and format.
+/// Reads a referenced version, or the latest one, for a schema in the subject `from` with the format `expected`. The
+/// outer error is a failed request, and the inner one an unusable reference.
 pub async fn fetch_referenced(
     connection: &Connection,
     (from, expected): (&Subject, SchemaType),

@@ -1,4 +1,7 @@
 //! Describes how the spec differs from a latest version that it did not register. Reads only.
+//!
+//! As in a git merge, `ours` is the schema in the spec, `theirs` is the latest version, and `base` is the version that
+//! this resource last applied. A *contract* is a version's `metadata` and `ruleSet`.
 
 use super::equality::{self, Baseline};
 use crate::compat::diff::{Changes, Content};
@@ -65,6 +68,7 @@ fn diff_schemas(base: Option<CanonicalForm>, theirs: &CanonicalForm, ours: &Cano
     Some(Review { from_latest: Some(from_latest), lost, ..Review::default() })
 }
 
+/// The canonical form of a version, with imported type names resolved. None if it does not parse.
 async fn linked_form(target: &Target, stored: &Stored) -> Result<Option<CanonicalForm>> {
     match form_in(target, stored).await {
         Some(form) => equality::linked(target, form, stored).await.map(Some),

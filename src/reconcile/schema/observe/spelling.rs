@@ -2,6 +2,9 @@
 //!
 //! Confluent's normalization rewrites Protobuf options, such as `0xFF` to `255`. Its lookup compares whole files, so a
 //! version that it finds has exactly the spec's schema, and so has every other version with that version's text.
+//!
+//! "The spec" is the schema that the resource declares. A *lookup* is the request that asks the registry which version
+//! has a given text. A *contract* is a version's `metadata` and `ruleSet`.
 
 use crate::api::SchemaType;
 use crate::reconcile::Result;
@@ -10,12 +13,13 @@ use crate::reconcile::schema::{Target, form_in};
 use crate::registry::Stored;
 use crate::schema::Version;
 
-/// Whether the registry takes a text for another one only if the two differ in nothing but spelling.
+/// Whether a match of the registry's lookup proves that two texts are the same schema.
 pub fn is_exact(target: &Target) -> bool {
     target.session.quirks().normalizes_like_confluent && target.candidate.schema_type == SchemaType::Protobuf
 }
 
-/// Whether the registry may store a copy of a type that is nested in a reference. Its lookup still compares everything.
+/// Whether the registry may inline a referenced Avro type into the text that it stores. That text then differs from the
+/// spec, but a match of the lookup still proves that they are the same schema.
 pub fn may_inline_types(target: &Target) -> bool {
     target.session.quirks().normalizes_like_confluent
         && target.candidate.schema_type == SchemaType::Avro

@@ -1,4 +1,9 @@
 //! Reads one subject, and locates the spec and the last applied version in it.
+//!
+//! "The spec" is the schema that the resource declares. The *last applied* version is the one that the resource last
+//! registered or adopted. A *form* is a schema's canonical form, and a *fingerprint* is its hash. A *contract* is a
+//! version's `metadata` and `ruleSet`. A *lookup* is the request that asks the registry which version has a given text.
+//! `spec_at` is the version that equals the spec, if that is not the latest.
 
 use tokio::time::Instant;
 
@@ -24,7 +29,8 @@ use crate::sync::lock;
 const UNKNOWN_LEVEL: LevelInForce =
     LevelInForce { level: Level::Backward, source: LevelSource::RegistryDefault, own: None };
 
-/// Reads the subject, and updates the state of pending writes and timers. A read-back reuses the level and mode.
+/// Reads the subject, and updates the state of pending writes and timers. A second read in one reconcile, which
+/// confirms a write, reuses the level and mode. `was_read_only` is true if status reports a read-only registry.
 pub async fn read(
     observed: &Observed,
     target: &Target,
@@ -66,17 +72,19 @@ pub async fn read(
     }
     let is_new_text = !is_spec && spec_at.is_none();
     let applied_is_there = is_spec || applied_is_there(&baseline, stored.as_ref(), spec_at).await?;
-    // The registry may have restarted since the session began.
+    // The registry may have restarted and lost data since the session began, which would explain the mismatch.
     if !is_spec {
         guard::expect_ready(connection).await?;
     }
     let needs_mode = was_read_only || needs_mode(latest.as_ref(), target);
     let (level, mode) = level_and_mode(observed, target, needs_mode).await?;
 
-    let is_ignored = latest.as_ref().is_some_and(|latest| latest.sameness == Sameness::SameToRegistry);
-    let needs_review = is_ignored || (is_new_text && observed.spec.adoption == Adoption::IfLatest);
+    let registry_ignores_difference = latest.as_ref().is_some_and(|latest| latest.sameness == Sameness::SameToRegistry);
+    let needs_review = registry_ignores_difference || (is_new_text && observed.spec.adoption == Adoption::IfLatest);
     let review = match &stored {
-        Some(stored) if needs_review => review(&baseline, stored, &contract.difference, is_ignored).await?,
+        Some(stored) if needs_review => {
+            review(&baseline, stored, &contract.difference, registry_ignores_difference).await?
+        }
         _ => Review::default(),
     };
 
@@ -84,6 +92,7 @@ pub async fn read(
     let check_would_fail = has_references && session.quirks().check_fails_on_references;
     let snapshot = SubjectSnapshot {
         management: connection.management,
+        // If the spec was found above the "latest" version, that one came from a lagging node.
         lags: spec_at > latest.as_ref().map(|latest| latest.version),
         latest,
         spec_at,
@@ -98,6 +107,7 @@ pub async fn read(
         from_latest: review.from_latest,
         lost: review.lost,
     };
+    // The latest version also counts as the spec if registering the spec returned its id.
     let snapshot = state.as_taken(observed, snapshot);
 
     let is_candidate = is_new_text && baseline.is_pending() && !snapshot.latest.as_ref().is_some_and(Latest::is_spec);
@@ -115,6 +125,7 @@ pub async fn read(
         last_applied,
         unread_write,
         regressed_for,
+        // Only the operator waits for a missing version to reappear. The command line reports it at once.
         missing: if session.env.run.watches_resources { missing_for } else { None },
         override_fingerprints,
         difference: contract.difference,
@@ -242,6 +253,7 @@ async fn locate(
     state: &mut SchemaState,
 ) -> Result<Located> {
     let target = baseline.target;
+    // The fingerprint of the stored text, if it differs from the spec's.
     let stored_as = form
         .map(CanonicalForm::fingerprint)
         .filter(|fingerprint| baseline.observed.spec.fingerprint.as_ref() != Ok(fingerprint));
@@ -254,15 +266,17 @@ async fn locate(
     let contract = equality::compare_contract(baseline, stored.version).await?;
 
     // The texts may differ in a way that the registry ignores, so ask its lookup too.
-    let is_known = has_schema || was_registered || target.has_planned_reference();
-    let looked_up = if is_known { None } else { target.lookup(&target.references).await? };
+    let skips_lookup = has_schema || was_registered || target.has_planned_reference();
+    let looked_up = if skips_lookup { None } else { target.lookup(&target.references).await? };
+    // Confluent rewrites Protobuf options, such as `0xFF` to `255`, so compare with its spelling of the spec too.
     if spelling::is_exact(target) {
-        if !is_known {
+        if !skips_lookup {
             spelling::learn(target, stored, looked_up, &contract.undeclared).await?;
         }
         has_schema |= was_registered || form.is_some_and(|form| target.spelling.get() == Some(form));
     }
     let lookup_finds_latest = || looked_up == Some(stored.version) && is_lookup_reliable(target, stored);
+    // Confluent may inline referenced Avro types, so that the forms of one schema differ.
     if spelling::may_inline_types(target) {
         has_schema |= was_registered || lookup_finds_latest();
     }
@@ -305,6 +319,7 @@ async fn find_older(
     // The lookup ignores the contract.
     if let Some(version) = found.schema {
         let contract = equality::compare_contract(baseline, version).await?;
+        // Some registries drop rules, so a version that lacks only those counts as the spec.
         if contract.holds() || contract.lacks_only_rules() {
             found.spec = Some(version);
         }
@@ -351,7 +366,7 @@ async fn applied_is_there(baseline: &Baseline<'_>, latest: Option<&Stored>, spec
     let Some(applied) = &baseline.applied else { return Ok(true) };
     let Some(latest) = latest else { return Ok(false) };
     if latest.version <= applied.version {
-        // With an unchanged spec, this version is already known to differ.
+        // If the spec is unchanged, it is the applied schema, and the caller has found that `latest` differs from it.
         return Ok(latest.version == applied.version
             && baseline.is_pending()
             && is_applied(applied, target, latest).await);

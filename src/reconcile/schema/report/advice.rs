@@ -1,4 +1,7 @@
 //! Builds `status.advice`, without the acknowledged entries. Pure.
+//!
+//! *Advice* is a warning that blocks nothing. A user hides one by listing its code in `spec.acknowledge`. "The spec" is
+//! the schema that the resource declares. The *engine* is the operator's own compatibility checker.
 
 use std::collections::HashSet;
 
@@ -59,32 +62,35 @@ pub const BEHIND_EFFECT: &str = "producers that use the newer one may not find t
 const MAX_ADVICE: usize = 12;
 const MAX_REFERENCE_ADVICE: usize = 4;
 const MAX_LOOKUP_ADVICE: usize = 3;
-const MAX_UNKNOWN: usize = 8;
+const MAX_UNKNOWN_CODES: usize = 8;
 
-/// The advice to report. `previous` is the status `before`, if that describes the same version.
+/// The advice to report. `before` is the status from before this reconcile. `previous` is the same status, but None if
+/// the schema or the subject's versions have changed since.
 pub fn advice(
     observed: &Observed,
     plan: &Plan,
     before: &SchemaStatus,
     previous: Option<&SchemaStatus>,
 ) -> Vec<AdviceStatus> {
-    let is_new = |advice: &AdviceStatus| !observed.acknowledged.iter().any(|known| acknowledges(known, advice));
-    let mut all = consumers::advice(observed, plan, previous, is_new);
+    let is_unacknowledged = |advice: &AdviceStatus| {
+        !observed.acknowledged.iter().any(|acknowledgement| acknowledges(acknowledgement, advice))
+    };
+    let mut all = consumers::advice(observed, plan, previous, is_unacknowledged);
 
-    let mut on_change = policies::advice(observed, before, is_new);
-    on_change.extend(change_advice(observed, plan, previous).into_iter().filter(is_new));
+    let mut on_change = policies::advice(observed, before, is_unacknowledged);
+    on_change.extend(change_advice(observed, plan, previous).into_iter().filter(is_unacknowledged));
     all.extend(truncated(on_change));
 
-    all.extend(settings_advice(observed).into_iter().filter(is_new));
-    all.extend(lookup_advice(observed, previous).into_iter().filter(is_new).take(MAX_LOOKUP_ADVICE));
-    all.extend(unsupported_draft(observed).filter(is_new));
-    all.extend(undeclared_none(observed).filter(is_new));
-    all.extend(not_replicated(observed).filter(is_new));
-    all.extend(reference_advice(observed).filter(is_new).take(MAX_REFERENCE_ADVICE));
+    all.extend(settings_advice(observed).into_iter().filter(is_unacknowledged));
+    all.extend(lookup_advice(observed, previous).into_iter().filter(is_unacknowledged).take(MAX_LOOKUP_ADVICE));
+    all.extend(unsupported_draft(observed).filter(is_unacknowledged));
+    all.extend(undeclared_none(observed).filter(is_unacknowledged));
+    all.extend(not_replicated(observed).filter(is_unacknowledged));
+    all.extend(reference_advice(observed).filter(is_unacknowledged).take(MAX_REFERENCE_ADVICE));
 
     let mut seen_codes = HashSet::new();
-    let acknowledged = observed.acknowledged.iter().filter(|known| seen_codes.insert(&known.code));
-    all.extend(acknowledged.filter_map(unknown).take(MAX_UNKNOWN));
+    let acknowledged = observed.acknowledged.iter().filter(|acknowledgement| seen_codes.insert(&acknowledgement.code));
+    all.extend(acknowledged.filter_map(unknown).take(MAX_UNKNOWN_CODES));
     all
 }
 
@@ -153,6 +159,7 @@ fn is_of_change(code: &str) -> bool {
     code == VERDICTS_DIFFER
         || code == MORE
         || code == REMOTE_REFERENCE
+        // The engine's codes, except the one that `reference_advice` derives in every reconcile.
         || code.parse().is_ok_and(|code: Code| code != Code::PinnedReferenceNotPortable)
 }
 
@@ -180,20 +187,21 @@ fn reference_behind(declared: &Declared, used: &ReferenceStatus) -> Option<Advic
     Some(plain(REFERENCE_BEHIND, one_line(&message, 500)))
 }
 
-pub(crate) fn acknowledges(known: &Acknowledgement, advice: &AdviceStatus) -> bool {
-    known.code == advice.code && (known.path.is_none() || known.path == advice.path)
+pub(crate) fn acknowledges(acknowledgement: &Acknowledgement, advice: &AdviceStatus) -> bool {
+    acknowledgement.code == advice.code && (acknowledgement.path.is_none() || acknowledgement.path == advice.path)
 }
 
 /// Reports a misspelt code, which would otherwise silently have no effect.
-fn unknown(known: &Acknowledgement) -> Option<AdviceStatus> {
-    let is_known = DERIVED.iter().chain(&impact_messages::CODES).any(|code| *code == known.code)
-        || known.code.parse::<Code>().is_ok()
-        || is_of_change(&known.code)
-        || policies::is_own_code(&known.code);
+fn unknown(acknowledgement: &Acknowledgement) -> Option<AdviceStatus> {
+    let is_known = DERIVED.iter().chain(&impact_messages::CODES).any(|code| *code == acknowledgement.code)
+        || acknowledgement.code.parse::<Code>().is_ok()
+        || is_of_change(&acknowledgement.code)
+        || policies::is_own_code(&acknowledgement.code);
     if is_known {
         return None;
     }
-    let message = format!("spec.acknowledge has the unknown advice code {:?}; correct or remove it", known.code);
+    let message =
+        format!("spec.acknowledge has the unknown advice code {:?}; correct or remove it", acknowledgement.code);
     Some(plain(UNKNOWN_CODE, message))
 }
 

@@ -1,4 +1,8 @@
 //! Builds `status.compatibility`. Pure.
+//!
+//! The *engine* is the operator's own compatibility checker. Its result is `observed.judged`. In the status, `level` is
+//! the level in force, and `levels` has the verdict under every level. A *reading* is the subject as this reconcile
+//! read it from the registry.
 
 use super::verdicts::{by_engine, engine_compared_versions, engine_violations, explained, incompatible};
 use crate::api::{CompatibilityStatus, LevelVerdict, LevelVerdicts, ViolationStatus};
@@ -96,6 +100,7 @@ fn version_list(compared: &[Version]) -> Option<String> {
 /// Fills unknown verdicts from the registry's answer at the effective level.
 fn with_answer(levels: LevelVerdicts, observed: &Observed, plan: &Plan) -> LevelVerdicts {
     let answer = match plan {
+        // The schema was evaluated as a pending change and is now in sync, so the registry has accepted it.
         Plan::InSync(_) if observed.judged.as_ref().is_some_and(|evaluation| evaluation.is_of_candidate) => {
             LevelVerdict::Compatible
         }

@@ -13,7 +13,8 @@ const MAX_ADVICE: usize = 3;
 /// The status size limit in bytes. Broken consumers are listed only as far as they fit.
 const MAX_STATUS_BYTES: usize = 16 << 10;
 
-/// Builds `status.consumers`. `previous` is the earlier status, if it describes the same change.
+/// Builds `status.consumers`. `before` is the status from before this reconcile. `previous` is the same status, but
+/// None if it describes another change.
 pub fn summary(
     observed: &Observed,
     plan: &Plan,
@@ -35,7 +36,8 @@ pub fn summary(
             }
         }
         None => {
-            // Only a verdict ends a hold, so its record outlasts an outage and an invalid edit.
+            // The consumers were not checked, as during an outage or after an invalid edit. Those that hold the change
+            // stay listed until a check clears them.
             let keeps_hold = observed.consumers.has_recorded_hold && !is_registered;
             let describes_change = previous.is_some() && count > 0;
             let kept = if keeps_hold || describes_change { before.consumers.clone() } else { None };
@@ -59,12 +61,12 @@ fn is_too_large(status: &SchemaStatus) -> bool {
     serde_json::to_vec(status).is_ok_and(|json| json.len() > MAX_STATUS_BYTES)
 }
 
-/// The advice on affected consumers that do not block the change. `is_new` is false for acknowledged advice.
+/// The advice on affected consumers that do not block the change. `is_unacknowledged` is false for acknowledged advice.
 pub fn advice(
     observed: &Observed,
     plan: &Plan,
     previous: Option<&SchemaStatus>,
-    is_new: impl Fn(&AdviceStatus) -> bool,
+    is_unacknowledged: impl Fn(&AdviceStatus) -> bool,
 ) -> Vec<AdviceStatus> {
     if observed.consumers.count == Some(0) {
         return Vec::new();
@@ -72,12 +74,12 @@ pub fn advice(
     let Some(verdicts) = &observed.consumers.verdicts else {
         // The consumers were not checked again, so the previous advice still applies.
         let earlier = previous.iter().flat_map(|status| &status.advice);
-        return earlier.filter(|advice| is_about_consumer(advice) && is_new(advice)).cloned().collect();
+        return earlier.filter(|advice| is_about_consumer(advice) && is_unacknowledged(advice)).cloned().collect();
     };
 
     let is_registered = matches!(plan, Plan::InSync(_));
     let not_blocking = verdicts.affected.iter().filter(|affected| is_registered || !affected.blocks());
-    not_blocking.map(|affected| affected.advice(is_registered)).filter(is_new).take(MAX_ADVICE).collect()
+    not_blocking.map(|affected| affected.advice(is_registered)).filter(is_unacknowledged).take(MAX_ADVICE).collect()
 }
 
 fn is_about_consumer(advice: &AdviceStatus) -> bool {

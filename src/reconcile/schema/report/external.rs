@@ -1,4 +1,7 @@
 //! The messages about versions that a Schema did not register. Pure.
+//!
+//! "The spec" is the schema that the resource declares. To *adopt* a version is to manage it without writing. A
+//! *contract* is a version's `metadata` and `ruleSet`.
 
 use super::names::Names;
 use crate::compat::diff::listed;
@@ -116,6 +119,7 @@ fn how_to_copy(observed: &Observed, version: &str) -> String {
     if observed.latest().is_some_and(|latest| latest.refers) {
         remedy += " and its references in spec.references";
     }
+    // Only the entries that the latest version has can be copied from it.
     let theirs = Difference { missing: Vec::new(), ..observed.contract.difference.clone() };
     if !theirs.is_empty() {
         remedy += &format!(" and its {} in {}", entries(&theirs), theirs.fields());
@@ -130,6 +134,7 @@ fn entries(difference: &Difference) -> String {
 /// How the spec differs from the latest version.
 fn difference_from_latest(observed: &Observed) -> String {
     let schema = observed.reading().and_then(|reading| reading.from_latest.clone()).unwrap_or_default();
+    // These changes lead from the spec to the latest version, the opposite of `schema`, so added and removed swap.
     let contract = observed.contract.difference.changes();
     let phrases = phrases([
         ("adds", [schema.added, contract.removed]),
@@ -178,6 +183,7 @@ fn fields_to_merge(observed: &Observed) -> String {
 fn own_edit_note(observed: &Observed) -> &'static str {
     let Some(applied) = &observed.last_applied else { return "" };
     let is_next = observed.latest().is_some_and(|latest| latest.version.number() == applied.version.number() + 1);
+    // Generation 1 is the creation. Edits of a ConfigMap are not counted, so any number is possible.
     let had_two_edits = observed.generation > 2 || observed.inputs.config_map_version.is_some();
     let aside = " (or it is this resource's own earlier edit, if the operator restarted then)";
     if is_next && had_two_edits { aside } else { "" }

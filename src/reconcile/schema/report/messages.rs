@@ -1,4 +1,8 @@
 //! The message of a Schema's Ready condition, and of its events. Pure.
+//!
+//! The *engine* is the operator's own compatibility checker. The fields of [`Names`] are strings that are empty if
+//! unknown: `latest` if the subject has no version, and `declarer` unless a resource requires a level that only the
+//! operator enforces.
 
 use super::names::Names;
 use super::verdicts::{by_engine, incompatible, is_known_to_pass};
@@ -120,6 +124,7 @@ fn waiting(observed: &Observed, Names { registry, subject, .. }: &Names, wait: &
         Wait::Readback if observed.missing.is_some() => {
             format!("the registry does not return the last applied version of subject {subject}; retrying")
         }
+        // The outer option is the unconfirmed write, and the inner one is the error of its request.
         Wait::Readback => match observed.unread_write.as_ref().map(|unread| &unread.said) {
             None => format!("registry {registry} returned a stale latest version of subject {subject}; retrying"),
             Some(None) => format!("a new version of subject {subject} was sent; waiting for the registry to return it"),
@@ -136,7 +141,7 @@ fn waiting(observed: &Observed, Names { registry, subject, .. }: &Names, wait: &
             "the registry no longer returns the latest version of subject {subject}; confirming that before any change"
         ),
         Wait::Config => format!("waiting for the SubjectConfig of subject {subject} to be applied"),
-        Wait::Consumers => consumers::first_of(observed.consumers.blocking(), false)
+        Wait::Consumers => consumers::first_of(observed.consumers.blocking(), /* is_registered */ false)
             .unwrap_or_else(|| format!("{}; nothing was written", hidden_consumers().message)),
         Wait::Grace { .. } => format!("the registry rejects this schema for subject {subject}; checking once more"),
         Wait::RegistryFailed { message } => {
@@ -174,6 +179,7 @@ fn refused(observed: &Observed, names: &Names, refused: &Refused) -> String {
         }
         Refused::TypeClash(other) => type_clash(observed, names, *other),
         Refused::Invalid(message) => format!("registry {registry} cannot parse this {format} schema: {message}"),
+        // This wording shows that the registry failed while comparing, so the text itself may be valid.
         Refused::NotTaken(message) if is_compared(observed) && message.contains("compatibility rule") => format!(
             "registry {registry} cannot compare this schema with version {latest} ({message}); if the text is correct, \
              set NONE for this one change"
@@ -218,7 +224,7 @@ fn blocked(observed: &Observed, names: &Names, blocked: &Blocked) -> String {
         Blocked::OverwritesForeign { .. } => external::overwritten(observed, names),
         Blocked::ByPolicy => policies::rejection(observed),
         Blocked::BreaksConsumers | Blocked::UnevaluatedConsumers => {
-            consumers::first_of(observed.consumers.blocking(), false).unwrap_or_default()
+            consumers::first_of(observed.consumers.blocking(), /* is_registered */ false).unwrap_or_default()
         }
         Blocked::TimesOut => times_out(observed, names),
         Blocked::LevelNotHeld { demanded } if !declarer.is_empty() => format!(

@@ -1,4 +1,7 @@
 //! The violations of policies and the advice on a first version, as status shows them. Pure.
+//!
+//! A *policy* is a set of rules for schemas in a registry resource. A *trap* is something in a first version that makes
+//! later changes hard. `before` is the status from before this reconcile.
 
 use crate::api::{AdviceStatus, Reason, SchemaStatus, ViolatedRule};
 use crate::policy::{FIRST_VERSION_CODES, Problem, Trap, Violation};
@@ -27,26 +30,35 @@ pub fn rejection(observed: &Observed) -> String {
 
 /// The entries for `status.advice`. They stay for as long as the status is about the same text.
 ///
-/// `is_new` is false for acknowledged advice, which hides no blocking violation.
-pub fn advice(observed: &Observed, before: &SchemaStatus, is_new: impl Fn(&AdviceStatus) -> bool) -> Vec<AdviceStatus> {
+/// `is_unacknowledged` is false for advice in `spec.acknowledge`. A blocking violation is listed anyway.
+pub fn advice(
+    observed: &Observed,
+    before: &SchemaStatus,
+    is_unacknowledged: impl Fn(&AdviceStatus) -> bool,
+) -> Vec<AdviceStatus> {
     let Some(review) = &observed.policies else {
         if !describes_same_text(before, observed) {
             return Vec::new();
         }
-        return before.advice.iter().filter(|advice| is_own_code(&advice.code) && is_new(advice)).cloned().collect();
+        return before
+            .advice
+            .iter()
+            .filter(|advice| is_own_code(&advice.code) && is_unacknowledged(advice))
+            .cloned()
+            .collect();
     };
 
     let mut entries = Vec::new();
     for violation in &review.violations {
         let advice = violation_advice(violation);
-        if violation.blocks() || is_new(&advice) {
+        if violation.blocks() || is_unacknowledged(&advice) {
             entries.push(advice);
         }
         if entries.len() == MAX_LISTED {
             break;
         }
     }
-    entries.extend(review.trap.as_ref().map(trap_advice).filter(is_new));
+    entries.extend(review.trap.as_ref().map(trap_advice).filter(is_unacknowledged));
     entries
 }
 

@@ -1,4 +1,9 @@
 //! Builds the status of a `Schema` from the observation and the plan. Pure.
+//!
+//! `before` is the status from before this reconcile. The *last applied* version is the one that the resource last
+//! registered or adopted. A *fingerprint* is a hash of a schema; `candidate` is that of a spec that is not registered
+//! yet. A *dependent* is a Schema that references this one. An *override* (`spec.override`) permits one breaking
+//! change, if necessary by lowering the level to NONE for one request.
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Condition;
 
@@ -54,6 +59,7 @@ fn new_status(observed: &Observed, plan: &Plan, before: &SchemaStatus) -> Schema
 
     // Earlier results stay valid while the schema and the versions are unchanged.
     let is_same_change = candidate == before.candidate
+        // An unparsable edit has no candidate either, and must not pass for the applied schema.
         && (fingerprint.is_some() || before.last_applied.is_none())
         && is_same_applied
         && (is_spec_applied || before.latest_version == latest_version);
@@ -140,7 +146,7 @@ fn nonzero_count(count: usize) -> Option<i64> {
 }
 
 fn observed_uid(observed: &Observed, plan: &Plan) -> Option<String> {
-    // A restored status stays marked until it has been checked against the registry.
+    // A status from a backup gets a value that matches no UID, so it stays untrusted until the registry has been read.
     if observed.provenance.is_restored && confirmed_reading(observed, plan).is_none() {
         return Some("restored".to_owned());
     }
@@ -148,6 +154,7 @@ fn observed_uid(observed: &Observed, plan: &Plan) -> Option<String> {
 }
 
 /// Returns the registry's current epoch once the last applied version was found there, and the recorded one until then.
+/// The *epoch* is the value of the annotation with which a user accepts a replaced or wiped registry.
 fn registry_epoch(
     observed: &Observed,
     plan: &Plan,
@@ -161,13 +168,14 @@ fn registry_epoch(
     if is_found && !keeps_gone_id { provenance.epoch.clone() } else { before.registry_epoch.clone() }
 }
 
+/// Lists the inherited settings that were copied to the subject, because one with its own level inherits nothing.
 fn inherited_settings(observed: &Observed, plan: &Plan, before: &SchemaStatus) -> Option<Vec<String>> {
     let is_managed = confirmed_reading(observed, plan).is_some_and(|reading| reading.management == Management::Full);
     if !is_managed {
         return before.inherited_settings.clone();
     }
     let inheritance = observed.settings.levels.inheritance.as_ref()?;
-    // The copies in a subject's first config exist only once it is sent.
+    // For a subject without a config, the copies are only planned until the request that sets its level is sent.
     let is_sent = matches!(plan, Plan::Wait(Wait::Level(_)));
     if inheritance.is_first && !is_sent { None } else { inheritance.copies.clone() }
 }
@@ -176,7 +184,8 @@ fn inherited_settings(observed: &Observed, plan: &Plan, before: &SchemaStatus) -
 fn declared_entries(observed: &Observed, applied: Option<&Applied>) -> Option<String> {
     let was_rewritten = applied.is_some_and(|applied| applied.stored.is_some());
     match &observed.contract.declared {
-        // If the registry rewrote the text, the fingerprint cannot later prove that the spec had no contract.
+        // Record "no entries" explicitly. Normally the stored text's fingerprint shows that, but not if it was
+        // rewritten.
         None if was_rewritten => Some(String::new()),
         declared => declared.clone(),
     }
@@ -210,6 +219,7 @@ fn override_record(observed: &Observed, plan: &Plan, applied: Option<&Applied>) 
     if record.version.is_none() && observed.is_override_of_spec(&record.request) {
         record = with_consumers(record, observed);
     }
+    // The original level is back, so there is nothing left to restore.
     if observed.settings.restoring.is_none() {
         record.restore_level = None;
         record.inherited = None;

@@ -1,4 +1,8 @@
 //! The messages about compatibility: the Compatible condition, and the violations of the registry and the engine. Pure.
+//!
+//! The *engine* is the operator's own compatibility checker. Its violations are `ours`, and the registry's are
+//! `theirs`. An *override* (`spec.override`) permits one breaking change, if necessary by lowering the level to NONE
+//! for one request.
 
 use super::names::Names;
 use crate::api::Level;
@@ -16,7 +20,7 @@ pub fn compatible(observed: &Observed, plan: &Plan) -> String {
     compatible_with_offer(observed, plan, &how_to_override(observed))
 }
 
-/// Like [`compatible`]. `offer` is appended to a rejection that an override can pass.
+/// Like [`compatible`]. `offer` is appended to a rejection that an override can bypass.
 pub fn compatible_with_offer(observed: &Observed, plan: &Plan, offer: &str) -> String {
     let Names { level, engine_level, .. } = Names::of(observed);
     // Mention the consumers, because the offered override would bypass them too.
@@ -65,7 +69,7 @@ pub fn compatible_with_offer(observed: &Observed, plan: &Plan, offer: &str) -> S
     }
 }
 
-/// Whether the plan is a rejection that lowering the level, or passing the consumers, would lift.
+/// Whether the plan is a rejection that lowering the level, or bypassing the consumers, would lift.
 pub fn can_be_overridden(plan: &Plan) -> bool {
     match plan {
         Plan::Refused(Refused::Incompatible { refusal, .. }) => {
@@ -116,6 +120,7 @@ pub fn incompatible(observed: &Observed, rejection: &Rejection, compared: &[Vers
     let against = against(compared);
     let violations = explained(observed, rejection);
     let line = match violations.as_slice() {
+        // In this case, `explained` puts the registry's first violation before the engine's.
         [theirs, ours, ..] if has_estimate(observed) => {
             let hint = ours.hint.as_ref().map(|hint| format!("; {hint}")).unwrap_or_default();
             format!("not {level} compatible{against}: {}; {}{hint}", one_line(&theirs.message, 250), ours.message)
