@@ -111,5 +111,5 @@ async fn files_that_are_too_many_for_a_rule_each_are_counted() {
     for number in 0..60 {
         repository.write(&format!("schemas/m{number}.proto"), format!("syntax = \"proto3\"; message M{number} {{}}"));
     }
-    repository.expect("init", 0, "Files without a subject: 60. apply refuses").await;
+    repository.expect("init", 0, "Files without a rule: 60.").await;
 }

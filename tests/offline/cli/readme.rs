@@ -31,6 +31,6 @@ async fn check_prints_what_the_readme_shows() {
 /// The guide's output is compared with a real run.
 #[test]
 fn output_of_apply_is_that_of_its_guide() {
-    let shown = output_of("apply schemas --registry http://localhost:8081 --new-registry").join("\n");
+    let shown = output_of("apply schemas --registry http://localhost:8081 --disposable").join("\n");
     assert!(include_str!("../../../docs/guides/local-registry.md").contains(&shown), "{shown}");
 }

@@ -120,5 +120,6 @@ async fn yaml_schemas_have_the_booleans_of_yaml_1_2() {
 async fn record_added_to_an_idl_file_does_not_take_over_its_subject() {
     let it = committed(&[("a-value.avdl", "protocol P { record Order { int n; } }")]);
     it.write("a-value.avdl", "protocol P { record Order { int n; } record Extra { int n; } }");
-    it.expect(&format!("{CHECK} --fail-on advice"), 0, "1 new, 1 unchanged").await;
+    let output = it.expect(CHECK, 0, "1 new, 1 unchanged; 1 warning").await;
+    assert!(output.contains("warning[ApplyWouldRefuse]"), "{output}");
 }

@@ -83,9 +83,9 @@ async fn replacing_a_manifest_with_a_schema_file_keeps_the_comparison_with_the_b
 #[case::code("acknowledge: [{subject: '*', code: EnumGrow, reason: r}]", "\"EnumGrow\" is not an advice code")]
 #[tokio::test]
 async fn project_file_entry_that_matches_nothing_is_a_warning(#[case] entry: &str, #[case] part: &str) {
-    committed(&[("registrar.yaml", &format!("{PROJECT}{entry}")), ("s/a.avsc", &avro(GOOD))])
-        .expect(CHECK, 0, part)
-        .await;
+    let workspace = committed(&[("registrar.yaml", PROJECT), ("s/a.avsc", &avro(GOOD))]);
+    workspace.write("registrar.yaml", format!("{PROJECT}{entry}"));
+    workspace.expect(CHECK, 0, part).await;
 }
 
 #[tokio::test]
@@ -112,7 +112,7 @@ async fn printed_overrides_permit_one_break_and_are_copied_into_generated_resour
     it.write("registrar.yaml", format!("{PROJECT}overrides:\n{lines}"));
     it.expect(CHECK, 2, "needs a reason").await;
     it.write("registrar.yaml", it.read("registrar.yaml").replace("WHY THIS IS SAFE", "nobody reads it yet"));
-    assert_eq!(it.expect(CHECK, 0, "2 changed").await.matches("permitted by spec.override").count(), 2);
+    assert_eq!(it.expect(CHECK, 0, "2 changed").await.matches("permitted by the override").count(), 2);
     it.expect("generate", 0, "").await;
     assert!(it.read("out/order.avsc.yaml").contains("reason: nobody reads it yet"));
     it.write("s/money.avsc", record("Money", "id:boolean"));
