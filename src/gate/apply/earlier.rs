@@ -112,29 +112,37 @@ impl<'a> Earlier<'a> {
         found.map_err(|why| unreadable_history(&why))
     }
 
-    /// The default branch or the applied commit, with its files, if this checkout is behind it.
-    pub fn later_revision(&self) -> Result<Option<(String, Revision)>, CommandError> {
-        let ahead = self.branch_ahead()?;
-        let Some(ancestry) = self.git_history() else { return Ok(None) };
-        if let Some((name, hash)) = ahead {
-            return Ok(Some((name, ancestry.revision(&hash)?)));
+    /// The name and the hash of the default branch or of the applied commit, if this checkout is behind it.
+    fn later_commit(&self) -> Result<Option<(String, String)>, CommandError> {
+        if let Some(ahead) = self.branch_ahead()? {
+            return Ok(Some(ahead));
         }
-        let HistorySource::Git(Some(against_git)) = &self.source else { return Ok(None) };
-        let Some(hash) = ancestry.commit_outside_head(against_git)? else { return Ok(None) };
+        let (HistorySource::Git(Some(against_git)), Some(ancestry)) = (&self.source, self.git_history()) else {
+            return Ok(None);
+        };
         // HEAD supersedes a hotfix or a commit from before a rebase, so it is not behind that commit.
         if ancestry.replaced_commit(against_git)?.is_some() {
             return Ok(None);
         }
-        Ok(Some((format!("commit {hash:.8}"), ancestry.revision(&hash)?)))
+        Ok(ancestry.commit_outside_head(against_git)?.map(|hash| (format!("commit {hash:.8}"), hash)))
     }
 
-    /// The versions that the default branch has after those in `main_lines`.
-    pub fn later_lines(&self, schemas: &[&PlacedSchema], main_lines: &Lines) -> Result<Lines, CommandError> {
-        let Some((_, hash)) = self.branch_ahead()? else { return Ok(Vec::new()) };
+    /// The name and the files of the commit that this checkout is behind.
+    pub fn later_revision(&self) -> Result<Option<(String, Revision)>, CommandError> {
+        let (Some((name, hash)), Some(ancestry)) = (self.later_commit()?, self.git_history()) else { return Ok(None) };
+        Ok(Some((name, ancestry.revision(&hash)?)))
+    }
+
+    /// The versions that only the commit has which this checkout is behind.
+    pub fn later_lines(&self, schemas: &[&PlacedSchema]) -> Result<Lines, CommandError> {
+        let (Some((_, hash)), Some(ancestry)) = (self.later_commit()?, self.git_history()) else {
+            return Ok(Lines::new());
+        };
         let mut lines = self.lines_from(&hash, schemas)?;
-        for (line, main_line) in lines.iter_mut().zip(main_lines) {
+        let shared_lines = self.lines_from(&ancestry.merge_base(&hash)?, schemas)?;
+        for (line, shared) in lines.iter_mut().zip(shared_lines) {
             // The line ends with the versions that HEAD has too. Keep only the newer ones.
-            line.truncate(line.len().saturating_sub(main_line.len()));
+            line.truncate(line.len().saturating_sub(shared.len()));
         }
         Ok(lines)
     }

@@ -139,6 +139,7 @@ impl Apply<'_> {
 
         withhold_verdicts(&self.review.input.unread_files, &self.unit.head, &mut checked);
         let mut notes = Vec::from_iter(withheld.note());
+        notes.extend_from_slice(&ownership.notes);
         notes.extend(unnamed::note(self.selection, &checked));
         let mut plan = self.report(&checked, &notes);
         let changes_count_as_failure = false;

@@ -14,7 +14,26 @@ use crate::repository::error::CommandError;
 use crate::repository::past::revision::Revision;
 use crate::schema::Subject;
 
-/// Rejects each change that would loosen a level which the default branch has declared after HEAD.
+/// A commit whose changes this checkout may lack.
+struct Missed {
+    name: String,
+    revision: Revision,
+    /// For a hotfix: the commit at which it left this branch.
+    fork: Option<Revision>,
+}
+
+fn missed_commit(earlier: &Earlier<'_>) -> Result<Option<Missed>, CommandError> {
+    if let Some((name, revision)) = earlier.later_revision()? {
+        return Ok(Some(Missed { name, revision, fork: None }));
+    }
+    let (Some(hotfix), Some(ancestry)) = (earlier.applied_side_commit()?, earlier.git_history()) else {
+        return Ok(None);
+    };
+    let fork = ancestry.revision(&ancestry.merge_base(&hotfix)?)?;
+    Ok(Some(Missed { name: format!("commit {hotfix:.8}"), revision: ancestry.revision(&hotfix)?, fork: Some(fork) }))
+}
+
+/// Rejects each change that would loosen a level which a later commit or an applied hotfix has declared.
 pub async fn reject(
     planned: &mut CheckedResources,
     head: &Revision,
@@ -24,19 +43,22 @@ pub async fn reject(
     if planned.iter().all(|(_, entry)| entry.action != Action::Update) {
         return Ok(());
     }
-    let Some((branch, later)) = earlier.later_revision()? else { return Ok(()) };
+    let Some(Missed { name: branch, revision: later, fork }) = missed_commit(earlier)? else { return Ok(()) };
     for (resource, entry) in planned.iter_mut().filter(|(_, entry)| entry.action == Action::Update) {
         let Some(subject) = entry.subject.as_deref().and_then(|name| Subject::parse(name).ok()) else { continue };
         let Some(in_checkout) = declared_level(head, subject.as_str()) else { continue };
         let Some(newer) = declared_level(&later, subject.as_str()) else { continue };
-        if in_checkout.implies(newer) {
+        let is_edited_since_fork =
+            fork.as_ref().is_some_and(|fork| declared_level(fork, subject.as_str()) != Some(in_checkout));
+        if in_checkout.implies(newer) || is_edited_since_fork {
             continue;
         }
         let in_force = remote.session.connection.level(&subject, &remote.session.server.global).await?;
         if in_force.is_some_and(|in_force| in_force.level == newer) {
+            let remedy = if fork.is_some() { "merge or cherry-pick that commit" } else { "apply the newest commit" };
             let message = format!(
                 "this checkout is behind {branch}, and would loosen the level from {newer}, which {branch} declares, to \
-                 {in_checkout}; apply the newest commit, or add --adopt to loosen it all the same"
+                 {in_checkout}; {remedy}, or add --adopt to loosen it all the same"
             );
             entry.summary.clear();
             entry.reject(Reason::NotLatest, message, resource.document.locate_field("/spec/compatibility"));

@@ -45,6 +45,8 @@ pub struct Ownership {
     pub outdated: HashSet<ObjectKey>,
     /// The Schemas whose subject's latest version is neither their current version nor an earlier one.
     pub foreign: HashSet<ObjectKey>,
+    /// Notes for the report.
+    pub notes: Vec<String>,
 }
 
 pub struct OwnershipSearch<'a> {
@@ -85,15 +87,23 @@ impl OwnershipSearch<'_> {
             }
         }
 
+        let mut notes = Vec::new();
         if let Some(commit) = self.earlier.applied_side_commit()? {
-            records.extend(self.records_from_side_branch(&commit, &without_record(schemas, &records)).await?);
+            let found = self.records_from_side_branch(&commit, &without_record(schemas, &records)).await?;
+            for placed in schemas.iter().filter(|placed| found.contains_key(&placed.resource.key)) {
+                notes.push(format!(
+                    "{:?} has a version from commit {commit:.8} of another branch; make sure that this branch has its changes",
+                    placed.subject
+                ));
+            }
+            records.extend(found);
         }
 
-        let later_lines = self.earlier.later_lines(schemas, &main_lines)?;
+        let later_lines = self.earlier.later_lines(schemas)?;
         let applied_later = self.newest_in_sync(schemas, &later_lines).await?;
         let outdated = applied_later.iter().map(|found| found.placed.resource.key.clone()).collect();
         // The caller fills in `foreign`, which needs the result of its dry run.
-        Ok(Ownership { records, outdated, foreign: HashSet::new() })
+        Ok(Ownership { records, outdated, foreign: HashSet::new(), notes })
     }
 
     /// Like [`records`](Self::records), for a commit that is no ancestor of HEAD, such as a hotfix.

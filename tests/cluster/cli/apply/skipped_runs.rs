@@ -77,7 +77,8 @@ async fn applied_hotfix_is_ours_but_is_not_rolled_back() {
 
     setting.commit_orders(C);
 
-    setting.apply("--against-git hotfix", 0, "version 3").await;
+    setting.apply("--against-git hotfix", 0, "make sure that this branch has its changes").await;
+    assert_eq!(setting.sizes("orders-value"), [1, 2, 3]);
 }
 
 #[tokio::test]
@@ -86,4 +87,33 @@ async fn hotfix_of_an_old_commit_does_not_replace_the_default_branch() {
     setting.workspace.git("checkout --quiet -b hotfix HEAD~1");
     setting.commit_orders("id:string fix:int=0");
     setting.apply_without_writes("--against-git master", 1, "NotAdopted").await;
+}
+
+#[tokio::test]
+async fn late_hotfix_is_not_adopted_after_the_default_branch() {
+    let setting = Setting::with_history(&[A, C]).await;
+    setting.workspace.git("checkout --quiet -b hotfix HEAD~1");
+    setting.workspace.write("registrar.yaml", "include: [schemas]\nadoption: Update");
+    setting.commit_orders(B);
+    setting.apply_without_writes("--against-git master", 1, "NotAdopted").await;
+}
+
+#[tokio::test]
+async fn level_of_a_hotfix_is_loosened_only_by_an_edit() {
+    let setting = Setting::with_history(&[A]).await;
+    let commit_level = |level: &str| {
+        setting.workspace.write("registrar.yaml", format!("include: [schemas]\ncompatibility: {level}"));
+        setting.workspace.commit();
+    };
+    commit_level("BACKWARD");
+    setting.workspace.git("checkout --quiet -b hotfix");
+    commit_level("FULL");
+    setting.apply("", 0, "1 changed").await;
+    setting.workspace.git("checkout --quiet master");
+    setting.workspace.commit();
+    setting.apply_without_writes("--against-git hotfix", 1, "cherry-pick").await;
+
+    commit_level("FORWARD");
+
+    setting.apply("--against-git hotfix", 0, "1 changed").await;
 }
