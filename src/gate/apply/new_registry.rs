@@ -70,7 +70,12 @@ pub async fn possible_data_loss(
     let has_subjects = async |expected| Ok(first_absent(expected, present, remote).await?.is_none());
     let position = catch_up::position(missing, &subjects.registered, earlier, has_subjects).await?;
     Ok(match position {
-        Position::Behind { .. } if catches_up => None,
+        // A record of the last applied commit outranks a guess.
+        Position::Behind { ancestor: Some(commit) } if earlier.is_named() => Some(format!(
+            "{problem}; if the revision of --against-git was applied here, the registry has lost data, so restore that \
+             first; only if it never was, continue with --against-git {commit:.8}"
+        )),
+        Position::Behind { .. } if catches_up && !earlier.is_named() => None,
         Position::Behind { ancestor: Some(commit) } => Some(format!(
             "{problem}; {IF_WIPED}; if the commits after {commit:.8} were never applied here, continue with \
              --against-git {commit:.8}"

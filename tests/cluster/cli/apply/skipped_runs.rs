@@ -117,3 +117,8 @@ async fn level_of_a_hotfix_is_loosened_only_by_an_edit() {
 
     setting.apply("--against-git hotfix", 0, "1 changed").await;
 }
+
+#[tokio::test]
+async fn catch_up_does_not_overrule_the_named_revision() {
+    behind().await.apply_without_writes("--catch-up --against-git HEAD~1", 2, "the registry has lost data").await;
+}
