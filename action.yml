@@ -12,7 +12,7 @@ inputs:
   applied-ref:
     description: >-
       Writes to the registry instead of checking, and records each success in this ref, such as refs/applied/production.
-      The job needs the permission contents write.
+      The job needs the permission contents write. A pull request or a merge queue is still only checked.
   render:
     description: Whether to render kustomize overlays and Helm charts. With registry, that also needs environment.
     default: "true"
@@ -75,7 +75,7 @@ runs:
         if [ -z "$ENVIRONMENT" ] && { [ "$RENDER" = false ] || [ -n "$REGISTRY" ]; }; then
           render=
         fi
-        if [ -n "$APPLIED_REF" ]; then
+        if [[ -n $APPLIED_REF && $GITHUB_EVENT_NAME != pull_request* && $GITHUB_EVENT_NAME != merge_group ]]; then
           exec sh "$GITHUB_ACTION_PATH/examples/ci/apply.sh" -o github --fail-on="$FAIL_ON" \
             $render ${ENVIRONMENT:+--environment="$ENVIRONMENT"} -- "${paths[@]}"
         fi

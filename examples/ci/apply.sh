@@ -15,7 +15,11 @@ fi
 
 schema-registrar apply --registry "$REGISTRY" --against-git "$applied" "$@"
 
-# An old hotfix that runs again must not move the ref back.
-if [ -z "$applied" ] || [ "$(git rev-list --date-order -1 HEAD "$applied")" != "$applied" ]; then
-  git push --quiet --force-with-lease="$APPLIED_REF:$applied" origin "HEAD:$APPLIED_REF"
+# Across branches, the ref never drops a commit of the default branch, and never returns to an older hotfix.
+if [ -n "$applied" ] && ! git merge-base --is-ancestor "$applied" HEAD; then
+  git fetch --quiet origin HEAD
+  git merge-base --is-ancestor "$(git merge-base "$applied" FETCH_HEAD)" HEAD || exit 0
+  newer=$(git rev-list --date-order -1 HEAD "$applied")
+  [ "$newer" != "$applied" ] || git merge-base --is-ancestor HEAD FETCH_HEAD || exit 0
 fi
+git push --quiet --force-with-lease="$APPLIED_REF:$applied" origin "HEAD:$APPLIED_REF"

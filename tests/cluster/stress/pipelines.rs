@@ -19,6 +19,7 @@ use crate::fixture::shell::bash;
 
 const GUIDE: &str = include_str!("../../../docs/guides/pipeline.md");
 const SCRIPT: &str = include_str!("../../../examples/ci/apply.sh");
+const EMPTY_COMMIT: &str = "git commit -q --allow-empty -m empty";
 const EVENTS: u32 = 30;
 
 /// The optional fields of each subject.
@@ -50,6 +51,7 @@ impl Pipeline {
             ("REGISTRY", self.registry.url()),
             ("APPLIED_REF", "refs/applied/production"),
             ("GITHUB_ACTION_PATH", test_support::ROOT),
+            ("GITHUB_EVENT_NAME", "push"),
             ("PATHS", "."),
             ("FAIL_ON", "error"),
         ];
@@ -223,6 +225,12 @@ async fn newest_run_succeeds_unless_the_registry_has_lost_a_subject(#[case] case
     pipeline.commit(&pipeline.schemas);
     pipeline.push().await;
     pipeline.expect_newest_is_applied().await;
+
+    // A hotfix of the release before must not make the record forget the newest subject.
+    pipeline.run("main~1", &format!("{EMPTY_COMMIT}\n{}", pipeline.job)).await;
+    let action = script_in("action.yml", "/runs/steps/4/run");
+    pipeline.run("main", &format!("{EMPTY_COMMIT}\nGITHUB_EVENT_NAME=pull_request\n{action}")).await.ok();
+    assert_eq!(pipeline.recorded().await, pipeline.pushed.last().unwrap().0);
 
     pipeline.expect_stop_after_losing(&[newest]).await;
     pipeline.expect_stop_after_losing(&Vec::from_iter(pipeline.schemas.keys().cloned())).await;
