@@ -20,8 +20,10 @@ pub fn was_enforced_since(versions: &[Version], first: usize, level: Level, curr
     };
     let has_override =
         |old: &PlacedSchema| old.resource.schema().is_some_and(|schema| schema.spec.breaking_change.is_some());
-    // `versions` is oldest first. Check each in the first and in the last commit that had its text.
-    let mut revisions = versions[first..].iter().flat_map(|version| [&version.as_first_committed, &version.placed]);
+    // `versions` is oldest first. Check each with all the settings that it has had.
+    let mut revisions = versions[first..]
+        .iter()
+        .flat_map(|version| version.after_settings_edits.iter().chain([&version.as_first_committed, &version.placed]));
     if !revisions.all(|old| declares(old) && !has_override(old)) {
         return false;
     }

@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 use super::dangling;
 use super::loader::Loader;
 use super::revision::{PlacedSchema, Revision, RevisionPair, is_new_version};
-use crate::api::{DeletionPolicy, SchemaType};
+use crate::api::{DeletionPolicy, Level, SchemaType};
 use crate::compat::formats::Unreadable;
 use crate::compat::model::profile::CONFLUENT_8_3;
 use crate::repository::error::CommandError;
@@ -35,6 +35,8 @@ pub struct Version {
     pub placed: PlacedSchema,
     /// The Schema before any later edit of its settings.
     pub as_first_committed: PlacedSchema,
+    /// The Schema after each edit of its level or override that kept this text.
+    pub after_settings_edits: Vec<PlacedSchema>,
 }
 
 impl Version {
@@ -58,6 +60,7 @@ impl Version {
             snapshot,
             placed: placed.clone(),
             as_first_committed: placed.clone(),
+            after_settings_edits: Vec::new(),
         })
     }
 }
@@ -70,6 +73,11 @@ fn may_be_accepted(snapshot: &Snapshot, placed: &PlacedSchema) -> bool {
         // An older registry may have accepted it.
         Err(_) => !snapshot.parse(Reading::Stored, &CONFLUENT_8_3).is_err_and(|error| error.is_refusal()),
     }
+}
+
+/// The level that a Schema declares itself, and whether it has an override.
+fn level_and_override(placed: &PlacedSchema) -> Option<(Option<Level>, bool)> {
+    placed.resource.schema().map(|schema| (schema.spec.compatibility, schema.spec.breaking_change.is_some()))
 }
 
 fn snapshot_with_later_references(placed: &PlacedSchema, later: &PlacedSchema) -> Option<Snapshot> {
@@ -129,7 +137,10 @@ impl HistorySearch {
             Some(version) => {
                 match self.versions.last_mut() {
                     Some(newer) if !is_new_version(&version.snapshot, &newer.snapshot) => {
-                        newer.as_first_committed = version.placed
+                        let later = std::mem::replace(&mut newer.as_first_committed, version.placed);
+                        if level_and_override(&later) != level_and_override(placed) {
+                            newer.after_settings_edits.push(later);
+                        }
                     }
                     _ => self.versions.push(version),
                 }

@@ -38,3 +38,23 @@ async fn edit_after_two_texts_that_break_each_other(
 
     workspace.expect("check --against-git HEAD", code, expected).await;
 }
+
+#[rstest]
+#[case::with_an_override([LEVEL, OVERRIDE].concat())]
+#[case::with_a_looser_level(LEVEL.replace("FULL_TRANSITIVE", "NONE"))]
+#[tokio::test]
+async fn break_that_a_later_commit_permitted_is_no_draft(#[case] permitting: String) {
+    let workspace = Workspace::new();
+    let as_string = r#"id:string x:string="""#;
+    for (project, fields) in
+        [(LEVEL, "id:string x:int=0"), (LEVEL, as_string), (&permitting, as_string), (LEVEL, as_string)]
+    {
+        workspace.write("registrar.yaml", project);
+        workspace.write(ORDERS, record("Order", fields));
+        workspace.commit();
+    }
+
+    workspace.write(ORDERS, record("Order", EDIT));
+
+    workspace.expect("check --against-git HEAD", 1, "not FULL_TRANSITIVE").await;
+}
