@@ -16,6 +16,8 @@ use crate::schema::encoding::decode;
 
 /// Confluent's clients accept each registry setting with this prefix.
 const PREFIX: &str = "schema.registry.";
+/// How Kafka's config providers are usually called.
+const PLACEHOLDERS: [&str; 3] = ["${env:", "${file:", "${dir:"];
 /// The limit on the file's size, in bytes.
 const MAX_SIZE: u64 = 1 << 20;
 
@@ -76,7 +78,13 @@ impl ClientProperties {
     }
 
     fn require(&self, key: &str) -> Result<String, CommandError> {
-        self.get(key).map(str::to_owned).ok_or_else(|| self.error(&format!("{key} is missing; add it")))
+        let value = self.get(key).ok_or_else(|| self.error(&format!("{key} is missing; add it")))?;
+        if PLACEHOLDERS.iter().any(|start| value.contains(start)) {
+            return Err(
+                self.error(&format!("{key} uses a config provider, which is not supported; write the value itself"))
+            );
+        }
+        Ok(value.to_owned())
     }
 
     fn error(&self, why: &str) -> CommandError {
@@ -175,7 +183,15 @@ impl ClientProperties {
 fn quoted_option(options: &str, name: &str) -> Option<String> {
     let value = options.split(name).skip(1).find_map(|rest| rest.trim_start().strip_prefix('='))?.trim_start();
     let quote = value.chars().next().filter(|first| matches!(first, '"' | '\''))?;
-    Some(value[1..].split_once(quote)?.0.to_owned())
+    let mut characters = value[1..].chars();
+    let mut unescaped = String::new();
+    loop {
+        match characters.next()? {
+            '\\' => unescaped.push(characters.next()?),
+            end if end == quote => return Some(unescaped),
+            other => unescaped.push(other),
+        }
+    }
 }
 
 /// Puts PEM's markers on lines of their own. A property that is continued with backslashes has lost its line breaks.

@@ -23,6 +23,7 @@ use crate::repository::cluster::ClusterReader;
 use crate::repository::error::CommandError;
 use crate::repository::formats::source::read_text;
 
+const REGISTRY_VARIABLE: &str = "SCHEMA_REGISTRAR_REGISTRY";
 const CONNECT_PAUSE: Duration = Duration::from_millis(500);
 /// Confluent Cloud allows 75 reads and 25 writes a second, which producers need a share of.
 const CLOUD_RATE: u16 = 20;
@@ -31,7 +32,7 @@ const CLOUD_RATE: u16 = 20;
 #[command(next_help_heading = "Registry")]
 pub struct RegistryFlags {
     /// The base URL of the registry. Only apply and restore --apply write to it.
-    #[arg(long, value_name = "URL", env = "SCHEMA_REGISTRAR_REGISTRY", hide_env_values = true)]
+    #[arg(long, value_name = "URL", env = REGISTRY_VARIABLE, hide_env_values = true)]
     registry: Option<String>,
     /// A Kafka client's properties file, for the registry's URL and credentials. Flags and variables take precedence.
     #[arg(long, value_name = "FILE", value_parser = ClientProperties::read)]
@@ -178,9 +179,23 @@ impl RegistryFlags {
         }
     }
 
+    /// A forgotten variable must not send the file's credentials to another registry.
+    fn refuse_variable_for_another_registry(&self, properties: &ClientProperties) -> Result<(), CommandError> {
+        let Ok(exported) = std::env::var(REGISTRY_VARIABLE) else { return Ok(()) };
+        let origin = |url: &String| url::Url::parse(url).map(|url| url.origin());
+        let in_file: Vec<_> = properties.urls().iter().map(origin).collect();
+        if self.registry.as_ref() != Some(&exported) || in_file.is_empty() || in_file.contains(&origin(&exported)) {
+            return Ok(());
+        }
+        Err(CommandError::Usage(format!(
+            "{REGISTRY_VARIABLE} and --command-config name different registries; unset the variable"
+        )))
+    }
+
     /// The flags as a spec and its Secrets, so that the operator's code validates and uses them.
     fn registry_spec_and_secrets(&self) -> Result<(SchemaRegistrySpec, Objects), CommandError> {
         let properties = self.command_config.clone().unwrap_or_default();
+        self.refuse_variable_for_another_registry(&properties)?;
         let urls = self.urls();
         let url = urls.first().ok_or_else(|| CommandError::Usage("this command needs --registry URL".into()))?;
         let source = if self.registry.is_some() { "--registry" } else { "schema.registry.url" };

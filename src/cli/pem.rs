@@ -7,6 +7,8 @@ use crate::repository::formats::source::{InputError, read_bytes, read_text};
 
 /// The first bytes of a JKS and of a JCEKS file.
 const JAVA_FORMATS: [[u8; 4]; 2] = [[0xfe, 0xed, 0xfe, 0xed], [0xce; 4]];
+const CA_FLAG: &str = "then add --ca-file ca.pem";
+const OLD_CIPHER: &str = "for an old store, openssl needs -legacy";
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum PemPart {
@@ -20,7 +22,7 @@ pub enum PemPart {
 pub fn read_pem(file: &Path, part: PemPart) -> Result<String, CommandError> {
     match read_text(file, 8) {
         Err(InputError::NotUtf8 { .. }) => {
-            let why = format!("this is not PEM; if it is a key store, convert it with: {}", conversion(file, part));
+            let why = format!("this is not PEM; convert it with: {}", conversion(file, part));
             Err(CommandError::for_file(file, why))
         }
         result => Ok(result?),
@@ -30,16 +32,25 @@ pub fn read_pem(file: &Path, part: PemPart) -> Result<String, CommandError> {
 fn conversion(file: &Path, part: PemPart) -> String {
     let name = format!("'{}'", file.display().to_string().replace('\'', r"'\''"));
     let is_java_format = read_bytes(file, 4).is_ok_and(|start| JAVA_FORMATS.iter().any(|magic| start == magic));
-    let client_flags = "then add --cert-file client.pem --key-file client.pem";
-    match (part, is_java_format) {
-        (PemPart::Trusted, true) => format!("keytool -list -rfc -keystore {name} > ca.pem; then add --ca-file ca.pem"),
-        (PemPart::Trusted, false) => {
-            format!("openssl pkcs12 -in {name} -nokeys -out ca.pem; then add --ca-file ca.pem")
-        }
-        (_, true) => format!(
-            "keytool -importkeystore -srckeystore {name} -destkeystore converted.p12 -deststoretype PKCS12 && \
-             openssl pkcs12 -in converted.p12 -nodes -out client.pem; {client_flags}"
+    let is_certificate =
+        file.extension().is_some_and(|extension| ["cer", "crt", "der"].iter().any(|known| extension == *known));
+    match part {
+        PemPart::Trusted if is_java_format => format!("keytool -list -rfc -keystore {name} > ca.pem; {CA_FLAG}"),
+        PemPart::Trusted if is_certificate => format!("openssl x509 -inform der -in {name} -out ca.pem; {CA_FLAG}"),
+        PemPart::Trusted => format!("openssl pkcs12 -in {name} -nokeys -out ca.pem; {CA_FLAG}; {OLD_CIPHER}"),
+        PemPart::Chain | PemPart::Key if is_java_format => format!(
+            "keytool -importkeystore -srckeystore {name} -destkeystore converted.p12 -deststoretype PKCS12 && {}",
+            client_conversion("converted.p12")
         ),
-        (_, false) => format!("openssl pkcs12 -in {name} -nodes -out client.pem; {client_flags}"),
+        PemPart::Chain | PemPart::Key => format!("{}; {OLD_CIPHER}", client_conversion(&name)),
     }
+}
+
+/// Two commands, because TLS needs the key's own certificate first, and a store may start with its CA.
+fn client_conversion(store: &str) -> String {
+    format!(
+        "openssl pkcs12 -in {store} -nodes -clcerts -out client.pem && \
+         openssl pkcs12 -in {store} -nokeys -cacerts >> client.pem; \
+         then add --cert-file client.pem --key-file client.pem"
+    )
 }

@@ -22,6 +22,10 @@ fn with_properties(text: &str) -> Workspace {
     "basic.auth.credentials.source=SASL_INHERIT\nsasl.jaas.config=Plain required username='key' password=\"s3cret\";",
     BASIC
 )]
+#[case::sasl_with_an_escaped_quote(
+    "basic.auth.credentials.source=SASL_INHERIT\nsasl.jaas.config=Plain required username='key' password='a\\\\'b';",
+    "Basic a2V5OmEnYg=="
+)]
 #[case::token("bearer.auth.credentials.source=STATIC_TOKEN\nbearer.auth.token=s3cret", "Bearer s3cret")]
 #[tokio::test]
 async fn credentials_are_sent(#[case] properties: &str, #[case] expected: &str) {
@@ -39,6 +43,7 @@ async fn credentials_are_sent(#[case] properties: &str, #[case] expected: &str) 
 #[case::wrong_flag("check --config client.properties", "basic.auth.user.info=key:s3cret", "use --command-config")]
 #[case::only_a_password("check --config client.properties", "key:s3cret", "not a project file")]
 #[case::no_user("plan --command-config client.properties", "basic.auth.user.info=s3cret", "USER:PASSWORD")]
+#[case::placeholder("plan --command-config client.properties", "basic.auth.user.info=key:${env:A}", "config provider")]
 #[case::bad_escape("plan --command-config client.properties", "basic.auth.user.info=s3cret\\uZZZZ", "line 1")]
 #[case::java_store(
     "plan --command-config client.properties",
@@ -48,7 +53,7 @@ async fn credentials_are_sent(#[case] properties: &str, #[case] expected: &str) 
 #[case::pkcs12(
     "plan --registry http://127.0.0.1:1 --cert-file a.p12 --key-file a.p12",
     "",
-    "openssl pkcs12 -in 'a.p12'"
+    "openssl pkcs12 -in 'a.p12' -nodes -clcerts"
 )]
 #[tokio::test]
 async fn error_says_what_to_do_without_the_secret(#[case] line: &str, #[case] properties: &str, #[case] part: &str) {
@@ -59,4 +64,16 @@ async fn error_says_what_to_do_without_the_secret(#[case] line: &str, #[case] pr
     let output = workspace.pipe(line, "").await;
 
     assert!(output.code == 2 && output.stderr.contains(part) && !output.stderr.contains("s3cret"), "{}", output.stderr);
+}
+
+#[tokio::test]
+async fn credentials_do_not_follow_a_variable_to_another_registry() {
+    let other = Fake::start(Flavour::Confluent).await;
+    let workspace = with_properties("schema.registry.url=https://127.0.0.1:1\nbasic.auth.user.info=key:s3cret");
+    let mut command = workspace.command("plan --command-config client.properties");
+
+    let output = command.env("SCHEMA_REGISTRAR_REGISTRY", other.url()).output().await.unwrap();
+
+    assert!(String::from_utf8_lossy(&output.stderr).contains("unset the variable"));
+    assert!(other.log().is_empty());
 }
