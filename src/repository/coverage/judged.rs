@@ -12,20 +12,22 @@ use crate::repository::tree::changes::Changes;
 
 #[derive(Default)]
 pub struct JudgedTexts {
-    /// By changed file, once for each resource that has the text.
+    /// The checked texts of each changed file. A text appears once for each resource that has it.
     texts: HashMap<PathBuf, Vec<Rc<str>>>,
     /// The most resources that any one environment, or the files outside all of them, took from a file.
     resource_counts: HashMap<PathBuf, usize>,
-    /// The changed file that each path leads to.
+    /// Caches the changed file that each path leads to, possibly through a link. None if it is unchanged.
     changed_files: HashMap<PathBuf, Option<PathBuf>>,
 }
 
 impl JudgedTexts {
-    /// Adds the resources of one environment, or those outside all of them.
+    /// Adds the resources of one environment (a rendered kustomization, chart or directory), or those outside all of
+    /// them.
     pub fn add_unit(&mut self, resources: &[Rc<Resource>], changes: &Changes) {
         let config_maps = resources.iter().filter(|resource| resource.kind == "ConfigMap");
         let config_maps: HashMap<_, _> = config_maps.map(|config_map| (&config_map.key, config_map)).collect();
         let mut counts: HashMap<&Path, usize> = HashMap::new();
+        // Resources that were only loaded as context for others got no verdict.
         for resource in resources.iter().filter(|resource| resource.is_reported()) {
             *counts.entry(&resource.source.path).or_default() += 1;
 

@@ -1,6 +1,9 @@
 //! Finds compatibility levels in the files that no environment has read.
 //!
 //! A helmfile or an ApplicationSet may give a Schema a stricter level than the one that it was judged at.
+//!
+//! An *environment* is a kustomization, chart or directory that the check knows. A *deployer* is a Flux or Argo CD
+//! object, and it was *followed* if the files that it applies were found in this repository.
 
 use std::collections::HashSet;
 use std::path::{Path, PathBuf};
@@ -26,15 +29,16 @@ pub struct UnreadLevel {
     pub location: Location,
 }
 
-/// Finds each level once per file. `read` are the files of the known environments and resources, and `resolved` the
+/// Finds each level once per file. `read` are the files of the known environments and resources, and `followed` the
 /// names of the deployers that were followed.
 pub fn unread_levels<'a>(
     listing: impl Iterator<Item = &'a PathBuf>,
     files: &CachedTree<'_>,
     read: &HashSet<PathBuf>,
-    resolved: &HashSet<String>,
+    followed: &HashSet<String>,
 ) -> Vec<UnreadLevel> {
     let mut found: Vec<UnreadLevel> = Vec::new();
+    // The levels in a file with only this operator's resources are not settings of a deployment tool.
     for file in listing.filter(|file| files.count_if_only_ours(file).is_none() && has_settings(file)) {
         let text = files.text(file);
         let was_read = read.contains(file);
@@ -47,7 +51,7 @@ pub fn unread_levels<'a>(
             for (level, offset) in find_levels(document) {
                 // In a file that was read, only a deployer that was not followed can have an unapplied level.
                 let may_apply =
-                    if was_read { is_unfollowed_deployer(document, resolved) } else { !has_unrelated_kind(document) };
+                    if was_read { is_unfollowed_deployer(document, followed) } else { !has_unrelated_kind(document) };
                 if !may_apply {
                     break;
                 }
@@ -70,14 +74,14 @@ fn has_settings(file: &Path) -> bool {
 }
 
 /// Whether a document is a deployer whose environments were not found.
-fn is_unfollowed_deployer(document: &str, resolved: &HashSet<String>) -> bool {
+fn is_unfollowed_deployer(document: &str, followed: &HashSet<String>) -> bool {
     match kind_of(document) {
         "ApplicationSet" => true,
         "Application" | "HelmRelease" | "Kustomization" => {
             // A template was either rendered, or its chart is not deployed.
             let is_template = document.contains("{{");
             let is_kustomize_file = document.contains("kustomize.config");
-            !is_template && !is_kustomize_file && !resolved.contains(value_after(document, "name:"))
+            !is_template && !is_kustomize_file && !followed.contains(value_after(document, "name:"))
         }
         _ => false,
     }

@@ -1,4 +1,6 @@
 //! Finds the changed schema texts that got no verdict, such as a schema in a values file that no environment uses.
+//!
+//! A text is *judged* if it was checked as part of some resource. Its *form* is the text without layout and key order.
 
 use std::cell::OnceCell;
 use std::collections::HashSet;
@@ -101,6 +103,7 @@ impl TextSearch<'_> {
             let form = comparable_form(&current.text);
             let same_place = earlier_texts.iter().position(|old| old.place == current.place);
             let earlier = same_place.map(|index| earlier_texts.swap_remove(index));
+            // Compare with the same place, or else with the rest of the file. A new file may be a deleted one, renamed.
             let is_unchanged = match &earlier {
                 Some(old) => comparable_form(&old.text) == form,
                 None if self.change.before.has_file(file) => earlier_forms.contains(&form),
@@ -139,6 +142,7 @@ fn is_too_large(text: &str) -> bool {
 /// Explains why a file cannot be searched. None if it is readable or deleted, or cannot have a schema.
 fn why_unreadable(file: &Path, tree: &dyn Tree) -> Option<String> {
     let Some(Err(error)) = tree.text(file, source::MAX_MIB) else { return None };
+    // Read the raw bytes up to the higher limit for any file, so that images and data are not reported.
     if tree.read(&tree.file(file)?, MAX_MIB << 20).is_ok_and(|bytes| !may_have_schema(&bytes)) {
         return None;
     }
@@ -151,8 +155,10 @@ fn why_unreadable(file: &Path, tree: &dyn Tree) -> Option<String> {
 
 /// `bytes` are a whole file, or its start if they reach the limit. A null byte near the start marks a binary file.
 fn may_have_schema(bytes: &[u8]) -> bool {
+    // As many as git looks at.
+    const BINARY_PROBE_BYTES: usize = 8000;
     const WORDS: [&str; 6] = ["fields", "symbols", "properties", "schema", "Schema", "message "];
-    let is_binary = bytes.iter().take(8000).any(|byte| *byte == 0);
+    let is_binary = bytes.iter().take(BINARY_PROBE_BYTES).any(|byte| *byte == 0);
     let text = String::from_utf8_lossy(bytes);
     !is_binary && (bytes.len() as u64 >= MAX_MIB << 20 || WORDS.iter().any(|word| text.contains(word)))
 }

@@ -1,5 +1,8 @@
 //! Finds the environments that Flux and Argo CD deploy.
 //!
+//! An *environment* is a kustomization, chart or directory that is deployed as a whole. A *deployer* is the Flux
+//! Kustomization, HelmRelease or Argo CD Application that applies one. *Our resources* are this operator's kinds.
+//!
 //! Deployers form trees: a Kustomization in `clusters/production` applies `apps/production`, whose HelmRelease applies
 //! a chart with Schemas. The search starts at the roots, which nothing includes, and goes down one level at a time.
 
@@ -38,6 +41,7 @@ pub struct Deployed {
 
 /// A parent environment that cannot be rendered. Its deployers were read as written, unless they are templates.
 pub struct ParentFailure {
+    /// The steps from the root to it. The ids of its descendants start with these.
     id: Vec<String>,
     pub file: PathBuf,
     pub why: String,
@@ -53,10 +57,15 @@ impl ParentFailure {
 
 pub struct DeployerSearch<'a> {
     pub files: &'a CachedTree<'a>,
+    /// Runs kustomize and Helm. If None, deployers are read as they are written.
     pub outputs: Option<&'a Outputs>,
+    /// Whether `files` are an earlier revision, as opposed to the change under review.
     pub is_earlier: bool,
+    /// The root directory of the repository.
     pub top: &'a Path,
+    /// The repository's remote URLs, which show whether a deployer points to it.
     pub remotes: &'a [String],
+    /// Whether registrar.yaml excludes a file.
     pub is_excluded: &'a dyn Fn(&Path) -> bool,
 }
 
@@ -65,7 +74,7 @@ struct Node {
     environment: Environment,
     inputs: Rc<Inputs>,
     has_deployers: bool,
-    /// The id of the outermost deployer that leads to it.
+    /// The id of the outermost deployer that leads to it. The nodes that share it form a *branch* of the tree.
     branch: Vec<String>,
     root: Rc<ParentEnvironment>,
 }
@@ -79,6 +88,7 @@ struct Pending {
 impl DeployerSearch<'_> {
     /// Follows all deployers. `listing` has the YAML files, and `known` the environments that nothing includes.
     pub fn follow(&self, listing: &[PathBuf], known: &[(&Environment, &Inputs)]) -> Deployed {
+        // A file that is known to have only our resources need not be searched.
         let deployer_files: Vec<_> = listing
             .iter()
             .filter(|file| self.files.count_if_only_ours(file).is_none() && self.may_have_deployer(file))
@@ -128,7 +138,7 @@ impl DeployerSearch<'_> {
         for _ in 0..MAX_DEPTH {
             for parent in self.read_parents(reader, std::mem::take(&mut pending), &mut deployed.failures) {
                 for node in self.children_of(&parent, reader, &mut deployed.resolved_names) {
-                    // Deployers that apply each other would be found in every order.
+                    // Visit a deployer once per branch. If several apply each other, many routes lead to each.
                     let deployer = node.environment.deployer.as_ref();
                     let kind_and_name = deployer.map(|deployer| (deployer.kind.clone(), deployer.name.clone()));
                     if !seen.insert((node.branch.clone(), kind_and_name, node.environment.description())) {
@@ -179,6 +189,7 @@ impl DeployerSearch<'_> {
             }
             single_files.retain(|file| !own.contains(file));
             roots.push((*environment).clone());
+            // Unless registrar.yaml lists the chart, each file such as `values-prod.yaml` may be deployed too.
             let is_listed =
                 known.iter().any(|(other, _)| other.project_file.is_some() && other.root() == environment.root());
             if !is_listed {
@@ -236,7 +247,7 @@ impl DeployerSearch<'_> {
 
         let mut nodes = Vec::new();
         for document in &parent.output.documents {
-            // Looking up values may render other environments, so first see whether the deployer matters.
+            // Looking up its ConfigMaps and Secrets may render other environments, so first see whether the deployer matters.
             let candidates = reader.applied_without_values(&document.value, parent);
             if !candidates.is_empty() {
                 resolved_names.insert(document.text("/metadata/name").to_owned());
@@ -256,6 +267,7 @@ impl DeployerSearch<'_> {
                 if self.is_left_out(&environment, &inputs) {
                     continue;
                 }
+                // If `parent` is the root, this deployer starts a branch.
                 let branch = child_of_root.map_or(id, |ancestor| ancestor.id.clone());
                 let has_deployers = self.has_deployers(&inputs);
                 nodes.push(Node { environment, inputs, has_deployers, branch, root: root.clone() });
@@ -282,11 +294,13 @@ impl DeployerSearch<'_> {
         let file = self.source_file_of(document, &parent.inputs);
         let parent_deployer = parent.environment.deployer.as_ref();
 
+        // The paths and names that lead here, which tell one cluster from another.
         let mut route = parent_deployer.map(|deployer| deployer.route.clone()).unwrap_or_default();
         route.push(parent.environment.root().to_owned());
         route.extend_from_slice(&parent.environment.values);
         route.extend([file.clone(), PathBuf::from(&name)]);
 
+        // The files whose change may change this deployer.
         let mut sources = parent_deployer.map(|deployer| deployer.sources.clone()).unwrap_or_default();
         sources.extend(parent.inputs.files.iter().cloned());
         sources.extend_from_slice(referenced_files);
@@ -314,6 +328,7 @@ impl DeployerSearch<'_> {
             let text = self.files.text(file);
             let has_name = [",", "\n", "\r", "}"].iter().any(|end| text.contains(&format!("name: {name}{end}")));
             let has_name_and_kind = has_name && text.contains(deployer.text("/kind"));
+            // Strongest evidence first.
             (is_rendered_from(deployer, file), has_name_and_kind, inputs.manifests.contains(file))
         });
         best.unwrap_or(&inputs.main_file).clone()
@@ -366,6 +381,7 @@ fn without_repeated_branches(mut nodes: Vec<Node>) -> Vec<Node> {
     nodes
 }
 
+/// Whether `node` applies the files that define `root`: its values files, its single file, or its main file.
 fn includes_root(node: &Node, root: &ParentEnvironment) -> bool {
     if !root.environment.values.is_empty() {
         root.environment.values.iter().all(|file| node.environment.values.contains(file))

@@ -1,7 +1,10 @@
-//! Finds the environments of one revision, and decides which of them are judged.
+//! Finds the environments of one revision, and decides which of them are checked.
 //!
 //! They have three sources: registrar.yaml *lists* some, Flux or Argo CD *deploys* some, and the remaining
 //! kustomizations, charts and directories are *discovered* from their files.
+//!
+//! An *environment* is deployed as a whole, and its *deployer* is the Flux or Argo CD object that applies it. Its
+//! *root* is the directory that is rendered, and its *inputs* are the files that rendering reads.
 
 use std::collections::{BTreeSet, HashSet};
 use std::path::{Path, PathBuf};
@@ -24,21 +27,25 @@ use crate::repository::renderers::values_files::{named_variants, variants_by_con
 use crate::repository::tree::disk::is_hidden;
 use crate::repository::tree::{Tree, git};
 
+const MAX_PROJECT_FILE_MIB: u64 = 1;
+
 /// What to look for. It is the same for every revision.
 pub struct Search {
-    /// The paths on the command line. Only the environments that read a file below them are judged.
+    /// The paths on the command line. Only the environments that read a file below them are checked.
     named: Vec<PathBuf>,
     project_files: Vec<PathBuf>,
+    /// The resources outside kustomizations and charts that are declared several times, as in `dev/` and `prod/`.
     plain_resources: Vec<PlainResource>,
     /// The directory that the paths in deployers start from.
     top: PathBuf,
+    /// The repository's remote URLs, which show whether a deployer points to it.
     remotes: Vec<String>,
 }
 
 /// The environments of one revision.
 #[derive(Default)]
 pub struct FoundEnvironments {
-    /// The environments that are judged.
+    /// The environments that are checked.
     pub selected: Vec<Environment>,
     /// Those that may be deployed too, such as a values file that nothing uses. They can only cause a warning.
     pub possible: Vec<Environment>,
@@ -47,6 +54,7 @@ pub struct FoundEnvironments {
     /// The listed and discovered directories of manifests, whatever deploys them.
     pub directories: Vec<Environment>,
     pub deployed: Deployed,
+    /// What unsupported tools, such as helmfile or scripts, seem to deploy.
     pub other_tools: OtherTools,
     /// The directory that the paths in deployers start from.
     pub top: PathBuf,
@@ -57,6 +65,7 @@ pub struct FoundEnvironments {
 /// A discovered kustomization, chart or directory, which may or may not be deployed on its own.
 struct Candidate {
     environment: Environment,
+    /// Whether others include it: nothing includes an `Outermost` one, while others build on a `Base` or a `Part`.
     standing: Standing,
     inputs: Inputs,
 }
@@ -66,9 +75,11 @@ struct RevisionSearch<'a> {
     search: &'a Search,
     files: &'a CachedTree<'a>,
     projects: Vec<Project>,
+    /// The environments that registrar.yaml lists.
     listed: Vec<Environment>,
+    /// All files of the revision.
     listing: &'a [PathBuf],
-    /// Without those in hidden directories.
+    /// The YAML files of `listing`, without those in hidden directories.
     yaml_files: Vec<PathBuf>,
 }
 
@@ -85,7 +96,8 @@ impl Search {
         !self.plain_resources.is_empty()
     }
 
-    /// Searches the whole repository. Without `outputs` no program runs, and deployers are read as they are written.
+    /// Searches the whole repository. `outputs` runs kustomize and Helm; without it, deployers are read as they are
+    /// written. `is_earlier` is false for the change under review.
     pub fn find(&self, files: &CachedTree<'_>, outputs: Option<&Outputs>, is_earlier: bool) -> FoundEnvironments {
         let tops: BTreeSet<_> = self.named.iter().map(|path| files.tree.top_of(path).unwrap_or(path)).collect();
         let mut listing: Vec<_> = tops.into_iter().flat_map(|top| files.tree.walk_files(top)).collect();
@@ -198,7 +210,7 @@ impl RevisionSearch<'_> {
         found.possible.extend(variants);
     }
 
-    /// Adds a discovered kustomization or chart to the judged environments, to the possible ones, or to neither.
+    /// Adds a discovered kustomization or chart to the checked environments, to the possible ones, or to neither.
     fn add_overlay_or_chart(
         &self,
         candidate: Candidate,
@@ -208,23 +220,26 @@ impl RevisionSearch<'_> {
         let Candidate { environment, standing, inputs } = candidate;
         let root = environment.root();
         let deployments: Vec<_> = found.deployed.environments.iter().filter(|other| other.root() == root).collect();
-        let is_included = deployed_files.contains(&inputs.main_file);
-        let is_covered_by_deployer = !deployments.is_empty() || (is_included && standing == Standing::Outermost);
+        let is_read_by_deployer = deployed_files.contains(&inputs.main_file);
+        let is_covered_by_deployer =
+            !deployments.is_empty() || (is_read_by_deployer && standing == Standing::Outermost);
 
-        // These are judged as part of another environment, but something else may also deploy them as they are.
+        // These are checked as part of another environment, but something else may also deploy them as they are.
         if is_covered_by_deployer || standing == Standing::Base {
             let is_named_by_other_tool = !found.other_tools.files_naming(root, &self.search.top).is_empty();
             let deployers: Vec<_> = deployments.iter().filter_map(|other| other.deployer.as_ref()).collect();
-            let is_unproven = !deployers.is_empty() && deployers.iter().all(|deployer| deployer.may_be_elsewhere);
-            if is_named_by_other_tool || is_unproven {
+            let may_be_other_repository =
+                !deployers.is_empty() && deployers.iter().all(|deployer| deployer.may_be_elsewhere);
+            if is_named_by_other_tool || may_be_other_repository {
                 found.possible.push(environment);
             }
             return;
         }
 
+        // Once registrar.yaml lists environments, one that it leaves out is only a possible one.
         let project_lists_others = self.projects_around(root).any(|project| !project.environments.is_empty());
         let is_root_listed = self.listed.iter().any(|listed| listed.root() == root);
-        if is_included || project_lists_others || standing == Standing::Part || is_root_listed {
+        if is_read_by_deployer || project_lists_others || standing == Standing::Part || is_root_listed {
             found.possible.push(environment);
         } else {
             found.selected.push(environment);
@@ -266,7 +281,7 @@ impl RevisionSearch<'_> {
             if standing.is_environment() && !has_deployer {
                 need_unique_name.push(environment);
             } else {
-                // An environment's name must not change because one of its parts is found too.
+                // Kept out of the unique naming, where it could force a longer name on a real environment.
                 environment.name = paths::file_name(environment.root()).to_owned();
             }
         }
@@ -300,11 +315,12 @@ impl RevisionSearch<'_> {
     /// Whether an environment is defined below the named paths, or reads a file there.
     fn is_in_scope(&self, environment: &Environment, inputs: &Inputs) -> bool {
         let is_below = |file: &Path| self.search.named.iter().any(|path| file.starts_with(path));
-        let is_link_into_them = |file: &PathBuf| self.files.tree.file(file).is_some_and(|entry| is_below(&entry.real));
+        let links_into_named_path =
+            |file: &PathBuf| self.files.tree.file(file).is_some_and(|entry| is_below(&entry.real));
         environment.project_file.as_deref().is_some_and(is_below)
             || environment.places().any(is_below)
             || inputs.files.iter().any(|file| is_below(file))
-            || (inputs.has_our_resources() && inputs.files.iter().any(is_link_into_them))
+            || (inputs.has_our_resources() && inputs.files.iter().any(links_into_named_path))
     }
 
     fn projects_around<'s>(&'s self, path: &'s Path) -> impl Iterator<Item = &'s Project> {
@@ -331,5 +347,5 @@ fn add_directory(candidate: Candidate, deployed_files: &HashSet<PathBuf>, found:
 
 /// Reads a registrar.yaml. None if it is missing, unreadable or invalid in this revision.
 pub fn read_project(tree: &dyn Tree, file: &Path) -> Option<Project> {
-    Project::parse(file, &tree.text(file, 1)?.ok()?).ok()
+    Project::parse(file, &tree.text(file, MAX_PROJECT_FILE_MIB)?.ok()?).ok()
 }

@@ -1,4 +1,7 @@
 //! Finds an environment in an earlier revision.
+//!
+//! An *environment* is a kustomization, chart or directory that is deployed as a whole. It is identified by its
+//! *deployer*, the Flux or Argo CD object that applies it, or else by its files.
 
 use super::discovery::{FoundEnvironments, read_project};
 use crate::repository::renderers::cached_tree::CachedTree;
@@ -70,10 +73,11 @@ fn has_files(environment: &Environment, files: &CachedTree<'_>) -> bool {
     if environment.directory.is_some() { !inputs.files.is_empty() } else { files.has_file(&inputs.main_file) }
 }
 
-/// Whether an environment of the base no longer deploys anything of ours, as opposed to being found in another way.
+/// Whether an earlier environment no longer deploys any of this operator's resources. `head` and `found` describe the
+/// working tree.
 pub fn is_removed(former: &Environment, head: &CachedTree<'_>, found: &FoundEnvironments) -> bool {
     if former.deployer.is_some() {
-        // registrar.yaml may list what its deployer still applies.
+        // Search all deployed environments: `found.selected` omits those that registrar.yaml also lists.
         return !found.deployed.environments.iter().any(|current| is_same_environment(current, former));
     }
     !has_files(former, head)

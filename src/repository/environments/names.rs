@@ -1,4 +1,7 @@
 //! Names the environments that registrar.yaml does not list. No IO.
+//!
+//! An *environment* is a kustomization, chart or directory that is deployed as a whole, and its *deployer* is the Flux
+//! or Argo CD object that applies it. A chart `orders` that is deployed twice may give `orders-dev` and `orders-prod`.
 
 use std::collections::HashSet;
 use std::path::Path;
@@ -58,6 +61,7 @@ fn distinguishing_words(environment: &Environment, others: &[&Environment]) -> V
     loop {
         let occurrences = |word: &String| remaining.iter().filter(|words| words.contains(word)).count();
         let Some(rarest) = own_words.iter().min_by_key(|word| occurrences(word)) else { break };
+        // No environment remains, or no word rules out another one.
         if occurrences(rarest) == remaining.len() {
             break;
         }

@@ -1,6 +1,6 @@
 //! Guesses which directories are deployed by unsupported tools: ApplicationSets, helmfile, Terraform and scripts.
 //!
-//! This is a guess, so it only ever adds a possible environment.
+//! This is a guess, so a directory that is found in this way can cause a warning, but never an error.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -63,6 +63,7 @@ fn may_deploy_something(file: &Path, files: &CachedTree<'_>) -> bool {
 
 /// Splits a text into words that can be compared with paths: `./envs/${STAGE}/` becomes `envs/*`.
 fn words_of(text: &str) -> BTreeSet<String> {
+    // Matches `{{ x }}`, `${{ x }}`, `${x}` and `$x`.
     static VARIABLE: LazyLock<Option<Regex>> = LazyLock::new(|| Regex::new(r"\$?\{\{.*?\}\}|\$\{.*?\}|\$\w+").ok());
     let text = VARIABLE.as_ref().map_or(text.into(), |pattern| pattern.replace_all(text, "*"));
     let words = text.split(|character: char| character.is_whitespace() || "\"',=[]{}".contains(character));
@@ -70,6 +71,7 @@ fn words_of(text: &str) -> BTreeSet<String> {
 }
 
 fn names_directory(word: &str, directory: &Path) -> bool {
+    // A bare `*` or `*/*` would match almost any directory.
     let is_pattern = word.contains('*') && word.contains('/') && word.contains(char::is_alphanumeric);
     if is_pattern {
         WildMatch::new(word).matches(&paths::with_slashes(directory))

@@ -3,6 +3,9 @@
 //! A parent environment contains deployers, which apply further environments. For example, `clusters/production` has
 //! a Flux Kustomization that applies `apps/production`, with variables from a ConfigMap. Each cluster may have a
 //! ConfigMap of that name, so the lookup only covers the objects that are deployed to the same cluster.
+//!
+//! An *environment* is a kustomization, chart or directory that is deployed as a whole. A *deployer* is a Flux
+//! Kustomization, a HelmRelease or an Argo CD Application.
 
 use std::cell::RefCell;
 use std::collections::HashMap;
@@ -22,11 +25,14 @@ use crate::repository::renderers::outputs::{Output, Outputs, read_output};
 use crate::repository::renderers::renderer::Request;
 use crate::repository::renderers::selection::inputs_of;
 
+const ANY_NAMESPACE: &str = "";
+
 /// An environment whose output contains deployers.
 pub struct ParentEnvironment {
     pub environment: Environment,
-    /// The same in every revision.
+    /// The steps from the root to this environment. They are the same in every revision.
     pub id: Vec<String>,
+    /// The files that rendering reads.
     pub inputs: Inputs,
     pub output: Rc<Output>,
     /// The environment whose deployer applies this one. None for a root.
@@ -39,7 +45,8 @@ impl ParentEnvironment {
         std::iter::successors(Some(self), |child| child.parent.as_deref())
     }
 
-    /// Whether it is only a file that nothing is known to deploy.
+    /// Whether it stands for one file with deployers that no kustomization or chart includes. Such a root is
+    /// represented as the file's directory, with only that file selected.
     pub fn is_single_file(&self) -> bool {
         self.environment.directory.is_some()
             && !self.environment.settings.selection.include.is_empty()
@@ -72,7 +79,9 @@ pub struct Manifests {
 /// Reads parent environments. Without `outputs` no program runs, and the manifests count as they are written.
 pub struct ParentReader<'a> {
     pub files: &'a CachedTree<'a>,
+    /// Runs kustomize and Helm, and caches their output.
     pub outputs: Option<&'a Outputs>,
+    /// Whether `files` are an earlier revision, as opposed to the change under review.
     pub is_earlier: bool,
     pub repository: Repository,
     /// The results of earlier lookups, keyed by the object and the place that was searched.
@@ -117,7 +126,7 @@ impl ParentReader<'_> {
             if kind != "GitRepository" {
                 return None;
             }
-            let found = self.find_in_ancestors(parent, ObjectName { kind, name, namespace: "" })?;
+            let found = self.find_in_ancestors(parent, ObjectName { kind, name, namespace: ANY_NAMESPACE })?;
             Some(found.value)
         };
         let surroundings = Surroundings { files: self.files, repository: &self.repository, find_object: &find_object };
@@ -129,8 +138,8 @@ impl ParentReader<'_> {
         let deployer_namespace = deployer["metadata"]["namespace"].as_str().unwrap_or_default();
         let referenced_files = RefCell::new(Vec::new());
         let find_object = |kind: &str, name: &str| {
-            // A source may be in another namespace, but values may not.
-            let namespace = if kind == "GitRepository" { "" } else { deployer_namespace };
+            // A GitRepository may be in any namespace. ConfigMaps and Secrets must be in the deployer's.
+            let namespace = if kind == "GitRepository" { ANY_NAMESPACE } else { deployer_namespace };
             let wanted = ObjectName { kind, name, namespace };
             let found = self.find_in_ancestors(parent, wanted).or_else(|| self.find_in_siblings(parent, wanted))?;
             referenced_files.borrow_mut().extend(found.files);
@@ -181,6 +190,7 @@ impl ParentReader<'_> {
     /// Looks for an object in the environments that the other deployers of the same cluster apply.
     fn find_in_siblings(&self, parent: &ParentEnvironment, wanted: ObjectName<'_>) -> Option<FoundObject> {
         parent.chain().find_map(|ancestor| {
+            // The single files of one directory have the same siblings, so they share a cache entry.
             let place = if ancestor.is_single_file() {
                 format!("{:?}", ancestor.environment.root())
             } else {

@@ -1,4 +1,7 @@
 //! Decides, without rendering, whether a change can affect any environment.
+//!
+//! An *environment* is a kustomization, chart or directory that is deployed as a whole, and a *deployer* is the Flux or
+//! Argo CD object that applies one. A *plain file* is a schema in its own file, such as an `.avsc`.
 
 use std::collections::HashSet;
 use std::path::{Path, PathBuf};
@@ -62,14 +65,15 @@ impl Change<'_> {
         })
     }
 
-    /// Whether an input may have changed, apart from documentation and the files in `others`. Git reports no change
+    /// Whether an input may have changed, apart from documentation and the files in `except`. Git reports no change
     /// to a file that it ignores, so an input that the earlier revision lacks counts as changed.
-    pub fn touches(&self, inputs: &Inputs, others: &[&Path]) -> bool {
-        let is_read = |file: &Path| !matches!(&*extension(file), "md" | "rst" | "adoc") && !others.contains(&file);
+    pub fn touches(&self, inputs: &Inputs, except: &[&Path]) -> bool {
+        let matters = |file: &Path| !matches!(&*extension(file), "md" | "rst" | "adoc") && !except.contains(&file);
+        // Helm creates packaged dependencies and Chart.lock itself, so their absence from git is no change.
         let may_be_ignored =
             |file: &Path| !self.before.has_file(file) && extension(file) != "tgz" && !file.ends_with("Chart.lock");
-        inputs.changed_files(self.changes).any(is_read)
-            || inputs.files.iter().any(|file| is_read(file) && may_be_ignored(file))
+        inputs.changed_files(self.changes).any(matters)
+            || inputs.files.iter().any(|file| matters(file) && may_be_ignored(file))
     }
 
     /// Whether a changed file has or had schemas, our resources or project settings, or used to deploy them.

@@ -1,4 +1,7 @@
 //! Renders environments into inventories.
+//!
+//! An *environment* is a kustomization, chart or directory that is deployed as a whole, and its *deployer* is the Flux
+//! or Argo CD object that applies it. An [`Inventory`] has the resulting resources and the files that they come from.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -20,6 +23,7 @@ use crate::repository::tree::Tree;
 
 pub struct EnvironmentReader {
     pub search: Search,
+    /// Runs kustomize and Helm, and caches their output.
     pub outputs: Outputs,
     pub classifier: Rc<RefCell<FileClassifier>>,
     pub projects: Rc<Projects>,
@@ -45,7 +49,7 @@ impl Rendering {
 }
 
 impl EnvironmentReader {
-    /// Renders environments of the revision that has `files`.
+    /// Renders environments of the revision that has `files`. `is_earlier` is false for the change under review.
     pub fn render(&self, environments: &[&Environment], files: &CachedTree<'_>, is_earlier: bool) -> Vec<Rendering> {
         let requests: Vec<_> =
             environments.iter().map(|environment| Request { environment, files, is_earlier }).collect();
@@ -70,7 +74,8 @@ impl EnvironmentReader {
                 existing.push(&**old);
             }
         }
-        let mut rendered = self.render(&existing, files, true).into_iter();
+        let is_earlier = true;
+        let mut rendered = self.render(&existing, files, is_earlier).into_iter();
 
         let mut renderings = Vec::new();
         for (counterpart, environment) in counterparts.into_iter().zip(environments) {
@@ -89,22 +94,25 @@ impl EnvironmentReader {
     /// Renders one environment as it was in a commit of the history.
     pub fn render_in_history(&self, environment: &Environment, tree: &dyn Tree, follows_renames: bool) -> Rendering {
         let files = CachedTree::new(tree);
+        let is_earlier = true;
+        // A batch of one environment has exactly one rendering.
+        let only = |mut batch: Vec<Rendering>| batch.remove(0);
         let Some(deployer) = &environment.deployer else {
-            return self.render_earlier(&[environment], &files, &FoundEnvironments::default()).remove(0);
+            return only(self.render_earlier(&[environment], &files, &FoundEnvironments::default()));
         };
 
         // First look for the deployer only in the files that define it now.
         let listing = deployer.sources.iter().filter(|file| files.has_file(file)).cloned().collect();
-        let found = self.search.find_among(listing, &files, Some(&self.outputs), true);
-        let rendering = self.render_earlier(&[environment], &files, &found).remove(0);
+        let found = self.search.find_among(listing, &files, Some(&self.outputs), is_earlier);
+        let rendering = only(self.render_earlier(&[environment], &files, &found));
         if !follows_renames || !matches!(rendering, Rendering::DidNotExist) {
             return rendering;
         }
 
         // It may have been renamed or moved, so search the whole commit.
-        let found = self.search.find(&files, Some(&self.outputs), true);
+        let found = self.search.find(&files, Some(&self.outputs), is_earlier);
         match most_similar(environment, &found.selected) {
-            Some(former) => self.render(&[former], &files, true).remove(0),
+            Some(former) => only(self.render(&[former], &files, is_earlier)),
             None => Rendering::DidNotExist,
         }
     }

@@ -27,11 +27,12 @@ const MIN_SEARCHED_LENGTH: usize = 24;
 
 pub struct SourceTracer<'a> {
     environment: &'a Environment,
+    /// The files that rendering the environment (a kustomization, chart or directory) reads.
     inputs: &'a Inputs,
     files: &'a CachedTree<'a>,
     /// The resources in the manifests that kustomizations list, by name.
     manifests: HashMap<String, Vec<Rc<Resource>>>,
-    /// The Schemas that projects derive from plain files, by name.
+    /// The Schemas that a registrar.yaml derives from plain schema files, such as `.avsc`, by name.
     project_sources: HashMap<&'a str, &'a Rc<Resource>>,
     /// The environment's files, read when the first text is searched for.
     texts: OnceCell<Vec<InputFile<'a>>>,
@@ -41,7 +42,7 @@ pub struct SourceTracer<'a> {
 struct InputFile<'a> {
     path: &'a Path,
     content: Rc<str>,
-    /// Rendering indents a text, and may change its line endings.
+    /// `content` for comparing, because rendering indents a text and may change its line endings.
     without_whitespace: String,
 }
 
@@ -55,7 +56,7 @@ impl<'a> SourceTracer<'a> {
     ) -> SourceTracer<'a> {
         let mut manifests: HashMap<_, Vec<_>> = HashMap::new();
         for path in &inputs.manifests {
-            // Any other file is only parsed if it may have a ConfigMap.
+            // Parse only the files that may have one of this operator's resources or a ConfigMap.
             let is_relevant = files.mentions_our_group(path) || files.text(path).contains("ConfigMap");
             if !is_relevant {
                 continue;
@@ -74,6 +75,7 @@ impl<'a> SourceTracer<'a> {
 
     /// Builds the inventory of rendered documents. It keeps a ConfigMap only if a resource still reads its text there.
     pub fn inventory_of_output(&self, documents: &[Document]) -> Inventory {
+        // The path stays empty until `locate_in_sources` finds it.
         let rendered = documents.iter().filter_map(|document| Resource::of_manifest(document.clone(), Path::new("")));
         let (config_maps, others): (Vec<_>, Vec<_>) = rendered.partition(|resource| resource.kind == "ConfigMap");
         let by_key: HashMap<_, _> = config_maps.iter().map(|config_map| (&config_map.key, config_map)).collect();
@@ -91,6 +93,7 @@ impl<'a> SourceTracer<'a> {
                 _ => inline_text(resource),
             };
 
+            // If the text is found in a file, `traced` has it inline and no longer needs the ConfigMap.
             let traced = self.locate_in_sources(resource, text, &mut used);
             if let Some(config_map) = config_map
                 && traced.text_and_references().is_some_and(|body| body.spec.schema_from.is_some())
@@ -136,6 +139,8 @@ impl<'a> SourceTracer<'a> {
         let has_two_texts = rendered
             .text_and_references()
             .is_some_and(|body| body.spec.schema_from.is_some() && !body.spec.schema.is_empty());
+        // Keep the manifest's location if the text is written there, or if it wrongly sets both `schema` and
+        // `schemaFrom`.
         if manifest.is_some_and(has_text) || has_two_texts {
             return Resource::new(document, source);
         }
@@ -171,6 +176,7 @@ impl<'a> SourceTracer<'a> {
             candidates.extend(with_variables.flat_map(|(_, resources)| resources).filter(is_same_kind));
         }
 
+        // Strongest evidence first. A longer name is a closer match, and the path only breaks ties.
         candidates.into_iter().max_by_key(|written| {
             let has_same =
                 |field: &str| written.document.value["spec"][field] == rendered.document.value["spec"][field];
@@ -185,7 +191,7 @@ impl<'a> SourceTracer<'a> {
         })
     }
 
-    /// The template in Helm's comment, or else the environment's own file.
+    /// Returns the template in Helm's `# Source:` comment, or else the file that defines the environment.
     fn source_template_of(&self, document: &Document) -> PathBuf {
         let comment = document.source_yaml().lines().find_map(|line| line.strip_prefix("# Source: "));
         if let Some(template) = comment.and_then(|path| self.template_at(path)) {
@@ -210,7 +216,7 @@ impl<'a> SourceTracer<'a> {
         Some(chart.join(rest)).filter(|template| self.inputs.files.contains(template))
     }
 
-    /// The environment's own files, and then those of its deployer.
+    /// The environment's own files, and then those of its deployer, the Flux or Argo CD object that applies it.
     fn searched_files(&self) -> impl Iterator<Item = &'a PathBuf> + use<'a> {
         let own_files = &self.inputs.files;
         let deployer_files = self.environment.deployer.iter().flat_map(|deployer| &deployer.sources);

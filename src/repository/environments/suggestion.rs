@@ -9,7 +9,7 @@ use crate::repository::renderers::values_files::{named_variants, stage_of};
 use crate::repository::tree::Tree;
 
 pub struct Suggestion {
-    /// Those that no deployer applies.
+    /// The kustomizations and charts that no deployer (a Flux or Argo CD object) applies.
     pub environments: Vec<Environment>,
     /// The directory of each chart that has our resources.
     pub charts: Vec<PathBuf>,
@@ -19,7 +19,10 @@ pub struct Suggestion {
 
 pub fn suggest_environments(tree: &dyn Tree, directory: &Path) -> Suggestion {
     let files = CachedTree::new(tree);
-    let found = Search::new(tree, &[directory.to_owned()], Vec::new(), Vec::new()).find(&files, None, false);
+    // Search the working tree without project files, and without running kustomize or Helm.
+    let search = Search::new(tree, &[directory.to_owned()], Vec::new(), Vec::new());
+    let is_earlier = false;
+    let found = search.find(&files, None, is_earlier);
 
     // Only rendering shows what the deployers in a chart apply, so `check` has to find those environments itself.
     let has_templated_deployers = found.deployed.parent_environments.iter().any(|parent| parent.chart.is_some());

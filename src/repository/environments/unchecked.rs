@@ -1,4 +1,7 @@
 //! Finds the changes whose effect on an environment stays unknown because it is not rendered.
+//!
+//! Without `--render`, manifests are checked as they are written. That misses the effect of each *transformation*: a
+//! Helm template, a kustomize patch, or the settings of a *deployer* (the Flux or Argo CD object that applies them).
 
 use std::path::PathBuf;
 
@@ -20,7 +23,8 @@ pub struct UncheckedChange {
 
 /// Finds a changed file whose effect on an environment only rendering would show.
 ///
-/// `foreign_level` is a file with a level that the environment does not have, but that unrendered manifests would get.
+/// `foreign_level` is a file outside the environment that sets a compatibility level, such as another overlay's
+/// SubjectConfig. Without rendering, that level would be applied to this environment's Schemas too.
 pub fn find_unchecked_change(
     environment: &Environment,
     change: &Change<'_>,
@@ -54,6 +58,7 @@ pub fn find_unchecked_change(
     Some(UncheckedChange { changed: changed.clone(), transformation })
 }
 
+/// Whether a text is a ConfigMap, a Secret, or no manifest at all, like a Helm values file.
 fn may_have_values(text: &str) -> bool {
     text.contains("kind: ConfigMap") || text.contains("kind: Secret") || !text.contains("apiVersion")
 }
