@@ -2,6 +2,9 @@
 //!
 //! A new Schema has nothing to be incompatible with. So if the base may only seem to lack it, for example because a
 //! submodule was not fetched, its past is unknown instead.
+//!
+//! The *base* is the revision that a change is compared with, and a *predecessor* is the Schema there that a Schema of
+//! the change (`placed`) continues.
 
 use std::cell::{OnceCell, RefCell};
 use std::collections::HashMap;
@@ -24,7 +27,9 @@ pub struct AbsenceCheck<'a> {
     allows_empty: bool,
     /// Why an environment that the change removes cannot be rendered. The Schema may have come from it.
     unread_environment: Option<&'a str>,
+    /// Caches whether the base commit has templates from which manifests may be rendered.
     has_templates: OnceCell<bool>,
+    /// Caches whether git ignores each file.
     ignored_files: RefCell<HashMap<PathBuf, bool>>,
 }
 

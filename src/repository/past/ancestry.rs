@@ -1,4 +1,7 @@
 //! The versions that Schemas had in HEAD and its ancestors.
+//!
+//! A [`Revision`] has the resources of one commit, and a [`PlacedSchema`] is one of its Schemas with the resolved
+//! subject.
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -15,7 +18,7 @@ use crate::repository::tree::git;
 /// How many merges are searched for a version that only their other parents have.
 const MAX_MERGES: usize = 10;
 
-/// The usual names of the default branch. A feature branch after HEAD is no sign that HEAD is outdated.
+/// The usual names of the default branch. Only later commits on these mean that HEAD is outdated.
 const DEFAULT_BRANCHES: [&str; 5] = [
     "refs/remotes/origin/HEAD",
     "refs/remotes/origin/main",
@@ -26,6 +29,7 @@ const DEFAULT_BRANCHES: [&str; 5] = [
 
 /// The git history behind the working tree.
 pub struct Ancestry {
+    /// The root directory of the repository.
     top: PathBuf,
     /// The hash of HEAD.
     pub head: String,
@@ -74,10 +78,11 @@ impl Ancestry {
     /// The hash of a revision that HEAD replaces without containing it, such as a hotfix or a commit before a rebase.
     pub fn replaced_commit(&self, revision: &str) -> Result<Option<String>, CommandError> {
         let Some(hash) = self.commit_outside_head(revision)? else { return Ok(None) };
-        // A side branch does not replace the default branch: it only lacks the later commits.
+        // HEAD is merely behind a commit that descends from it, or that is on the default branch.
         if self.merge_base(&hash)? == self.head || self.is_on_default_branch(&hash)? {
             return Ok(None);
         }
+        // The default branch replaces a side branch. Of two side branches, the newer one wins.
         let is_replaced =
             self.is_on_default_branch(&self.head)? || self.commit_time(&self.head)? >= self.commit_time(&hash)?;
         Ok(is_replaced.then_some(hash))
@@ -98,6 +103,7 @@ impl Ancestry {
     pub fn branch_ahead(&self) -> Result<Option<(String, String)>, CommandError> {
         let arguments = ["for-each-ref", "--contains", "HEAD", "--format=%(objectname) %(refname:lstrip=2)"];
         let branches = git::run(&self.top, &[&arguments[..], &DEFAULT_BRANCHES].concat())?;
+        // Git sorts by name, so the last match prefers `origin/main` to `origin/HEAD` and to a local branch.
         let ahead = branches.lines().filter_map(|line| line.split_once(' ')).rfind(|(hash, _)| *hash != self.head);
         Ok(ahead.map(|(hash, name)| (name.to_owned(), hash.to_owned())))
     }
@@ -116,8 +122,9 @@ impl Ancestry {
         let revisions = [self.loader.load(&commit)?, self.loader.load_all(&commit, &self.top)?];
         let lacks = |revision: &Revision, placed: &PlacedSchema| {
             let inventory = &revision.inventory;
-            let is_read = inventory.errors.iter().all(|error| matches!(error, CommandError::Missing(_)));
-            is_read
+            // Only a completely read revision proves an absence. A path that does not exist hides nothing.
+            let is_fully_read = inventory.errors.iter().all(|error| matches!(error, CommandError::Missing(_)));
+            is_fully_read
                 && inventory.gaps.is_empty()
                 && !inventory.has_failed(placed.path())
                 && revision.schemas_of_subject(&placed.subject).next().is_none()
@@ -163,7 +170,8 @@ impl Ancestry {
         let commit = Commit::open(&self.top, Some(hash))?;
         let tip = self.loader.load(&commit)?;
         let pair = RevisionPair { earlier: &tip, later: working_tree, later_tree: None };
-        let relatives = pair.relatives(schemas, |_| depth == HistoryDepth::File);
+        let follows_moves = depth == HistoryDepth::File;
+        let relatives = pair.relatives(schemas, |_| follows_moves);
 
         let mut searches: Vec<_> = schemas
             .iter()

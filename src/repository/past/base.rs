@@ -2,6 +2,8 @@
 //!
 //! With `--against-git main`, the *tip* is the latest commit of `main`. If `main` has moved on since the change
 //! branched off, the *fork* is their merge base.
+//!
+//! `head` is the working tree. An *environment* is a kustomization, chart or directory that is rendered as a whole.
 
 use std::collections::BTreeSet;
 
@@ -22,7 +24,7 @@ pub struct Base {
     pub tip: Revision,
     /// Why `tip` is empty, if its environment cannot be rendered.
     pub(super) failure: Option<String>,
-    /// The same as `tip` at the merge base, if that is an earlier commit.
+    /// The same files or environment at the merge base, if that is an earlier commit than the tip.
     pub fork: Option<Inventory>,
     /// Says that an earlier commit stands in for one that cannot be rendered.
     pub note: Option<String>,
@@ -107,6 +109,7 @@ impl Base {
         let (Origin::Directory(directory), Reading::Files) = (&self.origin, &self.loader.reading) else {
             return Ok(());
         };
+        // A change must be able to fix a file that is unreadable in the base.
         self.tip.inventory.excuse_failures(|path, _| head.files.contains_key(path));
         let errors = self.tip.inventory.take_errors();
         if !errors.is_empty() {

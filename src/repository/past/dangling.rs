@@ -15,6 +15,7 @@ pub fn repair_references(earlier: &Snapshot, later: &Snapshot) -> Option<Snapsho
     // The later version may have added the missing file.
     let mut repaired = earlier.clone();
     let is_added = |name: &str| earlier.references.iter().all(|known| known.name != name);
+    // Insert at the front, because references are ordered dependencies first.
     repaired.references.splice(0..0, later.references.iter().filter(|reference| is_added(&reference.name)).cloned());
     if missing_document(&repaired).is_none() {
         return Some(repaired);
@@ -28,6 +29,7 @@ pub fn repair_references(earlier: &Snapshot, later: &Snapshot) -> Option<Snapsho
     if missing_document(&repaired).is_none() { Some(repaired) } else { None }
 }
 
+/// Returns the URL of the first `$ref` that none of the snapshot's references provides.
 fn missing_document(snapshot: &Snapshot) -> Option<String> {
     let text = &snapshot.stored.text;
     if !text.contains("$ref") {

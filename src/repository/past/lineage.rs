@@ -2,6 +2,9 @@
 //!
 //! Each Schema has a [`HistorySearch`], and all searches share one pass over `git log`. Loading a revision is costly,
 //! so it is done only for the commits that may touch a followed Schema.
+//!
+//! A [`PlacedSchema`] is a Schema of one revision with its resolved subject, and a [`Snapshot`] is its text with the
+//! texts that it references. A search is identified by its position in the slice of searches.
 
 use std::collections::{BTreeSet, HashMap, HashSet};
 use std::path::{Path, PathBuf};
@@ -66,9 +69,14 @@ impl Version {
 fn may_be_accepted(snapshot: &Snapshot, placed: &PlacedSchema) -> bool {
     match snapshot.parse(Reading::New, &CONFLUENT_8_3) {
         Ok(_) => true,
+        // The undefined type may come from a reference whose text only the registry has.
         Err(Unreadable::Undefined(_)) => placed.catalog.external_reference(snapshot).is_some(),
-        // An older registry may have accepted it.
-        Err(_) => !snapshot.parse(Reading::Stored, &CONFLUENT_8_3).is_err_and(|error| error.is_refusal()),
+        // An older registry may have accepted it, so parse again with the lenient rules for stored schemas.
+        Err(_) => match snapshot.parse(Reading::Stored, &CONFLUENT_8_3) {
+            Ok(_) => true,
+            // A limit of our own parser does not mean that a registry refuses the text.
+            Err(error) => !error.is_refusal(),
+        },
     }
 }
 
@@ -87,7 +95,7 @@ pub enum HistoryDepth {
     Latest,
     /// Load all versions of the subject.
     Subject,
-    /// Also load the versions that a plain file had under earlier subjects.
+    /// Also load the versions that a schema file, such as an `.avsc`, had under earlier subjects.
     File,
 }
 
@@ -105,7 +113,7 @@ pub struct HistorySearch {
 enum SearchPosition {
     /// `current` is the last of `versions`. Only a change to these files changes it.
     Valid(Vec<PathBuf>),
-    /// `current` was never registered.
+    /// No registry would accept the text of `current`, so it is not a version.
     Invalid,
     /// The commit does not have the Schema, but an earlier one may.
     Absent,
@@ -125,9 +133,11 @@ impl HistorySearch {
 
     /// Records the Schema as the next older commit has it.
     fn visit_commit(&mut self, placed: &PlacedSchema) {
+        // The label stays empty until `attribute_to_commit` sets it.
         self.position = match Version::declared_by(placed, &self.current, "") {
             Some(version) => {
                 match self.versions.last_mut() {
+                    // The same version already existed in this older commit.
                     Some(newer) if !is_new_version(&version.snapshot, &newer.snapshot) => {
                         newer.as_first_committed = version.placed
                     }
@@ -150,6 +160,7 @@ impl HistorySearch {
 
     /// Continues with the predecessor `old`, unless its removal in `later` deleted the subject and so its history.
     fn step_back(&mut self, old: &PlacedSchema, later: &Revision) {
+        // A Schema in an unreadable file only seems to be absent.
         let was_removed = self.position == SearchPosition::Absent && !later.inventory.has_failed(old.path());
         if was_removed
             && let Some(schema) = old.resource.schema()
@@ -161,6 +172,7 @@ impl HistorySearch {
         }
     }
 
+    /// Whether to continue under the former subject of a schema file that was moved or renamed.
     fn follows_moves(&self) -> bool {
         self.position != SearchPosition::Absent
             && (self.depth == HistoryDepth::File || self.current.resource.is_outside_project())
@@ -172,7 +184,9 @@ impl HistorySearch {
 struct SearchIndex {
     /// Searches by file path and by each parent directory, which may be a link or a submodule.
     by_path: HashMap<PathBuf, Vec<usize>>,
+    /// The searches at [`SearchPosition::Invalid`].
     invalid: Vec<usize>,
+    /// The searches at [`SearchPosition::Valid`].
     valid: Vec<usize>,
     /// The searches whose Schema is absent, by resource name, subject, file name and last part of the subject.
     absent_by_word: HashMap<String, Vec<usize>>,
@@ -202,24 +216,24 @@ fn identifying_words(placed: &PlacedSchema) -> impl Iterator<Item = &str> {
 impl SearchIndex {
     fn of_searches(searches: &[HistorySearch]) -> SearchIndex {
         let mut index = SearchIndex::default();
-        for (at, HistorySearch { current, position, .. }) in searches.iter().enumerate() {
+        for (search_id, HistorySearch { current, position, .. }) in searches.iter().enumerate() {
             match position {
                 SearchPosition::Valid(inputs) => {
                     let watched: HashSet<_> = inputs.iter().flat_map(|input| input.ancestors()).collect();
                     for path in watched {
-                        index.by_path.entry(path.to_owned()).or_default().push(at);
+                        index.by_path.entry(path.to_owned()).or_default().push(search_id);
                     }
-                    index.valid.push(at);
+                    index.valid.push(search_id);
                 }
                 SearchPosition::Invalid => {
-                    index.by_path.entry(current.path().to_owned()).or_default().push(at);
-                    index.invalid.push(at);
+                    index.by_path.entry(current.path().to_owned()).or_default().push(search_id);
+                    index.invalid.push(search_id);
                 }
                 SearchPosition::Absent => {
                     // Watch its last path too, because the file may only have been invalid for a few commits.
-                    index.by_path.entry(current.path().to_owned()).or_default().push(at);
+                    index.by_path.entry(current.path().to_owned()).or_default().push(search_id);
                     for word in identifying_words(current) {
-                        index.absent_by_word.entry(word.to_owned()).or_default().push(at);
+                        index.absent_by_word.entry(word.to_owned()).or_default().push(search_id);
                     }
                 }
                 SearchPosition::Finished => {}
@@ -236,6 +250,7 @@ impl SearchIndex {
     fn affected_searches(&self, change: &ChangedPath, parent: &Commit, loader: &Loader) -> Vec<usize> {
         let path = &change.path;
         let name = paths::file_name(path);
+        // registrar.yaml and buf's configuration may change the subject or the imports of any Schema.
         let is_configuration = name == FILE_NAME || name.starts_with("buf.");
         let may_have_had_schema = change.before.is_some() && is_candidate(path);
         let may_be_referenced = may_have_had_schema && loader.loads_everything_at(path);
@@ -244,6 +259,7 @@ impl SearchIndex {
         if is_configuration {
             affected.extend(&self.valid);
         }
+        // An invalid Schema may have been valid before a file that it references changed.
         if is_configuration || may_be_referenced {
             affected.extend(&self.invalid);
         }
@@ -262,13 +278,16 @@ impl SearchIndex {
         // An unreadable file can only match by its name.
         let text = parent.text(&change.path, MAX_MIB).and_then(Result::ok).unwrap_or_default();
         let is_manifest = text.contains(API_GROUP_PREFIX);
+        // Meant for `.yaml` and `.yml`. No other extension that `is_candidate` accepts ends like this.
         let is_yaml = name.ends_with("ml");
 
         let mut matches = Vec::new();
+        // A manifest mentions its Schema's name or subject, and a deleted schema file its record name.
         if is_manifest || (change.is_deleted && !is_yaml) {
             let words = text.split(|c: char| !c.is_alphanumeric() && !"_-.".contains(c));
             matches.extend(words.filter_map(|word| self.absent_by_word.get(word)));
         }
+        // A schema file's subject may also come from its file name.
         if change.is_deleted && !is_manifest {
             let stem = name.rsplit_once('.').map_or(name, |(stem, _)| stem);
             matches.extend(self.absent_by_word.get(name));
@@ -288,6 +307,7 @@ pub fn follow_git_history(
 ) -> Result<(), CommandError> {
     let mut log = Log::open(&commit.top, hash)?;
     let mut index = SearchIndex::of_searches(searches);
+    // `commit` and `parent` move back together, by undoing the changes of each log entry.
     let mut parent = commit.clone();
     let mut revision = Some(tip);
     while let Some(entry) = log.next_commit()? {
@@ -303,6 +323,7 @@ pub fn follow_git_history(
             index = SearchIndex::of_searches(searches);
         }
         commit.revert_to_parent(&entry.changes);
+        // `tip` describes only the first commit of the log.
         revision = None;
     }
     Ok(())
@@ -323,8 +344,8 @@ impl Step<'_> {
     fn advance(&self, searches: &mut [HistorySearch], affected: BTreeSet<usize>) -> Result<(), CommandError> {
         let earlier = self.loader.load(self.parent)?;
         let mut pending = Vec::new();
-        for at in affected {
-            let search = &mut searches[at];
+        for search_id in affected {
+            let search = &mut searches[search_id];
             search.attribute_to_commit(self.entry);
             if search.depth == HistoryDepth::Latest && !search.versions.is_empty() {
                 search.position = SearchPosition::Finished;
@@ -333,7 +354,7 @@ impl Step<'_> {
             {
                 search.visit_commit(placed);
             } else {
-                pending.push(at);
+                pending.push(search_id);
             }
         }
         if pending.is_empty() {
@@ -361,15 +382,15 @@ impl Step<'_> {
         let is_outside = |path: &Path| !self.loader.loads_everything_at(path);
         let may_be_outside =
             self.entry.changes.iter().any(|change| change.before.is_some() && is_outside(&change.path))
-                || pending.iter().any(|at| is_outside(searches[*at].current.path()));
+                || pending.iter().any(|search_id| is_outside(searches[*search_id].current.path()));
         if may_be_outside {
             let whole_repository = self.loader.load_all(self.parent, &self.parent.top)?;
             let pair = RevisionPair { earlier: &whole_repository, later, later_tree: Some(self.commit) };
             pending = step_to_predecessors(searches, pending, &pair);
         }
 
-        for at in pending {
-            searches[at].position = SearchPosition::Absent;
+        for search_id in pending {
+            searches[search_id].position = SearchPosition::Absent;
         }
         Ok(())
     }
@@ -379,7 +400,7 @@ impl Step<'_> {
 fn step_to_predecessors(searches: &mut [HistorySearch], pending: Vec<usize>, pair: &RevisionPair<'_>) -> Vec<usize> {
     let mut wanted = Vec::new();
     let mut movable = HashSet::new();
-    for search in pending.iter().map(|at| &searches[*at]) {
+    for search in pending.iter().map(|search_id| &searches[*search_id]) {
         let placed = pair.later.counterpart_in_same_file(&search.current).unwrap_or(&search.current);
         wanted.push(placed);
         if search.follows_moves() {
@@ -389,10 +410,10 @@ fn step_to_predecessors(searches: &mut [HistorySearch], pending: Vec<usize>, pai
     let found = pair.relatives(&wanted, |placed| movable.contains(&placed.resource.id));
 
     let mut unmatched = Vec::new();
-    for (at, relatives) in pending.into_iter().zip(found) {
+    for (search_id, relatives) in pending.into_iter().zip(found) {
         match relatives.predecessors.first() {
-            Some(old) => searches[at].step_back(old, pair.later),
-            None => unmatched.push(at),
+            Some(old) => searches[search_id].step_back(old, pair.later),
+            None => unmatched.push(search_id),
         }
     }
     unmatched

@@ -1,4 +1,5 @@
-//! Loads earlier revisions in the same way as the change.
+//! Loads earlier revisions in the same way as the working tree: from the same paths, or by rendering the same
+//! *environment* (a kustomization, chart or directory that is deployed as a whole).
 
 use std::cell::RefCell;
 use std::path::Path;
@@ -18,14 +19,16 @@ use crate::repository::tree::Tree;
 #[derive(Clone, Default)]
 pub struct Loader {
     pub reader: Rc<RefCell<FileClassifier>>,
+    /// The paths to read.
     pub scope: Scope,
     /// The value of `--registry-name`.
     pub registry: Option<String>,
+    /// The resources that `--cluster` has read.
     pub cluster: Option<Rc<Cluster>>,
     /// The resources from outside the scope that the change depends on.
     pub context: Vec<Rc<Resource>>,
     pub reading: Reading,
-    /// Whether a commit without the environment's deployer may have had it under another name.
+    /// Whether to look for the environment's Flux or Argo CD object under other names in a commit that lacks it.
     pub follows_renamed_deployers: bool,
 }
 

@@ -1,4 +1,7 @@
 //! Computes the resources as they will be after a branch is merged into a base that has newer commits.
+//!
+//! As in git, *ours* is the branch (`head`), *theirs* is the base's latest commit (`tip`), and the *original* is their
+//! merge base (`fork`).
 
 use std::collections::{BTreeSet, HashMap};
 use std::rc::Rc;
@@ -81,6 +84,7 @@ fn merge_resource(ours: &Rc<Resource>, original: &Resource, theirs: Option<&Rc<R
 
 fn merge_fields(ours: &Resource, original: &Resource, theirs: &Resource) -> Rc<Resource> {
     let mut value = ours.document.value.clone();
+    // A ConfigMap has `data` where the other kinds have `spec`.
     for section in ["spec", "data"] {
         let Some(our_fields) = value.get_mut(section).filter(|section| section.is_object()) else { continue };
         let original_fields = &original.document.value[section];
@@ -97,7 +101,7 @@ fn merge_fields(ours: &Resource, original: &Resource, theirs: &Resource) -> Rc<R
     Resource::new(ours.document.with_value(value), ours.source.clone())
 }
 
-/// Merges a field that they changed.
+/// Merges a field that they changed. In a conflict our value wins.
 fn merge_field(key: &str, ours: &Value, original: &Value, theirs: &Value) -> Value {
     if ours == original {
         return theirs.clone();

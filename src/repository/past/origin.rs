@@ -1,4 +1,7 @@
 //! Opens what the working tree is compared with: a directory or a git revision.
+//!
+//! That revision is the *base*. In this file `head` is the working tree, and `checked` are the paths on the command
+//! line.
 
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
@@ -32,6 +35,7 @@ pub struct Directory {
     path: PathBuf,
     /// The directory of the working tree that it is a copy of. None for rendered manifests.
     pub original: Option<PathBuf>,
+    /// Its files, presented under the paths of `original` so that both revisions use the same paths.
     pub tree: Disk,
 }
 
@@ -39,8 +43,9 @@ pub struct Directory {
 #[derive(Clone)]
 pub struct Branch {
     name: String,
+    /// The files of the commit that `name` resolves to.
     pub tip: Commit,
-    /// None before the first commit.
+    /// The hash of `tip`. None before the first commit.
     pub hash: Option<String>,
     /// The merge base, if that is an earlier commit.
     pub fork: Option<Commit>,
@@ -97,7 +102,7 @@ impl Origin {
         }
     }
 
-    /// Its files under the working tree's paths, and the directory that has them all. None if it is no copy of that tree.
+    /// Returns the base's files and their root directory. None for the cluster and for rendered manifests.
     pub fn tree_and_root(&self) -> Option<(&dyn Tree, &Path)> {
         match self {
             Origin::Directory(directory) => Some((&directory.tree, directory.original.as_deref()?)),
@@ -114,7 +119,7 @@ impl Origin {
         }
     }
 
-    /// Like [`tree_and_root`](Self::tree_and_root), as they were before the change.
+    /// Returns the files as they were before the change: those of the merge base, or else those of the base itself.
     pub fn files_before(&self) -> Option<&dyn Tree> {
         self.merge_base().or(self.tree_and_root().map(|(tree, _)| tree))
     }
@@ -159,6 +164,7 @@ impl Directory {
     /// The paths in it that correspond to the checked ones.
     pub fn corresponding_paths(&self, checked: &[PathBuf]) -> Vec<PathBuf> {
         let Some(original) = &self.original else { return vec![self.path.clone()] };
+        // The copy has nothing above `original`, so a wider path is narrowed to it.
         checked.iter().map(|path| if original.starts_with(path) { original } else { path }).cloned().collect()
     }
 
@@ -169,9 +175,12 @@ impl Directory {
         }
         let is_empty = if self.path.is_dir() {
             let listing = Disk::default().list(&self.path)?;
+            // It has no files, or only empty ones.
             listing.keys().all(|file| file.metadata().is_ok_and(|metadata| metadata.len() == 0))
         } else {
-            inventory.state_of_file(&self.path) != Some(&FileState::Unrelated(OTHER_KINDS.into()))
+            let has_other_kinds =
+                inventory.state_of_file(&self.path) == Some(&FileState::Unrelated(OTHER_KINDS.into()));
+            !has_other_kinds
         };
         let why =
             "the base is empty, so every Schema would pass as new; check how it was made, or add --allow-empty-base";
@@ -180,12 +189,12 @@ impl Directory {
 }
 
 /// The directory of the working tree that `copy` is a copy of: the one that has the most files in common with it.
-fn directory_copied_from(copy: &Path, head: &Inventory, named: &[PathBuf]) -> Option<PathBuf> {
-    if !copy.is_dir() || named.iter().any(|path| is_standard_input(path)) {
+fn directory_copied_from(copy: &Path, head: &Inventory, checked: &[PathBuf]) -> Option<PathBuf> {
+    if !copy.is_dir() || checked.iter().any(|path| is_standard_input(path)) {
         return None;
     }
     let current_directory = paths::current_directory();
-    let roots = head.projects.active.iter().flat_map(|project| &project.include).chain(named).map(PathBuf::as_path);
+    let roots = head.projects.active.iter().flat_map(|project| &project.include).chain(checked).map(PathBuf::as_path);
     let candidates: Vec<_> = [current_directory].into_iter().chain(roots).filter(|path| path.is_dir()).collect();
 
     let files = relevant_files(head);
@@ -199,7 +208,7 @@ fn directory_copied_from(copy: &Path, head: &Inventory, named: &[PathBuf]) -> Op
     }
 
     // All the files may be new, in directories that the copy already has.
-    if named.iter().any(|path| is_copied(current_directory, path)) {
+    if checked.iter().any(|path| is_copied(current_directory, path)) {
         return Some(current_directory.to_owned());
     }
     None

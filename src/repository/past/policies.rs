@@ -1,4 +1,7 @@
 //! Finds the policies that a revision declares for each of its Schemas.
+//!
+//! A policy is a team's own rule for schemas. It is declared in a registrar.yaml (a *project*), or in a SchemaRegistry
+//! or ClusterSchemaRegistry (a *registry resource*).
 
 use std::cell::RefCell;
 use std::collections::HashMap;
@@ -15,19 +18,21 @@ use crate::repository::resources::catalog::Catalog;
 use crate::repository::resources::resource::{Resource, ResourceId};
 use crate::repository::tree::Tree;
 
+const MAX_PROJECT_FILE_MIB: u64 = 1;
+
 pub struct DeclaredPolicies<'a> {
     pub revision: &'a Revision,
     tree: Option<&'a dyn Tree>,
     /// The project files with policies in each directory and above it.
-    above: RefCell<HashMap<PathBuf, Vec<Rc<Project>>>>,
-    /// The sets of each registry resource.
+    projects_by_directory: RefCell<HashMap<PathBuf, Vec<Rc<Project>>>>,
+    /// Caches the policies of each registry resource.
     sets: RefCell<HashMap<ResourceId, PolicySet>>,
 }
 
 impl<'a> DeclaredPolicies<'a> {
     /// `tree` has the revision's files.
     pub fn new(revision: &'a Revision, tree: Option<&'a dyn Tree>) -> DeclaredPolicies<'a> {
-        DeclaredPolicies { revision, tree, above: RefCell::default(), sets: RefCell::default() }
+        DeclaredPolicies { revision, tree, projects_by_directory: RefCell::default(), sets: RefCell::default() }
     }
 
     /// The policies of a Schema's project files, and of its registry in `catalog`.
@@ -47,7 +52,8 @@ impl<'a> DeclaredPolicies<'a> {
             let nearest = self.revision.inventory.projects.nearest_project(path);
             let mut found = self.projects_down_to(paths::parent(path))?;
             found.extend(self.projects_down_to(nearest.directory())?);
-            // `nearest` comes last, because a rendered base uses the projects of the working tree.
+            // The first project with a file name wins below. `nearest` comes last, because for a rendered earlier
+            // revision it is the working tree's version of the file.
             found.push(nearest.clone());
 
             for project in found.into_iter().filter(|project| !project.policies.is_empty()) {
@@ -65,7 +71,7 @@ impl<'a> DeclaredPolicies<'a> {
         if !directory.is_absolute() {
             return Ok(Vec::new());
         }
-        if let Some(cached) = self.above.borrow().get(directory) {
+        if let Some(cached) = self.projects_by_directory.borrow().get(directory) {
             return Ok(cached.clone());
         }
 
@@ -74,7 +80,7 @@ impl<'a> DeclaredPolicies<'a> {
             _ => Vec::new(),
         };
         let file = directory.join(FILE_NAME);
-        if let Some(text) = tree.text(&file, 1).transpose()?
+        if let Some(text) = tree.text(&file, MAX_PROJECT_FILE_MIB).transpose()?
             && text.contains("policies")
         {
             let loaded = self.revision.inventory.projects.all();
@@ -84,11 +90,11 @@ impl<'a> DeclaredPolicies<'a> {
             };
             projects.push(project);
         }
-        self.above.borrow_mut().insert(directory.to_owned(), projects.clone());
+        self.projects_by_directory.borrow_mut().insert(directory.to_owned(), projects.clone());
         Ok(projects)
     }
 
-    /// The policies that bind the users of a registry resource.
+    /// Returns the policies of a registry resource, and those of the ClusterSchemaRegistries for the same registry.
     pub fn of_registry(&self, resource: &Resource, catalog: &Catalog) -> Vec<PolicySet> {
         let Some(bindings) = catalog.bindings(resource) else { return Vec::new() };
         let mut cache = self.sets.borrow_mut();

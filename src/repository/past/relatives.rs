@@ -2,6 +2,9 @@
 //!
 //! Usually it has the same subject and file. A plain file's subject may change when the file is moved or renamed, so
 //! such a file is also matched by record name, file name and similar text.
+//!
+//! A *plain file* is a schema in its own file, such as an `.avsc`. An Avro IDL file may yield one for each record,
+//! whose name is then in `part`. A [`PlacedSchema`] is a Schema of one revision with its resolved subject.
 
 use std::cell::LazyCell;
 use std::collections::{BTreeSet, HashSet};
@@ -19,6 +22,9 @@ use crate::repository::tree::MAX_MIB;
 const SCHEMA_KEYWORDS: &str = "type name namespace record fields default null doc string int long boolean double float bytes enum symbols array \
     items map values logicalType syntax proto3 package message repeated optional import option int32 int64 bool object properties required \
     schema json org http https draft description title integer number additionalProperties true false id";
+
+/// Fewer shared identifiers count as chance.
+const MIN_SHARED_IDENTIFIERS: usize = 3;
 
 /// The Schemas of an earlier revision that a Schema relates to.
 #[derive(Default)]
@@ -81,6 +87,7 @@ impl<'a> RevisionPair<'a> {
 
     /// Whether the earlier Schema `old` is continued by a Schema other than `wanted`.
     fn is_continued_by_another(&self, old: &PlacedSchema, wanted: &PlacedSchema) -> bool {
+        // Another Schema has the better claim if it kept the file of `old`, or if `wanted` uses a different registry.
         let is_successor = |successor: &PlacedSchema| {
             successor.resource.id != wanted.resource.id
                 && successor.has_same_registry(old)
@@ -121,6 +128,7 @@ impl<'a> RevisionPair<'a> {
 
             let record_reappears = plain.body.record.as_deref().is_some_and(|record| added_records.contains(record));
             let name_reappears = plain.part.is_none() && added_names.contains(paths::file_name(&plain.path));
+            // A file that is matched by name must not also match another new file by similarity.
             let identifiers =
                 if record_reappears || name_reappears { BTreeSet::new() } else { identifiers_in_text(plain) };
             let is_only_record =
@@ -156,7 +164,7 @@ struct RemovedFile<'a> {
     plain: &'a PlainFile,
     /// Whether a new file has the same record name.
     record_reappears: bool,
-    /// Whether it is the one record of an IDL file that still has one.
+    /// Whether its IDL file has exactly one record in both revisions, so that a new name there is a rename.
     is_only_record: bool,
     /// The identifiers in its text, for similarity matching. Empty if a new file has its record name or file name.
     identifiers: BTreeSet<&'a str>,
@@ -218,10 +226,10 @@ fn predecessors_of_moved_file(new: &PlainFile, removed_files: &[RemovedFile<'_>]
     best.into_iter().map(|(_, placed)| placed.clone()).collect()
 }
 
-/// The percentage of all identifiers that both files have. One or two shared identifiers count as chance.
+/// The percentage of all identifiers that both files have.
 fn shared_percent(old: &BTreeSet<&str>, new: &BTreeSet<&str>) -> usize {
     let shared = old.intersection(new).count();
-    if shared < 3 { 0 } else { 100 * shared / old.union(new).count() }
+    if shared < MIN_SHARED_IDENTIFIERS { 0 } else { 100 * shared / old.union(new).count() }
 }
 
 /// Different events often share most of their fields, so another record name needs a higher similarity.
@@ -230,6 +238,7 @@ fn required_similarity_percent(old: &PlainFile, new: &PlainFile) -> usize {
     if !is_record_renamed {
         50
     } else if is_named_after_subject(old) && is_named_after_subject(new) {
+        // `orders-value` and `refunds-value` with different records are almost certainly different subjects.
         100
     } else {
         60

@@ -38,12 +38,13 @@ impl RemovedSchemas {
             let moved_here = environment.is_some_and(|environment| old.successor.as_ref() == Some(&environment.name));
             let is_unclaimed = old.successor.is_none();
             let similar_words = old.place.similar_words(&place);
+            // Most important first.
             (same_registry, moved_here, is_unclaimed, similar_words, path_similarity(&old.schema, placed))
         });
         let mut predecessors: Vec<_> = best.into_iter().map(|old| old.schema.clone()).collect();
 
-        // The first one decides whether the Schema counts as changed. A promotion copies the text of another
-        // environment, so those with the same text go last.
+        // The caller compares with the first predecessor to see if the Schema changed. A text promoted from staging
+        // equals staging's, but is a change for production. So equal texts go last.
         if let Some(current) = placed.snapshot() {
             predecessors.sort_by_cached_key(|old| old.snapshot().is_some_and(|old| old.has_same_text(&current)));
         }

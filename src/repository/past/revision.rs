@@ -1,4 +1,7 @@
 //! The resources of one revision, with its Schemas indexed by subject.
+//!
+//! A revision is the working tree, a commit, a directory to compare with, or the cluster. A *project* is a
+//! registrar.yaml, and a *plain file* is a schema in its own file, such as an `.avsc`, from which a Schema is derived.
 
 use std::collections::HashMap;
 use std::path::Path;
@@ -15,19 +18,21 @@ use crate::repository::tree::Tree;
 
 pub struct Revision {
     pub inventory: Inventory,
+    /// The resources, split so that copies of one Schema in two overlays do not conflict. The first is the main set.
     pub sets: Vec<DeploymentSet>,
-    /// The Schemas that are reported.
+    /// The Schemas that are checked, without those that were only loaded because others need them.
     pub schemas: Vec<PlacedSchema>,
+    /// Indexes into `schemas`.
     by_subject: HashMap<String, Vec<usize>>,
 }
 
-/// A Schema with its catalog and resolved subject.
+/// A Schema together with its place in a revision: its resolved subject, and the resources that it can refer to.
 #[derive(Clone)]
 pub struct PlacedSchema {
     pub resource: Rc<Resource>,
     pub subject: String,
     pub catalog: Rc<Catalog>,
-    /// The level of its project.
+    /// The default compatibility level, usually from registrar.yaml.
     pub project_level: Option<Level>,
 }
 
@@ -36,6 +41,7 @@ impl PlacedSchema {
         &self.resource.source.path
     }
 
+    /// Returns its text with the texts that it references. None if the resource is invalid or these do not resolve.
     pub fn snapshot(&self) -> Option<Snapshot> {
         self.catalog.snapshot(&self.resource, self.resource.schema()?).ok()
     }
@@ -45,7 +51,8 @@ impl PlacedSchema {
         if old.stored.subject == self.subject {
             return true;
         }
-        // The subject of a file outside a project depends on the named path, so the earlier one may be longer.
+        // Outside a project, a file's subject is its path below the directory that was read. So one file is `a.avsc`
+        // for `check schemas/`, but `schemas/a.avsc` in a revision that was read from the repository root.
         let old_path = &old.resource.source.path;
         self.resource.is_outside_project()
             && old.resource.is_outside_project()
@@ -77,6 +84,7 @@ pub fn is_new_version(old: &Snapshot, new: &Snapshot) -> bool {
         return true;
     }
 
+    // With `follow: Always`, a change to a referenced schema also registers a new version of this one.
     let follows_references =
         new_spec.is_some_and(|spec| spec.references.iter().any(|reference| reference.follow == Follow::Always));
     follows_references && !old.has_same_references(new)
@@ -89,13 +97,14 @@ impl Revision {
             select_registry(&mut inventory.resources, name);
         }
         let sets = sets::split_into_sets(&inventory.resources);
+        let main_set = &sets[0];
 
         let mut schemas = Vec::new();
         let mut by_subject: HashMap<_, Vec<_>> = HashMap::new();
         for DeploymentSet { catalog, own } in &sets {
             for resource in own.iter().filter(|resource| resource.kind == "Schema" && resource.is_reported()) {
                 let subject = subject_or_fallback(resource, catalog);
-                let project_level = project_level(resource, &subject, &sets[0].catalog, &inventory);
+                let project_level = project_level(resource, &subject, &main_set.catalog, &inventory);
                 by_subject.entry(subject.clone()).or_default().push(schemas.len());
                 schemas.push(PlacedSchema {
                     resource: resource.clone(),
@@ -136,7 +145,7 @@ fn subject_or_fallback(resource: &Resource, catalog: &Catalog) -> String {
 }
 
 fn project_level(resource: &Resource, subject: &str, catalog: &Catalog, inventory: &Inventory) -> Option<Level> {
-    // A plain file beside its resource is judged at that resource's level.
+    // If a manifest declares the same subject as a plain file, the manifest's level applies to the file too.
     if resource.is_outside_project()
         && let Some(level) = catalog.of_subject("Schema", subject).find_map(|other| other.schema()?.spec.compatibility)
     {
@@ -160,6 +169,7 @@ pub fn require_registry(resources: &[Rc<Resource>], name: Option<&str>) -> Resul
 
 /// Keeps the resources whose registryRef has this name, and the consumers that reach their registries under another one.
 pub fn select_registry(resources: &mut Vec<Rc<Resource>>, name: &str) {
+    // Kinds without a registryRef, such as ConfigMaps, are always kept.
     let is_selected = |resource: &Resource| resource.registry_key().is_none_or(|key| key.name == name);
     let catalog = Catalog::new(resources.clone());
     resources.retain(|resource| {

@@ -1,4 +1,4 @@
-//! What a base knows about one Schema.
+//! What the base, the revision that a change is compared with, knows about one Schema.
 
 use super::lineage::Version;
 use super::revision::PlacedSchema;

@@ -1,4 +1,7 @@
 //! Finds the past of each Schema: its latest version in the base, and where needed the older ones in git history.
+//!
+//! The *base* is the revision that a change is compared with, and `head` is the working tree. A Schema's *predecessor*
+//! is the Schema of the base that it continues. Lists of pasts and of relatives have the order of `head.schemas`.
 
 use std::cell::LazyCell;
 
@@ -44,7 +47,7 @@ impl Base {
         }
 
         let pair = RevisionPair { earlier: &self.tip, later: head, later_tree: None };
-        let mut found = pair.relatives(&wanted, |_| true);
+        let mut found = pair.relatives(&wanted, always_follow_moves);
         for (placed, relatives) in wanted.iter().zip(&mut found) {
             if relatives.predecessors.is_empty() {
                 relatives.predecessors = removed_schemas.predecessors_of(placed, self.loader.reading.environment());
@@ -67,20 +70,22 @@ impl Base {
         let earlier = self.loader.load_all(tree, top)?;
         let wanted: Vec<_> = missing.iter().map(|index| &head.schemas[*index]).collect();
         let pair = RevisionPair { earlier: &earlier, later: head, later_tree: Some(disk) };
-        for (index, relatives) in missing.into_iter().zip(pair.relatives(&wanted, |_| true)) {
+        for (index, relatives) in missing.into_iter().zip(pair.relatives(&wanted, always_follow_moves)) {
             found[index] = relatives;
         }
         Ok(())
     }
 
-    /// Fills in `pasts` from this base for the Schemas that the main base lacks.
+    /// Uses this base as a fallback: fills in the `pasts` for which another base had no version.
     pub fn fill_missing_pasts(
         &self,
         head: &Revision,
         disk: &Disk,
         pasts: &mut [SchemaPast],
     ) -> Result<(), CommandError> {
-        for (past, own) in pasts.iter_mut().zip(self.schema_pasts(head, disk, &RemovedSchemas::default(), false)?) {
+        let allows_empty = false;
+        let own_pasts = self.schema_pasts(head, disk, &RemovedSchemas::default(), allows_empty)?;
+        for (past, own) in pasts.iter_mut().zip(own_pasts) {
             if past.versions().is_empty() && !own.predecessors.is_empty() {
                 *past = own;
             }
@@ -94,6 +99,7 @@ impl Base {
         if predecessors.is_empty() && is_uncommitted(self, placed) {
             predecessors = paths::highest_scoring(std::mem::take(&mut others), |other| other.has_same_registry(placed));
         }
+        // A schema file outside a project names no registry, so it may share one with any Schema.
         others.retain(|other| {
             other.has_same_registry(placed)
                 || other.resource.is_outside_project()
@@ -149,7 +155,8 @@ impl Base {
             if !needs_history(placed, past, depth) {
                 continue;
             }
-            // An invalid Schema is rejected whatever its history is. Parsing costs more than following a known one.
+            // An invalid Schema is rejected anyway, and needs no history. But validating it (`declared_by`) costs more
+            // than following a Schema that the base has, so only the others are validated first.
             let is_cheap_to_follow = !past.versions().is_empty() && !*is_shallow;
             if is_cheap_to_follow || Version::declared_by(placed, placed, "").is_some() {
                 searches.push(HistorySearch::new(placed, past.predecessors.first(), depth));
@@ -160,6 +167,7 @@ impl Base {
             return Ok(None);
         }
 
+        // A Schema that the base has certainly has a history, so a shallow clone is an error. A new one gets a note.
         let is_in_base = |&index: &usize| {
             !pasts[index].predecessors.is_empty() || self.tip.inventory.has_failed(head.schemas[index].path())
         };
@@ -167,11 +175,13 @@ impl Base {
             return Err(CommandError::Git(SHALLOW_CLONE_ERROR.into()));
         }
 
+        // Only an environment that is not new can have had its Flux or Argo CD object under another name.
         let was_deployed = pasts.iter().any(|past| !past.predecessors.is_empty());
         let loader = Loader { follows_renamed_deployers: was_deployed, ..self.loader.clone() };
         lineage::follow_git_history(&mut searches, commit.clone(), hash, &self.tip, &loader)?;
         for (index, search) in schema_indexes.into_iter().zip(searches) {
             if !search.versions.is_empty() {
+                // The search finds the newest version first, and `Past` starts with the oldest.
                 pasts[index].past = Past::Versions(search.versions.into_iter().rev().collect());
             }
         }
@@ -179,7 +189,12 @@ impl Base {
     }
 }
 
-/// The past that follows from a Schema of the cluster whose text may not be the latest version.
+/// Lets every moved or renamed schema file be matched with its former subject.
+fn always_follow_moves(_: &PlacedSchema) -> bool {
+    true
+}
+
+/// Returns the past if `old` is in the cluster and its text may not be the subject's latest version. Otherwise None.
 fn past_of_outdated_text(old: &PlacedSchema) -> Option<Past> {
     let why_unknown = deployed::why_text_may_be_outdated(&old.resource)?;
     let status = old.resource.schema()?.status.as_ref();
@@ -193,5 +208,7 @@ fn needs_history(placed: &PlacedSchema, past: &SchemaPast, depth: HistoryDepth) 
     if !past.versions().is_empty() {
         return depth == HistoryDepth::Subject;
     }
+    // The Schema may have been valid before it was deleted or broken. The exception is a stray schema file beside
+    // manifests that is invalid in the base, and may never have been meant for a registry.
     placed.resource.source.role != Role::Incidental || past.predecessors.is_empty()
 }
