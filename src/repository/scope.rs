@@ -1,6 +1,9 @@
 //! Finds the projects that apply to the paths on the command line.
 //!
-//! A project is a registrar.yaml with the files below it. It may lie above a named path, or below it as in a monorepo.
+//! A project is a registrar.yaml with the files below it. It may lie above such a *named* path, or below it as in a
+//! monorepo. Its *sources* are the schema files below its `include`, and its *output* the manifests generated from them.
+//!
+//! The same paths are read in the working tree and in the *base*, the revision that a change is compared with.
 
 use std::collections::{BTreeMap, HashSet};
 use std::path::{Path, PathBuf};
@@ -13,13 +16,16 @@ use super::tree::disk::is_hidden;
 use super::tree::{Listing, Tree};
 use crate::repository::error::CommandError;
 
+const MAX_PROJECT_FILE_MIB: u64 = 1;
+const MAX_GENERATED_FILE_MIB: u64 = 8;
+
 const MISNAMED_FILE: &str = "registrar.yml";
 
 /// The top-level keys that tell a misnamed project file from another tool's file.
 const PROJECT_KEYS: [&str; 8] =
     ["include:", "output:", "compatibility:", "rules:", "exclude:", "environments:", "consumers:", "policies:"];
 
-/// What a command was asked to read. The paths are absolute.
+/// What a command was asked to read. The paths are absolute, except `-` for standard input.
 #[derive(Clone, Default)]
 pub struct Scope {
     pub paths: Vec<PathBuf>,
@@ -27,7 +33,7 @@ pub struct Scope {
     pub config: Option<Rc<Project>>,
     /// The projects of the working tree, if this scope reads a base. They apply where the base has none of its own.
     pub working_tree_projects: Option<Rc<Projects>>,
-    /// The files that environments are rendered from.
+    /// The files that are checked through the output of kustomize or Helm, and not as they are written.
     pub rendered: Rc<HashSet<PathBuf>>,
 }
 
@@ -38,10 +44,16 @@ impl Scope {
             .map(|path| if is_standard_input(path) { path.clone() } else { paths::absolute(path) })
             .collect();
         let config = match config {
-            Some(file) => Some(Rc::new(Project::parse(&paths::absolute(file), &read_text(file, 1)?)?)),
+            Some(file) => {
+                Some(Rc::new(Project::parse(&paths::absolute(file), &read_text(file, MAX_PROJECT_FILE_MIB)?)?))
+            }
             None => None,
         };
         Ok(Scope { paths, config, ..Scope::default() })
+    }
+
+    fn reads_base(&self) -> bool {
+        self.working_tree_projects.is_some()
     }
 
     /// The project of `generate`: the nearest one above the first path or the current directory.
@@ -57,9 +69,9 @@ impl Scope {
         }
     }
 
-    /// Fails if a project file has the other usual extension, so that its settings are not ignored.
+    /// Fails if a project file is named registrar.yml, whose settings would otherwise be silently ignored.
     pub fn refuse_misnamed_file(&self, tree: &dyn Tree, listing: &Listing) -> Result<(), CommandError> {
-        if self.config.is_some() || self.working_tree_projects.is_some() {
+        if self.config.is_some() || self.reads_base() {
             return Ok(());
         }
 
@@ -104,6 +116,7 @@ impl Scope {
         let directory = paths::parent(file);
         let mut paths_above = self.paths.iter().filter(|path| file.starts_with(path) && !is_hidden(file, path));
         match &self.config {
+            // `--config` replaces the project file beside it, and one directly in a named directory.
             Some(config) => config.directory() != directory && paths_above.any(|path| path != directory),
             None => paths_above.next().is_some(),
         }
@@ -137,7 +150,7 @@ impl Scope {
                 continue;
             }
             let loaded = match &self.config {
-                Some(config) if config.file == *file && self.working_tree_projects.is_none() => Ok(config.clone()),
+                Some(config) if config.file == *file && !self.reads_base() => Ok(config.clone()),
                 _ => load_project(tree, file),
             };
             match (loaded, &self.working_tree_projects) {
@@ -153,7 +166,7 @@ impl Scope {
         Ok(projects)
     }
 
-    /// Whether a project has to be read in full.
+    /// Whether a project has to be read in full: a named path overlaps it, or the working tree reads it in full.
     fn activates(&self, project: &Project, tree: &dyn Tree, listing: &Listing) -> bool {
         if project.include.is_empty() && project.consumers.is_empty() {
             return false;
@@ -193,7 +206,7 @@ fn project_file_above(tree: &dyn Tree, path: &Path) -> Option<PathBuf> {
 }
 
 fn looks_like_project_file(tree: &dyn Tree, file: &Path) -> bool {
-    let Some(Ok(text)) = tree.text(file, 1) else { return false };
+    let Some(Ok(text)) = tree.text(file, MAX_PROJECT_FILE_MIB) else { return false };
     text.lines().any(|line| PROJECT_KEYS.iter().any(|key| line.starts_with(key)))
 }
 
@@ -207,7 +220,9 @@ fn overlap(one: &Project, other: &Project) -> bool {
 }
 
 fn load_project(tree: &dyn Tree, file: &Path) -> Result<Rc<Project>, CommandError> {
-    let Some(text) = tree.text(file, 1) else { return Err(CommandError::for_file(tree.name(file), "no such file")) };
+    let Some(text) = tree.text(file, MAX_PROJECT_FILE_MIB) else {
+        return Err(CommandError::for_file(tree.name(file), "no such file"));
+    };
     Project::parse(file, &text?).map(Rc::new)
 }
 
@@ -255,6 +270,7 @@ pub fn is_selected_by(project: &Project, path: &Path) -> bool {
 
 /// Whether a named path may have a file of the project's consumers. Their imports may be anywhere in its directory.
 fn has_consumer_in(project: &Project, path: &Path) -> bool {
+    // A project without consumers has no such files, so the result is false.
     let mut files = project.consumers.iter().flat_map(|consumer| consumer.import_paths.iter().chain([&consumer.file]));
     files.any(|file| {
         paths::one_contains_the_other(file, path) || paths::one_contains_the_other(project.directory(), path)
@@ -266,7 +282,10 @@ fn has_output(project: &Project, path: &Path, tree: &dyn Tree, listing: &Listing
     if let Some(output) = &project.output {
         return paths::one_contains_the_other(output, path);
     }
-    let is_output = |file: &PathBuf| tree.text(file, 8).and_then(Result::ok).is_some_and(|text| is_generated(&text));
+    // Without a configured output directory, generated files are recognised by their content.
+    let is_output = |file: &PathBuf| {
+        tree.text(file, MAX_GENERATED_FILE_MIB).and_then(Result::ok).is_some_and(|text| is_generated(&text))
+    };
     let mut manifests = listing.keys().filter(|file| file.starts_with(path) && extension(file) == "yaml");
     path.starts_with(project.directory()) && manifests.any(is_output)
 }

@@ -1,6 +1,10 @@
 //! Decides which projects a plain schema file belongs to, and in which [`Role`].
 //!
 //! A *project* is a registrar.yaml. It owns the files below its `include`; a file that no project includes is *loose*.
+//!
+//! A *plain* file has only a schema, like an `.avsc`. A path is *named* if it is on the command line. If nested
+//! projects both include a file, the inner one checks it, and for the outer one it is *shadowed*: usable only as a
+//! reference.
 
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::path::{Path, PathBuf};
@@ -56,18 +60,20 @@ struct GroupKey {
 }
 
 impl InventoryBuilder<'_> {
-    /// The projects that derive a resource from a file. Empty if its project does not include it.
+    /// Returns the projects that derive a resource from a file. Empty if the checked project leaves it out. `found_in`
+    /// is the named path or include directory in which the file was found.
     pub fn owning_projects(&self, path: &Path, found_in: &Path) -> Vec<OwningProject> {
         let nearest = self.project_of(path);
         let named_root =
             self.scope.paths.iter().find(|named| path.starts_with(named)).map_or(found_in, PathBuf::as_path);
+        // `generate` works with a single project, which owns every file.
         if self.only_project.is_some() {
             let root = nearest.include_directory_of(path).unwrap_or(named_root);
             return vec![OwningProject::new(nearest, path, root, Role::Included)];
         }
 
         let mut owners = self.including_projects(path, nearest);
-        // If only the working tree's project includes the file, load it in the base too, so that it can be compared.
+        // If a change adds the file to `include`, load it in the earlier revision too, so that it can be compared.
         if owners.is_empty()
             && let Some(root) = self.include_directory_in_working_tree(path, nearest)
         {
@@ -77,7 +83,9 @@ impl InventoryBuilder<'_> {
         // A file without an owner is still checked, unless the command selects a project that leaves it out.
         let is_inside_nearest = path.starts_with(nearest.directory());
         let is_left_out = is_inside_nearest && is_selected_by(nearest, found_in);
-        if owners.iter().all(|owner| owner.role == Role::Shadowed) && !is_left_out {
+        let has_checking_owner = owners.iter().any(|owner| owner.role != Role::Shadowed);
+        if !has_checking_owner && !is_left_out {
+            // Without any registrar.yaml, `nearest` is a default project with an empty path.
             let has_project_file = !nearest.file.as_os_str().is_empty();
             let is_nested = has_project_file && is_inside_nearest && nearest.directory().starts_with(named_root);
             let root = if is_nested { nearest.directory() } else { named_root };
@@ -114,7 +122,9 @@ impl InventoryBuilder<'_> {
             .find_map(|later| later.include_directory_of(path))
     }
 
-    /// Builds the resources for plain schema files. `attached` are the files of consumers and of generated ConfigMaps.
+    /// Builds the resources for plain schema files. `attached` files already provide the text of a consumer or of a
+    /// `configMapGenerator`, so they become Schemas only if a project includes them. `generated` is `generate`'s
+    /// output.
     pub fn add_plain_files(&mut self, attached: &HashSet<PathBuf>, generated: &[Rc<Resource>]) {
         let mut files = Vec::new();
         for (path, found) in &self.found {
@@ -141,6 +151,7 @@ impl InventoryBuilder<'_> {
     }
 
     /// Marks a loose file as [`Role::Incidental`] if its root also has resources or included files, unless it is named.
+    /// Such a file may be test data, so it is checked more leniently.
     fn mark_incidental(&self, files: &mut [AssignedFile], generated: &[Rc<Resource>]) {
         let with_resources = self.directories_with_resources(files, generated);
         for file in files {
@@ -231,6 +242,7 @@ impl InventoryBuilder<'_> {
 
     fn may_be_fragment(&self, path: &Path) -> bool {
         let FileContent::Schema(body) = &self.found[path].read.content else { return false };
+        // `original` is the text before its conversion to JSON.
         let is_yaml = body.original.is_some();
         let stem = path.file_stem().unwrap_or_default().to_string_lossy();
         let is_declared = body.links.draft.is_some() || names_a_subject(&stem);
@@ -274,6 +286,7 @@ impl InventoryBuilder<'_> {
         content: &FileContent,
         owner: &OwningProject,
     ) -> Result<(SchemaBodies, Vec<PathBuf>), FileState> {
+        // Whether the file is known to be meant for a registry.
         let is_declared = owner.role != Role::Incidental;
         let schemas = match content {
             FileContent::Schema(body) => Ok((vec![(None, body.clone())], Vec::new())),
@@ -282,6 +295,7 @@ impl InventoryBuilder<'_> {
                 Err(Located { location: Location::start_of(&self.tree.name(path)), why: why.clone() })
             }
             _ => {
+                // Only Avro IDL is left.
                 let import_roots = [std::slice::from_ref(&owner.root), &owner.project.include].concat();
                 self.reader.compile_idl_file(self.tree, path, &import_roots)
             }

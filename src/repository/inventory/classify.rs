@@ -1,4 +1,6 @@
 //! Decides what one file holds, from its name and its bytes. No IO.
+//!
+//! *Our resources* are those of this operator's API group. A *project rule* is an entry of `rules` in registrar.yaml.
 
 use std::path::Path;
 use std::rc::Rc;
@@ -19,6 +21,13 @@ use crate::repository::resources::resource::Resource;
 use crate::repository::tree::MAX_MIB;
 use crate::schema::json_text::Json;
 
+/// The size limit for a schema. Other files, such as manifests, may have up to [`MAX_MIB`].
+const MAX_SCHEMA_MIB: u64 = source::MAX_MIB;
+const BYTES_PER_MIB: u64 = 1 << 20;
+
+/// How much of an oversized file is read to guess its format.
+const SAMPLE_BYTES: usize = 1_000;
+
 /// Files of other tools that are shaped like a JSON Schema, or may be.
 const OTHER_TOOLS_FILES: [&str; 3] = ["package.json", "package-lock.json", "values.schema.json"];
 
@@ -36,6 +45,7 @@ pub enum FileContent {
     /// Our resources, ConfigMaps, Namespaces and the Flux Kustomizations that enable force.
     Resources {
         all: Vec<Rc<Resource>>,
+        /// Whether the `generate` command wrote the file.
         is_generated: bool,
         /// Whether every object in the file is one of our resources.
         is_only_ours: bool,
@@ -67,22 +77,22 @@ pub struct Hint {
 /// Classifies one file. `name` is for messages. `bytes` may be cut off after the size limit.
 pub fn classify_file(path: &Path, name: &str, bytes: &[u8], hint: Hint) -> FileContent {
     let extension = extension(path);
-    let declared = hint.schema_type.or(match &*extension {
+    let declared_type = hint.schema_type.or(match &*extension {
         "avsc" | "avdl" => Some(SchemaType::Avro),
         "proto" => Some(SchemaType::Protobuf),
         "jsonschema" => Some(SchemaType::Json),
         _ => None,
     });
-    let mib = if declared.is_some() { source::MAX_MIB } else { MAX_MIB };
-    let text = match decode_text(name.to_owned(), bytes, mib) {
+    let limit_mib = if declared_type.is_some() { MAX_SCHEMA_MIB } else { MAX_MIB };
+    let text = match decode_text(name.to_owned(), bytes, limit_mib) {
         Ok(text) => text,
-        Err(error) if declared.is_some() => return FileContent::InvalidSchema(error.to_string()),
+        Err(error) if declared_type.is_some() => return FileContent::InvalidSchema(error.to_string()),
         Err(error) => {
-            let is_too_large = bytes.len() as u64 > mib << 20;
+            let is_too_large = bytes.len() as u64 > limit_mib * BYTES_PER_MIB;
             return classify_undecodable(&String::from_utf8_lossy(bytes), is_too_large, error.to_string(), hint);
         }
     };
-    match declared {
+    match declared_type {
         None if extension == "avpr" => {
             FileContent::Unsupported("an Avro protocol is not read; save each of its types as an .avsc file")
         }
@@ -151,7 +161,7 @@ fn is_yaml(path: &Path) -> bool {
 }
 
 fn fits_schema_limit(text: &str) -> bool {
-    text.len() as u64 <= source::MAX_MIB << 20
+    text.len() as u64 <= MAX_SCHEMA_MIB * BYTES_PER_MIB
 }
 
 /// Recognises a schema in JSON or Protobuf, even one that is broken or too large. Returns None for any other file.
@@ -168,10 +178,10 @@ fn as_plain_schema(path: &Path, name: &str, text: &str, hint: Hint) -> Option<Fi
     }
 
     // The text is invalid JSON or too large to parse, so guess what it is meant to be.
-    let start = if is_small { text } else { text.get(..1_000).unwrap_or_default() };
+    let start = if is_small { text } else { text.get(..SAMPLE_BYTES).unwrap_or_default() };
     let schema_type = match shape::intended_type(start) {
         Some(_) if !is_small => {
-            let why = format!("{name}: larger than the limit of {} MiB", source::MAX_MIB);
+            let why = format!("{name}: larger than the limit of {MAX_SCHEMA_MIB} MiB");
             return Some(FileContent::InvalidSchema(why));
         }
         Some(schema_type) => schema_type,
@@ -197,6 +207,7 @@ fn patches_schema_text(path: &Path, text: &str) -> bool {
     let has_json_patch = text.match_indices("/spec/schema").any(|(at, pointer)| {
         let before = text[..at].trim_end_matches([' ', ':', '"', '\'']);
         let after = &text[at + pointer.len()..];
+        // Not a longer field name, such as `/spec/schemaType`.
         before.ends_with("path") && !after.starts_with(char::is_alphanumeric)
     });
     let is_kustomization = paths::file_name(path).starts_with("kustomization.");

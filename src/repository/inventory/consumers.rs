@@ -1,4 +1,4 @@
-//! Turns the `consumers` of a project into SchemaConsumer resources.
+//! Turns the `consumers` of a project (a registrar.yaml) into SchemaConsumer resources.
 //!
 //! Each gets the files that it uses as `spec.imports`, so that it describes what the application compiles.
 
@@ -28,7 +28,8 @@ use crate::repository::resources::resource::{Resource, Role, Source};
 type FilesByDirectory = HashMap<PathBuf, Vec<PlainFile>>;
 
 impl InventoryBuilder<'_> {
-    /// Adds the consumers of a project. Returns their files, which are not a producer's unless a project includes them.
+    /// Adds the consumers of a project. Returns their schema files, so that the caller does not also turn them into
+    /// Schemas.
     pub fn add_consumers(&mut self, project: &Rc<Project>) -> HashSet<PathBuf> {
         let mut searched = FilesByDirectory::new();
         let mut files = HashSet::new();
@@ -157,8 +158,8 @@ fn consumer_manifest(project: &Project, entry: &ProjectConsumer, body: &SchemaBo
     })
 }
 
-/// Names a file by its full path, which matches no import. An import then leads to the nearest file, and not to one at
-/// the top of the project.
+/// Wraps a schema file for import resolution. Its name is its absolute path, which equals no import. So `import
+/// "common.proto"` resolves to the nearest such file, and not to the one at the top of the project.
 fn plain_file(path: &Path, body: Rc<SchemaBody>) -> PlainFile {
     PlainFile { path: path.to_owned(), name: paths::with_slashes(path), part: None, body }
 }

@@ -1,4 +1,7 @@
 //! Turns the plain files of one project into Schema resources. No IO.
+//!
+//! A *plain file* has only a schema, like an `.avsc`. A *project* is a registrar.yaml, whose rules give each file one
+//! or more subjects.
 
 use std::collections::{HashMap, HashSet};
 use std::path::PathBuf;
@@ -35,11 +38,12 @@ struct DerivedSubject<'a> {
     member: &'a ProjectMember,
     subject: String,
     level: Option<Level>,
-    /// Whether the file's name stands in for a subject that needs a record name.
+    /// Whether the subject's template has `{record}`, but the schema has no record name. `subject` is then the file
+    /// name.
     lacks_record: bool,
     /// Whether no rule or template names the subject.
     is_default: bool,
-    /// Whether it gives way to another file with the same subject, and so is only compared.
+    /// Whether another file has the same subject and takes precedence. This one is only checked for breaking changes.
     is_duplicate: bool,
 }
 
@@ -65,6 +69,7 @@ impl<'a> DerivedSubject<'a> {
     /// Builds the manifest of the Schema.
     fn document(&self, project: &Project, references: Vec<Value>) -> Document {
         let body = &self.member.plain.body;
+        // Warnings that only the CLI gives mean nothing to the operator, so they stay out of the manifest.
         let acknowledged: Vec<_> = project
             .acknowledgements_of(&self.subject)
             .filter(|entry| !codes::COMMAND_LINE_WARNINGS.contains(&&*entry.code))
@@ -143,8 +148,8 @@ pub fn derive_resources(
     resources
 }
 
-/// Marks the files that give way where several share a subject: an incidental copy, or the IDL or YAML file next to
-/// the JSON that was built from it.
+/// Marks the files that give way where several share a subject: a stray copy outside `include`, or the IDL or YAML
+/// file next to the JSON that was built from it.
 fn mark_duplicates(subjects: &mut [DerivedSubject<'_>]) {
     let mut members_by_subject: HashMap<String, Vec<&ProjectMember>> = HashMap::new();
     for derived in subjects.iter() {
@@ -159,7 +164,8 @@ fn mark_duplicates(subjects: &mut [DerivedSubject<'_>]) {
     }
 }
 
-/// The Avro types that a schema with a named subject defines, and that no schema references.
+/// Returns the Avro types that need no subject of their own: a schema with a configured subject contains their
+/// definition, and no other schema references them.
 fn inlined_types<'a>(all: &[DerivedSubject<'a>]) -> HashSet<&'a String> {
     let named = all.iter().filter(|derived| !derived.is_default);
     let mut types: HashSet<_> = named.flat_map(|derived| &derived.member.plain.body.defines).collect();
@@ -172,7 +178,7 @@ fn inlined_types<'a>(all: &[DerivedSubject<'a>]) -> HashSet<&'a String> {
 }
 
 /// Builds `spec.references`. `found` has the references in a text, each with its Schema's name.
-/// `declared` renames them, or adds to them.
+/// `declared` are those in registrar.yaml, which rename them or add to them.
 fn references_as_json(
     found: Vec<(String, &str)>,
     declared: &[RuleReference],

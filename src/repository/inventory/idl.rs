@@ -14,16 +14,23 @@ use crate::repository::tree::Tree;
 use crate::schema::stack::on_large_stack;
 
 /// The compiler has no limits of its own. These apply to a file together with its imports.
-const MAX_BYTES: usize = 1 << 20;
+const MAX_MIB: u64 = 1;
+const MAX_BYTES: usize = (MAX_MIB as usize) << 20;
 const MAX_DEPTH: usize = 50;
 const MAX_TYPES: usize = 1_000;
+
+/// The number of the file that is compiled. Its imports follow.
+const MAIN_FILE: usize = 0;
 
 /// A file and everything that it imports. The compiler reads from disk, so each import is replaced by a number,
 /// under which a copy is written to a temporary directory.
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub struct Sources {
+    /// The index of a path is the file's number.
     pub paths: Vec<PathBuf>,
+    /// The text of the main file, with its imports as written.
     pub own_text: Rc<str>,
+    /// The text of each file, with numbers for its imports.
     texts: Vec<String>,
     /// Whether a doc comment had CRLF, which `texts` no longer show.
     pub has_crlf_in_doc: bool,
@@ -56,7 +63,7 @@ pub fn collect_imports(tree: &dyn Tree, path: &Path, roots: &[PathBuf]) -> Resul
     while let Some(current) = sources.paths.get(sources.texts.len()).cloned() {
         let name = tree.name(&current);
         let at_start = |why: String| Located { location: Location::start_of(&name), why };
-        let text = match tree.text(&current, 1) {
+        let text = match tree.text(&current, MAX_MIB) {
             Some(Ok(text)) => text,
             Some(Err(error)) => return Err(at_start(error.to_string())),
             None => return Err(at_start("no such file".into())),
@@ -128,6 +135,7 @@ fn find_import(tree: &dyn Tree, import: &str, importer: &Path, roots: &[PathBuf]
         .find(|candidate| tree.file(candidate).is_some())
 }
 
+/// Whether a doc comment has CRLF. Reads the raw bytes, because `Tree::text` normalises line endings.
 fn has_crlf_in_doc(tree: &dyn Tree, path: &Path) -> bool {
     let Some(Ok(bytes)) = tree.file(path).map(|entry| tree.read(&entry, MAX_BYTES as u64)) else { return false };
     let text = String::from_utf8_lossy(&bytes);
@@ -139,7 +147,7 @@ fn has_crlf_in_doc(tree: &dyn Tree, path: &Path) -> bool {
 pub fn compile_idl(tree: &dyn Tree, sources: &Sources) -> Result<Schemas, Located> {
     let names: Vec<_> = sources.paths.iter().map(|path| tree.name(path)).collect();
     let failed = |why: &dyn std::fmt::Display| Located {
-        location: Location::start_of(&names[0]),
+        location: Location::start_of(&names[MAIN_FILE]),
         why: format!("cannot compile it: {why}"),
     };
     let directory = tempfile::tempdir().map_err(|error| failed(&error))?;
@@ -156,8 +164,8 @@ pub fn compile_idl(tree: &dyn Tree, sources: &Sources) -> Result<Schemas, Locate
 
 /// Compiles the numbered copies in `directory`. Errors refer to the original files, which have these `names`.
 fn compile_in_directory(directory: &Path, texts: &[String], names: &[String]) -> Result<Schemas, Located> {
-    let main = directory.join("0");
-    let tokens = tokens(&texts[0]);
+    let main = directory.join(MAIN_FILE.to_string());
+    let tokens = tokens(&texts[MAIN_FILE]);
     let compiled = if has_main_schema(&tokens) {
         avdl::Idl::new().convert(&main).map(|main| vec![(None, format!("{:#}\n", main.json))])
     } else {
@@ -177,6 +185,7 @@ fn compile_in_directory(directory: &Path, texts: &[String], names: &[String]) ->
     }
     let why = format!("invalid Avro IDL: {}", message.lines().next().unwrap_or_default());
 
+    // Map the compiler's first marked span from the numbered copy back to the original file.
     let location = if let Some(label) = error.labels().and_then(|mut labels| labels.next())
         && let Some(source_code) = error.source_code()
         && let Ok(span) = source_code.read_span(label.inner(), 0, 0)
@@ -184,7 +193,7 @@ fn compile_in_directory(directory: &Path, texts: &[String], names: &[String]) ->
     {
         Location { file: names[number].clone(), position: Lines::of(&texts[number]).position_of(label.offset()) }
     } else {
-        Location::start_of(&names[0])
+        Location::start_of(&names[MAIN_FILE])
     };
     Err(Located { location, why })
 }

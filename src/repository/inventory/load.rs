@@ -1,4 +1,7 @@
 //! Runs the steps that build an [`Inventory`], and adds the resources of manifests.
+//!
+//! A *plain file* has only a schema, like an `.avsc`. A *project* is a registrar.yaml: its *sources* are the plain
+//! files below its `include`, and its *output* is the directory of the manifests that `generate` writes for them.
 
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::path::Path;
@@ -25,6 +28,7 @@ impl Inventory {
         let mut listing = Listing::new();
         builder.list_files(&scope.paths, &mut listing)?;
         let projects = Rc::new(Projects::find(tree, scope, &listing)?);
+        // When loading an earlier revision, also list what the working tree includes, so that both can be compared.
         let working_tree_projects = scope.working_tree_projects.iter().flat_map(|projects| &projects.active);
         let includes: Vec<_> =
             projects.active.iter().chain(working_tree_projects).flat_map(|project| project.include.clone()).collect();
@@ -51,6 +55,7 @@ impl Inventory {
         // Build the resources. Generated ones come last, because they are compared with those of the plain files.
         let (manifests, generated) = builder.manifest_resources();
         builder.result.resources = manifests;
+        // `attached` are the plain files that provide the text of a manifest or of a consumer.
         let (mut attached, errors) = kustomize::attach_files(tree, listing.keys(), &mut builder.result.resources);
         builder.result.errors.extend(errors);
         for project in &projects.active {
@@ -95,7 +100,8 @@ impl<'a> InventoryBuilder<'a> {
         }
     }
 
-    /// The hand-written resources, and the generated ones if their sources may be among the files.
+    /// Returns the hand-written resources and the generated ones. If no project is read, there are no sources to
+    /// compare with, and all count as hand-written.
     fn manifest_resources(&self) -> (Vec<Rc<Resource>>, Vec<Rc<Resource>>) {
         let mut written = Vec::new();
         let mut generated = Vec::new();
@@ -136,9 +142,13 @@ impl<'a> InventoryBuilder<'a> {
                 projects.active.iter().find(|project| project.output.as_deref() == Some(paths::parent(path)));
             let mut same_name: Vec<_> = derived_by_name.get(&resource.key.name).into_iter().flatten().collect();
             if let Some(project) = generating_project {
-                same_name.retain(|derived| derived.deployment_group().1 == project.file);
+                same_name.retain(|derived| {
+                    let (_role, project_file) = derived.deployment_group();
+                    project_file == project.file
+                });
             }
 
+            // Checking the source covers a generated file that has exactly its resource and nothing else.
             let equal = same_name.iter().find(|derived| derived.document.value == resource.document.value);
             if let Some(derived) = equal
                 && resources_per_file[path] == 1

@@ -41,14 +41,16 @@ pub struct Inventory {
 pub struct File {
     /// Its name in messages.
     pub name: String,
+    /// A hash of the content, to see whether it differs between revisions. 0 if the file was not read.
     pub digest: u64,
     pub state: FileState,
 }
 
 #[derive(Clone, PartialEq, Eq)]
 pub enum FileState {
+    /// Its schemas or resources were loaded.
     Used,
-    /// It has the same content as this file, or is generated from it.
+    /// It needs no check of its own: it has the same content as the given file, or is generated from it.
     Covered(PathBuf),
     /// It holds no schema and none of our resources.
     Unrelated(String),
@@ -63,12 +65,14 @@ pub enum FileState {
     /// A schema file that cannot be read. That is an error if it is new or changed, and meant for a registry.
     Invalid {
         error: Located,
+        /// Whether it is known to be meant for a registry.
         is_declared: bool,
     },
+    /// The directory walk left it out, for example because git ignores it.
     Omitted(Omission),
     /// A required file that cannot be read, with the error.
     Failed(String),
-    /// Like `Failed`, but the base has the same content.
+    /// Like `Failed`, but not an error, because the revision that is compared with has the same content.
     AlreadyFailed(String),
 }
 

@@ -1,4 +1,6 @@
 //! Reads and classifies files, each content only once.
+//!
+//! A command reads the same files from several trees: the disk, and commits in git. Most are equal in all of them.
 
 use std::collections::HashMap;
 use std::hash::{DefaultHasher, Hasher};
@@ -20,11 +22,11 @@ use crate::repository::tree::changes::Changes;
 use crate::repository::tree::{Entry, Listing, MAX_MIB, Tree};
 
 /// The size limit for caching by content hash. Larger files are mostly data, which is quicker to classify than to hash.
-const MAX_HASHED_BYTES: usize = 1 << 18;
+const MAX_HASHED_BYTES: usize = 256 * 1024;
 
 pub struct ClassifiedFile {
     pub content: FileContent,
-    /// A hash of the content that ignores line endings.
+    /// A hash of the content that ignores line endings. It says nothing for an unrelated or unreadable file.
     pub digest: u64,
 }
 
@@ -39,6 +41,7 @@ pub struct FileClassifier {
     by_location: HashMap<CacheKey<PathBuf>, Rc<ClassifiedFile>>,
     /// Small files from any tree, because most are the same on disk and in the base.
     by_content: HashMap<ContentKey, Rc<ClassifiedFile>>,
+    /// Compiled Avro IDL files.
     compiled: HashMap<idl::Sources, Result<SchemaBodies, Located>>,
 }
 
@@ -77,7 +80,7 @@ impl ClassifiedFile {
 }
 
 impl FileClassifier {
-    /// Lets a tree prepare the candidate files that have not been read yet.
+    /// Lets a commit fetch its uncached schema, JSON and YAML files from git in one batch.
     pub fn read_ahead(&self, tree: &dyn Tree, listing: &Listing) {
         let mut entries = Vec::new();
         for (path, entry) in listing {
@@ -102,7 +105,7 @@ impl FileClassifier {
         Rc::clone(classified)
     }
 
-    /// The files on disk that have only our resources, each with their number.
+    /// The files on disk that have only this operator's resources, each with the number of those.
     pub fn files_with_only_our_resources(&self) -> HashMap<PathBuf, usize> {
         let mut counts = HashMap::new();
         for (key, read) in &self.by_location {
@@ -180,6 +183,7 @@ fn compile_bodies(tree: &dyn Tree, path: &Path, sources: &idl::Sources) -> Resul
     let mut bodies = SchemaBodies::new();
     for (record, text) in idl::compile_idl(tree, sources)? {
         let mut body = SchemaBody::new(SchemaType::Avro, &text, Some(OriginalText::Idl(sources.own_text.clone())));
+        // Only a schema with a multi-line doc, and so an escaped line break in its JSON, is affected.
         body.had_crlf_in_doc = sources.has_crlf_in_doc && text.contains("\\n");
         bodies.push((record, Rc::new(body)));
     }
@@ -187,9 +191,10 @@ fn compile_bodies(tree: &dyn Tree, path: &Path, sources: &idl::Sources) -> Resul
     Ok(if names_a_subject(&stem) { name_outermost_record(bodies) } else { bodies })
 }
 
-/// Lets the outermost record stand for an IDL file that is named after a subject. That is the first record that defines
-/// the most types. Records outside it keep their own subjects.
+/// For an IDL file such as `orders-value.avdl`, lets the outermost record stand for the whole file, and so get its
+/// subject. That is the first record that defines the most types. Records nested in it are dropped, and others stay.
 fn name_outermost_record(all: SchemaBodies) -> SchemaBodies {
+    // `max_by_key` would pick the last of equals.
     let Some((_, root)) = all.iter().min_by_key(|(_, body)| std::cmp::Reverse(body.defines.len())).cloned() else {
         return all;
     };

@@ -1,5 +1,7 @@
 //! Keeps a file as a source while its generated resource exists, even if git ignores it or it looks like other data.
 //! Otherwise `generate` would remove the resource.
+//!
+//! A *source* is a schema file below `include` in registrar.yaml. `generate` writes a manifest for each into `output`.
 
 use std::collections::HashSet;
 use std::path::{Path, PathBuf};
@@ -18,6 +20,8 @@ use crate::repository::paths;
 use crate::repository::project::{Project, is_generated, resource_name};
 use crate::repository::tree::disk::is_hidden;
 use crate::repository::tree::{Entry, Listing, Omission};
+
+const MAX_GENERATED_FILE_MIB: u64 = 8;
 
 impl InventoryBuilder<'_> {
     /// Looks among the skipped files for the source of each generated file in `output` that has none, and adds it.
@@ -55,7 +59,7 @@ impl InventoryBuilder<'_> {
         let mut orphans = HashSet::new();
         for path in self.tree.list(output)?.into_keys().filter(|path| !with_source.contains(path)) {
             // A file that cannot be read is not known to be generated.
-            let Some(Ok(text)) = self.tree.text(&path, 8) else { continue };
+            let Some(Ok(text)) = self.tree.text(&path, MAX_GENERATED_FILE_MIB) else { continue };
             if is_generated(&text) {
                 orphans.insert(path);
             }

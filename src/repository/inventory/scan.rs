@@ -1,4 +1,8 @@
 //! Lists the candidate files of a revision, and decides which of them hold schemas or resources.
+//!
+//! A *candidate* has the extension of a schema, JSON or YAML. A *root* is a path that is *named* on the command line,
+//! or an `include` directory of a *project* (a registrar.yaml). `outputs` are the directories that `generate` writes
+//! manifests to. A *plain file* has only a schema, like an `.avsc`.
 
 use std::collections::{BTreeMap, HashMap};
 use std::path::{Path, PathBuf};
@@ -33,6 +37,7 @@ pub struct InventoryBuilder<'a> {
     pub scope: &'a Scope,
     /// For `generate`: this project owns every plain file, and manifests are not read.
     pub only_project: Option<Rc<Project>>,
+    /// Which files kustomizations use as manifests or as patches.
     pub overlays: Overlays,
     /// The files that later steps may still turn into resources.
     pub found: BTreeMap<PathBuf, FoundFile>,
@@ -57,9 +62,12 @@ impl InventoryBuilder<'_> {
                 continue;
             }
             let found = self.tree.list(root)?;
-            if found.is_empty() && self.scope.working_tree_projects.is_none() && !root.exists() {
+            // An earlier revision may lack a path that the change adds.
+            let reads_working_tree = self.scope.working_tree_projects.is_none();
+            if found.is_empty() && reads_working_tree && !root.exists() {
                 self.result.errors.push(CommandError::Missing(root.clone()));
             }
+            // An earlier walk may have recorded this root as omitted, for example because git ignores it.
             listing.remove(root);
             listing.extend(found);
             walked.push(root);
@@ -99,8 +107,10 @@ impl InventoryBuilder<'_> {
         let pattern_root = project.include_directory_of(path).unwrap_or(root);
         let hint = Hint { is_named: path == root, schema_type: project.schema_type(path, pattern_root) };
 
-        let is_wanted = hint != Hint::default() || is_candidate(path);
+        let is_wanted = hint.is_named || hint.schema_type.is_some() || is_candidate(path);
         if let Some(why) = entry.omission {
+            // Record a path that the walk left out only if it may hide schemas. One without an extension may be a
+            // directory.
             if is_wanted || path.extension().is_none() || matches!(why, Omission::Outside | Omission::Submodule) {
                 self.set_state(path, FileState::Omitted(why));
             }
@@ -118,6 +128,7 @@ impl InventoryBuilder<'_> {
         self.found
             .insert(path.to_owned(), FoundFile { entry: entry.clone(), root: root.to_owned(), read: read.clone() });
 
+        // Naming a manifest on the command line overrides `exclude`.
         let is_named_manifest =
             hint.is_named && matches!(content, FileContent::Resources { .. } | FileContent::Invalid(_));
         let why_incomplete = self.overlays.why_incomplete(self.tree, path, content);
@@ -158,7 +169,8 @@ impl InventoryBuilder<'_> {
         }
     }
 
-    /// Whether an environment checks this file instead. A project still checks its own sources and their output.
+    /// Whether the file is checked through the output of kustomize or Helm instead. A project still checks its own
+    /// plain files and the manifests generated from them.
     fn is_rendered(&self, path: &Path, content: &FileContent, is_incomplete: bool) -> bool {
         if !self.scope.rendered.contains(path) {
             return false;
@@ -211,16 +223,16 @@ impl InventoryBuilder<'_> {
 
     /// Keeps one of the paths that lead to the same file. A link to a plain file stays, because it names another subject.
     pub fn skip_links(&mut self) {
-        let mut by_real: HashMap<&Path, Vec<&PathBuf>> = HashMap::new();
+        let mut by_real_path: HashMap<&Path, Vec<&PathBuf>> = HashMap::new();
         for (path, found) in &self.found {
             let is_manifest = matches!(found.read.content, FileContent::Resources { .. });
             if is_manifest || (!found.entry.is_link && !self.owning_projects(path, &found.root).is_empty()) {
-                by_real.entry(&found.entry.real).or_default().push(path);
+                by_real_path.entry(&found.entry.real).or_default().push(path);
             }
         }
 
         let mut links = Vec::new();
-        for (real, all) in by_real.into_iter().filter(|(_, all)| all.len() > 1) {
+        for (real, all) in by_real_path.into_iter().filter(|(_, all)| all.len() > 1) {
             // Keep the path that is most like the real one.
             let kept = paths::highest_scoring(all.clone(), |path| common_suffix_length(path, real))[0];
             links.extend(all.into_iter().filter(|path| *path != kept).map(|path| (path.clone(), kept.clone())));

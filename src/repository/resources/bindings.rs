@@ -1,4 +1,9 @@
-//! Collects the input of the operator's bindings from a catalog. It has no rule of its own.
+//! Applies the operator's registry rules to a [`Catalog`], a set of resources that were read from manifests.
+//!
+//! A *registry resource* is a SchemaRegistry or ClusterSchemaRegistry, and its *users* are the resources that name it
+//! in `registryRef`. [`Bindings`] are the access rules, policies and global settings that apply to those users. They
+//! may come from other registry resources too: a ClusterSchemaRegistry *governs* each SchemaRegistry that points to the
+//! same registry.
 
 use std::rc::Rc;
 
@@ -14,16 +19,18 @@ use crate::schema::Subject;
 impl Catalog {
     /// The rules that this catalog has for the users of a registry resource. None for a resource of another kind.
     pub fn bindings<'a>(&'a self, registry: &'a Resource) -> Option<Bindings<'a>> {
-        let around = self.binding_registries.iter().filter_map(|other| other.as_registry_resource());
-        Some(Bindings::new(registry.as_registry_resource()?, around))
+        let others = self.binding_registries.iter().filter_map(|other| other.as_registry_resource());
+        Some(Bindings::new(registry.as_registry_resource()?, others))
     }
 
     /// The rules for a Schema, a SubjectConfig or a consumer. None if its registry resource is not in the catalog.
     pub fn bindings_of(&self, user: &Resource) -> Option<Bindings<'_>> {
         let is_uncertain = |registry: &&Rc<Resource>| registry.may_not_be_deployed_with(user);
+        // Of several with the same name, prefer one that is certainly deployed (false sorts first).
         let own = self.registries_of(user).min_by_key(is_uncertain)?;
         if self.binding_registries.iter().any(|other| is_uncertain(&other)) {
-            // A shared registry that may not be deployed must not grant what a deployed one denies.
+            // A ClusterSchemaRegistry that may not be deployed must not grant what a deployed one denies. So the
+            // uncertain ones count only if no deployed one governs the registry.
             let deployed = self.binding_registries.iter().filter(|other| !is_uncertain(other));
             let bindings =
                 Bindings::new(own.as_registry_resource()?, deployed.filter_map(|other| other.as_registry_resource()));
@@ -38,7 +45,7 @@ impl Catalog {
         Some(self.bindings_of(user)?.id)
     }
 
-    /// The resource behind one that bindings name as governing, or as a source of global settings.
+    /// Maps a registry resource that [`Bindings`] returned back to its entry in this catalog.
     pub fn origin_of(&self, registry: &RegistryResource<'_>) -> Option<&Rc<Resource>> {
         self.binding_registries.iter().find(|resource| resource.is_origin_of(registry))
     }
@@ -86,7 +93,8 @@ impl Catalog {
         Some(bindings.access(Some(&self.namespace_of(user)), &request))
     }
 
-    /// What the catalog says about a resource's namespace. A deployer may set that of a resource which names none.
+    /// Returns the name and labels of a resource's namespace. Both are unknown if the manifest names none, because Flux
+    /// or Argo CD may then set it.
     pub fn namespace_of(&self, resource: &Resource) -> Namespace {
         match resource.document.text("/metadata/namespace") {
             "" => Namespace::default(),
@@ -101,6 +109,7 @@ impl Catalog {
         let declared: Option<Labels> =
             serde_json::from_value(namespace.document.value["metadata"]["labels"].clone()).ok()?;
         let mut labels = declared.unwrap_or_default();
+        // The API server adds this label to every Namespace.
         labels.insert(NAME_LABEL.to_owned(), name.to_owned());
         Some(labels)
     }

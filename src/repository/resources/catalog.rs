@@ -1,4 +1,7 @@
 //! A set of resources with their subjects, texts and references resolved among themselves. No IO.
+//!
+//! The CLI looks up here what the operator would get from the API server. A *registry resource* is a SchemaRegistry or
+//! ClusterSchemaRegistry, and its *users* are the resources that name it in `registryRef`.
 
 use std::collections::{HashMap, HashSet};
 use std::rc::Rc;
@@ -17,19 +20,27 @@ use crate::reconcile::schema::references::pinned_version;
 use crate::registry::Stored;
 use crate::schema::{CanonicalForm, Reading, SchemaId, Subject, Version};
 
+/// `:.:orders` and `orders` are the same subject.
+const DEFAULT_CONTEXT_PREFIX: &str = ":.:";
+
+const BYTE_ORDER_MARK: char = '\u{feff}';
+
 /// A Schema's text with everything that it references.
 #[derive(Clone)]
 pub struct Snapshot {
     pub resource: Rc<Resource>,
+    /// The text in the form of a registry version. Its version number and id are placeholders.
     pub stored: Stored,
+    /// The direct and indirect references, dependencies first.
     pub references: Vec<Named>,
 }
 
 #[derive(Default)]
 pub struct Catalog {
     pub resources: Vec<Rc<Resource>>,
-    /// The registry resources that may bind the users of other ones.
+    /// The registry resources whose rules or global settings may also apply to the users of other ones.
     pub binding_registries: Vec<Rc<Resource>>,
+    /// Indexes into `resources`, by kind and key. The next two maps hold such indexes too.
     by_name: HashMap<(String, ObjectKey), Vec<usize>>,
     by_kind: HashMap<String, Vec<usize>>,
     by_subject: HashMap<String, Vec<usize>>,
@@ -43,6 +54,7 @@ impl Catalog {
             catalog.by_name.entry((resource.kind.clone(), resource.key.clone())).or_default().push(at);
             catalog.by_kind.entry(resource.kind.clone()).or_default().push(at);
         }
+        // A second pass, because `subject_of` looks up registries and ConfigMaps by name.
         for at in 0..catalog.resources.len() {
             if let Some(Ok(subject)) = catalog.subject_of(&catalog.resources[at]) {
                 catalog.by_subject.entry(subject).or_default().push(at);
@@ -84,20 +96,24 @@ impl Catalog {
     pub fn subject_of(&self, resource: &Resource) -> Option<Result<String, InputError>> {
         let context = self.registry_of(resource).and_then(|registry| context_of(&registry.spec));
         let alias_of = Some(resource.document.text("/status/aliasOf")).filter(|target| !target.is_empty());
-        let reported = alias_of.unwrap_or(resource.document.text("/status/subject"));
+        let status_subject = alias_of.unwrap_or(resource.document.text("/status/subject"));
         let name = match resource.schema() {
             // Prefer the subject in status, because it may be derived from a ConfigMap that was not read.
-            _ if resource.source.role == Role::Cluster && !reported.is_empty() => Ok(reported.to_owned()),
+            _ if resource.source.role == Role::Cluster && !status_subject.is_empty() => Ok(status_subject.to_owned()),
             Some(schema) if schema.spec.subject_naming.is_some() => {
                 schema_subject(schema, &self.schema_text(resource, schema).unwrap_or_default(), context)
             }
+            // Only `subjectNaming` needs the text, for the record name.
             Some(schema) => schema_subject(schema, "", context),
             None => match resource.consumer() {
                 Some(consumer) => consumer_subject(consumer, context),
                 None => config_subject(resource.config()?, context),
             },
         };
-        Some(name.map(|name| name.strip_prefix(":.:").unwrap_or(&name).to_owned()).map_err(InputError::Naming))
+        Some(
+            name.map(|name| name.strip_prefix(DEFAULT_CONTEXT_PREFIX).unwrap_or(&name).to_owned())
+                .map_err(InputError::Naming),
+        )
     }
 
     /// The resource and the JSON pointer that hold a Schema's text.
@@ -113,17 +129,16 @@ impl Catalog {
 
     pub fn schema_text(&self, resource: &Resource, schema: &Schema) -> Result<Arc<str>, InputError> {
         let Some(source) = &schema.spec.schema_from else {
-            return Ok(schema.spec.schema.trim_start_matches('\u{feff}').into());
+            return Ok(schema.spec.schema.trim_start_matches(BYTE_ORDER_MARK).into());
         };
-        let config_map = if let Object::ConfigMap(config_map) = &self.text_holder(resource).0.object {
-            Some((**config_map).clone())
-        } else {
-            None
-        };
-        Ok(schema_text(config_map, &source.config_map_key_ref)?.0.into())
+        let (text_holder, _pointer) = self.text_holder(resource);
+        let config_map =
+            if let Object::ConfigMap(config_map) = &text_holder.object { Some((**config_map).clone()) } else { None };
+        let (text, ..) = schema_text(config_map, &source.config_map_key_ref)?;
+        Ok(text.into())
     }
 
-    /// The text of a Schema or a consumer as a version without references.
+    /// The text of a Schema or a consumer as a version without references. Its number and id are placeholders.
     pub fn as_stored_version(&self, resource: &Resource, schema: &Schema) -> Result<Stored, InputError> {
         let text = self.schema_text(resource, schema)?;
         let subject = self.subject_of(resource).and_then(Result::ok).unwrap_or_default();
@@ -166,20 +181,20 @@ impl Catalog {
         path.push(if from.consumer().is_some() { String::new() } else { from.key.name.clone() });
         for reference in &schema.spec.references {
             let Some(target) = self.referenced_schema(from, reference)? else { continue };
-            let Some(inner) = target.schema() else { continue };
+            let Some(target_schema) = target.schema() else { continue };
             if reference.schema_ref.is_some() && path.contains(&target.key.name) {
                 return Err(InputError::Cycle([&path[..], std::slice::from_ref(&target.key.name)].concat()));
             }
 
             let name = reference.name.clone();
-            let found = inner.spec.schema_type;
+            let found = target_schema.spec.schema_type;
             let expected = schema.spec.schema_type;
             if found != expected {
                 return Err(InputError::OtherType { reference: name, found, expected });
             }
             if seen.len() < MAX_REFERENCES && seen.insert(name.clone()) {
-                self.collect_references(target, inner, path, seen, all)?;
-                all.push(Named { name, stored: self.as_stored_version(target, inner)? });
+                self.collect_references(target, target_schema, path, seen, all)?;
+                all.push(Named { name, stored: self.as_stored_version(target, target_schema)? });
             }
         }
         path.pop();
@@ -232,21 +247,23 @@ impl Catalog {
         Some(own_subject.qualify(reference.subject.as_ref()?))
     }
 
+    /// Finds the Schema that a reference names. A missing `schemaRef` is an error. A missing `subject` gives None,
+    /// because it may exist in the registry alone.
     fn referenced_schema(
         &self,
         from: &Resource,
         reference: &SchemaReference,
     ) -> Result<Option<&Rc<Resource>>, InputError> {
-        let may_share = |target: &&Rc<Resource>| self.share_settings(from, target) != Some(false);
+        let may_share_registry = |target: &&Rc<Resource>| self.share_settings(from, target) != Some(false);
         let Some(target) = &reference.schema_ref else {
             let Some(subject) = self.referenced_subject(from, reference) else { return Ok(None) };
-            return Ok(self.of_subject("Schema", &subject).find(may_share));
+            return Ok(self.of_subject("Schema", &subject).find(may_share_registry));
         };
 
         let reference = reference.name.clone();
         let schema = target.name.clone();
         match self.resources_named("Schema", from.key.sibling(&schema)).next() {
-            Some(found) if may_share(&found) => Ok(Some(found)),
+            Some(found) if may_share_registry(&found) => Ok(Some(found)),
             Some(_) => Err(InputError::OtherRegistry { reference, schema }),
             None => Err(InputError::SchemaNotFound { reference, schema }),
         }
@@ -261,6 +278,7 @@ impl Snapshot {
     /// The canonical form of the text. None if that does not parse.
     pub fn canonical_form(&self) -> Option<Rc<CanonicalForm>> {
         let read = || CanonicalForm::read(self.stored.schema_type, &self.stored.text).ok().map(Rc::new);
+        // Only an inline text is cached on the resource: a ConfigMap's text depends on the catalog.
         let is_inline = self.resource.text_and_references().is_some_and(|body| body.spec.schema_from.is_none());
         if is_inline { self.resource.inline_form.get_or_init(read).clone() } else { read() }
     }
@@ -274,6 +292,7 @@ impl Snapshot {
         if self.references.is_empty() {
             return own == others;
         }
+        // Protobuf can spell an imported type in several ways, so resolve the names before comparing.
         let linked =
             |form: Rc<CanonicalForm>, of: &Snapshot| Rc::unwrap_or_clone(form).linked_with(&borrowed(&of.references));
         linked(own, self) == linked(others, other)

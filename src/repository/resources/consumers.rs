@@ -2,6 +2,10 @@
 //!
 //! Manifests may lack information, such as the labels of a namespace. In doubt a consumer counts and may block, so that
 //! a check does not pass on a guess.
+//!
+//! A *consumer* is a SchemaConsumer, and its *reader* is the schema that it decodes with. The *producer* is the Schema
+//! resource of the subject that it reads. A consumer that *blocks* stops a version that it cannot read; others only
+//! warn. A *plain file* is a schema in its own file, such as an `.avsc`, and a *project* is a registrar.yaml.
 
 use std::rc::Rc;
 
@@ -12,7 +16,7 @@ use crate::api::{Enforcement, Follow, Reason, SchemaConsumerSpec};
 use crate::reconcile::common::messages::consumer_registry_not_found;
 use crate::reconcile::consumer::fault::Fault;
 use crate::reconcile::consumer::impact::Consumer;
-use crate::reconcile::consumer::source::Source;
+use crate::reconcile::consumer::source::Source as ReaderSchema;
 use crate::reconcile::{InputError, RegistryFailure};
 use crate::schema::{CanonicalForm, Reading};
 
@@ -56,7 +60,8 @@ impl Catalog {
         !reads_another_schema
     }
 
-    /// Whether a plain file beside resources is the schema of a consumer in the input, and so not a producer's.
+    /// Whether a stray plain file beside manifests has the same text as a checked consumer of its subject. It is then
+    /// that consumer's reader, and not a new version of the subject.
     pub fn is_consumers_schema_file(&self, file: &Resource) -> bool {
         if file.source.role != Role::Incidental {
             return false;
@@ -83,6 +88,7 @@ impl Catalog {
         Some(Consumer::new(resource.key.clone(), Some(spec), enforcement))
     }
 
+    /// Whether a consumer may block the Schema. One in another namespace needs the registry resource's permission.
     fn may_block(&self, consumer: &Resource, producer: &Resource, subject: &str) -> bool {
         let namespace = producer.document.text("/metadata/namespace");
         if namespace.is_empty() || namespace == consumer.key.namespace {
@@ -98,7 +104,7 @@ impl Catalog {
         resource: &Rc<Resource>,
         earlier: Option<&Catalog>,
         latest: Option<&Snapshot>,
-    ) -> Result<Source, NoReader> {
+    ) -> Result<ReaderSchema, NoReader> {
         let invalid = || NoReader::Invalid(Fault::InvalidText("it does not match its CRD".to_owned()));
         let spec = &resource.consumer().ok_or_else(invalid)?.spec;
         if reports_reason(resource, Reason::RegistryNotFound) {
@@ -113,33 +119,36 @@ impl Catalog {
             if let Some(latest) = latest
                 && registered_version(latest) == Some(version.into())
             {
-                return Ok(Source::stored(&latest.stored, latest.references.clone()));
+                return Ok(ReaderSchema::stored(&latest.stored, latest.references.clone()));
             }
             return Err(NoReader::Elsewhere(format!("only the registry has its version {version}; add --registry")));
         }
 
-        // A reference keeps its version for as long as the consumer's text is the same.
+        // With `follow: OnOwnChange`, a reference stays at its version until the consumer's own text changes. So an
+        // unchanged consumer whose references are all of that kind (or that has none) is resolved in `earlier`.
         let old = earlier.and_then(|earlier| {
             Some((earlier, earlier.resources_named("SchemaConsumer", resource.key.clone()).next()?))
         });
-        let same_text = old.filter(|(earlier, old)| self.reader_form(resource) == earlier.reader_form(old));
-        let keeps_all = spec.references.iter().all(|reference| reference.follow == Follow::OnOwnChange);
-        let kept = same_text.filter(|(earlier, old)| keeps_all && self.has_same_reader(resource, (earlier, old)));
-        let (catalog, resource) = kept.unwrap_or((self, resource));
+        let old_with_same_text = old.filter(|(earlier, old)| self.reader_form(resource) == earlier.reader_form(old));
+        let references_stay = spec.references.iter().all(|reference| reference.follow == Follow::OnOwnChange);
+        let unchanged_old = old_with_same_text
+            .filter(|(earlier, old)| references_stay && self.has_same_reader(resource, (earlier, old)));
+        let (catalog, resource) = unchanged_old.unwrap_or((self, resource));
         let body = resource.text_and_references().ok_or_else(invalid)?;
         let snapshot = catalog.snapshot(resource, body).map_err(|error| classify_input_error(error, resource))?;
 
-        let outdated = || same_text.and_then(|(earlier, old)| earlier.outdated_reference_name(old));
+        let outdated = || old_with_same_text.and_then(|(earlier, old)| earlier.outdated_reference_name(old));
         if let Some(name) = catalog.external_reference(&snapshot).or_else(outdated) {
             let why = format!("only the registry has the text of its reference {name:?}; add --registry");
             return Err(NoReader::Elsewhere(why));
         }
-        let own = Source { reading: Reading::New, ..Source::stored(&snapshot.stored, snapshot.references) };
+        let own = ReaderSchema { reading: Reading::New, ..ReaderSchema::stored(&snapshot.stored, snapshot.references) };
         let own = own.with_imports(&spec.imports);
 
         // An unchanged text keeps its earlier references. A new text inherits those of the latest version.
-        let inherited = match same_text {
-            Some(_) if kept.is_some() => None,
+        let inherited = match old_with_same_text {
+            // Already resolved in the earlier catalog.
+            Some(_) if unchanged_old.is_some() => None,
             Some((earlier, old)) => {
                 let before = old.text_and_references().and_then(|body| earlier.snapshot(old, body).ok());
                 before.and_then(|before| with_references_of(&before, &own, spec))
@@ -204,9 +213,9 @@ fn classify_input_error(error: InputError, consumer: &Resource) -> NoReader {
     }
 }
 
-/// A consumer's schema with the referenced texts that `origin` uses, except for followed ones. None if it does not parse
-/// with those.
-fn with_references_of(origin: &Snapshot, own: &Source, spec: &SchemaConsumerSpec) -> Option<Source> {
+/// Returns `own` with its referenced texts replaced by those that `origin` uses. References with `follow: Always` keep
+/// their current text. None if the result does not parse.
+fn with_references_of(origin: &Snapshot, own: &ReaderSchema, spec: &SchemaConsumerSpec) -> Option<ReaderSchema> {
     let mut inherited = own.clone();
     for named in &mut inherited.references {
         let follows =
@@ -224,6 +233,7 @@ fn registered_version(snapshot: &Snapshot) -> Option<i64> {
     let status = snapshot.resource.schema()?.status.as_ref()?;
     let applied = status.last_applied.as_ref()?;
     let form = CanonicalForm::read(snapshot.stored.schema_type, &snapshot.stored.text).ok()?;
+    // `status.candidate` is set while the text in the spec is not registered.
     let is_applied = is_from_cluster(&snapshot.resource) && status.candidate.is_none();
     (is_applied || form.has_fingerprint(&applied.fingerprint)).then_some(applied.version)
 }

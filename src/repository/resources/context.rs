@@ -5,6 +5,10 @@
 //!
 //! A resource that may belong to another cluster is marked `may_not_apply`, and can only make the check stricter. Its
 //! level is added to the default, and does not replace it.
+//!
+//! The *input* is the group of resources being checked, and its *neighbours* are the repository's other groups. An
+//! *environment* is a kustomization, chart or directory that is deployed as a whole, and a *deployer* is the Flux or
+//! Argo CD object that applies it.
 
 use std::cmp::Reverse;
 use std::collections::HashSet;
@@ -20,9 +24,10 @@ use crate::repository::paths;
 /// The resources of one environment, or those outside all of them.
 pub struct Group {
     catalog: Catalog,
-    /// None outside the environments, where each resource has the place of its own file.
+    /// The words of the environment's paths, such as `prod`. None outside the environments, where each resource's own
+    /// path is used.
     place: Option<Place>,
-    /// The directory of the outermost deployer that leads to it.
+    /// The directory of the outermost deployer that leads to it, such as `clusters/prod`. It identifies the cluster.
     cluster: Option<PathBuf>,
 }
 
@@ -54,6 +59,7 @@ impl Group {
         Site { place, namespace: resource.document.text("/metadata/namespace") }
     }
 
+    /// The group's own resources for a subject, without schema files that no registrar.yaml includes.
     fn of_subject<'a>(&'a self, kind: &'a str, subject: &str) -> impl Iterator<Item = Foreign<'a>> + use<'a> {
         let all = self
             .catalog
@@ -68,7 +74,7 @@ impl Group {
 pub fn related_resources(input: &Group, neighbours: &[&Group]) -> Vec<Rc<Resource>> {
     let mut neighbours: Vec<_> =
         neighbours.iter().copied().filter(|group| !group.catalog.resources.is_empty()).collect();
-    // The neighbour with the most similar path has the best claim to a name.
+    // If several neighbours have a resource of one name, the first wins. So put the most similar paths first.
     if let Some(ours) = &input.place {
         neighbours.sort_by_key(|group| Reverse(group.place.as_ref().map(|theirs| theirs.shared_words(ours))));
     }
@@ -108,9 +114,12 @@ fn copy_with_dependencies(needed: &[Needed<'_>], input: &Group) -> Vec<Rc<Resour
     }
 
     for Needed { foreign: Foreign { resource, group }, user, .. } in needed {
-        for part in group.catalog.dependency_closure(resource).iter().skip(1) {
-            let copy = as_context(part, user, true);
-            if !is_declared(part, &input.catalog, &group.catalog) && names.insert((copy.kind.clone(), copy.key.clone()))
+        // The first entry is the resource itself.
+        for dependency in group.catalog.dependency_closure(resource).iter().skip(1) {
+            let may_not_apply = true;
+            let copy = as_context(dependency, user, may_not_apply);
+            if !input_already_has(dependency, &input.catalog, &group.catalog)
+                && names.insert((copy.kind.clone(), copy.key.clone()))
             {
                 context.push(copy);
             }
@@ -148,14 +157,17 @@ impl<'a> RelatedResourceSearch<'a> {
             };
             assigned.push((belongs, candidate));
         }
-        let has_a_match = self.input.catalog.registry_of(schema).is_some()
+        // Paths are only a hint. A candidate that seems to belong to another copy is dropped only if this copy has a
+        // registry resource or a candidate of its own.
+        let has_own_match = self.input.catalog.registry_of(schema).is_some()
             || assigned.iter().any(|(belongs, _)| *belongs == Belonging::Here);
 
         let mut needed = Vec::new();
         for (belongs, foreign) in assigned {
-            if belongs == Belonging::Elsewhere && has_a_match {
+            if belongs == Belonging::Elsewhere && has_own_match {
                 continue;
             }
+            // The input is in an environment or a cluster, but nothing shows that the candidate is in any.
             let may_be_undeployed = (self.input.place.is_some() && foreign.group.place.is_none())
                 || (self.input.cluster.is_some() && foreign.group.cluster.is_none());
             let may_not_apply = belongs != Belonging::Here || may_be_undeployed;
@@ -172,7 +184,7 @@ impl<'a> RelatedResourceSearch<'a> {
         resource.registry()?;
         let key = ObjectKey { namespace: String::new(), name: schema.document.text("/metadata/namespace").to_owned() };
         let namespace = group.catalog.resources_named("Namespace", key).next()?;
-        if is_declared(namespace, &self.input.catalog, &group.catalog) {
+        if input_already_has(namespace, &self.input.catalog, &group.catalog) {
             return None;
         }
         Some(Foreign { resource: namespace, group })
@@ -184,6 +196,8 @@ impl<'a> RelatedResourceSearch<'a> {
         theirs != ours && copies.iter().any(|copy| copy.group.cluster == group.cluster)
     }
 
+    /// Collects from the neighbours the subject's SubjectConfigs and consumers, the Schema's registry resource, and the
+    /// other registry resources whose rules apply to it.
     fn candidates_for(&self, schema: &Resource, subject: &str) -> Vec<Foreign<'a>> {
         let mut candidates = Vec::new();
         for group in &self.neighbours {
@@ -199,7 +213,8 @@ impl<'a> RelatedResourceSearch<'a> {
             let binding = own_registries.iter().flat_map(|registry| group.catalog.registries_binding(registry));
             candidates.extend(binding.map(|resource| Foreign { resource, group }));
         }
-        candidates.retain(|Foreign { resource, group }| !is_declared(resource, &self.input.catalog, &group.catalog));
+        candidates
+            .retain(|Foreign { resource, group }| !input_already_has(resource, &self.input.catalog, &group.catalog));
         candidates
     }
 
@@ -216,7 +231,8 @@ impl<'a> RelatedResourceSearch<'a> {
         }
         let key = user.registry_key()?;
         let kind = if key.is_cluster_scoped() { "ClusterSchemaRegistry" } else { "SchemaRegistry" };
-        // Naming a path is how a user selects a registry among plain manifests. The only shared one needs no choice.
+        // Outside environments, manifests may have one registry resource for each stage, and the user picks one by
+        // passing its path. So none is added, unless it is the only ClusterSchemaRegistry of that name.
         let is_only_shared_one = key.is_cluster_scoped() && group.catalog.registries_of(user).count() == 1;
         if self.input.place.is_none() && group.place.is_none() && !is_only_shared_one {
             return None;
@@ -247,7 +263,7 @@ impl<'a> RelatedResourceSearch<'a> {
                 found.extend(self.registry_in(group, user));
             }
         }
-        found.retain(|Foreign { resource, group }| !is_declared(resource, &self.input.catalog, &group.catalog));
+        found.retain(|Foreign { resource, group }| !input_already_has(resource, &self.input.catalog, &group.catalog));
         found.into_iter().map(|foreign| Needed { foreign, user, may_not_apply: true }).collect()
     }
 }
@@ -268,15 +284,19 @@ fn is_deployed_with(candidate: &Foreign<'_>, copy: &Foreign<'_>) -> bool {
 
 /// The resource with this name. One that names no namespace may be in any.
 fn find_by_name<'a>(catalog: &'a Catalog, kind: &str, key: ObjectKey) -> Option<&'a Rc<Resource>> {
-    let unplaced = ObjectKey { namespace: "default".to_owned(), name: key.name.clone() };
-    let mut unplaced = catalog
-        .resources_named(kind, unplaced)
+    // The catalog files a resource without a namespace under `default`.
+    let default_key = ObjectKey { namespace: "default".to_owned(), name: key.name.clone() };
+    let mut without_namespace = catalog
+        .resources_named(kind, default_key)
         .filter(|resource| resource.document.text("/metadata/namespace").is_empty() && !resource.is_outside_project());
-    catalog.resources_named(kind, key).find(|resource| !resource.is_outside_project()).or_else(|| unplaced.next())
+    catalog
+        .resources_named(kind, key)
+        .find(|resource| !resource.is_outside_project())
+        .or_else(|| without_namespace.next())
 }
 
 /// Whether the input has a resource of this name, or one that owns its subject.
-fn is_declared(resource: &Resource, ours: &Catalog, theirs: &Catalog) -> bool {
+fn input_already_has(resource: &Resource, ours: &Catalog, theirs: &Catalog) -> bool {
     if ours.resources_named(&resource.kind, resource.key.clone()).next().is_some() {
         return true;
     }
@@ -288,7 +308,8 @@ fn is_declared(resource: &Resource, ours: &Catalog, theirs: &Catalog) -> bool {
     ours.of_subject(&resource.kind, &subject).next().is_some()
 }
 
-/// Copies a resource as context. One without a namespace gets that of its user, where it has the most effect.
+/// Copies a resource so that it affects the check without being checked itself. One without a namespace gets that of
+/// `user`, the strictest assumption: there, a consumer may always block.
 fn as_context(resource: &Resource, user: &Resource, may_not_apply: bool) -> Rc<Resource> {
     let namespace = user.document.text("/metadata/namespace");
     let has_unknown_level = resource.source.has_unknown_level;

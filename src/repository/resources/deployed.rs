@@ -13,7 +13,7 @@ pub fn is_from_cluster(resource: &Resource) -> bool {
     resource.source.path == Path::new(CLUSTER_PATH)
 }
 
-/// Whether the operator lets a consumer of the cluster block, or has not decided yet.
+/// Whether a SchemaConsumer may stop a version that it cannot read. Its status decides, or its spec if that is newer.
 pub fn blocks_in_cluster(resource: &Resource) -> bool {
     let Some(consumer) = resource.consumer() else { return false };
     let current_status =
@@ -25,14 +25,15 @@ pub fn blocks_in_cluster(resource: &Resource) -> bool {
 /// False for a consumer of the cluster that the operator does not count, because no registry admits it.
 pub fn is_active(resource: &Resource) -> bool {
     let Some(spec) = resource.consumer().map(|consumer| &consumer.spec) else { return true };
-    // For a ClusterSchemaRegistry, this reason also means that the namespace is not admitted.
-    let may_block =
+    // A blocking consumer still counts while its SchemaRegistry is missing. With a ClusterSchemaRegistry it does not,
+    // because there RegistryNotFound may also mean that the namespace is not admitted.
+    let counts_without_registry =
         spec.enforcement == Enforcement::Block && resource.registry_key().is_some_and(|key| !key.is_cluster_scoped());
     !reports_reason(resource, Reason::AccessDenied)
-        && (may_block || !reports_reason(resource, Reason::RegistryNotFound))
+        && (counts_without_registry || !reports_reason(resource, Reason::RegistryNotFound))
 }
 
-/// Whether a consumer of the cluster has this reason.
+/// Whether it is a SchemaConsumer from the cluster with this reason in its status conditions.
 pub fn reports_reason(resource: &Resource, reason: Reason) -> bool {
     let status = resource.consumer().and_then(|consumer| consumer.status.as_ref());
     is_from_cluster(resource) && status.is_some_and(|status| has_reason(&status.conditions, reason))

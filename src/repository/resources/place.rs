@@ -29,6 +29,8 @@ pub enum Belonging {
 }
 
 impl Place {
+    /// Collects each path component, and its parts of two or more characters: `eu-prod` gives `eu-prod`, `eu` and
+    /// `prod`.
     pub fn of_paths<'a>(all: impl IntoIterator<Item = &'a Path>) -> Place {
         let mut words = BTreeSet::new();
         for path in all {
@@ -68,7 +70,7 @@ pub fn belonging(candidate: &Site<'_>, here: &Site<'_>, others: &[Site<'_>]) -> 
     match (by_path, by_namespace) {
         (Belonging::Unclear, vote) | (vote, Belonging::Unclear) => vote,
         (one, other) if one == other => one,
-        // Another copy may have both the better path and the namespace.
+        // The votes disagree. That is settled only if another copy matches on both path and namespace.
         _ if others.iter().any(|copy| is_better(copy, here, candidate)) => Belonging::Elsewhere,
         _ => Belonging::Unclear,
     }

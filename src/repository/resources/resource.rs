@@ -1,4 +1,8 @@
 //! One resource, and where it comes from. No IO.
+//!
+//! A resource is read from a manifest or from the cluster, or derived from a *plain file*: a schema in its own file,
+//! such as an `.avsc`. A *project* is a registrar.yaml, which gives plain files their subjects. A *registry resource*
+//! is a SchemaRegistry or ClusterSchemaRegistry, and its *users* name it in `registryRef`.
 
 use std::borrow::Cow;
 use std::cell::OnceCell;
@@ -37,9 +41,11 @@ pub struct Resource {
     pub id: ResourceId,
     /// The canonical form of `spec.schema`, once it has been needed.
     pub inline_form: OnceCell<Option<Rc<CanonicalForm>>>,
+    /// The manifest as untyped JSON, with its location.
     pub document: Document,
     pub key: ObjectKey,
     pub kind: String,
+    /// The manifest, decoded.
     pub object: Object,
     /// For a registry resource, even an invalid one: its fields that decode, and its address.
     connection: Option<Box<(SchemaRegistry, Address)>>,
@@ -57,23 +63,27 @@ pub struct Source {
     pub overlay: Option<PathBuf>,
     /// The project that derives or generated it.
     pub project: Option<Rc<Project>>,
+    /// The plain file that it is derived from.
     pub plain: Option<Rc<PlainFile>>,
     /// Why no reliable resource can be derived from the plain file.
     pub problem: Option<String>,
-    /// Whether its level is a variable without a known value.
+    /// Whether its compatibility level is a variable without a known value, such as Flux's `${LEVEL}`.
     pub has_unknown_level: bool,
     /// The JSON pointers of the fields that have such a variable.
     pub unfilled_fields: Vec<String>,
     /// Whether it is a plain file whose subject is only its path, because no rule or template gives it one.
     pub has_default_subject: bool,
-    /// Whether it is such a record of an IDL file, and is only written as a part of a schema that has a subject.
+    /// Whether it is an Avro IDL record with a default subject that is only registered inside another record.
     pub is_only_inlined: bool,
-    /// Whether it comes from elsewhere, and may not be deployed with the checked resources. It then loosens nothing.
+    /// Whether it was found outside the checked paths, and may belong to another cluster. It can then only make the
+    /// check stricter.
     pub may_not_apply: bool,
 }
 
+/// How a resource entered the check. The order matters: earlier roles join the main deployment set first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Role {
+    /// A hand-written or rendered manifest.
     Manifest,
     /// A plain file below a project's `include`.
     Included,
@@ -203,13 +213,14 @@ impl Resource {
         })
     }
 
-    /// Whether it comes from elsewhere on a guess, or is in no kustomization while `other` is in one.
+    /// Whether it may be missing from the cluster of `other`: it is marked `may_not_apply`, or no kustomization or
+    /// chart lists it while one lists `other`.
     pub fn may_not_be_deployed_with(&self, other: &Resource) -> bool {
         let is_unlisted = self.source.role == Role::Manifest && self.source.overlay.is_none();
         self.source.may_not_apply || (is_unlisted && other.source.overlay.is_some())
     }
 
-    /// Whether a registry resource that `user` does not name is known to be in force beside it.
+    /// Whether it is a valid registry resource that is certainly deployed together with `user`.
     pub fn certainly_binds(&self, user: &Resource) -> bool {
         let is_in_other_overlay = self.source.overlay.is_some() && self.source.overlay != user.source.overlay;
         self.registry().is_some() && !self.may_not_be_deployed_with(user) && !is_in_other_overlay
@@ -220,7 +231,8 @@ impl Resource {
         matches!(self.source.role, Role::Loose | Role::Incidental)
     }
 
-    /// Resources of one group are deployed together, so their names and subjects must differ.
+    /// Returns a key that is equal for resources that are deployed together, whose names and subjects must differ. The
+    /// path is their project file, output directory or overlay, and empty if they have none.
     pub fn deployment_group(&self) -> (Role, &Path) {
         let project = self.source.project.as_ref().map_or(Path::new(""), |project| &project.file);
         match self.source.role {
@@ -242,13 +254,13 @@ impl Resource {
         }
     }
 
-    /// The names that its generated file may have. A consumer's namespace may be a default that `generate` did not have.
+    /// The names that its generated file may have. A consumer's file lacks the namespace if `generate` ran without one.
     pub fn generated_file_names(&self) -> impl Iterator<Item = String> {
         let without_namespace = self.consumer().map(|_| format!("consumer_{}.yaml", self.key.name));
         [self.generated_file_name()].into_iter().chain(without_namespace)
     }
 
-    /// Whether it gets an entry in the report.
+    /// Whether it is checked and listed in the command's output, as opposed to being loaded only for other resources.
     pub fn is_reported(&self) -> bool {
         self.document.is_ours() && !matches!(self.source.role, Role::Shadowed | Role::Cluster | Role::Context)
     }
@@ -275,7 +287,8 @@ impl Resource {
         if let Object::Registry(registry) = &self.object { Some(registry) } else { None }
     }
 
-    /// A registry resource as an input of bindings. Unlike [`Self::registry`], it includes an invalid one.
+    /// Returns a registry resource in the form that the operator's access rules take. Unlike [`Self::registry`], it
+    /// includes an invalid one.
     pub fn as_registry_resource(&self) -> Option<RegistryResource<'_>> {
         let (object, address) = self.connection.as_deref()?;
         let is_complete = self.registry().is_some();
@@ -287,7 +300,7 @@ impl Resource {
         self.connection.as_deref().is_some_and(|(object, _)| std::ptr::eq(object, registry.object))
     }
 
-    /// Whether it is a registry resource that may bind the users of other registry resources.
+    /// Whether it is a registry resource whose rules or global settings may also apply to the users of other ones.
     pub fn may_bind_others(&self) -> bool {
         let Some((registry, _)) = self.connection.as_deref() else { return false };
         self.key.is_cluster_scoped() || registry.spec.global.is_some() || self.source.has_unknown_level

@@ -2,6 +2,9 @@
 //!
 //! One repository may hold a subject several times without a conflict: in two projects, as a plain file beside its
 //! resource, as a source and its outdated output, or in two overlays.
+//!
+//! A *plain file* is a schema in its own file, such as an `.avsc`. A *project* (a registrar.yaml) includes such files
+//! as its sources, and its output are the manifests generated from them.
 
 use std::collections::{BTreeMap, HashSet};
 use std::path::Path;
@@ -13,6 +16,7 @@ use super::resource::{Resource, Role};
 pub struct DeploymentSet {
     /// The set's own resources, and those from other sets that they may need.
     pub catalog: Rc<Catalog>,
+    /// The resources that are checked in this set.
     pub own: Vec<Rc<Resource>>,
 }
 
@@ -58,24 +62,25 @@ pub fn split_into_sets(resources: &[Rc<Resource>]) -> Vec<DeploymentSet> {
 
     let mut main = Vec::new();
     let mut others = Vec::new();
-    let mut of_manifests = HashSet::new();
-    let mut of_files = HashSet::new();
+    let mut claimed_by_manifests = HashSet::new();
+    let mut claimed_by_projects = HashSet::new();
+    // Groups come in the order of `Role`: manifests, then included files, then generated ones.
     for ((role, _), members) in &groups {
         let own = claims_of_all(members);
         // A manifest for the subject of an included file is a conflict. Both must be in one set to detect it.
-        let joins = match role {
+        let joins_main = match role {
             // Two overlays may each have a copy of a Schema.
-            Role::Manifest => own.iter().all(|claim| claim.kind != "Schema" || !of_manifests.contains(claim)),
-            Role::Included => own.iter().all(|claim| claim.kind != "Schema" || !of_files.contains(claim)),
-            Role::Generated => own.is_disjoint(&of_files) && own.is_disjoint(&of_manifests),
+            Role::Manifest => own.iter().all(|claim| claim.kind != "Schema" || !claimed_by_manifests.contains(claim)),
+            Role::Included => own.iter().all(|claim| claim.kind != "Schema" || !claimed_by_projects.contains(claim)),
+            Role::Generated => own.is_disjoint(&claimed_by_projects) && own.is_disjoint(&claimed_by_manifests),
             _ => false,
         };
-        if joins {
+        if joins_main {
             main.extend(members.iter().cloned());
             if *role == Role::Manifest {
-                of_manifests.extend(own);
+                claimed_by_manifests.extend(own);
             } else {
-                of_files.extend(own);
+                claimed_by_projects.extend(own);
             }
         } else {
             // A project's consumers count for every Schema, also where its own Schemas are kept apart.
@@ -93,6 +98,7 @@ pub fn split_into_sets(resources: &[Rc<Resource>]) -> Vec<DeploymentSet> {
 
 /// Builds the set of a group outside the main set, with the resources that its members may need.
 fn separate_set(members: Vec<Rc<Resource>>, main: &[Rc<Resource>], groups: &Groups<'_>) -> DeploymentSet {
+    // Any member can stand for the group.
     let source = &members[0].source;
     let mut referable: Vec<&[Rc<Resource>]> = Vec::new();
     if let Some(project) = &source.project
@@ -113,7 +119,7 @@ fn separate_set(members: Vec<Rc<Resource>>, main: &[Rc<Resource>], groups: &Grou
     }
 
     // The other kinds come from the main set, unless an overlay has its own.
-    let of_overlay = claims_of_all(members.iter().filter(|member| member.source.overlay.is_some()));
-    all.extend(main.iter().filter(|other| other.kind != "Schema" && !collides(other, &of_overlay)).cloned());
+    let claimed_by_overlay = claims_of_all(members.iter().filter(|member| member.source.overlay.is_some()));
+    all.extend(main.iter().filter(|other| other.kind != "Schema" && !collides(other, &claimed_by_overlay)).cloned());
     DeploymentSet { catalog: Catalog::new(all).into(), own: members }
 }
