@@ -11,13 +11,10 @@ use std::rc::Rc;
 
 use super::formats::source::{extension, is_standard_input, read_text};
 use super::paths;
-use super::project::{FILE_NAME, Project, is_generated};
+use super::project::{FILE_NAME, MAX_GENERATED_FILE_MIB, MAX_PROJECT_FILE_MIB, Project, is_generated};
 use super::tree::disk::is_hidden;
 use super::tree::{Listing, Tree};
 use crate::repository::error::CommandError;
-
-const MAX_PROJECT_FILE_MIB: u64 = 1;
-const MAX_GENERATED_FILE_MIB: u64 = 8;
 
 const MISNAMED_FILE: &str = "registrar.yml";
 

@@ -15,7 +15,7 @@ use super::other_tools::OtherTools;
 use crate::repository::formats::level_words::has_level;
 use crate::repository::formats::source::extension;
 use crate::repository::paths;
-use crate::repository::project::Project;
+use crate::repository::project::{MAX_PROJECT_FILE_MIB, Project};
 use crate::repository::renderers::cached_tree::CachedTree;
 use crate::repository::renderers::definition::{Environment, Settings};
 use crate::repository::renderers::inputs::Inputs;
@@ -26,8 +26,6 @@ use crate::repository::renderers::selection::{RENDERERS, inputs_of};
 use crate::repository::renderers::values_files::{named_variants, variants_by_content};
 use crate::repository::tree::disk::is_hidden;
 use crate::repository::tree::{Tree, git};
-
-const MAX_PROJECT_FILE_MIB: u64 = 1;
 
 /// What to look for. It is the same for every revision.
 pub struct Search {

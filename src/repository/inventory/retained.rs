@@ -17,11 +17,9 @@ use crate::repository::formats::file_names::is_candidate;
 use crate::repository::formats::plain::PlainFile;
 use crate::repository::formats::source::extension;
 use crate::repository::paths;
-use crate::repository::project::{Project, is_generated, resource_name};
+use crate::repository::project::{MAX_GENERATED_FILE_MIB, Project, is_generated, resource_name};
 use crate::repository::tree::disk::is_hidden;
 use crate::repository::tree::{Entry, Listing, Omission};
-
-const MAX_GENERATED_FILE_MIB: u64 = 8;
 
 impl InventoryBuilder<'_> {
     /// Looks among the skipped files for the source of each generated file in `output` that has none, and adds it.

@@ -13,12 +13,10 @@ use crate::policy::{Origin, PolicySet};
 use crate::reconcile::context_of;
 use crate::repository::error::CommandError;
 use crate::repository::paths;
-use crate::repository::project::{FILE_NAME, Project};
+use crate::repository::project::{FILE_NAME, MAX_PROJECT_FILE_MIB, Project};
 use crate::repository::resources::catalog::Catalog;
 use crate::repository::resources::resource::{Resource, ResourceId};
 use crate::repository::tree::Tree;
-
-const MAX_PROJECT_FILE_MIB: u64 = 1;
 
 pub struct DeclaredPolicies<'a> {
     pub revision: &'a Revision,
