@@ -11,6 +11,7 @@ use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
+use super::returns::is_same_version;
 use crate::api::Reason;
 use crate::gate::check::units::ReviewUnit;
 use crate::reconcile::is_paused;
@@ -294,6 +295,16 @@ impl<'a> Earlier<'a> {
             None if ancestry.has_uncommitted_schemas(&self.unit.head)? => Some(ancestry.head.clone()),
             None => ancestry.parent(),
         })
+    }
+
+    /// Whether a subject's Schema is known to be the same as in the last applied revision.
+    pub fn is_unedited(&self, subject: &str) -> bool {
+        let Ok(Some(applied)) = self.applied_revision() else { return false };
+        let version_in = |revision: &Revision| revision.schemas_of_subject(subject).next()?.snapshot();
+        match (version_in(applied), version_in(&self.unit.head)) {
+            (Some(before), Some(now)) => is_same_version(&before, &now),
+            _ => false,
+        }
     }
 
     /// Whether `--against` or `--against-git` names what was last applied.

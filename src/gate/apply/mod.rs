@@ -46,7 +46,7 @@ use crate::reconcile::apply::{Applied, Run};
 use crate::reconcile::dry_run::manifests::Manifests;
 use crate::reconcile::dry_run::one_shot::Planned;
 use crate::reconcile::env::GivenPolicies;
-use crate::reconcile::schema::report::advice::is_about_lookups;
+use crate::reconcile::schema::report::advice::{REGISTRY_IGNORED_CHANGE, is_about_lookups};
 use crate::repository::error::CommandError;
 use crate::repository::formats::validate::Validator;
 use crate::repository::past::policies::DeclaredPolicies;
@@ -234,10 +234,7 @@ impl Apply<'_> {
         consumer_entries::downgrade_expected_errors(&mut selected, |_| true);
         let judge = Judge::new(head, None, Assumptions { level: None, profile: options.profile });
         let mut selected = judge.add_warnings_and_drop_unreported(selected);
-        // If serializers cannot find an unchanged Schema, this run is not the cause.
-        for (_, entry) in selected.iter_mut().filter(|(_, entry)| entry.action == Action::Unchanged) {
-            entry.findings.iter_mut().for_each(|finding| finding.is_old = is_about_lookups(&finding.code));
-        }
+        self.mark_old_advice(&mut selected);
         let mut files = file_outcomes::file_entries(head, None, &selected, &Vec::new(), &self.selection.skipped);
         if self.unit.environment.is_none() {
             file_outcomes::attach_findings(&mut files, self.file_warnings());
@@ -255,6 +252,17 @@ impl Apply<'_> {
         };
         report.finish();
         report
+    }
+
+    /// Marks the advice on unchanged Schemas that this run has not caused.
+    fn mark_old_advice(&self, checked: &mut CheckedResources) {
+        for (_, entry) in checked.iter_mut().filter(|(_, entry)| entry.action == Action::Unchanged) {
+            let is_unedited = || entry.subject.as_deref().is_some_and(|subject| self.earlier.is_unedited(subject));
+            for finding in &mut entry.findings {
+                finding.is_old =
+                    is_about_lookups(&finding.code) || (finding.code == REGISTRY_IGNORED_CHANGE && is_unedited());
+            }
+        }
     }
 
     /// The warnings about project files, and about changed files that are left out.

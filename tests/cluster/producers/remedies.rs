@@ -205,7 +205,7 @@ async fn apply_reports_a_rule_that_the_registry_drops() {
         let spec = json!({"schema": texts::avro_with_id(&[]), "ruleSet": {"domainRules": [rule]}});
         project.workspace.write("parcels.yaml", resource("Schema", "parcels-value", spec));
         assert!(project.apply("warning[RegistryIgnoredChange]").await.contains("registered"));
-        assert!(project.apply("warning[RegistryIgnoredChange]").await.contains("unchanged"));
+        assert!(project.apply("before this change: 1 RegistryIgnoredChange").await.contains("unchanged"));
     })
     .await;
 }
