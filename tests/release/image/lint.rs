@@ -20,7 +20,7 @@ fn files(directory: &str) -> impl Iterator<Item = PathBuf> {
 async fn scripts_pass_shellcheck() {
     let Some(shellcheck) = shellcheck() else { return };
     let mut command = Command::new(shellcheck);
-    command.arg(source(".ci/run")).args(files("scripts"));
+    command.args([source(".ci/run"), source("examples/ci/apply.sh")]).args(files("scripts"));
     command.args(files("tests/pod/node").filter(|file| file.extension().is_some_and(|extension| extension == "sh")));
     tools::run("shellcheck", command, "").await.ok();
 }

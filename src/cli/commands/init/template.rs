@@ -86,7 +86,7 @@ output: {output}
 # Without this key, `apply` refuses a new file whose subject would only be its path.
 subject: "{{default}}"
 
-# Settings for some files; the first match wins. When you move a file, update its path here to keep its subject.
+# Settings for some files; for each setting, the first match wins. When you move a file, update its path here.
 # {review}
 {rules}
 
