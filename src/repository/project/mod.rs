@@ -415,7 +415,13 @@ impl Project {
 
     /// The location of a value's first occurrence in the project file.
     pub fn locate_value(&self, value: &str) -> Location {
-        let position = Lines::of(&self.text).position_of(self.text.find(value).unwrap_or_default());
+        // Skip the values that only contain this one, such as `a/b.avsc` for `b.avsc`.
+        let continues = |character: char| character.is_alphanumeric() || "_-./*".contains(character);
+        let is_whole = |start: &usize| {
+            !self.text[..*start].ends_with(continues) && !self.text[start + value.len()..].starts_with(continues)
+        };
+        let start = self.text.match_indices(value).map(|(start, _)| start).find(is_whole);
+        let position = Lines::of(&self.text).position_of(start.unwrap_or_default());
         Location { file: paths::display(&self.file), position }
     }
 }

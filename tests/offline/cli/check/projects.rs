@@ -79,6 +79,10 @@ async fn replacing_a_manifest_with_a_schema_file_keeps_the_comparison_with_the_b
     "rules: [{files: 'b*', compatibility: FULL}]",
     "registrar.yaml:3:18: warning[UnusedRule]: the rule for \"b*\""
 )]
+#[case::part_of_another_value(
+    "rules: [{files: a.avsc, subject: a},\n  {files: avsc, subject: b}]",
+    "registrar.yaml:4:11: warning"
+)]
 #[case::subject("acknowledge: [{subject: b, code: EnumGrew, reason: r}]", "no Schema has the subject \"b\"")]
 #[case::code("acknowledge: [{subject: '*', code: EnumGrow, reason: r}]", "\"EnumGrow\" is not an advice code")]
 #[tokio::test]
