@@ -18,7 +18,7 @@ mod returns;
 mod selection;
 mod unnamed;
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 
 use self::earlier::{Earlier, HistorySource};
 use self::new_registry::Subjects;
@@ -256,7 +256,10 @@ impl Apply<'_> {
 
     /// Marks the advice on unchanged Schemas that this run has not caused.
     fn mark_old_advice(&self, checked: &mut CheckedResources) {
-        for (_, entry) in checked.iter_mut().filter(|(_, entry)| entry.action == Action::Unchanged) {
+        // A changed SubjectConfig can cause advice on the Schema of its subject.
+        let changed = checked.iter().filter(|(_, entry)| entry.action != Action::Unchanged);
+        let changed_subjects: HashSet<_> = changed.map(|(_, entry)| entry.subject.clone()).collect();
+        for (_, entry) in checked.iter_mut().filter(|(_, entry)| !changed_subjects.contains(&entry.subject)) {
             let is_unedited = || entry.subject.as_deref().is_some_and(|subject| self.earlier.is_unedited(subject));
             for finding in &mut entry.findings {
                 finding.is_old =

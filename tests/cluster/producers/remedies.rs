@@ -164,7 +164,7 @@ async fn normalizing_subject_config_hides_a_stored_version() {
         let build = project.build(AnnotatedPojo, &[LOOK_UP]).await;
 
         project.workspace.write("config.yaml", config(true));
-        project.merge(&["warning[NotFindable]", "normalize: false", "before this change: 1 NotFindable"]).await;
+        project.merge(&["warning[NotFindable]", "normalize: false", "; 2 warnings"]).await;
         project.expect_not_found(&build).await;
 
         project.workspace.write("config.yaml", config(false));
