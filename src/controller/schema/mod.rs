@@ -29,9 +29,9 @@ pub use crate::released::schema_controller::*;
 pub async fn reconcile(schema: &Schema, context: &Arc<Context>) -> Action {
     let key = key_of(schema);
     // After a restart, one bulk read of the registry can confirm a converged Schema without a full reconcile.
-    let is_untouched = !context.states.schemas.contains(&key)
-        && finalizer::is_present(schema) == needs_finalizer(schema, &SchemaState::default());
-    if is_untouched && bulk::verify(schema, &context.env).await.is_some() {
+    let is_first_reconcile = !context.states.schemas.contains(&key);
+    let is_finalizer_right = finalizer::is_present(schema) == needs_finalizer(schema, &SchemaState::default());
+    if is_first_reconcile && is_finalizer_right && bulk::verify(schema, &context.env).await.is_some() {
         return Action::await_change();
     }
 
@@ -40,16 +40,24 @@ pub async fn reconcile(schema: &Schema, context: &Arc<Context>) -> Action {
         // Its change will never be registered, so no consumer holds it any more.
         context.set_blocking_consumers(&key, Default::default());
         finalizer::finalize(schema, context, &mut state).await
-    } else if finalizer::set(schema, needs_finalizer(schema, &state.own), context).await {
-        let is_deleted = || context.cluster.schemas.is_deleting(&key);
-        let limited = termination::limit(schema, context, is_deleted, converge(schema, context, &mut state)).await;
-        state.deleting_since = limited.deleting_since;
-        limited.result
     } else {
-        Action::requeue(finalizer::RETRY)
+        reconcile_live(schema, context, &mut state).await
     };
     context.states.schemas.put(key, state, |key| context.cluster.schemas.get(key).is_some());
     action
+}
+
+/// Adds or removes the finalizer of a Schema that is not being deleted, and then converges it.
+async fn reconcile_live(schema: &Schema, context: &Arc<Context>, state: &mut ObjectState<SchemaState>) -> Action {
+    let is_finalizer_right = finalizer::set(schema, needs_finalizer(schema, &state.own), context).await;
+    if !is_finalizer_right {
+        return Action::requeue(finalizer::RETRY);
+    }
+    // If its namespace is deleted meanwhile, a slow registry must not delay that.
+    let is_deleted = || context.cluster.schemas.is_deleting(&key_of(schema));
+    let limited = termination::limit(schema, context, is_deleted, converge(schema, context, state)).await;
+    state.deleting_since = limited.deleting_since;
+    limited.result
 }
 
 /// Brings the registry in line with the spec, enqueues the affected resources, and reports the outcome.
@@ -73,6 +81,7 @@ async fn converge(schema: &Schema, context: &Arc<Context>, state: &mut ObjectSta
     match &outcome.observed.settings.restoring {
         // A timed-out request to lower the level may still arrive. Poll to undo it quickly, even while paused.
         Some(failure) if failure.reason == Reason::AwaitingReadback => Action::requeue(finalizer::RETRY),
+        // A paused Schema is not requeued otherwise, but its level must still be restored.
         Some(_) if outcome.plan == Plan::Paused => outcome::with_backoff(&mut state.waits),
         // The next reconcile removes the finalizer of a finished override.
         _ if overrides::in_progress(&outcome.before).is_some() && !needs_finalizer(schema, &state.own) => {

@@ -1,6 +1,6 @@
 //! Lets reconciles share one read of the config that their subjects inherit.
 //!
-//! A reconcile uses only a read that began after the reconcile itself, so it sees nothing older than its own read could.
+//! A reconcile that may write uses only a read that began after the reconcile itself. A dry run accepts any.
 
 use std::collections::HashMap;
 
@@ -31,11 +31,15 @@ impl ParentConfigs {
     ) -> Result<Option<Settings>> {
         let asked = Instant::now();
         let key = context.map(str::to_owned);
+        // The lock is held during the read, so that other callers wait for its result.
         let mut reads = self.0.lock().await;
         if let Some(last) = reads.get(&key) {
-            // A failure is shared only with the callers that were already waiting.
-            let since = if last.result.is_ok() { since } else { Some(asked) };
-            if since.is_none_or(|since| last.began > since) {
+            let is_recent = match last.result {
+                Ok(_) => since.is_none_or(|since| last.began > since),
+                // A failure is shared only with those who had asked before that read began. Others try again.
+                Err(_) => last.began > asked,
+            };
+            if is_recent {
                 return last.result.clone();
             }
         }

@@ -34,13 +34,13 @@ impl Env {
         self.with_registry(&registry, |registry| read(&Producer { key, registry, subject: &subject }))
     }
 
-    /// The consumers of a Schema's subject, for as long as they exist. A blocking consumer also counts if it is not
+    /// The consumers of a Schema's subject. A blocking consumer also counts if it is not
     /// known whether it reads this subject, because its registry is unknown or it cannot be decoded.
     pub fn consumers(&self, producer: &Producer<'_>) -> Vec<ObjectKey> {
         let claims = self.index().consumers.subjects.claims_on(producer.subject);
         let mut undecodable = self.index().consumers.undecodable.clone();
         undecodable.retain(|key| self.enforcement_of(key, producer) == Enforcement::Block);
-        self.in_registry_of(producer, claims).into_iter().chain(undecodable).collect()
+        self.those_that_count(producer, claims).into_iter().chain(undecodable).collect()
     }
 
     /// The consumers of other subjects whose schemas reference this Schema or its subject.
@@ -48,10 +48,10 @@ impl Env {
         let targets = [Dependency::Subject(producer.subject.to_owned()), Dependency::Schema(producer.key.clone())];
         let users: BTreeSet<_> = targets.iter().flat_map(|target| self.index().consumers.uses.users(target)).collect();
         let claims = users.iter().filter_map(|key| self.index().consumers.subjects.claimant(key).cloned());
-        self.in_registry_of(producer, claims.filter(|claim| claim.subject != producer.subject).collect())
+        self.those_that_count(producer, claims.filter(|claim| claim.subject != producer.subject).collect())
     }
 
-    fn in_registry_of(&self, producer: &Producer<'_>, claims: Vec<Claimant>) -> Vec<ObjectKey> {
+    fn those_that_count(&self, producer: &Producer<'_>, claims: Vec<Claimant>) -> Vec<ObjectKey> {
         let id = self.registry_id(producer.registry);
         claims.into_iter().filter(|claim| self.counts_for(producer, &id, claim)).map(|claim| claim.object).collect()
     }
@@ -76,11 +76,11 @@ impl Env {
     pub fn why_registry_is_unknown(&self, registry: &ObjectKey, id: &RegistryId) -> Option<Reason> {
         // Two URLs can lead to one registry, which only a successful probe shows.
         let is_unidentified = |resource: &SchemaRegistry| {
-            self.run.watches_resources
-                && resource.spec.identity.is_none()
-                && resource.status.as_ref().is_none_or(|status| status.identity.is_none())
-                && self.reported_by(resource).is_none()
-                && !self.registry_id(resource).is_same(id)
+            let is_declared = resource.spec.identity.is_some();
+            let is_recorded = resource.status.as_ref().is_some_and(|status| status.identity.is_some());
+            let is_identified = is_declared || is_recorded || self.reported_by(resource).is_some();
+            // Only the operator probes every registry resource, so a command has nothing to wait for.
+            self.run.watches_resources && !is_identified && !self.registry_id(resource).is_same(id)
         };
         match self.with_registry(registry, is_unidentified) {
             None => Some(Reason::RegistryNotFound),

@@ -5,6 +5,9 @@
 //!
 //! A *plain file* is a schema in its own file, such as an `.avsc`. An Avro IDL file may yield one for each record,
 //! whose name is then in `part`. A [`PlacedSchema`] is a Schema of one revision with its resolved subject.
+//!
+//! `generate` writes a manifest (`Role::Generated`) from a plain file of a project (`Role::Included`). Both declare
+//! the same Schema, so either may be the predecessor of the other.
 
 use std::cell::LazyCell;
 use std::collections::{BTreeSet, HashSet};
@@ -62,9 +65,16 @@ impl<'a> RevisionPair<'a> {
             return Relatives { predecessors: vec![predecessor.clone()], others: Vec::new() };
         }
 
-        let same_subject = self.earlier.schemas_of_subject(&wanted.subject).cloned();
-        let (candidates, others): (Vec<_>, Vec<_>) = same_subject
-            .partition(|old| are_source_and_output(old, wanted) || !self.is_continued_by_another(old, wanted));
+        let mut candidates = Vec::new();
+        let mut others = Vec::new();
+        for old in self.earlier.schemas_of_subject(&wanted.subject) {
+            let is_same_declaration = are_source_and_output(old, wanted);
+            if !is_same_declaration && self.is_continued_by_another(old, wanted) {
+                others.push(old.clone());
+            } else {
+                candidates.push(old.clone());
+            }
+        }
         let mut predecessors = paths::highest_scoring(candidates, |old| SubjectMatch {
             same_registry: old.has_same_registry(wanted),
             same_project_membership: old.resource.is_outside_project() == wanted.resource.is_outside_project(),
@@ -129,8 +139,7 @@ impl<'a> RevisionPair<'a> {
             let record_reappears = plain.body.record.as_deref().is_some_and(|record| added_records.contains(record));
             let name_reappears = plain.part.is_none() && added_names.contains(paths::file_name(&plain.path));
             // A file that is matched by name must not also match another new file by similarity.
-            let identifiers =
-                if record_reappears || name_reappears { BTreeSet::new() } else { identifiers_in_text(plain) };
+            let identifiers = if record_reappears || name_reappears { None } else { Some(identifiers_in_text(plain)) };
             let is_only_record =
                 plain.part.is_some() && has_one_schema(plain, self.earlier) && has_one_schema(plain, self.later);
             removed.push(RemovedFile { placed, plain, record_reappears, is_only_record, identifiers });
@@ -166,8 +175,8 @@ struct RemovedFile<'a> {
     record_reappears: bool,
     /// Whether its IDL file has exactly one record in both revisions, so that a new name there is a rename.
     is_only_record: bool,
-    /// The identifiers in its text, for similarity matching. Empty if a new file has its record name or file name.
-    identifiers: BTreeSet<&'a str>,
+    /// The identifiers in its text, for similarity matching. None if a new file has its record name or file name.
+    identifiers: Option<BTreeSet<&'a str>>,
 }
 
 /// The name of an IDL file's record, without its namespace.
@@ -202,20 +211,18 @@ fn predecessors_of_moved_file(new: &PlainFile, removed_files: &[RemovedFile<'_>]
         let same_record = new.body.record.is_some() && old.body.record == new.body.record;
         let same_name = old.path.file_name() == new.path.file_name() && short_name(old) == short_name(new);
         let same_text = old.body.text == new.body.text;
-        let similarity_percent = if removed.identifiers.is_empty() {
-            0
-        } else if same_text {
-            100
-        } else {
-            shared_percent(&removed.identifiers, &new_identifiers)
+        let similarity_percent = match &removed.identifiers {
+            None => 0,
+            Some(identifiers) if same_text && !identifiers.is_empty() => 100,
+            Some(identifiers) => shared_percent(identifiers, &new_identifiers),
         };
 
         let are_whole_files = old.part.is_none() && new.part.is_none();
-        let is_related = (same_path && (are_whole_files || removed.is_only_record))
-            || same_record
-            || (same_name && !removed.record_reappears)
-            || similarity_percent >= required_similarity_percent(old, new);
-        if is_related {
+        let is_renamed_in_place = same_path && (are_whole_files || removed.is_only_record);
+        // The file that has the record name has a better claim than the one that has the file name.
+        let is_moved = same_record || (same_name && !removed.record_reappears);
+        let is_similar = similarity_percent >= required_similarity_percent(old, new);
+        if is_renamed_in_place || is_moved || is_similar {
             let common_path_prefix = paths::common_prefix_length(&old.path, &new.path);
             let score =
                 FileMatch { same_path, same_record, same_name, same_text, similarity_percent, common_path_prefix };

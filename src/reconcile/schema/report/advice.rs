@@ -39,8 +39,8 @@ pub const REMOTE_REFERENCE: &str = "RemoteReference";
 
 /// The registry cannot compare this JSON Schema draft.
 const UNSUPPORTED_DRAFT: &str = "UnsupportedDraft";
-/// Advice that is derived again in every reconcile.
-const DERIVED: [&str; 10] = [
+/// The codes that describe the present state, and not a change.
+const ABOUT_THE_STATE: [&str; 10] = [
     NOT_FINDABLE,
     LEVEL_NOT_REPLICATED,
     FINALIZER_NEEDS_ROLE,
@@ -59,30 +59,30 @@ pub const MORE: &str = "MoreAdvice";
 pub const BEHIND_EFFECT: &str = "producers that use the newer one may not find this schema (40403) until the reference \
      moves, with the next change of this schema or now with follow: Always";
 
-const MAX_ADVICE: usize = 12;
+const MAX_CHANGE_ADVICE: usize = 12;
 const MAX_REFERENCE_ADVICE: usize = 4;
 const MAX_LOOKUP_ADVICE: usize = 3;
 const MAX_UNKNOWN_CODES: usize = 8;
 
-/// The advice to report. `before` is the status from before this reconcile. `previous` is the same status, but None if
+/// The advice to report. `before` is the status from before this reconcile. `still_valid` is the same status, but None if
 /// the schema or the subject's versions have changed since.
 pub fn advice(
     observed: &Observed,
     plan: &Plan,
     before: &SchemaStatus,
-    previous: Option<&SchemaStatus>,
+    still_valid: Option<&SchemaStatus>,
 ) -> Vec<AdviceStatus> {
     let is_unacknowledged = |advice: &AdviceStatus| {
         !observed.acknowledged.iter().any(|acknowledgement| acknowledges(acknowledgement, advice))
     };
-    let mut all = consumers::advice(observed, plan, previous, is_unacknowledged);
+    let mut all = consumers::advice(observed, plan, still_valid, is_unacknowledged);
 
     let mut on_change = policies::advice(observed, before, is_unacknowledged);
-    on_change.extend(change_advice(observed, plan, previous).into_iter().filter(is_unacknowledged));
+    on_change.extend(change_advice(observed, plan, still_valid).into_iter().filter(is_unacknowledged));
     all.extend(truncated(on_change));
 
     all.extend(settings_advice(observed).into_iter().filter(is_unacknowledged));
-    all.extend(lookup_advice(observed, previous).into_iter().filter(is_unacknowledged).take(MAX_LOOKUP_ADVICE));
+    all.extend(lookup_advice(observed, still_valid).into_iter().filter(is_unacknowledged).take(MAX_LOOKUP_ADVICE));
     all.extend(unsupported_draft(observed).filter(is_unacknowledged));
     all.extend(undeclared_none(observed).filter(is_unacknowledged));
     all.extend(not_replicated(observed).filter(is_unacknowledged));
@@ -95,8 +95,9 @@ pub fn advice(
 }
 
 /// Returns the advice that comes from comparing the spec with the registered versions.
-fn change_advice(observed: &Observed, plan: &Plan, previous: Option<&SchemaStatus>) -> Vec<AdviceStatus> {
+fn change_advice(observed: &Observed, plan: &Plan, still_valid: Option<&SchemaStatus>) -> Vec<AdviceStatus> {
     let mut all = Vec::new();
+    // The registry takes the spec for its latest version, although the two differ.
     if *plan == Plan::InSync(InSync::LatestToRegistry) {
         all.push(plain(REGISTRY_IGNORED_CHANGE, one_line(&ignored_change(observed), 500)));
     }
@@ -104,18 +105,18 @@ fn change_advice(observed: &Observed, plan: &Plan, previous: Option<&SchemaStatu
         all.extend(disagreement(observed, plan).map(|message| plain(VERDICTS_DIFFER, message)));
         all.extend(evaluation.remote_reference.as_deref().map(remote_reference));
         all.extend(evaluation.advice.iter().map(advice_status));
-    } else if let Some(previous) = previous {
+    } else if let Some(still_valid) = still_valid {
         // No new comparison ran, so the previous advice still applies.
-        all.extend(previous.advice.iter().filter(|advice| is_of_change(&advice.code)).cloned());
+        all.extend(still_valid.advice.iter().filter(|advice| is_of_change(&advice.code)).cloned());
     }
     all
 }
 
-/// Replaces the entries beyond [`MAX_ADVICE`] with one that counts them.
+/// Replaces the entries beyond [`MAX_CHANGE_ADVICE`] with one that counts them.
 fn truncated(mut all: Vec<AdviceStatus>) -> Vec<AdviceStatus> {
-    let more = all.len().saturating_sub(MAX_ADVICE);
+    let more = all.len().saturating_sub(MAX_CHANGE_ADVICE);
     if more > 0 {
-        all.truncate(MAX_ADVICE);
+        all.truncate(MAX_CHANGE_ADVICE);
         let pieces = if more == 1 { "piece" } else { "pieces" };
         all.push(plain(MORE, format!("and {more} {pieces} of advice more; schema-registrar compare lists all")));
     }
@@ -134,11 +135,11 @@ fn settings_advice(observed: &Observed) -> Vec<AdviceStatus> {
 }
 
 /// Returns why producers may not find the version. Without a new answer from the registry, the previous advice stays.
-fn lookup_advice(observed: &Observed, previous: Option<&SchemaStatus>) -> Vec<AdviceStatus> {
-    match (&observed.settings.findability, previous) {
+fn lookup_advice(observed: &Observed, still_valid: Option<&SchemaStatus>) -> Vec<AdviceStatus> {
+    match (&observed.settings.findability, still_valid) {
         (Some(found), _) => found.obstacles.iter().map(Obstacle::advice).collect(),
-        (None, Some(previous)) => {
-            previous.advice.iter().filter(|advice| is_about_lookups(&advice.code)).cloned().collect()
+        (None, Some(still_valid)) => {
+            still_valid.advice.iter().filter(|advice| is_about_lookups(&advice.code)).cloned().collect()
         }
         (None, None) => Vec::new(),
     }
@@ -193,7 +194,7 @@ pub(crate) fn acknowledges(acknowledgement: &Acknowledgement, advice: &AdviceSta
 
 /// Reports a misspelt code, which would otherwise silently have no effect.
 fn unknown(acknowledgement: &Acknowledgement) -> Option<AdviceStatus> {
-    let is_known = DERIVED.iter().chain(&impact_messages::CODES).any(|code| *code == acknowledgement.code)
+    let is_known = ABOUT_THE_STATE.iter().chain(&impact_messages::CODES).any(|code| *code == acknowledgement.code)
         || acknowledgement.code.parse::<Code>().is_ok()
         || is_of_change(&acknowledgement.code)
         || policies::is_own_code(&acknowledgement.code);
@@ -294,9 +295,9 @@ mod tests {
 
     #[test]
     fn unknown_acknowledged_code_is_reported() {
-        let previous = unknown(&acknowledgement("EnumGrow", None)).map(|advice| advice.message);
+        let still_valid = unknown(&acknowledgement("EnumGrow", None)).map(|advice| advice.message);
         let words = r#"spec.acknowledge has the unknown advice code "EnumGrow"; correct or remove it"#;
-        assert_eq!(previous.as_deref(), Some(words));
+        assert_eq!(still_valid.as_deref(), Some(words));
         for known in
             Code::ALL.map(Code::as_str).into_iter().chain([REGISTRY_IGNORED_CHANGE, VERDICTS_DIFFER, REMOTE_REFERENCE])
         {
