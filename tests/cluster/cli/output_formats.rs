@@ -48,7 +48,7 @@ async fn markup_in_names_is_escaped_in_every_output_format() {
     assert!(parse(junit, &output("junit").await).await.contains("<img src=x>]]>"));
     let html =
         parse("from markdown_it import MarkdownIt; print(MarkdownIt().render(text))", &output("markdown").await).await;
-    let html = html.replace("<pre><code>override: ", "");
+    let html = html.replace("<pre><code>override: ", "").replace("<pre><code>compatibility: ", "");
     assert!(
         html.contains("&lt;img") && !["<img", "<a ", "<b>", "<em>", "<code>"].iter().any(|it| html.contains(it)),
         "{html}"
