@@ -72,7 +72,8 @@ async fn credentials_do_not_follow_a_variable_to_another_registry() {
     let workspace = with_properties("schema.registry.url=https://127.0.0.1:1\nbasic.auth.user.info=key:s3cret");
     let mut command = workspace.command("plan --command-config client.properties");
 
-    let output = command.env("SCHEMA_REGISTRAR_REGISTRY", other.url()).output().await.unwrap();
+    command.env("SCHEMA_REGISTRAR_REGISTRY", other.url());
+    let output = tokio::process::Command::from(command).output().await.unwrap();
 
     assert!(String::from_utf8_lossy(&output.stderr).contains("unset the variable"));
     assert!(other.log().is_empty());
