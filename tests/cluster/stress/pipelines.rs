@@ -19,7 +19,7 @@ use crate::fixture::shell::bash;
 
 const GUIDE: &str = include_str!("../../../docs/guides/pipeline.md");
 const SCRIPT: &str = include_str!("../../../examples/ci/apply.sh");
-const EMPTY_COMMIT: &str = "git commit -q --allow-empty -m empty";
+const EMPTY_COMMIT: &str = "git -c user.name=ci -c user.email=ci@example.com commit -q --allow-empty -m empty";
 const EVENTS: u32 = 30;
 
 /// The optional fields of each subject.
