@@ -60,6 +60,8 @@ pub struct Observation<'a> {
     pub served: Served,
     /// Whether a user or a deletion policy has declared the id deleted on purpose.
     pub is_given_up: bool,
+    /// Whether `spec.transientSubjects` matches all subjects of the id.
+    pub is_transient: bool,
 }
 
 /// A known id and its state: the output of [`account`].
@@ -93,7 +95,7 @@ impl Issued {
 
 /// Returns the state of each id, in the order of the observations.
 pub fn account<'a>(observations: &[Observation<'a>], issued: &Issued) -> Vec<Entry<'a>> {
-    let has_live_id_gone = observations.iter().any(is_live_id_gone);
+    let has_live_id_gone = observations.iter().any(|observation| is_live_id_gone(observation, issued));
     observations
         .iter()
         .map(|observation| Entry { known: observation.known, state: state_of(observation, issued, has_live_id_gone) })
@@ -101,15 +103,25 @@ pub fn account<'a>(observations: &[Observation<'a>], issued: &Issued) -> Vec<Ent
 }
 
 /// Whether an id that was live is gone or reissued, although nobody gave it up.
-fn is_live_id_gone(observation: &Observation<'_>) -> bool {
+fn is_live_id_gone(observation: &Observation<'_>, issued: &Issued) -> bool {
     let is_gone = matches!(observation.served, Served::Nothing | Served::OtherSchema);
-    is_gone && !observation.is_given_up && observation.known.last_seen == LastSeen::Live
+    let may_go = observation.is_given_up || is_cleaned_up(observation, issued);
+    is_gone && !may_go && observation.known.last_seen == LastSeen::Live
+}
+
+/// Whether an application has purged a transient subject. A wipe or a rollback would have lowered the counter too.
+fn is_cleaned_up(observation: &Observation<'_>, issued: &Issued) -> bool {
+    match observation.served {
+        Served::Nothing => observation.is_transient && issued.covers(observation.known.id),
+        Served::SameWithoutVersion => observation.is_transient,
+        _ => false,
+    }
 }
 
 fn state_of(observation: &Observation<'_>, issued: &Issued, has_live_id_gone: bool) -> State {
     match observation.served {
         Served::Same => State::Present,
-        _ if observation.is_given_up => State::Deleted,
+        _ if observation.is_given_up || is_cleaned_up(observation, issued) => State::Deleted,
         Served::SameWithoutVersion => State::Unlisted,
         Served::Orphaned => State::Deleted,
         Served::OtherSchema => State::Reissued,
@@ -154,6 +166,11 @@ mod tests {
     #[case::live_id_was_given_up("nothing,given-up nothing,soft same", 3, "Deleted Deleted Present")]
     #[case::soft_deleted_id_is_rolled_back("same nothing,soft", 1, "Present Missing")]
     #[case::soft_deleted_id_is_reissued("other,soft", 1, "Reissued")]
+    #[case::transient_is_purged("same nothing,transient unlisted,transient", 3, "Present Deleted Deleted")]
+    #[case::transient_is_declared_afterwards("same nothing,gone,transient", 2, "Present Deleted")]
+    #[case::transient_is_rolled_back("same nothing,transient", 1, "Present Missing")]
+    #[case::transient_is_wiped("nothing,transient nothing,soft", 0, "Missing Missing")]
+    #[case::transient_is_reissued("other,transient", 1, "Reissued")]
     fn an_id_is_deleted_only_with_a_reason(#[case] ids: &str, #[case] highest_issued: i64, #[case] expected: &str) {
         let entries = account(&observations(ids), &issued(highest_issued));
         let states: Vec<_> = entries.iter().map(|entry| format!("{:?}", entry.state)).collect();

@@ -19,6 +19,8 @@ pub struct Known<'a> {
     /// The subject and number of one version that had the id.
     pub subject: &'a str,
     pub version: i64,
+    /// The other subjects that had the id. Only a backup knows them.
+    pub other_subjects: &'a [Box<str>],
     pub schema_type: SchemaType,
     pub recorded: Recorded<'a>,
     pub source: Source<'a>,
@@ -86,6 +88,10 @@ impl Known<'_> {
         Known { last_seen, ..self }
     }
 
+    pub fn subjects(&self) -> impl Iterator<Item = &str> {
+        std::iter::once(self.subject).chain(self.other_subjects.iter().map(AsRef::as_ref))
+    }
+
     pub fn has_schema(&self) -> bool {
         !matches!(self.recorded, Recorded::Nothing)
     }
@@ -112,6 +118,7 @@ pub fn in_status<'a>(
         id: Id { context, number },
         subject,
         version,
+        other_subjects: &[],
         schema_type: schema.spec.schema_type,
         recorded,
         source: Source::Status(schema),

@@ -8,7 +8,7 @@
 //!   so that it will not be issued again.
 //! - A *loss* is a known id that stands for another schema, or that is missing and not covered. It stops all writes.
 //! - An id is *given up* if a user or a deletion policy has declared it deleted on purpose.
-//! - A *purge* is a permanent delete.
+//! - A *purge* is a permanent delete. Applications purge their *transient* subjects by themselves.
 //! - An *epoch* starts when a user accepts a loss with the accept-identity annotation. Earlier records stop counting.
 //! - A *placeholder* is a schema that a restore imports under a high id, to move the counter past the lost ids.
 //!

@@ -18,6 +18,8 @@ pub struct Held {
     pub meaning: Meaning,
     pub subject: Box<str>,
     pub version: i64,
+    /// The other subjects that have this id.
+    pub other_subjects: Vec<Box<str>>,
     pub schema_type: SchemaType,
     /// Whether any version with this id is live.
     pub is_live: bool,
@@ -109,7 +111,16 @@ impl Snapshot {
             let live_first = other.is_live.cmp(&one.is_live);
             one.id().cmp(&other.id()).then(one.meaning.cmp(&other.meaning)).then(live_first)
         });
-        self.held.dedup_by(|next, kept| next.id() == kept.id() && next.meaning.is_same(kept.meaning));
+        self.held.dedup_by(|next, kept| {
+            let is_same = next.id() == kept.id() && next.meaning.is_same(kept.meaning);
+            if is_same {
+                kept.other_subjects.append(&mut next.other_subjects);
+                if next.subject != kept.subject {
+                    kept.other_subjects.push(next.subject.clone());
+                }
+            }
+            is_same
+        });
     }
 }
 
@@ -139,6 +150,7 @@ impl VersionDigest {
             meaning: self.digests.with_referenced_ids(references),
             subject: self.key.subject.as_str().into(),
             version: self.key.version,
+            other_subjects: Vec::new(),
             schema_type: self.schema_type,
             is_live: self.is_live,
         }

@@ -14,7 +14,7 @@ pub fn issued(highest: i64) -> Issued {
 
 /// One word for each id, counted from 1. It starts with the registry's answer: `same`, `unlisted`, `orphaned`, `other`,
 /// `nothing` or `unreadable`. The id is a live one from a backup, unless the word goes on with `,status`, `,outlived`,
-/// `,soft`, `,was-unlisted`, `,gone` or `,given-up`.
+/// `,soft`, `,was-unlisted`, `,gone`, `,transient` or `,given-up`.
 pub fn observations(words: &str) -> Vec<Observation<'static>> {
     let meaning = DigestCache::default().get(&Archived::default()).with_referenced_ids([].into_iter());
     let observation = |(number, word): (i64, &str)| {
@@ -31,6 +31,7 @@ pub fn observations(words: &str) -> Vec<Observation<'static>> {
             id: Id { context: "", number },
             subject: "a",
             version: number,
+            other_subjects: &[],
             schema_type: SchemaType::Avro,
             recorded: match has("status") {
                 true => Recorded::Fingerprint { sent: "", stored: None, references: &[] },
@@ -44,7 +45,7 @@ pub fn observations(words: &str) -> Vec<Observation<'static>> {
                 _ => LastSeen::Live,
             },
         };
-        Observation { known, served, is_given_up: has("given-up") }
+        Observation { known, served, is_given_up: has("given-up"), is_transient: has("transient") }
     };
     (1..).zip(words.split_whitespace()).map(observation).collect()
 }

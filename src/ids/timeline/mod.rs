@@ -103,6 +103,7 @@ impl Record {
             id: self.held.id(),
             subject,
             version: *version,
+            other_subjects: &self.held.other_subjects,
             schema_type: *schema_type,
             recorded: Recorded::Meaning(*meaning),
             source: if self.is_outlived { Source::OutlivedBackup } else { Source::Backup },
@@ -216,6 +217,14 @@ impl Timeline {
     /// The ids that a registry has to account for.
     pub fn known(&self) -> impl Iterator<Item = Known<'_>> {
         self.records().filter(|record| record.fate != Fate::Deleted || record.is_unlisted).map(Record::known)
+    }
+
+    /// The ids that an evident loss took.
+    pub fn lost_ids(&self) -> IdSet {
+        self.records()
+            .filter(|record| matches!(record.fate, Fate::Lost { .. }))
+            .map(|record| record.held.id())
+            .collect()
     }
 
     /// The ids that are gone on purpose, and that no other schema has taken since.

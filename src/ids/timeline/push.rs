@@ -121,7 +121,7 @@ impl Timeline {
             let is_declared_deleted =
                 facts.declarations.as_ref().is_some_and(|declared| declared.deleted_ids.contains(known.id));
             let is_given_up = is_declared_deleted || record.fate == Fate::Deleted;
-            observations.push(Observation { known, served, is_given_up });
+            observations.push(Observation { known, served, is_given_up, is_transient: false });
         }
         account(&observations, &facts.issued).into_iter().map(|entry| entry.state).collect()
     }

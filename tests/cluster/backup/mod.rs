@@ -26,3 +26,4 @@ mod store_options;
 mod stores;
 mod strict_store;
 pub mod support;
+mod transient;

@@ -91,6 +91,8 @@ pub async fn back_up(
         followed.update(&series).await?;
         note_unread_newest(followed, connection, context);
         connection.ledger.backups.send_replace(Backups::Read(followed.timeline.clone()));
+        // The backup has recorded these deletions. The findings must not excuse a new schema that gets such an id.
+        connection.ledger.state().wants_comparison |= !findings.deleted.is_empty();
     }
     connection.ledger.state().purged_subjects.retain(|_, purged_at| *purged_at >= started);
     let unpruned = series.prune(&writer(connection), spec.keep.unsigned_abs() as usize, &followed.digests).await.err();

@@ -15,7 +15,7 @@ use tokio::sync::MutexGuard;
 use tokio::time::Instant;
 
 use super::evidence::{self, Evidence, IdToCheck};
-use super::read;
+use super::{read, transient};
 use crate::api::{Management, Mode, Reason};
 use crate::ids::account::{Entry, Issued, Observation, Served, account};
 use crate::ids::known::{Known, Source};
@@ -106,6 +106,10 @@ async fn compare_and_store(connection: &Connection, env: &Env, listing: Option<L
     let previous_findings = connection.ledger.findings();
     let is_after_loss =
         initial_suspension.is_some() || snapshot.is_some_and(|snapshot| evidence.was_restored_since(snapshot));
+    transient::mark(&mut records, &connection.resource.spec, &evidence.lost_ids());
+    if let Some(previous) = &previous_findings {
+        transient::keep_deleted(&mut records, &previous.deleted);
+    }
     rule_out_purges(&mut records, previous_findings.as_deref(), is_after_loss);
 
     let observations = observe(connection, records, snapshot).await?;
@@ -148,9 +152,10 @@ async fn compare_and_store(connection: &Connection, env: &Env, listing: Option<L
 /// Keeps lost ids from counting as deleted on purpose.
 ///
 /// A soft-deleted id that disappears normally counts as purged. It does not after a loss, or if the previous comparison
-/// already reported it.
+/// already reported it. Nor does a transient id after a loss.
 fn rule_out_purges(records: &mut [IdToCheck<'_>], previous: Option<&Findings>, is_after_loss: bool) {
     for record in records {
+        record.is_transient &= !is_after_loss;
         if is_after_loss || previous.is_some_and(|previous| previous.lacks(record.known.id)) {
             record.known = record.known.after_loss();
         }
@@ -209,7 +214,10 @@ pub async fn observe_backups<'a>(
 ) -> Result<Vec<Observation<'a>>> {
     let needs_listing = listing.is_none() && known.len() > MAX_SINGLE_READS;
     let own_listing = if needs_listing { try_list(connection).await } else { None };
-    let records = known.into_iter().map(|known| IdToCheck { known, via: connection, is_given_up: false }).collect();
+    let records = known
+        .into_iter()
+        .map(|known| IdToCheck { known, via: connection, is_given_up: false, is_transient: false })
+        .collect();
     observe(connection, records, listing.or(own_listing.as_ref())).await
 }
 
@@ -229,7 +237,7 @@ async fn observe<'a>(
     let mut confirmations = 0;
 
     for record in records {
-        let IdToCheck { known, via, is_given_up } = record;
+        let IdToCheck { known, via, is_given_up, is_transient } = record;
         let is_from_peer = matches!(known.source, Source::OtherStatus);
         let listed = listing.and_then(|listing| look_up(listing, &known));
 
@@ -253,7 +261,7 @@ async fn observe<'a>(
         if is_unlisted && served == Served::Same && known.is_from_backup() {
             served = served_but_unlisted;
         }
-        observations.push(Observation { known, served, is_given_up });
+        observations.push(Observation { known, served, is_given_up, is_transient });
     }
     Ok(observations)
 }

@@ -22,6 +22,8 @@ pub struct IdToCheck<'a> {
     pub via: &'a Connection,
     /// Whether a user or a deletion policy has declared the id deleted on purpose.
     pub is_given_up: bool,
+    /// Whether only transient subjects have the id, so that an application may purge it.
+    pub is_transient: bool,
 }
 
 /// The sources of a connection's known ids, at one moment.
@@ -121,6 +123,11 @@ impl<'a> Evidence<'a> {
         self.timeline.as_ref().is_some_and(|timeline| timeline.was_restored_since(listing))
     }
 
+    /// The ids that the backups show to have gone in a loss.
+    pub fn lost_ids(&self) -> IdSet {
+        self.timeline.as_ref().map(|timeline| timeline.lost_ids()).unwrap_or_default()
+    }
+
     /// Returns the records of statuses and backups. One id may have several.
     pub fn records(&self) -> Vec<IdToCheck<'_>> {
         let mut records = self.in_statuses();
@@ -128,7 +135,7 @@ impl<'a> Evidence<'a> {
             for known in timeline.known() {
                 let is_given_up =
                     self.annotations.deleted_ids.contains(known.id) || self.purged_subjects.contains(known.subject);
-                records.push(IdToCheck { known, via: self.connection, is_given_up });
+                records.push(IdToCheck { known, via: self.connection, is_given_up, is_transient: false });
             }
         }
         records
@@ -164,7 +171,7 @@ impl<'a> Evidence<'a> {
                 let is_given_up = is_being_purged(schema)
                     || annotations.deleted_ids.contains(known.id)
                     || self.annotations.deleted_ids.contains(known.id);
-                records.push(IdToCheck { known, via, is_given_up });
+                records.push(IdToCheck { known, via, is_given_up, is_transient: false });
             }
         }
         records

@@ -6,8 +6,10 @@
 //! - [`read`] reads one id from the registry.
 //! - [`guard`] is the cheap check before a write. It reads only the highest ids.
 //! - [`compare`] is the full comparison of all known ids.
+//! - [`transient`] finds the ids that applications may purge.
 
 pub mod compare;
 pub mod evidence;
 pub mod guard;
 pub mod read;
+mod transient;

@@ -1,0 +1,28 @@
+//! Applies `spec.transientSubjects`, the subjects that applications delete permanently by themselves.
+
+use super::evidence::IdToCheck;
+use crate::api::SchemaRegistrySpec;
+use crate::ids::known::Recorded;
+use crate::ids::set::IdSet;
+use crate::matching::matches_subject;
+
+/// Marks the ids of backups that only transient subjects have. An id that a Schema has applied, or that is among the
+/// `lost` ones, still has to come back.
+pub fn mark(records: &mut [IdToCheck<'_>], spec: &SchemaRegistrySpec, lost: &IdSet) {
+    let is_transient = |subject: &str| {
+        spec.transient_subjects.iter().any(|pattern| matches_subject(pattern, spec.context.as_deref(), subject))
+    };
+    let applied = records.iter().filter(|record| matches!(record.known.recorded, Recorded::Fingerprint { .. }));
+    let needed = applied.map(|record| record.known.id).collect::<IdSet>().union(lost);
+    for record in records.iter_mut().filter(|record| record.known.is_from_backup()) {
+        record.is_transient = !needed.contains(record.known.id) && record.known.subjects().all(is_transient);
+    }
+}
+
+/// Gives up the transient ids that the last comparison found `deleted`. Until a backup has recorded that, a counter
+/// that falls would otherwise make them look lost.
+pub fn keep_deleted(records: &mut [IdToCheck<'_>], deleted: &IdSet) {
+    for record in records {
+        record.is_given_up |= record.is_transient && deleted.contains(record.known.id);
+    }
+}

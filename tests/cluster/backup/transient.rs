@@ -1,0 +1,62 @@
+//! Applications purge their own subjects, and nobody is woken for it.
+
+use rstest::rstest;
+use serde_json::json;
+use test_support::harness::S3;
+
+use super::guided::*;
+use super::operator::{backed_up, spec, until_backup_has};
+use super::support::*;
+use crate::fixture::stage::Stage;
+use crate::fixture::world::shared;
+
+const CHANGELOG: &str = "totals-changelog-value";
+
+/// Declares the pattern. Each new value of `keep` is an edit, which causes a backup.
+async fn declare(stage: &Stage<'_>, store: &S3, keep: u32) {
+    let mut fields = spec(store, keep);
+    fields["transientSubjects"] = json!(["*-changelog-*"]);
+    stage.connect(fields).await;
+}
+
+#[rstest]
+#[case::purge("purge", None)]
+#[case::rollback("rollback", Some("has lost id 2"))]
+#[case::id_is_shared_with_another_subject("shared", Some("has lost id 2"))]
+#[tokio::test]
+async fn newest_id_may_go_only_in_a_purge_of_transient_subjects(#[case] event: &str, #[case] loss: Option<&str>) {
+    let namespace = format!("transient-{event}");
+    let Some(store) = S3::start(&format!("s3-{namespace}")).await else { return };
+    let (stage, fake) = backed_up(shared().await, &namespace, &store, 30).await;
+    register_all(&stage, &["a"]).await;
+    let earlier = fake.backup();
+    let subjects = if event == "shared" { vec![CHANGELOG, "users-value"] } else { vec![CHANGELOG] };
+    for subject in &subjects {
+        add(&stage.registry, subject, "Total", "id:int").await;
+    }
+    declare(&stage, &store, 29).await;
+    until_backup_has(&stage, 1 + subjects.len() as i64, 2).await;
+
+    if event == "rollback" {
+        fake.restore(earlier);
+    } else {
+        // In one step, so that no backup sees a part of it.
+        let mut purged = fake.backup();
+        purged.subjects.retain(|subject, _| !subjects.contains(&subject.as_str()));
+        fake.restore(purged);
+        declare(&stage, &store, 28).await;
+        until_backup_has(&stage, 1, 1).await;
+        fake.compact();
+    }
+
+    if let Some(loss) = loss {
+        expect_stopped(&stage, "b").await;
+        until_lost(&stage, loss).await;
+    } else {
+        stage.apply(&stage.schema("b", &text("b"))).await;
+        assert!(stage.until_decided("Schema", "b").await.is("Ready"));
+        until_backup_has(&stage, 2, 2).await;
+        assert!(stage.record.all().iter().all(|found| found.state("IdsIntact") != "False"));
+    }
+    stage.end_without_vetting().await;
+}
