@@ -47,6 +47,12 @@ impl Loss {
         })
     }
 
+    /// Whether the only danger is that a write takes a lost id: no Schema awaits one, and none was reissued. A damaged
+    /// record has no ids at all, and proves nothing.
+    pub fn concerns_only_writes(&self) -> bool {
+        self.awaited_ids.is_empty() && !self.highest_ids.is_empty()
+    }
+
     pub fn to_status(&self) -> LossStatus {
         LossStatus {
             awaited_ids: self.awaited_ids.to_string(),

@@ -145,7 +145,8 @@ async fn has_changed(findings: &Findings, connection: &Connection, env: &Env) ->
 /// The state that was last reported to the resources.
 #[derive(PartialEq)]
 struct Announced {
-    suspension: Option<Discriminant<Suspension>>,
+    /// Its kind, and whether it allows reads.
+    suspension: Option<(Discriminant<Suspension>, bool)>,
     /// The value of the accept-identity annotation, with which a user accepts a loss.
     epoch: Option<String>,
     has_unreadable_backups: bool,
@@ -155,7 +156,10 @@ struct Announced {
 impl Announced {
     fn of(connection: &Connection, env: &Env) -> Announced {
         Announced {
-            suspension: connection.ledger.suspension().as_ref().map(discriminant),
+            suspension: connection
+                .ledger
+                .suspension()
+                .map(|suspension| (discriminant(&suspension), suspension.allows_reads())),
             epoch: evidence::annotations(connection, env).epoch,
             has_unreadable_backups: connection.ledger.has_unreadable_backups(),
             findings: connection.ledger.findings(),

@@ -195,7 +195,7 @@ impl Connection {
 
     /// The error that currently blocks all requests, if any.
     pub fn failure(&self) -> Option<RegistryFailure> {
-        let suspension = self.ledger.suspension();
+        let suspension = self.ledger.suspension().filter(|suspension| !suspension.allows_reads());
         let state = self.state();
         if let Some(error) = &state.credentials_error {
             return Some(error.clone());
@@ -314,7 +314,8 @@ impl Connection {
 
     /// The error for the registry's status. Includes denied reads, which converged resources do not report.
     pub fn reported_failure(&self) -> Option<RegistryFailure> {
-        self.failure().or_else(|| self.state().global_error.clone())
+        let stopped_writes = || self.ledger.suspension().map(|suspension| suspension.error(&self.resource));
+        self.failure().or_else(stopped_writes).or_else(|| self.state().global_error.clone())
     }
 
     /// Reports a subject's error as registry-wide if reading the global config fails too. A broken gateway is then

@@ -37,7 +37,7 @@ impl Session {
         let server = connection.server().await?;
         // A ClusterSchemaRegistry for the same registry may make the checks stricter.
         let (server, verdict) = governance::terms(env, &connection.resource, server)?;
-        guard::expect_ready(&connection).await?;
+        guard::expect_readable(&connection).await?;
         let writer = Writer::new(connection.clone(), env.clone());
         Ok((Session { connection, server, verdict, env: env.clone(), began: Instant::now(), _permit: permit }, writer))
     }

@@ -3,7 +3,7 @@
 //! A loss of ids is only suspected at first, because a registry node may lag. If it lasts for the confirmation time,
 //! the connection stays suspended until no id blocks writes and the restore has finished, or a user accepts the loss.
 //!
-//! No resource may use a suspended connection. *Known ids* are the schema ids that Schema statuses and backups record.
+//! A suspension stops writes, and usually reads. *Known ids* are the schema ids that Schema statuses and backups record.
 //! In a *loss*, as after a wipe, the registry has given such an id to another schema, or may do so.
 
 use tokio::time::Instant;
@@ -38,6 +38,11 @@ pub struct IdComparison<'a> {
 impl Suspension {
     pub fn loss(&self) -> Option<&Loss> {
         if let Suspension::Lost(loss) = self { Some(loss) } else { None }
+    }
+
+    /// Whether resources may still read the registry, so that those which need no write stay Ready.
+    pub fn allows_reads(&self) -> bool {
+        self.loss().is_some_and(Loss::concerns_only_writes)
     }
 
     /// The error for the resources that use the registry. It names no id, so that it stays the same during a restore.

@@ -2,6 +2,7 @@
 
 use rstest::rstest;
 use serde_json::json;
+use test_support::fake::Fake;
 use test_support::harness::S3;
 
 use super::guided::*;
@@ -17,6 +18,13 @@ async fn declare(stage: &Stage<'_>, store: &S3, keep: u32) {
     let mut fields = spec(store, keep);
     fields["transientSubjects"] = json!(["*-changelog-*"]);
     stage.connect(fields).await;
+}
+
+/// Deletes subjects permanently in one step, so that no backup sees them soft-deleted.
+fn purge_at_once(fake: &Fake, subjects: &[&str]) {
+    let mut purged = fake.backup();
+    purged.subjects.retain(|subject, _| !subjects.contains(&subject.as_str()));
+    fake.restore(purged);
 }
 
 #[rstest]
@@ -40,10 +48,7 @@ async fn newest_id_may_go_only_in_a_purge_of_transient_subjects(#[case] event: &
     if event == "rollback" {
         fake.restore(earlier);
     } else {
-        // In one step, so that no backup sees a part of it.
-        let mut purged = fake.backup();
-        purged.subjects.retain(|subject, _| !subjects.contains(&subject.as_str()));
-        fake.restore(purged);
+        purge_at_once(&fake, &subjects);
         declare(&stage, &store, 28).await;
         until_backup_has(&stage, 1, 1).await;
         fake.compact();
@@ -58,5 +63,34 @@ async fn newest_id_may_go_only_in_a_purge_of_transient_subjects(#[case] event: &
         until_backup_has(&stage, 2, 2).await;
         assert!(stage.record.all().iter().all(|found| found.state("IdsIntact") != "False"));
     }
+    stage.end_without_vetting().await;
+}
+
+/// The Schema `a` has id 1. A changelog had id 2, until it was purged.
+async fn after_undeclared_purge(namespace: &str, store: &S3) -> (Stage<'static>, Fake) {
+    let (stage, fake) = backed_up(shared().await, namespace, store, 30).await;
+    register_all(&stage, &["a"]).await;
+    add(&stage.registry, CHANGELOG, "Total", "id:int").await;
+    stage.connect(spec(store, 29)).await;
+    until_backup_has(&stage, 2, 2).await;
+    purge_at_once(&fake, &[CHANGELOG]);
+    stage.connect(spec(store, 28)).await;
+    until_ids_are_missing(&stage, "no longer has id 2").await;
+    (stage, fake)
+}
+
+#[tokio::test]
+async fn loss_of_an_id_that_no_schema_has_stops_only_writes() {
+    let Some(store) = S3::start("s3-only-writes").await else { return };
+    let (stage, fake) = after_undeclared_purge("only-writes", &store).await;
+
+    fake.compact();
+
+    expect_stopped(&stage, "b").await;
+    stage.apply_schema("a", &text("a"), json!({"driftPolicy": "Ignore"})).await;
+    let converged = stage.until_decided("Schema", "a").await;
+    assert!(converged.is("Ready"), "{converged}");
+    stage.apply(&stage.config("a", "FULL")).await;
+    stage.until_config_is("a", "False", "RegistryIdentityChanged").await;
     stage.end_without_vetting().await;
 }

@@ -34,10 +34,19 @@ const NODE_LAG: Duration = Duration::from_millis(200);
 
 /// Fails, and suspends the connection, if the registry is loading. Also fails while the connection is suspended.
 pub async fn expect_ready(connection: &Connection) -> Result<()> {
+    expect_readable(connection).await?;
+    expect_not_suspended(connection)
+}
+
+/// Like [`expect_ready`], but passes during a loss that stops only writes.
+pub async fn expect_readable(connection: &Connection) -> Result<()> {
     if connection.is_loading().await? {
         return Err(connection.suspend(Suspension::Loading));
     }
-    expect_not_suspended(connection)
+    match connection.ledger.suspension() {
+        Some(suspension) if !suspension.allows_reads() => Err(suspension.error(&connection.resource)),
+        _ => Ok(()),
+    }
 }
 
 fn expect_not_suspended(connection: &Connection) -> Result<()> {

@@ -73,8 +73,10 @@ pub async fn read(
     let is_new_text = !is_spec && spec_at.is_none();
     let applied_is_there = is_spec || applied_is_there(&baseline, stored.as_ref(), spec_at).await?;
     // The registry may have restarted and lost data since the session began, which would explain the mismatch.
-    if !is_spec {
+    if is_new_text {
         guard::expect_ready(connection).await?;
+    } else if !is_spec {
+        guard::expect_readable(connection).await?;
     }
     let needs_mode = was_read_only || needs_mode(latest.as_ref(), target);
     let (level, mode) = level_and_mode(observed, target, needs_mode).await?;
