@@ -132,7 +132,7 @@ fn verdict(registry: &SchemaRegistry, report: &IdReport) -> Option<ConditionCont
     let findings = report.findings.as_ref()?;
     match report.suspension {
         Some(Suspension::Lost(_)) => {
-            let message = "the registry has lost ids; see Ready".to_owned();
+            let message = id_messages::not_intact(registry, findings);
             Some(ConditionContent::new(Truth::False, Reason::RegistryIdentityChanged, message))
         }
         Some(Suspension::Loading | Suspension::Suspect { .. }) => None,

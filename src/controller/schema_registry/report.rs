@@ -15,6 +15,7 @@ use crate::controller::report::events::Transition;
 use crate::controller::report::outcome;
 use crate::controller::report::status_write::Importance;
 use crate::reconcile::connection::id_check::evidence::is_disposable;
+use crate::reconcile::connection::id_messages::without_last_resort;
 use crate::reconcile::{ObjectState, Truth, Verdict};
 use crate::sync::lock;
 
@@ -28,7 +29,7 @@ pub async fn report(
     let next = next_status(registry, before, observed, context);
     if next != *before {
         let transitions = [
-            ready_transition(before, verdict(registry, observed)),
+            ready_transition(before, &next, verdict(registry, observed)),
             backup_transition(before, &next),
             ids_transition(before, &next),
         ];
@@ -107,40 +108,48 @@ fn event_target(registry: &SchemaRegistry) -> ObjectReference {
     target
 }
 
-/// One event when backups begin to fail. An outage has an event of its own.
+/// One event when backups begin to fail, and one when they work again. An outage has an event of its own.
 fn backup_transition(before: &SchemaRegistryStatus, next: &SchemaRegistryStatus) -> Option<Transition> {
+    let backed_up = find_condition(&next.conditions, condition::BACKED_UP)?;
+    if backed_up.status == "True" && is_false(before, condition::BACKED_UP) {
+        return Some(Transition::normal(condition::BACKED_UP, backed_up.message.clone()));
+    }
     let is_new = is_false(next, condition::BACKED_UP) && !is_false(before, condition::BACKED_UP);
     if !is_new || is_false(next, condition::READY) {
         return None;
     }
-    let failed = find_condition(&next.conditions, condition::BACKED_UP)?;
-    Some(Transition::warning(Reason::BackupFailed, failed.message.clone()))
+    Some(Transition::warning(Reason::BackupFailed, backed_up.message.clone()))
 }
 
 fn is_false(status: &SchemaRegistryStatus, condition_type: &str) -> bool {
     find_condition(&status.conditions, condition_type).is_some_and(|condition| condition.status == "False")
 }
 
-/// One event when ids go missing. A loss that suspends writes changes Ready, and so has an event of its own.
+/// One event when ids go missing, and one when that is over. A loss changes Ready, and so has events of its own.
 fn ids_transition(before: &SchemaRegistryStatus, next: &SchemaRegistryStatus) -> Option<Transition> {
     let missing = Reason::IdsMissing.as_str();
-    let old = find_condition(&before.conditions, condition::IDS_INTACT);
+    let was_missing =
+        find_condition(&before.conditions, condition::IDS_INTACT).is_some_and(|old| old.reason == missing);
     let new = find_condition(&next.conditions, condition::IDS_INTACT)?;
-    if new.reason != missing || old.is_some_and(|old| old.reason == missing) {
-        return None;
+    let message = without_last_resort(&new.message).to_owned();
+    if was_missing {
+        (new.status == "True").then(|| Transition::normal(Reason::IdsIntact.as_str(), message))
+    } else {
+        (new.reason == missing).then(|| Transition::warning(Reason::IdsMissing, message))
     }
-    Some(Transition::warning(Reason::IdsMissing, new.message.clone()))
 }
 
 /// An outage or recovery gets one event here, instead of one per subject.
-fn ready_transition(before: &SchemaRegistryStatus, now: Verdict) -> Option<Transition> {
+fn ready_transition(before: &SchemaRegistryStatus, next: &SchemaRegistryStatus, now: Verdict) -> Option<Transition> {
     let was = find_condition(&before.conditions, condition::READY)?;
     if was.reason == now.reason.as_str() {
         return None;
     }
+    // Unlike the verdict, the condition names the ids of a loss.
+    let message = find_condition(&next.conditions, condition::READY)?.message.clone();
     match now.ready {
-        Truth::True => Some(Transition::normal(now.reason.as_str(), now.message)),
-        Truth::False => Some(Transition::warning(now.reason, now.message)),
-        Truth::Unknown => None,
+        Truth::Unknown if now.reason != Reason::Paused => None,
+        Truth::True | Truth::Unknown => Some(Transition::normal(now.reason.as_str(), message)),
+        Truth::False => Some(Transition::warning(now.reason, message)),
     }
 }

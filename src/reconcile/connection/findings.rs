@@ -34,6 +34,8 @@ pub struct Findings {
     pub in_other_statuses: IdSet,
     /// The Schemas of `in_statuses`, as `namespace/name`.
     pub schemas: BTreeSet<String>,
+    /// The subjects of the missing and reissued ids, except those of other connections.
+    pub subjects: BTreeSet<String>,
     /// The ids that the deleted-ids annotation names, although they are in use. Their loss would go unnoticed.
     pub exempt_in_use: IdSet,
     /// Whether the registry is still in IMPORT mode after a loss.
@@ -55,6 +57,8 @@ impl Findings {
             }
         }
 
+        let own = gone.iter().filter(|entry| !matches!(entry.known.source, Source::OtherStatus));
+        let subjects = own.flat_map(|entry| entry.known.subjects()).map(str::to_owned).collect();
         let enforced_ids = |state| ids_where(entries, |entry| entry.state == state && !entry.known.only_warns());
         Findings {
             danger: danger(entries, issued),
@@ -68,6 +72,7 @@ impl Findings {
             in_statuses: ids_where(&gone, |entry| matches!(entry.known.source, Source::Status(_))),
             in_other_statuses: ids_where(&gone, |entry| matches!(entry.known.source, Source::OtherStatus)),
             schemas,
+            subjects,
             exempt_in_use: IdSet::default(),
             is_restoring: false,
         }

@@ -4,14 +4,20 @@
 //! is to list it in the deleted-ids annotation, so that the operator stops expecting it.
 
 use super::findings::Findings;
-use crate::api::{ACCEPT_IDENTITY_ANNOTATION, DELETED_IDS_ANNOTATION, SchemaRegistry};
+use super::id_check::transient::is_transient;
+use crate::api::{DELETED_IDS_ANNOTATION, SchemaRegistry};
 use crate::ids::known::Annotations;
 use crate::ids::set::IdSet;
+use crate::matching::matches_subject;
 use crate::reconcile::key_of;
 use crate::registry::Implementation;
 
-/// The number of Schemas that a message names.
-const NAMED_SCHEMAS: usize = 3;
+/// The number of Schemas, and of subjects, that a message names.
+const MAX_NAMES: usize = 2;
+/// Begins the way out that is not always safe. Only the condition IdsIntact has it.
+const LAST_RESORT: &str = "; only if they were deleted on purpose";
+/// The patterns of the internal subjects of Kafka Streams.
+const STREAMS_PATTERNS: [&str; 2] = ["*-changelog-*", "*-repartition-*"];
 /// The number of ranges that one command gives up. The next message has the rest.
 const MAX_RANGES: usize = 200;
 
@@ -42,7 +48,7 @@ pub fn loss(resource: &SchemaRegistry, findings: &Findings, has_unread_backups: 
     }
 
     let mut clauses =
-        vec![format!("registry {name:?} has lost {}, so nothing is written", describe_with_schemas(ids, findings))];
+        vec![format!("registry {name:?} has lost {}, so nothing is written", describe_with_names(ids, findings))];
     if !findings.reissued.is_empty() {
         clauses.push(format!(
             "it has given {} to other schemas, which only a restore into an empty registry undoes",
@@ -54,24 +60,37 @@ pub fn loss(resource: &SchemaRegistry, findings: &Findings, has_unread_backups: 
     let from_backups = if needs_backups { restore_from_backups(resource, &[]) } else { None };
     clauses.extend(restore_advice(from_backups, restore_of_newer_ids(resource, ids, findings)));
 
-    clauses.push(format!(
-        "only if they were deleted on purpose or a restore cannot bring them back, and their messages may be misread, \
-         run: {}",
-        give_up_command(resource, ids)
-    ));
-    let is_proved_by_backups_alone = findings.in_statuses.is_empty() && findings.in_other_statuses.is_empty();
-    if is_proved_by_backups_alone && let Some(backup) = &resource.spec.backup {
-        clauses.push(format!(
-            "if {} holds the backups of another registry, first give this one a prefix of its own, and then use the \
-             next command",
-            backup.url
-        ));
-    }
-    clauses.push(format!(
-        "only if the registry was replaced on purpose, and old messages may be misread, run: {}",
-        annotate_command(resource, ACCEPT_IDENTITY_ANNOTATION, "$(date +%s)")
-    ));
+    clauses.push("for other causes, see: schema-registrar explain RegistryIdentityChanged".to_owned());
     clauses.join("; ")
+}
+
+/// The message of the condition IdsIntact during a loss.
+pub fn not_intact(resource: &SchemaRegistry, findings: &Findings) -> String {
+    let mut message = "the registry has lost ids; see Ready".to_owned();
+    if let Some(pattern) = transient_pattern(resource, findings) {
+        message += &format!("; if an application purged them, add {pattern:?} to spec.transientSubjects for next time");
+    }
+    if !findings.blocking.is_empty() {
+        let give_up = give_up_command(resource, &findings.blocking);
+        message += &format!("{LAST_RESORT} or cannot be restored, and their messages may be misread, run: {give_up}");
+    }
+    message
+}
+
+/// The safe part of a message, for an event.
+pub fn without_last_resort(message: &str) -> &str {
+    message.split_once(LAST_RESORT).map_or(message, |(safe, _)| safe)
+}
+
+/// Suggests an entry of `spec.transientSubjects`, if only backups know the ids that are gone.
+fn transient_pattern<'a>(resource: &SchemaRegistry, findings: &'a Findings) -> Option<&'a str> {
+    if findings.in_backups.is_empty() || !findings.in_statuses.is_empty() || !findings.in_other_statuses.is_empty() {
+        return None;
+    }
+    let context = resource.spec.context.as_deref();
+    let subject = findings.subjects.iter().find(|subject| !is_transient(&resource.spec, subject))?;
+    let of_streams = STREAMS_PATTERNS.into_iter().find(|pattern| matches_subject(pattern, context, subject));
+    Some(of_streams.unwrap_or(subject))
 }
 
 /// The message for ids that are gone, and will not be issued again.
@@ -80,15 +99,17 @@ pub fn missing(resource: &SchemaRegistry, findings: &Findings) -> String {
     let mut clauses = vec![format!(
         "registry {:?} no longer has {}, so messages with such an id cannot be read",
         key_of(resource).name,
-        describe_with_schemas(&ids, findings)
+        describe_with_names(&ids, findings)
     )];
 
     let needs_backups = is_any_in_backups(&ids, findings);
     let from_backups = if needs_backups { restore_from_backups(resource, &["--missing", "restore"]) } else { None };
     clauses.extend(restore_advice(from_backups, restore_of_newer_ids(resource, &ids, findings)));
 
-    clauses.push(format!("if they were deleted on purpose, run: {}", give_up_command(resource, &ids)));
-    clauses.join("; ")
+    if let Some(pattern) = transient_pattern(resource, findings) {
+        clauses.push(format!("if an application purges such subjects, add {pattern:?} to spec.transientSubjects"));
+    }
+    format!("{}{LAST_RESORT}, run: {}", clauses.join("; "), give_up_command(resource, &ids))
 }
 
 /// The message for a registry that lacks no id. It names the deleted ones, because a deletion may have been a mistake.
@@ -132,16 +153,26 @@ pub fn unread_newest_backup(resource: &SchemaRegistry, why: &str) -> String {
     )
 }
 
-/// Formats ids with the affected Schemas, such as `ids 3-4 (Schema shop/orders)`.
-fn describe_with_schemas(ids: &IdSet, findings: &Findings) -> String {
-    let ids = ids.describe();
-    let names: Vec<_> = findings.schemas.iter().take(NAMED_SCHEMAS).map(String::as_str).collect();
-    let names = names.join(", ");
-    match findings.schemas.len() {
-        0 => ids,
-        1 => format!("{ids} (Schema {names})"),
-        2..=NAMED_SCHEMAS => format!("{ids} (Schemas {names})"),
-        count => format!("{ids} (Schemas {names} and {} more)", count - NAMED_SCHEMAS),
+/// Formats ids with what they affect, such as `ids 3-4 (Schema shop/orders) of subject "orders-value"`.
+fn describe_with_names(ids: &IdSet, findings: &Findings) -> String {
+    let mut text = ids.describe();
+    if !findings.schemas.is_empty() {
+        text += &format!(" ({})", first_names("Schema", findings.schemas.iter().cloned()));
+    }
+    if !findings.subjects.is_empty() {
+        let quoted = findings.subjects.iter().map(|subject| format!("{subject:?}"));
+        text += &format!(" of {}", first_names("subject", quoted));
+    }
+    text
+}
+
+fn first_names(noun: &str, names: impl ExactSizeIterator<Item = String>) -> String {
+    let count = names.len();
+    let first = names.take(MAX_NAMES).collect::<Vec<_>>().join(", ");
+    match count {
+        1 => format!("{noun} {first}"),
+        2..=MAX_NAMES => format!("{noun}s {first}"),
+        _ => format!("{noun}s {first} and {} more", count - MAX_NAMES),
     }
 }
 

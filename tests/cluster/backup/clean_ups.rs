@@ -56,7 +56,7 @@ async fn purged_id_becomes_a_loss_once_the_counter_has_fallen() {
     fake.compact();
 
     expect_stopped(&stage, "b").await;
-    give_up(&stage, &*until_lost(&stage, "deleted-ids=2").await).await;
+    give_up(&stage, &*until_lost(&stage, "has lost id 2").await).await;
     assert_eq!(stage.until_version("b", 1).await.object["status"]["id"], 2);
     let is_exempt = |found: &Snapshot| ids_message(found).contains("names id 2, which the registry has");
     stage.until("SchemaRegistry", "default", "warning of its annotation", TIMEOUT, is_exempt).await;

@@ -35,6 +35,8 @@ async fn rollback_by_one_id_is_a_loss() {
 
     expect_stopped(&stage, "users").await;
     let lost = until_lost(&stage, "has lost id 3 (Schema evidence-rollback/cards)").await;
+    let event = stage.until_event("SchemaRegistry", "default", "Warning RegistryIdentityChanged").await;
+    assert!(event.ends_with(lost.message()) && event.matches("run: ").count() == 1, "{event}");
     restore_as_advised(&Workspace::new(), &lost).await;
     assert_eq!(stage.until_version("users", 1).await.object["status"]["id"], 1004);
     until_intact(&stage).await;
@@ -117,7 +119,8 @@ async fn second_registry_with_the_same_prefix_is_told_and_uploads_nothing() {
     let (staging, _other) = backed_up(shared().await, "evidence-staging", &store, 30).await;
 
     expect_stopped(&staging, "c").await;
-    until_lost(&staging, "holds the backups of another registry, first give this one a prefix of its own").await;
+    until_lost(&staging, "explain RegistryIdentityChanged").await;
+    Workspace::new().expect("explain RegistryIdentityChanged", 0, "prefix").await;
     assert_eq!(store.objects("prod"), objects);
     staging.patch("SchemaRegistry", "default", json!({"spec": {"backup": {"url": "s3://backups/staging"}}})).await;
     accept(&staging, &*until_lost(&staging, "has lost id 2").await).await;

@@ -68,7 +68,7 @@ pub async fn expect_stopped(stage: &Stage<'_>, name: &str) {
 
 /// The arguments of each command of a program in the message about ids.
 fn commands(registry: &Snapshot, program: &str) -> Vec<String> {
-    let message = if registry.is("Ready") { ids_message(registry) } else { registry.message() };
+    let message = format!("{}; {}", registry.message(), ids_message(registry));
     let start = format!("run: {program} ");
     let commands = message.split("; ").filter_map(|clause| Some(clause.split_once(&start)?.1.to_owned()));
     let commands: Vec<_> = commands.collect();
@@ -93,7 +93,10 @@ pub async fn give_up(stage: &Stage<'_>, registry: &Snapshot) {
     stage.kubectl(&commands(registry, "kubectl").remove(0)).await;
 }
 
-/// Runs the command that accepts the loss.
+/// Accepts the loss, as `explain` says.
 pub async fn accept(stage: &Stage<'_>, registry: &Snapshot) {
-    stage.kubectl(&commands(registry, "kubectl").remove(1).replace("$(date +%s)", "1767000001")).await;
+    let (_, explain) = registry.message().split_once("see: schema-registrar ").expect("a pointer to explain");
+    let annotation = "schemaregistrar.dev/accept-identity";
+    Workspace::new().expect(explain, 0, annotation).await;
+    stage.kubectl(&format!("annotate --overwrite rregistry default {annotation}=1767000001")).await;
 }

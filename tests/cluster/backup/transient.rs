@@ -94,3 +94,19 @@ async fn loss_of_an_id_that_no_schema_has_stops_only_writes() {
     stage.until_config_is("a", "False", "RegistryIdentityChanged").await;
     stage.end_without_vetting().await;
 }
+
+#[tokio::test]
+async fn alarm_names_the_subject_and_the_pattern_that_ends_it() {
+    let Some(store) = S3::start("s3-offered-pattern").await else { return };
+    let (stage, _fake) = after_undeclared_purge("offered-pattern", &store).await;
+    let event = stage.until_event("SchemaRegistry", "default", "Warning IdsMissing").await;
+    assert!(
+        event.contains(CHANGELOG) && event.ends_with(r#"add "*-changelog-*" to spec.transientSubjects"#),
+        "{event}"
+    );
+
+    declare(&stage, &store, 28).await;
+
+    stage.until_event("SchemaRegistry", "default", "Normal IdsIntact").await;
+    stage.end_without_vetting().await;
+}

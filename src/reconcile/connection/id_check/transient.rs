@@ -6,16 +6,18 @@ use crate::ids::known::Recorded;
 use crate::ids::set::IdSet;
 use crate::matching::matches_subject;
 
+pub fn is_transient(spec: &SchemaRegistrySpec, subject: &str) -> bool {
+    spec.transient_subjects.iter().any(|pattern| matches_subject(pattern, spec.context.as_deref(), subject))
+}
+
 /// Marks the ids of backups that only transient subjects have. An id that a Schema has applied, or that is among the
 /// `lost` ones, still has to come back.
 pub fn mark(records: &mut [IdToCheck<'_>], spec: &SchemaRegistrySpec, lost: &IdSet) {
-    let is_transient = |subject: &str| {
-        spec.transient_subjects.iter().any(|pattern| matches_subject(pattern, spec.context.as_deref(), subject))
-    };
     let applied = records.iter().filter(|record| matches!(record.known.recorded, Recorded::Fingerprint { .. }));
     let needed = applied.map(|record| record.known.id).collect::<IdSet>().union(lost);
     for record in records.iter_mut().filter(|record| record.known.is_from_backup()) {
-        record.is_transient = !needed.contains(record.known.id) && record.known.subjects().all(is_transient);
+        record.is_transient =
+            !needed.contains(record.known.id) && record.known.subjects().all(|subject| is_transient(spec, subject));
     }
 }
 

@@ -11,9 +11,10 @@ pub struct Advice(pub String);
 
 impl Advice {
     pub fn of(registry: &Snapshot) -> Option<Advice> {
-        let condition = if registry.reason() == LOSS { "Ready" } else { "IdsIntact" };
-        let reported = registry.condition(condition).filter(|it| it["status"] == "False")?;
-        Some(Advice(reported["message"].as_str()?.to_owned()))
+        let reported = |name| registry.condition(name).filter(|it| it["status"] == "False")?["message"].as_str();
+        let loss = reported("Ready").filter(|_| registry.reason() == LOSS);
+        let messages: Vec<_> = loss.into_iter().chain(reported("IdsIntact")).collect();
+        (!messages.is_empty()).then(|| Advice(messages.join("; ")))
     }
 
     /// The arguments of each restore command, in order.
@@ -26,10 +27,11 @@ impl Advice {
         self.arguments_of("kubectl").find_map(|it| Some((it, parse_ids(it.split_once("/deleted-ids=")?.1))))
     }
 
-    /// The kubectl arguments that accept the loss, with the shell's substitution done.
+    /// The kubectl arguments that accept the loss, if the message refers to the page that explains it.
     pub fn acceptance(&self) -> Option<String> {
-        let arguments = self.arguments_of("kubectl").find(|it| it.contains("/accept-identity="))?;
-        Some(arguments.replace("$(date +%s)", &k8s_openapi::jiff::Timestamp::now().as_second().to_string()))
+        let (annotate, _) = self.deletion()?.0.split_once("/deleted-ids=")?;
+        let now = k8s_openapi::jiff::Timestamp::now().as_second();
+        self.0.contains(&format!("explain {LOSS}")).then(|| format!("{annotate}/accept-identity={now}"))
     }
 
     fn arguments_of(&self, program: &str) -> impl Iterator<Item = &str> {
