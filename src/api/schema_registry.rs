@@ -30,6 +30,7 @@ use super::vocabulary::{Level, Mode};
     printcolumn(name = "Version", type_ = "string", json_path = ".status.implementation.version"),
     printcolumn(name = "Level", type_ = "string", json_path = ".status.compatibility"),
     printcolumn(name = "Reason", type_ = "string", json_path = ".status.conditions[?(@.type==\"Ready\")].reason"),
+    printcolumn(name = "Intact", type_ = "string", json_path = ".status.conditions[?(@.type==\"IdsIntact\")].status"),
     printcolumn(name = "Age", type_ = "date", json_path = ".metadata.creationTimestamp"),
     printcolumn(name = "URL", type_ = "string", json_path = ".spec.urls[0]", priority = 1),
     printcolumn(name = "Management", type_ = "string", json_path = ".spec.management", priority = 1),

@@ -77,10 +77,10 @@ async fn kubectl_get_prints_the_columns_of_a_registry() {
     });
     with_status("SchemaRegistry", "main", &json!({"urls": ["http://registry:8081"]}), &status).await;
     let table = lines(&kubectl(&["get", "rregistry", "main"]).await);
-    assert_eq!(table[0], "NAME READY IMPLEMENTATION VERSION LEVEL REASON AGE");
+    assert_eq!(table[0], "NAME READY IMPLEMENTATION VERSION LEVEL REASON INTACT AGE");
     assert!(table[1].starts_with("main True Apicurio 3.3.3 FULL Connected "), "{}", table[1]);
     let wide = lines(&kubectl(&["get", "rregistry", "main", "--output=wide"]).await);
-    assert_eq!(wide[0], "NAME READY IMPLEMENTATION VERSION LEVEL REASON AGE URL MANAGEMENT MESSAGE");
+    assert_eq!(wide[0], "NAME READY IMPLEMENTATION VERSION LEVEL REASON INTACT AGE URL MANAGEMENT MESSAGE");
     assert!(wide[1].ends_with("http://registry:8081 Full connected"), "{}", wide[1]);
 }
 
