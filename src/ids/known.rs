@@ -153,7 +153,7 @@ pub fn in_status<'a>(
 }
 
 /// Returns the Schema's subject, without the prefix of the default context.
-fn subject_of<'a>(schema: &'a Schema, status: &'a SchemaStatus) -> &'a str {
+pub fn subject_of<'a>(schema: &'a Schema, status: &'a SchemaStatus) -> &'a str {
     let subject = status.subject.as_ref().or(schema.spec.subject.as_ref()).or(schema.metadata.name.as_ref());
     let Some(subject) = subject else { return "" };
     subject.strip_prefix(":.:").unwrap_or(subject)

@@ -105,6 +105,8 @@ pub async fn finalize<K: Finalized>(cached: &K, context: &Context, state: &mut O
 
     let event = match result {
         Ok(done) => done.map(|note| Transition::normal("CleanedUp", note)),
+        Err(Obstacle::Unrecorded(_)) if may_wait => return Action::requeue(RETRY),
+        Err(Obstacle::Unrecorded(note)) => Some(Transition::normal("CleanedUp", note)),
         Err(obstacle) if obstacle.is_final(waited, is_terminating(), &timings) => Some(Transition {
             warning: true,
             reason: "LeftInRegistry",

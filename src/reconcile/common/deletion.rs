@@ -33,6 +33,9 @@ pub enum Obstacle {
     /// A user has to act.
     #[error("{0}")]
     Blocked(String),
+    /// The policy was carried out, as this message says, but no backup has recorded that yet.
+    #[error("{0}")]
+    Unrecorded(String),
 }
 
 impl From<RegistryFailure> for Obstacle {
@@ -54,7 +57,7 @@ impl Obstacle {
             _ if namespace_is_terminating => waited >= timings.deletion_short_wait,
             Obstacle::Unable(_) => waited >= timings.deletion_short_wait,
             Obstacle::Failed(_) | Obstacle::Restoring(_) => waited >= timings.deletion_long_wait,
-            Obstacle::Blocked(_) => false,
+            Obstacle::Blocked(_) | Obstacle::Unrecorded(_) => false,
         }
     }
 }

@@ -19,7 +19,7 @@ use crate::api::recorded::RecordedLoss;
 use crate::ids::known::Annotations;
 use crate::ids::loss::Loss;
 use crate::ids::meaning::DigestCache;
-use crate::ids::timeline::Timeline;
+use crate::ids::timeline::{Fate, Record, Timeline};
 use crate::sync::lock;
 
 /// What a connection's backups say about its ids.
@@ -85,6 +85,17 @@ impl Ledger {
     pub fn has_unreadable_backups(&self) -> bool {
         let is_newest_unread = self.state().unread_backup.is_some();
         is_newest_unread || matches!(*self.backups.borrow(), Backups::Unreadable(_))
+    }
+
+    /// Whether the backups may still expect a purged subject to exist.
+    pub fn may_expect(&self, subject: &str) -> bool {
+        let is_announced = self.state().purged_subjects.contains_key(subject);
+        let is_held = |record: &Record| record.fate == Fate::Held && *record.held.subject == *subject;
+        match &*self.backups.borrow() {
+            Backups::NotConfigured | Backups::Unreadable(_) => false,
+            Backups::Unread => true,
+            Backups::Read(timeline) => is_announced || timeline.records().any(is_held),
+        }
     }
 
     pub fn suspension(&self) -> Option<Suspension> {

@@ -118,14 +118,28 @@ impl Writer {
     /// Tells the connections that back this registry up that the subject's ids are deleted on purpose. A backup may be
     /// running on either side of the request, so this is called before and after it.
     fn announce_purge(&self, subject: &Subject) {
-        // Peers are the other connections to the same storage. An edit of the spec may also have replaced this one.
-        let peers = evidence::peers(&self.connection, &self.env);
-        let current = self.env.connections.existing(&self.connection.resource);
-        for connection in peers.iter().chain(&current).filter(|connection| connection.resource.spec.backup.is_some()) {
+        for connection in self.backing_up() {
             let mut state = connection.ledger.state();
             state.purged_subjects.insert(subject.without_default_context().to_owned(), Instant::now());
             state.wants_backup = true;
         }
+    }
+
+    /// Whether a backup that works has yet to record the purge of a subject.
+    pub(crate) fn is_purge_unrecorded(&self, subject: &Subject) -> bool {
+        self.backing_up().iter().any(|connection| {
+            let is_failing = lock(&connection.backup).failure.is_some();
+            !is_failing && connection.ledger.may_expect(subject.without_default_context())
+        })
+    }
+
+    /// The connections that back this registry up.
+    fn backing_up(&self) -> Vec<Arc<Connection>> {
+        // Peers are the other connections to the same storage. An edit of the spec may also have replaced this one.
+        let mut connections = evidence::peers(&self.connection, &self.env);
+        connections.extend(self.env.connections.existing(&self.connection.resource));
+        connections.retain(|connection| connection.resource.spec.backup.is_some());
+        connections
     }
 
     /// Sends one write of a restore. Only the command line restores, and it needs no proof that the data is intact.

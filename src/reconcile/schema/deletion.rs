@@ -20,6 +20,9 @@ use crate::registry::admin::Written;
 use crate::registry::referrers::Referrers;
 use crate::schema::Subject;
 
+/// A slow or paused backup delays a deletion by at most this.
+const MAX_BACKUP_WAIT: Duration = Duration::from_secs(180);
+
 /// The input of the planner.
 #[derive(Clone, Debug, Default)]
 struct Observed {
@@ -43,6 +46,8 @@ struct Observed {
     accepted: Option<Delete>,
     /// For how long reads have not returned the subject.
     absent_for: Duration,
+    /// Whether the backups still expect the subject. Until they do not, only this Schema explains why its ids are gone.
+    is_purge_unrecorded: bool,
     timings: Timings,
 }
 
@@ -63,6 +68,8 @@ enum Plan {
     ConsumersHidden,
     /// A blocking consumer was just deleted, and may be created again.
     AwaitReplacement,
+    /// The subject is purged, and the next backup will record that.
+    AwaitBackup,
 }
 
 fn plan(observed: &Observed) -> Plan {
@@ -85,8 +92,9 @@ fn plan(observed: &Observed) -> Plan {
     match observed.accepted {
         // Some registries do not list soft-deleted versions.
         Some(Delete::Soft) if observed.is_hard => Plan::Write(Delete::Permanent),
-        Some(_) => Plan::Deleted,
         None if observed.absent_for < observed.timings.readback_timeout => Plan::ConfirmAbsence,
+        _ if observed.is_purge_unrecorded && observed.absent_for < MAX_BACKUP_WAIT => Plan::AwaitBackup,
+        Some(_) => Plan::Deleted,
         None => Plan::AlreadyDeleted,
     }
 }
@@ -118,7 +126,7 @@ pub async fn drive(schema: &Schema, env: &Arc<Env>, state: &mut ObjectState<Sche
     let (session, mut writer, _guard) = open_as_owner(env, schema, &subject, state.deleting_since).await?;
     let mut sent = Vec::new();
     loop {
-        let observed = observe(schema, applied, &subject, &session, &mut state.own).await?;
+        let observed = observe(schema, applied, &subject, &session, &writer, &mut state.own).await?;
         let how = if observed.is_hard { "permanently deleted" } else { "soft-deleted" };
         let step = match plan(&observed) {
             // Karapace answers "not found" to an account that may not delete.
@@ -127,6 +135,7 @@ pub async fn drive(schema: &Schema, env: &Arc<Env>, state: &mut ObjectState<Sche
             }
             Plan::Write(step) => step,
             Plan::Deleted => return Ok(format!("{how} subject {:?}", subject.as_str())),
+            Plan::AwaitBackup => return Err(Obstacle::Unrecorded(format!("{how} subject {:?}", subject.as_str()))),
             Plan::AlreadyDeleted => return Ok(format!("subject {:?} is already deleted", subject.as_str())),
             Plan::ConfirmAbsence => {
                 return Err(Obstacle::waiting("the registry does not return it; confirming that it is deleted"));
@@ -179,6 +188,7 @@ async fn observe(
     applied: &LastApplied,
     subject: &Subject,
     session: &Session,
+    writer: &Writer,
     state: &mut SchemaState,
 ) -> Result<Observed> {
     let connection = &session.connection;
@@ -219,6 +229,7 @@ async fn observe(
         hides_consumers: session.env.resources.hides_consumers(),
         accepted: state.deleted,
         absent_for,
+        is_purge_unrecorded: is_hard && writer.is_purge_unrecorded(subject),
         timings: Timings::of(&schema.metadata),
     })
 }

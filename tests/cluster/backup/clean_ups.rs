@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use serde_json::json;
-use test_support::fake::{Deployment, Fake, Flavour};
+use test_support::fake::{Deployment, Fake, Fault, Flavour};
 use test_support::harness::workspace::Workspace;
 use test_support::harness::{S3, TIMEOUT, s3};
 
@@ -13,7 +13,7 @@ use super::support::*;
 use crate::fixture::snapshot::Snapshot;
 use crate::fixture::stage::Stage;
 use crate::fixture::timings::SHORTEST_DRIFT_CHECK;
-use crate::fixture::world::shared;
+use crate::fixture::world::{World, shared};
 
 async fn purge(stage: &Stage<'_>, names: &[&str]) {
     for name in names {
@@ -133,6 +133,29 @@ async fn own_hard_delete_is_recorded_and_asks_nobody() {
     assert!(stage.record.all().iter().all(|found| found.state("IdsIntact") != "False"));
     let verify = format!("verify s3://backups/prod --endpoint {} {}", store.endpoint(), flags(&fake.url()));
     Workspace::new().expect(&verify, 0, "Every id").await;
+    stage.end_without_vetting().await;
+}
+
+#[tokio::test]
+async fn own_hard_delete_is_known_after_a_restart() {
+    let Some(store) = S3::start("s3-purge-restart").await else { return };
+    let world = World::lease("purge-restart").await;
+    let (stage, fake) = backed_up(&world, "purge-restart", &store, 30).await;
+    stage.apply_schema("trial", &text("trial"), json!({"deletionPolicy": "HardDelete"})).await;
+    stage.until_version("trial", 1).await;
+    register_all(&stage, &["a"]).await;
+    until_backup_has(&stage, 2, 2).await;
+    fake.fail("DELETE /subjects/{}", 1, Fault::NeverAnswer);
+    stage.start_deleting("Schema", "trial").await;
+    fake.until_count("DELETE /subjects/{}", 1).await;
+
+    world.kill_operator().await;
+    purge(&stage, &["trial"]).await;
+    world.start_operator_again().await;
+
+    stage.until_gone("Schema", "trial").await;
+    let registry = until_backup_has(&stage, 1, 2).await;
+    assert_ne!(registry.state("IdsIntact"), "False", "{registry}");
     stage.end_without_vetting().await;
 }
 

@@ -8,7 +8,7 @@ use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 
 use crate::api::{DeletionPolicy, RegistryKind, Schema, SchemaRegistry};
-use crate::ids::known::{Annotations, Known, Source, in_status};
+use crate::ids::known::{Annotations, Known, Source, in_status, subject_of};
 use crate::ids::set::IdSet;
 use crate::ids::snapshot::Snapshot;
 use crate::ids::timeline::Timeline;
@@ -132,26 +132,50 @@ impl<'a> Evidence<'a> {
     pub fn records(&self) -> Vec<IdToCheck<'_>> {
         let mut records = self.in_statuses();
         if let Some(timeline) = &self.timeline {
+            // A Schema stays until a backup has recorded its purge, so this also holds after a restart.
+            let being_purged = self.subjects_being_purged();
             for known in timeline.known() {
-                let is_given_up =
-                    self.annotations.deleted_ids.contains(known.id) || self.purged_subjects.contains(known.subject);
+                let is_given_up = self.annotations.deleted_ids.contains(known.id)
+                    || self.purged_subjects.contains(known.subject)
+                    || being_purged.contains(known.subject);
                 records.push(IdToCheck { known, via: self.connection, is_given_up, is_transient: false });
             }
         }
         records
     }
 
+    /// The subjects whose Schemas are being deleted with `deletionPolicy: HardDelete`.
+    fn subjects_being_purged(&self) -> HashSet<&str> {
+        let connections = self.connections();
+        let mut subjects = HashSet::new();
+        for schema in self.schemas.iter().filter_map(|schema| schema.known_part()) {
+            if is_being_purged(schema)
+                && connections.contains_key(&registry_of(schema))
+                && let Some(status) = &schema.status
+                && status.last_applied.is_some()
+            {
+                subjects.insert(subject_of(schema, status));
+            }
+        }
+        subjects
+    }
+
     pub fn ids_in_statuses(&self) -> IdSet {
         self.in_statuses().iter().map(|record| record.known.id).collect()
     }
 
-    fn in_statuses(&self) -> Vec<IdToCheck<'_>> {
+    /// This connection and its peers, by the namespace and name of their resources.
+    fn connections(&self) -> HashMap<(&str, &str), (&Connection, &Annotations)> {
         let mut connections = HashMap::new();
         for peer in &self.peers {
             connections.insert(namespace_and_name(&peer.connection), (&*peer.connection, &peer.annotations));
         }
         connections.insert(namespace_and_name(self.connection), (self.connection, &self.annotations));
+        connections
+    }
 
+    fn in_statuses(&self) -> Vec<IdToCheck<'_>> {
+        let connections = self.connections();
         let has_contexts = self.connection.reader().has_contexts();
         let mut records = Vec::new();
         for schema in &self.schemas {
