@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use serde_json::json;
-use test_support::fake::{Deployment, Fake, Fault, Flavour};
+use test_support::fake::{Answer, Deployment, Fake, Fault, Flavour};
 use test_support::harness::workspace::Workspace;
 use test_support::harness::{S3, TIMEOUT, s3};
 
@@ -184,5 +184,27 @@ async fn annotation_that_is_not_a_list_of_ids_is_reported() {
     stage.kubectl("annotate rregistry default schemaregistrar.dev/deleted-ids=true").await;
 
     until_ids_are_missing(&stage, r#"deleted-ids is ignored: "true" is not an id or a range of ids"#).await;
+    stage.end_without_vetting().await;
+}
+
+#[tokio::test]
+async fn id_that_redpanda_forbids_is_unreadable_and_not_missing() {
+    let Some(store) = S3::start("s3-forbidden-id").await else { return };
+    let fake = Fake::start(Flavour::Redpanda).await;
+    let stage = Stage::bare(shared().await, "forbidden-id", &fake.url()).await;
+    add(&stage.registry, "secret", "Secret", "id:int").await;
+    stage.apply_secret("store", json!(BTreeMap::from(s3::KEYS))).await;
+    stage.connect(spec(&store, 1)).await;
+    until_backup_has(&stage, 1, 1).await;
+
+    for route in ["GET /subjects/{}/versions/{}", "GET /schemas/ids/{}"] {
+        fake.fail(route, usize::MAX, Fault::Reply(Answer::error(403, 403, "Forbidden (missing required ACLs)")));
+    }
+    fake.hide(&["secret"]);
+    stage.connect(spec(&store, 2)).await;
+
+    let names_the_id = |found: &Snapshot| ids_message(found).contains("deleted-ids=1") || found.is("Stalled");
+    let registry = stage.until("SchemaRegistry", "default", "naming the id", TIMEOUT, names_the_id).await;
+    assert!(ids_message(&registry).contains("does not let this account read id 1"), "{registry}");
     stage.end_without_vetting().await;
 }

@@ -70,11 +70,16 @@ async fn is_expected_schema(expected: &Arc<Expected>, found: &Archived) -> bool 
 
 /// Reads an id that a backup recorded, through the same API as the backup.
 async fn by_id(connection: &Connection, wanted: Archived) -> Result<Option<Archived>> {
-    if connection.reader().dialect().has_native_api() {
-        connection.content_by_id(wanted).await
-    } else {
-        connection.schema_by_id(&wanted).await
+    let dialect = connection.reader().dialect();
+    if dialect.has_native_api() {
+        return connection.content_by_id(wanted).await;
     }
+    let found = connection.schema_by_id(&wanted).await?;
+    // Redpanda answers 403 for an absent id, and for one that the account may not read. The subject tells which.
+    if found.is_none() && dialect.listing.unknown_id_may_be_forbidden {
+        by_version(connection, &wanted).await?;
+    }
+    Ok(found)
 }
 
 /// Reads an id that a status recorded. Tries its subject and version first, because an account may be allowed to read
