@@ -169,6 +169,12 @@ pub struct SchemaConsumerStatus {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub id: Option<i64>,
 
+    /// The registry's accept-identity annotation when that id was read, or empty if it had none. With this field, the
+    /// operator keeps the id from being issued again.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(max = 128))]
+    pub registry_epoch: Option<String>,
+
     /// The subject's level. Present only if it selects the checked versions, because spec.oldestVersion is unset.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub level: Option<Level>,

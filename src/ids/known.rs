@@ -3,8 +3,8 @@
 use super::meaning::{Expected, Meaning};
 use super::set::{Id, IdSet, IdSetError};
 use crate::api::{
-    ACCEPT_IDENTITY_ANNOTATION, DELETED_IDS_ANNOTATION, MissingVersion, ReferenceStatus, Schema, SchemaRegistry,
-    SchemaStatus, SchemaType,
+    ACCEPT_IDENTITY_ANNOTATION, DELETED_IDS_ANNOTATION, MissingVersion, ReferenceStatus, Schema, SchemaConsumerStatus,
+    SchemaRegistry, SchemaStatus, SchemaType,
 };
 use crate::registry::archive::model::id_space;
 use crate::schema::sanitize::{Limit, one_line};
@@ -44,6 +44,8 @@ pub enum Source<'a> {
     Status(&'a Schema),
     /// The status of a Schema that uses the registry through another connection.
     OtherStatus,
+    /// The status of a SchemaConsumer. Its id need not exist, but must not be issued again.
+    Consumer,
     Backup,
     /// A backup from before a loss that no operator recorded. The registry has stayed in use since, so stopping it now
     /// would save nothing.
@@ -150,6 +152,32 @@ pub fn in_status<'a>(
 
     // A dry run invents ids that are negative.
     missing.into_iter().chain(applied).chain(latest).filter(|known| known.id.number >= 0)
+}
+
+/// Returns the id in a consumer's status, unless a loss was accepted since. A status of an earlier release does not say
+/// that, so its id counts only once it has been read again.
+pub fn of_consumer<'a>(
+    status: &'a SchemaConsumerStatus,
+    annotations: &Annotations,
+    has_contexts: bool,
+) -> Option<Known<'a>> {
+    let epoch = status.registry_epoch.as_ref()?;
+    if annotations.epoch.as_ref().is_some_and(|current| current != epoch) {
+        return None;
+    }
+    let subject = status.alias_of.as_ref().or(status.subject.as_ref())?;
+    let subject = subject.strip_prefix(":.:").unwrap_or(subject);
+    Some(Known {
+        // A dry run invents ids that are negative.
+        id: Id { context: id_space(subject, has_contexts), number: status.id.filter(|id| *id >= 0)? },
+        subject,
+        version: status.latest_version?,
+        other_subjects: &[],
+        schema_type: SchemaType::default(),
+        recorded: Recorded::Nothing,
+        source: Source::Consumer,
+        last_seen: LastSeen::Live,
+    })
 }
 
 /// Returns the Schema's subject, without the prefix of the default context.

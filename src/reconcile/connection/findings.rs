@@ -30,7 +30,7 @@ pub struct Findings {
     pub in_backups: IdSet,
     /// The missing and reissued ids in the statuses of this connection's Schemas.
     pub in_statuses: IdSet,
-    /// The missing and reissued ids in the statuses of other connections' Schemas.
+    /// The missing and reissued ids in the statuses of consumers, and of other connections' Schemas.
     pub in_other_statuses: IdSet,
     /// The Schemas of `in_statuses`, as `namespace/name`.
     pub schemas: BTreeSet<String>,
@@ -70,7 +70,9 @@ impl Findings {
             blocking: ids_where(entries, |entry| danger_of(entry, issued) >= Danger::Unknown),
             in_backups: ids_where(&gone, |entry| entry.known.is_from_backup()),
             in_statuses: ids_where(&gone, |entry| matches!(entry.known.source, Source::Status(_))),
-            in_other_statuses: ids_where(&gone, |entry| matches!(entry.known.source, Source::OtherStatus)),
+            in_other_statuses: ids_where(&gone, |entry| {
+                matches!(entry.known.source, Source::OtherStatus | Source::Consumer)
+            }),
             schemas,
             subjects,
             exempt_in_use: IdSet::default(),

@@ -12,8 +12,10 @@ use super::subject::Reuse;
 use super::{advice, owner, pods, readability, subject};
 use crate::api::{Reason, SchemaConsumer, SchemaConsumerStatus};
 use crate::reconcile::common::messages::without_values;
+use crate::reconcile::connection::id_check::{evidence, guard};
 use crate::reconcile::{Connection, Env, ObjectState, RegistryFailure, Session, Timings, Written, key_of, newest};
 use crate::registry::Priority;
+use crate::registry::archive::model::id_space;
 use crate::schema::{Fingerprint, Subject};
 
 /// The in-memory state of one consumer between reconciles.
@@ -170,10 +172,16 @@ async fn read(
     session: &Session,
     reuse: Reuse,
 ) -> Result<Reading, Fault> {
+    let epoch = evidence::annotations(&session.connection, &session.env).epoch.unwrap_or_default();
     let read = match subject::read(&consumer.spec, subject, session, reuse).await {
         Err(fault @ Fault::Registry(_)) => return Err(fault),
         read => read,
     };
+    // The status is about to forget a higher id, which a rollback may have taken.
+    if read.as_ref().ok().map(|read| read.latest.1.0) < before.id && session.connection.watches_ids() {
+        let context = id_space(subject.as_str(), session.connection.has_contexts());
+        guard::check_highest(&session.connection, &session.env, context).await?;
+    }
     let latest = read.as_ref().ok().and_then(|read| read.writers.last()?.source.as_ref().ok());
     let resolver = Resolver { session, subject, latest, if_pending: IfPending::Wait };
     let own = match &text {
@@ -211,5 +219,5 @@ async fn read(
             readability = check(earlier).await?;
         }
     }
-    Ok(Reading { latest, level, versions, references, readability })
+    Ok(Reading { latest, epoch, level, versions, references, readability })
 }

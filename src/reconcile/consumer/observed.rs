@@ -62,6 +62,8 @@ pub enum Checked {
 #[derive(Clone, Debug)]
 pub struct Reading {
     pub latest: (Version, SchemaId),
+    /// The registry's accept-identity annotation, or empty.
+    pub epoch: String,
     pub level: Option<Level>,
     pub versions: Vec<Version>,
     pub references: Vec<(Declared, ReferenceStatus)>,

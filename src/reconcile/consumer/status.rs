@@ -58,6 +58,11 @@ pub fn status(observed: &Observed, before: &SchemaConsumerStatus) -> Option<Sche
     // That the subject has had a version decides whether its next first version can be held.
     if next.latest_version.is_none() && before.subject == observed.subject {
         next.latest_version = before.latest_version;
+        // The registry may come back without this id.
+        if matches!(&observed.result, Checked::Failed(Fault::Registry(failure), _) if !failure.is_of_subject) {
+            next.id = before.id;
+            next.registry_epoch.clone_from(&before.registry_epoch);
+        }
     }
     let is_derived = |code: &str| OF_ENFORCEMENT.contains(&code) || OF_SPEC.contains(&code);
     next.advice.retain(|known| !is_derived(&known.code));
@@ -131,6 +136,7 @@ fn of_reading(reading: &Reading) -> SchemaConsumerStatus {
     SchemaConsumerStatus {
         latest_version: Some(reading.latest.0.number()),
         id: Some(reading.latest.1.0),
+        registry_epoch: Some(reading.epoch.clone()),
         level: reading.level,
         checked_versions: Some(versions(&reading.versions)),
         references: reading.references.iter().map(|(_, used)| used.clone()).collect(),

@@ -261,3 +261,29 @@ async fn prefix_of_release_0_3_0_stops_no_healthy_connection() {
     assert!(stage.record.all().iter().all(|found| found.reason() != "RegistryIdentityChanged"));
     stage.end_without_vetting().await;
 }
+
+#[rstest::rstest]
+#[tokio::test]
+async fn rollback_of_an_id_that_only_a_consumer_has_is_a_loss(#[values("write", "consumer")] noticed_by: &str) {
+    let (stage, fake, workspace) = connected(shared().await, &format!("consumer-id-{noticed_by}"), json!({})).await;
+    register_all(&stage, &["a"]).await;
+    let older = fake.backup();
+    add(&stage.registry, "prices", "PRICES", "id:int").await;
+    stage.apply(&stage.resource("SchemaConsumer", "app", json!({"subject": "prices", "schema": text("prices")}))).await;
+    stage.until_consumer_is("app", "True", "Readable").await;
+    // The operator sees this edit only after it has seen the status.
+    stage.patch("SchemaConsumer", "app", json!({"spec": {"oldestVersion": 1}})).await;
+    stage.until_consumer_is("app", "True", "Readable").await;
+
+    fake.restore(older);
+
+    if noticed_by == "consumer" {
+        stage.kubectl("annotate rconsumer app schemaregistrar.dev/reconcile=1").await;
+        stage.until("SchemaConsumer", "app", "not Ready", TIMEOUT, |found| !found.is("Ready")).await;
+    }
+    expect_stopped(&stage, "b").await;
+    let restore = advised(&*until_lost(&stage, r#"has lost id 2 of subject "prices""#).await);
+    workspace.expect(&format!("{restore} --apply"), 0, "").await;
+    assert_eq!(stage.until_version("b", 1).await.object["status"]["id"], 1003);
+    stage.end_without_vetting().await;
+}

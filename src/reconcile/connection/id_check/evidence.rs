@@ -1,4 +1,4 @@
-//! Collects the ids that a connection knows: those of its backups, and those in the statuses of Schemas.
+//! Collects the ids that a connection knows: those of its backups, and those in the statuses of Schemas and consumers.
 //!
 //! The Schemas of *peers* count too. A peer is another connection to the same storage, as when two namespaces each have
 //! a SchemaRegistry with the same URL. A write through one of them could reissue an id that only the other has
@@ -7,13 +7,15 @@
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 
-use crate::api::{DeletionPolicy, RegistryKind, Schema, SchemaRegistry};
-use crate::ids::known::{Annotations, Known, Source, in_status, subject_of};
+use kube::core::ObjectMeta;
+
+use crate::api::{DeletionPolicy, ManagedKind, RegistryKind, RegistryRef, Schema, SchemaRegistry};
+use crate::ids::known::{Annotations, Known, Source, in_status, of_consumer, subject_of};
 use crate::ids::set::IdSet;
 use crate::ids::snapshot::Snapshot;
 use crate::ids::timeline::Timeline;
 use crate::reconcile::connection::ledger::Backups;
-use crate::reconcile::{CachedSchema, Connection, Env, Guarded, is_paused};
+use crate::reconcile::{CachedConsumer, CachedSchema, Connection, Env, Guarded, is_paused};
 
 /// A known id, and the connection through which it is read.
 #[derive(Clone, Copy)]
@@ -33,6 +35,8 @@ pub struct Evidence<'a> {
     peers: Vec<Peer>,
     /// The Schemas of all registries.
     schemas: Vec<Arc<Guarded<CachedSchema>>>,
+    /// The consumers of this connection and its peers.
+    consumers: Vec<Arc<Guarded<CachedConsumer>>>,
     /// The ids that the backups hold.
     timeline: Option<Arc<Timeline>>,
     /// The subjects that a deletion policy has deleted permanently since the last backup.
@@ -92,6 +96,7 @@ impl<'a> Evidence<'a> {
             annotations,
             peers: Vec::new(),
             schemas: Vec::new(),
+            consumers: Vec::new(),
             timeline: None,
             purged_subjects: connection.ledger.state().purged_subjects.keys().cloned().collect(),
         };
@@ -105,6 +110,10 @@ impl<'a> Evidence<'a> {
         // not say whether an id is from before that loss.
         if evidence.annotations.epoch.is_none() {
             evidence.peers = usable_peers(connection, env);
+        }
+        for user in evidence.peers.iter().map(|peer| &*peer.connection).chain([connection]) {
+            let keys = env.index().users(ManagedKind::SchemaConsumer, &user.registry);
+            evidence.consumers.extend(keys.iter().filter_map(|key| env.resources.consumer(key)));
         }
         evidence
     }
@@ -150,7 +159,7 @@ impl<'a> Evidence<'a> {
         let mut subjects = HashSet::new();
         for schema in self.schemas.iter().filter_map(|schema| schema.known_part()) {
             if is_being_purged(schema)
-                && connections.contains_key(&registry_of(schema))
+                && connections.contains_key(&registry_of(&schema.metadata, &schema.spec.registry_ref))
                 && let Some(status) = &schema.status
                 && status.last_applied.is_some()
             {
@@ -175,27 +184,60 @@ impl<'a> Evidence<'a> {
     }
 
     fn in_statuses(&self) -> Vec<IdToCheck<'_>> {
+        let mut records = self.of_schemas();
+        if self.consumers.is_empty() {
+            return records;
+        }
+        // Many consumers read one subject, whose Schema usually has the id too. One read of it is enough.
+        let mut seen: HashSet<_> = records.iter().map(|record| record.known.id).collect();
+        records.extend(self.of_consumers().into_iter().filter(|record| seen.insert(record.known.id)));
+        records
+    }
+
+    fn of_consumers(&self) -> Vec<IdToCheck<'_>> {
+        let connections = self.connections();
+        let has_contexts = self.connection.reader().has_contexts();
+        let mut records = Vec::new();
+        for consumer in self.consumers.iter().filter_map(|consumer| consumer.known_part()) {
+            let registry = registry_of(&consumer.metadata, &consumer.spec.registry_ref);
+            let Some(&(via, annotations)) = connections.get(&registry) else { continue };
+            let Some(status) = &consumer.status else { continue };
+            records.extend(
+                of_consumer(status, annotations, has_contexts).map(|known| self.record(known, via, annotations)),
+            );
+        }
+        records
+    }
+
+    /// The record of an id in a status. `annotations` are those of the connection `via`.
+    fn record<'s>(&self, mut known: Known<'s>, via: &'s Connection, annotations: &Annotations) -> IdToCheck<'s> {
+        if via.registry != self.connection.registry {
+            known.source = Source::OtherStatus;
+        }
+        let is_given_up = annotations.deleted_ids.contains(known.id) || self.annotations.deleted_ids.contains(known.id);
+        IdToCheck { known, via, is_given_up, is_transient: false }
+    }
+
+    fn of_schemas(&self) -> Vec<IdToCheck<'_>> {
         let connections = self.connections();
         let has_contexts = self.connection.reader().has_contexts();
         let mut records = Vec::new();
         for schema in &self.schemas {
             let Some(schema) = schema.known_part() else { continue };
-            let Some(&(via, annotations)) = connections.get(&registry_of(schema)) else { continue };
+            let Some(&(via, annotations)) = connections.get(&registry_of(&schema.metadata, &schema.spec.registry_ref))
+            else {
+                continue;
+            };
             let Some(status) = &schema.status else { continue };
             // Skip a status from before an accepted loss.
             if !annotations.counts(status) {
                 continue;
             }
 
-            let is_of_peer = via.registry != self.connection.registry;
-            for mut known in in_status(schema, status, has_contexts) {
-                if is_of_peer {
-                    known.source = Source::OtherStatus;
-                }
-                let is_given_up = is_being_purged(schema)
-                    || annotations.deleted_ids.contains(known.id)
-                    || self.annotations.deleted_ids.contains(known.id);
-                records.push(IdToCheck { known, via, is_given_up, is_transient: false });
+            for known in in_status(schema, status, has_contexts) {
+                let mut record = self.record(known, via, annotations);
+                record.is_given_up |= is_being_purged(schema);
+                records.push(record);
             }
         }
         records
@@ -206,12 +248,11 @@ fn namespace_and_name(connection: &Connection) -> (&str, &str) {
     (&connection.registry.namespace, &connection.registry.name)
 }
 
-/// The namespace and name of a Schema's registry resource, without allocating.
-fn registry_of(schema: &Schema) -> (&str, &str) {
-    let reference = &schema.spec.registry_ref;
+/// The namespace and name of the registry resource that a resource uses, without allocating.
+fn registry_of<'a>(user: &'a ObjectMeta, reference: &'a RegistryRef) -> (&'a str, &'a str) {
     match reference.kind {
         RegistryKind::ClusterSchemaRegistry => ("", &reference.name),
-        RegistryKind::SchemaRegistry => (schema.metadata.namespace.as_deref().unwrap_or_default(), &reference.name),
+        RegistryKind::SchemaRegistry => (user.namespace.as_deref().unwrap_or_default(), &reference.name),
     }
 }
 
