@@ -11,7 +11,7 @@ mod gaps;
 mod guided;
 mod lost_settings;
 mod notices;
-mod operator;
+pub mod operator;
 mod placeholders;
 mod products;
 mod protection;

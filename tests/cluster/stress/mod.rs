@@ -15,6 +15,7 @@ mod interrupted_writes;
 mod layouts;
 mod many_subjects;
 mod new_policy;
+mod ordinary_histories;
 mod outage;
 mod pipelines;
 mod recreated_objects;
