@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use wildmatch::WildMatch;
 
-use crate::api::{LabelOperator, LabelRequirement, NamespaceSelector};
+use crate::api::{LabelOperator, LabelRequirement, NamespaceSelector, SchemaRegistrySpec};
 
 pub type Labels = BTreeMap<String, String>;
 
@@ -80,6 +80,11 @@ fn matches_glob(pattern: &str, name: &str) -> bool {
     };
     let middle = name.strip_prefix(&pattern[..first]).and_then(|rest| rest.strip_suffix(&pattern[last + 1..]));
     middle.is_some_and(|middle| &pattern[first..=last] == "*" || WildMatch::new(&pattern[first..=last]).matches(middle))
+}
+
+/// Whether `spec.transientSubjects` matches a subject.
+pub fn is_transient(spec: &SchemaRegistrySpec, subject: &str) -> bool {
+    spec.transient_subjects.iter().any(|pattern| matches_subject(pattern, spec.context.as_deref(), subject))
 }
 
 #[cfg(test)]

@@ -129,7 +129,7 @@ pub struct SchemaRegistrySpec {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub disposable: Option<bool>,
 
-    /// Patterns of the subjects that applications delete permanently by themselves, such as "*-changelog-*". An id of only
+    /// The subjects that applications delete permanently by themselves. These are patterns, as in a policy. An id of only
     /// such subjects counts as deleted on purpose if it disappears while the registry's counter is past it.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 64), inner(length(min = 1, max = 1024)))]

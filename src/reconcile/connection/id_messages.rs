@@ -4,11 +4,10 @@
 //! is to list it in the deleted-ids annotation, so that the operator stops expecting it.
 
 use super::findings::Findings;
-use super::id_check::transient::is_transient;
 use crate::api::{DELETED_IDS_ANNOTATION, SchemaRegistry};
 use crate::ids::known::Annotations;
 use crate::ids::set::IdSet;
-use crate::matching::matches_subject;
+use crate::matching::{is_transient, matches_subject};
 use crate::reconcile::key_of;
 use crate::registry::Implementation;
 

@@ -278,7 +278,7 @@ async fn rollback_of_an_id_that_only_a_consumer_has_is_a_loss(#[values("write", 
     fake.restore(older);
 
     if noticed_by == "consumer" {
-        stage.kubectl("annotate rconsumer app schemaregistrar.dev/reconcile=1").await;
+        stage.kubectl("annotate rconsumer app schemaregistrar.dev/reconcile-requested-at=1").await;
         stage.until("SchemaConsumer", "app", "not Ready", TIMEOUT, |found| !found.is("Ready")).await;
     }
     expect_stopped(&stage, "b").await;

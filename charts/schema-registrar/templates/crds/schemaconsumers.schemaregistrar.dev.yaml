@@ -553,6 +553,12 @@ spec:
                   type: object
                 maxItems: 100
                 type: array
+              registryEpoch:
+                description: >-
+                  The registry's accept-identity annotation when that id was read, or empty if it
+                  had none. With this field, the operator keeps the id from being issued again.
+                maxLength: 128
+                type: string
               rollout:
                 description: What the operator has seen of the pods. Present only with spec.pods.
                 properties:

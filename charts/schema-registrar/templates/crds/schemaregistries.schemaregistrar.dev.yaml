@@ -36,6 +36,9 @@ spec:
     - jsonPath: .status.conditions[?(@.type=="Ready")].reason
       name: Reason
       type: string
+    - jsonPath: .status.conditions[?(@.type=="IdsIntact")].status
+      name: Intact
+      type: string
     - jsonPath: .metadata.creationTimestamp
       name: Age
       type: date
@@ -908,6 +911,17 @@ spec:
                     minLength: 1
                     type: string
                 type: object
+              transientSubjects:
+                description: >-
+                  Patterns of the subjects that applications delete permanently by themselves,
+                  such as "*-changelog-*". An id of only such subjects counts as deleted on purpose
+                  if it disappears while the registry's counter is past it.
+                items:
+                  maxLength: 1024
+                  minLength: 1
+                  type: string
+                maxItems: 64
+                type: array
               urls:
                 description: >-
                   1 to 8 base URLs of one registry, such as http://registry.kafka:8081. When one

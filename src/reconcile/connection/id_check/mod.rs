@@ -12,4 +12,4 @@ pub mod compare;
 pub mod evidence;
 pub mod guard;
 pub mod read;
-pub mod transient;
+mod transient;

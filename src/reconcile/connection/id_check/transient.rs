@@ -4,11 +4,7 @@ use super::evidence::IdToCheck;
 use crate::api::SchemaRegistrySpec;
 use crate::ids::known::Recorded;
 use crate::ids::set::IdSet;
-use crate::matching::matches_subject;
-
-pub fn is_transient(spec: &SchemaRegistrySpec, subject: &str) -> bool {
-    spec.transient_subjects.iter().any(|pattern| matches_subject(pattern, spec.context.as_deref(), subject))
-}
+use crate::matching::is_transient;
 
 /// Marks the ids of backups that only transient subjects have. An id that a Schema has applied, or that is among the
 /// `lost` ones, still has to come back.
