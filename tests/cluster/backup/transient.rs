@@ -50,7 +50,7 @@ async fn newest_id_may_go_only_in_a_purge_of_transient_subjects(#[case] event: &
     } else {
         purge_at_once(&fake, &subjects);
         declare(&stage, &store, 28).await;
-        until_backup_has(&stage, 1, 1).await;
+        until_backup_has(&stage, 1, 2).await;
         fake.compact();
     }
 
