@@ -1,7 +1,10 @@
 //! Seeded random rollouts that succeed, fail and are undone, while a producer adds and removes fields.
 //!
 //! No version may be registered that breaks a text which a running pod reads with. And a change that breaks none is
-//! registered once its consumer is rolled out. `HISTORY_SEED` and `HISTORY_SECONDS` override the defaults.
+//! registered once its consumer is rolled out. That needs no person, also with an autoscaler or a crashing pod. A change
+//! to a field that the application never read does not even wait for the rollout.
+//!
+//! `HISTORY_SEED` and `HISTORY_SECONDS` override the defaults.
 
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
@@ -34,11 +37,31 @@ enum Step {
     /// `kubectl rollout undo`, which leaves the consumer as it is.
     Undo,
     ScaleToZero,
+    RollOutWithCrashLoop,
+    RollOutWithAutoscaler,
+    /// The consumer is edited while its workload has no pod.
+    EditWhileIdle,
+    /// The old and the new pods run side by side.
+    PauseRollout,
 }
 
-const STEPS: [Step; 9] = {
+const STEPS: [Step; 13] = {
     use Step::*;
-    [AddField, RemoveField, RemoveField, RollOut, RollOut, FailRollout, FailRollout, Undo, ScaleToZero]
+    [
+        AddField,
+        RemoveField,
+        RemoveField,
+        RollOut,
+        RollOut,
+        FailRollout,
+        FailRollout,
+        Undo,
+        ScaleToZero,
+        RollOutWithCrashLoop,
+        RollOutWithAutoscaler,
+        EditWhileIdle,
+        PauseRollout,
+    ]
 };
 
 #[derive(Clone, Debug)]
@@ -115,9 +138,7 @@ impl<'a> Application<'a> {
         self.log.push(format!("{step:?}"));
         match step {
             Step::AddField => {
-                let field = self.next_serial();
-                self.spec.insert(field);
-                self.stage.apply(&self.stage.schema(&self.name, &text(&self.spec))).await;
+                self.apply_with_new_field().await;
             }
             // The new field keeps the text from equalling an earlier version.
             Step::RemoveField => {
@@ -146,8 +167,96 @@ impl<'a> Application<'a> {
             }
             Step::ScaleToZero if self.runs_declared() => self.stop_pods(self.pods.len()).await,
             Step::ScaleToZero => {}
+            Step::RollOutWithCrashLoop => {
+                let next = self.start_rollout().await;
+                self.start_pod(&next, false).await;
+                self.stop_pods(self.pods.len() - 2).await;
+            }
+            Step::RollOutWithAutoscaler => {
+                let next = self.start_rollout().await;
+                self.start_pod(&next, false).await;
+                self.stop_pods(self.pods.len() - 2).await;
+                self.scale_up(&next).await;
+            }
+            Step::EditWhileIdle => {
+                let (old, unread) = self.add_unread_field().await;
+                self.stop_pods(self.pods.len()).await;
+                self.declare_without(unread).await;
+                self.remove_unread_field(unread).await;
+                // The workload wakes up with its old template.
+                self.start_pod(&old, true).await;
+                self.finish_rollout(&old).await;
+            }
+            Step::PauseRollout => {
+                let (old, unread) = self.add_unread_field().await;
+                self.declare_without(unread).await;
+                self.start_pod(&self.declared.clone(), true).await;
+                self.remove_unread_field(unread).await;
+                self.finish_rollout(&old).await;
+            }
         }
         self.settle().await;
+    }
+
+    /// Adds a field to the Schema, and returns it.
+    async fn apply_with_new_field(&mut self) -> u32 {
+        let field = self.next_serial();
+        self.spec.insert(field);
+        self.stage.apply(&self.stage.schema(&self.name, &text(&self.spec))).await;
+        field
+    }
+
+    /// Declares a release that reads the producer's newest text, and starts its first pod.
+    async fn start_rollout(&mut self) -> Release {
+        let next = Release { label: format!("r{}", self.next_serial()), reads: self.spec.clone() };
+        self.previous = Some(self.declared.clone());
+        self.declare(&next).await;
+        self.start_pod(&next, true).await;
+        next
+    }
+
+    /// Adds pods so that one is always starting.
+    async fn scale_up(&mut self, release: &Release) {
+        for _ in 0..self.rng.u8(1..4) {
+            let (starting, _) = self.pods.last().expect("a pod").clone();
+            self.start_pod(release, false).await;
+            self.stage.make_pod_ready(&starting).await;
+        }
+    }
+
+    /// Rolls a release out, and then registers a field that it does not read. Returns both.
+    async fn add_unread_field(&mut self) -> (Release, u32) {
+        let release = self.start_rollout().await;
+        self.stop_pods(self.pods.len() - 1).await;
+        let field = self.apply_with_new_field().await;
+        self.settle().await;
+        (release, field)
+    }
+
+    /// Declares a release that reads neither this field nor one of those that were read so far.
+    async fn declare_without(&mut self, unread: u32) {
+        let dropped = self.rng.choice(self.declared.reads.clone()).expect("a field");
+        let reads = &self.spec - &Fields::from([unread, dropped]);
+        let next = Release { label: format!("r{}", self.next_serial()), reads };
+        self.previous = Some(self.declared.clone());
+        self.declare(&next).await;
+    }
+
+    /// The opposite invariant: a change that breaks nothing is registered, although the rollout goes no further.
+    async fn remove_unread_field(&mut self, unread: u32) {
+        self.spec.remove(&unread);
+        self.apply_with_new_field().await;
+        let what = format!("registered without f{unread}, which nobody read, after\n{}", self.log.join("\n"));
+        self.stage.until("Schema", &self.name, &what, TIMEOUT, |schema| schema.is("Ready")).await;
+    }
+
+    /// Removes the fields that only the `old` release reads while its pod still runs, and then replaces that pod.
+    async fn finish_rollout(&mut self, old: &Release) {
+        self.spec = &self.spec - &(&old.reads - &self.declared.reads);
+        self.apply_with_new_field().await;
+        self.settle().await;
+        self.start_pod(&self.declared.clone(), true).await;
+        self.stop_pods(self.pods.len() - 1).await;
     }
 
     /// A release that is built with the producer's newest text. Sometimes it still reads a field that is to go.
