@@ -19,8 +19,8 @@ pub struct ConsumerPods {
     /// selector does not, only pods that are created afterwards from a new pod template count. Unset: all of them.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub current: Option<PodSelector>,
-    /// For how long the current pods must have been Ready, or have succeeded. Set it to the time in which a rollout may
-    /// still be undone. Default: 300.
+    /// For how long one current pod must have been Ready, or have succeeded, after the last pod of another schema has
+    /// gone. Set it to the time in which a rollout may still be undone. Default: 300.
     #[serde(default = "default_min_ready_seconds")]
     #[schemars(range(min = 0, max = 604_800))]
     pub min_ready_seconds: i32,
@@ -55,6 +55,9 @@ pub struct RolloutStatus {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 10))]
     pub declarations: Vec<PodDeclaration>,
+    /// Present if a pod of another schema was seen since the last rollout.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub earlier_pods: Option<EarlierPods>,
     /// The fingerprint of the schema that was last rolled out. It is removed when a pod of another schema runs.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 128))]
@@ -63,6 +66,19 @@ pub struct RolloutStatus {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(schema_with = "time_schema")]
     pub succeeded_at: Option<Time>,
+}
+
+/// The pods of other schemas than the declared one.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct EarlierPods {
+    /// When the operator saw that none is left. Absent while one can run.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(schema_with = "time_schema")]
+    pub gone_at: Option<Time>,
+    /// Whether one of them can still run.
+    pub running: bool,
 }
 
 /// The schema that some pods read with.

@@ -93,9 +93,17 @@ impl<'a> Loader<'a> {
         let Some(assessment) = pods::assess_rollout(consumer, text.as_ref(), status, env).await else {
             return Pods::AsDeclared;
         };
-        let recorded = status.and_then(|status| status.rollout.as_ref()?.rolled_out.as_ref());
-        let unrecorded = (recorded != assessment.record.rolled_out.as_ref()).then_some(Awaited::Unrecorded);
-        assessment.awaited.or(unrecorded).map_or(Pods::AsDeclared, Pods::Awaited)
+        let recorded = status.and_then(|status| status.rollout.as_ref());
+        let is_recorded = match assessment.awaited {
+            None => recorded.is_some_and(|recorded| recorded.rolled_out == assessment.record.rolled_out),
+            // Until the start of the wait is recorded, its end moves with the clock.
+            Some(Awaited::MinReady { .. }) => {
+                recorded.is_none_or(|recorded| recorded.earlier_pods == assessment.record.earlier_pods)
+            }
+            Some(_) => true,
+        };
+        let awaited = if is_recorded { assessment.awaited } else { Some(Awaited::Unrecorded) };
+        awaited.map_or(Pods::AsDeclared, Pods::Awaited)
     }
 
     async fn reader_or_gap(

@@ -49,3 +49,13 @@ fn fingerprint(spec: &SchemaConsumerSpec, text: Option<&Text>) -> String {
         _ => format!("{:032x}", digest(&(own, &spec.references, spec.version))),
     }
 }
+
+/// Puts back the parts of the last written record that the CRD of release 0.4.0 drops. Otherwise they would be written
+/// again at every list of the pods.
+pub fn restore_dropped_fields(stored: &mut SchemaConsumerStatus, written: &SchemaConsumerStatus) {
+    let Some(record) = &written.rollout else { return };
+    let as_released = RolloutStatus { earlier_pods: None, ..record.clone() };
+    if stored.rollout == Some(as_released) {
+        stored.rollout = Some(record.clone());
+    }
+}

@@ -6,7 +6,7 @@ use std::time::Duration;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 use k8s_openapi::jiff::{SignedDuration, Timestamp};
 
-use crate::api::{ConsumerPods, LabelOperator, PodDeclaration, PodSelector, Reason, RolloutStatus};
+use crate::api::{ConsumerPods, EarlierPods, LabelOperator, PodDeclaration, PodSelector, Reason, RolloutStatus};
 use crate::matching::{Labels, has_labels};
 
 /// The CRD's limit for `status.rollout.declarations`.
@@ -58,8 +58,9 @@ pub enum Awaited {
         pods: PodNames,
         match_current: bool,
     },
+    /// No current pod is Ready.
     UnreadyPods(PodNames),
-    /// The current pods are Ready, but the rollout may still be undone.
+    /// A current pod is Ready, but the rollout may still be undone.
     MinReady {
         until: Timestamp,
     },
@@ -202,6 +203,7 @@ fn await_earlier_pods(record: &mut RolloutStatus, pods: &[Pod], rollout: &Rollou
         record.rolled_out = None;
     }
     record.succeeded_at = None;
+    record.earlier_pods = Some(EarlierPods { running: true, gone_at: None });
     let current = rollout.spec.current.clone().unwrap_or_default();
     let match_current = earlier.iter().any(|pod| pod.matches(&current));
     Some(Awaited::EarlierPods { pods: PodNames::of(earlier), match_current })
@@ -209,7 +211,12 @@ fn await_earlier_pods(record: &mut RolloutStatus, pods: &[Pod], rollout: &Rollou
 
 fn await_current_pods(record: &mut RolloutStatus, pods: &[Pod], rollout: &Rollout<'_>) -> Option<Awaited> {
     if record.rolled_out.as_deref() == Some(rollout.fingerprint) {
+        record.earlier_pods = None;
         return None;
+    }
+    // Recording each time that an earlier pod is seen would write the status at every list.
+    if record.earlier_pods.as_ref().is_some_and(|earlier| earlier.running) {
+        record.earlier_pods = Some(EarlierPods { running: false, gone_at: Some(whole_seconds(rollout.now)) });
     }
     let current: Vec<_> = pods.iter().filter(|pod| text_of(pod, record) == Some(rollout.fingerprint)).collect();
     // The time is recorded, because a CronJob deletes its finished pods.
@@ -217,18 +224,12 @@ fn await_current_pods(record: &mut RolloutStatus, pods: &[Pod], rollout: &Rollou
     let succeeded_at = current.iter().filter_map(|pod| pod.succeeded_at()).chain(recorded_success).min();
     record.succeeded_at = succeeded_at.map(Time);
 
-    // A CronJob always has a young pod, so one success stands for its later runs.
-    let deciding = || current.iter().copied().filter(|pod| !(pod.runs_once && succeeded_at.is_some()));
-    let unready: Vec<_> = deciding().filter(|pod| pod.state == PodState::NotReady).collect();
-    if !unready.is_empty() {
-        return Some(Awaited::UnreadyPods(PodNames::of(unready)));
-    }
-    let ready_since = deciding().filter_map(Pod::ready_since).max();
-    // A finished migration says nothing about servers that have failed or are being replaced.
-    let lacks_server = ready_since.is_none() && current.iter().any(|pod| !pod.runs_once);
-    let Some(since) = ready_since.max(succeeded_at).filter(|_| !lacks_server) else {
-        return Some(Awaited::NoPods);
+    let healthy_since = match healthy_since(&current, succeeded_at) {
+        Ok(since) => since,
+        Err(awaited) => return Some(awaited),
     };
+    let earlier_gone_at = record.earlier_pods.as_ref().and_then(|earlier| earlier.gone_at.as_ref());
+    let since = earlier_gone_at.map_or(healthy_since, |gone_at| healthy_since.max(gone_at.0));
     let min_ready = SignedDuration::from_secs(rollout.spec.min_ready_seconds.into());
     let until = since.saturating_add(min_ready).unwrap_or(Timestamp::MAX);
     if rollout.now < until {
@@ -236,7 +237,24 @@ fn await_current_pods(record: &mut RolloutStatus, pods: &[Pod], rollout: &Rollou
     }
     record.rolled_out = Some(rollout.fingerprint.to_owned());
     record.succeeded_at = None;
+    record.earlier_pods = None;
     None
+}
+
+/// Since when one of the current pods has worked. The others may be starting or crashing.
+fn healthy_since(current: &[&Pod], succeeded_at: Option<Timestamp>) -> Result<Timestamp, Awaited> {
+    // A finished migration says nothing about servers that have failed or are being replaced.
+    let has_servers = current.iter().any(|pod| !pod.runs_once);
+    // A CronJob always has a young pod, so one success stands for its later runs.
+    if !has_servers && let Some(succeeded_at) = succeeded_at {
+        return Ok(succeeded_at);
+    }
+    let deciding = current.iter().copied().filter(|pod| !(has_servers && pod.runs_once));
+    if let Some(ready_since) = deciding.clone().filter_map(Pod::ready_since).min() {
+        return Ok(ready_since);
+    }
+    let unready: Vec<_> = deciding.filter(|pod| pod.state == PodState::NotReady).collect();
+    Err(if unready.is_empty() { Awaited::NoPods } else { Awaited::UnreadyPods(PodNames::of(unready)) })
 }
 
 /// The API server stores times in whole seconds.

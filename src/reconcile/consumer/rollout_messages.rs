@@ -21,7 +21,8 @@ impl fmt::Display for Awaited {
                 "{pods} existed before the schema was edited, or came from an earlier pod template; finish the \
                  rollout, or run kubectl rollout restart if the application has the new code already"
             ),
-            Awaited::UnreadyPods(pods) => write!(f, "{pods} must become Ready"),
+            Awaited::UnreadyPods(pods) if pods.count == 1 => write!(f, "{pods} must become Ready"),
+            Awaited::UnreadyPods(pods) => write!(f, "one of the {pods} must become Ready"),
             Awaited::MinReady { until } => {
                 write!(f, "the rollout may be undone until {until:.0}, according to spec.pods.minReadySeconds")
             }

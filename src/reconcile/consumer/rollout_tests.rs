@@ -82,15 +82,16 @@ const RUNNING: &str = "1000 old/v1 v1@0:ready=0 -> rolled out";
     RUNNING,
     "1001 new/v2 v1@0:ready=0 v2@1000:starting -> earlier v1@0",
     "1010 new/v2 v1@0:terminating v2@1000:ready=1010 v2@1010:starting -> earlier v1@0",
-    "1015 new/v2 v2@1000:ready=1010 v2@1010:starting -> unready v2@1010",
-    "1020 new/v2 v2@1000:ready=1010 v2@1010:ready=1020 -> until 1320",
-    "1320 new/v2 v2@1000:ready=1010 v2@1010:ready=1020 -> rolled out",
+    "1015 new/v2 v2@1000:ready=1010 v2@1010:starting -> until 1315",
+    "1020 new/v2 v2@1000:ready=1010 v2@1010:ready=1020 -> until 1315",
+    "1315 new/v2 v2@1000:ready=1010 v2@1010:ready=1020 -> rolled out",
 ])]
 #[case::failed_rollout_that_helm_rolls_back(&[
     RUNNING,
     "1001 new/v2 v1@0:ready=0 v2@1000:starting -> earlier v1@0",
     "2000 old/v1 v1@0:ready=0 v2@1000:terminating -> earlier v2@1000",
-    "2005 old/v1 v1@0:ready=0 -> rolled out",
+    "2005 old/v1 v1@0:ready=0 -> until 2305",
+    "2305 old/v1 v1@0:ready=0 -> rolled out",
 ])]
 #[case::recreate(&[
     RUNNING,
@@ -102,10 +103,26 @@ const RUNNING: &str = "1000 old/v1 v1@0:ready=0 -> rolled out";
     "0 new/v2 v2@0:ready=0 -> until 300",
     "299 new/v2 v2@0:ready=290 -> until 590",
 ])]
+#[case::one_pod_crashes_in_a_loop(&[
+    "10 new/v2 v2@0:ready=0 v2@1:starting -> until 300",
+    "200 new/v2 v2@0:ready=0 v2@1:ready=199 -> until 300",
+    "300 new/v2 v2@0:ready=0 v2@1:starting -> rolled out",
+])]
+#[case::autoscaler_adds_pods(&[
+    "200 new/v2 v2@0:ready=0 v2@190:ready=195 -> until 300",
+    "300 new/v2 v2@0:ready=0 v2@190:ready=195 v2@299:starting -> rolled out",
+])]
+#[case::earlier_pod_that_returns_restarts_the_time(&[
+    "100 new/v2 v2@0:ready=0 -> until 300",
+    "200 new/v2 v2@0:ready=0 v1@199:starting -> earlier v1@199",
+    "210 new/v2 forbidden -> PodsUnknown",
+    "220 new/v2 v2@0:ready=0 -> until 520",
+])]
+#[case::running_hook_does_not_stand_for_a_server(&["900 new/v2 v2@0:job-ready=1 v2@5:starting -> unready v2@5"])]
 #[case::canary(&[
     RUNNING,
     "9000 new/v2 v1@0:ready=0 v2@1000:ready=1000 -> earlier v1@0",
-    "9010 new/v2 v2@1000:ready=1000 v2@9001:starting -> unready v2@9001",
+    "9010 new/v2 v2@1000:ready=1000 v2@9001:starting -> until 9310",
 ])]
 #[case::canary_before_the_declaration(&[RUNNING, "1100 old/v1 v1@0:ready=0 v2@1050:ready=1060 -> earlier v2@1050"])]
 #[case::stateful_set_with_a_partition(&[
@@ -142,13 +159,15 @@ const RUNNING: &str = "1000 old/v1 v1@0:ready=0 -> rolled out";
 #[case::same_label_for_another_text(&[
     RUNNING,
     "1100 new/v1 v1@0:ready=0 -> earlier v1@0",
-    "1500 new/v1 v1@1101:ready=1110 -> rolled out",
+    "1500 new/v1 v1@1101:ready=1110 -> until 1800",
+    "1800 new/v1 v1@1101:ready=1110 -> rolled out",
 ])]
 #[case::rollback_without_a_label(&[
     "1000 old/* v1@0:ready=0 -> rolled out",
     "1100 new/* v1@0:ready=0 -> earlier v1@0",
     "1200 old/* v1@0:ready=0 v1@1101:starting -> earlier v1@1101",
-    "1210 old/* v1@0:ready=0 -> rolled out",
+    "1210 old/* v1@0:ready=0 -> until 1510",
+    "1510 old/* v1@0:ready=0 -> rolled out",
 ])]
 #[case::selector_is_removed_with_the_edit(&[RUNNING, "1100 new/* v1@0:ready=0 -> earlier v1@0"])]
 #[case::label_of_an_earlier_text_is_used_again(&[
@@ -175,7 +194,8 @@ const RUNNING: &str = "1000 old/v1 v1@0:ready=0 -> rolled out";
 #[case::undo_after_a_label_was_added(&[
     "1000 old/* v1@0:ready=0 -> rolled out",
     "1100 new/* v1@0:ready=0 -> earlier v1@0",
-    "2000 new/v2 v2@1101:ready=1101 -> rolled out",
+    "2000 new/v2 v2@1101:ready=1101 -> until 2300",
+    "2300 new/v2 v2@1101:ready=1101 -> rolled out",
     "3000 new/v2 v1@2500:ready=2500 -> earlier v1@2500",
 ])]
 #[case::selector_is_widened_to_a_pod_of_an_unknown_label(&[
@@ -189,21 +209,24 @@ const RUNNING: &str = "1000 old/v1 v1@0:ready=0 -> rolled out";
 #[case::undo_without_a_label(&[
     "1000 old/* v1+a@0:ready=0 -> rolled out",
     "1100 new/* v1+a@0:ready=0 -> earlier v1+a@0",
-    "1200 new/* v1+b@1101:ready=1110 -> until 1410",
+    "1200 new/* v1+b@1101:ready=1110 -> until 1500",
     "2000 new/* v1+a@1300:ready=1310 -> earlier v1+a@1300",
-    "3000 new/* v1+b@2100:ready=2110 -> rolled out",
+    "3000 new/* v1+b@2100:ready=2110 -> until 3300",
+    "3300 new/* v1+b@2100:ready=2110 -> rolled out",
 ])]
 #[case::rollback_of_both_without_a_label(&[
     "1000 old/* v1+a@0:ready=0 -> rolled out",
     "1100 new/* v1+a@0:ready=0 -> earlier v1+a@0",
     "1200 old/* v1+a@1199:starting v1+b@1101:ready=1110 -> earlier v1+b@1101",
-    "2000 old/* v1+a@1199:ready=1210 v1+a@1210:ready=1220 -> rolled out",
+    "2000 old/* v1+a@1199:ready=1210 v1+a@1210:ready=1220 -> until 2300",
+    "2300 old/* v1+a@1199:ready=1210 v1+a@1210:ready=1220 -> rolled out",
 ])]
 #[case::undo_of_a_recreate_without_a_label(&[
     "1000 old/* v1+a@0:ready=0 -> rolled out",
     "1100 new/* -> NoPods",
     "2000 new/* v1+a@1300:ready=1310 -> earlier v1+a@1300",
-    "2100 old/* v1+a@1300:ready=1310 -> rolled out",
+    "2100 old/* v1+a@1300:ready=1310 -> until 2400",
+    "2400 old/* v1+a@1300:ready=1310 -> rolled out",
 ])]
 fn text_is_rolled_out_once_only_its_pods_run_and_have_been_ready(#[case] steps: &[&str]) {
     play(steps);
