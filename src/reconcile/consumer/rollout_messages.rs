@@ -19,7 +19,7 @@ impl fmt::Display for Awaited {
             Awaited::EarlierPods { pods, match_current: true } => write!(
                 f,
                 "{pods} existed before the schema was edited, or came from an earlier pod template; finish the \
-                 rollout, or run kubectl rollout restart if the application has the new code already"
+                 rollout, or if the application has the new code already, change an annotation of its pod template"
             ),
             Awaited::UnreadyPods(pods) if pods.count == 1 => write!(f, "{pods} must become Ready"),
             Awaited::UnreadyPods(pods) => write!(f, "one of the {pods} must become Ready"),
