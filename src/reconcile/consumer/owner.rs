@@ -53,14 +53,8 @@ pub fn find(consumer: &SchemaConsumer, status: &SchemaConsumerStatus, env: &Env)
     let claim = env.consumer_claimant(consumer);
     let id = env.registry_id_at(&claim.registry);
     let owner = id.and_then(|id| env.claimants(ManagedKind::Schema, &claim.subject, &id).into_iter().next());
-    // While its registry is not identified, a consumer knows a Schema only by the change that it holds.
-    let key = owner.or_else(|| {
-        let index = env.index();
-        let is_holding = |schema: &ObjectKey| {
-            index.consumers.blocking_consumers(schema).is_some_and(|all| all.contains_key(&claim.object))
-        };
-        index.schemas.of_subject(&claim.subject).into_iter().find(is_holding)
-    })?;
+    // While its registry or subject is not identified, a consumer knows a Schema only by the change that it holds.
+    let key = owner.or_else(|| env.index().consumers.schema_held_by(&claim.object).cloned())?;
     let only_observes = |producer: &Producer<'_>| {
         let spec = &producer.registry.spec;
         spec.management == Management::Observe || spec.role == Some(Role::Replica)

@@ -160,6 +160,12 @@ impl ConsumerIndex {
         changed
     }
 
+    /// The first Schema whose change a consumer blocks.
+    pub fn schema_held_by(&self, consumer: &ObjectKey) -> Option<&ObjectKey> {
+        let held = self.blocking_consumers.iter().filter(|(_, holders)| holders.contains_key(consumer));
+        held.map(|(schema, _)| schema).min()
+    }
+
     pub fn blocking_consumers(&self, schema: &ObjectKey) -> Option<&BlockingConsumers> {
         self.blocking_consumers.get(schema)
     }

@@ -45,14 +45,14 @@ pub enum Identification {
     Known,
     /// It has not been reconciled since it was created or edited.
     Pending,
-    /// Its reconcile failed early, so a registry context or an alias may still lead it to another subject.
+    /// Its reconcile failed early, so a registry context or an alias may still lead it to another subject. Or its
+    /// subject does not exist, which may be a typo.
     Failed,
 }
 
 pub fn identification(consumer: &SchemaConsumer) -> Identification {
-    /// The reasons that prove that the consumer's subject was looked up, or that the consumer may not access it.
-    const KNOWN: [Reason; 5] =
-        [Reason::Readable, Reason::Unreadable, Reason::SubjectMissing, Reason::VersionMissing, Reason::AccessDenied];
+    /// The reasons that prove that the consumer's subject was found, or that the consumer may not access it.
+    const KNOWN: [Reason; 4] = [Reason::Readable, Reason::Unreadable, Reason::VersionMissing, Reason::AccessDenied];
     match consumer.status.as_ref().filter(|status| status.observed_generation == consumer.metadata.generation) {
         None => Identification::Pending,
         Some(status) if KNOWN.iter().any(|reason| has_reason(&status.conditions, *reason)) => Identification::Known,
