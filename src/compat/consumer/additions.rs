@@ -3,7 +3,7 @@
 use std::collections::HashSet;
 
 use super::text::{quoted, quoted_path};
-use super::{Parsed, fields};
+use super::{Fields, Parsed, fields};
 use crate::schema::{avro, protobuf};
 
 /// Something that only the newer of two schemas writes.
@@ -35,16 +35,16 @@ pub(crate) fn first_addition(latest: &Parsed, candidate: &Parsed) -> Option<Addi
         (Parsed::Protobuf(latest), Parsed::Protobuf(candidate)) => {
             new_symbol(&protobuf_values(latest), protobuf_values(candidate))
         }
-        (Parsed::Json(_), Parsed::Json(_)) => new_property(latest, candidate),
+        (Parsed::Json(_), Parsed::Json(_)) => new_property(&fields(latest), &fields(candidate)),
         _ => None,
     }
 }
 
 /// The name of an enum, and that of one of its values.
-type Symbol<'a> = (&'a str, &'a str);
+pub(super) type Symbol<'a> = (&'a str, &'a str);
 
 /// A new enum breaks nobody, because no reader has it. A renamed one is recognised by a value that it kept.
-fn new_symbol(latest: &[Symbol<'_>], candidate: Vec<Symbol<'_>>) -> Option<Addition> {
+pub(super) fn new_symbol(latest: &[Symbol<'_>], candidate: Vec<Symbol<'_>>) -> Option<Addition> {
     let (known_enums, known_values): (HashSet<_>, HashSet<_>) = latest.iter().copied().unzip();
     let known: HashSet<_> = latest.iter().collect();
     let renamed = candidate.iter().filter(|(of, name)| !known_enums.contains(of) && known_values.contains(name));
@@ -59,11 +59,11 @@ fn new_symbol(latest: &[Symbol<'_>], candidate: Vec<Symbol<'_>>) -> Option<Addit
     Some(Addition::Symbol { of: (*of).to_owned(), name: (*name).to_owned() })
 }
 
-fn avro_symbols(schema: &avro::Schema) -> Vec<Symbol<'_>> {
+pub(super) fn avro_symbols(schema: &avro::Schema) -> Vec<Symbol<'_>> {
     schema.enums().flat_map(|of| of.symbols.iter().map(|symbol| (of.name.full(), &**symbol))).collect()
 }
 
-fn protobuf_values(schema: &protobuf::Schema) -> Vec<Symbol<'_>> {
+pub(super) fn protobuf_values(schema: &protobuf::Schema) -> Vec<Symbol<'_>> {
     let mut values = Vec::new();
     for definition in schema.definitions() {
         if let protobuf::Body::Enum(of) = &definition.body {
@@ -73,8 +73,7 @@ fn protobuf_values(schema: &protobuf::Schema) -> Vec<Symbol<'_>> {
     values
 }
 
-fn new_property(latest: &Parsed, candidate: &Parsed) -> Option<Addition> {
-    let (before, after) = (fields(latest), fields(candidate));
+pub(super) fn new_property(before: &Fields, after: &Fields) -> Option<Addition> {
     let known: HashSet<_> = before.all.iter().map(|field| &field.path).collect();
     match after.all.iter().find(|field| !known.contains(&field.path)) {
         Some(field) => Some(Addition::Property { path: field.path.clone() }),

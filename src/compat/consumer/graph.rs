@@ -100,6 +100,18 @@ impl Graph {
         self.nodes[from].edges.push(Edge { step, to });
     }
 
+    /// Keeps only the fields for which `is_kept`, given the reader's name and the field's node.
+    pub(super) fn retain_fields(&mut self, is_kept: impl Fn(&str, &Node) -> bool) {
+        for id in 0..self.nodes.len() {
+            let mut edges = std::mem::take(&mut self.nodes[id].edges);
+            edges.retain(|edge| match &edge.step {
+                Step::Field { name, .. } => is_kept(name, &self.nodes[edge.to]),
+                _ => true,
+            });
+            self.nodes[id].edges = edges;
+        }
+    }
+
     /// Counts work that adds no node towards the size limit.
     pub(super) fn charge(&mut self, bytes: usize) {
         self.bytes += bytes;
@@ -158,6 +170,10 @@ impl Node {
     /// Whether the reader declares this field and the writer never writes it.
     pub(super) fn is_unfilled(&self) -> bool {
         self.causes.iter().any(|cause| cause.effect() == Effect::Unfilled)
+    }
+
+    pub(super) fn is_forbidden(&self) -> bool {
+        self.causes.contains(&Cause::Forbidden)
     }
 
     pub(super) fn is_unexplored(&self) -> bool {

@@ -9,10 +9,12 @@ mod cause;
 mod compare;
 mod conventions;
 mod counterparts;
+mod declared;
 mod fields;
 mod graph;
 mod json;
 mod messages;
+mod partial;
 mod problem;
 mod protobuf;
 mod text;
@@ -29,7 +31,9 @@ use graph::Graph;
 pub use crate::compat::formats::{Parsed, Unreadable};
 pub(crate) use additions::{Addition, first_addition};
 pub use cause::Effect;
+pub(crate) use declared::{FieldKeys, declared_fields};
 pub use fields::{Field, Fields};
+pub(crate) use partial::PartialReader;
 pub use problem::Problem;
 
 /// Parses a writer's schema (`Reading::Stored`) or a consumer's (`Reading::New`), independently of any registry.

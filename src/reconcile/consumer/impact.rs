@@ -7,7 +7,7 @@ use super::readability::parse_reader;
 use super::rollout::Awaited;
 use super::source::Source;
 use crate::api::{Enforcement, SchemaConsumerSpec, WhenUnsure};
-use crate::compat::consumer::{Addition, Effect, Problem, breaks, first_addition, problems};
+use crate::compat::consumer::{Addition, Effect, FieldKeys, PartialReader, Problem, breaks, first_addition, problems};
 use crate::compat::formats::Parsed;
 use crate::reconcile::ObjectKey;
 use crate::schema::{Reading, Version};
@@ -23,6 +23,8 @@ pub struct Consumer {
     /// Whether the Schema's status records that it holds this very change.
     pub has_held: bool,
     pub pods: Pods,
+    /// The fields of the other texts that its pods may read with. None if they are unknown.
+    pub earlier_fields: Option<FieldKeys>,
 }
 
 /// What is known about the code that a consumer runs.
@@ -40,7 +42,15 @@ impl Consumer {
     pub fn new(key: ObjectKey, spec: Option<&SchemaConsumerSpec>, enforcement: Enforcement) -> Consumer {
         let contact = spec.and_then(|spec| spec.contact.clone());
         let when_unsure = spec.and_then(|spec| spec.when_unsure).unwrap_or_default();
-        Consumer { key, contact, enforcement, when_unsure, has_held: false, pods: Pods::AsDeclared }
+        Consumer {
+            key,
+            contact,
+            enforcement,
+            when_unsure,
+            has_held: false,
+            pods: Pods::AsDeclared,
+            earlier_fields: None,
+        }
     }
 
     fn holds_when_unsure(&self) -> bool {
@@ -163,6 +173,26 @@ impl<'a> Change<'a> {
         addition.flatten().map(Loss::Added).or(consumer.has_held.then_some(Loss::Held)).unwrap_or(Loss::Nothing)
     }
 
+    /// Like [`Self::loss_for`], if the unknown text declares no other fields than these.
+    fn loss_within(&self, fields: &FieldKeys, consumer: &Consumer) -> Loss {
+        let Some(next) = &self.next else { return Loss::Unknown };
+        let reader = PartialReader(fields);
+        let counts = |problem: &Problem| problem.may_break_narrower_reader() || consumer.holds_when_unsure();
+        for earlier in &self.earlier {
+            if let Some(problem) = reader.breaks(earlier, next).into_iter().find(counts) {
+                return Loss::Known(problem);
+            }
+            if let Some(addition) = reader.first_addition(earlier, next) {
+                return Loss::Added(addition);
+            }
+            // A change to other fields was held only while the pods were unknown.
+            if consumer.has_held && !reader.receives_the_same(earlier, next) {
+                return Loss::Held;
+            }
+        }
+        Loss::Nothing
+    }
+
     /// Checks the change against one consumer. None if the consumer is not affected.
     pub fn judge(&self, consumer: Consumer, reader: Result<&Source, Gap>) -> Option<Affected> {
         let of_text = match reader.and_then(|reader| self.harm_to(reader)) {
@@ -195,7 +225,10 @@ impl<'a> Change<'a> {
 
     fn harm_to_running_pods(&self, consumer: &Consumer) -> Option<Harm> {
         let Pods::Awaited(awaited) = &consumer.pods else { return None };
-        let loss = self.loss_for(consumer);
+        let loss = match (self.loss_for(consumer), &consumer.earlier_fields) {
+            (Loss::Known(_) | Loss::Added(_) | Loss::Held, Some(fields)) => self.loss_within(fields, consumer),
+            (loss, _) => loss,
+        };
         (loss != Loss::Nothing).then(|| Harm::NotRolledOut { awaited: awaited.clone(), loss })
     }
 

@@ -104,3 +104,85 @@ fn consumer_that_is_not_rolled_out_holds_what_could_break_an_unknown_reader(
     assert_eq!(message.is_some(), expected.is_some(), "{message:?}");
     assert!(message.iter().zip(expected).all(|(message, part)| message.contains(part)), "{message:?}");
 }
+
+/// A record with the field `id`, and the field `inner` of this type.
+fn nesting(inner: &str) -> Source {
+    let inner = source(inner).text.replace("Order", "Inner");
+    let fields = format!(r#"{{"name": "id", "type": "string"}}, {{"name": "inner", "type": {inner}}}"#);
+    source(&format!(r#"{{"type": "record", "name": "Order", "fields": [{fields}]}}"#))
+}
+
+fn proto(body: &str) -> Source {
+    source(&format!(r#"syntax = "proto3"; message Order {{ {body} }}"#))
+}
+
+/// A JSON object with these string properties, and further keywords.
+fn object(names: &str, keywords: &str) -> Source {
+    let all: Vec<_> = names.split(' ').map(|name| format!(r#""{name}": {{"type": "string"}}"#)).collect();
+    let text = format!(r#"{{{keywords} "type": "object", "properties": {{{}}}}}"#, all.join(", "));
+    Source { schema_type: SchemaType::Json, ..source(&text) }
+}
+
+/// A record with `id` and more fields than the engine lists problems. `user_id` comes last.
+fn wide() -> Source {
+    let names: Vec<_> = (0..200).map(|number| format!("f{number}")).collect();
+    source(&format!("id {} user_id", names.join(" ")))
+}
+
+const ALIASED: &str =
+    r#"{"type": "record", "name": "Order", "fields": [{"name": "user", "aliases": ["user_id"], "type": "string"}]}"#;
+const CLOSED: &str = r#""additionalProperties": false,"#;
+const A: &str = "string a = 1;";
+const A_AND_B: &str = "string a = 1; string b = 2;";
+const ONE_VALUE: &str = "string a = 1; E e = 2; enum E { X = 0; }";
+const TWO_VALUES: &str = "string a = 1; E e = 2; enum E { X = 0; Y = 1; }";
+
+/// Whether a consumer that declares `candidate` holds it for pods that read with `earlier`.
+fn holds_for(earlier: &Source, latest: &Source, candidate: &Source, has_held: bool) -> bool {
+    let key = ObjectKey { namespace: "billing".into(), name: "invoicing".into() };
+    let consumer = Consumer {
+        pods: Pods::Awaited(Awaited::NoPods),
+        earlier_fields: earlier.declared_fields(),
+        has_held,
+        ..Consumer::new(key, None, Enforcement::Block)
+    };
+    let predecessors = Predecessors { latest: Some(latest.clone()), applied: None };
+    Change::new(&predecessors, candidate).judge(consumer, Ok(candidate)).is_some_and(|found| found.blocks())
+}
+
+#[rstest]
+#[case::unread_field(source("id"), source(ORIGINAL), source("id"), false)]
+#[case::read_field(source("user_id"), source(ORIGINAL), source("id"), true)]
+#[case::read_through_an_alias(source(ALIASED), source(ORIGINAL), source("id"), true)]
+#[case::read_field_after_many_others(source("user_id"), wide(), source("id"), true)]
+#[case::unread_nested_field(nesting("a"), nesting("a b"), nesting("a"), false)]
+#[case::read_nested_field(nesting("b"), nesting("a b"), nesting("a"), true)]
+#[case::same_name_in_an_unread_record(source("id"), nesting("a id"), nesting("a"), false)]
+#[case::symbol_of_an_unread_enum(source("id"), nesting(PAID), nesting(REFUNDED), false)]
+#[case::symbol_of_a_read_enum(nesting(PAID), nesting(PAID), nesting(REFUNDED), true)]
+#[case::other_format(source("id"), source(ORIGINAL), source(PROTO), true)]
+#[case::unread_number(proto(A), proto(A_AND_B), proto(A), false)]
+#[case::number_read_under_another_name(proto("string c = 2;"), proto(A_AND_B), proto(A), true)]
+#[case::value_of_an_unread_enum(proto(A), proto(ONE_VALUE), proto(TWO_VALUES), false)]
+#[case::value_of_a_read_enum(proto(ONE_VALUE), proto(ONE_VALUE), proto(TWO_VALUES), true)]
+#[case::unread_property(object("a", ""), object("a b", ""), object("a", ""), false)]
+#[case::read_property(object("b", ""), object("a b", ""), object("a", ""), true)]
+#[case::required_property(object("a", r#""required": ["b"],"#), object("a b", ""), object("a", ""), true)]
+#[case::counted_property(object("a", r#""minProperties": 2,"#), object("a b", ""), object("a", ""), true)]
+#[case::new_property_for_an_open_reader(object("a", ""), object("a", CLOSED), object("a b", CLOSED), false)]
+#[case::new_property_for_a_closed_reader(object("a", CLOSED), object("a", ""), object("a b", ""), true)]
+#[case::new_property_that_was_declared(object("a b", ""), object("a", ""), object("a b", ""), true)]
+fn consumer_with_a_record_holds_only_changes_to_the_fields_of_its_earlier_text(
+    #[case] earlier: Source,
+    #[case] latest: Source,
+    #[case] candidate: Source,
+    #[case] is_held: bool,
+) {
+    assert_eq!([false, true].map(|has_held| holds_for(&earlier, &latest, &candidate, has_held)), [is_held; 2]);
+}
+
+#[test]
+fn added_field_that_the_earlier_text_declares_stays_held() {
+    let holds = |has_held| holds_for(&source(ORIGINAL), &source("id"), &source(ORIGINAL), has_held);
+    assert_eq!([holds(false), holds(true)], [false, true]);
+}

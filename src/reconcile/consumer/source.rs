@@ -48,6 +48,12 @@ impl Source {
         consumer::parse(self.schema_type, &self.text, &borrowed(&self.references), self.reading)
     }
 
+    /// The fields that it declares as a reader. None if they are unknown.
+    pub fn declared_fields(&self) -> Option<consumer::FieldKeys> {
+        let referenced = self.references.iter().map(|named| &*named.stored.text);
+        consumer::declared_fields(&self.parse().ok()?, referenced.chain([&*self.text]))
+    }
+
     /// The version of a subject that this schema references, directly or indirectly.
     pub fn referenced_version(&self, subject: &str) -> Option<Version> {
         self.references.iter().find(|named| named.stored.subject == subject).map(|named| named.stored.version)

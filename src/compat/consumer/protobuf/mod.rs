@@ -3,6 +3,7 @@
 
 mod conventions;
 mod enums;
+mod numbers;
 mod roots;
 mod rules;
 mod slots;
@@ -16,6 +17,7 @@ use super::text::quoted;
 use crate::compat::decoding::protobuf::types::ResolvedType;
 use crate::schema::protobuf::{Enum, Schema};
 use enums::UnknownNumber;
+pub(super) use numbers::numbered_fields;
 use slots::{Container, Slot, Value};
 
 /// The cost of indexing a field or an enum value, besides its name.
