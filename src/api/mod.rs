@@ -49,7 +49,7 @@ pub use policy::{NameStyle, PolicyException, RequiredTag, Requirement, SchemaPol
 pub use reason::Reason;
 pub use recorded::{LossStatus, ViolatedRule};
 pub use references::{BrokenDependent, Follow, ReferenceStatus, SchemaReference, SchemaSource};
-pub use rollout::{ConsumerPods, EarlierPods, PodDeclaration, PodSelector, RolloutStatus};
+pub use rollout::{ConsumerPods, DeclaredSchema, EarlierPods, PodDeclaration, PodSelector, RolloutStatus};
 pub use schema::{
     Acknowledgement, Adoption, AdviceStatus, CompatibilityStatus, DriftPolicy, LastApplied, LevelVerdict,
     LevelVerdicts, MissingVersion, Schema, SchemaSpec, SchemaStatus, ViolationStatus,

@@ -62,10 +62,32 @@ pub struct RolloutStatus {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 128))]
     pub rolled_out: Option<String>,
+    /// The schema that was last rolled out, and those declared since, at most 10. A change to other fields than theirs
+    /// does not wait for the rollout.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 10))]
+    pub schemas: Vec<DeclaredSchema>,
     /// When the first current pod succeeded. Present only while the rollout is awaited.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(schema_with = "time_schema")]
     pub succeeded_at: Option<Time>,
+}
+
+/// A schema that the application may read with.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct DeclaredSchema {
+    /// The names and aliases of its fields at any depth, or their numbers in Protobuf. Absent if they are unknown or too
+    /// many.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(max = 1000), inner(length(max = 128)))]
+    pub fields: Option<Vec<String>>,
+    /// A hash of the schema, its imports and its references.
+    #[schemars(length(max = 128))]
+    pub fingerprint: String,
+    /// Whether it was rolled out, and no pod of an older or unknown schema has run since.
+    pub rolled_out: bool,
 }
 
 /// The pods of other schemas than the declared one.

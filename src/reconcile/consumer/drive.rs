@@ -67,7 +67,7 @@ pub async fn drive(
             state.mark_edited(Instant::now());
         }
         if let Some(assessment) = pods::assess_rollout(consumer, text.as_ref(), Some(&before), env).await {
-            rollout = ObservedRollout::Assessed(assessment);
+            rollout = ObservedRollout::Assessed(Box::new(assessment));
         }
         check(consumer, (&subject, text), (&before, &mut alias_of), env, state).await
     };
@@ -214,5 +214,9 @@ async fn read(
             readability = check(earlier).await?;
         }
     }
-    Ok(Reading { latest, level, versions, references, readability })
+    let mut fields = None;
+    if pods::are_followed(consumer, &session.env) {
+        fields = session.blocking(move || inputs.0.declared_fields()).await.flatten();
+    }
+    Ok(Reading { latest, level, versions, references, readability, fields })
 }

@@ -12,6 +12,7 @@ use super::reader::{self, IfPending, Reader, Resolver, Text};
 use super::rollout::Awaited;
 use super::source::Source;
 use crate::api::{Enforcement, Reason, SchemaConsumer, condition, find_condition};
+use crate::compat::consumer::FieldKeys;
 use crate::reconcile::{Result, Session};
 use crate::registry::Stored;
 use crate::schema::{Subject, Version};
@@ -58,7 +59,7 @@ impl<'a> Loader<'a> {
                 Some(resource) => {
                     let text = reader::text(&resource, &this.resolver.session.env).await;
                     if this.is_pending && consumer.enforcement == Enforcement::Block {
-                        consumer.pods = this.pods(&resource, &text).await;
+                        (consumer.pods, consumer.earlier_fields) = this.pods(&resource, &text).await;
                     }
                     this.reader_or_gap(&consumer, &resource, text).await
                 }
@@ -84,14 +85,15 @@ impl<'a> Loader<'a> {
         Ok(())
     }
 
-    /// A rollout counts once the consumer's status records it, and its pods still show it.
-    async fn pods(&self, consumer: &SchemaConsumer, text: &OwnText) -> Pods {
+    /// A rollout counts once the consumer's status records it, and its pods still show it. Also returns
+    /// [`Consumer::earlier_fields`].
+    async fn pods(&self, consumer: &SchemaConsumer, text: &OwnText) -> (Pods, Option<FieldKeys>) {
         let (env, status) = (&self.resolver.session.env, consumer.status.as_ref());
         let Ok(text) = text else {
-            return if pods::are_followed(consumer, env) { Pods::Unassessed } else { Pods::AsDeclared };
+            return (if pods::are_followed(consumer, env) { Pods::Unassessed } else { Pods::AsDeclared }, None);
         };
         let Some(assessment) = pods::assess_rollout(consumer, text.as_ref(), status, env).await else {
-            return Pods::AsDeclared;
+            return (Pods::AsDeclared, None);
         };
         let recorded = status.and_then(|status| status.rollout.as_ref());
         let is_recorded = match assessment.awaited {
@@ -103,7 +105,7 @@ impl<'a> Loader<'a> {
             Some(_) => true,
         };
         let awaited = if is_recorded { assessment.awaited } else { Some(Awaited::Unrecorded) };
-        awaited.map_or(Pods::AsDeclared, Pods::Awaited)
+        (awaited.map_or(Pods::AsDeclared, Pods::Awaited), assessment.earlier_fields)
     }
 
     async fn reader_or_gap(

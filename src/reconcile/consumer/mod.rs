@@ -13,6 +13,7 @@ mod pods;
 pub mod readability;
 pub mod reader;
 pub mod rollout;
+mod rollout_fields;
 mod rollout_messages;
 pub mod source;
 pub mod status;

@@ -9,6 +9,7 @@ use super::owner::Owner;
 use super::readability::Readability;
 use super::rollout::Assessment;
 use crate::api::{AdviceStatus, Enforcement, Level, ReferenceStatus};
+use crate::compat::consumer::FieldKeys;
 use crate::reconcile::Timings;
 use crate::reconcile::schema::references::Declared;
 use crate::schema::{Fingerprint, SchemaId, Version};
@@ -41,7 +42,7 @@ pub enum ObservedRollout {
     NotFollowed,
     /// The consumer names pods, but has no valid text.
     Unassessed,
-    Assessed(Assessment),
+    Assessed(Box<Assessment>),
 }
 
 /// The result of checking a consumer.
@@ -66,4 +67,6 @@ pub struct Reading {
     pub versions: Vec<Version>,
     pub references: Vec<(Declared, ReferenceStatus)>,
     pub readability: Readability,
+    /// The fields that the consumer declares. None if they are unknown, or its pods do not count.
+    pub fields: Option<FieldKeys>,
 }

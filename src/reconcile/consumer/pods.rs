@@ -54,7 +54,7 @@ fn fingerprint(spec: &SchemaConsumerSpec, text: Option<&Text>) -> String {
 /// again at every list of the pods.
 pub fn restore_dropped_fields(stored: &mut SchemaConsumerStatus, written: &SchemaConsumerStatus) {
     let Some(record) = &written.rollout else { return };
-    let as_released = RolloutStatus { earlier_pods: None, ..record.clone() };
+    let as_released = RolloutStatus { earlier_pods: None, schemas: Vec::new(), ..record.clone() };
     if stored.rollout == Some(as_released) {
         stored.rollout = Some(record.clone());
     }

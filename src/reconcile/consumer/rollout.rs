@@ -6,7 +6,9 @@ use std::time::Duration;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 use k8s_openapi::jiff::{SignedDuration, Timestamp};
 
+use super::rollout_fields;
 use crate::api::{ConsumerPods, EarlierPods, LabelOperator, PodDeclaration, PodSelector, Reason, RolloutStatus};
+use crate::compat::consumer::FieldKeys;
 use crate::matching::{Labels, has_labels};
 
 /// The CRD's limit for `status.rollout.declarations`.
@@ -95,11 +97,15 @@ pub struct Assessment {
     pub record: RolloutStatus,
     /// None if the text is rolled out.
     pub awaited: Option<Awaited>,
+    /// The fields of the other texts that pods may read with, up to this assessment. None if they are unknown.
+    pub earlier_fields: Option<FieldKeys>,
 }
 
 pub fn assess(rollout: &Rollout<'_>) -> Assessment {
     let mut record = rollout.record.cloned().unwrap_or_default();
     declare(&mut record, rollout);
+    rollout_fields::declare(&mut record.schemas, rollout.fingerprint);
+    let earlier_fields = earlier_fields(&mut record, rollout);
     let awaited = match rollout.pods {
         Ok(pods) => {
             record_templates(&mut record, pods);
@@ -107,7 +113,33 @@ pub fn assess(rollout: &Rollout<'_>) -> Assessment {
         }
         Err(error) => Some(Awaited::Unknown(error)),
     };
-    Assessment { record, awaited }
+    if awaited.is_none() {
+        rollout_fields::restart(&mut record.schemas, rollout.fingerprint, /* is_rolled_out */ true);
+    }
+    Assessment { record, awaited, earlier_fields }
+}
+
+/// The recorded fields of the other texts, if the record accounts for every pod.
+fn earlier_fields(record: &mut RolloutStatus, rollout: &Rollout<'_>) -> Option<FieldKeys> {
+    let running = rollout.pods.ok()?.iter().filter(|pod| pod.can_run());
+    let unknown: Vec<_> = running.filter(|pod| !has_known_revision(pod, record, rollout.fingerprint)).collect();
+    if unknown.is_empty() {
+        return rollout_fields::of_other_texts(&record.schemas, rollout.fingerprint);
+    }
+    // Its workload may start such a pod again, so the record stays void until the next rollout.
+    let may_be_declared_soon = |pod: &&Pod| text_of(pod, record).is_none() && rollout.is_within_grace(pod.created_at);
+    if !unknown.iter().all(may_be_declared_soon) {
+        rollout_fields::restart(&mut record.schemas, rollout.fingerprint, /* is_rolled_out */ false);
+    }
+    None
+}
+
+/// Whether a pod reads with the declared text, or with one in `record.schemas`.
+fn has_known_revision(pod: &Pod, record: &RolloutStatus, declared: &str) -> bool {
+    let Some(declaration) = declaration_of(pod, record) else { return false };
+    let is_template_known = pod.template().is_none_or(|template| declaration.templates.contains(template));
+    declaration.fingerprint == declared
+        || (is_template_known && rollout_fields::contains(&record.schemas, &declaration.fingerprint))
 }
 
 /// Adds the declared text and selector to the record, if either is new.
@@ -190,16 +222,18 @@ fn required_values(selector: &PodSelector) -> impl Iterator<Item = (&String, &[S
 
 /// The fingerprint of the text that a pod reads with, if the record knows it.
 fn text_of<'a>(pod: &Pod, record: &'a RolloutStatus) -> Option<&'a str> {
-    let newest = record.declarations.iter().rfind(|declaration| pod.is_declared_by(declaration))?;
-    Some(&newest.fingerprint)
+    Some(&declaration_of(pod, record)?.fingerprint)
+}
+
+fn declaration_of<'a>(pod: &Pod, record: &'a RolloutStatus) -> Option<&'a PodDeclaration> {
+    record.declarations.iter().rfind(|declaration| pod.is_declared_by(declaration))
 }
 
 fn await_earlier_pods(record: &mut RolloutStatus, pods: &[Pod], rollout: &Rollout<'_>) -> Option<Awaited> {
     let is_earlier = |pod: &&Pod| pod.can_run() && text_of(pod, record) != Some(rollout.fingerprint);
     let earlier: Vec<_> = pods.iter().filter(is_earlier).collect();
     let oldest = earlier.iter().map(|pod| pod.created_at).min()?;
-    // A very young pod may have a new version label that the consumer is about to declare.
-    if rollout.now.duration_since(oldest) >= SignedDuration::try_from(rollout.grace).unwrap_or_default() {
+    if !rollout.is_within_grace(oldest) {
         record.rolled_out = None;
     }
     record.succeeded_at = None;
@@ -260,6 +294,13 @@ fn healthy_since(current: &[&Pod], succeeded_at: Option<Timestamp>) -> Result<Ti
 /// The API server stores times in whole seconds.
 fn whole_seconds(time: Timestamp) -> Time {
     Time(Timestamp::from_second(time.as_second()).unwrap_or(time))
+}
+
+impl Rollout<'_> {
+    /// A very young pod may have a new version label that the consumer is about to declare.
+    fn is_within_grace(&self, created_at: Timestamp) -> bool {
+        self.now.duration_since(created_at) < SignedDuration::try_from(self.grace).unwrap_or_default()
+    }
 }
 
 impl Pod {

@@ -39,7 +39,9 @@ fn pod(notation: &str) -> Pod {
 }
 
 /// Each step is `TIME TEXT/CURRENT POD... -> RESULT`. The selector `*` is unset, and the pod `forbidden` is that error.
-fn play(steps: &[&str]) {
+///
+/// A text reads the field of its own name. The fields of the text `invalid` are unknown.
+fn play(steps: &[&str], describe: fn(&Assessment) -> String) {
     let mut record = None;
     for step in steps {
         let (seen, expected) = step.split_once(" -> ").unwrap();
@@ -53,19 +55,37 @@ fn play(steps: &[&str]) {
         let pods = if seen.ends_with("forbidden") { Err(PodsError::Forbidden) } else { Ok(&listed[..]) };
         let grace = Duration::from_secs(5);
 
-        let first = assess(&Rollout { spec: &spec, fingerprint, record: record.as_ref(), pods, now, grace });
+        let mut first = assess(&Rollout { spec: &spec, fingerprint, record: record.as_ref(), pods, now, grace });
 
-        let result = match &first.awaited {
-            None => "rolled out".to_owned(),
-            Some(Awaited::EarlierPods { pods, .. }) => format!("earlier {}", pods.first.join(" ")),
-            Some(Awaited::UnreadyPods(pods)) => format!("unready {}", pods.first.join(" ")),
-            Some(Awaited::MinReady { until }) => format!("until {}", until.as_second()),
-            Some(other) => other.reason().to_string(),
-        };
+        let result = describe(&first);
         assert_eq!(result, expected, "{step}");
+        let fields = (fingerprint != "invalid").then(|| FieldKeys::from([fingerprint.to_owned()]));
+        rollout_fields::set(&mut first.record, fields.as_ref(), first.awaited.is_none());
         let second = assess(&Rollout { spec: &spec, fingerprint, record: Some(&first.record), pods, now, grace });
-        assert_eq!(second, first, "the record must not change again: {step}");
+        assert_eq!(
+            (&second.record, second.awaited),
+            (&first.record, first.awaited),
+            "the record must not change again: {step}"
+        );
         record = Some(first.record);
+    }
+}
+
+fn awaited(assessment: &Assessment) -> String {
+    match &assessment.awaited {
+        None => "rolled out".to_owned(),
+        Some(Awaited::EarlierPods { pods, .. }) => format!("earlier {}", pods.first.join(" ")),
+        Some(Awaited::UnreadyPods(pods)) => format!("unready {}", pods.first.join(" ")),
+        Some(Awaited::MinReady { until }) => format!("until {}", until.as_second()),
+        Some(other) => other.reason().to_string(),
+    }
+}
+
+fn fields_read(assessment: &Assessment) -> String {
+    match (&assessment.awaited, &assessment.earlier_fields) {
+        (None, _) => "rolled out".to_owned(),
+        (_, None) => "everything".to_owned(),
+        (_, Some(fields)) => Vec::from_iter(fields.clone()).join(" "),
     }
 }
 
@@ -229,7 +249,7 @@ const RUNNING: &str = "1000 old/v1 v1@0:ready=0 -> rolled out";
     "2400 old/* v1+a@1300:ready=1310 -> rolled out",
 ])]
 fn text_is_rolled_out_once_only_its_pods_run_and_have_been_ready(#[case] steps: &[&str]) {
-    play(steps);
+    play(steps, awaited);
 }
 
 #[test]
@@ -237,5 +257,43 @@ fn pod_of_a_forgotten_label_counts_as_earlier() {
     let releases = (2..=11).map(|number| format!("2000 old/v{number} -> rolled out"));
     let undo = "3000 old/v11 v1@2500:ready=2500 v2@2500:ready=2500 -> earlier v1@2500".to_owned();
     let steps: Vec<_> = [RUNNING.to_owned()].into_iter().chain(releases).chain([undo]).collect();
-    play(&steps.iter().map(String::as_str).collect::<Vec<_>>());
+    play(&steps.iter().map(String::as_str).collect::<Vec<_>>(), awaited);
+}
+
+#[rstest]
+#[case::never_rolled_out(&["0 old/v1 v1@0:starting -> everything", "10 new/v2 -> everything"])]
+#[case::edits_while_idle(&[RUNNING, "1100 new/v2 -> old", "1200 newer/v3 -> new old"])]
+#[case::rolling_update(&[RUNNING, "1100 new/v2 v1@0:ready=0 v2@1090:starting -> old"])]
+#[case::rollout_forgets_the_earlier_texts(&[RUNNING, "2000 new/v2 v2@1000:ready=1000 -> rolled out", "2100 newer/v3 -> new"])]
+#[case::pods_just_before_their_declaration(&[
+    RUNNING,
+    "1101 old/v1 v1@0:ready=0 v2@1100:starting -> everything",
+    "1102 new/v2 v1@0:ready=0 v2@1100:starting -> old",
+])]
+#[case::unknown_label(&[RUNNING, "1100 new/v2 v0@1050:starting -> everything", "1200 new/v2 -> everything"])]
+#[case::known_template(&["1000 old/* v1+a@0:ready=0 -> rolled out", "1100 new/* v1+a@0:ready=0 -> old"])]
+#[case::unknown_template(&["1000 old/* v1+a@0:ready=0 -> rolled out", "1100 new/* v1+b@1050:starting -> everything"])]
+#[case::rollback_to_older_pods(&[
+    RUNNING,
+    "2000 new/v2 v2@1000:ready=1000 -> rolled out",
+    "2100 newer/v3 v1@2099:starting -> everything",
+    "2200 newer/v3 -> everything",
+    "3000 newer/v3 v3@2300:ready=2300 -> rolled out",
+    "3100 newest/v4 -> newer",
+])]
+#[case::text_with_unknown_fields(&[RUNNING, "1100 invalid/v2 -> old", "1200 new/v3 -> everything"])]
+#[case::pods_may_not_be_read(&[RUNNING, "1100 new/v2 forbidden -> everything", "1200 new/v2 -> old"])]
+fn fields_are_known_while_the_record_accounts_for_every_pod(#[case] steps: &[&str]) {
+    play(steps, fields_read);
+}
+
+#[test]
+fn fields_beyond_the_limits_of_the_record_are_unknown() {
+    let long_name = format!("1100 {}/v2 -> old", "x".repeat(129));
+    play(&[RUNNING, &long_name, "1200 new/v3 -> everything"], fields_read);
+
+    let edits = (2..=12).map(|number| format!("2000 text{number}/v{number} -> {}", number <= 10));
+    let steps: Vec<_> = [RUNNING.replace("rolled out", "false")].into_iter().chain(edits).collect();
+    let is_known = |assessment: &Assessment| assessment.earlier_fields.is_some().to_string();
+    play(&steps.iter().map(String::as_str).collect::<Vec<_>>(), is_known);
 }

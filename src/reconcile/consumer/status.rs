@@ -9,6 +9,7 @@ use super::fault::Fault;
 use super::observed::{Checked, Observed, ObservedRollout, Reading};
 use super::readability::{MAY_BE_UNREADABLE, advice, describe_versions};
 use super::rollout::{Assessment, Awaited, PodsError};
+use super::rollout_fields;
 use super::rollout_messages::ROLLED_OUT;
 use crate::api::{AdviceStatus, Enforcement, Reason, SchemaConsumerStatus, condition, find_condition};
 use crate::reconcile::common::messages::{consumer_registry_not_found, paused_message, versions, waiting_for_registry};
@@ -73,7 +74,21 @@ pub fn status(observed: &Observed, before: &SchemaConsumerStatus) -> Option<Sche
         conditions: conditions(&verdict, &before.conditions, observed.generation, &observed.now),
         ..next
     };
-    Some(with_rollout(next, observed, before))
+    let mut next = with_rollout(next, observed, before);
+    // The fields alone cause no write, so that an upgrade of the operator changes no status.
+    if next != *before {
+        record_fields(&mut next, observed);
+    }
+    Some(next)
+}
+
+fn record_fields(next: &mut SchemaConsumerStatus, observed: &Observed) {
+    if let Checked::Read(reading) = &observed.result
+        && let ObservedRollout::Assessed(assessment) = &observed.rollout
+        && let Some(record) = &mut next.rollout
+    {
+        rollout_fields::set(record, reading.fields.as_ref(), assessment.awaited.is_none());
+    }
 }
 
 /// Sets `status.rollout` and the condition RolledOut. Ready does not depend on them, because rollouts wait for Ready.
@@ -115,7 +130,8 @@ fn with_rollout(
 
 /// One failed list changes no condition. A producer lists the pods itself before it registers a change.
 fn kept_rollout_condition<'a>(observed: &Observed, before: &'a SchemaConsumerStatus) -> Option<&'a Condition> {
-    let ObservedRollout::Assessed(Assessment { record, awaited }) = &observed.rollout else { return None };
+    let ObservedRollout::Assessed(assessment) = &observed.rollout else { return None };
+    let Assessment { record, awaited, .. } = &**assessment;
     let is_kept = *awaited == Some(Awaited::Unknown(PodsError::Unavailable)) && before.rollout.as_ref() == Some(record);
     find_condition(&before.conditions, condition::ROLLED_OUT)
         .filter(|known| is_kept && known.observed_generation == Some(observed.generation))

@@ -182,6 +182,9 @@ pub fn stamp(consumer: &SchemaConsumer) -> u64 {
     find_condition(conditions, condition::STALLED).is_some().hash(&mut hasher);
     find_condition(conditions, condition::ROLLED_OUT).map(|rollout| &rollout.message).hash(&mut hasher);
     if let Some(status) = &consumer.status {
+        for schema in status.rollout.iter().flat_map(|rollout| &rollout.schemas) {
+            (&schema.fingerprint, &schema.fields, schema.rolled_out).hash(&mut hasher);
+        }
         let is_self_contained = consumer.spec.schema_from.is_none() && consumer.spec.references.is_empty();
         let names_versions = consumer.spec.version.or(consumer.spec.oldest_version).is_some();
         if !is_self_contained || names_versions {
