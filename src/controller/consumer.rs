@@ -16,6 +16,7 @@ use super::report::status_write::Importance;
 use crate::api::{Reason, SchemaConsumer, SchemaConsumerStatus, condition, find_condition};
 use crate::reconcile::consumer::drive::{ConsumerState, drive};
 use crate::reconcile::consumer::fault::Fault;
+use crate::reconcile::consumer::flagger::PODS_NOT_SELECTED;
 use crate::reconcile::consumer::observed::{Checked, Observed, ObservedRollout};
 use crate::reconcile::consumer::readability::FIELD_NOT_WRITTEN;
 use crate::reconcile::consumer::rollout::{Awaited, PodsError};
@@ -160,6 +161,7 @@ fn transitions(observed: &Observed, before: &SchemaConsumerStatus, next: &Schema
     let enforcement =
         new_advice(BLOCK_NOT_ALLOWED, before, next).or_else(|| new_advice(REGISTRY_NOT_WRITTEN, before, next));
     events.extend(enforcement);
+    events.extend(new_advice(PODS_NOT_SELECTED, before, next));
     events.extend(rollout_transition(observed, before, next));
     events
 }

@@ -3,6 +3,7 @@
 pub mod advice;
 pub mod drive;
 pub mod fault;
+pub mod flagger;
 pub mod impact;
 pub mod impact_messages;
 pub mod loader;

@@ -1,5 +1,6 @@
 //! Reads a consumer's pods, and assesses its rollout. The consumer's own reconcile and its producer's both use this.
 
+use super::flagger;
 use super::reader::Text;
 use super::rollout::{Assessment, Rollout, assess};
 use crate::api::{
@@ -21,16 +22,22 @@ pub async fn assess_rollout(
     env: &Env,
 ) -> Option<Assessment> {
     let spec = consumer.spec.pods.as_ref().filter(|_| are_followed(consumer, env))?;
-    let pods = env.resources.pods(&key_of(consumer).namespace, &spec.selector).await;
+    let mut pods = env.resources.pods(&key_of(consumer).namespace, &flagger::with_primaries(&spec.selector)).await;
+    let mut advice = None;
+    if let Ok(pods) = &mut pods {
+        advice = pods.iter().filter(|pod| !pod.matches(&spec.selector)).find_map(flagger::warning);
+        pods.retain(|pod| pod.matches(&spec.selector));
+    }
     let record = status.and_then(|status| status.rollout.clone().or_else(|| record_before_edit(spec, text?, status)));
-    Some(assess(&Rollout {
+    let assessment = assess(&Rollout {
         spec,
         fingerprint: &fingerprint(&consumer.spec, text),
         record: record.as_ref(),
         pods: pods.as_deref().map_err(|error| *error),
         now: env.now().0,
         grace: Timings::of(&consumer.metadata).grace,
-    }))
+    });
+    Some(Assessment { advice, ..assessment })
 }
 
 /// If one edit changes the text and first names the pods, they read with the earlier text, unless a label says otherwise.

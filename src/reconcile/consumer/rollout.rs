@@ -7,7 +7,9 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 use k8s_openapi::jiff::{SignedDuration, Timestamp};
 
 use super::rollout_fields;
-use crate::api::{ConsumerPods, EarlierPods, LabelOperator, PodDeclaration, PodSelector, Reason, RolloutStatus};
+use crate::api::{
+    AdviceStatus, ConsumerPods, EarlierPods, LabelOperator, PodDeclaration, PodSelector, Reason, RolloutStatus,
+};
 use crate::compat::consumer::FieldKeys;
 use crate::matching::{Labels, has_labels};
 
@@ -99,6 +101,8 @@ pub struct Assessment {
     pub awaited: Option<Awaited>,
     /// The fields of the other texts that pods may read with, up to this assessment. None if they are unknown.
     pub earlier_fields: Option<FieldKeys>,
+    /// The warning about pods that the selector omits.
+    pub advice: Option<AdviceStatus>,
 }
 
 pub fn assess(rollout: &Rollout<'_>) -> Assessment {
@@ -116,7 +120,7 @@ pub fn assess(rollout: &Rollout<'_>) -> Assessment {
     if awaited.is_none() {
         rollout_fields::restart(&mut record.schemas, rollout.fingerprint, /* is_rolled_out */ true);
     }
-    Assessment { record, awaited, earlier_fields }
+    Assessment { record, awaited, earlier_fields, advice: None }
 }
 
 /// The recorded fields of the other texts, if the record accounts for every pod.
@@ -304,7 +308,7 @@ impl Rollout<'_> {
 }
 
 impl Pod {
-    fn matches(&self, selector: &PodSelector) -> bool {
+    pub fn matches(&self, selector: &PodSelector) -> bool {
         has_labels(&self.labels, selector.match_labels.as_ref(), selector.match_expressions.as_deref())
     }
 

@@ -6,6 +6,7 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::Condition;
 
 use super::advice::{OF_SPEC, reference_behind};
 use super::fault::Fault;
+use super::flagger::PODS_NOT_SELECTED;
 use super::observed::{Checked, Observed, ObservedRollout, Reading};
 use super::readability::{MAY_BE_UNREADABLE, advice, describe_versions};
 use super::rollout::{Assessment, Awaited, PodsError};
@@ -98,7 +99,9 @@ fn with_rollout(
     before: &SchemaConsumerStatus,
 ) -> SchemaConsumerStatus {
     next.conditions.retain(|known| known.type_ != condition::ROLLED_OUT);
+    next.advice.retain(|known| known.code != PODS_NOT_SELECTED);
     if let Some(kept) = kept_rollout_condition(observed, before) {
+        next.advice.extend(before.advice.iter().find(|known| known.code == PODS_NOT_SELECTED).cloned());
         next.conditions.push(kept.clone());
         return SchemaConsumerStatus { rollout: before.rollout.clone(), ..next };
     }
@@ -109,6 +112,7 @@ fn with_rollout(
             (before.rollout.clone(), "Unknown", Reason::RolloutPending, message)
         }
         ObservedRollout::Assessed(assessment) => {
+            next.advice.extend(assessment.advice.clone());
             let record = Some(assessment.record.clone());
             match &assessment.awaited {
                 Some(awaited) => (record, "False", awaited.reason(), awaited.to_string()),
