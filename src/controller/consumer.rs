@@ -140,17 +140,15 @@ fn transitions(observed: &Observed, before: &SchemaConsumerStatus, next: &Schema
     let mut events = Vec::new();
     let is_same_check = is_same_check(before, next);
 
+    // Progress comes first, so that a problem is the last event.
+    events.extend(rollout_transition(observed, before, next));
+    events.extend(hold_transition(before, next));
+
     if let Some(verdict) = status::verdict(observed, before) {
         let old_field = before.problems.first().map(|problem| &problem.field);
         let new_field = next.problems.first().map(|problem| &problem.field);
         let is_same_problem = is_same_check && old_field == new_field;
         events.extend(outcome::stall_event(&before.conditions, verdict, is_same_problem));
-    }
-
-    if let Some(change) = &next.waiting_change
-        && before.waiting_change.as_ref().is_none_or(|old| old.fingerprint != change.fingerprint)
-    {
-        events.push(Transition { warning: true, reason: "ChangeWaiting", note: change.message.clone() });
     }
 
     // Only a field that a new version has stopped writing is news to the consumer's team.
@@ -162,7 +160,6 @@ fn transitions(observed: &Observed, before: &SchemaConsumerStatus, next: &Schema
         new_advice(BLOCK_NOT_ALLOWED, before, next).or_else(|| new_advice(REGISTRY_NOT_WRITTEN, before, next));
     events.extend(enforcement);
     events.extend(new_advice(PODS_NOT_SELECTED, before, next));
-    events.extend(rollout_transition(observed, before, next));
     events
 }
 
@@ -178,7 +175,29 @@ fn is_same_check(before: &SchemaConsumerStatus, next: &SchemaConsumerStatus) -> 
     before.observed_generation == next.observed_generation && before.fingerprint == next.fingerprint
 }
 
-/// The event for a finished rollout, or for pods that cannot be listed until a user fixes the RBAC or the selector.
+/// The event for a change that starts to wait for this consumer, waits for something else, or no longer waits.
+fn hold_transition(before: &SchemaConsumerStatus, next: &SchemaConsumerStatus) -> Option<Transition> {
+    if before.waiting_change == next.waiting_change {
+        return None;
+    }
+    let Some(change) = &next.waiting_change else {
+        let note = "no change to the subject is waiting for this consumer at present".to_owned();
+        return progress("NoChangeWaiting", note, next);
+    };
+    let is_known = before.waiting_change.as_ref().is_some_and(|old| old.fingerprint == change.fingerprint);
+    if is_known {
+        return progress("ChangeWaiting", change.message.clone(), next);
+    }
+    Some(Transition { warning: true, reason: "ChangeWaiting", note: change.message.clone() })
+}
+
+/// A Normal event, unless it would hide why the consumer is Stalled.
+fn progress(reason: &'static str, note: String, status: &SchemaConsumerStatus) -> Option<Transition> {
+    let is_stalled = find_condition(&status.conditions, condition::STALLED).is_some();
+    (!is_stalled).then(|| Transition::normal(reason, note))
+}
+
+/// The event for a step of a rollout, or for pods that cannot be listed until a user fixes the RBAC or the selector.
 fn rollout_transition(
     observed: &Observed,
     before: &SchemaConsumerStatus,
@@ -187,7 +206,7 @@ fn rollout_transition(
     let ObservedRollout::Assessed(assessment) = &observed.rollout else { return None };
     let was = find_condition(&before.conditions, condition::ROLLED_OUT);
     let now = find_condition(&next.conditions, condition::ROLLED_OUT)?;
-    if was.is_some_and(|was| was.reason == now.reason) {
+    if was.is_some_and(|was| was.message == now.message) {
         return None;
     }
 
@@ -195,6 +214,10 @@ fn rollout_transition(
         None if was.is_some() => Some(Transition::normal(Reason::RolledOut.as_str(), now.message.clone())),
         Some(awaited @ Awaited::Unknown(_)) if awaited.is_stalled() => {
             Some(Transition::warning(awaited.reason(), now.message.clone()))
+        }
+        // While a change waits, its own event says the same.
+        Some(awaited) if was.is_some() && next.waiting_change.is_none() => {
+            progress(awaited.reason().as_str(), now.message.clone(), next)
         }
         _ => None,
     }

@@ -8,14 +8,15 @@ use std::collections::HashMap;
 use futures::{StreamExt, stream};
 use kube::Resource;
 
-use crate::api::{Schema, SchemaStatus};
+use crate::api::{Reason, Schema, SchemaStatus, condition, find_condition};
 use crate::controller::context::Context;
 use crate::controller::report::events::Transition;
-use crate::reconcile::consumer::impact::Affected;
+use crate::reconcile::consumer::impact::{Affected, Pods};
+use crate::reconcile::consumer::rollout::Awaited;
 use crate::reconcile::schema::drive::Outcome;
 use crate::reconcile::schema::report::consumers::first_of;
 use crate::reconcile::schema::{Plan, Wait, blocking_consumers};
-use crate::reconcile::{ObjectKey, key_of};
+use crate::reconcile::{ObjectKey, has_reason, key_of};
 
 const CONCURRENT_EVENTS: usize = 8;
 
@@ -35,6 +36,27 @@ pub fn record_blocking(schema: &Schema, Outcome { observed, plan, .. }: &Outcome
         }
     }
     context.set_blocking_consumers(&key_of(schema), blocking);
+}
+
+/// The event for a change that starts to wait for consumers, waits for something else, or is withdrawn meanwhile.
+pub fn wait_event(Outcome { before, observed, plan, .. }: &Outcome, next: &SchemaStatus) -> Option<Transition> {
+    let ready = find_condition(&next.conditions, condition::READY)?;
+    let was_waiting = has_reason(&before.conditions, Reason::WaitingForConsumers);
+    if was_waiting && matches!(plan, Plan::InSync(_)) {
+        return Some(Transition::normal(Reason::InSync.as_str(), ready.message.clone()));
+    }
+
+    let is_waiting = has_reason(&next.conditions, Reason::WaitingForConsumers);
+    let is_reported =
+        find_condition(&before.conditions, condition::READY).is_some_and(|old| old.message == ready.message);
+    // The consumer's own reconcile ends this state within seconds.
+    let is_unrecorded = |holder: &Affected| holder.consumer.pods == Pods::Awaited(Awaited::Unrecorded);
+    let is_brief = was_waiting && observed.consumers.blocking().next().is_some_and(is_unrecorded);
+    if !is_waiting || is_reported || is_brief {
+        return None;
+    }
+    let is_stalled = find_condition(&next.conditions, condition::STALLED).is_some();
+    Some(Transition { warning: is_stalled, reason: Reason::WaitingForConsumers.as_str(), note: ready.message.clone() })
 }
 
 /// The version that `next` newly records as last applied. None for the Schema's first one.

@@ -47,7 +47,7 @@ pub async fn report(
     };
 
     // Compare the statuses now, but publish the events only once the new one is written.
-    let transition = transition(outcome, &next);
+    let transition = transition(outcome, &next).or_else(|| consumers::wait_event(outcome, &next));
     let audit = overridden(before, &next);
     let replaced_id = replaced_id(before, &next);
     let new_version = consumers::new_version(before, &next);
