@@ -17,6 +17,7 @@ mod messages;
 mod partial;
 mod problem;
 mod protobuf;
+mod resolution;
 mod text;
 
 use std::collections::BTreeSet;
@@ -25,8 +26,7 @@ use crate::api::SchemaType;
 use crate::compat::formats;
 use crate::compat::model::profile::CONFLUENT_8_3;
 use crate::schema::{Reading, Reference};
-use cause::Cause;
-use graph::Graph;
+use resolution::{outline, resolve};
 
 pub use crate::compat::formats::{Parsed, Unreadable};
 pub(crate) use additions::{Addition, first_addition};
@@ -68,23 +68,6 @@ pub fn fields(writer: &Parsed) -> Fields {
 /// Returns the paths of [`fields`] that `reader` reads.
 pub fn fields_read(reader: &Parsed, writer: &Parsed) -> BTreeSet<String> {
     fields::received(&outline(writer), &resolve(reader, writer))
-}
-
-fn resolve(reader: &Parsed, writer: &Parsed) -> Graph {
-    match (reader, writer) {
-        (Parsed::Avro(reader), Parsed::Avro(writer)) => avro::resolve(reader, writer),
-        (Parsed::Protobuf(reader), Parsed::Protobuf(writer)) => protobuf::resolve(reader, writer),
-        (Parsed::Json(_), Parsed::Json(_)) => json::resolve(Some(reader), writer),
-        _ => Graph::of(Cause::Format { reader: reader.schema_type(), writer: writer.schema_type() }),
-    }
-}
-
-/// Builds the graph for a reader that reads every field of `writer`.
-fn outline(writer: &Parsed) -> Graph {
-    match writer {
-        Parsed::Json(_) => json::resolve(None, writer),
-        _ => resolve(writer, writer),
-    }
 }
 
 #[cfg(test)]

@@ -6,8 +6,12 @@ use std::collections::HashSet;
 
 use super::additions::{self, Addition};
 use super::declared::{FieldKeys, REJECTS_OTHERS, avro_types};
+use super::fields::{self, Fields};
 use super::graph::Graph;
-use super::{Fields, Parsed, Problem, compare, fields, outline, protobuf, resolve};
+use super::problem::Problem;
+use super::resolution::{outline, resolve};
+use super::{compare, protobuf};
+use crate::compat::formats::Parsed;
 
 pub(crate) struct PartialReader<'a>(pub &'a FieldKeys);
 
