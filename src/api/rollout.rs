@@ -19,7 +19,7 @@ pub struct ConsumerPods {
     /// selector does not, only pods that are created afterwards from a new pod template count. Unset: all of them.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub current: Option<PodSelector>,
-    /// For how long one current pod must have been Ready, or have succeeded, after the last pod of another schema has
+    /// For how long one current pod must have been Ready, or have succeeded. That counts once the last old pod has
     /// gone. Set it to the time in which a rollout may still be undone. Default: 300.
     #[serde(default = "default_min_ready_seconds")]
     #[schemars(range(min = 0, max = 604_800))]
