@@ -160,7 +160,7 @@ spec:
                     type: object
                   minReadySeconds:
                     default: 300
-                    description: "For how long the current pods must have been Ready, or have succeeded. Set it to the time in which a rollout may still be undone. Default: 300."
+                    description: "For how long one current pod must have been Ready, or have succeeded. That counts once the last old pod has gone. Set it to the time in which a rollout may still be undone. Default: 300."
                     format: int32
                     maximum: 604800
                     minimum: 0
@@ -636,12 +636,57 @@ spec:
                       type: object
                     maxItems: 10
                     type: array
+                  earlierPods:
+                    description: Present if a pod of another schema was seen since the last rollout.
+                    properties:
+                      goneAt:
+                        description: When the operator saw that none is left. Absent while one can run.
+                        format: date-time
+                        maxLength: 64
+                        type: string
+                      running:
+                        description: Whether one of them can still run.
+                        type: boolean
+                    required:
+                    - running
+                    type: object
                   rolledOut:
                     description: >-
                       The fingerprint of the schema that was last rolled out. It is removed when a
                       pod of another schema runs.
                     maxLength: 128
                     type: string
+                  schemas:
+                    description: >-
+                      The schema that was last rolled out, and those declared since, at most 10. A
+                      change to other fields than theirs does not wait for the rollout.
+                    items:
+                      description: A schema that the application may read with.
+                      properties:
+                        fields:
+                          description: >-
+                            The names and aliases of its fields at any depth, or their numbers in Protobuf.
+                            Absent if they are unknown or too many.
+                          items:
+                            maxLength: 128
+                            type: string
+                          maxItems: 1000
+                          type: array
+                        fingerprint:
+                          description: A hash of the schema, its imports and its references.
+                          maxLength: 128
+                          type: string
+                        rolledOut:
+                          description: >-
+                            Whether it was rolled out, and no pod of an older or unknown schema has run
+                            since.
+                          type: boolean
+                      required:
+                      - fingerprint
+                      - rolledOut
+                      type: object
+                    maxItems: 10
+                    type: array
                   succeededAt:
                     description: When the first current pod succeeded. Present only while the rollout is awaited.
                     format: date-time
