@@ -5,7 +5,7 @@ use std::sync::Arc;
 use serde_json::{Value, json};
 use test_support::fake::{Fake, Flavour};
 use test_support::harness::workspace::Workspace;
-use test_support::harness::{TIMEOUT, chart, until_next_second};
+use test_support::harness::{TIMEOUT, chart, until, until_next_second};
 
 use crate::behaviour::consumers::{ORIGINAL, READS_USER_ID, RENAMED, hold_rename, order, reading, until_consumer};
 use crate::fixture::snapshot::Snapshot;
@@ -94,13 +94,161 @@ async fn change_waits_for_min_ready_seconds() {
 }
 
 #[tokio::test]
+async fn pod_that_crashes_or_is_added_by_an_autoscaler_holds_nothing() {
+    let (stage, _fake) = running("rollout-crashing").await;
+    hold_rename(&stage).await;
+    stage.apply(&invoicing(&stage, READS_NEW_NAME, "2")).await;
+    stage.create_pod("unready", "invoicing", "2").await;
+    stage.run_pod("new", "invoicing", "2").await;
+
+    stage.delete_pod("old").await;
+
+    stage.until_version("orders", 2).await;
+    stage.end().await;
+}
+
+#[tokio::test]
+async fn idle_consumer_holds_only_the_fields_that_it_has_read() {
+    let (stage, _fake) = running("rollout-idle").await;
+    until_rollout_is(&stage, "RolledOut").await;
+    stage.delete_pod("old").await;
+    stage.apply(&invoicing(&stage, READS_NEW_NAME, "2")).await;
+    until_rollout_is(&stage, "NoPods").await;
+
+    stage.apply(&stage.schema("orders", &order(READS_USER_ID))).await;
+
+    let without_id = stage.until_decided("Schema", "orders").await;
+    assert!(without_id.is("Ready"), "{without_id}");
+    stage.apply(&stage.schema("orders", &order(READS_NEW_NAME))).await;
+    until_waiting(&stage, r#"reads field "user_id""#).await;
+    stage.end().await;
+}
+
+#[tokio::test]
+async fn holder_with_a_typo_in_its_subject_still_holds() {
+    let (stage, _fake) = running("rollout-typo").await;
+    hold_rename(&stage).await;
+    let typo = json!({"subject": stage.subject("odrers")});
+
+    stage.apply(&with_spec(invoicing(&stage, READS_NEW_NAME, "2"), typo)).await;
+
+    stage.until_consumer_is("invoicing", "False", "SubjectMissing").await;
+    // The edit makes the Schema decide again, now that the consumer has its status.
+    stage.apply(&stage.schema("orders", &order(&format!("{RENAMED} note:int=0")))).await;
+    until_waiting(&stage, "pod old").await;
+    let shows_hold = |consumer: &Snapshot| consumer.text("/status/waitingChange/field") == "user_id";
+    until_consumer(&stage, "invoicing", "holding", shows_hold).await;
+    stage.apply(&invoicing(&stage, READS_NEW_NAME, "2")).await;
+    stage.run_pod("new", "invoicing", "2").await;
+    stage.delete_pod("old").await;
+    stage.until_version("orders", 2).await;
+    // The vetting assumes that a subject is never edited.
+    stage.end_without_vetting().await;
+}
+
+/// Waits until the newest event of a resource contains `part`.
+async fn until_last_event(stage: &Stage<'_>, name: &str, part: &str) {
+    let list = format!("get events --field-selector=involvedObject.name={name} --sort-by=.metadata.resourceVersion");
+    until(&format!("the last event of {name} to say {part:?}"), TIMEOUT, async || {
+        let events = stage.kubectl(&list).await;
+        if events.lines().last().is_some_and(|last| last.contains(part)) { Ok(()) } else { Err(events) }
+    })
+    .await;
+}
+
+#[tokio::test]
+async fn last_event_says_what_a_change_waits_for() {
+    let (stage, _fake) = running("rollout-events").await;
+    hold_rename(&stage).await;
+    let until_both_say = async |part: &str| {
+        until_last_event(&stage, "orders", part).await;
+        until_last_event(&stage, "invoicing", part).await;
+    };
+
+    stage.apply(&invoicing(&stage, READS_NEW_NAME, "2")).await;
+    until_both_say("pod old may read with another schema").await;
+
+    stage.create_pod("new", "invoicing", "2").await;
+    stage.delete_pod("old").await;
+    until_both_say("pod new must become Ready").await;
+
+    stage.apply(&stage.schema("orders", &order(ORIGINAL))).await;
+    until_last_event(&stage, "orders", "InSync").await;
+    until_last_event(&stage, "invoicing", "NoChangeWaiting").await;
+    stage.end().await;
+}
+
+#[tokio::test]
+async fn selector_that_omits_the_primary_pods_of_flagger_gets_a_warning() {
+    let (stage, _fake) = running("rollout-flagger").await;
+    stage.run_pod("serving", "invoicing-primary", "0").await;
+
+    let mut consumer = invoicing(&stage, "id:string", "2");
+    stage.apply(&consumer).await;
+
+    let warned = until_rollout_is(&stage, "RolloutPending").await;
+    assert_eq!(warned.text("/status/advice/0/code"), "PodsNotSelected", "{warned}");
+    stage.until_event("SchemaConsumer", "invoicing", "Warning PodsNotSelected").await;
+    let both = json!({"key": "app", "operator": "In", "values": ["invoicing", "invoicing-primary"]});
+    consumer["spec"]["pods"]["selector"] = json!({"matchExpressions": [both]});
+    stage.apply(&consumer).await;
+    let corrected = until_rollout_is(&stage, "RolloutPending").await;
+    assert!(corrected.object["status"]["advice"].is_null(), "{corrected}");
+    stage.end().await;
+}
+
+#[tokio::test]
+async fn rollout_works_without_repeated_writes_if_the_crd_drops_the_newer_fields() {
+    let (world, fake) = (World::lease_and_discard("rollout-released").await, Fake::start(Flavour::Confluent).await);
+    let record = "/spec/versions/0/schema/openAPIV3Schema/properties/status/properties/rollout/properties";
+    let removals = ["schemas", "earlierPods"].map(|field| json!({"op": "remove", "path": format!("{record}/{field}")}));
+    let patch = format!("--patch={}", json!(removals));
+    world
+        .server
+        .kubectl(&["patch", "crd", "schemaconsumers.schemaregistrar.dev", "--type=json", &patch], "")
+        .await
+        .ok();
+    let stage = Stage::bare(&world, "rollout-released", &fake.url()).await;
+    stage.connect_and_wait(json!({})).await;
+    stage.register("orders", &order(ORIGINAL), 1).await;
+    stage.run_pod("old", "invoicing", "1").await;
+    stage.apply(&with_spec(invoicing(&stage, READS_NEW_NAME, "2"), pods_of("invoicing", "2", 1))).await;
+    until_rollout_is(&stage, "RolloutPending").await;
+    let requests = |resource: &str| {
+        world
+            .asked_by_operator()
+            .iter()
+            .filter(|entry| format!("{}/{}", entry.resource, entry.subresource).starts_with(resource))
+            .count()
+    };
+    let pass_polls = async || {
+        let enough = requests("pods") + 2;
+        until("two lists of the pods", TIMEOUT, async || (requests("pods") >= enough).then_some(()).ok_or("fewer"))
+            .await;
+    };
+    pass_polls().await;
+    let before = requests("schemaconsumers/status");
+    assert!(before > 0);
+
+    pass_polls().await;
+
+    assert_eq!(requests("schemaconsumers/status"), before);
+    stage.run_pod("new", "invoicing", "2").await;
+    stage.delete_pod("old").await;
+    stage.register("orders", &order(RENAMED), 2).await;
+    stage.end().await;
+}
+
+#[tokio::test]
 async fn without_a_new_label_only_pods_from_after_the_edit_count() {
     let (stage, _fake) = running("rollout-same-label").await;
     hold_rename(&stage).await;
 
     stage.apply(&invoicing(&stage, READS_NEW_NAME, "1")).await;
 
-    until_waiting(&stage, "pod old existed before the schema was edited").await;
+    let waiting = until_waiting(&stage, "pod old existed before the schema was edited").await;
+    // A restart of an Argo Rollout keeps its template.
+    assert!(waiting.message().contains("change an annotation of its pod template"), "{waiting}");
     until_rollout_is(&stage, "RolloutPending").await;
     until_next_second().await;
     stage.run_pod("new", "invoicing", "1").await;
