@@ -19,8 +19,8 @@ pub struct ConsumerPods {
     /// selector does not, only pods that are created afterwards from a new pod template count. Unset: all of them.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub current: Option<PodSelector>,
-    /// For how long the current pods must have been Ready, or have succeeded. Set it to the time in which a rollout may
-    /// still be undone. Default: 300.
+    /// For how long one current pod must have been Ready, or have succeeded. That counts once the last old pod has
+    /// gone. Set it to the time in which a rollout may still be undone. Default: 300.
     #[serde(default = "default_min_ready_seconds")]
     #[schemars(range(min = 0, max = 604_800))]
     pub min_ready_seconds: i32,
@@ -55,14 +55,52 @@ pub struct RolloutStatus {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 10))]
     pub declarations: Vec<PodDeclaration>,
+    /// Present if a pod of another schema was seen since the last rollout.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub earlier_pods: Option<EarlierPods>,
     /// The fingerprint of the schema that was last rolled out. It is removed when a pod of another schema runs.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 128))]
     pub rolled_out: Option<String>,
+    /// The schema that was last rolled out, and those declared since, at most 10. A change to other fields than theirs
+    /// does not wait for the rollout.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 10))]
+    pub schemas: Vec<DeclaredSchema>,
     /// When the first current pod succeeded. Present only while the rollout is awaited.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(schema_with = "time_schema")]
     pub succeeded_at: Option<Time>,
+}
+
+/// A schema that the application may read with.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct DeclaredSchema {
+    /// The names and aliases of its fields at any depth, or their numbers in Protobuf. Absent if they are unknown or too
+    /// many.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(max = 1000), inner(length(max = 128)))]
+    pub fields: Option<Vec<String>>,
+    /// A hash of the schema, its imports and its references.
+    #[schemars(length(max = 128))]
+    pub fingerprint: String,
+    /// Whether it was rolled out, and no pod of an older or unknown schema has run since.
+    pub rolled_out: bool,
+}
+
+/// The pods of other schemas than the declared one.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct EarlierPods {
+    /// When the operator saw that none is left. Absent while one can run.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(schema_with = "time_schema")]
+    pub gone_at: Option<Time>,
+    /// Whether one of them can still run.
+    pub running: bool,
 }
 
 /// The schema that some pods read with.

@@ -9,12 +9,15 @@ mod cause;
 mod compare;
 mod conventions;
 mod counterparts;
+mod declared;
 mod fields;
 mod graph;
 mod json;
 mod messages;
+mod partial;
 mod problem;
 mod protobuf;
+mod resolution;
 mod text;
 
 use std::collections::BTreeSet;
@@ -23,13 +26,14 @@ use crate::api::SchemaType;
 use crate::compat::formats;
 use crate::compat::model::profile::CONFLUENT_8_3;
 use crate::schema::{Reading, Reference};
-use cause::Cause;
-use graph::Graph;
+use resolution::{outline, resolve};
 
 pub use crate::compat::formats::{Parsed, Unreadable};
 pub(crate) use additions::{Addition, first_addition};
 pub use cause::Effect;
+pub(crate) use declared::{FieldKeys, declared_fields};
 pub use fields::{Field, Fields};
+pub(crate) use partial::PartialReader;
 pub use problem::Problem;
 
 /// Parses a writer's schema (`Reading::Stored`) or a consumer's (`Reading::New`), independently of any registry.
@@ -64,23 +68,6 @@ pub fn fields(writer: &Parsed) -> Fields {
 /// Returns the paths of [`fields`] that `reader` reads.
 pub fn fields_read(reader: &Parsed, writer: &Parsed) -> BTreeSet<String> {
     fields::received(&outline(writer), &resolve(reader, writer))
-}
-
-fn resolve(reader: &Parsed, writer: &Parsed) -> Graph {
-    match (reader, writer) {
-        (Parsed::Avro(reader), Parsed::Avro(writer)) => avro::resolve(reader, writer),
-        (Parsed::Protobuf(reader), Parsed::Protobuf(writer)) => protobuf::resolve(reader, writer),
-        (Parsed::Json(_), Parsed::Json(_)) => json::resolve(Some(reader), writer),
-        _ => Graph::of(Cause::Format { reader: reader.schema_type(), writer: writer.schema_type() }),
-    }
-}
-
-/// Builds the graph for a reader that reads every field of `writer`.
-fn outline(writer: &Parsed) -> Graph {
-    match writer {
-        Parsed::Json(_) => json::resolve(None, writer),
-        _ => resolve(writer, writer),
-    }
 }
 
 #[cfg(test)]

@@ -38,7 +38,10 @@ pub async fn drive(
 ) -> (SchemaConsumerStatus, Observed) {
     let (key, spec, meta) = (key_of(consumer), &consumer.spec, &consumer.metadata);
     let before = newest(consumer.status.as_ref(), meta.resource_version.as_deref(), state.own.written.as_ref());
-    let before = before.cloned().unwrap_or_default();
+    let mut before = before.cloned().unwrap_or_default();
+    if let Some(written) = &state.own.written {
+        pods::restore_dropped_fields(&mut before, &written.status);
+    }
     let outdated = env.index().consumers.take_outdated(&key);
     state.own.outdated_since = state.own.outdated_since.max(outdated).max(state.is_requested.then(Instant::now));
     let subject = env
@@ -66,7 +69,7 @@ pub async fn drive(
             state.mark_edited(Instant::now());
         }
         if let Some(assessment) = pods::assess_rollout(consumer, text.as_ref(), Some(&before), env).await {
-            rollout = ObservedRollout::Assessed(assessment);
+            rollout = ObservedRollout::Assessed(Box::new(assessment));
         }
         check(consumer, (&subject, text), (&before, &mut alias_of), env, state).await
     };
@@ -219,5 +222,9 @@ async fn read(
             readability = check(earlier).await?;
         }
     }
-    Ok(Reading { latest, epoch, level, versions, references, readability })
+    let mut fields = None;
+    if pods::are_followed(consumer, &session.env) {
+        fields = session.blocking(move || inputs.0.declared_fields()).await.flatten();
+    }
+    Ok(Reading { latest, epoch, level, versions, references, readability, fields })
 }

@@ -3,6 +3,7 @@
 pub mod advice;
 pub mod drive;
 pub mod fault;
+pub mod flagger;
 pub mod impact;
 pub mod impact_messages;
 pub mod loader;
@@ -13,6 +14,7 @@ mod pods;
 pub mod readability;
 pub mod reader;
 pub mod rollout;
+mod rollout_fields;
 mod rollout_messages;
 pub mod source;
 pub mod status;

@@ -6,7 +6,11 @@ use std::time::Duration;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 use k8s_openapi::jiff::{SignedDuration, Timestamp};
 
-use crate::api::{ConsumerPods, LabelOperator, PodDeclaration, PodSelector, Reason, RolloutStatus};
+use super::rollout_fields;
+use crate::api::{
+    AdviceStatus, ConsumerPods, EarlierPods, LabelOperator, PodDeclaration, PodSelector, Reason, RolloutStatus,
+};
+use crate::compat::consumer::FieldKeys;
 use crate::matching::{Labels, has_labels};
 
 /// The CRD's limit for `status.rollout.declarations`.
@@ -58,8 +62,9 @@ pub enum Awaited {
         pods: PodNames,
         match_current: bool,
     },
+    /// No current pod is Ready.
     UnreadyPods(PodNames),
-    /// The current pods are Ready, but the rollout may still be undone.
+    /// A current pod is Ready, but the rollout may still be undone.
     MinReady {
         until: Timestamp,
     },
@@ -94,11 +99,17 @@ pub struct Assessment {
     pub record: RolloutStatus,
     /// None if the text is rolled out.
     pub awaited: Option<Awaited>,
+    /// The fields of the other texts that pods may read with, up to this assessment. None if they are unknown.
+    pub earlier_fields: Option<FieldKeys>,
+    /// The warning about pods that the selector omits.
+    pub advice: Option<AdviceStatus>,
 }
 
 pub fn assess(rollout: &Rollout<'_>) -> Assessment {
     let mut record = rollout.record.cloned().unwrap_or_default();
     declare(&mut record, rollout);
+    rollout_fields::declare(&mut record.schemas, rollout.fingerprint);
+    let earlier_fields = earlier_fields(&mut record, rollout);
     let awaited = match rollout.pods {
         Ok(pods) => {
             record_templates(&mut record, pods);
@@ -106,7 +117,33 @@ pub fn assess(rollout: &Rollout<'_>) -> Assessment {
         }
         Err(error) => Some(Awaited::Unknown(error)),
     };
-    Assessment { record, awaited }
+    if awaited.is_none() {
+        rollout_fields::restart(&mut record.schemas, rollout.fingerprint, /* is_rolled_out */ true);
+    }
+    Assessment { record, awaited, earlier_fields, advice: None }
+}
+
+/// The recorded fields of the other texts, if the record accounts for every pod.
+fn earlier_fields(record: &mut RolloutStatus, rollout: &Rollout<'_>) -> Option<FieldKeys> {
+    let running = rollout.pods.ok()?.iter().filter(|pod| pod.can_run());
+    let unknown: Vec<_> = running.filter(|pod| !has_known_revision(pod, record, rollout.fingerprint)).collect();
+    if unknown.is_empty() {
+        return rollout_fields::of_other_texts(&record.schemas, rollout.fingerprint);
+    }
+    // Its workload may start such a pod again, so the record stays void until the next rollout.
+    let may_be_declared_soon = |pod: &&Pod| text_of(pod, record).is_none() && rollout.is_within_grace(pod.created_at);
+    if !unknown.iter().all(may_be_declared_soon) {
+        rollout_fields::restart(&mut record.schemas, rollout.fingerprint, /* is_rolled_out */ false);
+    }
+    None
+}
+
+/// Whether a pod reads with the declared text, or with one in `record.schemas`.
+fn has_known_revision(pod: &Pod, record: &RolloutStatus, declared: &str) -> bool {
+    let Some(declaration) = declaration_of(pod, record) else { return false };
+    let is_template_known = pod.template().is_none_or(|template| declaration.templates.contains(template));
+    declaration.fingerprint == declared
+        || (is_template_known && rollout_fields::contains(&record.schemas, &declaration.fingerprint))
 }
 
 /// Adds the declared text and selector to the record, if either is new.
@@ -189,19 +226,22 @@ fn required_values(selector: &PodSelector) -> impl Iterator<Item = (&String, &[S
 
 /// The fingerprint of the text that a pod reads with, if the record knows it.
 fn text_of<'a>(pod: &Pod, record: &'a RolloutStatus) -> Option<&'a str> {
-    let newest = record.declarations.iter().rfind(|declaration| pod.is_declared_by(declaration))?;
-    Some(&newest.fingerprint)
+    Some(&declaration_of(pod, record)?.fingerprint)
+}
+
+fn declaration_of<'a>(pod: &Pod, record: &'a RolloutStatus) -> Option<&'a PodDeclaration> {
+    record.declarations.iter().rfind(|declaration| pod.is_declared_by(declaration))
 }
 
 fn await_earlier_pods(record: &mut RolloutStatus, pods: &[Pod], rollout: &Rollout<'_>) -> Option<Awaited> {
     let is_earlier = |pod: &&Pod| pod.can_run() && text_of(pod, record) != Some(rollout.fingerprint);
     let earlier: Vec<_> = pods.iter().filter(is_earlier).collect();
     let oldest = earlier.iter().map(|pod| pod.created_at).min()?;
-    // A very young pod may have a new version label that the consumer is about to declare.
-    if rollout.now.duration_since(oldest) >= SignedDuration::try_from(rollout.grace).unwrap_or_default() {
+    if !rollout.is_within_grace(oldest) {
         record.rolled_out = None;
     }
     record.succeeded_at = None;
+    record.earlier_pods = Some(EarlierPods { running: true, gone_at: None });
     let current = rollout.spec.current.clone().unwrap_or_default();
     let match_current = earlier.iter().any(|pod| pod.matches(&current));
     Some(Awaited::EarlierPods { pods: PodNames::of(earlier), match_current })
@@ -209,7 +249,12 @@ fn await_earlier_pods(record: &mut RolloutStatus, pods: &[Pod], rollout: &Rollou
 
 fn await_current_pods(record: &mut RolloutStatus, pods: &[Pod], rollout: &Rollout<'_>) -> Option<Awaited> {
     if record.rolled_out.as_deref() == Some(rollout.fingerprint) {
+        record.earlier_pods = None;
         return None;
+    }
+    // Recording each time that an earlier pod is seen would write the status at every list.
+    if record.earlier_pods.as_ref().is_some_and(|earlier| earlier.running) {
+        record.earlier_pods = Some(EarlierPods { running: false, gone_at: Some(whole_seconds(rollout.now)) });
     }
     let current: Vec<_> = pods.iter().filter(|pod| text_of(pod, record) == Some(rollout.fingerprint)).collect();
     // The time is recorded, because a CronJob deletes its finished pods.
@@ -217,18 +262,12 @@ fn await_current_pods(record: &mut RolloutStatus, pods: &[Pod], rollout: &Rollou
     let succeeded_at = current.iter().filter_map(|pod| pod.succeeded_at()).chain(recorded_success).min();
     record.succeeded_at = succeeded_at.map(Time);
 
-    // A CronJob always has a young pod, so one success stands for its later runs.
-    let deciding = || current.iter().copied().filter(|pod| !(pod.runs_once && succeeded_at.is_some()));
-    let unready: Vec<_> = deciding().filter(|pod| pod.state == PodState::NotReady).collect();
-    if !unready.is_empty() {
-        return Some(Awaited::UnreadyPods(PodNames::of(unready)));
-    }
-    let ready_since = deciding().filter_map(Pod::ready_since).max();
-    // A finished migration says nothing about servers that have failed or are being replaced.
-    let lacks_server = ready_since.is_none() && current.iter().any(|pod| !pod.runs_once);
-    let Some(since) = ready_since.max(succeeded_at).filter(|_| !lacks_server) else {
-        return Some(Awaited::NoPods);
+    let healthy_since = match healthy_since(&current, succeeded_at) {
+        Ok(since) => since,
+        Err(awaited) => return Some(awaited),
     };
+    let earlier_gone_at = record.earlier_pods.as_ref().and_then(|earlier| earlier.gone_at.as_ref());
+    let since = earlier_gone_at.map_or(healthy_since, |gone_at| healthy_since.max(gone_at.0));
     let min_ready = SignedDuration::from_secs(rollout.spec.min_ready_seconds.into());
     let until = since.saturating_add(min_ready).unwrap_or(Timestamp::MAX);
     if rollout.now < until {
@@ -236,7 +275,24 @@ fn await_current_pods(record: &mut RolloutStatus, pods: &[Pod], rollout: &Rollou
     }
     record.rolled_out = Some(rollout.fingerprint.to_owned());
     record.succeeded_at = None;
+    record.earlier_pods = None;
     None
+}
+
+/// Since when one of the current pods has worked. The others may be starting or crashing.
+fn healthy_since(current: &[&Pod], succeeded_at: Option<Timestamp>) -> Result<Timestamp, Awaited> {
+    // A finished migration says nothing about servers that have failed or are being replaced.
+    let has_servers = current.iter().any(|pod| !pod.runs_once);
+    // A CronJob always has a young pod, so one success stands for its later runs.
+    if !has_servers && let Some(succeeded_at) = succeeded_at {
+        return Ok(succeeded_at);
+    }
+    let deciding = current.iter().copied().filter(|pod| !(has_servers && pod.runs_once));
+    if let Some(ready_since) = deciding.clone().filter_map(Pod::ready_since).min() {
+        return Ok(ready_since);
+    }
+    let unready: Vec<_> = deciding.filter(|pod| pod.state == PodState::NotReady).collect();
+    Err(if unready.is_empty() { Awaited::NoPods } else { Awaited::UnreadyPods(PodNames::of(unready)) })
 }
 
 /// The API server stores times in whole seconds.
@@ -244,8 +300,15 @@ fn whole_seconds(time: Timestamp) -> Time {
     Time(Timestamp::from_second(time.as_second()).unwrap_or(time))
 }
 
+impl Rollout<'_> {
+    /// A very young pod may have a new version label that the consumer is about to declare.
+    fn is_within_grace(&self, created_at: Timestamp) -> bool {
+        self.now.duration_since(created_at) < SignedDuration::try_from(self.grace).unwrap_or_default()
+    }
+}
+
 impl Pod {
-    fn matches(&self, selector: &PodSelector) -> bool {
+    pub fn matches(&self, selector: &PodSelector) -> bool {
         has_labels(&self.labels, selector.match_labels.as_ref(), selector.match_expressions.as_deref())
     }
 
