@@ -3,7 +3,7 @@
 use super::audit_history::Audit;
 use super::drive::Outcome;
 use super::plan::{Observed, Plan};
-use crate::api::{LevelStatus, Reason, SubjectConfigStatus};
+use crate::api::{AdviceStatus, LevelStatus, Reason, SubjectConfigStatus};
 use crate::compat::advice::Code;
 use crate::reconcile::common::messages::{paused_message, registry_not_found, waiting_for_registry};
 use crate::reconcile::producer::obstacle::{NOT_FINDABLE, Obstacle};
@@ -13,6 +13,9 @@ use crate::registry::LevelInForce;
 
 /// The CRD's limit for `status.plan`.
 const MAX_PLAN: usize = 1024;
+
+/// The advice code for a subject name that looks like a pattern.
+pub const WILDCARD_IN_SUBJECT: &str = "WildcardInSubject";
 
 /// The status to write, or None to keep the current one.
 pub fn status(outcome: &Outcome) -> Option<SubjectConfigStatus> {
@@ -34,6 +37,14 @@ pub fn status(outcome: &Outcome) -> Option<SubjectConfigStatus> {
         Some(obstacles) => advice.extend(obstacles.iter().map(Obstacle::advice)),
         None => advice.extend(before.advice.iter().filter(|advice| advice.code == NOT_FINDABLE).cloned()),
     }
+    let has_versions = match audit {
+        Audit::Done(_) => true,
+        Audit::NoVersions => false,
+        Audit::NotRead => before.history.is_some(),
+    };
+    if !has_versions && let Ok(subject) = &observed.subject {
+        advice.extend(wildcard_advice(subject.as_str()));
+    }
     Some(SubjectConfigStatus {
         observed_generation: Some(observed.generation),
         subject: observed.subject.as_ref().ok().map(ToString::to_string),
@@ -53,6 +64,18 @@ pub fn status(outcome: &Outcome) -> Option<SubjectConfigStatus> {
         advice,
         conditions: conditions(&verdict, &before.conditions, observed.generation, &observed.now),
     })
+}
+
+fn wildcard_advice(subject: &str) -> Option<AdviceStatus> {
+    if !subject.contains(['*', '?']) {
+        return None;
+    }
+    let message = format!(
+        "{:?} is taken as the name of one subject, not as a pattern; to set the level of many subjects, use \
+         spec.levels of the registry resource",
+        one_line(subject, 200)
+    );
+    Some(AdviceStatus { code: WILDCARD_IN_SUBJECT.to_owned(), message, path: None })
 }
 
 pub fn level_status(level: LevelInForce) -> LevelStatus {
