@@ -165,6 +165,8 @@ pub mod condition {
     pub(crate) const ROLLED_OUT: &str = "RolledOut";
     /// Whether the last attempt to back up the registry succeeded. Present only with `spec.backup`.
     pub(crate) const BACKED_UP: &str = "BackedUp";
+    /// Whether the matching subjects have their levels. Present only with `spec.levels`.
+    pub(crate) const LEVELS_APPLIED: &str = "LevelsApplied";
     /// Whether every known id still stands for its schema.
     pub(crate) const IDS_INTACT: &str = "IdsIntact";
     /// Holds the record of a loss as JSON. Present only while true.

@@ -361,7 +361,8 @@ pub struct CompatibilityStatus {
 
     /// The source of the level: Subject, Global or RegistryDefault. Planned: it would be set, but management is
     /// Observe. SubjectConfig: declared there, but not enforced by the registry. Schema: spec.compatibility is stricter
-    /// than the registry. Unknown: the account may not read the level.
+    /// than the registry. RegistryLevels: spec.levels of a registry resource. Unknown: the account may not read the
+    /// level.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 64))]
     pub level_source: Option<String>,

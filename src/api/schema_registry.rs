@@ -9,6 +9,7 @@ use super::access::AccessRule;
 use super::backup::{BackupSpec, BackupStatus};
 use super::common::conditions_schema;
 use super::credentials::{Auth, Header, Tls};
+use super::levels::{LevelEntry, LevelEntryStatus};
 use super::policy::SchemaPolicy;
 use super::recorded::LossStatus;
 use super::vocabulary::{Level, Mode};
@@ -110,6 +111,11 @@ pub struct SchemaRegistrySpec {
     /// Settings of the whole registry, or of spec.context if that is set. Unset fields are not managed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub global: Option<GlobalConfig>,
+    /// Levels for groups of subjects, including those that other clients create. The first matching entry applies,
+    /// unless a SubjectConfig sets the subject's level. A subject that stops matching keeps its level.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 64))]
+    pub levels: Vec<LevelEntry>,
     /// The namespaces that may use this registry, and their permissions. One rule must permit everything that a
     /// resource declares. Unset: nobody for a ClusterSchemaRegistry, and no restriction for a SchemaRegistry.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -317,6 +323,16 @@ pub struct SchemaRegistryStatus {
     /// The mode of subjects that have none of their own.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub mode: Option<Mode>,
+
+    /// The result of each entry of spec.levels at the last drift check. The condition LevelsApplied sums them up.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 64))]
+    pub levels: Vec<LevelEntryStatus>,
+
+    /// Digests of the inherited settings that were copied to the subjects of spec.levels.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 16), inner(length(max = 64)))]
+    pub inherited_settings: Vec<String>,
 
     /// The newest backup. Absent without spec.backup.
     #[serde(default, skip_serializing_if = "Option::is_none")]

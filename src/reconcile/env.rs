@@ -49,6 +49,8 @@ pub struct Env {
     pub given_policies: std::collections::HashMap<ObjectKey, GivenPolicies>,
     /// In a dry run, the `spec.global` that another resource of the input would write for the users of a registry resource.
     pub planned_globals: std::collections::HashMap<ObjectKey, GlobalConfig>,
+    /// In a dry run, where every registry resource only observes, those that are declared to write.
+    pub(crate) planned_writers: std::collections::HashSet<ObjectKey>,
     pub connections: Connections,
     pub(crate) index: Mutex<Index>,
     pub subject_locks: SubjectLocks,
@@ -72,6 +74,7 @@ impl Env {
             planned_on: Default::default(),
             given_policies: Default::default(),
             planned_globals: Default::default(),
+            planned_writers: Default::default(),
             index: Mutex::default(),
             subject_locks: SubjectLocks::default(),
             late_writes: LateWrites::default(),

@@ -15,6 +15,7 @@ pub mod guarded;
 pub mod history;
 pub mod index;
 pub mod installation;
+pub(crate) mod levels;
 pub(crate) mod producer;
 pub mod resources;
 pub mod retries;

@@ -14,6 +14,7 @@ use futures::{StreamExt, stream};
 
 use crate::api::{LevelStatus, ManagedKind, Schema, SubjectConfig};
 use crate::controller::context::Context;
+use crate::reconcile::bindings::levels::REGISTRY_LEVELS;
 use crate::reconcile::consumer::owner::needs_polling;
 use crate::reconcile::schema::references::tracks_latest;
 use crate::reconcile::schema::report::status::is_converged as schema_is_converged;
@@ -21,8 +22,8 @@ use crate::reconcile::settings::declared;
 use crate::reconcile::subject_config::readiness::{has_history_findings, is_converged as config_is_converged};
 use crate::reconcile::subject_config::status::level_status;
 use crate::reconcile::{Connection, ObjectKey, subject_of};
-use crate::registry::Priority;
 use crate::registry::admin::LEVEL;
+use crate::registry::{LevelSource, Priority};
 use crate::schema::{Subject, Version};
 
 /// A converged subject gets a full reconcile once in this many ticks.
@@ -211,7 +212,12 @@ fn latest_of(schema: &Schema) -> Option<i64> {
 
 fn schema_level(schema: &Schema) -> Option<LevelStatus> {
     let in_status = schema.status.as_ref()?.compatibility.as_ref()?;
-    Some(LevelStatus { level: in_status.level?, level_source: in_status.level_source.clone()? })
+    let level_source = match in_status.level_source.as_deref()? {
+        // To the registry, it is the subject's own level.
+        REGISTRY_LEVELS => LevelSource::Subject.to_string(),
+        source => source.to_owned(),
+    };
+    Some(LevelStatus { level: in_status.level?, level_source })
 }
 
 fn config_level(config: &SubjectConfig) -> Option<&LevelStatus> {

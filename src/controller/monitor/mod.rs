@@ -5,6 +5,7 @@
 mod backups;
 pub mod drift;
 pub mod ids;
+mod levels;
 pub mod secrets;
 
 use std::sync::Arc;
@@ -37,7 +38,8 @@ pub async fn run(connection: Arc<Connection>, spec: SchemaRegistrySpec, context:
     };
     let ids = ids::run(&connection, &context);
     let backups = backups::run(&connection, &context);
-    tokio::join!(monitor(connection.clone(), context.clone()), reload_credentials, ids, backups);
+    let levels = levels::run(&connection, &context);
+    tokio::join!(monitor(connection.clone(), context.clone()), reload_credentials, ids, backups, levels);
 }
 
 /// Tests the new credentials, and retries everything that the old ones may have blocked.

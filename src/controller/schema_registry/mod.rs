@@ -2,6 +2,7 @@
 
 mod backup;
 mod ids;
+mod levels;
 mod report;
 mod status;
 
@@ -65,6 +66,7 @@ async fn connect(
     // A user has changed the reconcile annotation.
     if state.is_requested {
         connection.reconnect.notify_one();
+        connection.levels.sweep_requested.notify_one();
     }
     state.own.settings.begin(&connection, state.is_requested);
     let server = connection.server().await?;

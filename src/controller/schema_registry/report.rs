@@ -8,7 +8,7 @@ use kube::{Api, Resource, ResourceExt};
 
 use super::ids::IdReport;
 use super::status::{Observed, status, verdict};
-use super::{backup, ids};
+use super::{backup, ids, levels};
 use crate::api::{ClusterSchemaRegistry, Reason, SchemaRegistry, SchemaRegistryStatus, condition, find_condition};
 use crate::controller::context::{Context, RegistryState};
 use crate::controller::report::events::Transition;
@@ -54,7 +54,7 @@ pub async fn report(
     }
 }
 
-/// Builds the status from the connection's health, its backups and its schema ids.
+/// Builds the status from the connection's health, its backups, its levels and its schema ids.
 fn next_status(
     registry: &SchemaRegistry,
     before: &SchemaRegistryStatus,
@@ -67,6 +67,9 @@ fn next_status(
 
     let backups = connection.as_ref().map(|connection| lock(&connection.backup).clone()).unwrap_or_default();
     backup::add(&mut next, registry, backups, before, &now);
+
+    let last_sweep = connection.as_ref().and_then(|connection| lock(&connection.levels.last_sweep).clone());
+    levels::add(&mut next, registry, last_sweep, before, &now);
 
     let known_ids = connection.map(|connection| {
         // An annotation may have just accepted a loss of ids, so update the connection from the resource first.

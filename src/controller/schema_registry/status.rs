@@ -51,6 +51,8 @@ pub fn status(
             identity: Some(identity.clone()),
             compatibility: server.global.level,
             mode: Some(server.global.mode),
+            levels: before.levels.clone(),
+            inherited_settings: before.inherited_settings.clone(),
             backup: before.backup.clone(),
             loss: before.loss.clone(),
             conditions,

@@ -4,13 +4,21 @@
 //! stores only one for a subject. The SubjectConfig that owns the subject takes precedence over the Schema.
 
 use crate::api::Level;
-use crate::reconcile::ObjectKey;
+use crate::reconcile::{ObjectKey, registry_name};
+
+/// The `levelSource` in a Schema's status for a level from `spec.levels`.
+pub const REGISTRY_LEVELS: &str = "RegistryLevels";
 
 /// Where a level is declared.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Declarer {
     Schema,
     Config(ObjectKey),
+    /// An entry of a registry resource's `spec.levels`.
+    Entry {
+        registry: ObjectKey,
+        index: usize,
+    },
 }
 
 impl std::fmt::Display for Declarer {
@@ -18,6 +26,7 @@ impl std::fmt::Display for Declarer {
         match self {
             Declarer::Schema => f.write_str("spec.compatibility"),
             Declarer::Config(key) => write!(f, "SubjectConfig \"{}/{}\"", key.namespace, key.name),
+            Declarer::Entry { registry, index } => write!(f, "spec.levels[{index}] of {}", registry_name(registry)),
         }
     }
 }

@@ -3,6 +3,7 @@
 //! Pure. The operator calls it with the resources in its caches, and the command line with those of one environment.
 
 pub mod access;
+pub mod entries;
 pub mod levels;
 pub mod registries;
 pub mod request;

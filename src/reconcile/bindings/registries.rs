@@ -7,7 +7,7 @@ use std::borrow::Cow;
 
 use super::access::{self, Denied};
 use super::request::Request;
-use crate::api::{AccessRule, Management, SchemaRegistry};
+use crate::api::{AccessRule, Management, Role, SchemaRegistry};
 use crate::matching::Namespace;
 use crate::policy::{Origin, PolicySet};
 use crate::reconcile::connection::registry_id::{Address, RegistryId};
@@ -61,6 +61,11 @@ impl RegistryResource<'_> {
         }
     }
 
+    /// Whether the operator writes through this resource.
+    pub fn writes(&self) -> bool {
+        self.object.spec.management == Management::Full && self.object.spec.role != Some(Role::Replica)
+    }
+
     fn context(&self) -> Option<&str> {
         context_of(&self.object.spec)
     }
@@ -100,7 +105,7 @@ impl RegistryResource<'_> {
 }
 
 impl<'a> Bindings<'a> {
-    /// `around` has every ClusterSchemaRegistry. Only [`Self::global_sources`] also needs the namespaced resources.
+    /// `around` has every ClusterSchemaRegistry. Only the sources of settings and levels also need the others.
     pub fn new(own: RegistryResource<'a>, around: impl Iterator<Item = RegistryResource<'a>>) -> Bindings<'a> {
         let others: Vec<_> = around.filter(|other| other.key != own.key).collect();
         Bindings { id: own.id_among(&others), own, others }
@@ -191,6 +196,27 @@ impl<'a> Bindings<'a> {
         }
         let of_own_kind = writing.filter(|other| other.key.is_cluster_scoped() == self.own.key.is_cluster_scoped());
         sources.extend(of_own_kind.filter(|other| self.has_same_registry(other)));
+        sources
+    }
+
+    /// The ClusterSchemaRegistries that keep the own resource from applying its `spec.levels`.
+    pub fn level_managers(&self) -> impl Iterator<Item = &RegistryResource<'a>> {
+        self.global_managers().chain(self.governing())
+    }
+
+    /// The resources whose `spec.levels` may apply to the own subjects. In each context, the oldest one writes them.
+    /// Another resource counts only if it `writes`.
+    pub fn level_sources(&self, writes: impl Fn(&RegistryResource<'_>) -> bool) -> Vec<&RegistryResource<'a>> {
+        let has_levels = |source: &RegistryResource<'_>| !source.object.spec.levels.is_empty();
+        let is_managed = self.level_managers().next().is_some();
+        let is_shared = is_managed || self.own.key.is_cluster_scoped();
+        let mut sources = Vec::new();
+        if has_levels(&self.own) && !is_managed {
+            sources.push(&self.own);
+        }
+        let entitled = self.others.iter().filter(|other| other.key.is_cluster_scoped() == is_shared);
+        let writing = entitled.filter(|other| has_levels(other) && writes(other));
+        sources.extend(writing.filter(|other| other.id_among(&self.others).shares_settings(&self.id)));
         sources
     }
 }

@@ -90,6 +90,25 @@ fn sources_of_the_global_settings(#[case] all: Vec<SchemaRegistry>, #[case] expe
     assert_eq!(names.join(" "), expected);
 }
 
+fn with_levels(name: &str, mut spec: Value) -> SchemaRegistry {
+    spec["levels"] = json!([{"subjects": ["*"], "compatibility": "FULL"}]);
+    registry(name, spec)
+}
+
+#[rstest]
+#[case::own(vec![with_levels("shop/own", json!({}))], "own")]
+#[case::shared_replaces_own(vec![with_levels("shop/own", json!({})), with_levels("main", json!({}))], "main")]
+#[case::shared_declares_none(vec![with_levels("shop/own", json!({})), registry("main", json!({}))], "")]
+#[case::another_namespace(vec![tenant(), with_levels("bank/peer", json!({}))], "peer")]
+#[case::tenant_of_the_own_registry(vec![registry("main", json!({})), with_levels("bank/peer", json!({}))], "")]
+#[case::only_observed(vec![tenant(), with_levels("main", json!({"management": "Observe"}))], "")]
+#[case::another_registry(vec![tenant(), elsewhere(with_levels("main", json!({})))], "")]
+fn sources_of_the_levels(#[case] all: Vec<SchemaRegistry>, #[case] expected: &str) {
+    let bindings = bindings(&all);
+    let sources = bindings.level_sources(|other| other.writes());
+    assert_eq!(sources.iter().map(|source| source.key.name.as_str()).collect::<String>(), expected);
+}
+
 #[rstest]
 #[case::nobody_grants(allowing("main", json!({})), false)]
 #[case::shared_grants(allowing("main", json!({"block": true})), true)]

@@ -45,6 +45,7 @@ use self::shared_check::SharedCheck;
 use self::subject_views::SubjectViews;
 use self::suspension::Suspension;
 use self::version_cache::VersionCache;
+use super::levels::state::LevelsState;
 use super::{ObjectKey, RegistryFailure, Result, Timings, key_of, registry_name};
 use crate::api::{ImplementationChoice, Management, Reason, Role, SchemaRegistry};
 use crate::registry::auth::Credentials;
@@ -70,6 +71,7 @@ pub struct Connection {
     pub resource: SchemaRegistry,
     /// Whether `spec.global` still has to be written for the first time.
     pub global_pending: std::sync::atomic::AtomicBool,
+    pub(crate) levels: LevelsState,
     /// Private, so that every read is tracked (`reads`) and every write is guarded (`writer`).
     client: Client,
     /// Bounds concurrent reconciles. Each holds one permit throughout.
@@ -150,6 +152,7 @@ impl Connection {
             management: if spec.role == Some(Role::Replica) { Management::Observe } else { spec.management },
             resource: resource.clone(),
             global_pending: spec.global.is_some().into(),
+            levels: LevelsState::default(),
             timings,
             drift_check: timings.drift_check.unwrap_or(drift_check),
             status_changed: Notify::new(),

@@ -56,7 +56,9 @@ pub async fn load(
     manifests.default_namespaces();
     let config_maps = manifests.config_maps.drain(..).map(|config_map| (key_of(&config_map), config_map)).collect();
     let objects = Arc::new(MemoryStore { config_maps, ..MemoryStore::default() });
+    let writers = manifests.registries.iter().filter(|registry| RegistryResource::unprobed(registry).writes());
     let env = Env {
+        planned_writers: writers.map(key_of).collect(),
         run: RunSettings { shows_history: !manifests.hides_statuses, ..RunSettings::DRY_RUN },
         trusts_enforcement: true,
         planned_globals: planned_globals(&manifests.registries),

@@ -14,6 +14,7 @@ use super::{references_of, with_references};
 use crate::api::{Follow, Level, ManagedKind, RECONCILE_ANNOTATION, Schema, SchemaStatus};
 use crate::ids::known::Annotations;
 use crate::reconcile::connection::Listing;
+use crate::reconcile::levels::owner::entry_for;
 use crate::reconcile::subject_config::readiness;
 use crate::reconcile::{Claim, Connection, Env, key_of, subject_of};
 use crate::registry::{RegistryError, Stored};
@@ -70,7 +71,10 @@ pub async fn verify(schema: &Schema, env: &Env) -> Option<()> {
                 }
                 config.spec.compatibility
             }
-            None => schema.spec.compatibility.or(server.global.level),
+            None => {
+                let of_entry = entry_for(registry, &subject, env).map(|entry| entry.level);
+                of_entry.or(schema.spec.compatibility).or(server.global.level)
+            }
         },
         is_owner: env.claim(ManagedKind::Schema, &key) == Claim::Owner
             && env.authorize(&connection.resource, schema, &subject).is_ok(),

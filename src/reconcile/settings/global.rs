@@ -66,6 +66,6 @@ pub fn managed_by(shared: &ObjectKey) -> RegistryFailure {
 }
 
 /// Sorts older resources first, then by namespace and name.
-fn rank(registry: &SchemaRegistry) -> impl Ord + use<> {
+pub(crate) fn rank(registry: &SchemaRegistry) -> impl Ord + use<> {
     (registry.metadata.creation_timestamp.clone(), key_of(registry))
 }

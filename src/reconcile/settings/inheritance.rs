@@ -187,7 +187,7 @@ pub fn is_unchanged_copy(copies: &[String], name: &str, value: &Value) -> bool {
 }
 
 /// The status entry for a copy. It holds a digest, because rule sets are large and may be confidential.
-fn entry(name: &str, value: &Value) -> String {
+pub(crate) fn entry(name: &str, value: &Value) -> String {
     let mut value = value.clone();
     value.sort_all_objects();
     let digest: String = Sha256::digest(value.to_string()).iter().take(4).map(|byte| format!("{byte:02x}")).collect();

@@ -3,8 +3,9 @@
 use super::plan::{Observed, Snapshot};
 use super::readiness::is_in_sync;
 use super::state::ConfigState;
-use crate::api::{ManagedKind, Schema, SubjectConfig, SubjectConfigStatus};
+use crate::api::{Level, ManagedKind, Schema, SubjectConfig, SubjectConfigStatus};
 use crate::reconcile::common::naming::config_subject;
+use crate::reconcile::levels::owner::entry_for;
 use crate::reconcile::schema::overrides;
 use crate::reconcile::settings::{Copying, Goal, Task, Tracker, declared, found, only_level};
 use crate::reconcile::{Env, NoSession, Result, Timings, key_of, within_the_hour};
@@ -47,9 +48,17 @@ pub fn goal(config: &SubjectConfig, recorded: Option<Vec<String>>, is_new: bool,
     };
     let (level, is_overriding) =
         env.schema_of(&key_of(config)).and_then(|key| env.with_schema(&key, read)).unwrap_or_default();
+    let level = level.or_else(|| level_of_entry(config, env));
     let copying = Copying { recorded, is_new, reserved: level.map(only_level).unwrap_or_default() };
     // Do not maintain copies during an override: its level NONE would look like another client's edit of a copy.
     Goal::Declared(declared(&config.spec), Some(copying).filter(|_| !is_overriding))
+}
+
+/// The level that `spec.levels` gives the subject of a SubjectConfig that declares none.
+fn level_of_entry(config: &SubjectConfig, env: &Env) -> Option<Level> {
+    let subject = subject(config, env).ok()?;
+    let registry = key_of(config).registry(&config.spec.registry_ref);
+    env.with_registry(&registry, |registry| entry_for(registry, &subject, env))?.map(|entry| entry.level)
 }
 
 pub async fn snapshot(

@@ -14,6 +14,7 @@ mod deleted_connections;
 mod deleted_namespaces;
 mod deletion_messages;
 mod diagnostics;
+mod level_entries;
 pub mod levels;
 mod observe_and_pause;
 mod older_confluent;

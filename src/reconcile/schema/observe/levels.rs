@@ -8,7 +8,9 @@
 use tokio::time::Instant;
 
 use crate::api::{Level, Management, Mode, Reason, Schema, SchemaStatus, SubjectConfig};
+use crate::reconcile::bindings::entries::MatchedEntry;
 use crate::reconcile::bindings::levels::{ConfigLevel, Standing, declared_levels};
+use crate::reconcile::levels::owner::entry_for;
 use crate::reconcile::schema::observed::Levels;
 use crate::reconcile::schema::{ConfigView, Declarer, Observed, SchemaState, Target, Update};
 use crate::reconcile::settings::task::Assessment;
@@ -55,7 +57,12 @@ pub async fn observe(
         config_levels.extend(levels_of_rivals(owner, target));
     }
 
-    let declarations = declared_levels(&key, schema.spec.compatibility, &config_levels);
+    let mut declarations = declared_levels(&key, schema.spec.compatibility, &config_levels);
+    let registry = &target.session.connection.resource;
+    let entry = if observed.settings.is_replica { None } else { entry_for(registry, &target.subject, env) };
+    if let Some(entry) = &entry {
+        entry.add_to(&mut declarations);
+    }
     let mut levels = Levels { required: declarations.required, ..Levels::default() };
     if let Some((own_level, Declarer::Schema)) = declarations.written {
         if !observed.settings.is_replica {
@@ -76,6 +83,11 @@ pub async fn observe(
         // The operator itself enforces a level that it cannot write.
         if levels.owner.is_none() {
             levels.required.insert(0, (own_level, Declarer::Schema));
+        }
+    } else if let Some(entry) = &entry {
+        level = observe_entry(entry, observed, level, target);
+        if level.is_some_and(|in_force| in_force.level == entry.level) {
+            levels.owner = Some(entry.declarer());
         }
     } else {
         levels.owner = declarations.written.map(|(_, config)| config);
@@ -156,6 +168,26 @@ fn planned(level: Level, current: Option<LevelInForce>, observed: &Observed) -> 
         || observed.latest().is_some_and(|latest| latest.is_spec());
     let planned = LevelInForce { level, source: LevelSource::Planned, own: current.and_then(|in_force| in_force.own) };
     if is_current { current } else { Some(planned) }
+}
+
+/// Asks the entry's registry resource to set its level, if that is due. Returns the level to evaluate at.
+fn observe_entry(
+    entry: &MatchedEntry,
+    observed: &Observed,
+    level: Option<LevelInForce>,
+    target: &Target,
+) -> Option<LevelInForce> {
+    if target.session.connection.management == Management::Observe {
+        let would_loosen = entry.may_loosen && level.is_some();
+        return if would_loosen { planned(entry.level, level, observed) } else { level };
+    }
+    let env = &target.session.env;
+    // The account of the entry's resource may be able to read a level that this one cannot.
+    let is_due = level.is_none_or(|in_force| in_force.own != Some(entry.level) && entry.may_replace(in_force.level));
+    if is_due && let Some(Ok(source)) = env.with_registry(&entry.registry, |registry| env.connect(registry)) {
+        source.levels.request(&target.subject);
+    }
+    level
 }
 
 /// Whether the SubjectConfig's level is in effect, and the level to evaluate at.

@@ -6,9 +6,11 @@
 
 use super::verdicts::{by_engine, engine_compared_versions, engine_violations, explained, incompatible};
 use crate::api::{CompatibilityStatus, LevelVerdict, LevelVerdicts, ViolationStatus};
+use crate::reconcile::bindings::levels::REGISTRY_LEVELS;
 use crate::reconcile::common::messages::versions;
 use crate::reconcile::one_line;
 use crate::reconcile::schema::{Declarer, Explained, Observed, Plan, Refused};
+use crate::registry::LevelSource;
 use crate::schema::Version;
 
 /// How many violations are listed; the summary counts them all.
@@ -65,7 +67,11 @@ fn level_and_source(
         && let Some(declared) = observed.unheld_level()
     {
         // The engine rejected the change at a declared level that the registry does not enforce.
-        let declarer = if observed.settings.required_by == Some(Declarer::Schema) { "Schema" } else { "SubjectConfig" };
+        let declarer = match observed.settings.required_by {
+            Some(Declarer::Schema) => "Schema",
+            Some(Declarer::Entry { .. }) => REGISTRY_LEVELS,
+            Some(Declarer::Config(_)) | None => "SubjectConfig",
+        };
         status.level = Some(declared);
         status.level_source = Some(declarer.to_owned());
         return Some(status);
@@ -74,7 +80,10 @@ fn level_and_source(
     match observed.reading() {
         Some(reading) if reading.level_is_known => {
             status.level = Some(reading.level.level);
-            status.level_source = Some(reading.level.source.to_string());
+            status.level_source = Some(match (reading.level.source, &observed.settings.levels.owner) {
+                (LevelSource::Subject, Some(Declarer::Entry { .. })) => REGISTRY_LEVELS.to_owned(),
+                (source, _) => source.to_string(),
+            });
         }
         Some(_) => status.level_source = Some("Unknown".to_owned()),
         None => {

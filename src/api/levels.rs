@@ -1,0 +1,56 @@
+//! `spec.levels` of a registry resource, and its status.
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use super::vocabulary::Level;
+
+/// One level for a group of subjects.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct LevelEntry {
+    /// Subject patterns, with an asterisk for any text and ? for one character. They match only within the registry's
+    /// context.
+    #[schemars(length(min = 1, max = 64), inner(length(min = 1, max = 1024)))]
+    pub subjects: Vec<String>,
+    /// The level of those subjects.
+    pub compatibility: Level,
+    /// Whether the level may replace one that rejects a change which it accepts. Default false: such subjects keep
+    /// their level.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub loosen: Option<bool>,
+}
+
+/// The result of one entry of spec.levels.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct LevelEntryStatus {
+    /// The entry's patterns.
+    #[schemars(length(max = 64), inner(length(max = 1024)))]
+    pub subjects: Vec<String>,
+    /// The number of subjects for which this is the first matching entry.
+    pub matched: i64,
+    /// How many of them have the entry's level.
+    pub in_sync: i64,
+    /// The others, by cause.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 16))]
+    pub left_alone: Vec<LeftAlone>,
+}
+
+/// The subjects that did not get an entry's level, for one cause.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct LeftAlone {
+    /// SubjectConfig, Stricter, WouldLoosen, Unreadable, Override, Planned or Failed.
+    #[schemars(length(max = 64))]
+    pub cause: String,
+    /// The number of subjects.
+    pub count: i64,
+    /// The first three of them.
+    #[schemars(length(max = 3), inner(length(max = 256)))]
+    pub examples: Vec<String>,
+}

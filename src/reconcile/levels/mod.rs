@@ -1,0 +1,12 @@
+//! Applies `spec.levels` of a registry resource to every matching subject.
+//!
+//! `owner` finds who sets a subject's level, and `plan` whether an entry may. A `sweep` visits the subjects and writes
+//! through `settings`, and `summary` counts the results. A Schema never writes an entry's level, because its account
+//! may lack that right: it asks for it through `state`.
+
+mod copies;
+pub mod owner;
+pub mod plan;
+pub mod state;
+pub mod summary;
+pub mod sweep;

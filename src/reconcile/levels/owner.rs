@@ -1,0 +1,80 @@
+//! Finds who sets a subject's level: a SubjectConfig, or the `spec.levels` of which registry resource. No IO.
+
+use std::sync::Arc;
+
+use crate::api::{ManagedKind, Reason, SchemaRegistry};
+use crate::reconcile::bindings::entries::{MatchedEntry, is_in_context};
+use crate::reconcile::bindings::registries::{Bindings, RegistryResource};
+use crate::reconcile::settings::global::rank;
+use crate::reconcile::{Env, Guarded, ObjectKey, RegistryFailure, Result, context_of, key_of, registry_name};
+use crate::schema::Subject;
+
+/// The entry that applies to a subject for the users of `registry`. None if a SubjectConfig sets its level.
+pub fn entry_for(registry: &SchemaRegistry, subject: &Subject, env: &Env) -> Option<MatchedEntry> {
+    let all = relevant_registries(env);
+    if !all.iter().any(|other| has_levels(other)) {
+        return None;
+    }
+    let name = subject.without_default_context();
+    let bindings = env.bindings(registry, &all);
+    let source = oldest_source(&bindings, env, |source| is_in_context(source, name))?;
+    let entry = MatchedEntry::find(source, name)?;
+    let has_config = config_of(registry, subject, env).is_some_and(|config| sets_level(&config, subject, env));
+    if has_config { None } else { Some(entry) }
+}
+
+/// Fails unless this resource may apply its `spec.levels`. That needs the same right as `spec.global`.
+pub fn check(registry: &SchemaRegistry, env: &Env) -> Result<()> {
+    let all = relevant_registries(env);
+    let bindings = env.bindings(registry, &all);
+    if let Some(shared) = bindings.level_managers().map(|shared| &shared.key).min() {
+        let shared = registry_name(shared);
+        let message = format!("this registry is managed by {shared}; ask its owner to take over spec.levels");
+        return Err(RegistryFailure::permanent(Reason::AccessDenied, message));
+    }
+    let oldest = oldest_source(&bindings, env, |source| context_of(&source.spec) == context_of(&registry.spec));
+    if oldest.is_some_and(|oldest| oldest.spec.levels != registry.spec.levels) {
+        let message =
+            "an older resource declares other levels for this registry; move these entries to its spec.levels";
+        return Err(RegistryFailure::permanent(Reason::SubjectConflict, message.to_owned()));
+    }
+    Ok(())
+}
+
+/// The SubjectConfig that owns a subject.
+pub(super) fn config_of(registry: &SchemaRegistry, subject: &Subject, env: &Env) -> Option<ObjectKey> {
+    let id = env.registry_id(registry);
+    env.claimants(ManagedKind::SubjectConfig, subject.without_default_context(), &id).into_iter().next()
+}
+
+/// Whether a SubjectConfig declares a level that the access rules allow. One that cannot be decoded may.
+pub(super) fn sets_level(key: &ObjectKey, subject: &Subject, env: &Env) -> bool {
+    let Some(config) = env.with_config(key, Clone::clone) else { return true };
+    let is_denied = |registry: &SchemaRegistry| {
+        env.authorize(registry, &config, subject).is_err_and(|failure| failure.reason == Reason::AccessDenied)
+    };
+    let registry = key.registry(&config.spec.registry_ref);
+    config.spec.compatibility.is_some() && env.with_registry(&registry, is_denied) != Some(true)
+}
+
+fn has_levels(registry: &Guarded<SchemaRegistry>) -> bool {
+    registry.0.as_ref().is_ok_and(|registry| !registry.spec.levels.is_empty())
+}
+
+fn relevant_registries(env: &Env) -> Vec<Arc<Guarded<SchemaRegistry>>> {
+    let mut all = env.resources.registries();
+    all.retain(|registry| has_levels(registry) || key_of(&**registry).is_cluster_scoped());
+    all
+}
+
+fn oldest_source<'a>(
+    bindings: &Bindings<'a>,
+    env: &Env,
+    has_context: impl Fn(&SchemaRegistry) -> bool,
+) -> Option<&'a SchemaRegistry> {
+    let writes = |other: &RegistryResource<'_>| {
+        (other.writes() || env.planned_writers.contains(&other.key)) && env.installation.allows(&other.key).is_ok()
+    };
+    let sources = bindings.level_sources(writes).into_iter().map(|source| source.object);
+    sources.filter(|source| has_context(source)).min_by_key(|source| rank(source))
+}

@@ -1,0 +1,160 @@
+//! Counts the results of a sweep, and describes them. Pure.
+
+use std::collections::BTreeMap;
+
+use super::plan::{Cause, Outcome};
+use crate::api::{LeftAlone, LevelEntry, LevelEntryStatus, Reason};
+use crate::reconcile::{RegistryFailure, one_line};
+
+const MAX_EXAMPLES: usize = 3;
+/// Within the CRD's limit for an example.
+const MAX_NAME: usize = 200;
+
+#[derive(Clone, Debug)]
+pub struct Summary {
+    entries: Vec<Counts>,
+    /// Whether a subject may succeed soon without anyone's help.
+    pub needs_retry: bool,
+    /// The next `status.inheritedSettings`.
+    pub inherited_settings: Vec<String>,
+}
+
+#[derive(Clone, Debug)]
+struct Counts {
+    entry: LevelEntry,
+    in_sync: i64,
+    left_alone: BTreeMap<Cause, LeftAlone>,
+    /// The error of the first subject that failed.
+    failure: Option<RegistryFailure>,
+}
+
+impl Counts {
+    fn matched(&self) -> i64 {
+        self.in_sync + self.left_alone.values().map(|group| group.count).sum::<i64>()
+    }
+}
+
+impl Summary {
+    pub fn new(entries: &[LevelEntry]) -> Summary {
+        let counts = |entry: &LevelEntry| Counts {
+            entry: entry.clone(),
+            in_sync: 0,
+            left_alone: BTreeMap::new(),
+            failure: None,
+        };
+        let entries = entries.iter().map(counts).collect();
+        Summary { entries, needs_retry: false, inherited_settings: Vec::new() }
+    }
+
+    /// Counts a subject of the entry at `index`.
+    pub fn add(&mut self, index: usize, subject: &str, outcome: Outcome) {
+        let Some(counts) = self.entries.get_mut(index) else { return };
+        let cause = match outcome {
+            Outcome::Absent => return,
+            Outcome::InSync | Outcome::Written => {
+                counts.in_sync += 1;
+                return;
+            }
+            Outcome::Planned { .. } => Cause::Planned,
+            Outcome::LeftAlone(cause) => cause,
+            Outcome::Failed(failure) => {
+                self.needs_retry |= failure.passes;
+                counts.failure.get_or_insert(failure);
+                Cause::Failed
+            }
+        };
+        let empty = || LeftAlone { cause: format!("{cause:?}"), count: 0, examples: Vec::new() };
+        let group = counts.left_alone.entry(cause).or_insert_with(empty);
+        group.count += 1;
+        if group.examples.len() < MAX_EXAMPLES {
+            group.examples.push(one_line(subject, MAX_NAME));
+        }
+    }
+
+    /// Whether no write is left for a later sweep.
+    pub fn is_complete(&self) -> bool {
+        [Cause::Failed, Cause::Planned, Cause::Override].into_iter().all(|cause| self.count(cause) == 0)
+    }
+
+    pub fn into_failure(self) -> Option<RegistryFailure> {
+        self.entries.into_iter().find_map(|counts| counts.failure)
+    }
+
+    fn count(&self, cause: Cause) -> i64 {
+        self.entries.iter().filter_map(|counts| counts.left_alone.get(&cause)).map(|group| group.count).sum()
+    }
+
+    pub fn status(&self) -> Vec<LevelEntryStatus> {
+        let status = |counts: &Counts| LevelEntryStatus {
+            subjects: counts.entry.subjects.clone(),
+            matched: counts.matched(),
+            in_sync: counts.in_sync,
+            left_alone: counts.left_alone.values().cloned().collect(),
+        };
+        self.entries.iter().map(status).collect()
+    }
+
+    /// Everything that keeps the entries from being in effect, most urgent first.
+    pub fn problems(&self) -> Vec<(Reason, String)> {
+        let mut problems = Vec::new();
+        for cause in [Cause::Failed, Cause::Planned, Cause::Unreadable, Cause::WouldLoosen] {
+            for (index, counts) in self.entries.iter().enumerate() {
+                problems.extend(Self::problem(index, counts, cause));
+            }
+        }
+        for (index, counts) in self.entries.iter().enumerate().filter(|(_, counts)| counts.matched() == 0) {
+            let patterns = one_line(&format!("{:?}", counts.entry.subjects), MAX_NAME);
+            let message = format!(
+                "spec.levels[{index}] matches no subject yet; if that is unexpected, check its patterns {patterns}, \
+                 and whether an earlier entry matches first"
+            );
+            problems.push((Reason::SubjectMissing, message));
+        }
+        problems
+    }
+
+    fn problem(index: usize, counts: &Counts, cause: Cause) -> Option<(Reason, String)> {
+        let group = counts.left_alone.get(&cause)?;
+        let first = group.examples.first()?;
+        let subjects = match group.count {
+            1 => format!("subject {first:?}"),
+            count => format!("{count} subjects, such as {first:?}"),
+        };
+        let level = counts.entry.compatibility;
+        let not_set = |why: &str| format!("spec.levels[{index}] does not set {level} on {subjects}: {why}");
+        Some(match cause {
+            Cause::Failed => {
+                let failure = counts.failure.as_ref()?;
+                (failure.reason, not_set(&failure.message))
+            }
+            Cause::Planned => (Reason::Planned, format!("spec.levels[{index}] would set {level} on {subjects}")),
+            Cause::Unreadable => {
+                (Reason::NotHeld, not_set("the level in force cannot be read; let the registry account read /config"))
+            }
+            Cause::WouldLoosen => {
+                let why = "it accepts changes that the level in force rejects; choose a level that includes both, \
+                           such as FULL_TRANSITIVE, or set loosen: true if that is intended";
+                (Reason::NotHeld, not_set(why))
+            }
+            Cause::SubjectConfig | Cause::Stricter | Cause::Override => return None,
+        })
+    }
+
+    /// Describes a sweep without problems.
+    pub fn describe(&self) -> String {
+        let matched: i64 = self.entries.iter().map(Counts::matched).sum();
+        let in_sync: i64 = self.entries.iter().map(|counts| counts.in_sync).sum();
+        let mut parts = vec![format!("{in_sync} of {matched} matching subjects have their entry's level")];
+        for (cause, words) in [
+            (Cause::SubjectConfig, "with a SubjectConfig"),
+            (Cause::Override, "with an override in progress"),
+            (Cause::Stricter, "with a stricter level, which only loosen: true replaces"),
+        ] {
+            let count = self.count(cause);
+            if count > 0 {
+                parts.push(format!("{count} {words}"));
+            }
+        }
+        parts.join("; ")
+    }
+}
