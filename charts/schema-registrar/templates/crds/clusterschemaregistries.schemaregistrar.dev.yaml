@@ -521,6 +521,45 @@ spec:
                 - Redpanda
                 - Apicurio
                 type: string
+              levels:
+                description: >-
+                  Levels for groups of subjects, including those that other clients create. The
+                  first matching entry applies, unless a SubjectConfig sets the subject's level. A
+                  subject that stops matching keeps its level.
+                items:
+                  description: One level for a group of subjects.
+                  properties:
+                    compatibility:
+                      description: The level of those subjects.
+                      enum:
+                      - NONE
+                      - BACKWARD
+                      - BACKWARD_TRANSITIVE
+                      - FORWARD
+                      - FORWARD_TRANSITIVE
+                      - FULL
+                      - FULL_TRANSITIVE
+                      type: string
+                    loosen:
+                      description: "Whether the level may replace one that rejects a change which it accepts. Default false: such subjects keep their level."
+                      type: boolean
+                    subjects:
+                      description: >-
+                        Subject patterns, with an asterisk for any text and ? for one character. They
+                        match only within the registry's context.
+                      items:
+                        maxLength: 1024
+                        minLength: 1
+                        type: string
+                      maxItems: 64
+                      minItems: 1
+                      type: array
+                  required:
+                  - compatibility
+                  - subjects
+                  type: object
+                maxItems: 64
+                type: array
               limits:
                 default:
                   maxInFlight: 16
@@ -1089,6 +1128,71 @@ spec:
                 required:
                 - name
                 type: object
+              inheritedSettings:
+                description: >-
+                  Digests of the inherited settings that were copied to the subjects of
+                  spec.levels.
+                items:
+                  maxLength: 64
+                  type: string
+                maxItems: 16
+                type: array
+              levels:
+                description: >-
+                  The result of each entry of spec.levels at the last drift check. The condition
+                  LevelsApplied sums them up.
+                items:
+                  description: The result of one entry of spec.levels.
+                  properties:
+                    inSync:
+                      description: How many of them have the entry's level.
+                      format: int64
+                      type: integer
+                    leftAlone:
+                      description: The others, by cause.
+                      items:
+                        description: The subjects that did not get an entry's level, for one cause.
+                        properties:
+                          cause:
+                            description: SubjectConfig, Stricter, WouldLoosen, Unreadable, Override, Planned or Failed.
+                            maxLength: 64
+                            type: string
+                          count:
+                            description: The number of subjects.
+                            format: int64
+                            type: integer
+                          examples:
+                            description: The first three of them.
+                            items:
+                              maxLength: 256
+                              type: string
+                            maxItems: 3
+                            type: array
+                        required:
+                        - cause
+                        - count
+                        - examples
+                        type: object
+                      maxItems: 16
+                      type: array
+                    matched:
+                      description: The number of subjects for which this is the first matching entry.
+                      format: int64
+                      type: integer
+                    subjects:
+                      description: The entry's patterns.
+                      items:
+                        maxLength: 1024
+                        type: string
+                      maxItems: 64
+                      type: array
+                  required:
+                  - inSync
+                  - matched
+                  - subjects
+                  type: object
+                maxItems: 64
+                type: array
               loss:
                 description: The record of a loss, for as long as it stops writes.
                 properties:

@@ -674,7 +674,7 @@ spec:
                     - FULL_TRANSITIVE
                     type: string
                   levelSource:
-                    description: "The source of the level: Subject, Global or RegistryDefault. Planned: it would be set, but management is Observe. SubjectConfig: declared there, but not enforced by the registry. Schema: spec.compatibility is stricter than the registry. Unknown: the account may not read the level."
+                    description: "The source of the level: Subject, Global or RegistryDefault. Planned: it would be set, but management is Observe. SubjectConfig: declared there, but not enforced by the registry. Schema: spec.compatibility is stricter than the registry. RegistryLevels: spec.levels of a registry resource. Unknown: the account may not read the level."
                     maxLength: 64
                     type: string
                   levels:
