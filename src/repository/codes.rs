@@ -2,6 +2,7 @@
 
 pub const LEVEL_LOOSENED: &str = "LevelLoosened";
 pub const LEVEL_RETAINED: &str = "LevelRetained";
+pub const LEVELS_NOT_APPLIED: &str = "LevelsNotApplied";
 pub const NOT_DEPLOYED: &str = "NotDeployed";
 pub const SUBJECT_CHANGED: &str = "SubjectChanged";
 pub const SUBJECT_DELETED: &str = "SubjectDeleted";
@@ -18,7 +19,8 @@ pub const ALREADY_INVALID: &str = "AlreadyInvalid";
 pub const APPLY_WOULD_REFUSE: &str = "ApplyWouldRefuse";
 pub const DRAFT_IN_HISTORY: &str = "DraftInHistory";
 
-pub const COMMAND_LINE_WARNINGS: [&str; 16] = [
+pub const COMMAND_LINE_WARNINGS: [&str; 17] = [
+    LEVELS_NOT_APPLIED,
     DRAFT_IN_HISTORY,
     APPLY_WOULD_REFUSE,
     SUBJECT_NOT_REGISTERED,

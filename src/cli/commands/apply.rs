@@ -34,7 +34,7 @@ pub struct ApplyArguments {
     /// For a laptop or a test. Implies --new-registry and --adopt, and a file whose text is any live version is in sync.
     #[arg(long)]
     pub disposable: bool,
-    /// Also writes a registry resource's spec.global, or registrar.yaml's globalCompatibility.
+    /// Also writes a registry resource's spec.global and spec.levels, or registrar.yaml's globalCompatibility.
     #[arg(long)]
     pub global: bool,
     /// How long to wait for a registry that is starting.

@@ -6,6 +6,7 @@
 mod catch_up;
 mod earlier;
 mod global;
+mod levels;
 mod new_registry;
 mod old_levels;
 mod outcome;
@@ -21,6 +22,7 @@ mod unnamed;
 use std::collections::{HashMap, HashSet};
 
 use self::earlier::{Earlier, HistorySource};
+use self::levels::PlannedLevels;
 use self::new_registry::Subjects;
 use self::ownership::Ownership;
 use self::permissions::Permissions;
@@ -111,8 +113,18 @@ impl Apply<'_> {
         let remote = self.remote;
         let mut checked = check_resources(&mut Validator::new(), catalog, &catalog.resources);
         let mut manifests = valid_manifests(catalog, &checked, remote);
+        levels::add_unused_registry(&checked, &mut manifests, remote);
         let withheld = global::withhold_unless_asked(
             self.permissions.global,
+            self.selection,
+            &mut checked,
+            &mut manifests,
+            remote,
+        )
+        .await?;
+        let levels = levels::plan(
+            self.permissions.global,
+            &self.unit.head,
             self.selection,
             &mut checked,
             &mut manifests,
@@ -139,6 +151,7 @@ impl Apply<'_> {
 
         withhold_verdicts(&self.review.input.unread_files, &self.unit.head, &mut checked);
         let mut notes = Vec::from_iter(withheld.note());
+        notes.extend_from_slice(&levels.notes);
         notes.extend_from_slice(&ownership.notes);
         notes.extend(unnamed::note(self.selection, &checked));
         let mut plan = self.report(&checked, &notes);
@@ -155,7 +168,7 @@ impl Apply<'_> {
 
         let changes = plan.count_with_action(Action::Create) + plan.count_with_action(Action::Update);
         let before = outcome::seen_by_plan(&planned.schemas);
-        let applied = if changes == 0 { Vec::new() } else { self.write(manifests, planned, changes).await? };
+        let applied = if changes == 0 { Vec::new() } else { self.write(manifests, planned, &levels, changes).await? };
         global::mark_applied(&mut checked);
         outcome::report_outcome(catalog, &mut checked, &before, applied);
         let is_unfinished = checked.iter().any(|(resource, entry)| {
@@ -163,6 +176,9 @@ impl Apply<'_> {
         });
         if is_unfinished {
             notes.push(UNFINISHED.to_owned());
+        } else if plan.count_with_action(Action::Create) > 0 {
+            // A subject gets its level only once it has a version.
+            levels.write(remote).await?;
         }
         Ok(self.report(&checked, &notes))
     }
@@ -213,12 +229,14 @@ impl Apply<'_> {
         &self,
         manifests: Manifests,
         planned: Planned,
+        levels: &PlannedLevels,
         changes: usize,
     ) -> Result<Vec<Applied>, CommandError> {
         let run = Run::prepare(manifests, planned, self.remote.secrets.clone()).await;
         let run = run.map_err(|error| CommandError::Usage(error.to_string()))?;
         if self.permissions.global {
             run.write_global_settings().await?;
+            levels.write(self.remote).await?;
         }
         let bar = progress_bar(changes);
         Ok(run.converge(&|| bar.inc(1), signals::stop_requested()?).await)

@@ -15,7 +15,9 @@ use crate::gate::report::Diagnostic;
 use crate::repository::codes;
 use crate::repository::environments::discovery::FoundEnvironments;
 use crate::repository::environments::relevance::Change;
-use crate::repository::environments::unchecked::{UncheckedChange, files_with_levels, find_unchecked_change};
+use crate::repository::environments::unchecked::{
+    UncheckedChange, files_with_levels, find_unchecked_change, mentions_registry_settings,
+};
 use crate::repository::error::CommandError;
 use crate::repository::formats::level_words::find_levels;
 use crate::repository::formats::pinpoint::Location;
@@ -47,7 +49,7 @@ pub fn defining_file(environment: &Environment, files: &CachedTree<'_>) -> PathB
 pub fn files_with_settings<'a>(inputs: &'a Inputs, files: &'a CachedTree<'_>) -> impl Iterator<Item = &'a PathBuf> {
     inputs.with_our_resources.iter().filter(|file| {
         let text = files.text(file);
-        ["SubjectConfig", "SchemaConsumer", "global:"].iter().any(|word| text.contains(word))
+        ["SubjectConfig", "SchemaConsumer"].iter().any(|word| text.contains(word)) || mentions_registry_settings(&text)
     })
 }
 

@@ -10,6 +10,7 @@
 use std::rc::Rc;
 
 use crate::api::{ConfigDeletionPolicy, Level, SubjectConfigSpec};
+use crate::reconcile::bindings::entries::{MatchedEntry, is_in_context};
 use crate::reconcile::bindings::levels::{ConfigLevel, DeclaredLevels, Standing, declared_levels};
 use crate::reconcile::schema::evaluate::needs_own_comparison;
 use crate::reconcile::settings;
@@ -41,6 +42,35 @@ pub fn subject_configs_for(placed: &PlacedSchema) -> Vec<&SubjectConfigSpec> {
     certain.filter_map(|config| Some(&config.config()?.spec)).collect()
 }
 
+/// The entries of `spec.levels` that may apply to a Schema. One that is in doubt can only make the check stricter.
+fn entries_for(placed: &PlacedSchema) -> Vec<MatchedEntry> {
+    let PlacedSchema { catalog, resource, subject, .. } = placed;
+    let mut entries = Vec::new();
+    let mut source_count = 0;
+    for registry in catalog.registries_of(resource) {
+        let Some(bindings) = catalog.bindings(registry) else { continue };
+        let sources = bindings.level_sources(|other| other.writes());
+        let in_context: Vec<_> = sources.into_iter().filter(|source| is_in_context(source.object, subject)).collect();
+        // A registry resource without any source is one more possibility.
+        source_count += in_context.len().max(1);
+        for source in in_context {
+            let Some(mut entry) = MatchedEntry::find(source.object, subject) else { continue };
+            let is_own = registry.is_origin_of(source) && !registry.source.may_not_apply;
+            entry.may_loosen &=
+                is_own || catalog.origin_of(source).is_some_and(|other| other.certainly_binds(resource));
+            entries.push(entry);
+        }
+    }
+    if entries.is_empty() || subject_configs_for(placed).iter().any(|config| config.compatibility.is_some()) {
+        return Vec::new();
+    }
+    // The manifests do not show which of several sources is the oldest.
+    for entry in &mut entries {
+        entry.may_loosen &= source_count == 1;
+    }
+    entries
+}
+
 fn levels_declared_for(placed: &PlacedSchema) -> DeclaredLevels {
     let mut of_configs = Vec::new();
     for config in config_resources(placed) {
@@ -49,17 +79,23 @@ fn levels_declared_for(placed: &PlacedSchema) -> DeclaredLevels {
         }
     }
     let own = placed.resource.schema().and_then(|schema| schema.spec.compatibility);
-    declared_levels(&placed.resource.key, own, &of_configs)
+    let mut levels = declared_levels(&placed.resource.key, own, &of_configs);
+    for entry in entries_for(placed) {
+        entry.add_to(&mut levels);
+    }
+    levels
 }
 
-/// The level that a Schema or its SubjectConfig writes to the registry.
+/// The level that a Schema, its SubjectConfig or an entry with `loosen` writes to the registry.
 pub fn declared_level(placed: &PlacedSchema) -> Option<Level> {
     levels_declared_for(placed).written.map(|(level, _)| level)
 }
 
 /// The level that the change no longer declares, and that the registry keeps.
 pub fn undeclared_level(placed: &PlacedSchema, predecessor: &PlacedSchema) -> Option<Level> {
-    let is_declared = declared_level(placed).is_some() || resource_with_unknown_level(placed).is_some();
+    let is_declared = declared_level(placed).is_some()
+        || !entries_for(placed).is_empty()
+        || resource_with_unknown_level(placed).is_some();
     if is_declared || placed.subject != predecessor.subject {
         return None;
     }
@@ -91,6 +127,9 @@ pub fn subject_settings(placed: &PlacedSchema, predecessor: Option<&PlacedSchema
 
 /// The level that stays in the registry after its declaration is removed.
 fn retained_level(old: &PlacedSchema) -> Option<Level> {
+    if !entries_for(old).is_empty() {
+        return declared_level(old);
+    }
     let own = old.resource.schema()?.spec.compatibility;
     match subject_configs_for(old).first() {
         Some(config) if config.compatibility.is_none() => own,
@@ -110,11 +149,21 @@ pub fn levels_to_pass(
     let DeclaredLevels { written, required } = levels_declared_for(placed);
     let in_registry = match written {
         Some((level, _)) => vec![level],
-        None => default_levels(placed, predecessor, level_flag),
+        None => {
+            // The entries of the base were written first, and a subject that stops matching keeps its level.
+            let mut entries = predecessor.map(entries_for).unwrap_or_default();
+            entries.extend(entries_for(placed));
+            let defaults = default_levels(placed, predecessor, level_flag);
+            defaults.into_iter().map(|level| entries.iter().fold(level, level_after)).collect()
+        }
     };
     let mut levels = in_registry.into_iter().chain(required.into_iter().map(|(level, _)| level));
     let enforced = levels.next().unwrap_or(Level::Backward);
     levels.filter(|level| needs_own_comparison(*level, enforced)).chain([enforced]).collect()
+}
+
+fn level_after(in_force: Level, entry: &MatchedEntry) -> Level {
+    if entry.may_replace(in_force) { entry.level } else { in_force }
 }
 
 /// The levels that a subject without a declared one may have. There are several if its registry is in doubt.

@@ -8,7 +8,8 @@ use std::collections::HashMap;
 use std::rc::Rc;
 
 use super::details::{EntryDetails, location_of_reason};
-use super::manifests::{producer_schema, valid_manifests};
+use super::level_entries::LevelEntries;
+use super::manifests::{add_registry, producer_schema, valid_manifests};
 use super::preflight::CheckedResources;
 use super::{consumer_entries, offer};
 use crate::api::{AdviceStatus, DriftPolicy, ManagedKind, Reason, SchemaRegistrySpec, ViolationStatus};
@@ -51,6 +52,7 @@ pub async fn review_against_registry(
     if let Some((base_catalog, base_resources)) = base {
         add_statuses_from_base(&mut input, base_catalog, base_resources, remote).await?;
     }
+    let used_registries = input.registries.clone();
     let all_have_status = input.schemas.iter().all(|schema| schema.status.is_some());
     let assumes_ownership = base.is_none();
     let Planned { predictions, .. } = plan_resources(input, remote, assumes_ownership).await?;
@@ -60,6 +62,14 @@ pub async fn review_against_registry(
         let Some(bindings) = catalog.bindings(resource) else { continue };
         if used.as_ref().is_none_or(|used| used.shares_settings(&bindings.id)) {
             report_global_settings(catalog, resource, entry, remote).await?;
+            // A sweep reads every matching subject, so it is made only for a resource that the report shows.
+            if resource.is_reported()
+                && let Some(registry) = resource.registry()
+            {
+                let mut registries = used_registries.clone();
+                add_registry(&mut registries, &resource.key, &registry.spec, remote);
+                LevelEntries { catalog, registries: &registries, remote }.plan(resource, entry).await?;
+            }
         }
     }
     let has_compared = predictions.values().any(|prediction| prediction.compared.is_some());

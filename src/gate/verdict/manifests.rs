@@ -16,8 +16,8 @@ use crate::api::{
 };
 use crate::gate::remote::RegistryConnection;
 use crate::gate::report::Action;
-use crate::reconcile::ObjectKey;
 use crate::reconcile::dry_run::manifests::Manifests;
+use crate::reconcile::{ObjectKey, key_of};
 use crate::repository::resources::catalog::Catalog;
 use crate::repository::resources::resource::{Object, Resource, Role};
 
@@ -59,12 +59,25 @@ pub fn valid_manifests(catalog: &Catalog, checked: &CheckedResources, remote: &R
             // count.
             if !other.certainly_binds(user) || spec.management != Management::Full {
                 spec.global = None;
+                spec.levels.clear();
             }
             other_binding_registries.insert(&other.key, connected_by_flags(&other.key, &spec, flags));
         }
     }
     all.registries.extend(other_binding_registries.into_values());
     all
+}
+
+/// Adds a registry resource even if nothing uses it.
+pub fn add_registry(
+    all: &mut Vec<SchemaRegistry>,
+    key: &ObjectKey,
+    spec: &SchemaRegistrySpec,
+    remote: &RegistryConnection,
+) {
+    if all.iter().all(|registry| key_of(registry) != *key) {
+        all.push(connected_by_flags(key, spec, &remote.session.connection.resource.spec));
+    }
 }
 
 /// Whether a plain file lies beside a Schema of the same subject, with which it would only conflict.
@@ -88,8 +101,9 @@ fn effective_consumer(catalog: &Catalog, resource: &Rc<Resource>) -> Option<Sche
 
 /// A registry resource that behaves as declared, but has the URL and the credentials of the command's flags.
 fn connected_by_flags(key: &ObjectKey, declared: &SchemaRegistrySpec, flags: &SchemaRegistrySpec) -> SchemaRegistry {
-    let SchemaRegistrySpec { global, context, role, verdict, management, mut implementation, mut headers, .. } =
-        declared.clone();
+    let SchemaRegistrySpec {
+        global, levels, context, role, verdict, management, mut implementation, mut headers, ..
+    } = declared.clone();
     // Keep the headers with a literal value, unless a flag sets the same one.
     headers.retain(|header| {
         header.value.is_some() && !flags.headers.iter().any(|own| own.name.eq_ignore_ascii_case(&header.name))
@@ -98,8 +112,17 @@ fn connected_by_flags(key: &ObjectKey, declared: &SchemaRegistrySpec, flags: &Sc
     if flags.implementation != ImplementationChoice::Auto {
         implementation = flags.implementation;
     }
-    let spec =
-        SchemaRegistrySpec { global, context, role, verdict, implementation, headers, management, ..flags.clone() };
+    let spec = SchemaRegistrySpec {
+        global,
+        levels,
+        context,
+        role,
+        verdict,
+        implementation,
+        headers,
+        management,
+        ..flags.clone()
+    };
     SchemaRegistry { metadata: object_metadata(key), spec, status: None }
 }
 

@@ -14,6 +14,7 @@ pub mod file_outcomes;
 pub mod in_place;
 pub mod invalid;
 pub mod judge;
+pub mod level_entries;
 pub mod levels;
 pub mod live;
 pub mod manifests;

@@ -16,6 +16,7 @@ use crate::api::{DeletionPolicy, Level};
 use crate::gate::report::{Action, Diagnostic, Entry, Report};
 use crate::reconcile::producer::running_builds::is_import_path;
 use crate::repository::codes;
+use crate::repository::formats::variables;
 use crate::repository::inventory::FileState;
 use crate::repository::past::merge::Counterparts;
 use crate::repository::past::revision::{PlacedSchema, Revision};
@@ -83,7 +84,9 @@ fn warn_of_unknown_level(placed: &PlacedSchema, entry: &mut Entry) {
     let Some(resource) = levels::resource_with_unknown_level(placed) else { return };
     let message = "this level is a variable without a known value, so the default level was used; \
                    set it in postBuild or in a ConfigMap of this repository, and check with --render";
-    let field = if resource.registry().is_some() { "/spec/global/compatibility" } else { "/spec/compatibility" };
+    let mut unfilled = resource.source.unfilled_fields.iter().map(String::as_str);
+    let usual = if resource.registry().is_some() { "/spec/global/compatibility" } else { "/spec/compatibility" };
+    let field = unfilled.find(|field| variables::is_level(field)).unwrap_or(usual);
     entry.warn(codes::FILE_SKIPPED, message.to_owned(), resource.document.locate_field(field));
 }
 
@@ -141,8 +144,27 @@ fn declared_level(resource: &Resource) -> Option<(Level, &'static str)> {
     }
 }
 
+/// Warns of each new or edited entry of `spec.levels` with `loosen`. The files do not show the levels that it replaces.
+fn warn_of_loosening_entries(resource: &Resource, in_base: &Resource, entry: &mut Entry) {
+    let (Some(new), Some(old)) = (resource.registry(), in_base.registry()) else { return };
+    for (index, declared) in new.spec.levels.iter().enumerate() {
+        if declared.loosen == Some(true) && !old.spec.levels.contains(declared) {
+            let message = format!(
+                "subjects that match {:?} get {}, even if their level is stricter; run plan to list them",
+                declared.subjects, declared.compatibility
+            );
+            entry.warn(
+                codes::LEVEL_LOOSENED,
+                message,
+                resource.document.locate_field(&format!("/spec/levels/{index}")),
+            );
+        }
+    }
+}
+
 /// Warns if a SubjectConfig or a registry resource loosens its level.
 pub fn add_setting_warnings(resource: &Resource, in_base: &Resource, entry: &mut Entry) {
+    warn_of_loosening_entries(resource, in_base, entry);
     let Some((new, field)) = declared_level(resource) else { return };
     let Some((old, _)) = declared_level(in_base) else { return };
     if !new.implies(old) {

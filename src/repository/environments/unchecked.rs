@@ -68,11 +68,16 @@ pub fn transforming_files(environment: &Environment, inputs: &Inputs, files: &Ca
     inputs.transforming.iter().cloned().chain(transforming_deployer(environment, inputs, files)).collect()
 }
 
+/// Whether a text may have `spec.global` or `spec.levels`. An access rule has `levels` too, but no `compatibility`.
+pub fn mentions_registry_settings(text: &str) -> bool {
+    text.contains("global:") || (text.contains("levels:") && text.contains("compatibility:"))
+}
+
 /// The files of an environment that set a level for resources in other files.
 pub fn files_with_levels(inputs: &Inputs, files: &CachedTree<'_>) -> Vec<PathBuf> {
     let has_level = |file: &&PathBuf| {
         let text = files.text(file);
-        text.contains("compatibility") && (text.contains("SubjectConfig") || text.contains("global:"))
+        text.contains("compatibility") && (text.contains("SubjectConfig") || mentions_registry_settings(&text))
     };
     inputs.with_our_resources.iter().filter(has_level).cloned().collect()
 }

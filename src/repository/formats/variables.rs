@@ -12,7 +12,7 @@ static VARIABLE: LazyLock<Option<Regex>> = LazyLock::new(|| Regex::new(r"(\$)?\$
 pub const PLACEHOLDER_PREFIX: &str = "var-";
 
 /// The JSON pointers of the fields that hold a level.
-pub const LEVELS: [&str; 2] = ["/spec/compatibility", "/spec/global/compatibility"];
+const LEVELS: [&str; 2] = ["/spec/compatibility", "/spec/global/compatibility"];
 
 /// Fields that hold users' own text, in which `${` needs no value.
 const FREE_TEXT_KEYS: [&str; 7] = ["schema", "ruleSet", "properties", "annotations", "reason", "data", "stringData"];
@@ -67,7 +67,25 @@ pub fn with_placeholders(text: &str) -> String {
 /// Makes a resource valid although some variables have no value: a name gets a placeholder, and another field counts
 /// as unset. Returns the JSON pointers of those fields.
 pub fn remove_unfilled(resource: &mut Value) -> Vec<String> {
-    replace_in_field("", resource)
+    let pointers = replace_in_field("", resource);
+    // An entry of `spec.levels` needs a level. NONE without `loosen` has no effect.
+    for pointer in pointers.iter().filter_map(|pointer| entry_of_level(pointer)) {
+        if let Some(Value::Object(entry)) = resource.pointer_mut(pointer) {
+            entry.insert("compatibility".to_owned(), "NONE".into());
+            entry.remove("loosen");
+        }
+    }
+    pointers
+}
+
+/// Whether a JSON pointer names a field that holds a level.
+pub fn is_level(pointer: &str) -> bool {
+    LEVELS.contains(&pointer) || entry_of_level(pointer).is_some()
+}
+
+/// For the pointer of a level in `spec.levels`, the pointer of its entry.
+fn entry_of_level(pointer: &str) -> Option<&str> {
+    pointer.strip_suffix("/compatibility").filter(|entry| entry.starts_with("/spec/levels/"))
 }
 
 /// Returns the pointers of the replaced fields, relative to `value`.

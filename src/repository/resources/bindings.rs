@@ -54,7 +54,7 @@ impl Catalog {
     pub fn registries_binding(&self, registry: &Resource) -> Vec<&Rc<Resource>> {
         let Some(bindings) = self.bindings(registry) else { return Vec::new() };
         let all = bindings.governing().chain(bindings.global_managers()).chain(bindings.global_sources());
-        let all: Vec<_> = all.collect();
+        let all: Vec<_> = all.chain(bindings.level_sources(|other| other.writes())).collect();
         let others = self.binding_registries.iter().filter(|other| other.id != registry.id);
         others.filter(|other| all.iter().any(|binding| other.is_origin_of(binding))).collect()
     }

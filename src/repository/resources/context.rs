@@ -19,6 +19,7 @@ use super::catalog::Catalog;
 use super::place::{Belonging, Place, Site, belonging};
 use super::resource::{Resource, Role, Source};
 use crate::reconcile::ObjectKey;
+use crate::reconcile::bindings::entries::MatchedEntry;
 use crate::repository::paths;
 
 /// The resources of one environment, or those outside all of them.
@@ -88,6 +89,7 @@ pub fn related_resources(input: &Group, neighbours: &[&Group]) -> Vec<Rc<Resourc
     }
     for user in &input.catalog.resources {
         needed.extend(search.named_by(user));
+        needed.extend(search.configs_that_outrank(user));
     }
     copy_with_dependencies(&needed, input)
 }
@@ -174,6 +176,30 @@ impl<'a> RelatedResourceSearch<'a> {
             needed.push(Needed { foreign, user: schema, may_not_apply });
             if let Some(foreign) = self.namespace_beside(foreign, schema) {
                 needed.push(Needed { foreign, user: schema, may_not_apply });
+            }
+        }
+        needed
+    }
+
+    /// The SubjectConfigs that take precedence over the `spec.levels` of a registry resource, one for each subject.
+    fn configs_that_outrank(&self, user: &'a Rc<Resource>) -> Vec<Needed<'a>> {
+        let Some(registry) = user.registry().filter(|registry| !registry.spec.levels.is_empty()) else {
+            return Vec::new();
+        };
+        let mut subjects = HashSet::new();
+        let mut needed = Vec::new();
+        for group in &self.neighbours {
+            for resource in group.catalog.of_kind("SubjectConfig") {
+                let Some(Ok(subject)) = self.input.catalog.subject_of(resource) else { continue };
+                let Some(entry) = MatchedEntry::find(registry, &subject) else { continue };
+                // Another environment may have another registry, so its SubjectConfig only prevents a looser level.
+                let applies = entry.may_loosen || group.place.is_none();
+                // A Schema's SubjectConfigs are found with that Schema.
+                let is_covered = self.input.catalog.of_subject("Schema", &subject).next().is_some()
+                    || input_already_has(resource, &self.input.catalog, &group.catalog);
+                if applies && !is_covered && subjects.insert(subject) {
+                    needed.push(Needed { foreign: Foreign { resource, group }, user, may_not_apply: true });
+                }
             }
         }
         needed

@@ -174,7 +174,7 @@ impl Resource {
         }
         let unfilled_fields =
             if document.is_ours() || is_context { variables::remove_unfilled(&mut document.value) } else { Vec::new() };
-        let has_unknown_level = unfilled_fields.iter().any(|pointer| variables::LEVELS.contains(&&**pointer));
+        let has_unknown_level = unfilled_fields.iter().any(|pointer| variables::is_level(pointer));
         Some(Resource::new(
             document,
             Source { has_unknown_level, unfilled_fields, ..Source::new(path, Role::Manifest) },
@@ -303,7 +303,8 @@ impl Resource {
     /// Whether it is a registry resource whose rules or global settings may also apply to the users of other ones.
     pub fn may_bind_others(&self) -> bool {
         let Some((registry, _)) = self.connection.as_deref() else { return false };
-        self.key.is_cluster_scoped() || registry.spec.global.is_some() || self.source.has_unknown_level
+        let has_settings = registry.spec.global.is_some() || !registry.spec.levels.is_empty();
+        self.key.is_cluster_scoped() || has_settings || self.source.has_unknown_level
     }
 
     pub fn consumer(&self) -> Option<&SchemaConsumer> {

@@ -4,6 +4,7 @@ mod bad_days;
 mod bindings;
 mod history;
 mod input;
+mod level_entries;
 mod new_registry;
 mod other_versions;
 mod output;

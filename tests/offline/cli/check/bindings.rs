@@ -36,6 +36,10 @@ fn global(level: &str) -> Value {
     json!({"global": {"compatibility": level}})
 }
 
+fn levels(level: &str, loosen: bool) -> Value {
+    json!({"levels": [{"subjects": ["ord*"], "compatibility": level, "loosen": loosen}]})
+}
+
 fn only_full() -> String {
     shared(json!({"access": [{"namespaceSelector": {}, "allow": {"levels": ["FULL"]}}]}))
 }
@@ -98,6 +102,39 @@ async fn platform_files_bind_a_tenant_with_its_own_connection(
     let workspace = removing_a_field("platform/all.yaml", &platform, own_registry, json!({}));
     workspace.expect(CHECK, code, expected).await;
     workspace.expect(CHECK_APP, code, expected).await;
+}
+
+#[rstest]
+#[case::shared(shared(levels("FULL", false)), json!({}), 1, "not FULL")]
+#[case::another_namespace(registry("platform", levels("FULL", false)), json!({}), 1, "not FULL")]
+#[case::tenant_cannot_replace_them(shared(levels("FULL", false)), levels("NONE", true), 1, "not FULL")]
+#[case::another_registry(shared(levels("FULL", false)), json!({"urls": ["http://b"]}), 0, "BACKWARD compatible")]
+#[case::another_direction(String::new(), levels("FORWARD", false), 1, "not FORWARD")]
+#[case::without_loosen(String::new(), with(global("FULL"), levels("NONE", false)), 1, "not FULL")]
+#[case::with_loosen(String::new(), with(global("FULL"), levels("BACKWARD", true)), 0, "BACKWARD compatible")]
+#[case::variable(String::new(), levels("${LEVEL}", true), 0, "this level is a variable")]
+#[tokio::test]
+async fn level_entries_bind_a_schema(
+    #[case] platform: String,
+    #[case] own_registry: Value,
+    #[case] code: i32,
+    #[case] expected: &str,
+) {
+    let workspace = removing_a_field("platform/all.yaml", &platform, own_registry, json!({}));
+    workspace.expect(CHECK, code, expected).await;
+    workspace.expect(CHECK_APP, code, expected).await;
+}
+
+#[rstest]
+#[case::removed(registry("shop", json!({})), 1, "not FULL")]
+#[case::weakened(registry("shop", levels("NONE", false)), 1, "not FULL")]
+#[case::loosened(registry("shop", levels("NONE", true)), 0, "even if their level is stricter")]
+#[case::subject_config(registry("shop", levels("FULL", false)) + &config("shop", "BACKWARD"), 0, "LevelLoosened")]
+#[tokio::test]
+async fn level_entries_are_edited_with_the_schema(#[case] edited: String, #[case] code: i32, #[case] expected: &str) {
+    let workspace = removing_a_field("platform/all.yaml", "", levels("FULL", false), json!({}));
+    workspace.write("app/registry.yaml", edited);
+    workspace.expect(CHECK, code, expected).await;
 }
 
 #[tokio::test]

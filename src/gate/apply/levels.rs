@@ -1,0 +1,89 @@
+//! Decides whether `apply` writes `spec.levels`. Like `spec.global`, it affects subjects that are not in the input.
+
+use super::selection::Selection;
+use crate::api::SchemaRegistry;
+use crate::gate::remote::RegistryConnection;
+use crate::gate::report::Action;
+use crate::gate::verdict::level_entries::LevelEntries;
+use crate::gate::verdict::manifests::add_registry;
+use crate::gate::verdict::preflight::CheckedResources;
+use crate::reconcile::bindings::registries::RegistryResource;
+use crate::reconcile::dry_run::manifests::Manifests;
+use crate::reconcile::{ObjectKey, RegistryFailure, key_of, registry_name};
+use crate::repository::error::CommandError;
+use crate::repository::past::revision::Revision;
+use crate::repository::resources::catalog::Catalog;
+
+/// What `apply` does about `spec.levels`.
+pub struct PlannedLevels {
+    /// All resources that were read. A SubjectConfig takes precedence even if this run does not write it.
+    catalog: Catalog,
+    registries: Vec<SchemaRegistry>,
+    /// The registry resources whose levels are written.
+    written: Vec<ObjectKey>,
+    pub notes: Vec<String>,
+}
+
+/// Adds the input's only registry resource if it has levels, because those need no Schema. Of several resources that
+/// nothing uses, it is unknown which one the flags connect to.
+pub fn add_unused_registry(checked: &CheckedResources, manifests: &mut Manifests, remote: &RegistryConnection) {
+    let reported = checked.iter().filter(|(resource, _)| resource.is_reported());
+    let all: Vec<_> = reported.filter_map(|(resource, _)| Some((&resource.key, resource.registry()?))).collect();
+    if let [(key, registry)] = all[..]
+        && manifests.registries.is_empty()
+        && !registry.spec.levels.is_empty()
+        && RegistryResource::unprobed(registry).writes()
+    {
+        add_registry(&mut manifests.registries, key, &registry.spec, remote);
+    }
+}
+
+/// Plans the levels that are to be written. The others stay in `manifests` only as levels that a change must pass.
+pub async fn plan(
+    has_global_flag: bool,
+    head: &Revision,
+    selection: &Selection,
+    checked: &mut CheckedResources,
+    manifests: &mut Manifests,
+    remote: &RegistryConnection,
+) -> Result<PlannedLevels, CommandError> {
+    let registries = manifests.registries.clone();
+    let catalog = Catalog::new(head.inventory.resources.clone());
+    let entries = LevelEntries { catalog: &catalog, registries: &registries, remote };
+    let mut written = Vec::new();
+    let mut notes = Vec::new();
+    for (resource, entry) in checked.iter_mut() {
+        let has_levels = resource.registry().is_some_and(|registry| !registry.spec.levels.is_empty());
+        if !has_levels || !selection.writes(resource) || entry.action == Action::Rejected {
+            continue;
+        }
+        let name = registry_name(&resource.key);
+        if !has_global_flag {
+            notes.push(format!("only --global writes spec.levels of {name}"));
+        } else if registries.iter().any(|registry| key_of(registry) == resource.key) {
+            entries.plan(resource, entry).await?;
+            written.push(resource.key.clone());
+        } else {
+            notes.push(format!(
+                "spec.levels of {name} is not written; apply it by itself or with a resource that uses it, and with \
+                 management: Full"
+            ));
+        }
+    }
+
+    let withheld = manifests.registries.iter_mut().filter(|registry| !written.contains(&key_of(*registry)));
+    for entry in withheld.flat_map(|registry| &mut registry.spec.levels) {
+        entry.loosen = None;
+    }
+    Ok(PlannedLevels { catalog, registries, written, notes })
+}
+
+impl PlannedLevels {
+    pub async fn write(&self, remote: &RegistryConnection) -> Result<(), RegistryFailure> {
+        let entries = LevelEntries { catalog: &self.catalog, registries: &self.registries, remote };
+        for key in &self.written {
+            entries.write(key).await?;
+        }
+        Ok(())
+    }
+}
