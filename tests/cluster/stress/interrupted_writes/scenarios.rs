@@ -24,7 +24,8 @@ impl Scenario {
 /// The scenarios that `INTERRUPT_ONLY` selects, by default all.
 pub fn selected() -> Vec<Scenario> {
     let only = std::env::var("INTERRUPT_ONLY").unwrap_or_default();
-    let mut all = [overrides(), resets(), inherited_settings(), read_only(), global_settings(), deletions()].concat();
+    let mut all =
+        [overrides(), resets(), inherited_settings(), read_only(), global_settings(), levels(), deletions()].concat();
     all.retain(|scenario| only.split(',').any(|part| scenario.name.contains(part)));
     assert!(!all.is_empty(), "INTERRUPT_ONLY={only} selects no scenario");
     all
@@ -153,6 +154,28 @@ fn global_settings() -> Vec<Scenario> {
     vec![
         change("global-set-readonly", vec![], "FULL", true, "READONLY"),
         change("global-lift-readonly", vec![global("FULL", true, "READONLY")], "FORWARD", false, "READWRITE"),
+    ]
+}
+
+fn levels() -> Vec<Scenario> {
+    let change = |name, settings, level, loosen| Scenario {
+        name,
+        kind: "Schema",
+        setup: vec![settings, Schema(json!({}))],
+        change: Levels { level, loosen },
+        results: vec![json!({
+            "ownConfig": {"compatibilityLevel": level, "normalize": true},
+            "resource": {"ready": true, "level": level},
+        })],
+    };
+    let settings = json!({"compatibility": "FULL", "normalize": true});
+    // The override's NONE must not let the entry replace FULL with BACKWARD.
+    let mut beside_override = Scenario { name: "levels-beside-override", ..override_own_level() };
+    beside_override.setup.insert(2, Levels { level: "BACKWARD", loosen: false });
+    vec![
+        change("levels-tighten", PutGlobalConfig(settings.clone()), "FULL_TRANSITIVE", false),
+        change("levels-loosen", PutSubjectConfig(settings), "NONE", true),
+        beside_override,
     ]
 }
 

@@ -20,6 +20,8 @@ pub enum Step {
     Config(Value),
     /// Sets `spec.global` of the SchemaRegistry.
     Global(Value),
+    /// Sets `spec.levels` to one entry for the subject.
+    Levels { level: &'static str, loosen: bool },
     /// Applies an incompatible version, which is rejected.
     Incompatible,
     /// Adds the override that the rejection offers.
@@ -48,6 +50,10 @@ impl Step {
                 stage.apply(&with_spec(stage.resource("SubjectConfig", NAME, spec), json!({"subject": subject}))).await;
             }
             Step::Global(global) => stage.patch("SchemaRegistry", "default", json!({"spec": {"global": global}})).await,
+            Step::Levels { level, loosen } => {
+                let entry = json!({"subjects": [stage.subject("*")], "compatibility": level, "loosen": loosen});
+                stage.patch("SchemaRegistry", "default", json!({"spec": {"levels": [entry]}})).await;
+            }
             Step::Incompatible => stage.apply(&stage.schema(NAME, WITH_CURRENCY)).await,
             Step::Override => stage.apply_schema(NAME, WITH_CURRENCY, offered(stage).await).await,
             Step::Delete(kind) => {
@@ -66,6 +72,9 @@ impl Step {
             Step::Schema(_) => drop(stage.until("Schema", NAME, "Ready", TIMEOUT, is_ready).await),
             Step::Config(_) => drop(stage.until("SubjectConfig", NAME, "Ready", TIMEOUT, is_ready).await),
             Step::Global(_) => drop(stage.until("SchemaRegistry", "default", "Ready", TIMEOUT, is_ready).await),
+            Step::Levels { .. } => {
+                stage.until("SchemaRegistry", "default", "applied", TIMEOUT, |it| it.is("LevelsApplied")).await;
+            }
             Step::Incompatible => drop(stage.until_schema_is(NAME, "False", "Incompatible").await),
             _ => {}
         }
