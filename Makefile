@@ -203,12 +203,12 @@ endif
 	cargo bench --locked --bench converge
 endif
 
-## bench-scale: memory, CPU, restart and handover with up to 10,000 Schemas or consumers, and the cost of the known ids; ONLY=consumers, ONLY=pods or ONLY=ids selects a part
+## bench-scale: memory, CPU, restart and handover with up to 10,000 Schemas or consumers, and the cost of the known ids; ONLY=consumers, ONLY=pods, ONLY=levels or ONLY=ids selects a part
 bench-scale:
 ifneq ($(ONLY),ids)
 	cargo bench --locked --bench scale -- $(ONLY)
 endif
-ifeq ($(filter consumers pods,$(ONLY)),)
+ifeq ($(filter consumers pods levels,$(ONLY)),)
 	cargo bench --locked --bench ids
 endif
 

@@ -243,8 +243,54 @@ async fn create_ready_pod(api: &Api<Pod>, number: usize, application: usize) {
     api.patch_status(&format!("p{number}"), &Default::default(), &Patch::Merge(ready)).await.expect("it exists");
 }
 
+/// Compares an operator without and with `spec.levels` for 5,000 subjects of another client.
+async fn measure_levels() {
+    const SUBJECTS: usize = 5_000;
+    const LIST: &str = "GET /subjects";
+    let server = ApiServer::start("scale").await;
+    let fake = Fake::start(Flavour::Confluent).await;
+    chart::install(&server).await;
+    connect(&server, &fake, 100_000).await;
+    for at in 0..SUBJECTS {
+        fake.store_verbatim(&format!("cdc.shop.table{at}-value"), "AVRO", &text(at, 1));
+    }
+    let until_true = async |condition: &str| {
+        let condition = format!("--for=condition={condition}");
+        server.kubectl(&["wait", "rregistry/default", &condition, "--timeout=15m"], "").await.ok();
+    };
+    let operator = start(&server).await;
+    until_true("Ready").await;
+    let memory_without = operator.peak_memory();
+
+    let spec = json!({"driftCheckSeconds": 5, "levels": [{"subjects": ["cdc.*"], "compatibility": "FULL"}]});
+    let patch = format!("--patch={}", json!({"spec": spec}));
+    fake.clear_log();
+    server.kubectl(&["patch", "rregistry/default", "--type=merge", &patch], "").await.ok();
+    until_true("LevelsApplied").await;
+    let to_converge = fake.log().len();
+
+    let status_writes = async || operator.metric("status_writes_total{kind=\"SchemaRegistry\"").await;
+    fake.clear_log();
+    fake.until_count(LIST, 1).await;
+    let status_writes_before = status_writes().await;
+    fake.until_count("GET /config/{}", 2 * SUBJECTS + 1).await;
+    // Each check begins by listing the subjects.
+    let requests = fake.routes().split(|route| route == LIST).map(<[_]>::len).max().unwrap_or_default();
+    let writes = fake.log().iter().filter(|logged| logged.request.is_write()).count();
+
+    println!("\n| {SUBJECTS} subjects of spec.levels | |\n|---|---|");
+    println!("| Peak memory without and with | {} and {} MiB |", memory_without >> 20, operator.peak_memory() >> 20);
+    println!("| Registry requests to set all levels | {to_converge} |");
+    println!("| Registry requests in a later drift check, after the listing | {requests} |");
+    println!("| Registry writes in two such checks | {writes} |");
+    println!("| Status writes in two such checks | {} |", status_writes().await - status_writes_before);
+}
+
 #[tokio::main]
 async fn main() {
+    if std::env::args().any(|it| it == "levels") {
+        return measure_levels().await;
+    }
     if std::env::args().any(|it| it == "consumers") {
         return measure_consumers().await;
     }
@@ -260,4 +306,5 @@ async fn main() {
     println!("CPU ratio: {:.1}", large / small);
     measure_consumers().await;
     measure_pods().await;
+    measure_levels().await;
 }
