@@ -134,6 +134,11 @@ fn changed_attributes(one: &str, other: &str) -> Option<String> {
 }
 
 impl Changes {
+    /// Whether an element of the earlier schema is gone or different.
+    pub(crate) fn alter_existing_elements(&self) -> bool {
+        self.removed.iter().chain(&self.changed).any(|element| element != JAVA_STRING)
+    }
+
     /// Whether there are no changes.
     pub fn is_empty(&self) -> bool {
         self.added.is_empty() && self.removed.is_empty() && self.changed.is_empty()

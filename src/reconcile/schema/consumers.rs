@@ -168,6 +168,17 @@ fn add_recorded_blockers(
     }
 }
 
+/// Whether the pending change could break a consumer that is not declared yet.
+pub async fn may_break_unknown_reader(
+    latest: Version,
+    observed: &Observed,
+    target: &Target,
+    texts: &mut Texts,
+) -> Result<bool> {
+    let predecessors = live_predecessors(latest, observed, target, texts).await?;
+    Ok(judge(SubjectConsumers::default(), predecessors, Reading::New, target).await?.is_risky)
+}
+
 /// Loads the versions that a change is compared with, for a subject that has live versions.
 async fn live_predecessors(
     latest: Version,

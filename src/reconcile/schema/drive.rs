@@ -81,7 +81,7 @@ pub async fn drive(schema: &Schema, env: &Arc<Env>, state: &mut ObjectState<Sche
         state.form = None;
     }
     // Versions stay cached only while a change is pending.
-    if observed.judged.is_none() {
+    if observed.judged.is_none() && observed.provenance.takeover.is_none() {
         state.texts.forget();
     }
 

@@ -1,5 +1,6 @@
 //! Observes, plans and applies one `Schema`. Start with `drive`, then `plan`.
 
+mod adoption;
 pub mod apply;
 pub mod blocking_consumers;
 pub mod bulk;

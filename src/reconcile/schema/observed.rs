@@ -12,6 +12,7 @@ use std::time::Duration;
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 
+use super::adoption::Takeover;
 use super::contract::{Difference, Entry};
 use super::references::Declared;
 use crate::api::{
@@ -149,6 +150,8 @@ pub struct Provenance {
     pub(crate) former: FormerFingerprints,
     /// In the `apply` command, the latest version at the time of planning. 0 if the subject had none.
     pub(crate) planned_on: Option<i64>,
+    /// Set for a new resource whose text is none of the subject's versions, unless it has `adoption: Update`.
+    pub(crate) takeover: Option<Takeover>,
 }
 
 /// What became of the ids in the stored status.

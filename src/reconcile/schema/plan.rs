@@ -13,6 +13,7 @@
 //! "The same apply" is one `kubectl apply` or GitOps sync, whose resources arrive in any order. So some decisions wait
 //! for a short *grace period* after an edit.
 
+use super::adoption::{check_additive, rejected_by};
 use super::decision::RevertHindrance;
 use super::observed::{Latest, Sameness, SubjectSnapshot};
 use super::{
@@ -376,9 +377,16 @@ fn not_adopted(observed: &Observed) -> Option<Plan> {
     let latest = observed.latest()?.version;
     match (observed.reading()?.spec_at, observed.spec.adoption) {
         (Some(spec_at), _) => Some(not_latest(observed, spec_at, latest)),
-        (None, Adoption::IfLatest) => Some(Plan::Blocked(Blocked::NotAdopted { latest })),
         (None, Adoption::Update) => None,
+        (None, Adoption::IfAdditive) if may_take_over(observed) => None,
+        (None, Adoption::IfAdditive | Adoption::IfLatest) => Some(Plan::Blocked(Blocked::NotAdopted { latest })),
     }
+}
+
+/// An addition is judged like any other change. But a rejected one must not set the level of a foreign subject first.
+fn may_take_over(observed: &Observed) -> bool {
+    let would_only_set_level = observed.settings.levels.due.is_some() && rejected_by(observed).is_some();
+    check_additive(observed).is_ok() && !would_only_set_level
 }
 
 /// The edited spec would undo changes in a latest version from another client. If the spec is an older version that

@@ -15,6 +15,7 @@ use crate::compat::consumer::{Problem, breaks, parse};
 use crate::reconcile::ObjectKey;
 use crate::reconcile::Timings;
 use crate::reconcile::consumer::impact::{Consumer, Harm, Loss, Outdated};
+use crate::reconcile::schema::adoption::Takeover;
 use crate::reconcile::schema::observed::{Applied, EngineAnswer, Evaluation, Spec, Unread};
 use crate::reconcile::schema::report::status::status;
 use crate::registry::{LevelInForce, LevelSource};
@@ -122,6 +123,22 @@ fn dropped() -> Changes {
     Changes { added: vec!["field coupon".to_owned()], ..Changes::default() }
 }
 
+/// A new resource with `adoption: IfAdditive`, whose text adds a field to version 2.
+fn addition() -> Scenario {
+    let harmless =
+        Takeover { may_break_readers: false, deleted_as: None, violated_level: None, may_be_rolled_back: false };
+    given()
+        .history([A, B])
+        .spec(C)
+        .adoption(Adoption::IfAdditive)
+        .diff(|diff| diff.added.push("field coupon".into()))
+        .with(|observed| observed.provenance.takeover = Some(harmless))
+}
+
+fn unadopted() -> Plan {
+    blocked(Blocked::NotAdopted { latest: v(2) })
+}
+
 fn now() -> Time {
     Time(Timestamp::UNIX_EPOCH)
 }
@@ -151,6 +168,15 @@ impl Scenario {
     fn adoption(mut self, adoption: Adoption) -> Self {
         self.observed.spec.adoption = adoption;
         self
+    }
+
+    fn takeover(self, change: impl FnOnce(&mut Takeover)) -> Self {
+        self.with(|observed| change(observed.provenance.takeover.as_mut().unwrap()))
+    }
+
+    /// Edits the differences from the latest version to the spec.
+    fn diff(self, change: impl FnOnce(&mut Changes)) -> Self {
+        self.reading(|reading| change(reading.from_latest.get_or_insert_default()))
     }
 
     fn drift(mut self, policy: DriftPolicy) -> Self {
@@ -632,6 +658,26 @@ const GRACE: Plan = Plan::Wait(Wait::Grace { left: Duration::from_secs(3) });
 #[case::new_resource_not_in_the_history_under_adoption_update(
     given().history([A, B]).spec(C).adoption(Adoption::Update), register(Change::Next)
 )]
+#[case::addition_is_taken_over(addition(), register(Change::Next))]
+#[case::addition_is_not_taken_over_by_default(addition().adoption(Adoption::IfLatest), unadopted())]
+#[case::addition_that_is_an_older_version(addition().spec(A), not_latest(1, 2, true))]
+#[case::addition_that_is_a_deleted_version(addition().takeover(|takeover| takeover.deleted_as = Some(3)), unadopted())]
+#[case::addition_with_a_removal(addition().diff(|diff| diff.removed.push("field a".into())), unadopted())]
+#[case::addition_with_a_change(addition().diff(|diff| diff.changed.push("field a".into())), unadopted())]
+#[case::addition_of_nothing(addition().diff(|diff| diff.added.clear()), unadopted())]
+#[case::addition_that_the_latest_version_removed(
+    addition().reading(|reading| reading.lost.get_or_insert_default().removed.push("field coupon".into())), unadopted()
+)]
+#[case::addition_that_may_break_a_reader(addition().takeover(|takeover| takeover.may_break_readers = true), unadopted())]
+#[case::addition_without_a_diff(addition().reading(|reading| reading.from_latest = None), unadopted())]
+#[case::addition_that_was_not_examined(addition().with(|observed| observed.provenance.takeover = None), unadopted())]
+#[case::addition_must_pass_the_level(addition().answer(incompatible()), refused())]
+#[case::addition_that_is_rejected_sets_no_level(
+    addition().with(level_due(Level::Full)).takeover(|takeover| takeover.violated_level = Some(Level::Full)), unadopted()
+)]
+#[case::if_additive_overwrites_no_foreign_version(
+    addition().applied(A, 1), blocked(Blocked::OverwritesForeign { latest: v(2) })
+)]
 #[case::subject_config_unsettled(
     given().with(|observed| observed.config = ConfigView::Unsettled), Plan::Wait(Wait::Config)
 )]
@@ -752,6 +798,18 @@ fn planner_follows_the_decision_table(#[case] given: Scenario, #[case] expected:
     if let Some(status) = status(&observed, &plan, &SchemaStatus::default()) {
         assert_conditions_follow_flux_rules(&plan, &status);
     }
+}
+
+#[rstest]
+#[case::harmless(|_: &mut Takeover| {}, "set adoption: IfAdditive")]
+#[case::rolled_back(|takeover: &mut Takeover| takeover.may_be_rolled_back = true, "restore those first")]
+#[case::rejected(|takeover: &mut Takeover| takeover.violated_level = Some(Level::Full), "rejected anyway by the level FULL")]
+#[case::risky(|takeover: &mut Takeover| takeover.may_break_readers = true, "put version 2 in spec.schema")]
+fn not_adopted_gives_one_safe_step(#[case] change: fn(&mut Takeover), #[case] step: &str) {
+    let observed = addition().adoption(Adoption::IfLatest).takeover(change).observed();
+    let message = crate::reconcile::schema::report::messages::message(&observed, &plan(&observed));
+    assert!(message.contains(step) && !message.contains("Update"), "{message}");
+    assert_eq!(message.contains("IfAdditive"), step.contains("IfAdditive"), "{message}");
 }
 
 /// The change would break a consumer that reads with the latest version.

@@ -6,6 +6,7 @@
 
 use std::time::Duration;
 
+use super::adoption::Takeover;
 use super::contract::{Difference, Entry};
 use super::observed::{ConsumerVerdicts, Findability, Levels, RecordedIds, SubjectSnapshot, Unread};
 use super::references::Declared;
@@ -70,6 +71,7 @@ pub enum Update {
     Dependents(Vec<BrokenDependent>),
     Consumers(ConsumerVerdicts),
     Policies(PolicyReview),
+    Takeover(Takeover),
 }
 
 /// What follows from the registry's product, role and identity.
@@ -205,6 +207,7 @@ impl Observed {
             }
             Update::Consumers(verdicts) => self.consumers.verdicts = Some(verdicts),
             Update::Policies(review) => self.policies = Some(review),
+            Update::Takeover(takeover) => self.provenance.takeover = Some(takeover),
             Update::Dependents(broken) => self.inputs.broken_dependents = Some(broken),
         }
         Ok(())

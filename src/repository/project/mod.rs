@@ -74,6 +74,7 @@ pub struct Project {
     /// What happens if another client registers a newer version. With `Ignore`, a file whose text is a live version is left alone.
     pub drift_policy: Option<DriftPolicy>,
     /// With `Update`, a file's new text is also registered after a version that did not come from this repository.
+    /// With `IfAdditive`, only a text that adds to that version is.
     pub adoption: Option<Adoption>,
     /// A template for subjects, with {stem}, {path} or {record}. With "{default}", `apply` accepts the default subjects.
     subject: Option<String>,

@@ -1,6 +1,7 @@
 //! The operator under injected faults, restarts and particular registries. Each file covers one behaviour.
 
 mod access;
+mod adoption;
 mod advice;
 mod apicurio;
 mod bad_input;

@@ -143,7 +143,7 @@ pub async fn compare_contract(baseline: &Baseline<'_>, version: Version) -> Resu
     let is_dropped = !difference.is_empty() && difference.is_unavoidable(connection.contracts());
     let mut found = ContractMatch { difference, is_dropped, undeclared };
     // Only a write would show whether the registry drops rules, and adopting must not write.
-    let must_not_write = is_manifest || (is_new && baseline.observed.spec.adoption == Adoption::IfLatest);
+    let must_not_write = is_manifest || (is_new && baseline.observed.spec.adoption != Adoption::Update);
     if must_not_write && !is_dropped && found.lacks_only_rules() && !stored.contains_key("ruleSet") {
         let rule_type = found.difference.missing.iter().find_map(Entry::rule_type).unwrap_or_default();
         found.is_dropped = !connection.is_known_to_store_rules(rule_type).await?;

@@ -20,6 +20,7 @@ pub mod resolve;
 pub mod review;
 mod spelling;
 pub mod subject;
+mod takeover;
 pub mod type_clash;
 
 use std::sync::Arc;
@@ -143,6 +144,9 @@ async fn read_registry(
 
     if let Some(review) = policies::observe(schema, observed, target, state).await? {
         observed.update(review);
+    }
+    if let Some(takeover) = takeover::observe(observed, target, state).await? {
+        observed.update(takeover);
     }
     Ok(())
 }

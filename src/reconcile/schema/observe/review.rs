@@ -9,7 +9,7 @@ use crate::reconcile::Result;
 use crate::reconcile::schema::contract::Difference;
 use crate::reconcile::schema::{Target, form_in};
 use crate::registry::Stored;
-use crate::schema::CanonicalForm;
+use crate::schema::{CanonicalForm, Version};
 
 #[derive(Default)]
 pub struct Review {
@@ -44,6 +44,9 @@ pub async fn review(
             review.lost_contract = contract.since(&target.stored_contract(stored.version).await?);
         }
         base = linked_form(target, &stored).await?;
+    } else if !is_ignored && let Some(previous) = version_before(latest.version, target).await? {
+        // A new resource has applied nothing, so the external change is that of the latest version.
+        base = linked_form(target, &previous).await?;
     }
 
     let Some(theirs) = linked_form(target, latest).await? else { return Ok(review) };
@@ -51,6 +54,16 @@ pub async fn review(
     match target.session.blocking(move || diff_schemas(base, &theirs, &ours)).await.flatten() {
         Some(diff) => Ok(Review { lost_contract: review.lost_contract, ..diff }),
         None => Ok(review),
+    }
+}
+
+async fn version_before(latest: Version, target: &Target) -> Result<Option<Stored>> {
+    if latest == Version::FIRST {
+        return Ok(None);
+    }
+    match target.versions().await?.into_iter().rfind(|version| *version < latest) {
+        Some(previous) => target.version(previous).await,
+        None => Ok(None),
     }
 }
 

@@ -80,7 +80,7 @@ pub async fn read(
     let (level, mode) = level_and_mode(observed, target, needs_mode).await?;
 
     let registry_ignores_difference = latest.as_ref().is_some_and(|latest| latest.sameness == Sameness::SameToRegistry);
-    let needs_review = registry_ignores_difference || (is_new_text && observed.spec.adoption == Adoption::IfLatest);
+    let needs_review = registry_ignores_difference || (is_new_text && observed.spec.adoption != Adoption::Update);
     let review = match &stored {
         Some(stored) if needs_review => {
             review(&baseline, stored, &contract.difference, registry_ignores_difference).await?

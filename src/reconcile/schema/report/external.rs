@@ -4,7 +4,9 @@
 //! *contract* is a version's `metadata` and `ruleSet`.
 
 use super::names::Names;
+use crate::api::Adoption;
 use crate::compat::diff::listed;
+use crate::reconcile::schema::adoption::{check_additive, rejected_by};
 use crate::reconcile::schema::contract::{Difference, Entry};
 use crate::reconcile::schema::decision::RevertHindrance;
 use crate::reconcile::schema::{Blocked, Observed, Plan};
@@ -13,7 +15,13 @@ use crate::schema::Version;
 /// Why a Schema may not write to a subject whose versions it did not register, without the remedy.
 pub fn adoption_problem(observed: &Observed, plan: &Plan) -> Option<String> {
     match plan {
-        Plan::Blocked(Blocked::NotAdopted { .. }) => Some(not_among_versions(observed, &Names::of(observed))),
+        Plan::Blocked(Blocked::NotAdopted { .. }) => {
+            let what = not_among_versions(observed, &Names::of(observed));
+            match why_not_added(observed) {
+                Some(why) if observed.spec.adoption == Adoption::IfAdditive => Some(format!("{what}; {why}")),
+                _ => Some(what),
+            }
+        }
         Plan::Blocked(Blocked::NotLatest { spec_at, .. }) if observed.last_applied.is_none() => {
             Some(older_version(&Names::of(observed), *spec_at))
         }
@@ -34,7 +42,22 @@ fn older_version(Names { subject, latest, .. }: &Names, spec_at: Version) -> Str
 pub fn not_adopted(observed: &Observed, names: &Names) -> String {
     let what = not_among_versions(observed, names);
     let adopt = how_to_copy(observed, &format!("version {}", names.latest));
-    format!("{what}; {adopt} to adopt it, or set adoption: Update to register this schema as the next version")
+    let step = match why_not_added(observed) {
+        Some(why) => format!("{why}; {adopt} to adopt it, and then edit it"),
+        None if observed.provenance.takeover.as_ref().is_some_and(|takeover| takeover.may_be_rolled_back) => {
+            "the registry lacks known ids and may have been rolled back, so restore those first".to_owned()
+        }
+        None => "set adoption: IfAdditive to register it, unless the registry was rolled back".to_owned(),
+    };
+    format!("{what}; {step}; see schema-registrar explain NotAdopted")
+}
+
+/// Why `adoption: IfAdditive` would not register the spec.
+fn why_not_added(observed: &Observed) -> Option<String> {
+    match rejected_by(observed) {
+        Some(rule) => Some(format!("it would be rejected anyway by {rule}")),
+        None => check_additive(observed).err().map(|why| why.to_string()),
+    }
 }
 
 /// The message for an edit that would undo another client's changes.
