@@ -10,7 +10,7 @@ use super::rules::{Outlined, TextRule};
 use super::scope::{Binding, Scope};
 use super::version::{Past, Version};
 use super::violation::{Problem, Rule, Violation};
-use crate::api::{Level, SchemaPolicy, SchemaType};
+use crate::api::{Level, SchemaPolicy};
 use crate::compat::advice::Code;
 
 /// The limit on the violations of one rule in one change. Bounds memory.
@@ -26,6 +26,12 @@ pub fn judge(scope: &Scope, candidate: &Version, past: &Past) -> Vec<Violation> 
         all.splice(..0, remaining);
     }
     all
+}
+
+/// Whether a precedent could excuse some violation, and so is worth a search. Compares no versions.
+pub fn breaks_rule_on_text(scope: &Scope, candidate: &Version, past: &Past) -> bool {
+    let mut judge = Judge::new(scope, candidate, past, true);
+    scope.bindings().any(|binding| judge.type_problem(binding).is_some() || !judge.problems_of_text(binding).is_empty())
 }
 
 /// All violations of a version, whether or not an earlier one had them.
@@ -121,10 +127,24 @@ impl<'a> Judge<'a> {
     }
 
     fn problems(&mut self, binding: Binding<'a>) -> Vec<(Rule, Problem)> {
-        let (scope, policy, limit, mut all) = (self.scope, binding.policy, self.limit, Vec::new());
-        if !policy.schema_types.is_empty() && !binding.is_excepted(Rule::SchemaTypes) {
-            all.extend(self.type_problem(&policy.schema_types).map(|problem| (Rule::SchemaTypes, problem)));
-        }
+        let mut all = Vec::from_iter(self.type_problem(binding).map(|problem| (Rule::SchemaTypes, problem)));
+        all.extend(self.problems_of_change(binding));
+        all.extend(self.problems_of_text(binding));
+        all
+    }
+
+    /// Whether a rule has neither an exception nor a precedent.
+    fn applies(&self, rule: Rule, binding: Binding<'_>) -> bool {
+        let mut precedents = self.past.precedents.iter();
+        let is_excused =
+            precedents.any(|precedent| precedent.excuses(rule, binding, self.scope, self.candidate, self.past));
+        !is_excused && !binding.is_excepted(rule)
+    }
+
+    fn problems_of_change(&mut self, binding: Binding<'a>) -> Vec<(Rule, Problem)> {
+        let policy = binding.policy;
+        let limit = self.limit;
+        let mut all = Vec::new();
         if let Some(level) = binding.level() {
             all.extend(
                 self.level_problems(level).iter().take(limit).map(|problem| (Rule::MinimumLevel, problem.clone())),
@@ -138,8 +158,17 @@ impl<'a> Judge<'a> {
             };
             all.extend(problems.into_iter().map(|problem| (Rule::FailOn(code), problem)));
         }
-        for text_rule in TextRule::all_of(policy).filter(|text_rule| !binding.is_excepted(text_rule.rule())) {
+        all
+    }
+
+    fn problems_of_text(&mut self, binding: Binding<'a>) -> Vec<(Rule, Problem)> {
+        let Judge { scope, limit, .. } = *self;
+        let mut all = Vec::new();
+        for text_rule in TextRule::all_of(binding.policy) {
             let rule = text_rule.rule();
+            if !self.applies(rule, binding) {
+                continue;
+            }
             // Only the importing schema can be required to have a top-level field.
             let counts = |subject: &String| rule == Rule::Fields || scope.checks_import(binding, rule, subject);
             let unread = self.candidate.imports.iter().filter(|import| import.text.is_none());
@@ -151,7 +180,11 @@ impl<'a> Judge<'a> {
         all
     }
 
-    fn type_problem(&self, permitted: &[SchemaType]) -> Option<Problem> {
+    fn type_problem(&self, binding: Binding<'_>) -> Option<Problem> {
+        let permitted = &binding.policy.schema_types;
+        if permitted.is_empty() || !self.applies(Rule::SchemaTypes, binding) {
+            return None;
+        }
         let own = self.candidate.schema_type;
         if permitted.contains(&own) || self.excusing.is_some_and(|previous| previous.schema_type == own) {
             return None;

@@ -8,6 +8,7 @@ mod excuses;
 mod first_version;
 mod judge;
 mod outline;
+mod precedent;
 mod review;
 mod rules;
 mod scope;
@@ -18,7 +19,8 @@ mod version;
 mod violation;
 
 pub use first_version::{FIRST_VERSION_CODES, Trap, trap};
-pub use judge::{audit, judge, not_checked, rules_of};
+pub use judge::{audit, breaks_rule_on_text, judge, not_checked, rules_of};
+pub use precedent::Precedent;
 pub use review::PolicyReview;
 pub use scope::{Origin, PolicySet, Scope};
 pub use tags::{FieldTags, next_tags, tags_of};

@@ -429,3 +429,54 @@ fn first_version_gets_advice_only_under_a_level_that_will_refuse(
 ) {
     assert_eq!(trap(&candidate, &[level]).map(|trap| trap.code), expected);
 }
+
+fn reverted() -> Past {
+    Past { precedents: vec![Precedent { tags: FieldTags::new(), elsewhere: None }], ..after(named(&["user_id"])) }
+}
+
+#[rstest]
+#[case::field_names(json!({"fieldNames": "snake_case"}), named(&["userId"]), true)]
+#[case::fields(json!({"fields": ["user_id"]}), named(&["userId"]), true)]
+#[case::require(json!({"require": ["Documentation"]}), named(&["userId"]), true)]
+#[case::schema_types(json!({"schemaTypes": ["AVRO"]}), proto("message A {}"), true)]
+#[case::minimum_level(json!({"minimumLevel": "BACKWARD"}), typed(json!("int")), false)]
+#[case::fail_on(json!({"failOn": ["RenameWithoutAlias"]}), named(&["userId"]), false)]
+fn revert_is_excused_only_from_rules_on_the_text(
+    #[case] policy: Value,
+    #[case] candidate: Version,
+    #[case] is_excused: bool,
+) {
+    assert!(!paths(policy.clone(), &candidate, &Past { precedents: Vec::new(), ..reverted() }).is_empty());
+    assert_eq!(paths(policy, &candidate, &reverted()).is_empty(), is_excused);
+}
+
+#[test]
+fn precedent_does_not_excuse_dropping_its_tags() {
+    let policy = json!({"tags": [{"fields": ["email"], "tag": "PII"}]});
+    let candidate = named(&["email"]);
+    let mut past = reverted();
+    assert!(paths(policy.clone(), &candidate, &past).is_empty());
+
+    past.precedents[0].tags = candidate.clone().tagged("**.email", "PII").tags;
+    assert_eq!(paths(policy, &candidate, &past), ["shop.Order.email"]);
+}
+
+#[rstest]
+#[case::same_policy(json!({}), Past::default(), true)]
+#[case::not_a_first_version(json!({}), after(named(&[])), false)]
+#[case::unknown_past(json!({}), Past { gap: Some("why".into()), ..Past::default() }, false)]
+#[case::outside_the_policy(json!({"excludeSubjects": ["other"]}), Past::default(), false)]
+#[case::selector_is_assumed(json!({"namespaceSelector": {"matchLabels": {"a": "b"}}}), Past::default(), false)]
+#[case::exception(json!({"exceptions": [{"subjects": ["other"], "rule": "fieldNames", "reason": "old"}]}), Past::default(), false)]
+fn copy_of_another_subject_is_excused_under_the_same_policy(
+    #[case] mut policy: Value,
+    #[case] mut past: Past,
+    #[case] is_excused: bool,
+) {
+    policy["fieldNames"] = json!("snake_case");
+    let mut other = Scope { subjects: vec!["other".into()], ..scope(policy.clone()) };
+    other.namespace.name = Some("billing".into());
+    past.precedents.push(Precedent { tags: FieldTags::new(), elsewhere: Some(other) });
+
+    assert_eq!(paths(policy, &named(&["userId"]), &past).is_empty(), is_excused);
+}

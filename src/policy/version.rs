@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use super::precedent::Precedent;
 use super::tags::FieldTags;
 use crate::api::SchemaType;
 use crate::compat::formats::{self, Parsed};
@@ -44,6 +45,8 @@ pub struct Past {
     pub older: Vec<Version>,
     /// Why some versions that a comparison needs are unknown.
     pub gap: Option<String>,
+    /// The live versions that already have the candidate's text.
+    pub precedents: Vec<Precedent>,
 }
 
 impl Version {

@@ -29,6 +29,11 @@ impl Rule {
         }
     }
 
+    /// Whether it judges the text alone, and not what the change does to data.
+    pub fn is_on_text(self) -> bool {
+        !matches!(self, Rule::MinimumLevel | Rule::FailOn(_))
+    }
+
     /// The field of a policy that declares it.
     pub(super) fn field(self) -> &'static str {
         match self {

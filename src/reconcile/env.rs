@@ -19,6 +19,7 @@ use super::{Connection, Guarded, ObjectKey, Resources, Result, RunSettings, is_p
 use crate::api::{GlobalConfig, ManagedKind, RegistryRef, Schema, SchemaConsumer, SchemaRegistry, SubjectConfig};
 use crate::matching::Namespace;
 use crate::policy;
+use crate::schema::Fingerprint;
 use crate::sync::lock;
 
 /// The number of schemas that are parsed or compared at once. Bounds memory.
@@ -30,6 +31,8 @@ pub struct GivenPolicies {
     pub scope: policy::Scope,
     /// The Schema's text in git, which stands in for the previous version if the registry has none.
     pub stand_in: Option<policy::Version>,
+    /// Equal for Schemas with the same text and references. None if no policy applies.
+    pub content: Option<Fingerprint>,
 }
 
 /// Everything that a reconcile needs besides its own resource and state.

@@ -40,6 +40,7 @@ use crate::gate::verdict::judge::Judge;
 use crate::gate::verdict::manifests::valid_manifests;
 use crate::gate::verdict::offline::Assumptions;
 use crate::gate::verdict::policies::Policies;
+use crate::gate::verdict::precedents::content_of;
 use crate::gate::verdict::preflight::{CheckedResources, check_resources};
 use crate::gate::verdict::{consumer_entries, file_outcomes, live};
 use crate::reconcile::apply::{Applied, Run};
@@ -172,7 +173,8 @@ impl Apply<'_> {
         let schemas = self.selection.schemas(&self.unit.head);
         let policies = Policies::new(DeclaredPolicies::new(&self.unit.head, Some(self.review.disk)), None);
         for placed in &schemas {
-            let given = GivenPolicies { scope: policies.scope_of(placed, None)?, stand_in: None };
+            let scope = policies.scope_of(placed, None)?;
+            let given = GivenPolicies { content: content_of(placed, &scope), scope, stand_in: None };
             manifests.policies.insert(placed.resource.key.clone(), given);
         }
 

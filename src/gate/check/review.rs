@@ -8,6 +8,7 @@
 //! with. A `PlacedSchema` (`placed`) is a Schema with its subject and the catalog of resources around it. `checked`
 //! pairs each resource with its entry in the report.
 
+use std::cell::LazyCell;
 use std::collections::{HashMap, HashSet};
 use std::path::Path;
 use std::rc::Rc;
@@ -23,6 +24,7 @@ use crate::gate::report::{Action, Diagnostic, Entry, Report};
 use crate::gate::verdict::judge::Judge;
 use crate::gate::verdict::offline::{Assumptions, SchemaReview};
 use crate::gate::verdict::policies::{self, Policies};
+use crate::gate::verdict::precedents;
 use crate::gate::verdict::preflight::CheckedResources;
 use crate::gate::verdict::{already_invalid, deployment, file_outcomes, undeclared, warnings};
 use crate::policy::Scope;
@@ -263,8 +265,9 @@ impl Review<'_> {
 
             let scope_by_id: HashMap<_, _> =
                 head.schemas.iter().map(|placed| placed.resource.id).zip(&policy_scopes).collect();
+            let has_full_history = LazyCell::new(|| base.has_full_history());
             let history_notes = base.add_history(head, &mut pasts, |placed, past| {
-                self.needs_history(placed, past, scope_by_id.get(&placed.resource.id).copied())
+                self.needs_history(placed, past, scope_by_id.get(&placed.resource.id).copied(), || *has_full_history)
             })?;
             notes.extend(history_notes);
         }
@@ -286,9 +289,19 @@ impl Review<'_> {
     }
 
     /// Whether a level or a policy compares a Schema with versions that are older than the base.
-    fn needs_history(&self, placed: &PlacedSchema, past: &SchemaPast, scope: Option<&Scope>) -> bool {
+    fn needs_history(
+        &self,
+        placed: &PlacedSchema,
+        past: &SchemaPast,
+        scope: Option<&Scope>,
+        has_full_history: impl Fn() -> bool,
+    ) -> bool {
         let Some(review) = SchemaReview::new(placed, past, self.assumptions()) else { return false };
-        review.needs_history(|| scope.is_some_and(|scope| policies::needs_history(placed, scope)))
+        let Some(scope) = scope.filter(|scope| scope.has_policies()) else { return review.needs_history(|| false) };
+        // History could only excuse such a change, so a shallow clone still gets a verdict.
+        let may_be_revert =
+            || !review.is_unchanged() && precedents::is_needed(placed, past, scope) && has_full_history();
+        review.needs_history(|| policies::needs_history(placed, scope) || may_be_revert())
     }
 
     /// Says which level applies where `--level` and registrar.yaml differ.

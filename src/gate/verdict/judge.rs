@@ -8,6 +8,7 @@
 //! a Schema with its subject and the catalog of resources around it. A resource is *reported* if it gets an entry in
 //! the report, and is not only read as context for others.
 
+use std::cell::OnceCell;
 use std::collections::{HashMap, HashSet};
 use std::rc::Rc;
 use std::sync::mpsc;
@@ -17,6 +18,7 @@ use super::consumer_entries::LatestVersion;
 use super::details::EntryDetails;
 use super::offline::{self, Assumptions};
 use super::policies::OfflineReview;
+use super::precedents::{UnchangedSchemas, content_of};
 use super::preflight::{self, CheckedResources};
 use super::producers::ProducerAdvice;
 use super::{consumer_entries, live, policies, warnings};
@@ -48,6 +50,8 @@ pub struct Judge<'a> {
     positions: HashMap<ResourceId, usize>,
     /// The policies of each Schema in `head`. Empty if they are not judged.
     scopes: &'a [Scope],
+    /// Built once a first version violates a policy.
+    unchanged: OnceCell<UnchangedSchemas<'a>>,
     validator: Validator,
     /// Limits the number of searches for counterexamples.
     searches: SearchBudget,
@@ -62,7 +66,7 @@ impl<'a> Judge<'a> {
         let positions = head.schemas.iter().enumerate().map(|(index, placed)| (placed.resource.id, index)).collect();
         let validator = Validator::new();
         let searches = SearchBudget::default();
-        Judge { head, base, assumptions, positions, scopes: &[], validator, searches }
+        Judge { head, base, assumptions, positions, scopes: &[], unchanged: OnceCell::new(), validator, searches }
     }
 
     /// Enables the policy checks. `scopes` has an entry for each Schema in `head`.
@@ -204,7 +208,15 @@ impl<'a> Judge<'a> {
         let placed = self.placed_schema(resource)?;
         let past = self.past_of(resource);
         offline::review_schema(placed, past, self.assumptions, entry, &mut self.searches);
-        OfflineReview::new(placed, past, self.policy_scope(resource)?, self.assumptions, entry)
+        let scope = self.policy_scope(resource)?;
+        let mut review = OfflineReview::new(placed, past, scope, self.assumptions, entry)?;
+        review.add_precedents(|| self.unchanged_schemas().precedents_of(placed, scope));
+        Some(review)
+    }
+
+    fn unchanged_schemas(&self) -> &UnchangedSchemas<'a> {
+        let pasts = self.base.map_or(&[][..], |(_, pasts)| pasts);
+        self.unchanged.get_or_init(|| UnchangedSchemas::new(&self.head.schemas, pasts, self.scopes))
     }
 
     /// Checks all resources against a registry. Also returns the notes for the report.
@@ -300,7 +312,10 @@ impl<'a> Judge<'a> {
             let latest = self.past_of(resource).and_then(|past| past.versions().last());
             // If the registry lacks the subject, policies compare with the base's version instead.
             let stand_in = policies::stand_in(placed, latest);
-            by_schema.insert(resource.key.clone(), GivenPolicies { scope: scope.clone(), stand_in });
+            by_schema.insert(
+                resource.key.clone(),
+                GivenPolicies { scope: scope.clone(), stand_in, content: content_of(placed, scope) },
+            );
         }
         by_schema
     }

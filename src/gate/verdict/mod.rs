@@ -20,6 +20,7 @@ pub mod manifests;
 pub mod offer;
 pub mod offline;
 pub mod policies;
+pub mod precedents;
 pub mod preflight;
 mod producers;
 mod rules;

@@ -14,9 +14,10 @@ use std::sync::Arc;
 use super::details::{EntryDetails, location_in_text};
 use super::levels;
 use super::offline::Assumptions;
+use super::precedents::is_same_version;
 use crate::api::{AdviceStatus, Enforcement, Level, Reason, SchemaPolicy, SchemaType, ViolatedRule, recorded};
 use crate::gate::report::{Action, Diagnostic, Entry, Severity};
-use crate::policy::{self, Import, Past, PolicyReview, PolicySet, Scope, next_tags};
+use crate::policy::{self, Import, Past, PolicyReview, PolicySet, Precedent, Scope, next_tags};
 use crate::reconcile::common::naming::is_key;
 use crate::reconcile::has_reason;
 use crate::reconcile::history::for_policies::policy_version;
@@ -197,7 +198,19 @@ pub fn past_of(placed: &PlacedSchema, versions: &[Version], other_latest_version
     }
     // If the base declares the subject several times, any of those texts may be the latest.
     let rivals = other_latest_versions.iter().filter(own).map(|rival| earlier_version(rival, None)).collect();
-    Past { previous: all.pop(), rivals, older: all.into_iter().rev().collect(), gap: None }
+    Past { previous: all.pop(), rivals, older: all.into_iter().rev().collect(), ..Past::default() }
+}
+
+/// Like [`past_of`], and also finds the older versions to which `candidate` returns.
+fn past_with_precedents(placed: &PlacedSchema, candidate: &Snapshot, history: &SchemaPast) -> Past {
+    let mut past = past_of(placed, history.versions(), &history.other_latest_versions);
+    let oldest_first = history.versions().iter().filter(|old| placed.has_subject_of(&old.snapshot));
+    for (old, version) in oldest_first.zip(past.older.iter().rev()) {
+        if is_same_version(&old.snapshot, candidate) {
+            past.precedents.push(Precedent { tags: version.tags.clone(), elsewhere: None });
+        }
+    }
+    past
 }
 
 /// Whether the policies need all versions of a Schema. A rule on tags does if the Schema declares metadata, because
@@ -236,7 +249,7 @@ impl<'a> OfflineReview<'a> {
         }
 
         let snapshot = placed.snapshot()?;
-        let past = past.map(|past| past_of(placed, past.versions(), &past.other_latest_versions));
+        let past = past.map(|past| past_with_precedents(placed, &snapshot, past));
         let candidate = as_version(placed, &snapshot, past.as_ref().and_then(|past| past.previous.as_ref()));
         let mut levels_for_traps = Vec::new();
         if is_first_version && gets_advice(placed, candidate.schema_type, scope, assumptions) {
@@ -244,6 +257,16 @@ impl<'a> OfflineReview<'a> {
             levels_for_traps.extend(scope.levels());
         }
         Some(OfflineReview { scope, candidate, past, levels_for_traps })
+    }
+
+    /// Adds the other subjects that have the same text, if this is a first version that needs them.
+    pub fn add_precedents(&mut self, find: impl FnOnce() -> Vec<Precedent>) {
+        if let Some(past) = &mut self.past
+            && past.previous.is_none()
+            && policy::breaks_rule_on_text(self.scope, &self.candidate, past)
+        {
+            past.precedents.extend(find());
+        }
     }
 
     /// Checks the policies. Also returns whether some reference's text is only in the registry.

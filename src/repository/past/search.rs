@@ -128,6 +128,11 @@ impl Base {
         format!("{} of {}", old.resource.document.file_name(), self.label)
     }
 
+    /// Whether git has the whole history of the base.
+    pub fn has_full_history(&self) -> bool {
+        matches!(&self.origin, Origin::Git(branch) if !git::is_shallow(&branch.tip.top))
+    }
+
     /// Adds versions from git history: all of them where `is_transitive`, and the last one of a Schema that the base lacks.
     /// Returns a note if the history is incomplete.
     pub fn add_history(

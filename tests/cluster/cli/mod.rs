@@ -6,6 +6,7 @@ mod cluster;
 mod command_config;
 mod examples;
 mod init_registry;
+mod legacy_texts;
 mod oauth;
 mod other_tools;
 mod output_formats;

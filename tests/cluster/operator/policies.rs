@@ -263,3 +263,26 @@ async fn status_records_the_rule_that_rejects_a_change() {
     assert_eq!(rejected.object["status"]["violatedRules"], expected);
     stage.end().await;
 }
+
+#[tokio::test]
+async fn legacy_text_is_excused_in_a_revert_and_a_retry_topic() {
+    let (stage, _fake) = under("policy-legacy", json!({})).await;
+    let legacy = order("id:int userId:int=0");
+    stage.register("orders", &legacy, 1).await;
+    stage.register("orders", &order("id:int"), 2).await;
+    stage.register("excepted", &order("zipCode:int"), 1).await;
+    let exceptions = json!([{"subjects": ["*excepted*"], "rule": "fieldNames", "reason": "old"}]);
+    stage.connect_and_wait(policies("Block", json!({"fieldNames": "snake_case", "exceptions": exceptions}))).await;
+
+    for (name, text, reason) in [
+        ("orders", &legacy, "InSync"),
+        ("retry", &legacy, "InSync"),
+        ("similar", &order("userId:int=0"), BLOCKED),
+        ("copy", &order("zipCode:int"), BLOCKED),
+    ] {
+        stage.apply(&stage.schema(name, text)).await;
+        let decided = stage.until_decided("Schema", name).await;
+        assert_eq!(decided.reason(), reason, "{decided}");
+    }
+    stage.end_without_vetting().await;
+}

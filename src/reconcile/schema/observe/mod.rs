@@ -14,6 +14,7 @@ pub mod migrate;
 pub mod normalize;
 pub mod planned;
 mod policies;
+mod precedents;
 mod recorded_ids;
 pub mod referents;
 pub mod resolve;

@@ -7,6 +7,7 @@
 //! *base* is the git revision or directory that the command line compares with. A violation that the previous version
 //! also has does not count against a change.
 
+use super::precedents;
 use crate::api::{Enforcement, ManagedKind, Reason, Schema, SchemaType};
 use crate::matching::Namespace;
 use crate::policy::{self, Import, Past, PolicyReview, PolicySet, Problem, Scope, Trap, Violation, next_tags};
@@ -18,6 +19,7 @@ use crate::reconcile::schema::{Observed, SchemaState, Target, Update, contract};
 use crate::reconcile::{Env, ObjectKey, Result, Session, key_of};
 use crate::registry::Comparison;
 use crate::registry::settings::Settings;
+use crate::schema::Subject;
 
 /// Checks a pending edit. Returns None for a text that has been applied or is the latest version, and on a replica.
 pub async fn observe(
@@ -30,11 +32,11 @@ pub async fn observe(
     if !observed.is_pending() || is_latest || observed.settings.is_replica {
         return Ok(None);
     }
-    let GivenPolicies { mut scope, stand_in } = policies_of(schema, target)?;
+    let GivenPolicies { mut scope, stand_in, .. } = policies_of(schema, target)?;
     let is_first = observed.latest().is_none() && observed.last_applied.is_none() && stand_in.is_none();
     let mut violations = Vec::new();
     if scope.has_policies() {
-        violations = match judge(&mut scope, stand_in, observed, target, state).await {
+        violations = match judge(&key_of(schema), &mut scope, stand_in, observed, target, state).await {
             // A policy that only warns must not hold a change.
             Err(failure) if !scope.may_block() => policy::not_checked(&scope, &Problem::unchecked(&failure.message)),
             result => result?,
@@ -52,15 +54,27 @@ fn policies_of(schema: &Schema, target: &Target) -> Result<GivenPolicies> {
     if let Some(given) = env.given_policies.get(&key) {
         return Ok(given.clone());
     }
-    let labels = env.resources.namespace(&key.namespace).map(|info| info.labels.clone());
-    let scope = Scope {
-        sets: sets_of(&target.session.connection.registry, env)?,
-        subjects: vec![target.subject.without_default_context().to_owned()],
-        is_key: target.is_key,
-        namespace: Namespace { name: Some(key.namespace), labels },
+    let sets = sets_of(&target.session.connection.registry, env)?;
+    let scope = Scope { is_key: target.is_key, ..scope_of(&key, &target.subject, sets, env) };
+    Ok(GivenPolicies { scope, stand_in: None, content: None })
+}
+
+fn scope_of(schema: &ObjectKey, subject: &Subject, sets: Vec<PolicySet>, env: &Env) -> Scope {
+    let labels = env.resources.namespace(&schema.namespace).map(|info| info.labels.clone());
+    Scope {
+        sets,
+        subjects: vec![subject.without_default_context().to_owned()],
+        namespace: Namespace { name: Some(schema.namespace.clone()), labels },
         ..Scope::default()
-    };
-    Ok(GivenPolicies { scope, stand_in: None })
+    }
+}
+
+/// Returns the scope of another Schema, or None if it is not indexed.
+pub fn scope_of_other(schema: &ObjectKey, subject: &Subject, env: &Env) -> Option<Scope> {
+    match env.given_policies.get(schema) {
+        Some(given) => Some(given.scope.clone()),
+        None => Some(scope_of(schema, subject, sets_of_schema(schema, env)?, env)),
+    }
 }
 
 /// The policies that bind the users of a registry resource. Fails if they are unknown.
@@ -110,6 +124,7 @@ async fn settings(target: &Target) -> Result<Settings> {
 
 /// Reads the earlier versions and the imports, and returns the candidate's violations.
 async fn judge(
+    key: &ObjectKey,
     scope: &mut Scope,
     stand_in: Option<policy::Version>,
     observed: &Observed,
@@ -127,7 +142,7 @@ async fn judge(
     let registered = reader.before_next(observed.latest().map(|latest| latest.version)).await?;
     // A stand-in may never have been registered. So the candidate is also checked without it, which can add a warning.
     let uses_stand_in = registered.previous.is_none() && stand_in.is_some();
-    let past = complete_past(registered, stand_in, observed);
+    let mut past = complete_past(registered, stand_in, observed);
 
     // Only a live version passes its metadata on. The spec's own tags count even where the registry drops them.
     let inherited = match &past.previous {
@@ -139,17 +154,37 @@ async fn judge(
     let candidate = policy::Version { tags, ..with_imports(&target.as_stored(), connection).await? };
     add_sets_of_imports(scope, &candidate.imports, &target.session);
 
+    let violations = violations_of(scope, candidate.clone(), past.clone(), uses_stand_in, &target.session).await;
+    // The search takes requests, so it runs only if it could change the result.
+    if violations.iter().any(|violation| violation.rule.is_on_text()) {
+        past.precedents = precedents::find(key, scope, observed, target).await?;
+    }
+    if past.precedents.is_empty() {
+        return Ok(violations);
+    }
+    Ok(violations_of(scope, candidate, past, uses_stand_in, &target.session).await)
+}
+
+/// Runs the policies on a blocking thread.
+async fn violations_of(
+    scope: &Scope,
+    candidate: policy::Version,
+    past: Past,
+    uses_stand_in: bool,
+    session: &Session,
+) -> Vec<Violation> {
     let owned = scope.clone();
     let work = move || {
         let mut violations = policy::judge(&owned, &candidate, &past);
         if uses_stand_in && !violations.iter().any(Violation::blocks) {
+            let registered = Past { precedents: past.precedents, ..Past::default() };
             violations
-                .extend(policy::judge(&owned, &candidate, &Past::default()).into_iter().find_map(downgrade_to_warning));
+                .extend(policy::judge(&owned, &candidate, &registered).into_iter().find_map(downgrade_to_warning));
         }
         violations
     };
-    let judged = target.session.blocking(work).await;
-    Ok(judged.unwrap_or_else(|| policy::not_checked(scope, &Problem::unchecked("the check failed"))))
+    let judged = session.blocking(work).await;
+    judged.unwrap_or_else(|| policy::not_checked(scope, &Problem::unchecked("the check failed")))
 }
 
 /// Turns a violation that only git shows to be old into a warning.
