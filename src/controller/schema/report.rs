@@ -17,6 +17,7 @@ use crate::controller::report::events::Transition;
 use crate::controller::report::outcome;
 use crate::controller::report::status_write::{self, Importance};
 use crate::reconcile::schema::drive::Outcome;
+use crate::reconcile::schema::report::advice::BREAKS_DELETED_VERSION;
 use crate::reconcile::schema::report::messages;
 use crate::reconcile::schema::report::status::{self, applied_from};
 use crate::reconcile::schema::{
@@ -50,6 +51,7 @@ pub async fn report(
     let transition = transition(outcome, &next);
     let audit = overridden(before, &next);
     let replaced_id = replaced_id(before, &next);
+    let deleted_version = breaks_deleted_version(outcome, &next);
     let new_version = consumers::new_version(before, &next);
     let no_longer_blocking = consumers::no_longer_blocking(before, &next);
 
@@ -71,7 +73,7 @@ pub async fn report(
     }
 
     let loosened = loosened(outcome, &mut state.own);
-    for transition in [loosened, transition, audit, replaced_id].into_iter().flatten() {
+    for transition in [loosened, transition, audit, replaced_id, deleted_version].into_iter().flatten() {
         context.events.publish(&transition, &schema.object_ref(&())).await;
     }
     consumers::report_revoked(schema, no_longer_blocking, context).await;
@@ -144,6 +146,16 @@ fn overridden(before: &SchemaStatus, next: &SchemaStatus) -> Option<Transition> 
         format!("registered version {version} under spec.override: {reason}; it breaks the consumers {consumers}")
     };
     Some(Transition { warning: true, reason: "CompatibilityOverridden", note })
+}
+
+/// The warning for a first version that breaks the soft-deleted one. An adopted version only gets the advice.
+fn breaks_deleted_version(Outcome { before, registered, .. }: &Outcome, next: &SchemaStatus) -> Option<Transition> {
+    let advice = next.advice.iter().find(|advice| advice.code == BREAKS_DELETED_VERSION)?;
+    let is_adopted = registered.is_none() && before.conditions.is_empty();
+    if is_adopted || before.advice.contains(advice) {
+        return None;
+    }
+    Some(Transition { warning: true, reason: BREAKS_DELETED_VERSION, note: advice.message.clone() })
 }
 
 /// The warning for a Schema that goes on with another id, because the registry has lost its earlier one.

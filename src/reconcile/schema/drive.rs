@@ -8,7 +8,7 @@ use std::sync::Arc;
 use tokio::time::Instant;
 
 use super::apply::Application;
-use super::observe::{self, findable, normalize};
+use super::observe::{self, deleted_version, findable, normalize};
 use super::plan::plan;
 use super::report::consumers::names_consumers;
 use super::report::status;
@@ -144,7 +144,7 @@ async fn observe_for_status(
             state.applied_before = applied;
         }
         if *why != InSync::Superseded && target.session.env.run.shows_history {
-            updates.extend(evaluate_in_sync(observed, before, target, state).await);
+            updates.extend(evaluate_in_sync(observed, before, target, state).await.unwrap_or_default());
             updates.extend(consumers_in_sync(schema, observed, before, target, state).await);
         }
         if registered.is_some() {
@@ -182,7 +182,7 @@ async fn evaluate_in_sync(
     before: &SchemaStatus,
     target: &Target,
     state: &mut SchemaState,
-) -> Option<Update> {
+) -> Option<Vec<Update>> {
     let latest = observed.latest()?.version;
     let has_verdicts = before.compatibility.as_ref().is_some_and(|reported| {
         reported.level == observed.known_level() && (latest == Version::FIRST || reported.levels.is_some())
@@ -195,12 +195,23 @@ async fn evaluate_in_sync(
     // A first version has no predecessors, which saves the request.
     let live = if latest == Version::FIRST { Vec::new() } else { target.versions().await.ok()? };
     let has_same_versions = state.evaluated_versions.as_ref().is_none_or(|previous| *previous == live);
-    state.evaluated_versions = Some(live);
+    state.evaluated_versions = Some(live.clone());
 
-    if observed.judged.is_some() || (is_in_status && has_same_versions) {
-        return None;
+    let mut updates = Vec::new();
+    if observed.judged.is_none() {
+        if is_in_status && has_same_versions {
+            return None;
+        }
+        updates.push(evaluate::evaluate_latest(observed, target, state).await.ok()?);
     }
-    evaluate::evaluate_latest(observed, target, state).await.ok()
+    match deleted_version::advice(&live, observed, target).await {
+        Ok(advice) => updates.extend(advice.map(Update::BreaksDeletedVersion)),
+        // Without verdicts in status, the next reconcile tries again.
+        Err(failure) if failure.passes => return None,
+        // The account may not read deleted versions.
+        Err(_) => {}
+    }
+    Some(updates)
 }
 
 /// Checks the last registered change against the consumers. Runs after a write from an earlier reconcile is confirmed,

@@ -261,6 +261,8 @@ pub struct Inputs {
     pub(crate) has_unsupported_draft: bool,
     /// Another format in which the registry already stores, or would store, the same text.
     pub(crate) type_clash: Option<SchemaType>,
+    /// Set if the spec is registered, and breaks the soft-deleted version before it.
+    pub(crate) deleted_version_advice: Option<AdviceStatus>,
     /// None if the dependents were not evaluated.
     pub(crate) broken_dependents: Option<Vec<BrokenDependent>>,
 }

@@ -72,6 +72,7 @@ pub enum Update {
     Consumers(ConsumerVerdicts),
     Policies(PolicyReview),
     Takeover(Takeover),
+    BreaksDeletedVersion(AdviceStatus),
 }
 
 /// What follows from the registry's product, role and identity.
@@ -208,6 +209,7 @@ impl Observed {
             Update::Consumers(verdicts) => self.consumers.verdicts = Some(verdicts),
             Update::Policies(review) => self.policies = Some(review),
             Update::Takeover(takeover) => self.provenance.takeover = Some(takeover),
+            Update::BreaksDeletedVersion(advice) => self.inputs.deleted_version_advice = Some(advice),
             Update::Dependents(broken) => self.inputs.broken_dependents = Some(broken),
         }
         Ok(())

@@ -81,3 +81,28 @@ async fn deleted_version_is_not_an_addition() {
     assert!(waiting.message().contains("version 2, which was deleted"), "{waiting}");
     stage.end().await;
 }
+
+#[rstest]
+#[case::broken("renamed-broken", "id:string", true)]
+#[case::compatible("renamed-compatible", "id:long a:int=0", false)]
+#[tokio::test]
+async fn first_version_that_breaks_the_soft_deleted_one_is_reported(
+    #[case] namespace: &str,
+    #[case] fields: &str,
+    #[case] is_reported: bool,
+) {
+    const CODE: &str = "BreaksDeletedVersion";
+    let (stage, _fake) = Stage::with_fake(namespace, Flavour::Confluent).await;
+    stage.apply_schema("orders", &order("id:long"), json!({"deletionPolicy": "SoftDelete"})).await;
+    stage.until_version("orders", 1).await;
+    stage.delete("Schema", "orders").await;
+
+    stage.apply_schema("renamed", &order(fields), json!({"subject": stage.subject("orders")})).await;
+
+    assert_eq!(stage.until_version("renamed", 2).await.advice(CODE).is_some(), is_reported);
+    assert_eq!(stage.recheck("renamed").await.advice(CODE).is_some(), is_reported);
+    if is_reported {
+        stage.until_event("Schema", "renamed", &format!("Warning {CODE}")).await;
+    }
+    stage.end_without_vetting().await;
+}

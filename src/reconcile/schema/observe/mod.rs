@@ -4,6 +4,7 @@
 //! `before` is the status from before this reconcile. `restoring` is set if `spec.override` lowered the subject's
 //! level, and it could not be restored yet.
 
+pub mod deleted_version;
 pub mod equality;
 pub mod findable;
 mod hidden_versions;

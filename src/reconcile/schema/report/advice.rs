@@ -37,6 +37,8 @@ const LEVEL_NOT_REPLICATED: &str = "LevelNotReplicated";
 /// A JSON `$ref` is a URL that no reference provides.
 pub const REMOTE_REFERENCE: &str = "RemoteReference";
 
+/// The only live version is incompatible with the soft-deleted one before it.
+pub const BREAKS_DELETED_VERSION: &str = "BreaksDeletedVersion";
 /// The registry cannot compare this JSON Schema draft.
 const UNSUPPORTED_DRAFT: &str = "UnsupportedDraft";
 /// The codes that describe the present state, and not a change.
@@ -102,6 +104,7 @@ fn change_advice(observed: &Observed, plan: &Plan, still_valid: Option<&SchemaSt
         all.push(plain(REGISTRY_IGNORED_CHANGE, one_line(&ignored_change(observed), 500)));
     }
     if let Some(evaluation) = &observed.judged {
+        all.extend(observed.inputs.deleted_version_advice.clone());
         all.extend(disagreement(observed, plan).map(|message| plain(VERDICTS_DIFFER, message)));
         all.extend(evaluation.remote_reference.as_deref().map(remote_reference));
         all.extend(evaluation.advice.iter().map(advice_status));
@@ -159,6 +162,7 @@ pub(crate) fn is_about_lookups(code: &str) -> bool {
 fn is_of_change(code: &str) -> bool {
     code == VERDICTS_DIFFER
         || code == MORE
+        || code == BREAKS_DELETED_VERSION
         || code == REMOTE_REFERENCE
         // The engine's codes, except the one that `reference_advice` derives in every reconcile.
         || code.parse().is_ok_and(|code: Code| code != Code::PinnedReferenceNotPortable)
