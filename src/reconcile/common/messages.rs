@@ -16,20 +16,14 @@ pub fn versions(versions: &[Version]) -> String {
     }
 }
 
-/// One message for both a missing and a forbidden registry resource, so that it does not reveal which ones exist.
-pub fn registry_not_found(name: &str) -> String {
-    missing_registry(name, "set deletionPolicy: Retain and then recreate this resource with the correct registryRef")
-}
-
-/// [`registry_not_found`] for a consumer, whose `registryRef` can be edited.
+/// The message for a consumer, whose `registryRef` can be edited.
 pub fn consumer_registry_not_found(name: &str) -> String {
-    missing_registry(name, "correct registryRef")
+    missing_registry(name, "create it, ask for access, or correct registryRef")
 }
 
-fn missing_registry(name: &str, last_remedy: &str) -> String {
-    format!(
-        "registry resource {name:?} does not exist or does not admit this namespace; create it, ask for access, or {last_remedy}"
-    )
+/// One message for both a missing and a forbidden registry resource, so that it does not reveal which ones exist.
+pub fn missing_registry(name: &str, step: &str) -> String {
+    format!("registry resource {name:?} does not exist or does not admit this namespace; {step}")
 }
 
 pub fn subject_conflict_message(what: &str, owner: &str) -> String {

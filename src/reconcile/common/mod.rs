@@ -4,6 +4,7 @@ pub mod conditions;
 pub mod deletion;
 pub mod input_error;
 pub mod messages;
+pub mod missing_registry;
 pub mod naming;
 pub mod object;
 pub mod state;

@@ -248,6 +248,8 @@ pub struct Inputs {
     pub(crate) error_age: Duration,
     /// How much longer to wait for referenced Schemas from the same apply.
     pub(crate) settling: Option<Duration>,
+    /// The registry resources that the namespace may use, if `spec.registryRef` does not resolve.
+    pub(crate) other_registries: Vec<String>,
     pub(crate) config_map_version: Option<String>,
     /// The entries of `spec.references`.
     pub(crate) declared: Vec<Declared>,

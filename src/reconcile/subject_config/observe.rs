@@ -4,6 +4,7 @@ use super::plan::{Observed, Snapshot};
 use super::readiness::is_in_sync;
 use super::state::ConfigState;
 use crate::api::{ManagedKind, Schema, SubjectConfig, SubjectConfigStatus};
+use crate::reconcile::common::missing_registry;
 use crate::reconcile::common::naming::config_subject;
 use crate::reconcile::schema::overrides;
 use crate::reconcile::settings::{Copying, Goal, Task, Tracker, declared, found, only_level};
@@ -32,6 +33,7 @@ pub fn observed(
         claim: env.claim(ManagedKind::SubjectConfig, &key_of(config)),
         subject: subject(config, env),
         registry_name: config.spec.registry_ref.name.clone(),
+        other_registries: missing_registry::alternatives(&key_of(config).namespace, &config.spec.registry_ref, env),
         declared: declared(&config.spec),
         was_in_sync: is_in_sync(config, before),
         was_held: state.held_at.is_some() && state.held_at == config.metadata.generation,

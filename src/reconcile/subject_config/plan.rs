@@ -27,6 +27,8 @@ pub struct Observed {
     pub claim: Claim,
     pub subject: Result<Subject, String>,
     pub registry_name: String,
+    /// The registry resources that the namespace may use, if `spec.registryRef` does not resolve.
+    pub other_registries: Vec<String>,
     /// The declared settings, under the registry's names.
     pub declared: Settings,
     /// Whether the status is Ready at this generation.

@@ -5,7 +5,8 @@ use super::drive::Outcome;
 use super::plan::{Observed, Plan};
 use crate::api::{LevelStatus, Reason, SubjectConfigStatus};
 use crate::compat::advice::Code;
-use crate::reconcile::common::messages::{paused_message, registry_not_found, waiting_for_registry};
+use crate::reconcile::common::messages::paused_message;
+use crate::reconcile::common::missing_registry;
 use crate::reconcile::producer::obstacle::{NOT_FINDABLE, Obstacle};
 use crate::reconcile::settings::Inheritance;
 use crate::reconcile::{Progress, Truth, Verdict, conditions, frozen, one_line};
@@ -60,7 +61,7 @@ pub fn level_status(level: LevelInForce) -> LevelStatus {
 }
 
 /// The content of the conditions.
-pub fn verdict(Outcome { observed, plan, audit, .. }: &Outcome) -> Verdict {
+pub fn verdict(Outcome { before, observed, plan, audit, .. }: &Outcome) -> Verdict {
     let (name, registry) = (observed.name(), &observed.registry_name);
     match plan {
         Plan::Keep | Plan::Paused => Verdict::new(
@@ -76,11 +77,12 @@ pub fn verdict(Outcome { observed, plan, audit, .. }: &Outcome) -> Verdict {
             Reason::Progressing,
             format!("applying the settings of subject {name}"),
         ),
-        Plan::RegistryNotFound(missed_for) if *missed_for < observed.timings.missing_timeout => {
-            Verdict::new(Truth::False, Progress::Reconciling, Reason::RegistryNotFound, waiting_for_registry(registry))
-        }
-        Plan::RegistryNotFound(_) => {
-            Verdict::new(Truth::False, Progress::Stalled, Reason::RegistryNotFound, registry_not_found(registry))
+        Plan::RegistryNotFound(missed_for) => {
+            let may_arrive = *missed_for < observed.timings.missing_timeout;
+            let progress = if may_arrive { Progress::Reconciling } else { Progress::Stalled };
+            let was_connected = before.compatibility.is_some();
+            let message = missing_registry::message(registry, &observed.other_registries, was_connected);
+            Verdict::new(Truth::False, progress, Reason::RegistryNotFound, message)
         }
         Plan::Report(failure) => Verdict::of(failure),
     }

@@ -16,6 +16,7 @@ use crate::api::{
     AdviceStatus, DeletionPolicy, ManagedKind, Schema, SchemaSpec, SchemaStatus, SchemaType, condition, find_condition,
 };
 use crate::ids::known::Annotations;
+use crate::reconcile::common::missing_registry;
 use crate::reconcile::common::naming::{NamingError, schema_subject};
 use crate::reconcile::index::ownership::claimant;
 use crate::reconcile::schema::canonical::form_of;
@@ -114,6 +115,7 @@ pub async fn observe(
         None => Duration::ZERO,
     };
     let SchemaSpec { schema_type, adoption, drift_policy, .. } = *spec;
+    let other_registries = missing_registry::alternatives(&key.namespace, &spec.registry_ref, env);
     let timings = Timings::of(&schema.metadata);
     let observed = Observed {
         generation,
@@ -131,7 +133,7 @@ pub async fn observe(
         may_be_tightened: age.and_then(|age| timings.grace.checked_sub(age)),
         config: ConfigView::Settled,
         undefined: None,
-        inputs: Inputs { error, error_age, config_map_version, declared, ..Inputs::default() },
+        inputs: Inputs { error, error_age, config_map_version, declared, other_registries, ..Inputs::default() },
         settings: SettingsState {
             requested_override: spec.breaking_change.clone(),
             override_failed: state.own.override_failed.is_some(),

@@ -8,9 +8,8 @@ use super::names::Names;
 use super::verdicts::{by_engine, incompatible, is_known_to_pass};
 use super::{consumers, external, policies};
 use crate::api::{Level, Mode, Reason, SchemaType};
-use crate::reconcile::common::messages::{
-    paused_message, registry_not_found, subject_conflict_message, waiting_for_registry,
-};
+use crate::reconcile::common::messages::{paused_message, subject_conflict_message};
+use crate::reconcile::common::missing_registry;
 use crate::reconcile::consumer::fault::hidden_consumers;
 use crate::reconcile::one_line;
 use crate::reconcile::schema::{Blocked, Change, InSync, Observed, Plan, Refused, Step, Wait};
@@ -117,7 +116,7 @@ fn in_sync(observed: &Observed, Names { registry, subject, version, .. }: &Names
 
 fn waiting(observed: &Observed, Names { registry, subject, .. }: &Names, wait: &Wait) -> String {
     match wait {
-        Wait::RegistryNotFound => waiting_for_registry(&observed.registry_name),
+        Wait::RegistryNotFound => registry_not_found(observed),
         Wait::Level(failure) if failure.reason == Reason::AwaitingReadback => failure.message.clone(),
         Wait::Level(failure) => format!("{}; retrying", failure.message),
         Wait::RegistryAway(failure) => format!("{}; nothing was written, retrying", failure.message),
@@ -207,7 +206,7 @@ fn blocked(observed: &Observed, names: &Names, blocked: &Blocked) -> String {
     let Names { registry, subject, latest, level, declarer, .. } = names;
     match blocked {
         Blocked::Conflict { owner } => subject_conflict_message(&format!("subject {subject}"), owner),
-        Blocked::RegistryNotFound => registry_not_found(&observed.registry_name),
+        Blocked::RegistryNotFound => registry_not_found(observed),
         Blocked::Input(error) => error.to_string(),
         Blocked::RegistryTrouble(failure) => failure.message.clone(),
         Blocked::VersionMissing { applied } => version_missing(observed, names, *applied),
@@ -245,6 +244,11 @@ fn blocked(observed: &Observed, names: &Names, blocked: &Blocked) -> String {
              change the schema"
         ),
     }
+}
+
+fn registry_not_found(observed: &Observed) -> String {
+    let was_connected = observed.last_applied.is_some();
+    missing_registry::message(&observed.registry_name, &observed.inputs.other_registries, was_connected)
 }
 
 fn version_missing(observed: &Observed, Names { registry, subject, latest, .. }: &Names, applied: Version) -> String {
