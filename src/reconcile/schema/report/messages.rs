@@ -253,12 +253,18 @@ fn registry_not_found(observed: &Observed) -> String {
 
 fn version_missing(observed: &Observed, Names { registry, subject, latest, .. }: &Names, applied: Version) -> String {
     let what = if observed.is_pending() { "the earlier text of this resource" } else { "this schema" };
-    let refilled = if latest.is_empty() { "" } else { " and refilled" };
-    let how = if latest.is_empty() { "" } else { " with adoption: Update" };
+    let is_soft_deleted = observed.provenance.recorded_ids.as_ref().is_some_and(|ids| !ids.is_applied_id_gone);
+    let step = if !is_soft_deleted {
+        "its id may be lost, so bring it back with schema-registrar restore before you revert or edit this schema"
+            .to_owned()
+    } else if latest.is_empty() {
+        "if it was deleted on purpose, correct this schema in git, or remove it".to_owned()
+    } else {
+        format!("if it was deleted on purpose, revert this schema in git to version {latest}")
+    };
     format!(
-        "registry {registry} no longer has {what} as version {applied} of subject {subject}: it was deleted, or the \
-         registry was wiped{refilled}; schema-registrar restore brings its id back; to register it again, set \
-         driftPolicy: Revert, or recreate this resource{how} after setting deletionPolicy: Retain"
+        "registry {registry} no longer has {what} as version {applied} of subject {subject}; {step}; for other cases, \
+         see schema-registrar explain VersionMissing"
     )
 }
 
