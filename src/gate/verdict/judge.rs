@@ -389,9 +389,11 @@ impl<'a> Judge<'a> {
     pub fn add_warnings_and_drop_unreported(&self, mut all: CheckedResources) -> CheckedResources {
         all.retain(|(resource, _)| resource.is_reported());
         for (resource, entry) in &mut all {
-            if let Some(placed) = self.placed_schema(resource)
-                && let Some(past) = self.past_of(resource)
-            {
+            let Some(placed) = self.placed_schema(resource) else { continue };
+            if entry.offer.is_some() && placed.catalog.denies_override(resource, &placed.subject) {
+                entry.offer = None;
+            }
+            if let Some(past) = self.past_of(resource) {
                 warnings::add_schema_warnings(placed, past, self.assumptions, entry);
             }
         }

@@ -188,7 +188,10 @@ impl<'a> SchemaReview<'a> {
         match verdict {
             Verdict::OverrideDenied => return,
             Verdict::Incompatible => {
-                if let Some(old) = latest {
+                let PlacedSchema { catalog, resource, subject, .. } = self.placed;
+                if let Some(old) = latest
+                    && !preflight::overrides_foreign_level(catalog, resource, subject)
+                {
                     self.offer_override(old, &work, details.entry);
                 }
                 details.add_violations(evaluation.violations);

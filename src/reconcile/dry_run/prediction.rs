@@ -155,6 +155,7 @@ impl Prediction {
             && observed.is_pending()
             && !observed.is_overridden()
             && !observed.changes_fixed_type()
+            && observed.settings.override_unavailable.is_none()
             && verdicts::can_be_overridden(plan)
         {
             prediction.offer = Some((new.to_owned(), old.to_owned()));

@@ -11,7 +11,7 @@ use super::apply::Application;
 use super::observe::{self, deleted_version, findable, normalize};
 use super::plan::plan;
 use super::report::consumers::names_consumers;
-use super::report::status;
+use super::report::{status, verdicts};
 use super::state::Journal;
 use super::{
     Blocked, Change, InSync, Observed, Plan, SchemaState, Step, Target, Update, consumers, dependents, evaluate,
@@ -151,6 +151,12 @@ async fn observe_for_status(
             let may_register = false;
             updates.extend(normalize::observe(observed, target, may_register).await);
         }
+    }
+
+    if verdicts::can_be_overridden(plan) {
+        let lowers_level = !plan.is_held();
+        let why = overrides::why_unavailable(schema, &target.subject, lowers_level, &target.session);
+        updates.extend(why.map(Update::OverrideUnavailable));
     }
 
     let is_or_may_become_latest = matches!(

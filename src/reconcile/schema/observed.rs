@@ -205,6 +205,8 @@ pub struct SettingsState {
     pub(crate) override_failed: bool,
     /// Why `spec.override` may not be used.
     pub(crate) override_denied: Option<RegistryFailure>,
+    /// Why a rejected change is not offered an override.
+    pub(crate) override_unavailable: Option<String>,
     /// The current `status.override`.
     pub(crate) override_record: Option<OverrideStatus>,
     /// Why the level that an override lowered is not known to be restored.

@@ -12,10 +12,11 @@ use std::sync::Arc;
 use super::SchemaState;
 use super::state::Journal;
 use crate::api::{Level, OverrideStatus, Reason, Schema, SchemaStatus};
-use crate::reconcile::bindings::registries::may_override;
+use crate::reconcile::bindings::registries::{Access, may_override};
+use crate::reconcile::bindings::request::Request;
 use crate::reconcile::common::deletion;
 use crate::reconcile::settings::{Decision, Goal, Task, Tracker, only_level};
-use crate::reconcile::{Env, RegistryFailure, Result, Session, Writer, key_of};
+use crate::reconcile::{Env, Managed, ObjectKey, RegistryFailure, Result, Session, Writer, key_of, registry_name};
 use crate::schema::Subject;
 
 /// The record of an override that may have lowered the level.
@@ -43,10 +44,27 @@ pub fn denial(schema: &Schema, session: &Session) -> Option<RegistryFailure> {
     if env.has_volatile_statuses && schema.spec.compatibility.or_else(level_of_config).is_none() {
         return Some(denied(UNDECLARED_LEVEL));
     }
+    has_foreign_level(&key, session).then(|| denied(FOREIGN_LEVEL))
+}
+
+fn has_foreign_level(schema: &ObjectKey, session: &Session) -> bool {
     // Without a SubjectConfig, no other namespace has a say.
-    let config = config?;
-    let is_allowed = may_override(&key, &config, &session.connection.registry, Some(&session.registry_id()));
-    (!is_allowed).then(|| denied(FOREIGN_LEVEL))
+    let Some(config) = session.env.config_of(schema) else { return false };
+    !may_override(schema, &config, &session.connection.registry, Some(&session.registry_id()))
+}
+
+/// Why an override would be denied if the Schema had one. One that only bypasses consumers leaves the level alone.
+pub fn why_unavailable(schema: &Schema, subject: &Subject, lowers_level: bool, session: &Session) -> Option<String> {
+    let key = key_of(schema);
+    let request = Request { overrides: true, ..schema.request(subject) };
+    // From the cache, because a connection outlives an edit of the access rules.
+    let env = &session.env;
+    let access =
+        env.with_registry(&session.connection.registry, |registry| env.access(registry, &key.namespace, &request));
+    if let Some(Access::Denied { by, .. }) = access {
+        return Some(format!("{} allows no override here, so change the schema, or ask its owner", registry_name(&by)));
+    }
+    (lowers_level && has_foreign_level(&key, session)).then(|| FOREIGN_LEVEL.to_owned())
 }
 
 /// Lowers the level to NONE, and returns whether it wrote. The following register request serves as the read-back.

@@ -72,6 +72,8 @@ pub enum Update {
     Consumers(ConsumerVerdicts),
     Policies(PolicyReview),
     Takeover(Takeover),
+    /// Why a rejected change is not offered an override.
+    OverrideUnavailable(String),
     BreaksDeletedVersion(AdviceStatus),
 }
 
@@ -210,6 +212,7 @@ impl Observed {
             Update::Policies(review) => self.policies = Some(review),
             Update::Takeover(takeover) => self.provenance.takeover = Some(takeover),
             Update::BreaksDeletedVersion(advice) => self.inputs.deleted_version_advice = Some(advice),
+            Update::OverrideUnavailable(why) => self.settings.override_unavailable = Some(why),
             Update::Dependents(broken) => self.inputs.broken_dependents = Some(broken),
         }
         Ok(())

@@ -93,6 +93,15 @@ impl Catalog {
         Some(bindings.access(Some(&self.namespace_of(user)), &request))
     }
 
+    /// Whether the access rules would deny a Schema if it had `spec.override`.
+    pub fn denies_override(&self, user: &Resource, subject: &str) -> bool {
+        let Some(bindings) = self.bindings_of(user) else { return false };
+        let Some(schema) = user.schema() else { return false };
+        let Ok(subject) = Subject::parse(subject) else { return false };
+        let request = Request { overrides: true, ..schema.request(&subject) };
+        bindings.access(Some(&self.namespace_of(user)), &request).is_denied()
+    }
+
     /// Returns the name and labels of a resource's namespace. Both are unknown if the manifest names none, because Flux
     /// or Argo CD may then set it.
     pub fn namespace_of(&self, resource: &Resource) -> Namespace {

@@ -1,9 +1,12 @@
 //! A ClusterSchemaRegistry and its access rules.
 
 use serde_json::{Value, json};
+use test_support::fake::{Fake, Flavour};
 
+use crate::fixture::judge::engine;
 use crate::fixture::orders::{V1, WITH_COUPON, WITH_CURRENCY};
 use crate::fixture::registries::shared_registry;
+use crate::fixture::snapshot::Snapshot;
 use crate::fixture::stage::{Stage, with_spec};
 use crate::fixture::world::World;
 
@@ -69,4 +72,37 @@ async fn access_rules_limit_the_namespaces_subjects_and_values_of_a_cluster_regi
     shop.until_message("Schema", "orders", "this namespace").await;
     assert!(shop.registry.versions("access-bank").await.is_empty());
     tokio::join!(platform.end(), shop.end(), other.end());
+}
+
+#[tokio::test]
+async fn team_is_offered_only_the_registries_and_overrides_that_it_may_use() {
+    let world = World::lease("offers").await;
+    let fake = Fake::start(Flavour::Confluent).await;
+    fake.judge(engine(Flavour::Confluent));
+    let stage = Stage::bare(&world, "offers", &fake.url()).await;
+    let registry =
+        |name, access| stage.resource("ClusterSchemaRegistry", name, json!({"urls": [fake.url()], "access": access}));
+    let main = |may_override| registry("main", json!([{"namespaceSelector": {}, "allow": {"override": may_override}}]));
+    let closed = registry("closed", json!([{"namespaceSelector": {"matchLabels": {"team": "bank"}}}]));
+    stage.apply_all(&[main(false), closed]).await;
+    stage.apply_schema("orders", V1, shared(json!({}))).await;
+    stage.until_version("orders", 1).await;
+
+    stage.apply_schema("orders", WITH_CURRENCY, shared(json!({}))).await;
+    let verdict = |schema: &Snapshot| schema.condition("Compatible").unwrap()["message"].to_string();
+    let rejected = verdict(&*stage.until_schema_is("orders", "False", "Incompatible").await);
+    stage.apply_all(&[stage.schema("forgot", V1), stage.config("forgot", "FULL")]).await;
+    let schema = stage.until_schema_is("forgot", "False", "RegistryNotFound").await;
+    let config = stage.until_config_is("forgot", "False", "RegistryNotFound").await;
+
+    let usable = "may use registryRef: {kind: ClusterSchemaRegistry, name: main};";
+    let found =
+        [rejected.contains("allows no override"), schema.message().contains(usable), config.message().contains(usable)];
+    assert_eq!(found, [true; 3], "{rejected}\n{schema}\n{config}");
+
+    stage.apply_all(&[main(true)]).await;
+    stage
+        .until("Schema", "orders", "offered an override", TIMEOUT, |schema| verdict(schema).contains("add to spec"))
+        .await;
+    stage.end().await;
 }

@@ -94,6 +94,9 @@ fn how_to_override(observed: &Observed) -> String {
     if !observed.is_pending() {
         return String::new();
     }
+    if let Some(why) = &observed.settings.override_unavailable {
+        return format!("; {why}");
+    }
     if let Some(affected) = observed.consumer_beyond_override() {
         let name = affected.consumer.key.qualified();
         return format!(

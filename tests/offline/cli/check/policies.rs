@@ -290,3 +290,19 @@ async fn example_of_the_guide_does_what_it_says(
         None => workspace.expect(CHECK, 0, "").await,
     };
 }
+
+#[rstest]
+#[tokio::test]
+async fn override_is_offered_only_if_an_access_rule_allows_it(#[values(true, false)] is_allowed: bool) {
+    let access = format!("access: [{{namespaceSelector: {{}}, allow: {{override: {is_allowed}}}}}]");
+    let schema =
+        |fields| manifest("orders", "registryRef: {kind: ClusterSchemaRegistry, name: main}", &record("Order", fields));
+    let workspace = committed(&[
+        ("main.yaml", &registry("ClusterSchemaRegistry", "main", &access)),
+        ("orders.yaml", &schema("id:int")),
+    ]);
+    workspace.write("orders.yaml", schema("id:string"));
+
+    let output = workspace.expect(CHECK, 1, "not BACKWARD compatible").await;
+    assert_eq!(output.contains("to register it anyway"), is_allowed, "{output}");
+}
