@@ -2,13 +2,15 @@
 
 use std::sync::Arc;
 
-use kube::Api;
+use kube::core::PartialObjectMetaExt;
 use kube::runtime::controller::Action;
+use kube::{Api, Resource};
 
 use super::kind::Kind;
 use crate::api::{ClusterSchemaRegistry, Reason};
 use crate::controller::api_failures::log_failure;
 use crate::controller::context::{Context, SpecRevision};
+use crate::controller::report::state_event::state_event;
 use crate::controller::report::status_write::write_conditions;
 use crate::reconcile::common::messages::without_values;
 use crate::reconcile::guarded::Undecodable;
@@ -43,7 +45,15 @@ pub async fn report<K: Kind>(invalid: &Undecodable<K>, context: &Arc<Context>) -
         write_conditions(&Api::<K>::namespaced(client, &key.namespace), meta, generation, &conditions).await
     };
     match written {
-        Ok(()) => context.metrics.status_written(&kind),
+        Ok(()) => {
+            context.metrics.status_written(&kind);
+            if !key.is_cluster_scoped()
+                && let Some(event) = state_event(&[], &verdict)
+            {
+                let object = meta.clone().into_response_partial::<K>();
+                context.events.append(&event, &object.object_ref(&())).await;
+            }
+        }
         Err(error) => {
             log_failure!(error, "failed to write the status; retrying");
             lock(&context.states.undecodable).remove(&(kind, key));

@@ -81,11 +81,21 @@ impl Events {
 
     /// Publishes an event about `object`. A failure is only logged.
     pub async fn publish(&self, transition: &Transition, object: &ObjectReference) {
+        self.publish_as(action(&transition.note), transition, object).await;
+    }
+
+    /// Like [`publish`](Self::publish), but never merges the event with an equal one. `kubectl describe` lists a merged
+    /// event where it first occurred, so a state that returns would not be the last.
+    pub async fn append(&self, transition: &Transition, object: &ObjectReference) {
+        self.publish_as(format!("Reconcile/{:08x}", fastrand::u32(..)), transition, object).await;
+    }
+
+    async fn publish_as(&self, action: String, transition: &Transition, object: &ObjectReference) {
         let note = one_line(&transition.note, MAX_NOTE);
         let event = Event {
             type_: if transition.warning { EventType::Warning } else { EventType::Normal },
             reason: transition.reason.to_owned(),
-            action: action(&note),
+            action,
             note: Some(note),
             secondary: None,
         };

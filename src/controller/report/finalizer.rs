@@ -14,6 +14,7 @@ use serde_json::json;
 use tokio::time::{Instant, timeout};
 
 use super::events::Transition;
+use super::state_event::state_event;
 use super::status_write::{self, StatusError, with_timeout};
 use crate::api::Reason;
 use crate::controller::api_failures::log_failure;
@@ -181,10 +182,15 @@ async fn report_blocked<K: Finalized>(
     let verdict = Verdict::new(Truth::False, progress, Reason::DeletionBlocked, message);
     let generation = object.meta().generation.unwrap_or_default();
     let next = conditions(&verdict, old_conditions, generation, &context.env.now());
-    if next != old_conditions
-        && let Err(error) =
-            status_write::write_conditions(&api(object, context), object.meta(), generation, &next).await
-    {
+    if next == old_conditions {
+        return;
+    }
+    if let Err(error) = status_write::write_conditions(&api(object, context), object.meta(), generation, &next).await {
         log_failure!(error, "failed to write the status; retrying");
+        return;
+    }
+    let accepts_events = !context.env.is_terminating(&key_of(object).namespace);
+    if accepts_events && let Some(event) = state_event(old_conditions, &verdict) {
+        context.events.append(&event, &object.object_ref(&())).await;
     }
 }

@@ -3,5 +3,6 @@
 pub mod events;
 pub mod finalizer;
 pub mod outcome;
+pub mod state_event;
 pub mod status_write;
 pub mod termination;

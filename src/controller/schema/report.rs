@@ -15,6 +15,7 @@ use crate::controller::api_failures::log_failure;
 use crate::controller::context::Context;
 use crate::controller::report::events::Transition;
 use crate::controller::report::outcome;
+use crate::controller::report::state_event::state_event;
 use crate::controller::report::status_write::{self, Importance};
 use crate::reconcile::schema::drive::Outcome;
 use crate::reconcile::schema::report::advice::BREAKS_DELETED_VERSION;
@@ -23,7 +24,7 @@ use crate::reconcile::schema::report::status::{self, applied_from};
 use crate::reconcile::schema::{
     Answer, Blocked, Change, EngineAnswer, Observed, Plan, Refused, RegistryView, SchemaState, Wait,
 };
-use crate::reconcile::{InputError, ObjectState, Progress};
+use crate::reconcile::{InputError, ObjectState, Progress, has_reason};
 use crate::telemetry::RefusedBy;
 
 /// The polling interval for a write that has not been read back.
@@ -49,6 +50,8 @@ pub async fn report(
 
     // Compare the statuses now, but publish the events only once the new one is written.
     let transition = transition(outcome, &next);
+    let is_new_result =
+        next.candidate != before.candidate || !has_reason(&before.conditions, status::verdict(observed, plan).reason);
     let audit = overridden(before, &next);
     let replaced_id = replaced_id(before, &next);
     let deleted_version = breaks_deleted_version(outcome, &next);
@@ -64,8 +67,7 @@ pub async fn report(
         Err(retry) => return retry,
     }
 
-    // A rejection is counted once, with its event.
-    if transition.is_some() {
+    if is_new_result {
         count_rejection(observed, plan, context);
     }
     if let Some(refused_by) = disagreement(observed, outcome.registered.is_some()) {
@@ -74,7 +76,7 @@ pub async fn report(
 
     let loosened = loosened(outcome, &mut state.own);
     for transition in [loosened, transition, audit, replaced_id, deleted_version].into_iter().flatten() {
-        context.events.publish(&transition, &schema.object_ref(&())).await;
+        context.events.append(&transition, &schema.object_ref(&())).await;
     }
     consumers::report_revoked(schema, no_longer_blocking, context).await;
     if let Some(version) = new_version {
@@ -239,8 +241,7 @@ fn transition(Outcome { before, observed, plan, registered, .. }: &Outcome, next
     if verdict.reason == Reason::Superseded && next.latest_version != before.latest_version {
         return Some(Transition::normal(verdict.reason.as_str(), verdict.message));
     }
-    let is_same_change = next.candidate == before.candidate;
-    outcome::stall_event(&before.conditions, verdict, is_same_change)
+    state_event(&before.conditions, &verdict)
 }
 
 /// The side that rejects the change, if the registry and the engine disagree.

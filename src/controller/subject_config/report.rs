@@ -7,6 +7,7 @@ use crate::api::{ConfigDeletionPolicy, Reason, SubjectConfig};
 use crate::controller::context::Context;
 use crate::controller::report::events::Transition;
 use crate::controller::report::outcome;
+use crate::controller::report::state_event::state_event;
 use crate::controller::report::status_write::Importance;
 use crate::reconcile::settings::Decision;
 use crate::reconcile::subject_config::drive::Outcome;
@@ -44,7 +45,7 @@ pub async fn report(
     };
 
     if has_news && let Some(transition) = transition(outcome) {
-        context.events.publish(&transition, &config.object_ref(&())).await;
+        context.events.append(&transition, &config.object_ref(&())).await;
     }
     next_action(outcome, &mut state.waits)
 }
@@ -74,7 +75,7 @@ fn next_action(Outcome { before, observed, plan, .. }: &Outcome, waits: &mut u32
     }
 }
 
-/// The event for a written level, a new error or a recovery.
+/// The event for a written level or a new state.
 fn transition(outcome: &Outcome) -> Option<Transition> {
     let verdict = status::verdict(outcome);
     let before = &outcome.before.conditions;
@@ -85,11 +86,7 @@ fn transition(outcome: &Outcome) -> Option<Transition> {
             Some(Transition::normal("LevelPutBack", format!("another client {change}; restored {level}")))
         }
         Some(_) if is_settled && !before.is_empty() => Some(Transition::normal("LevelSet", verdict.message)),
-        _ => {
-            // The same reason gets no second warning, even after an edit.
-            let is_same_change = true;
-            outcome::stall_event(before, verdict, is_same_change)
-        }
+        _ => state_event(before, &verdict),
     }
 }
 

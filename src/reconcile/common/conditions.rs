@@ -7,7 +7,7 @@ use crate::reconcile::RegistryFailure;
 use crate::schema::sanitize::{self, Limit};
 
 /// The maximum length of a condition's message, in bytes.
-const MAX_MESSAGE: usize = 1024;
+pub(crate) const MAX_MESSAGE: usize = 1024;
 
 /// The inputs from which Ready and the other conditions are built.
 #[derive(Clone, Debug, PartialEq)]

@@ -15,6 +15,7 @@ mod deleted_connections;
 mod deleted_namespaces;
 mod deletion_messages;
 mod diagnostics;
+mod last_event;
 pub mod levels;
 mod observe_and_pause;
 mod older_confluent;

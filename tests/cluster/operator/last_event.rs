@@ -1,0 +1,64 @@
+//! The last event in `kubectl describe` gives the present state, and is short.
+
+use serde_json::{Value, json};
+use test_support::fake::Flavour;
+use test_support::harness::until;
+
+use crate::fixture::judge::engine;
+use crate::fixture::orders::{V1, WITH_COUPON, WITH_CURRENCY};
+use crate::fixture::stage::Stage;
+
+/// Waits until the last event of "orders" has this reason, and returns its note.
+async fn until_last(stage: &Stage<'_>, kind: &str, reason: &str) -> String {
+    let line = until(&format!("the last event to be {reason}"), TIMEOUT, async || {
+        let described = stage.kubectl(&format!("describe {kind} orders")).await;
+        let last = described.trim_end().lines().last().unwrap_or_default().to_owned();
+        if last.split_whitespace().nth(1) == Some(reason) { Ok(last) } else { Err(last) }
+    })
+    .await;
+    let (_, note) = line.split_once("schema-registrar").expect("the event's source");
+    assert!(note.trim().len() <= 340, "{note}");
+    note.to_owned()
+}
+
+#[tokio::test]
+async fn last_event_follows_waits_and_states_that_return() {
+    let (stage, fake) = Stage::with_fake("last-event", Flavour::Confluent).await;
+    fake.judge(engine(Flavour::Confluent));
+    stage.register("orders", V1, 1).await;
+    stage.apply(&stage.config("orders", "FULL")).await;
+    stage.until_config_is("orders", "True", "InSync").await;
+    stage.apply(&stage.schema("orders", WITH_CURRENCY)).await;
+    until_last(&stage, "Schema", "Incompatible").await;
+
+    for (kind, resumed) in [("Schema", "Incompatible"), ("SubjectConfig", "InSync")] {
+        for (paused, reason) in [("true", "Paused"), ("false", resumed)] {
+            stage
+                .patch(kind, "orders", json!({"metadata": {"annotations": {"schemaregistrar.dev/paused": paused}}}))
+                .await;
+            until_last(&stage, kind, reason).await;
+        }
+    }
+
+    stage.apply_schema("orders", V1, json!({"references": [{"name": "Money", "schemaRef": {"name": "money"}}]})).await;
+    until_last(&stage, "Schema", "ReferenceNotFound").await;
+    stage.apply(&stage.schema("orders", V1)).await;
+    until_last(&stage, "Schema", "InSync").await;
+    stage.end().await;
+}
+
+#[tokio::test]
+async fn deleted_version_is_resolved_by_the_revert_that_its_event_offers() {
+    let (stage, fake) = Stage::with_fake("last-event-deleted", Flavour::Confluent).await;
+    stage.register("orders", V1, 1).await;
+    stage.register("orders", WITH_COUPON, 2).await;
+    fake.behind("DELETE", &format!("/subjects/{}/versions/2", stage.subject("orders")), Value::Null);
+    stage.watch_for_drift().await;
+
+    let note = until_last(&stage, "Schema", "VersionMissing").await;
+    assert!(note.contains("revert this schema in git to version 1"), "{note}");
+
+    stage.register("orders", V1, 1).await;
+    until_last(&stage, "Schema", "InSync").await;
+    stage.end_without_vetting().await;
+}
