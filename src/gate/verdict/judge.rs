@@ -21,7 +21,7 @@ use super::policies::OfflineReview;
 use super::precedents::{UnchangedSchemas, content_of};
 use super::preflight::{self, CheckedResources};
 use super::producers::ProducerAdvice;
-use super::{consumer_entries, live, policies, warnings};
+use super::{consumer_entries, live, offer, policies, warnings};
 use crate::api::Reason;
 use crate::gate::counterexample::SearchBudget;
 use crate::gate::progress::progress_bar;
@@ -390,9 +390,7 @@ impl<'a> Judge<'a> {
         all.retain(|(resource, _)| resource.is_reported());
         for (resource, entry) in &mut all {
             let Some(placed) = self.placed_schema(resource) else { continue };
-            if entry.offer.is_some() && placed.catalog.denies_override(resource, &placed.subject) {
-                entry.offer = None;
-            }
+            offer::mark_if_denied(placed, entry);
             if let Some(past) = self.past_of(resource) {
                 warnings::add_schema_warnings(placed, past, self.assumptions, entry);
             }

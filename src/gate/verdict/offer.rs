@@ -6,12 +6,14 @@
 //! `Work` is the input of a comparison: the new text and the earlier versions. A *project* is a registrar.yaml with the
 //! schema files that it includes.
 
+use super::preflight::overrides_foreign_level;
 use crate::api::{Level, Override, SchemaSpec};
 use crate::compat::assess::Versions;
-use crate::gate::report::{Edit, OverrideOffer};
+use crate::gate::report::{Edit, Entry, OverrideOffer};
 use crate::reconcile::history::references::borrowed;
 use crate::reconcile::schema::contract;
 use crate::reconcile::schema::evaluate::Work;
+use crate::repository::past::revision::PlacedSchema;
 use crate::repository::paths;
 use crate::repository::project::Project;
 use crate::repository::resources::catalog::Snapshot;
@@ -97,6 +99,17 @@ pub fn build_override_offer(
     };
     let instruction = format!("to register it anyway, {edit}:");
     Some(OverrideOffer { fingerprint, replaces_fingerprint, instruction, block, level: None })
+}
+
+/// Says so if the operator would deny the override. The block stays, because scripts read its fingerprints.
+pub fn mark_if_denied(PlacedSchema { catalog, resource, subject, .. }: &PlacedSchema, entry: &mut Entry) {
+    let Some(offer) = &mut entry.offer else { return };
+    let has_foreign_level = entry.is_incompatible && overrides_foreign_level(catalog, resource, subject);
+    if has_foreign_level || catalog.denies_override(resource, subject) {
+        offer.instruction =
+            "this namespace may not use an override; change the schema, or ask the registry's owner to allow this one:"
+                .to_owned();
+    }
 }
 
 /// Says where in registrar.yaml the override of a plain file belongs.

@@ -188,10 +188,7 @@ impl<'a> SchemaReview<'a> {
         match verdict {
             Verdict::OverrideDenied => return,
             Verdict::Incompatible => {
-                let PlacedSchema { catalog, resource, subject, .. } = self.placed;
-                if let Some(old) = latest
-                    && !preflight::overrides_foreign_level(catalog, resource, subject)
-                {
+                if let Some(old) = latest {
                     self.offer_override(old, &work, details.entry);
                 }
                 details.add_violations(evaluation.violations);

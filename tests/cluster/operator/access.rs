@@ -2,6 +2,7 @@
 
 use serde_json::{Value, json};
 use test_support::fake::{Fake, Flavour};
+use test_support::harness::TIMEOUT;
 
 use crate::fixture::judge::engine;
 use crate::fixture::orders::{V1, WITH_COUPON, WITH_CURRENCY};

@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 use test_support::fake::Flavour;
-use test_support::harness::until;
+use test_support::harness::{TIMEOUT, until};
 
 use crate::fixture::judge::engine;
 use crate::fixture::orders::{V1, WITH_COUPON, WITH_CURRENCY};
@@ -53,7 +53,6 @@ async fn deleted_version_is_resolved_by_the_revert_that_its_event_offers() {
     stage.register("orders", V1, 1).await;
     stage.register("orders", WITH_COUPON, 2).await;
     fake.behind("DELETE", &format!("/subjects/{}/versions/2", stage.subject("orders")), Value::Null);
-    stage.watch_for_drift().await;
 
     let note = until_last(&stage, "Schema", "VersionMissing").await;
     assert!(note.contains("revert this schema in git to version 1"), "{note}");

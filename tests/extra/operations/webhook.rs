@@ -170,9 +170,10 @@ async fn webhook_reports_an_override_that_the_operator_would_deny() {
     in_platform("wait --for=condition=Ready rsubject/a --timeout=150s", "").await.ok();
     it.site.apply("a", "id:int n:int").await;
     let rejected = it.site.until("a", "Incompatible").await;
-    let mut messages = rejected["status"]["conditions"].as_array().unwrap().iter().map(|it| it["message"].as_str());
-    let (_, block) = messages.find_map(|message| message?.split_once("add to spec: ")).expect("an offer");
-    let overriding = manifest("a", block, &record("R", "id:int n:int"));
+    let status = &rejected["status"];
+    assert!(!status.to_string().contains("add to spec"), "{status}");
+    let block = json!({"fingerprint": status["candidate"], "replacesFingerprint": status["lastApplied"]["fingerprint"], "reason": "a test"});
+    let overriding = manifest("a", &format!("override: {block}"), &record("R", "id:int n:int"));
 
     let predicted = it.site.kubectl("apply --dry-run=server -f-", &overriding).await.stderr;
 

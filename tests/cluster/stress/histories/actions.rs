@@ -188,8 +188,13 @@ impl Builder<'_> {
         let mut spec = self.spec(Resource::Schema(self.subject)).unwrap_or_else(|| self.new_schema());
         spec["schema"] = text.render(self.subject).into();
         // A shared type that is not adopted would stall its users too.
-        let is_cautious = self.rng.u8(..5) == 0 && self.subject.role != Role::Shared;
-        with(spec, "adoption", if is_cautious { "IfLatest" } else { "Update" }.into())
+        let adoption = match self.rng.u8(..5) {
+            _ if self.subject.role == Role::Shared => "Update",
+            0 => "IfLatest",
+            1 => "IfAdditive",
+            _ => "Update",
+        };
+        with(spec, "adoption", adoption.into())
     }
 
     /// A consumer that does not exist yet, or else one to replace.

@@ -57,7 +57,7 @@ impl Prediction {
                         json!(old.generation() + i64::from(old.object["spec"] != *spec));
                 }
                 // Without a status, `plan` says that it assumes the Schema to own its subject.
-                None if spec["adoption"] == "IfLatest" && fleet.state.at(resource.scope()).latest().is_some() => {
+                None if spec["adoption"] != "Update" && fleet.state.at(resource.scope()).latest().is_some() => {
                     unseen.insert(resource.scope());
                 }
                 None => {}
