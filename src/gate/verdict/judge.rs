@@ -8,7 +8,6 @@
 //! a Schema with its subject and the catalog of resources around it. A resource is *reported* if it gets an entry in
 //! the report, and is not only read as context for others.
 
-use std::cell::OnceCell;
 use std::collections::{HashMap, HashSet};
 use std::rc::Rc;
 use std::sync::mpsc;
@@ -51,7 +50,7 @@ pub struct Judge<'a> {
     /// The policies of each Schema in `head`. Empty if they are not judged.
     scopes: &'a [Scope],
     /// Built once a first version violates a policy.
-    unchanged: OnceCell<UnchangedSchemas<'a>>,
+    unchanged: Option<UnchangedSchemas<'a>>,
     validator: Validator,
     /// Limits the number of searches for counterexamples.
     searches: SearchBudget,
@@ -66,7 +65,7 @@ impl<'a> Judge<'a> {
         let positions = head.schemas.iter().enumerate().map(|(index, placed)| (placed.resource.id, index)).collect();
         let validator = Validator::new();
         let searches = SearchBudget::default();
-        Judge { head, base, assumptions, positions, scopes: &[], unchanged: OnceCell::new(), validator, searches }
+        Judge { head, base, assumptions, positions, scopes: &[], unchanged: None, validator, searches }
     }
 
     /// Enables the policy checks. `scopes` has an entry for each Schema in `head`.
@@ -214,9 +213,9 @@ impl<'a> Judge<'a> {
         Some(review)
     }
 
-    fn unchanged_schemas(&self) -> &UnchangedSchemas<'a> {
+    fn unchanged_schemas(&mut self) -> &UnchangedSchemas<'a> {
         let pasts = self.base.map_or(&[][..], |(_, pasts)| pasts);
-        self.unchanged.get_or_init(|| UnchangedSchemas::new(&self.head.schemas, pasts, self.scopes))
+        self.unchanged.get_or_insert_with(|| UnchangedSchemas::new(&self.head.schemas, pasts, self.scopes))
     }
 
     /// Checks all resources against a registry. Also returns the notes for the report.

@@ -19,12 +19,14 @@ fn assert_all_reject(predictions: &[(&str, Prediction)]) {
 #[tokio::test]
 async fn an_override_of_another_namespaces_level_is_predicted_as_denied() {
     let (stage, fake) = Stage::with_fake("predict-override", Flavour::Confluent).await;
+    stage.register("orders", V1, 1).await;
+    let overriding = with_spec(stage.schema("orders", WITH_CURRENCY), offered(&stage).await);
     let platform = Stage::bare(stage.world, "predict-override-platform", &fake.url()).await;
     let config = with_spec(platform.config("orders", "FULL"), json!({"subject": stage.subject("orders")}));
     platform.apply_all(&[platform.default_registry(), config.clone()]).await;
     platform.until_config_is("orders", "True", "InSync").await;
-    stage.register("orders", V1, 1).await;
-    let overriding = with_spec(stage.schema("orders", WITH_CURRENCY), offered(&stage).await);
+    let rejected = stage.recheck("orders").await;
+    assert!(!rejected.object["status"].to_string().contains("add to spec"), "{rejected}");
     let workspace = Workspace::new();
     for (directory, schema) in [("old", &stage.schema("orders", V1)), ("new", &overriding)] {
         let resources = [&stage.default_registry(), &platform.default_registry(), &config, schema];

@@ -239,6 +239,7 @@ fn provenance(schema: &Schema, before: &SchemaStatus, env: &Env, state: &SchemaS
         regressed_for: None,
         interrupted,
         former: Default::default(),
+        takeover: None,
         planned_on: env.planned_on.get(&key_of(schema)).copied(),
     }
 }
