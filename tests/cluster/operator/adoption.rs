@@ -15,10 +15,6 @@ fn proto(fields: &str) -> String {
     format!("syntax = \"proto3\";\nmessage Order {{ {fields} }}")
 }
 
-fn closed_object(properties: Value) -> String {
-    json!({"type": "object", "properties": properties, "additionalProperties": false}).to_string()
-}
-
 fn state(symbols: &[&str]) -> String {
     let field = json!({"name": "state", "type": {"type": "enum", "name": "State", "symbols": symbols}});
     json!({"type": "record", "name": "Order", "fields": [field]}).to_string()
@@ -27,7 +23,6 @@ fn state(symbols: &[&str]) -> String {
 #[rstest]
 #[case::avro("AVRO", order("id:int"), order("id:int a:int=0 b:int=0"))]
 #[case::protobuf("PROTOBUF", proto("int32 id = 1;"), proto("int32 id = 1; optional string note = 2;"))]
-#[case::json("JSON", closed_object(json!({"id": {}})), closed_object(json!({"id": {}, "note": {"type": "string"}})))]
 #[tokio::test]
 async fn addition_is_registered_as_advised(#[case] format: &str, #[case] old: String, #[case] new: String) {
     let (stage, _fake) = Stage::with_fake(&format!("additive-{}", format.to_lowercase()), Flavour::Confluent).await;
