@@ -97,6 +97,7 @@ spec:
                 enum:
                 - IfLatest
                 - Update
+                - IfAdditive
                 type: string
               compatibility:
                 description: "The compatibility level for changes of this schema. Without a SubjectConfig it is set as the subject's level. With one, a change must pass both. Unset: not managed; the registry keeps its level."
