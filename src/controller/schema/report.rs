@@ -15,14 +15,16 @@ use crate::controller::api_failures::log_failure;
 use crate::controller::context::Context;
 use crate::controller::report::events::Transition;
 use crate::controller::report::outcome;
+use crate::controller::report::state_event::state_event;
 use crate::controller::report::status_write::{self, Importance};
 use crate::reconcile::schema::drive::Outcome;
+use crate::reconcile::schema::report::advice::BREAKS_DELETED_VERSION;
 use crate::reconcile::schema::report::messages;
 use crate::reconcile::schema::report::status::{self, applied_from};
 use crate::reconcile::schema::{
     Answer, Blocked, Change, EngineAnswer, Observed, Plan, Refused, RegistryView, SchemaState, Wait,
 };
-use crate::reconcile::{InputError, ObjectState, Progress};
+use crate::reconcile::{InputError, ObjectState, Progress, has_reason};
 use crate::telemetry::RefusedBy;
 
 /// The polling interval for a write that has not been read back.
@@ -47,9 +49,12 @@ pub async fn report(
     };
 
     // Compare the statuses now, but publish the events only once the new one is written.
-    let transition = transition(outcome, &next).or_else(|| consumers::wait_event(outcome, &next));
+    let transition = transition(outcome, &next);
+    let is_new_result =
+        next.candidate != before.candidate || !has_reason(&before.conditions, status::verdict(observed, plan).reason);
     let audit = overridden(before, &next);
     let replaced_id = replaced_id(before, &next);
+    let deleted_version = breaks_deleted_version(outcome, &next);
     let new_version = consumers::new_version(before, &next);
     let no_longer_blocking = consumers::no_longer_blocking(before, &next);
 
@@ -62,8 +67,7 @@ pub async fn report(
         Err(retry) => return retry,
     }
 
-    // A rejection is counted once, with its event.
-    if transition.is_some() {
+    if is_new_result {
         count_rejection(observed, plan, context);
     }
     if let Some(refused_by) = disagreement(observed, outcome.registered.is_some()) {
@@ -71,8 +75,8 @@ pub async fn report(
     }
 
     let loosened = loosened(outcome, &mut state.own);
-    for transition in [loosened, transition, audit, replaced_id].into_iter().flatten() {
-        context.events.publish(&transition, &schema.object_ref(&())).await;
+    for transition in [loosened, transition, audit, replaced_id, deleted_version].into_iter().flatten() {
+        context.events.append(&transition, &schema.object_ref(&())).await;
     }
     consumers::report_revoked(schema, no_longer_blocking, context).await;
     if let Some(version) = new_version {
@@ -144,6 +148,16 @@ fn overridden(before: &SchemaStatus, next: &SchemaStatus) -> Option<Transition> 
         format!("registered version {version} under spec.override: {reason}; it breaks the consumers {consumers}")
     };
     Some(Transition { warning: true, reason: "CompatibilityOverridden", note })
+}
+
+/// The warning for a first version that breaks the soft-deleted one. An adopted version only gets the advice.
+fn breaks_deleted_version(Outcome { before, registered, .. }: &Outcome, next: &SchemaStatus) -> Option<Transition> {
+    let advice = next.advice.iter().find(|advice| advice.code == BREAKS_DELETED_VERSION)?;
+    let is_adopted = registered.is_none() && before.conditions.is_empty();
+    if is_adopted || before.advice.contains(advice) {
+        return None;
+    }
+    Some(Transition { warning: true, reason: BREAKS_DELETED_VERSION, note: advice.message.clone() })
 }
 
 /// The warning for a Schema that goes on with another id, because the registry has lost its earlier one.
@@ -227,8 +241,7 @@ fn transition(Outcome { before, observed, plan, registered, .. }: &Outcome, next
     if verdict.reason == Reason::Superseded && next.latest_version != before.latest_version {
         return Some(Transition::normal(verdict.reason.as_str(), verdict.message));
     }
-    let is_same_change = next.candidate == before.candidate;
-    outcome::stall_event(&before.conditions, verdict, is_same_change)
+    state_event(&before.conditions, &verdict)
 }
 
 /// The side that rejects the change, if the registry and the engine disagree.

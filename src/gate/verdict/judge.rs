@@ -17,9 +17,10 @@ use super::consumer_entries::LatestVersion;
 use super::details::EntryDetails;
 use super::offline::{self, Assumptions};
 use super::policies::OfflineReview;
+use super::precedents::{UnchangedSchemas, content_of};
 use super::preflight::{self, CheckedResources};
 use super::producers::ProducerAdvice;
-use super::{consumer_entries, live, policies, warnings};
+use super::{consumer_entries, live, offer, policies, warnings};
 use crate::api::Reason;
 use crate::gate::counterexample::SearchBudget;
 use crate::gate::progress::progress_bar;
@@ -48,6 +49,8 @@ pub struct Judge<'a> {
     positions: HashMap<ResourceId, usize>,
     /// The policies of each Schema in `head`. Empty if they are not judged.
     scopes: &'a [Scope],
+    /// Built once a first version violates a policy.
+    unchanged: Option<UnchangedSchemas<'a>>,
     validator: Validator,
     /// Limits the number of searches for counterexamples.
     searches: SearchBudget,
@@ -62,7 +65,7 @@ impl<'a> Judge<'a> {
         let positions = head.schemas.iter().enumerate().map(|(index, placed)| (placed.resource.id, index)).collect();
         let validator = Validator::new();
         let searches = SearchBudget::default();
-        Judge { head, base, assumptions, positions, scopes: &[], validator, searches }
+        Judge { head, base, assumptions, positions, scopes: &[], unchanged: None, validator, searches }
     }
 
     /// Enables the policy checks. `scopes` has an entry for each Schema in `head`.
@@ -204,7 +207,15 @@ impl<'a> Judge<'a> {
         let placed = self.placed_schema(resource)?;
         let past = self.past_of(resource);
         offline::review_schema(placed, past, self.assumptions, entry, &mut self.searches);
-        OfflineReview::new(placed, past, self.policy_scope(resource)?, self.assumptions, entry)
+        let scope = self.policy_scope(resource)?;
+        let mut review = OfflineReview::new(placed, past, scope, self.assumptions, entry)?;
+        review.add_precedents(|| self.unchanged_schemas().precedents_of(placed, scope));
+        Some(review)
+    }
+
+    fn unchanged_schemas(&mut self) -> &UnchangedSchemas<'a> {
+        let pasts = self.base.map_or(&[][..], |(_, pasts)| pasts);
+        self.unchanged.get_or_insert_with(|| UnchangedSchemas::new(&self.head.schemas, pasts, self.scopes))
     }
 
     /// Checks all resources against a registry. Also returns the notes for the report.
@@ -300,7 +311,10 @@ impl<'a> Judge<'a> {
             let latest = self.past_of(resource).and_then(|past| past.versions().last());
             // If the registry lacks the subject, policies compare with the base's version instead.
             let stand_in = policies::stand_in(placed, latest);
-            by_schema.insert(resource.key.clone(), GivenPolicies { scope: scope.clone(), stand_in });
+            by_schema.insert(
+                resource.key.clone(),
+                GivenPolicies { scope: scope.clone(), stand_in, content: content_of(placed, scope) },
+            );
         }
         by_schema
     }
@@ -374,9 +388,9 @@ impl<'a> Judge<'a> {
     pub fn add_warnings_and_drop_unreported(&self, mut all: CheckedResources) -> CheckedResources {
         all.retain(|(resource, _)| resource.is_reported());
         for (resource, entry) in &mut all {
-            if let Some(placed) = self.placed_schema(resource)
-                && let Some(past) = self.past_of(resource)
-            {
+            let Some(placed) = self.placed_schema(resource) else { continue };
+            offer::mark_if_denied(placed, entry);
+            if let Some(past) = self.past_of(resource) {
                 warnings::add_schema_warnings(placed, past, self.assumptions, entry);
             }
         }

@@ -12,6 +12,7 @@ use std::time::Duration;
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 
+use super::adoption::Takeover;
 use super::contract::{Difference, Entry};
 use super::references::Declared;
 use crate::api::{
@@ -149,6 +150,8 @@ pub struct Provenance {
     pub(crate) former: FormerFingerprints,
     /// In the `apply` command, the latest version at the time of planning. 0 if the subject had none.
     pub(crate) planned_on: Option<i64>,
+    /// Set for a new resource whose text is none of the subject's versions, unless it has `adoption: Update`.
+    pub(crate) takeover: Option<Takeover>,
 }
 
 /// What became of the ids in the stored status.
@@ -202,6 +205,8 @@ pub struct SettingsState {
     pub(crate) override_failed: bool,
     /// Why `spec.override` may not be used.
     pub(crate) override_denied: Option<RegistryFailure>,
+    /// Why a rejected change is not offered an override.
+    pub(crate) override_unavailable: Option<String>,
     /// The current `status.override`.
     pub(crate) override_record: Option<OverrideStatus>,
     /// Why the level that an override lowered is not known to be restored.
@@ -245,6 +250,8 @@ pub struct Inputs {
     pub(crate) error_age: Duration,
     /// How much longer to wait for referenced Schemas from the same apply.
     pub(crate) settling: Option<Duration>,
+    /// The registry resources that the namespace may use, if `spec.registryRef` does not resolve.
+    pub(crate) other_registries: Vec<String>,
     pub(crate) config_map_version: Option<String>,
     /// The entries of `spec.references`.
     pub(crate) declared: Vec<Declared>,
@@ -258,6 +265,8 @@ pub struct Inputs {
     pub(crate) has_unsupported_draft: bool,
     /// Another format in which the registry already stores, or would store, the same text.
     pub(crate) type_clash: Option<SchemaType>,
+    /// Set if the spec is registered, and breaks the soft-deleted version before it.
+    pub(crate) deleted_version_advice: Option<AdviceStatus>,
     /// None if the dependents were not evaluated.
     pub(crate) broken_dependents: Option<Vec<BrokenDependent>>,
 }

@@ -6,6 +6,7 @@
 
 use std::time::Duration;
 
+use super::adoption::Takeover;
 use super::contract::{Difference, Entry};
 use super::observed::{ConsumerVerdicts, Findability, Levels, RecordedIds, SubjectSnapshot, Unread};
 use super::references::Declared;
@@ -70,6 +71,10 @@ pub enum Update {
     Dependents(Vec<BrokenDependent>),
     Consumers(ConsumerVerdicts),
     Policies(PolicyReview),
+    Takeover(Takeover),
+    /// Why a rejected change is not offered an override.
+    OverrideUnavailable(String),
+    BreaksDeletedVersion(AdviceStatus),
 }
 
 /// What follows from the registry's product, role and identity.
@@ -205,6 +210,9 @@ impl Observed {
             }
             Update::Consumers(verdicts) => self.consumers.verdicts = Some(verdicts),
             Update::Policies(review) => self.policies = Some(review),
+            Update::Takeover(takeover) => self.provenance.takeover = Some(takeover),
+            Update::BreaksDeletedVersion(advice) => self.inputs.deleted_version_advice = Some(advice),
+            Update::OverrideUnavailable(why) => self.settings.override_unavailable = Some(why),
             Update::Dependents(broken) => self.inputs.broken_dependents = Some(broken),
         }
         Ok(())

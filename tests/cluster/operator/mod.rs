@@ -1,6 +1,7 @@
 //! The operator under injected faults, restarts and particular registries. Each file covers one behaviour.
 
 mod access;
+mod adoption;
 mod advice;
 mod apicurio;
 mod bad_input;
@@ -14,6 +15,7 @@ mod deleted_connections;
 mod deleted_namespaces;
 mod deletion_messages;
 mod diagnostics;
+mod last_event;
 mod level_entries;
 pub mod levels;
 mod observe_and_pause;

@@ -4,6 +4,7 @@
 //! `before` is the status from before this reconcile. `restoring` is set if `spec.override` lowered the subject's
 //! level, and it could not be restored yet.
 
+pub mod deleted_version;
 pub mod equality;
 pub mod findable;
 mod hidden_versions;
@@ -14,12 +15,14 @@ pub mod migrate;
 pub mod normalize;
 pub mod planned;
 mod policies;
+mod precedents;
 mod recorded_ids;
 pub mod referents;
 pub mod resolve;
 pub mod review;
 mod spelling;
 pub mod subject;
+mod takeover;
 pub mod type_clash;
 
 use std::sync::Arc;
@@ -143,6 +146,9 @@ async fn read_registry(
 
     if let Some(review) = policies::observe(schema, observed, target, state).await? {
         observed.update(review);
+    }
+    if let Some(takeover) = takeover::observe(observed, target, state).await? {
+        observed.update(takeover);
     }
     Ok(())
 }

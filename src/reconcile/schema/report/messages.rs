@@ -8,9 +8,8 @@ use super::names::Names;
 use super::verdicts::{by_engine, incompatible, is_known_to_pass};
 use super::{consumers, external, policies};
 use crate::api::{Level, Mode, Reason, SchemaType};
-use crate::reconcile::common::messages::{
-    paused_message, registry_not_found, subject_conflict_message, waiting_for_registry,
-};
+use crate::reconcile::common::messages::{paused_message, subject_conflict_message};
+use crate::reconcile::common::missing_registry;
 use crate::reconcile::consumer::fault::hidden_consumers;
 use crate::reconcile::one_line;
 use crate::reconcile::schema::{Blocked, Change, InSync, Observed, Plan, Refused, Step, Wait};
@@ -117,7 +116,7 @@ fn in_sync(observed: &Observed, Names { registry, subject, version, .. }: &Names
 
 fn waiting(observed: &Observed, Names { registry, subject, .. }: &Names, wait: &Wait) -> String {
     match wait {
-        Wait::RegistryNotFound => waiting_for_registry(&observed.registry_name),
+        Wait::RegistryNotFound => registry_not_found(observed),
         Wait::Level(failure) if failure.reason == Reason::AwaitingReadback => failure.message.clone(),
         Wait::Level(failure) => format!("{}; retrying", failure.message),
         Wait::RegistryAway(failure) => format!("{}; nothing was written, retrying", failure.message),
@@ -207,7 +206,7 @@ fn blocked(observed: &Observed, names: &Names, blocked: &Blocked) -> String {
     let Names { registry, subject, latest, level, declarer, .. } = names;
     match blocked {
         Blocked::Conflict { owner } => subject_conflict_message(&format!("subject {subject}"), owner),
-        Blocked::RegistryNotFound => registry_not_found(&observed.registry_name),
+        Blocked::RegistryNotFound => registry_not_found(observed),
         Blocked::Input(error) => error.to_string(),
         Blocked::RegistryTrouble(failure) => failure.message.clone(),
         Blocked::VersionMissing { applied } => version_missing(observed, names, *applied),
@@ -247,14 +246,25 @@ fn blocked(observed: &Observed, names: &Names, blocked: &Blocked) -> String {
     }
 }
 
+fn registry_not_found(observed: &Observed) -> String {
+    let was_connected = observed.last_applied.is_some();
+    missing_registry::message(&observed.registry_name, &observed.inputs.other_registries, was_connected)
+}
+
 fn version_missing(observed: &Observed, Names { registry, subject, latest, .. }: &Names, applied: Version) -> String {
     let what = if observed.is_pending() { "the earlier text of this resource" } else { "this schema" };
-    let refilled = if latest.is_empty() { "" } else { " and refilled" };
-    let how = if latest.is_empty() { "" } else { " with adoption: Update" };
+    let is_soft_deleted = observed.provenance.recorded_ids.as_ref().is_some_and(|ids| !ids.is_applied_id_gone);
+    let step = if !is_soft_deleted {
+        "its id may be lost, so bring it back with schema-registrar restore before you revert or edit this schema"
+            .to_owned()
+    } else if latest.is_empty() {
+        "if it was deleted on purpose, correct this schema in git, or remove it".to_owned()
+    } else {
+        format!("if it was deleted on purpose, revert this schema in git to version {latest}")
+    };
     format!(
-        "registry {registry} no longer has {what} as version {applied} of subject {subject}: it was deleted, or the \
-         registry was wiped{refilled}; schema-registrar restore brings its id back; to register it again, set \
-         driftPolicy: Revert, or recreate this resource{how} after setting deletionPolicy: Retain"
+        "registry {registry} no longer has {what} as version {applied} of subject {subject}; {step}; for other cases, \
+         see schema-registrar explain VersionMissing"
     )
 }
 
