@@ -63,7 +63,7 @@ impl History<'_> {
         let name = format!("s{position}");
         let fields: String = (0..self.sizes[position]).map(|field| format!(" f{field}:int=0")).collect();
         let text = record(&name, &format!("id:int{fields}"));
-        self.stage.apply_schema(&name, &text, json!({"adoption": "Update"})).await;
+        self.stage.apply_schema(&name, &text, json!({"adoption": "IfAdditive"})).await;
         let decided = self.stage.until_decided("Schema", &name).await;
         assert!(decided.is("Ready"), "{decided}");
     }
