@@ -952,9 +952,9 @@ spec:
                 type: object
               transientSubjects:
                 description: >-
-                  Patterns of the subjects that applications delete permanently by themselves,
-                  such as "*-changelog-*". An id of only such subjects counts as deleted on purpose
-                  if it disappears while the registry's counter is past it.
+                  The subjects that applications delete permanently by themselves. These are
+                  patterns, as in a policy. An id of only such subjects counts as deleted on purpose if
+                  it disappears while the registry's counter is past it.
                 items:
                   maxLength: 1024
                   minLength: 1
