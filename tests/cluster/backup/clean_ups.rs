@@ -208,3 +208,23 @@ async fn id_that_redpanda_forbids_is_unreadable_and_not_missing() {
     assert!(ids_message(&registry).contains("does not let this account read id 1"), "{registry}");
     stage.end_without_vetting().await;
 }
+
+#[tokio::test]
+async fn blocked_hard_delete_does_not_excuse_a_rollback() {
+    let Some(store) = S3::start("s3-blocked-purge").await else { return };
+    let (stage, fake) = backed_up(shared().await, "blocked-purge", &store, 30).await;
+    register_all(&stage, &["a"]).await;
+    let earlier = fake.backup();
+    stage.apply_schema("trial", &text("trial"), json!({"deletionPolicy": "HardDelete"})).await;
+    until_backup_has(&stage, 2, 2).await;
+    stage.kubectl("annotate rschema trial schemaregistrar.dev/paused=true").await;
+    stage.start_deleting("Schema", "trial").await;
+    stage.until("Schema", "trial", "blocked", TIMEOUT, |found| found.is("Stalled")).await;
+
+    fake.restore(earlier);
+
+    expect_stopped(&stage, "b").await;
+    stage.patch("Schema", "trial", json!({"spec": {"deletionPolicy": "Retain"}})).await;
+    stage.until_gone("Schema", "trial").await;
+    stage.end_without_vetting().await;
+}

@@ -9,7 +9,10 @@ use std::sync::Arc;
 
 use kube::core::ObjectMeta;
 
-use crate::api::{DeletionPolicy, ManagedKind, RegistryKind, RegistryRef, Schema, SchemaRegistry};
+use crate::api::{
+    DeletionPolicy, ManagedKind, Reason, RegistryKind, RegistryRef, Schema, SchemaRegistry, SchemaStatus, condition,
+    find_condition,
+};
 use crate::ids::known::{Annotations, Known, Source, in_status, of_consumer, subject_of};
 use crate::ids::set::IdSet;
 use crate::ids::snapshot::Snapshot;
@@ -162,6 +165,7 @@ impl<'a> Evidence<'a> {
                 && connections.contains_key(&registry_of(&schema.metadata, &schema.spec.registry_ref))
                 && let Some(status) = &schema.status
                 && status.last_applied.is_some()
+                && !is_deletion_blocked(status)
             {
                 subjects.insert(subject_of(schema, status));
             }
@@ -189,7 +193,8 @@ impl<'a> Evidence<'a> {
             return records;
         }
         // Many consumers read one subject, whose Schema usually has the id too. One read of it is enough.
-        let mut seen: HashSet<_> = records.iter().map(|record| record.known.id).collect();
+        let mut seen: HashSet<_> =
+            records.iter().filter(|record| !record.is_given_up).map(|record| record.known.id).collect();
         records.extend(self.of_consumers().into_iter().filter(|record| seen.insert(record.known.id)));
         records
     }
@@ -258,4 +263,10 @@ fn registry_of<'a>(user: &'a ObjectMeta, reference: &'a RegistryRef) -> (&'a str
 
 fn is_being_purged(schema: &Schema) -> bool {
     schema.metadata.deletion_timestamp.is_some() && schema.spec.deletion_policy == Some(DeletionPolicy::HardDelete)
+}
+
+/// Whether a consumer or a referrer still needs the subject, possibly for months.
+fn is_deletion_blocked(status: &SchemaStatus) -> bool {
+    find_condition(&status.conditions, condition::STALLED)
+        .is_some_and(|stalled| stalled.reason == Reason::DeletionBlocked.as_str())
 }
