@@ -60,8 +60,8 @@ pub fn status(observed: &Observed, before: &SchemaConsumerStatus) -> Option<Sche
     // That the subject has had a version decides whether its next first version can be held.
     if next.latest_version.is_none() && before.subject == observed.subject {
         next.latest_version = before.latest_version;
-        // The registry may come back without this id.
-        if matches!(&observed.result, Checked::Failed(Fault::Registry(failure), _) if !failure.is_of_subject) {
+        // This may be the only record of the id.
+        if !is_subject_out_of_reach(&observed.result) {
             next.id = before.id;
             next.registry_epoch.clone_from(&before.registry_epoch);
         }
@@ -144,6 +144,15 @@ fn kept_rollout_condition<'a>(observed: &Observed, before: &'a SchemaConsumerSta
     let is_kept = *awaited == Some(Awaited::Unknown(PodsError::Unavailable)) && before.rollout.as_ref() == Some(record);
     find_condition(&before.conditions, condition::ROLLED_OUT)
         .filter(|known| is_kept && known.observed_generation == Some(observed.generation))
+}
+
+/// Whether the subject was deleted, or may no longer be read. Its id could then never be confirmed again.
+fn is_subject_out_of_reach(result: &Checked) -> bool {
+    match result {
+        Checked::Failed(Fault::SubjectMissing(_), _) => true,
+        Checked::Failed(Fault::Registry(failure), _) => failure.is_of_subject && !failure.passes,
+        _ => false,
+    }
 }
 
 fn of_reading(reading: &Reading) -> SchemaConsumerStatus {

@@ -271,9 +271,10 @@ async fn rollback_of_an_id_that_only_a_consumer_has_is_a_loss(#[values("write", 
     add(&stage.registry, "prices", "PRICES", "id:int").await;
     stage.apply(&stage.resource("SchemaConsumer", "app", json!({"subject": "prices", "schema": text("prices")}))).await;
     stage.until_consumer_is("app", "True", "Readable").await;
-    // The operator sees this edit only after it has seen the status.
-    stage.patch("SchemaConsumer", "app", json!({"spec": {"oldestVersion": 1}})).await;
-    stage.until_consumer_is("app", "True", "Readable").await;
+    // The operator sees this edit only after it has seen the status. An invalid one must not erase the id.
+    let edit = if noticed_by == "write" { json!({"schema": "not a schema"}) } else { json!({"oldestVersion": 1}) };
+    stage.patch("SchemaConsumer", "app", json!({"spec": edit})).await;
+    stage.until_decided("SchemaConsumer", "app").await;
 
     fake.restore(older);
 
