@@ -58,6 +58,9 @@ fn entries_for(placed: &PlacedSchema) -> Vec<MatchedEntry> {
             let is_own = registry.is_origin_of(source) && !registry.source.may_not_apply;
             entry.may_loosen &=
                 is_own || catalog.origin_of(source).is_some_and(|other| other.certainly_binds(resource));
+            // Another namespace's `spec.global` may be older, and then has the right to the settings.
+            entry.may_loosen &=
+                bindings.global_sources().iter().all(|other| other.key.namespace == source.key.namespace);
             entries.push(entry);
         }
     }

@@ -32,6 +32,10 @@ pub fn check(registry: &SchemaRegistry, env: &Env) -> Result<()> {
         let message = format!("this registry is managed by {shared}; ask its owner to take over spec.levels");
         return Err(RegistryFailure::permanent(Reason::AccessDenied, message));
     }
+    if is_outranked(registry, env) {
+        let message = "an older resource in another namespace declares spec.global for this registry; ask its owner to take over spec.levels";
+        return Err(RegistryFailure::permanent(Reason::SubjectConflict, message.to_owned()));
+    }
     let oldest = oldest_source(&bindings, env, |source| context_of(&source.spec) == context_of(&registry.spec));
     if oldest.is_some_and(|oldest| oldest.spec.levels != registry.spec.levels) {
         let message =
@@ -57,6 +61,15 @@ pub(super) fn sets_level(key: &ObjectKey, subject: &Subject, env: &Env) -> bool 
     config.spec.compatibility.is_some() && env.with_registry(&registry, is_denied) != Some(true)
 }
 
+/// Whether an older resource in another namespace has the right to the registry's settings.
+fn is_outranked(registry: &SchemaRegistry, env: &Env) -> bool {
+    let mut with_global = env.resources.registries();
+    with_global.retain(|other| other.known_part().is_some_and(|other| other.spec.global.is_some()));
+    env.bindings(registry, &with_global).global_sources().iter().any(|other| {
+        other.object.metadata.namespace != registry.metadata.namespace && rank(other.object) < rank(registry)
+    })
+}
+
 fn has_levels(registry: &Guarded<SchemaRegistry>) -> bool {
     registry.0.as_ref().is_ok_and(|registry| !registry.spec.levels.is_empty())
 }
@@ -76,5 +89,5 @@ fn oldest_source<'a>(
         (other.writes() || env.planned_writers.contains(&other.key)) && env.installation.allows(&other.key).is_ok()
     };
     let sources = bindings.level_sources(writes).into_iter().map(|source| source.object);
-    sources.filter(|source| has_context(source)).min_by_key(|source| rank(source))
+    sources.filter(|source| has_context(source) && !is_outranked(source, env)).min_by_key(|source| rank(source))
 }

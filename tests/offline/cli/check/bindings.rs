@@ -107,6 +107,7 @@ async fn platform_files_bind_a_tenant_with_its_own_connection(
 #[rstest]
 #[case::shared(shared(levels("FULL", false)), json!({}), 1, "not FULL")]
 #[case::another_namespace(registry("platform", levels("FULL", false)), json!({}), 1, "not FULL")]
+#[case::another_namespace_loosens(registry("other", levels("NONE", true)), global("FULL"), 1, "not FULL")]
 #[case::tenant_cannot_replace_them(shared(levels("FULL", false)), levels("NONE", true), 1, "not FULL")]
 #[case::another_registry(shared(levels("FULL", false)), json!({"urls": ["http://b"]}), 0, "BACKWARD compatible")]
 #[case::another_direction(String::new(), levels("FORWARD", false), 1, "not FORWARD")]
