@@ -96,13 +96,14 @@ pub fn declared_level(placed: &PlacedSchema) -> Option<Level> {
 
 /// The level that the change no longer declares, and that the registry keeps.
 pub fn undeclared_level(placed: &PlacedSchema, predecessor: &PlacedSchema) -> Option<Level> {
-    let is_declared = declared_level(placed).is_some()
-        || !entries_for(placed).is_empty()
-        || resource_with_unknown_level(placed).is_some();
+    let is_declared = declared_level(placed).is_some() || resource_with_unknown_level(placed).is_some();
     if is_declared || placed.subject != predecessor.subject {
         return None;
     }
-    retained_level(predecessor)
+    let of_earlier_entry = || entries_for(predecessor).first().map(|entry| entry.level);
+    let retained = retained_level(predecessor).or_else(of_earlier_entry)?;
+    let is_replaced = entries_for(placed).iter().any(|entry| entry.may_replace(retained));
+    if is_replaced { None } else { Some(retained) }
 }
 
 /// The resource that gives a Schema a level which is a variable without a known value.

@@ -12,7 +12,7 @@ use super::offline::{Assumptions, Compatibility, SchemaReview};
 use super::preflight::{self, CheckedResources};
 use super::producers::is_referenced;
 use super::{details, levels};
-use crate::api::{DeletionPolicy, Level};
+use crate::api::{DeletionPolicy, Level, LevelEntry};
 use crate::gate::report::{Action, Diagnostic, Entry, Report};
 use crate::reconcile::producer::running_builds::is_import_path;
 use crate::repository::codes;
@@ -148,7 +148,12 @@ fn declared_level(resource: &Resource) -> Option<(Level, &'static str)> {
 fn warn_of_loosening_entries(resource: &Resource, in_base: &Resource, entry: &mut Entry) {
     let (Some(new), Some(old)) = (resource.registry(), in_base.registry()) else { return };
     for (index, declared) in new.spec.levels.iter().enumerate() {
-        if declared.loosen == Some(true) && !old.spec.levels.contains(declared) {
+        // The first match wins, so an entry also gains subjects when one that stood before it goes.
+        let is_still_before =
+            |earlier: &LevelEntry| new.spec.levels[..index].iter().any(|own| own.subjects == earlier.subjects);
+        let old_index = old.spec.levels.iter().position(|old| old == declared);
+        let is_unchanged = old_index.is_some_and(|old_index| old.spec.levels[..old_index].iter().all(is_still_before));
+        if declared.loosen == Some(true) && !is_unchanged {
             let message = format!(
                 "subjects that match {:?} get {}, even if their level is stricter; run plan to list them",
                 declared.subjects, declared.compatibility

@@ -128,6 +128,7 @@ async fn level_entries_bind_a_schema(
 
 #[rstest]
 #[case::removed(registry("shop", json!({})), 1, "not FULL")]
+#[case::level_stays(registry("shop", levels("BACKWARD", false)), 1, "LevelRetained")]
 #[case::weakened(registry("shop", levels("NONE", false)), 1, "not FULL")]
 #[case::loosened(registry("shop", levels("NONE", true)), 0, "even if their level is stricter")]
 #[case::subject_config(registry("shop", levels("FULL", false)) + &config("shop", "BACKWARD"), 0, "LevelLoosened")]
@@ -204,4 +205,13 @@ async fn example_that_nothing_deploys_grants_no_access() {
     workspace.write("app/shared.yaml", only_full());
     workspace.write("app/kustomization.yaml", "resources: [orders.yaml, registry.yaml, shared.yaml]\n");
     workspace.expect(CHECK, 1, "AccessDenied").await;
+}
+
+#[tokio::test]
+async fn loosening_entry_that_moves_up_is_a_warning() {
+    let strict = json!({"subjects": ["cdc.*"], "compatibility": "FULL"});
+    let loose = json!({"subjects": ["*"], "compatibility": "NONE", "loosen": true});
+    let workspace = removing_a_field("platform/all.yaml", "", json!({"levels": [strict, loose]}), json!({}));
+    workspace.write("app/registry.yaml", registry("shop", json!({"levels": [loose, strict]})));
+    workspace.expect(CHECK, 0, "even if their level is stricter").await;
 }
