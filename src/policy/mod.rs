@@ -20,9 +20,8 @@ mod violation;
 
 pub use first_version::{FIRST_VERSION_CODES, Trap, trap};
 pub use judge::{audit, breaks_rule_on_text, judge, not_checked, rules_of};
-pub use precedent::Precedent;
 pub use review::PolicyReview;
 pub use scope::{Origin, PolicySet, Scope};
 pub use tags::{FieldTags, next_tags, tags_of};
-pub use version::{Import, Past, Version};
+pub use version::{Import, Past, Precedent, Version};
 pub use violation::{Problem, Rule, Violation};

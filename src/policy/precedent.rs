@@ -1,18 +1,8 @@
 //! Excuses a text that is already registered, as for a revert or a retry topic. Its author cannot change it.
 
 use super::scope::{Binding, Scope};
-use super::tags::FieldTags;
-use super::version::{Past, Version};
+use super::version::{Past, Precedent, Version};
 use super::violation::Rule;
-
-/// A live version with the candidate's text and references.
-#[derive(Clone, Debug)]
-pub struct Precedent {
-    /// The tags in its metadata.
-    pub tags: FieldTags,
-    /// The policies of the other Schema that has it. None for a version of the candidate's own subject.
-    pub elsewhere: Option<Scope>,
-}
 
 impl Precedent {
     /// Whether a candidate in `scope` need not pass one rule of one policy.

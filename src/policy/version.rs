@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use super::precedent::Precedent;
+use super::scope::Scope;
 use super::tags::FieldTags;
 use crate::api::SchemaType;
 use crate::compat::formats::{self, Parsed};
@@ -47,6 +47,15 @@ pub struct Past {
     pub gap: Option<String>,
     /// The live versions that already have the candidate's text.
     pub precedents: Vec<Precedent>,
+}
+
+/// A live version with the candidate's text and references.
+#[derive(Clone, Debug)]
+pub struct Precedent {
+    /// The tags in its metadata.
+    pub tags: FieldTags,
+    /// The policies of the other Schema that has it. None for a version of the candidate's own subject.
+    pub elsewhere: Option<Scope>,
 }
 
 impl Version {

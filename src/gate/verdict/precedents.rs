@@ -4,10 +4,10 @@
 
 use std::collections::HashMap;
 
-use super::policies::{as_version, past_of};
+use super::policies::{as_version, is_same_version, past_of};
 use crate::policy::{self, Precedent, Scope};
 use crate::reconcile::history::references::borrowed;
-use crate::repository::past::revision::{PlacedSchema, is_new_version};
+use crate::repository::past::revision::PlacedSchema;
 use crate::repository::past::schema_past::SchemaPast;
 use crate::repository::resources::catalog::Snapshot;
 use crate::schema::{CanonicalForm, Fingerprint};
@@ -17,11 +17,6 @@ pub fn content_of(placed: &PlacedSchema, scope: &Scope) -> Option<Fingerprint> {
     let _first_policy = scope.policies().next()?;
     let Snapshot { stored, references, .. } = placed.snapshot()?;
     CanonicalForm::content_fingerprint(stored.schema_type, &stored.text, &borrowed(&references))
-}
-
-/// Whether two revisions of a Schema have the same text, references and metadata.
-pub fn is_same_version(old: &Snapshot, new: &Snapshot) -> bool {
-    !is_new_version(old, new) && old.has_same_references(new)
 }
 
 /// Whether a change has a violation that a precedent would excuse.

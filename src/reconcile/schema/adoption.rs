@@ -3,21 +3,7 @@
 //! Such a text is safe to register even if its manifest is outdated, or the subject's consumers have not arrived yet.
 
 use super::Observed;
-use crate::api::Level;
 use crate::compat::diff::listed;
-
-/// What would happen if a new resource registered its text after the latest version.
-#[derive(Clone, Debug)]
-pub struct Takeover {
-    /// Whether the change could break a consumer that reads every field. Also true if that is unknown.
-    pub may_break_readers: bool,
-    /// The soft-deleted version that has the same text.
-    pub deleted_as: Option<i64>,
-    /// The level that the change is known to violate.
-    pub violated_level: Option<Level>,
-    /// Whether the registry lacks known ids, so that it may once have had this text.
-    pub may_be_rolled_back: bool,
-}
 
 /// Why `adoption: IfAdditive` does not register a text.
 #[derive(Debug, PartialEq, Eq, thiserror::Error)]

@@ -12,7 +12,6 @@ use std::time::Duration;
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 
-use super::adoption::Takeover;
 use super::contract::{Difference, Entry};
 use super::references::Declared;
 use crate::api::{
@@ -152,6 +151,19 @@ pub struct Provenance {
     pub(crate) planned_on: Option<i64>,
     /// Set for a new resource whose text is none of the subject's versions, unless it has `adoption: Update`.
     pub(crate) takeover: Option<Takeover>,
+}
+
+/// What would happen if a new resource registered its text after the latest version.
+#[derive(Clone, Debug)]
+pub struct Takeover {
+    /// Whether the change could break a consumer that reads every field. Also true if that is unknown.
+    pub may_break_readers: bool,
+    /// The soft-deleted version that has the same text.
+    pub deleted_as: Option<i64>,
+    /// The level that the change is known to violate.
+    pub violated_level: Option<Level>,
+    /// Whether the registry lacks known ids, so that it may once have had this text.
+    pub may_be_rolled_back: bool,
 }
 
 /// What became of the ids in the stored status.

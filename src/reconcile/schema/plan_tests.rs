@@ -15,8 +15,7 @@ use crate::compat::consumer::{Problem, breaks, parse};
 use crate::reconcile::ObjectKey;
 use crate::reconcile::Timings;
 use crate::reconcile::consumer::impact::{Consumer, Harm, Loss, Outdated};
-use crate::reconcile::schema::adoption::Takeover;
-use crate::reconcile::schema::observed::{Applied, EngineAnswer, Evaluation, Spec, Unread};
+use crate::reconcile::schema::observed::{Applied, EngineAnswer, Evaluation, Spec, Takeover, Unread};
 use crate::reconcile::schema::report::status::status;
 use crate::registry::{LevelInForce, LevelSource};
 use crate::schema::{

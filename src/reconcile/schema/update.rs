@@ -6,9 +6,8 @@
 
 use std::time::Duration;
 
-use super::adoption::Takeover;
 use super::contract::{Difference, Entry};
-use super::observed::{ConsumerVerdicts, Findability, Levels, RecordedIds, SubjectSnapshot, Unread};
+use super::observed::{ConsumerVerdicts, Findability, Levels, RecordedIds, SubjectSnapshot, Takeover, Unread};
 use super::references::Declared;
 use super::{Answer, Applied, ConfigView, Declarer, Evaluation, Observed, RegistryView};
 use crate::api::{AdviceStatus, BrokenDependent, DriftPolicy, Level, Mode, Reason, ReferenceStatus, SchemaType};

@@ -70,7 +70,7 @@ fn scope_of(schema: &ObjectKey, subject: &Subject, sets: Vec<PolicySet>, env: &E
 }
 
 /// Returns the scope of another Schema, or None if it is not indexed.
-pub fn scope_of_other(schema: &ObjectKey, subject: &Subject, env: &Env) -> Option<Scope> {
+fn scope_of_other(schema: &ObjectKey, subject: &Subject, env: &Env) -> Option<Scope> {
     match env.given_policies.get(schema) {
         Some(given) => Some(given.scope.clone()),
         None => Some(scope_of(schema, subject, sets_of_schema(schema, env)?, env)),
@@ -157,7 +157,7 @@ async fn judge(
     let violations = violations_of(scope, candidate.clone(), past.clone(), uses_stand_in, &target.session).await;
     // The search takes requests, so it runs only if it could change the result.
     if violations.iter().any(|violation| violation.rule.is_on_text()) {
-        past.precedents = precedents::find(key, scope, observed, target).await?;
+        past.precedents = precedents::find(key, scope, scope_of_other, observed, target).await?;
     }
     if past.precedents.is_empty() {
         return Ok(violations);

@@ -1,15 +1,17 @@
 //! Finds the live versions that already have the spec's text, which excuse it from a policy's rules on the text. Reads only.
 
 use super::equality::is_same_schema;
-use super::policies::scope_of_other;
 use crate::api::{LastApplied, ManagedKind};
 use crate::policy::{FieldTags, Precedent, Scope, tags_of};
 use crate::reconcile::schema::{Observed, Target, form_in};
-use crate::reconcile::{ObjectKey, Result, key_of};
+use crate::reconcile::{Env, ObjectKey, Result, key_of};
 use crate::schema::{Subject, Version};
 
 /// The limit on other subjects that are read for one change.
 const MAX_READ: usize = 16;
+
+/// Finds the policies of another Schema.
+type ScopeOf = fn(&ObjectKey, &Subject, &Env) -> Option<Scope>;
 
 /// Another Schema that seems to have the same text. Only the registry can confirm that.
 struct Twin {
@@ -19,15 +21,26 @@ struct Twin {
 }
 
 /// Searches the Schema's own subject or, if that has no version, those of other Schemas.
-pub async fn find(own: &ObjectKey, scope: &Scope, observed: &Observed, target: &Target) -> Result<Vec<Precedent>> {
+pub async fn find(
+    own: &ObjectKey,
+    scope: &Scope,
+    scope_of_other: ScopeOf,
+    observed: &Observed,
+    target: &Target,
+) -> Result<Vec<Precedent>> {
     if observed.latest().is_none() {
-        return in_other_subjects(own, scope, target).await;
+        return in_other_subjects(own, scope, scope_of_other, target).await;
     }
     let Some(version) = observed.reading().and_then(|reading| reading.spec_at) else { return Ok(Vec::new()) };
     Ok(vec![Precedent { tags: tags(&target.subject, version, scope, target).await?, elsewhere: None }])
 }
 
-async fn in_other_subjects(own: &ObjectKey, scope: &Scope, target: &Target) -> Result<Vec<Precedent>> {
+async fn in_other_subjects(
+    own: &ObjectKey,
+    scope: &Scope,
+    scope_of_other: ScopeOf,
+    target: &Target,
+) -> Result<Vec<Precedent>> {
     let mut twins = twins_in_files(own, target).unwrap_or_else(|| twins_in_statuses(target));
     twins.retain(|twin| twin.key != *own);
     twins.sort_by_cached_key(|twin| twin.key.qualified());

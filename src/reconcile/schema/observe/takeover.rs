@@ -4,7 +4,7 @@ use super::equality::is_same_schema;
 use crate::api::{Adoption, Level, LevelVerdict, Reason, SchemaRegistry};
 use crate::reconcile::Result;
 use crate::reconcile::history::MAX_VERSIONS;
-use crate::reconcile::schema::adoption::Takeover;
+use crate::reconcile::schema::observed::Takeover;
 use crate::reconcile::schema::{EngineAnswer, Observed, SchemaState, Target, Update, consumers, evaluate, form_in};
 use crate::schema::Version;
 
