@@ -63,7 +63,7 @@ async fn report(
             Err(retry) => return retry,
         }
         for transition in transitions(observed, before, next) {
-            context.events.append(&transition, &consumer.object_ref(&())).await;
+            context.events.publish(&transition, &consumer.object_ref(&())).await;
         }
         report_lost_field(consumer, observed, before, next, context).await;
     }

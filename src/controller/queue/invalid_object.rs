@@ -51,7 +51,7 @@ pub async fn report<K: Kind>(invalid: &Undecodable<K>, context: &Arc<Context>) -
                 && let Some(event) = state_event(&[], &verdict)
             {
                 let object = meta.clone().into_response_partial::<K>();
-                context.events.append(&event, &object.object_ref(&())).await;
+                context.events.publish(&event, &object.object_ref(&())).await;
             }
         }
         Err(error) => {

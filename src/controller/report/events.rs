@@ -1,6 +1,5 @@
 //! Publishes Kubernetes events, best effort.
 
-use std::hash::{DefaultHasher, Hash, Hasher};
 use std::time::Duration;
 
 use k8s_openapi::api::core::v1::ObjectReference;
@@ -81,16 +80,9 @@ impl Events {
 
     /// Publishes an event about `object`. A failure is only logged.
     pub async fn publish(&self, transition: &Transition, object: &ObjectReference) {
-        self.publish_as(action(&transition.note), transition, object).await;
-    }
-
-    /// Like [`publish`](Self::publish), but never merges the event with an equal one. `kubectl describe` lists a merged
-    /// event where it first occurred, so a state that returns would not be the last.
-    pub async fn append(&self, transition: &Transition, object: &ObjectReference) {
-        self.publish_as(format!("Reconcile/{:08x}", fastrand::u32(..)), transition, object).await;
-    }
-
-    async fn publish_as(&self, action: String, transition: &Transition, object: &ObjectReference) {
+        // The recorder merges events with the same action. `kubectl describe` lists a merged event where it first
+        // occurred, so a state that returns would not be the last.
+        let action = format!("Reconcile/{:08x}", fastrand::u32(..));
         let note = one_line(&transition.note, MAX_NOTE);
         let event = Event {
             type_: if transition.warning { EventType::Warning } else { EventType::Normal },
@@ -112,12 +104,4 @@ impl Events {
             Err(_) => tracing::debug!("timed out publishing an event"),
         }
     }
-}
-
-/// Builds the event's `action` from a hash of its note. Otherwise the recorder merges events that differ only in their
-/// note, and keeps the first.
-fn action(note: &str) -> String {
-    let mut hasher = DefaultHasher::new();
-    note.hash(&mut hasher);
-    format!("Reconcile/{:08x}", hasher.finish() as u32)
 }

@@ -193,6 +193,6 @@ async fn report_blocked<K: Finalized>(
     }
     let accepts_events = !context.env.is_terminating(&key_of(object).namespace);
     if accepts_events && let Some(event) = state_event(old_conditions, &verdict) {
-        context.events.append(&event, &object.object_ref(&())).await;
+        context.events.publish(&event, &object.object_ref(&())).await;
     }
 }

@@ -76,7 +76,7 @@ pub async fn report(
 
     let loosened = loosened(outcome, &mut state.own);
     for transition in [loosened, transition, audit, replaced_id, deleted_version].into_iter().flatten() {
-        context.events.append(&transition, &schema.object_ref(&())).await;
+        context.events.publish(&transition, &schema.object_ref(&())).await;
     }
     consumers::report_revoked(schema, no_longer_blocking, context).await;
     if let Some(version) = new_version {

@@ -37,7 +37,7 @@ pub async fn report(
             Ok(true) => {
                 let target = event_target(registry);
                 for transition in transitions.iter().flatten() {
-                    context.events.append(transition, &target).await;
+                    context.events.publish(transition, &target).await;
                 }
             }
             // The object has changed, so another reconcile follows.

@@ -45,7 +45,7 @@ pub async fn report(
     };
 
     if has_news && let Some(transition) = transition(outcome) {
-        context.events.append(&transition, &config.object_ref(&())).await;
+        context.events.publish(&transition, &config.object_ref(&())).await;
     }
     next_action(outcome, &mut state.waits)
 }

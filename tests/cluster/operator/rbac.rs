@@ -26,8 +26,7 @@ async fn chart_grants_exactly_the_permissions_that_the_operator_uses() {
     stage.apply(&stage.config("orders", "FULL")).await;
     stage.apply(&stage.schema("orders", V1)).await;
     stage.until_schema_is("orders", "True", "InSync").await;
-    // The second rejection increments the existing event's count.
-    for text in [BROKEN, V1, BROKEN, V1] {
+    for text in [BROKEN, V1] {
         stage.apply(&stage.schema("orders", text)).await;
         let (ready, reason) = if text == V1 { ("True", "InSync") } else { ("False", "Incompatible") };
         stage.until_schema_is("orders", ready, reason).await;
