@@ -66,6 +66,10 @@ pub fn status(observed: &Observed, before: &SchemaConsumerStatus) -> Option<Sche
             next.registry_epoch.clone_from(&before.registry_epoch);
         }
     }
+    // A Schema records the ids of its subject itself, and its deletion policy may give them up.
+    if observed.owner.is_some() {
+        next.registry_epoch = None;
+    }
     let is_derived = |code: &str| OF_ENFORCEMENT.contains(&code) || OF_SPEC.contains(&code);
     next.advice.retain(|known| !is_derived(&known.code));
     next.advice.splice(0..0, enforcement_advice(observed));

@@ -160,6 +160,8 @@ async fn restored_schema_waits_for_the_holder_that_its_status_names(#[values(tru
 #[tokio::test]
 async fn first_version_after_a_deletion_is_held(#[values(true, false)] is_permanent: bool) {
     let (stage, _fake) = stage(&format!("hold-recreated-{is_permanent}")).await;
+    // An empty registry would look wiped.
+    stage.registry.register("other", "AVRO", r#""string""#).await.ok();
     register_with_consumer(&stage, "Block").await;
     stage.vet().await;
     stage.delete("Schema", "orders").await;
@@ -394,5 +396,20 @@ async fn consumer_reads_with_its_own_copy_of_a_shared_type() {
     stage.until_version("orders", 2).await;
     let after = stage.until_consumer_is("invoicing", "True", "Readable").await;
     assert_ne!(before.text("/status/fingerprint"), after.text("/status/fingerprint"));
+    stage.end_without_vetting().await;
+}
+
+#[tokio::test]
+async fn id_in_a_consumer_does_not_make_a_hard_delete_a_loss() {
+    let (stage, _fake) = stage("consumer-hard-delete").await;
+    register_with_consumer(&stage, "Warn").await;
+    stage.patch("Schema", "orders", json!({"spec": {"deletionPolicy": "HardDelete"}})).await;
+    stage.until_decided("Schema", "orders").await;
+
+    stage.delete("Schema", "orders").await;
+
+    stage.apply(&stage.schema("next", &order(ORIGINAL))).await;
+    let next = stage.until_decided("Schema", "next").await;
+    assert!(next.is("Ready"), "{next}");
     stage.end_without_vetting().await;
 }
