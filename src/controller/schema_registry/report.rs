@@ -31,6 +31,7 @@ pub async fn report(
         let transitions = [
             ready_transition(before, &next, verdict(registry, observed)),
             backup_transition(before, &next),
+            levels_transition(before, &next),
             ids_transition(before, &next),
         ];
         match write(registry, next, context, state).await {
@@ -122,6 +123,19 @@ fn backup_transition(before: &SchemaRegistryStatus, next: &SchemaRegistryStatus)
         return None;
     }
     Some(Transition::warning(Reason::BackupFailed, backed_up.message.clone()))
+}
+
+/// One event for each result of `spec.levels`. An entry that has no subject yet is no warning.
+fn levels_transition(before: &SchemaRegistryStatus, next: &SchemaRegistryStatus) -> Option<Transition> {
+    let new = find_condition(&next.conditions, condition::LEVELS_APPLIED)?;
+    let is_reported = find_condition(&before.conditions, condition::LEVELS_APPLIED)
+        .is_some_and(|old| old.reason == new.reason && old.observed_generation == new.observed_generation);
+    if is_reported || new.status == "Unknown" || is_false(next, condition::READY) {
+        return None;
+    }
+    let warning = new.status == "False" && new.reason != Reason::SubjectMissing.as_str();
+    let reason = if warning { "LevelsNotApplied" } else { condition::LEVELS_APPLIED };
+    Some(Transition { warning, reason, note: new.message.clone() })
 }
 
 fn is_false(status: &SchemaRegistryStatus, condition_type: &str) -> bool {

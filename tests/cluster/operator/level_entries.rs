@@ -55,6 +55,7 @@ async fn registry_rejects_the_break_of_a_client_that_registers_by_itself() {
     stage.registry.register(&matching, "AVRO", WITH_CURRENCY).await.ok();
 
     until_levels(&stage, "default", "InSync").await;
+    stage.until_event("SchemaRegistry", "default", "Normal LevelsApplied").await;
     assert_eq!(stage.registry.register(&matching, "AVRO", V1).await.status, 409);
     assert_eq!(stage.registry.register(&other, "AVRO", V1).await.status, 200);
     stage.end().await;
