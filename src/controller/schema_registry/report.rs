@@ -159,11 +159,12 @@ fn ids_transition(before: &SchemaRegistryStatus, next: &SchemaRegistryStatus) ->
 /// An outage or recovery gets one event here, instead of one per subject.
 fn ready_transition(before: &SchemaRegistryStatus, next: &SchemaRegistryStatus, now: Verdict) -> Option<Transition> {
     let was = find_condition(&before.conditions, condition::READY)?;
-    if was.reason == now.reason.as_str() {
-        return None;
-    }
     // Unlike the verdict, the condition names the ids of a loss.
     let message = find_condition(&next.conditions, condition::READY)?.message.clone();
+    let has_other_ids = now.reason == Reason::RegistryIdentityChanged && was.message != message;
+    if was.reason == now.reason.as_str() && !has_other_ids {
+        return None;
+    }
     match now.ready {
         Truth::Unknown if now.reason != Reason::Paused => None,
         Truth::True | Truth::Unknown => Some(Transition::normal(now.reason.as_str(), message)),

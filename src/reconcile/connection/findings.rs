@@ -2,7 +2,7 @@
 //!
 //! A schema id is *known* if a Schema's status or a backup records it. It is *gone* if it is missing or reissued.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use crate::ids::account::{Entry, Issued, State};
 use crate::ids::danger::{Danger, danger, danger_of};
@@ -34,8 +34,8 @@ pub struct Findings {
     pub in_other_statuses: IdSet,
     /// The Schemas of `in_statuses`, as `namespace/name`.
     pub schemas: BTreeSet<String>,
-    /// The subjects of the missing and reissued ids, except those of other connections.
-    pub subjects: BTreeSet<String>,
+    /// The missing and reissued ids by subject, except those of other connections.
+    pub subjects: BTreeMap<String, IdSet>,
     /// The ids that the deleted-ids annotation names, although they are in use. Their loss would go unnoticed.
     pub exempt_in_use: IdSet,
     /// Whether the registry is still in IMPORT mode after a loss.
@@ -58,7 +58,14 @@ impl Findings {
         }
 
         let own = gone.iter().filter(|entry| !matches!(entry.known.source, Source::OtherStatus));
-        let subjects = own.flat_map(|entry| entry.known.subjects()).map(str::to_owned).collect();
+        let mut by_subject = BTreeMap::<_, Vec<_>>::new();
+        for Entry { known, .. } in own {
+            for subject in known.subjects() {
+                by_subject.entry(subject).or_default().push(known.id);
+            }
+        }
+        let subjects =
+            by_subject.into_iter().map(|(subject, ids)| (subject.to_owned(), IdSet::from_iter(ids))).collect();
         let enforced_ids = |state| ids_where(entries, |entry| entry.state == state && !entry.known.only_warns());
         Findings {
             danger: danger(entries, issued),

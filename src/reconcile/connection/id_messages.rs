@@ -87,7 +87,7 @@ fn transient_pattern<'a>(resource: &SchemaRegistry, findings: &'a Findings) -> O
         return None;
     }
     let context = resource.spec.context.as_deref();
-    let subject = findings.subjects.iter().find(|subject| !is_transient(&resource.spec, subject))?;
+    let subject = findings.subjects.keys().find(|subject| !is_transient(&resource.spec, subject))?;
     let of_streams = STREAMS_PATTERNS.into_iter().find(|pattern| matches_subject(pattern, context, subject));
     Some(of_streams.unwrap_or(subject))
 }
@@ -158,9 +158,10 @@ fn describe_with_names(ids: &IdSet, findings: &Findings) -> String {
     if !findings.schemas.is_empty() {
         text += &format!(" ({})", first_names("Schema", findings.schemas.iter().cloned()));
     }
-    if !findings.subjects.is_empty() {
-        let quoted = findings.subjects.iter().map(|subject| format!("{subject:?}"));
-        text += &format!(" of {}", first_names("subject", quoted));
+    let affected = findings.subjects.iter().filter(|(_, own)| own.iter().any(|id| ids.contains(id)));
+    let quoted: Vec<_> = affected.map(|(subject, _)| format!("{subject:?}")).collect();
+    if !quoted.is_empty() {
+        text += &format!(" of {}", first_names("subject", quoted.into_iter()));
     }
     text
 }
@@ -309,6 +310,14 @@ mod tests {
         let message = loss(&registry(WITH_BACKUP), &findings, false);
         let sources = message.split("schema-registrar restore ").skip(1).filter_map(|rest| rest.split(' ').next());
         assert_eq!(sources.collect::<Vec<_>>(), expected);
+    }
+
+    #[test]
+    fn a_loss_names_only_the_subjects_of_the_ids_that_are_left() {
+        let subjects = [("a", "1"), ("b", "2")].map(|(name, ids)| (name.to_owned(), ids.parse().unwrap())).into();
+        let findings = Findings { blocking: "2".parse().unwrap(), subjects, ..Findings::intact() };
+        let message = loss(&registry(WITH_BACKUP), &findings, false);
+        assert!(message.contains(r#"id 2 of subject "b","#), "{message}");
     }
 
     #[test]

@@ -35,8 +35,14 @@ async fn rollback_by_one_id_is_a_loss() {
 
     expect_stopped(&stage, "users").await;
     let lost = until_lost(&stage, "has lost id 3 (Schema evidence-rollback/cards)").await;
-    let event = stage.until_event("SchemaRegistry", "default", "Warning RegistryIdentityChanged").await;
-    assert!(event.ends_with(lost.message()) && event.matches("run: ").count() == 1, "{event}");
+    let event = stage
+        .until_event(
+            "SchemaRegistry",
+            "default",
+            r#"Warning RegistryIdentityChanged: registry "default" has lost id 3"#,
+        )
+        .await;
+    assert!(event.contains("run: schema-registrar restore") && !event.contains("annotate"), "{event}");
     restore_as_advised(&Workspace::new(), &lost).await;
     assert_eq!(stage.until_version("users", 1).await.object["status"]["id"], 1004);
     until_intact(&stage).await;
