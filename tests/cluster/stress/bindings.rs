@@ -97,7 +97,7 @@ impl Layout {
         let consumer =
             of_platform("SchemaConsumer", json!({"schema": record("Order", FIELDS), "enforcement": "Block"}));
 
-        let reference = reference_to(registries.last().unwrap());
+        let reference = reference_to(registries.last().expect("the list is not empty"));
         let schema = |fields| with_spec(tenant.schema(&name, &record("Order", fields)), reference.clone());
         let mut after = schema(one_of(random, &EDITS));
         if random.u8(..3) == 0 {
@@ -129,7 +129,7 @@ async fn schemas_in_report(workspace: &Workspace, command: &str) -> BTreeMap<Str
     let report = workspace.report(command).await;
     let entries = report["resources"].as_array().unwrap_or_else(|| panic!("{command}: {report}"));
     let schemas = entries.iter().filter(|entry| entry["kind"] == "Schema");
-    schemas.map(|entry| (entry["name"].as_str().unwrap().to_owned(), entry.clone())).collect()
+    schemas.map(|entry| (entry["name"].as_str().expect("the list is not empty").to_owned(), entry.clone())).collect()
 }
 
 async fn check(workspace: &Workspace, layouts: &[Layout]) -> BTreeMap<String, Value> {

@@ -82,8 +82,8 @@ impl Pipeline {
         self.edits += 1;
         match self.random.u8(..6) {
             0 | 1 => _ = self.schemas.insert(format!("{}-{}-value", self.prefix, self.edits), Vec::new()),
-            2 => self.schemas = self.random.choice(self.pushed.iter().rev().take(3)).unwrap().1.clone(),
-            _ => self.random.choice(self.schemas.values_mut()).unwrap().push(self.edits),
+            2 => self.schemas = self.random.choice(self.pushed.iter().rev().take(3)).expect("a push").1.clone(),
+            _ => self.random.choice(self.schemas.values_mut()).expect("a subject").push(self.edits),
         }
         self.commit(&self.schemas);
     }
@@ -101,7 +101,7 @@ impl Pipeline {
         }
         let ways =
             ["--ff-only change", "--no-ff -m merge change", "--squash change; git commit -q --allow-empty -m squash"];
-        let way = self.random.choice(ways).unwrap();
+        let way = self.random.choice(ways).expect("a way");
         self.shell(&format!("schema-registrar check --against-git main; git checkout -q main; git merge -q {way}"))
             .await
             .ok();
@@ -109,12 +109,12 @@ impl Pipeline {
     }
 
     async fn expect_newest_is_applied(&self) {
-        let (commit, schemas) = self.pushed.last().unwrap();
+        let (commit, schemas) = self.pushed.last().expect("a push");
         self.run(commit, &self.job).await.ok();
         assert_eq!(&self.recorded().await, commit);
         for (subject, fields) in schemas {
-            let latest: Value = self.registry.texts(subject).await.last().expect(subject).parse().unwrap();
-            assert_eq!(latest, text(fields).parse::<Value>().unwrap(), "{subject}");
+            let latest: Value = self.registry.texts(subject).await.last().expect(subject).parse().expect("JSON");
+            assert_eq!(latest, text(fields).parse::<Value>().expect("JSON"), "{subject}");
         }
     }
 
@@ -124,12 +124,12 @@ impl Pipeline {
         self.edits += 2;
         let tag = format!("hotfix-{}", self.edits);
         self.workspace.git("checkout -q --detach");
-        self.schemas.values_mut().next().unwrap().push(self.edits - 1);
+        self.schemas.values_mut().next().expect("a subject").push(self.edits - 1);
         self.commit(&self.schemas);
         self.shell(&format!("git tag {tag}; git push -q origin {tag}; git checkout -q main")).await.ok();
         self.run(&tag, &self.job).await.ok();
 
-        self.schemas.values_mut().next().unwrap().push(self.edits);
+        self.schemas.values_mut().next().expect("a subject").push(self.edits);
         self.commit(&self.schemas);
         self.push().await;
         tag
@@ -146,7 +146,7 @@ impl Pipeline {
             }
             4 | 5 => {
                 let before = self.recorded().await;
-                let old = self.random.choice(self.pushed.iter().rev().take(5)).unwrap().0.clone();
+                let old = self.random.choice(self.pushed.iter().rev().take(5)).expect("a push").0.clone();
                 self.run(&old, &self.job).await;
                 let position = |wanted: String| self.pushed.iter().position(|(commit, _)| *commit == wanted);
                 assert!(position(self.recorded().await) >= position(before), "the ref moved backwards");
