@@ -122,7 +122,8 @@ fn backup_transition(before: &SchemaRegistryStatus, next: &SchemaRegistryStatus)
     if !is_new || is_false(next, condition::READY) {
         return None;
     }
-    Some(Transition::warning(Reason::BackupFailed, backed_up.message.clone()))
+    let note = format!("{}; see: schema-registrar explain BackupFailed", backed_up.message);
+    Some(Transition::warning(Reason::BackupFailed, note))
 }
 
 /// One event for each result of `spec.levels`. An entry that has no subject yet is no warning.
@@ -130,7 +131,10 @@ fn levels_transition(before: &SchemaRegistryStatus, next: &SchemaRegistryStatus)
     let new = find_condition(&next.conditions, condition::LEVELS_APPLIED)?;
     let is_reported = find_condition(&before.conditions, condition::LEVELS_APPLIED)
         .is_some_and(|old| old.reason == new.reason && old.observed_generation == new.observed_generation);
-    if is_reported || new.status == "Unknown" || is_false(next, condition::READY) {
+    // The event of a worse problem has to stay the last.
+    let has_worse_problem =
+        [condition::READY, condition::IDS_INTACT, condition::BACKED_UP].into_iter().any(|other| is_false(next, other));
+    if is_reported || new.status == "Unknown" || has_worse_problem {
         return None;
     }
     let warning = new.status == "False" && new.reason != Reason::SubjectMissing.as_str();
@@ -169,5 +173,23 @@ fn ready_transition(before: &SchemaRegistryStatus, next: &SchemaRegistryStatus, 
         Truth::Unknown if now.reason != Reason::Paused => None,
         Truth::True | Truth::Unknown => Some(Transition::normal(now.reason.as_str(), message)),
         Truth::False => Some(Transition::warning(now.reason, message)),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[rstest::rstest]
+    #[case::intact("True", true)]
+    #[case::ids_are_missing("False", false)]
+    fn levels_do_not_hide_the_event_of_missing_ids(#[case] ids_intact: &str, #[case] has_event: bool) {
+        let conditions = [(condition::LEVELS_APPLIED, "True"), (condition::IDS_INTACT, ids_intact)].map(
+            |(name, status)| json!({"type": name, "status": status, "lastTransitionTime": "2026-01-01T00:00:00Z"}),
+        );
+        let next = serde_json::from_value(json!({"conditions": conditions})).unwrap();
+        assert_eq!(levels_transition(&SchemaRegistryStatus::default(), &next).is_some(), has_event);
     }
 }
