@@ -129,7 +129,7 @@ async fn schemas_in_report(workspace: &Workspace, command: &str) -> BTreeMap<Str
     let report = workspace.report(command).await;
     let entries = report["resources"].as_array().unwrap_or_else(|| panic!("{command}: {report}"));
     let schemas = entries.iter().filter(|entry| entry["kind"] == "Schema");
-    schemas.map(|entry| (entry["name"].as_str().expect("the list is not empty").to_owned(), entry.clone())).collect()
+    schemas.map(|entry| (entry["name"].as_str().expect("a name").to_owned(), entry.clone())).collect()
 }
 
 async fn check(workspace: &Workspace, layouts: &[Layout]) -> BTreeMap<String, Value> {
