@@ -72,19 +72,20 @@ async fn flux_keeps_the_annotation_of_the_printed_command_and_removes_a_plain_on
     site.apply("new", "id:long").await;
     site.until("new", "RegistryIdentityChanged").await;
     let advice = test_support::harness::until("the registry's advice", test_support::harness::TIMEOUT, async || {
-        let message = site.kubectl("get rregistry default -ojsonpath={.status.conditions[0].message}", "").await.ok();
-        if message.contains("accept-identity") { Ok(message) } else { Err(message) }
+        let line = r#"get rregistry default -ojsonpath={.status.conditions[?(@.type=="IdsIntact")].message}"#;
+        let message = site.kubectl(line, "").await.ok();
+        if message.contains("deleted-ids") { Ok(message) } else { Err(message) }
     })
     .await;
     let (_, printed) = advice.rsplit_once("kubectl ").unwrap();
 
-    site.kubectl(&printed.replace("$(date +%s)", "1"), "").await.ok();
+    site.kubectl(printed, "").await.ok();
     site.kubectl("annotate rregistry default plain=1", "").await.ok();
     site.until("new", "InSync").await;
     flux(&site, "apply", &registry.to_string()).await.ok();
 
     let annotations = site.kubectl("get rregistry default -ojsonpath={.metadata.annotations}", "").await.ok();
-    assert_eq!(annotations, r#"{"schemaregistrar.dev/accept-identity":"1"}"#);
+    assert_eq!(annotations, r#"{"schemaregistrar.dev/deleted-ids":"1"}"#);
 }
 
 #[tokio::test]
