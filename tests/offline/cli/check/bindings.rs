@@ -15,7 +15,7 @@ fn resource(kind: &str, namespace: Option<&str>, name: &str, spec: Value) -> Str
 }
 
 fn with(mut spec: Value, fields: Value) -> Value {
-    spec.as_object_mut().unwrap().extend(fields.as_object().unwrap().clone());
+    spec.as_object_mut().expect("an object").extend(fields.as_object().expect("an object").clone());
     spec
 }
 
