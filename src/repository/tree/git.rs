@@ -82,7 +82,9 @@ pub fn changed_paths(top: &Path, hash: Option<&str>) -> Result<Vec<PathBuf>, Com
 }
 
 pub fn is_ignored(path: &Path) -> bool {
-    run(paths::parent(path), &["check-ignore", "--", paths::file_name(path)]).is_ok()
+    // A repository has its own history, even inside a directory that another one ignores.
+    let is_repository = path.join(".git").exists();
+    !is_repository && run(paths::parent(path), &["check-ignore", "--", paths::file_name(path)]).is_ok()
 }
 
 /// The URLs that the repository is fetched from.

@@ -45,7 +45,7 @@ async fn commands_agree_on_the_excuses_of_a_policy(#[case] subject: &str, #[case
 
     let (code, part) = if passes { (0, "") } else { (1, "PolicyViolation") };
     workspace.expect("check --against-git HEAD~1", code, part).await;
-    for command in ["check", "apply --new-registry"] {
+    for command in ["check", "apply"] {
         workspace.expect(&format!("{command} --against-git HEAD~1 --registry {}", fake.url()), code, part).await;
     }
 }
