@@ -42,7 +42,12 @@ async fn rollback_by_one_id_is_a_loss() {
             r#"Warning RegistryIdentityChanged: registry "default" has lost id 3"#,
         )
         .await;
-    assert!(event.contains("run: schema-registrar restore") && !event.contains("annotate"), "{event}");
+    assert!(
+        event.contains("run: schema-registrar restore")
+            && event.matches("run: ").count() == 1
+            && !event.contains("annotate"),
+        "{event}"
+    );
     restore_as_advised(&Workspace::new(), &lost).await;
     assert_eq!(stage.until_version("users", 1).await.object["status"]["id"], 1004);
     until_intact(&stage).await;
@@ -126,7 +131,9 @@ async fn second_registry_with_the_same_prefix_is_told_and_uploads_nothing() {
 
     expect_stopped(&staging, "c").await;
     until_lost(&staging, "explain RegistryIdentityChanged").await;
-    Workspace::new().expect("explain RegistryIdentityChanged", 0, "prefix").await;
+    Workspace::new()
+        .expect("explain RegistryIdentityChanged", 0, "prefix of another registry, correct that first")
+        .await;
     assert_eq!(store.objects("prod"), objects);
     staging.patch("SchemaRegistry", "default", json!({"spec": {"backup": {"url": "s3://backups/staging"}}})).await;
     accept(&staging, &*until_lost(&staging, "has lost id 2").await).await;

@@ -97,6 +97,7 @@ pub async fn give_up(stage: &Stage<'_>, registry: &Snapshot) {
 pub async fn accept(stage: &Stage<'_>, registry: &Snapshot) {
     let (_, explain) = registry.message().split_once("see: schema-registrar ").expect("a pointer to explain");
     let annotation = "schemaregistrar.dev/accept-identity";
-    Workspace::new().expect(explain, 0, annotation).await;
+    let advice = Workspace::new().expect(explain, 0, annotation).await;
+    assert!(advice.contains("--field-manager=flux-client-side-apply"), "{advice}");
     stage.kubectl(&format!("annotate --overwrite rregistry default {annotation}=1767000001")).await;
 }
