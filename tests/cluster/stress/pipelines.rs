@@ -227,7 +227,7 @@ async fn newest_run_succeeds_unless_the_registry_has_lost_a_subject(#[case] case
     pipeline.expect_newest_is_applied().await;
 
     // A hotfix of the release before must not make the record forget the newest subject.
-    pipeline.run("main~1", &format!("{EMPTY_COMMIT}\n{}", pipeline.job)).await;
+    pipeline.run("main~1", &format!("{EMPTY_COMMIT}\n{}", pipeline.job)).await.ok();
     let action = script_in("action.yml", "/runs/steps/4/run");
     pipeline.run("main", &format!("{EMPTY_COMMIT}\nGITHUB_EVENT_NAME=pull_request\n{action}")).await.ok();
     assert_eq!(pipeline.recorded().await, pipeline.pushed.last().unwrap().0);
