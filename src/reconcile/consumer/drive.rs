@@ -182,7 +182,7 @@ async fn read(
     };
     // The status is about to forget a higher id, which a rollback may have taken.
     if read.as_ref().ok().map(|read| read.latest.1.0) < before.id && session.connection.watches_ids() {
-        let context = id_space(subject.as_str(), session.connection.has_contexts());
+        let context = id_space(subject.as_str(), session.connection.reader().has_contexts());
         guard::check_highest(&session.connection, &session.env, context).await?;
     }
     let latest = read.as_ref().ok().and_then(|read| read.writers.last()?.source.as_ref().ok());
