@@ -98,8 +98,8 @@ pub struct SchemaSpec {
     pub compatibility: Option<Level>,
 
     /// How to treat a subject that already has versions. IfLatest (default): adopt it only if this schema is its latest
-    /// version. IfAdditive: also register this schema as the next version, if it only adds to the latest one and can
-    /// break no reader of it. Update: adopt it and register this schema as the next version.
+    /// version. IfAdditive: also register this schema as the next version, if it only adds to the latest one and that
+    /// version can read its data. Update: adopt it and register this schema as the next version.
     #[serde(default)]
     pub adoption: Adoption,
 
@@ -163,7 +163,7 @@ pub enum Adoption {
     IfLatest,
     /// Register the schema as its next version.
     Update,
-    /// Register the schema as its next version only if it adds to the latest one, and can break no reader of it.
+    /// Register the schema as its next version only if it adds to the latest one, and that version can read its data.
     IfAdditive,
 }
 
