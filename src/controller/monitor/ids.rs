@@ -1,7 +1,7 @@
 //! Checks periodically that a registry still has the schema ids that statuses and backups record.
 //!
 //! A *check* normally reads only the highest ids. A *comparison* reads all of them. While the registry is loading or
-//! has lost ids, its connection is *suspended*, and no resource may use it. This task notices when that is over, for
+//! has lost ids, its connection is *suspended*, and nothing is written. This task notices when that is over, for
 //! example after a restore, and enqueues the resources again.
 //!
 //! The connection's `ledger` holds the suspension, and the *findings* of the last comparison.

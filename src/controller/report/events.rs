@@ -59,7 +59,7 @@ impl Events {
         }
     }
 
-    /// Creates an event with a generated name. Repeats are not merged into a series.
+    /// Creates an event with a generated name.
     async fn create(&self, event: Event, object: &ObjectReference) -> kube::Result<()> {
         let Reporter { controller, instance } = self.reporter.clone();
         let event = k8s_openapi::api::events::v1::Event {

@@ -80,7 +80,7 @@ pub fn judge_change_for_consumers(
 
 /// Judges the consumers if the cluster shows that the base lacks the subject's latest version. Otherwise returns None.
 ///
-/// Old problems cannot be told from new ones then, so a consumer is safe only if it has none with the new text.
+/// It is then unknown which problems are new, so a consumer is safe only if it has none with the new text.
 pub fn judge_without_latest(
     placed: &PlacedSchema,
     has_version_in_base: bool,

@@ -3,7 +3,7 @@
 //! The ledger is in memory. A loss is also recorded in the registry resource's status, from which the ledger reads it
 //! back after a restart. [`crate::ids`] explains the terms.
 //!
-//! A *loss* of schema ids *suspends* the connection: no resource may use it. A user accepts a loss by changing the
+//! A *loss* of schema ids *suspends* the connection: nothing is written. A user accepts a loss by changing the
 //! accept-identity annotation, whose value is called the *epoch*.
 
 use std::collections::HashMap;

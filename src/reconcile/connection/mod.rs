@@ -4,7 +4,7 @@
 //! a [`writer`]. In the operator, a background task, the *monitor*, loads the credentials and probes the registry.
 //!
 //! A *probe* detects the product, its release and its global settings: the *server info*. A connection is *suspended*,
-//! and no resource may use it, while the registry is loading its storage or seems to have lost schema ids.
+//! and nothing is written, while the registry is loading its storage or seems to have lost schema ids.
 
 mod absences;
 pub mod backup_report;

@@ -16,7 +16,7 @@ use crate::ids::danger::Danger;
 use crate::ids::loss::Loss;
 use crate::reconcile::{RegistryFailure, Timings, key_of};
 
-/// Why no resource may use a connection.
+/// Why no resource may write through a connection.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Suspension {
     /// The registry is replaying its storage.
