@@ -91,7 +91,7 @@ spec:
                 type: array
               adoption:
                 default: IfLatest
-                description: "How to treat a subject that already has versions. IfLatest (default): adopt it only if this schema is its latest version. IfAdditive: also register this schema as the next version, if it only adds to the latest one and can break no reader of it. Update: adopt it and register this schema as the next version."
+                description: "How to treat a subject that already has versions. IfLatest (default): adopt it only if this schema is its latest version. IfAdditive: also register this schema as the next version, if it only adds to the latest one and that version can read its data. Update: adopt it and register this schema as the next version."
                 enum:
                 - IfLatest
                 - Update
