@@ -12,6 +12,7 @@ use kube::{Api, Resource};
 use super::context::Context;
 use super::report::events::Transition;
 use super::report::outcome;
+use super::report::state_event::state_event;
 use super::report::status_write::Importance;
 use crate::api::{Reason, SchemaConsumer, SchemaConsumerStatus, condition, find_condition};
 use crate::reconcile::consumer::drive::{ConsumerState, drive};
@@ -145,10 +146,7 @@ fn transitions(observed: &Observed, before: &SchemaConsumerStatus, next: &Schema
     events.extend(hold_transition(before, next));
 
     if let Some(verdict) = status::verdict(observed, before) {
-        let old_field = before.problems.first().map(|problem| &problem.field);
-        let new_field = next.problems.first().map(|problem| &problem.field);
-        let is_same_problem = is_same_check && old_field == new_field;
-        events.extend(outcome::stall_event(&before.conditions, verdict, is_same_problem));
+        events.extend(state_event(&before.conditions, &verdict));
     }
 
     // Only a field that a new version has stopped writing is news to the consumer's team.

@@ -1,19 +1,17 @@
-//! The parts of reporting that all kinds share: the status write, the requeue delay, and the event for Stalled.
+//! The parts of reporting that all kinds share: the status write and the requeue delay.
 //!
 //! `waits` counts an object's consecutive retries, and so determines its backoff.
 
 use std::time::Duration;
 
-use k8s_openapi::apimachinery::pkg::apis::meta::v1::{Condition, ObjectMeta};
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use kube::Api;
 use kube::runtime::controller::Action;
 
-use super::events::Transition;
 use super::status_write::{self, Importance};
-use crate::api::{condition, find_condition};
 use crate::controller::api_failures::log_failure;
 use crate::controller::context::Context;
-use crate::reconcile::{Progress, Truth, Verdict, Written, backoff};
+use crate::reconcile::{Written, backoff};
 
 /// Writes a status and remembers it in `written`. Returns false if the object was edited or deleted meanwhile.
 ///
@@ -56,17 +54,4 @@ pub fn next_backoff(waits: &mut u32) -> Duration {
 pub fn after(delay: Option<Duration>, waits: &mut u32) -> Action {
     *waits = 0;
     delay.map_or_else(Action::await_change, Action::requeue)
-}
-
-/// The event for a new reason to be Stalled, or for the recovery from one. `is_same_change` is false after an edit.
-pub fn stall_event(before: &[Condition], verdict: Verdict, is_same_change: bool) -> Option<Transition> {
-    let stalled = find_condition(before, condition::STALLED);
-    let is_reported = is_same_change && stalled.is_some_and(|stalled| stalled.reason == verdict.reason.as_str());
-    match verdict.progress {
-        Progress::Stalled if !is_reported => Some(Transition::warning(verdict.reason, verdict.message)),
-        Progress::Settled if stalled.is_some() && verdict.ready == Truth::True => {
-            Some(Transition::normal(verdict.reason.as_str(), verdict.message))
-        }
-        _ => None,
-    }
 }

@@ -162,9 +162,11 @@ fn ids_transition(before: &SchemaRegistryStatus, next: &SchemaRegistryStatus) ->
 
 /// An outage or recovery gets one event here, instead of one per subject.
 fn ready_transition(before: &SchemaRegistryStatus, next: &SchemaRegistryStatus, now: Verdict) -> Option<Transition> {
-    let was = find_condition(&before.conditions, condition::READY)?;
     // Unlike the verdict, the condition names the ids of a loss.
     let message = find_condition(&next.conditions, condition::READY)?.message.clone();
+    let Some(was) = find_condition(&before.conditions, condition::READY) else {
+        return (now.ready == Truth::False).then(|| Transition::warning(now.reason, message));
+    };
     let has_other_ids = now.reason == Reason::RegistryIdentityChanged && was.message != message;
     if was.reason == now.reason.as_str() && !has_other_ids {
         return None;

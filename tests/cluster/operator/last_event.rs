@@ -61,3 +61,19 @@ async fn deleted_version_is_resolved_by_the_revert_that_its_event_offers() {
     until_last(&stage, "Schema", "InSync").await;
     stage.end_without_vetting().await;
 }
+
+#[tokio::test]
+async fn first_failure_of_a_registry_and_pause_of_a_consumer_have_an_event() {
+    let (stage, _fake) = Stage::with_fake("last-event-kinds", Flavour::Confluent).await;
+    stage.apply(&stage.registry_resource("orders", "http://127.0.0.999")).await;
+    until_last(&stage, "SchemaRegistry", "InvalidUrl").await;
+
+    stage.register("orders", V1, 1).await;
+    stage.apply(&stage.consumer("orders", json!({"subject": stage.subject("orders"), "schema": V1}))).await;
+    for (paused, reason) in [("true", "Paused"), ("false", "Readable")] {
+        let annotations = json!({"schemaregistrar.dev/paused": paused});
+        stage.patch("SchemaConsumer", "orders", json!({"metadata": {"annotations": annotations}})).await;
+        until_last(&stage, "SchemaConsumer", reason).await;
+    }
+    stage.end().await;
+}
