@@ -11,6 +11,7 @@ use super::reader::{self, IfPending, Resolver, Text};
 use super::subject::Reuse;
 use super::{advice, owner, pods, readability, subject};
 use crate::api::{Reason, SchemaConsumer, SchemaConsumerStatus};
+use crate::matching::is_transient;
 use crate::reconcile::common::messages::without_values;
 use crate::reconcile::connection::id_check::{evidence, guard};
 use crate::reconcile::{Connection, Env, ObjectState, RegistryFailure, Session, Timings, Written, key_of, newest};
@@ -86,6 +87,7 @@ pub async fn drive(
         timings: Timings::of(meta),
         registry_name: spec.registry_ref.name.clone(),
         subject: name,
+        is_subject_transient: subject.is_ok_and(|subject| is_subject_transient(consumer, &subject, env)),
         alias_of,
         rollout,
         fingerprint,
@@ -227,4 +229,10 @@ async fn read(
         fields = session.blocking(move || inputs.0.declared_fields()).await.flatten();
     }
     Ok(Reading { latest, epoch, level, versions, references, readability, fields })
+}
+
+fn is_subject_transient(consumer: &SchemaConsumer, subject: &Subject, env: &Env) -> bool {
+    let registry = key_of(consumer).registry(&consumer.spec.registry_ref);
+    env.with_registry(&registry, |registry| is_transient(&registry.spec, subject.without_default_context()))
+        == Some(true)
 }

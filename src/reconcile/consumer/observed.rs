@@ -22,6 +22,8 @@ pub struct Observed {
     pub timings: Timings,
     pub registry_name: String,
     pub subject: Option<String>,
+    /// Whether the registry resource lists the subject in `spec.transientSubjects`.
+    pub is_subject_transient: bool,
     /// The subject that is read instead, as far as it is known.
     pub alias_of: Option<String>,
     pub rollout: ObservedRollout,

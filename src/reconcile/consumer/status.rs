@@ -247,6 +247,10 @@ pub fn verdict(observed: &Observed, before: &SchemaConsumerStatus) -> Option<Ver
             return None;
         }
         Checked::Failed(Fault::Registry(failure), _) => Verdict::of(failure),
+        Checked::Failed(Fault::SubjectMissing(subject), _) if observed.is_subject_transient => {
+            let message = format!("the transient subject {subject:?} has no version, so there is nothing to read yet");
+            Verdict::new(Truth::True, Progress::Settled, Reason::SubjectMissing, message)
+        }
         Checked::Failed(fault, lasted) => {
             let timed_out = *lasted >= observed.timings.missing_timeout || was_stalled(fault.reason());
             not_ready(fault.is_stalled(timed_out), fault.reason(), fault.to_string())

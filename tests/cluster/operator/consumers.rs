@@ -357,3 +357,16 @@ async fn consumer_without_its_registry_stops_showing_the_change_of_a_deleted_sch
     stage.until_gone("Schema", "orders").await;
     stage.end_without_vetting().await;
 }
+
+#[tokio::test]
+async fn consumer_of_a_transient_subject_is_ready_until_a_version_breaks_it() {
+    let (stage, _fake) = Stage::with_fake("consumers-transient", Flavour::Confluent).await;
+    stage.connect_and_wait(json!({"transientSubjects": ["*"]})).await;
+
+    stage.apply(&reading(&stage, "invoicing", READS_USER_ID, "Warn")).await;
+    stage.until_consumer_is("invoicing", "True", "SubjectMissing").await;
+
+    stage.registry.register(&stage.subject("orders"), "AVRO", r#""string""#).await.ok();
+    stage.until_consumer_is("invoicing", "False", "Unreadable").await;
+    stage.end().await;
+}
