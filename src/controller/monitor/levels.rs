@@ -6,8 +6,11 @@ use std::time::Duration;
 
 use tokio::time::{sleep, timeout};
 
+use crate::api::Level;
 use crate::api::SchemaRegistry;
 use crate::controller::context::Context;
+use crate::controller::report::events::Transition;
+use crate::controller::schema_registry::event_target;
 use crate::reconcile::Connection;
 use crate::reconcile::levels::plan::Outcome;
 use crate::reconcile::levels::sweep::Sweep;
@@ -34,7 +37,17 @@ async fn sweep_regularly(connection: &Arc<Connection>, context: &Context) {
         until_active(connection, context).await;
         let sweep = Sweep::new(connection.clone(), context.env.clone());
         let recorded = recorded_settings(connection, context);
-        let result = sweep.run(recorded, |subject, _, outcome| enqueue_if_written(subject, outcome, context)).await;
+        let mut loosened = Vec::new();
+        let report = |subject: &str, new: Level, outcome: &Outcome| {
+            enqueue_if_written(subject, outcome, context);
+            if let Outcome::Written { old } = outcome
+                && !new.implies(*old)
+            {
+                loosened.push(format!("{subject:?} from {old} to {new}"));
+            }
+        };
+        let result = sweep.run(recorded, report).await;
+        report_loosened(&loosened, connection, context).await;
         let needs_retry = match &result {
             Ok(summary) => summary.needs_retry,
             Err(failure) => failure.passes || connection.failure().is_some(),
@@ -78,7 +91,21 @@ fn recorded_settings(connection: &Connection, context: &Context) -> Vec<String> 
 }
 
 fn enqueue_if_written(subject: &str, outcome: &Outcome, context: &Context) {
-    if *outcome == Outcome::Written {
+    if matches!(outcome, Outcome::Written { .. }) {
         context.enqueue_claimants([subject.to_owned()]);
     }
+}
+
+/// Reverting a wrong pattern does not undo its writes, so they get an event.
+async fn report_loosened(changes: &[String], connection: &Connection, context: &Context) {
+    let subjects = match changes {
+        [] => return,
+        [only] => format!("subject {only}"),
+        [first, ..] => format!("{} subjects, such as {first}", changes.len()),
+    };
+    let note = format!(
+        "spec.levels loosened {subjects}; removing the entry does not undo that, but an entry with the old level does; \
+         the operator's log has each old level"
+    );
+    context.events.publish(&Transition::normal("LevelsLoosened", note), &event_target(&connection.resource)).await;
 }

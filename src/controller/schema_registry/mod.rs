@@ -10,6 +10,7 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
 use kube::runtime::controller::Action;
+pub(super) use report::event_target;
 use status::Observed;
 
 use super::context::Context;

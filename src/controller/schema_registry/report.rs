@@ -104,7 +104,7 @@ async fn write(
     }
 }
 
-fn event_target(registry: &SchemaRegistry) -> ObjectReference {
+pub fn event_target(registry: &SchemaRegistry) -> ObjectReference {
     let mut target = registry.object_ref(&());
     if registry.metadata.namespace.is_none() {
         target.kind = Some(ClusterSchemaRegistry::kind(&()).into_owned());

@@ -27,7 +27,9 @@ pub enum Outcome {
     /// It has no versions, and so does not count.
     Absent,
     InSync,
-    Written,
+    Written {
+        old: Level,
+    },
     Planned {
         old: Level,
     },

@@ -51,7 +51,7 @@ impl Summary {
         let Some(counts) = self.entries.get_mut(index) else { return };
         let cause = match outcome {
             Outcome::Absent => return,
-            Outcome::InSync | Outcome::Written => {
+            Outcome::InSync | Outcome::Written { .. } => {
                 counts.in_sync += 1;
                 return;
             }
@@ -133,7 +133,7 @@ impl Summary {
             }
             Cause::WouldLoosen => {
                 let why = "it accepts changes that the level in force rejects; choose a level that includes both, \
-                           such as FULL_TRANSITIVE, or set loosen: true if that is intended";
+                           such as FULL_TRANSITIVE, or give each exception a SubjectConfig, or set loosen: true";
                 (Reason::NotHeld, not_set(why))
             }
             Cause::SubjectConfig | Cause::Stricter | Cause::Override => return None,

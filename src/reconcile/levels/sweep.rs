@@ -165,7 +165,7 @@ impl Sweep {
         tracing::info!(%registry, %subject, %old, new = %entry.level, "applying spec.levels");
         task.apply(step, &mut writer, &mut tracker).await?;
         let read_back = task.assess(&mut tracker).await?;
-        Ok(task.obstacle(&read_back).map_or(Outcome::Written, Outcome::Failed))
+        Ok(task.obstacle(&read_back).map_or(Outcome::Written { old }, Outcome::Failed))
     }
 
     /// Says if another resource controls the subject's level.
