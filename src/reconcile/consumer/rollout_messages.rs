@@ -27,8 +27,8 @@ impl fmt::Display for Awaited {
                 write!(f, "the rollout may be undone until {until:.0}, according to spec.pods.minReadySeconds")
             }
             Awaited::NoPods => f.write_str(
-                "no pod runs with this schema; start the application, correct spec.pods, or remove spec.pods if \
-                 no other version can start",
+                "no pod runs with this schema; start the application or await its next run, correct spec.pods, or \
+                 remove spec.pods if no other version can start",
             ),
             Awaited::Unknown(PodsError::Forbidden) => f.write_str(
                 "the operator may not list pods; install this release's chart with rbac.readPods: true, or remove \
