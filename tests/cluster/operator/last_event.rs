@@ -1,7 +1,7 @@
 //! The last event in `kubectl describe` gives the present state, and is short.
 
 use serde_json::{Value, json};
-use test_support::fake::Flavour;
+use test_support::fake::{Answer, Fault, Flavour};
 use test_support::harness::{TIMEOUT, until};
 
 use crate::fixture::judge::engine;
@@ -75,5 +75,20 @@ async fn first_failure_of_a_registry_and_pause_of_a_consumer_have_an_event() {
         stage.patch("SchemaConsumer", "orders", json!({"metadata": {"annotations": annotations}})).await;
         until_last(&stage, "SchemaConsumer", reason).await;
     }
+    stage.end().await;
+}
+
+#[tokio::test]
+async fn wait_for_a_level_has_an_event() {
+    let (stage, fake) = Stage::with_fake("last-event-config", Flavour::Confluent).await;
+    stage.register("orders", V1, 1).await;
+    fake.fail("PUT /config/{}", usize::MAX, Fault::Reply(Answer::error(500, 50001, "Error in the backend data store")));
+    stage.apply(&stage.config("orders", "FULL")).await;
+    stage.until("SubjectConfig", "orders", "retrying", TIMEOUT, |config| config.is("Reconciling")).await;
+
+    stage.apply(&stage.schema("orders", WITH_COUPON)).await;
+
+    let note = until_last(&stage, "Schema", "WaitingForConfig").await;
+    assert!(note.contains("SubjectConfig"), "{note}");
     stage.end().await;
 }
