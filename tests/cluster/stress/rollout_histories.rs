@@ -315,6 +315,15 @@ impl<'a> Application<'a> {
         }
     }
 
+    async fn play_until_a_rollout_releases_a_change(&mut self) {
+        for step in [Step::AddField, Step::RollOut, Step::RemoveField, Step::RollOut].repeat(20) {
+            if self.releases_by_rollout > 0 {
+                return;
+            }
+            self.take(step).await;
+        }
+    }
+
     /// The invariant. Every pod in the list has run since the last call.
     async fn check_new_versions(&mut self) {
         let texts = self.stage.registry.texts(&self.stage.subject(&self.name)).await;
@@ -364,6 +373,10 @@ async fn random_rollouts_never_break_a_running_pod() {
                 application.rng.shuffle(&mut steps);
             }
             application.take(steps.pop().expect("it was just filled")).await;
+        }
+        // A short random history may lack a change that waits for a rollout.
+        if lane == 0 {
+            application.play_until_a_rollout_releases_a_change().await;
         }
         application.releases_by_rollout
     };
