@@ -21,7 +21,7 @@ const FREE_TEXT_KEYS: [&str; 7] = ["schema", "ruleSet", "properties", "annotatio
 const NAME_KEYS: [&str; 8] = ["name", "namespace", "subject", "subjects", "topic", "key", "context", "clientId"];
 
 /// The values of one Flux Kustomization.
-#[derive(Clone, Debug, Default, PartialEq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Variables {
     pub values: BTreeMap<String, String>,
     /// Whether the repository has all its sources, so that any other variable is unset.

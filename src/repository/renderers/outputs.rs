@@ -38,33 +38,41 @@ pub type Outcome = Result<Rc<Output>, String>;
 
 pub struct Outputs {
     timeout: Duration,
-    /// By a hash of the definition and the inputs.
-    known: RefCell<HashMap<[u8; 32], Outcome>>,
+    printed: RefCell<HashMap<JobKey, Printed>>,
+    /// Flux fills in its variables after kustomize has run, so one job can have several outcomes.
+    outcomes: RefCell<HashMap<(JobKey, Option<Variables>), Outcome>>,
 }
+
+/// A hash of the definition and the inputs.
+type JobKey = [u8; 32];
 
 /// The text that a job printed, and its gaps.
 type Printed = Result<(String, Vec<String>), String>;
 
 impl Outputs {
     pub fn new(timeout: Duration) -> Outputs {
-        Outputs { timeout, known: RefCell::default() }
+        Outputs { timeout, printed: RefCell::default(), outcomes: RefCell::default() }
     }
 
     /// One outcome for each request.
     pub fn render_all(&self, requests: &[Request<'_>]) -> Vec<Outcome> {
         let inputs: Vec<_> = requests.iter().map(|request| inputs_of(request.environment, request.files)).collect();
         let keys: Vec<_> = requests.iter().zip(&inputs).map(|(request, inputs)| cache_key(request, inputs)).collect();
-        let mut seen: HashSet<_> = self.known.borrow().keys().copied().collect();
+        let mut seen: HashSet<_> = self.printed.borrow().keys().copied().collect();
         let new: Vec<_> = (0..requests.len()).filter(|at| seen.insert(keys[*at])).collect();
         let prepare = |at: &usize| renderer_of(requests[*at].environment).prepare(&requests[*at], &inputs[*at]);
         let printed = run_all(new.iter().map(prepare).collect(), self.timeout);
-        for (at, printed) in new.into_iter().zip(printed) {
-            let outcome = printed.and_then(|(text, gaps)| {
-                Ok(Rc::new(Output { documents: read_output(&text, requests[at].environment)?, gaps }))
-            });
-            self.known.borrow_mut().insert(keys[at], outcome);
-        }
-        keys.iter().map(|key| self.known.borrow()[key].clone()).collect()
+        self.printed.borrow_mut().extend(new.iter().map(|at| keys[*at]).zip(printed));
+        keys.into_iter().zip(requests).map(|(key, request)| self.outcome(key, request.environment)).collect()
+    }
+
+    /// Parses what a finished job has printed.
+    fn outcome(&self, key: JobKey, environment: &Environment) -> Outcome {
+        let parse = || {
+            let (text, gaps) = self.printed.borrow()[&key].clone()?;
+            Ok(Rc::new(Output { documents: read_output(&text, environment)?, gaps }))
+        };
+        self.outcomes.borrow_mut().entry((key, environment.settings.variables.clone())).or_insert_with(parse).clone()
     }
 }
 
@@ -84,8 +92,10 @@ fn substitute(text: &str, variables: &Variables) -> String {
     document::split_documents(text).map(fill).collect()
 }
 
-fn cache_key(Request { environment, files, .. }: &Request<'_>, inputs: &Inputs) -> [u8; 32] {
-    let mut hasher = Sha256::new_with_prefix(environment.description());
+fn cache_key(Request { environment, files, .. }: &Request<'_>, inputs: &Inputs) -> JobKey {
+    let mut without_variables = (*environment).clone();
+    without_variables.settings.variables = None;
+    let mut hasher = Sha256::new_with_prefix(without_variables.description());
     for file in &inputs.files {
         let text = files.text(file);
         let binary = || files.tree.read(&files.tree.file(file)?, MAX_MIB << 20).ok();
