@@ -8,20 +8,43 @@ use serde_json::Value;
 use super::surroundings::{Applied, Surroundings};
 use super::{argo, flux};
 
+const HELM_GROUP: &str = "helm.toolkit.fluxcd.io";
+
 /// Whether a manifest or a template may have a deployer that applies files of this repository.
 pub fn may_have_deployer(text: &str) -> bool {
+    deployer_groups(text).next().is_some()
+}
+
+/// Like [`may_have_deployer`], without HelmReleases.
+pub fn may_deploy_a_directory(text: &str) -> bool {
+    deployer_groups(text).any(|group| group != HELM_GROUP)
+}
+
+fn deployer_groups(text: &str) -> impl Iterator<Item = &str> {
     static VERSION: LazyLock<Option<Regex>> = LazyLock::new(|| {
         Regex::new(r#"apiVersion"?:\s*["']?(kustomize\.toolkit\.fluxcd\.io|helm\.toolkit\.fluxcd\.io|argoproj\.io)/"#)
             .ok()
     });
-    let is_local = |group: &str| match group {
-        "helm.toolkit.fluxcd.io" => text.contains("GitRepository") || text.contains("Bucket"),
-        "argoproj.io" => {
-            text.match_indices("Application").any(|(at, word)| !text[at + word.len()..].starts_with("Set"))
-        }
+    first_groups(&VERSION, text).filter(|group| match *group {
+        HELM_GROUP => text.contains("GitRepository") || text.contains("Bucket"),
+        "argoproj.io" => text.contains("Application"),
         _ => true,
-    };
-    VERSION.iter().flat_map(|pattern| pattern.captures_iter(text)).any(|found| is_local(&found[1]))
+    })
+}
+
+/// Whether a manifest, a template or a patch may give a HelmRelease a chart for which `is_local` is true.
+pub fn may_name_local_chart(text: &str, is_local: impl Fn(&str) -> bool) -> bool {
+    // Matches the value of `chart`, unless that is a mapping in braces.
+    static CHART: LazyLock<Option<Regex>> =
+        LazyLock::new(|| Regex::new(r#"\bchart\\?"?:\s*[\\"']*((?:\{\{|[^\s{])[^\s"',}\\]*)"#).ok());
+    let is_computed = |value: &str| value.contains(['$', '{', '*', '&', '|', '>']);
+    ["chart/spec/chart", "chart.spec.chart"].iter().any(|patched| text.contains(patched))
+        || first_groups(&CHART, text).any(|value| is_computed(value) || is_local(value))
+}
+
+fn first_groups<'a>(pattern: &'static Option<Regex>, text: &'a str) -> impl Iterator<Item = &'a str> {
+    let matches = pattern.iter().flat_map(|pattern| pattern.captures_iter(text));
+    matches.filter_map(|found| Some(found.get(1)?.as_str()))
 }
 
 /// What an object applies from this repository. Empty for any other kind of object.

@@ -11,7 +11,7 @@ use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
 use super::parent::{ParentEnvironment, ParentReader};
-use crate::repository::deployers::object::may_have_deployer;
+use crate::repository::deployers::object::{may_deploy_a_directory, may_have_deployer, may_name_local_chart};
 use crate::repository::deployers::surroundings::{Applied, Repository};
 use crate::repository::formats::document::{self, Document};
 use crate::repository::paths;
@@ -98,8 +98,9 @@ impl DeployerSearch<'_> {
         }
 
         let reader = self.parent_reader(listing);
-        let roots = self.roots(&deployer_files, known);
+        let mut roots = self.roots(&deployer_files, known);
         let mut deployed = Deployed { parent_environments: roots.clone(), ..Deployed::default() };
+        roots.retain(|root| self.has_deployers(root, &inputs_of(root, self.files)));
         let nodes = self.descendants_of(roots, &reader, &mut deployed);
 
         for file in deployer_files {
@@ -163,8 +164,20 @@ impl DeployerSearch<'_> {
         may_have_deployer(&self.files.text(file))
     }
 
-    fn has_deployers(&self, inputs: &Inputs) -> bool {
-        inputs.files.iter().any(|file| self.may_have_deployer(file))
+    /// Whether an environment may apply further files of this repository. Most HelmReleases have a remote chart.
+    fn has_deployers(&self, environment: &Environment, inputs: &Inputs) -> bool {
+        let texts: Vec<_> = inputs.files.iter().map(|file| self.files.text(file)).collect();
+        if !texts.iter().any(|text| may_have_deployer(text)) {
+            return false;
+        }
+        let is_local = |path: &str| {
+            let directory = paths::normalize(&self.top.join(path.trim_start_matches('/')));
+            self.files.has_file(&directory.join(chart::FILE_NAME))
+        };
+        let patches = environment.settings.kustomization.get("patches");
+        environment.chart.is_some()
+            || texts.iter().any(|text| may_deploy_a_directory(text) || may_name_local_chart(text, is_local))
+            || patches.is_some_and(|patches| may_name_local_chart(&patches.to_string(), is_local))
     }
 
     /// Whether a file has a deployer that may patch our resources, and is not valid YAML.
@@ -269,7 +282,7 @@ impl DeployerSearch<'_> {
                 }
                 // If `parent` is the root, this deployer starts a branch.
                 let branch = child_of_root.map_or(id, |ancestor| ancestor.id.clone());
-                let has_deployers = self.has_deployers(&inputs);
+                let has_deployers = self.has_deployers(&environment, &inputs);
                 nodes.push(Node { environment, inputs, has_deployers, branch, root: root.clone() });
             }
         }
@@ -278,7 +291,7 @@ impl DeployerSearch<'_> {
 
     fn is_worth_following(&self, environment: &Environment) -> bool {
         let inputs = inputs_of(environment, self.files);
-        inputs.has_our_resources() || self.has_deployers(&inputs) || environment.chart.is_some()
+        inputs.has_our_resources() || self.has_deployers(environment, &inputs) || environment.chart.is_some()
     }
 
     /// Returns the applied environment with `document` as its deployer.
