@@ -217,6 +217,13 @@ fn unapplied_patches_and_values(
         );
         warnings.push(file_skipped(&deployer.file, message));
     }
+    if !deployer.unknown_options.is_empty() {
+        let options = listed(&deployer.unknown_options);
+        let message = format!(
+            "environment {name:?} is checked without {options}, which check cannot apply; if that affects schemas, render both revisions, and pass them with --against"
+        );
+        warnings.push(file_skipped(&deployer.file, message));
+    }
     if let Some(source) = deployer.missing_values.first()
         && takes_level_from_values(environment, files)
     {

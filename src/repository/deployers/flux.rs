@@ -4,6 +4,7 @@ use std::path::PathBuf;
 
 use serde_json::{Map, Value};
 
+use super::options::{self, unknown_options};
 use super::surroundings::{Applied, Surroundings, items, name_in, scalar_text};
 use crate::repository::formats::variables::Variables;
 use crate::repository::renderers::chart;
@@ -34,6 +35,7 @@ pub fn kustomization(object: &Value, surroundings: &Surroundings<'_>) -> Option<
     Some(Applied {
         source: name_in(&spec["sourceRef"]["name"]),
         has_unapplied_patches: has_old_patches,
+        unknown_options: unknown_options(object, options::KUSTOMIZATION),
         may_be_elsewhere: may_be_elsewhere(&spec["sourceRef"], surroundings),
         ..Applied::new(Environment { kustomize: Some(directory), settings, ..Environment::default() })
     })
@@ -87,11 +89,12 @@ pub fn helm_release(object: &Value, surroundings: &Surroundings<'_>) -> Option<A
         ..Environment::default()
     };
     Some(Applied {
-        environment,
         source: name_in(&template["sourceRef"]["name"]),
         missing_values,
         may_be_elsewhere: may_be_elsewhere(&template["sourceRef"], surroundings),
         has_unapplied_patches: may_patch_our_resources(&spec["postRenderers"].to_string()),
+        unknown_options: unknown_options(object, options::HELM_RELEASE),
+        ..Applied::new(environment)
     })
 }
 

@@ -3,4 +3,5 @@
 mod argo;
 mod flux;
 pub mod object;
+mod options;
 pub mod surroundings;

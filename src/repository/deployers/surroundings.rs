@@ -19,6 +19,7 @@ pub struct Surroundings<'a> {
 }
 
 /// What one deployer applies from this repository.
+#[derive(Default)]
 pub struct Applied {
     pub environment: Environment,
     /// The name of its Flux source.
@@ -26,19 +27,14 @@ pub struct Applied {
     /// The ConfigMaps and Secrets that it reads, and that the repository does not have.
     pub missing_values: Vec<String>,
     pub has_unapplied_patches: bool,
+    pub unknown_options: Vec<String>,
     /// Whether its URL is not among those that git knows for this repository.
     pub may_be_elsewhere: bool,
 }
 
 impl Applied {
     pub fn new(environment: Environment) -> Applied {
-        Applied {
-            environment,
-            source: None,
-            missing_values: Vec::new(),
-            has_unapplied_patches: false,
-            may_be_elsewhere: false,
-        }
+        Applied { environment, ..Applied::default() }
     }
 }
 

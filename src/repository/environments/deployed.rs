@@ -326,6 +326,7 @@ impl DeployerSearch<'_> {
             name,
             file,
             source: applied.source,
+            unknown_options: applied.unknown_options,
             missing_values: applied.missing_values,
             may_be_elsewhere: applied.may_be_elsewhere,
             has_unapplied_patches: applied.has_unapplied_patches,

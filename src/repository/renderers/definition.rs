@@ -90,6 +90,8 @@ pub struct Deployer {
     pub missing_values: Vec<String>,
     /// Whether it has patches for our kinds that are not applied.
     pub has_unapplied_patches: bool,
+    /// Its options that `check` cannot apply.
+    pub unknown_options: Vec<String>,
     /// Whether it may apply a directory of the same name in another repository.
     pub may_be_elsewhere: bool,
 }
