@@ -4,6 +4,7 @@ use std::path::PathBuf;
 
 use serde_json::{Map, Value};
 
+use super::flux_values::add_values;
 use super::options::{self, unknown_options};
 use super::surroundings::{Applied, Surroundings, items, name_in, scalar_text};
 use crate::repository::formats::variables::Variables;
@@ -65,17 +66,10 @@ pub fn helm_release(object: &Value, surroundings: &Surroundings<'_>) -> Option<A
     values.retain(|file| template["ignoreMissingValuesFiles"] != true || surroundings.files.has_file(file));
 
     let mut settings = Settings { replaces_default_values: !values.is_empty(), ..Settings::default() };
-    let mut missing_values = Vec::new();
-    for reference in items(&spec["valuesFrom"]) {
-        let key = reference["valuesKey"].as_str().unwrap_or("values.yaml");
-        let found = surroundings.data_of(reference).into_iter().flatten().find(|(name, _)| name == key);
-        match (found, reference["targetPath"].as_str()) {
-            (Some((_, text)), Some(path)) => settings.parameters.push(parameter_for_target(path, &text)),
-            (Some((_, text)), None) => settings.values.push(text),
-            (None, _) => missing_values.push(format!("{} {}", scalar_text(&reference["kind"]), reference["name"])),
-        }
+    let missing_values = add_values(spec, surroundings, &mut settings);
+    if spec["install"]["disableSchemaValidation"] == true || spec["upgrade"]["disableSchemaValidation"] == true {
+        settings.parameters.push("--skip-schema-validation".to_owned());
     }
-    settings.values.extend(spec["values"].is_object().then(|| spec["values"].to_string()));
 
     let name = name_in(&object["metadata"]["name"])?;
     let target = name_in(&spec["targetNamespace"]);
@@ -96,14 +90,6 @@ pub fn helm_release(object: &Value, surroundings: &Surroundings<'_>) -> Option<A
         unknown_options: unknown_options(object, options::HELM_RELEASE),
         ..Applied::new(environment)
     })
-}
-
-/// Flux reads the text like Helm's `--set`, and a quoted one like `--set-string`.
-fn parameter_for_target(path: &str, text: &str) -> String {
-    match ['"', '\''].into_iter().find_map(|quote| text.strip_prefix(quote)?.strip_suffix(quote)) {
-        Some(quoted) => format!("--set-string={path}={quoted}"),
-        None => format!("--set={path}={text}"),
-    }
 }
 
 fn source_directory(reference: &Value, path: &str, surroundings: &Surroundings<'_>) -> Option<PathBuf> {

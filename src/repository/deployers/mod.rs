@@ -2,6 +2,7 @@
 
 mod argo;
 mod flux;
+mod flux_values;
 pub mod object;
 mod options;
 pub mod surroundings;
