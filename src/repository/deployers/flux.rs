@@ -6,6 +6,7 @@ use serde_json::{Map, Value};
 
 use super::flux_values::add_values;
 use super::options::{self, unknown_options};
+use super::source_ignore::ignored_files;
 use super::surroundings::{Applied, Surroundings, items, name_in, scalar_text};
 use crate::repository::formats::variables::Variables;
 use crate::repository::renderers::chart;
@@ -30,7 +31,11 @@ pub fn kustomization(object: &Value, surroundings: &Surroundings<'_>) -> Option<
     }
     let variables = spec["postBuild"].is_object().then(|| variables_of(&spec["postBuild"], surroundings));
     let generates_kustomization = surroundings.files.kustomization(&directory).is_none();
-    let settings = Settings { kustomization: fields, generates_kustomization, variables, ..Settings::default() };
+    let mut settings = Settings { kustomization: fields, generates_kustomization, variables, ..Settings::default() };
+    if generates_kustomization {
+        let spec_ignore = source_field(&spec["sourceRef"], "ignore", surroundings).unwrap_or_default();
+        settings.ignored_files = ignored_files(&directory, &spec_ignore, surroundings);
+    }
     let has_old_patches =
         ["patchesStrategicMerge", "patchesJson6902"].iter().any(|key| may_patch_our_resources(&spec[key].to_string()));
     Some(Applied {
@@ -100,15 +105,15 @@ fn source_directory(reference: &Value, path: &str, surroundings: &Surroundings<'
     {
         return Some(surroundings.repository.top.clone());
     }
-    surroundings.directory(source_url(reference, surroundings).as_deref(), path)
+    surroundings.directory(source_field(reference, "url", surroundings).as_deref(), path)
 }
 
-/// None for an artifact, which may be built from this repository under any name.
-fn source_url(reference: &Value, surroundings: &Surroundings<'_>) -> Option<String> {
+/// A field of the GitRepository. None for an artifact, which may be built from this repository under any name.
+fn source_field(reference: &Value, field: &str, surroundings: &Surroundings<'_>) -> Option<String> {
     let kind = reference["kind"].as_str().filter(|kind| *kind == "GitRepository")?;
-    (surroundings.find_object)(kind, reference["name"].as_str()?)?["spec"]["url"].as_str().map(str::to_owned)
+    (surroundings.find_object)(kind, reference["name"].as_str()?)?["spec"][field].as_str().map(str::to_owned)
 }
 
 fn may_be_elsewhere(reference: &Value, surroundings: &Surroundings<'_>) -> bool {
-    source_url(reference, surroundings).is_some_and(|url| surroundings.repository.has_another_name_than(&url))
+    source_field(reference, "url", surroundings).is_some_and(|url| surroundings.repository.has_another_name_than(&url))
 }

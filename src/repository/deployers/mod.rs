@@ -5,4 +5,5 @@ mod flux;
 mod flux_values;
 pub mod object;
 mod options;
+mod source_ignore;
 pub mod surroundings;

@@ -42,8 +42,11 @@ impl Change<'_> {
 
     /// Whether a file looks like values or a patch. Only rendering shows if a patched or templated deployer uses it.
     fn may_feed_a_deployer(&self, file: &Path, found: &FoundEnvironments) -> bool {
-        if found.deployed.parent_environments.is_empty() || is_hidden(file, &found.top) {
+        if found.deployed.parent_environments.is_empty() {
             return false;
+        }
+        if is_hidden(file, &found.top) {
+            return [".sourceignore", ".argocd-source"].iter().any(|name| paths::file_name(file).starts_with(name));
         }
         let text = || self.head.text(file);
         let is_values = matches!(&*extension(file), "yaml" | "yml" | "env" | "properties")

@@ -52,6 +52,8 @@ pub struct Settings {
     pub kustomization: Map<String, Value>,
     /// Whether the directory has no kustomization, so that all its manifests are applied.
     pub generates_kustomization: bool,
+    /// The files that the generated kustomization leaves out, in sorted order.
+    pub ignored_files: Vec<PathBuf>,
     pub variables: Option<Variables>,
     /// Helm values in YAML or JSON, which come after the values files.
     pub values: Vec<String>,

@@ -136,14 +136,16 @@ fn own_kustomization(environment: &Environment, files: &CachedTree<'_>) -> Optio
     let kustomization = match files.kustomization(environment.root()) {
         Some(written) if fields.is_empty() => return Some(written),
         Some(written) => written.kustomization.clone(),
-        None if environment.settings.generates_kustomization => generated_kustomization(environment.root(), files),
+        None if environment.settings.generates_kustomization => generated_kustomization(environment, files),
         None => return None,
     };
     Some(Rc::new(files.find_named_paths(kustomization.with_fields(fields))))
 }
 
 /// As Flux does it: every manifest below the directory, where a kustomization stands for its whole folder.
-fn generated_kustomization(root: &Path, files: &CachedTree<'_>) -> Kustomization {
+fn generated_kustomization(environment: &Environment, files: &CachedTree<'_>) -> Kustomization {
+    let root = environment.root();
+    let is_ignored = |file: &PathBuf| environment.settings.ignored_files.binary_search(file).is_ok();
     let resource = |file: PathBuf| {
         let folders = || file.ancestors().skip(1).take_while(|folder| *folder != root);
         if let Some(folder) = folders().filter(|folder| files.kustomization(folder).is_some()).last() {
@@ -155,7 +157,7 @@ fn generated_kustomization(root: &Path, files: &CachedTree<'_>) -> Kustomization
         let is_in_chart = || folders().any(|folder| files.has_file(&folder.join(chart::FILE_NAME)));
         (is_manifest && !is_in_chart()).then(|| file.clone())
     };
-    let visible = files.files_below(root).into_iter().filter(|file| !is_hidden(file, root));
+    let visible = files.files_below(root).into_iter().filter(|file| !is_hidden(file, root) && !is_ignored(file));
     let resources: BTreeSet<_> = visible.filter_map(resource).collect();
     Kustomization::of_resources(root, &Vec::from_iter(resources))
 }
