@@ -8,6 +8,7 @@ pub const SUBJECT_CHANGED: &str = "SubjectChanged";
 pub const SUBJECT_DELETED: &str = "SubjectDeleted";
 pub const SUBJECT_NOT_REGISTERED: &str = "SubjectNotRegistered";
 pub const SUBJECT_SHARED: &str = "SubjectShared";
+pub const TEXT_SUBSTITUTED: &str = "TextSubstituted";
 pub const FILE_SKIPPED: &str = "FileSkipped";
 pub const STALE_OUTPUT: &str = "StaleOutput";
 pub const UNUSED_RULE: &str = "UnusedRule";
@@ -19,7 +20,8 @@ pub const ALREADY_INVALID: &str = "AlreadyInvalid";
 pub const APPLY_WOULD_REFUSE: &str = "ApplyWouldRefuse";
 pub const DRAFT_IN_HISTORY: &str = "DraftInHistory";
 
-pub const COMMAND_LINE_WARNINGS: [&str; 17] = [
+pub const COMMAND_LINE_WARNINGS: [&str; 18] = [
+    TEXT_SUBSTITUTED,
     LEVELS_NOT_APPLIED,
     DRAFT_IN_HISTORY,
     APPLY_WOULD_REFUSE,

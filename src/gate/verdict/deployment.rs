@@ -92,3 +92,14 @@ pub fn stricter_unread_levels(
     }
     warnings
 }
+
+pub fn warn_of_substituted_text(resource: &Resource, entry: &mut Entry) {
+    let Some(part) = &resource.source.damaged_by_flux else { return };
+    if entry.action == Action::Unchanged {
+        return;
+    }
+    let message = format!(
+        "Flux substitutes variables in this text, and will replace or reject {part:?}; to keep it, annotate the resource that has the text with kustomize.toolkit.fluxcd.io/substitute: disabled"
+    );
+    entry.warn(codes::TEXT_SUBSTITUTED, message, resource.document.locate_field("/spec/schema"));
+}

@@ -11,7 +11,7 @@ use std::rc::Rc;
 use super::offline::{Assumptions, Compatibility, SchemaReview};
 use super::preflight::{self, CheckedResources};
 use super::producers::is_referenced;
-use super::{details, levels};
+use super::{deployment, details, levels};
 use crate::api::{DeletionPolicy, Level, LevelEntry};
 use crate::gate::report::{Action, Diagnostic, Entry, Report};
 use crate::reconcile::producer::running_builds::is_import_path;
@@ -29,6 +29,7 @@ pub fn add_schema_warnings(placed: &PlacedSchema, past: &SchemaPast, assumptions
     warn_of_loosened_level(placed, past, assumptions, entry);
     warn_of_retained_level(placed, past, entry);
     warn_of_unknown_level(placed, entry);
+    deployment::warn_of_substituted_text(&placed.resource, entry);
     warn_of_changed_subject(placed, past, entry);
     warn_of_shared_subject(placed, past, assumptions, entry);
 }

@@ -29,7 +29,7 @@ pub fn kustomization(object: &Value, surroundings: &Surroundings<'_>) -> Option<
     for (key, list) in [("components", components), ("patches", items(&spec["patches"]).cloned().collect())] {
         fields.extend((!list.is_empty()).then(|| (key.to_owned(), list.into())));
     }
-    let variables = spec["postBuild"].is_object().then(|| variables_of(&spec["postBuild"], surroundings));
+    let variables = variables_of(&spec["postBuild"], surroundings);
     let generates_kustomization = surroundings.files.kustomization(&directory).is_none();
     let mut settings = Settings { kustomization: fields, generates_kustomization, variables, ..Settings::default() };
     if generates_kustomization {
@@ -47,8 +47,8 @@ pub fn kustomization(object: &Value, surroundings: &Surroundings<'_>) -> Option<
     })
 }
 
-/// Later sources win, and `substitute` wins over all of them.
-fn variables_of(post_build: &Value, surroundings: &Surroundings<'_>) -> Variables {
+/// Later sources win, and `substitute` wins over all of them. None if Flux substitutes nothing.
+fn variables_of(post_build: &Value, surroundings: &Surroundings<'_>) -> Option<Variables> {
     let mut variables = Variables { is_complete: true, ..Variables::default() };
     for reference in items(&post_build["substituteFrom"]) {
         let data = surroundings.data_of(reference);
@@ -58,7 +58,8 @@ fn variables_of(post_build: &Value, surroundings: &Surroundings<'_>) -> Variable
     }
     let inline = post_build["substitute"].as_object().into_iter().flatten();
     variables.values.extend(inline.map(|(name, value)| (name.clone(), scalar_text(value).replace('\n', ""))));
-    variables
+    let may_have_any = !variables.values.is_empty() || !variables.is_complete;
+    (may_have_any || post_build["substituteStrategy"] == "Always").then_some(variables)
 }
 
 pub fn helm_release(object: &Value, surroundings: &Surroundings<'_>) -> Option<Applied> {

@@ -117,7 +117,7 @@ impl ParentReader<'_> {
                 documents.extend(parsed);
             }
         }
-        Manifests { output: Rc::new(Output { documents, gaps: Vec::new() }), render_error: None }
+        Manifests { output: Rc::new(Output { documents, ..Output::default() }), render_error: None }
     }
 
     /// Returns the environments that a deployer applies, without looking up its ConfigMaps and Secrets.

@@ -129,7 +129,7 @@ impl EnvironmentReader {
         let inputs = inputs_of(environment, files);
         let sources =
             SourceTracer::new(environment, &inputs, files, &mut self.classifier.borrow_mut(), &self.project_sources);
-        let inventory = sources.inventory_of_output(&output.documents);
+        let inventory = sources.inventory_of_output(&output);
         Rendering::Complete(Inventory { projects: self.projects.clone(), gaps: output.gaps.clone(), ..inventory })
     }
 }

@@ -20,6 +20,7 @@ use crate::repository::renderers::cached_tree::CachedTree;
 use crate::repository::renderers::chart;
 use crate::repository::renderers::definition::Environment;
 use crate::repository::renderers::inputs::Inputs;
+use crate::repository::renderers::outputs::Output;
 use crate::repository::resources::resource::{Resource, Source};
 
 /// A shorter text, such as `"string"`, is found inside other files by chance.
@@ -74,9 +75,10 @@ impl<'a> SourceTracer<'a> {
     }
 
     /// Builds the inventory of rendered documents. It keeps a ConfigMap only if a resource still reads its text there.
-    pub fn inventory_of_output(&self, documents: &[Document]) -> Inventory {
+    pub fn inventory_of_output(&self, output: &Output) -> Inventory {
         // The path stays empty until `locate_in_sources` finds it.
-        let rendered = documents.iter().filter_map(|document| Resource::of_manifest(document.clone(), Path::new("")));
+        let rendered =
+            output.documents.iter().filter_map(|document| Resource::of_manifest(document.clone(), Path::new("")));
         let (config_maps, others): (Vec<_>, Vec<_>) = rendered.partition(|resource| resource.kind == "ConfigMap");
         let by_key: HashMap<_, _> = config_maps.iter().map(|config_map| (&config_map.key, config_map)).collect();
 
@@ -93,8 +95,11 @@ impl<'a> SourceTracer<'a> {
                 _ => inline_text(resource),
             };
 
+            let mut source = resource.source.clone();
+            source.damaged_by_flux = text.and_then(|text| output.damaged_texts.get(text)).cloned();
+
             // If the text is found in a file, `traced` has it inline and no longer needs the ConfigMap.
-            let traced = self.locate_in_sources(resource, text, &mut used);
+            let traced = self.locate_in_sources(resource, source, text, &mut used);
             if let Some(config_map) = config_map
                 && traced.text_and_references().is_some_and(|body| body.spec.schema_from.is_some())
             {
@@ -104,14 +109,20 @@ impl<'a> SourceTracer<'a> {
         }
 
         for config_map in config_maps.iter().filter(|config_map| needed_config_maps.contains(&config_map.id)) {
-            inventory.resources.push(self.locate_in_sources(config_map, None, &mut used));
+            inventory.resources.push(self.locate_in_sources(config_map, config_map.source.clone(), None, &mut used));
         }
         inventory.files = used.into_iter().map(|path| (path.clone(), self.inventory_file(&path))).collect();
         inventory
     }
 
     /// Gives a rendered resource the location of its manifest and of its schema text. Adds those files to `used`.
-    fn locate_in_sources(&self, rendered: &Resource, text: Option<&str>, used: &mut BTreeSet<PathBuf>) -> Rc<Resource> {
+    fn locate_in_sources(
+        &self,
+        rendered: &Resource,
+        mut source: Source,
+        text: Option<&str>,
+        used: &mut BTreeSet<PathBuf>,
+    ) -> Rc<Resource> {
         let value = rendered.document.value.clone();
         let manifest = self.source_manifest_of(rendered);
         let path = match manifest {
@@ -119,7 +130,7 @@ impl<'a> SourceTracer<'a> {
             None => self.source_template_of(&rendered.document),
         };
         used.insert(path.clone());
-        let mut source = Source { path: path.clone(), ..rendered.source.clone() };
+        source.path.clone_from(&path);
         let has_text = |other: &Rc<Resource>| text.is_some() && inline_text(other) == text;
 
         // For a generated manifest, point to the plain file that it was generated from.

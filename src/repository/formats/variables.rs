@@ -6,8 +6,11 @@ use std::sync::LazyLock;
 use regex::{Captures, Regex};
 use serde_json::Value;
 
-/// The groups are the escape, the name, and what follows the name.
-static VARIABLE: LazyLock<Option<Regex>> = LazyLock::new(|| Regex::new(r"(\$)?\$\{([A-Za-z_]\w*)([^{}\n]*)\}").ok());
+/// The groups are the name, and what follows the name.
+static VARIABLE: LazyLock<Option<Regex>> = LazyLock::new(|| Regex::new(r"\$\{([A-Za-z_]\w*)([^{}\n]*)\}").ok());
+
+/// Flux turns this into one dollar sign, wherever it is.
+const ESCAPE: &str = "$$";
 
 pub const PLACEHOLDER_PREFIX: &str = "var-";
 
@@ -31,12 +34,25 @@ pub struct Variables {
 impl Variables {
     /// Fills in a YAML document. A variable without a known value stays as it is.
     pub fn substitute(&self, text: &str) -> String {
-        replace_variables(text, |found| {
-            if found.get(1).is_some() {
-                return found[0][1..].to_owned();
+        text.split(ESCAPE).map(|part| self.fill(part)).collect::<Vec<_>>().join("$")
+    }
+
+    /// The first part of a text that Flux erases, rejects or shortens, although it is no known or escaped variable.
+    pub fn damaged_part(&self, text: &str) -> Option<String> {
+        for (position, part) in text.split(ESCAPE).enumerate() {
+            if position > 0 && !part.starts_with('{') {
+                return Some(ESCAPE.to_owned());
             }
-            self.value_of(&found[2], &found[3]).unwrap_or(&found[0]).to_owned()
-        })
+            let filled = self.fill(part);
+            if let Some(start) = filled.find("${") {
+                return filled[start..].split_inclusive(['}', '"', ' ']).next().map(str::to_owned);
+            }
+        }
+        None
+    }
+
+    fn fill(&self, text: &str) -> String {
+        replace_variables(text, |found| self.value_of(&found[1], &found[2]).unwrap_or(&found[0]).to_owned())
     }
 
     fn value_of<'a>(&'a self, name: &str, operation: &'a str) -> Option<&'a str> {
@@ -60,7 +76,7 @@ fn replace_variables(text: &str, replacement: impl Fn(&Captures<'_>) -> String) 
 /// A text in which each variable is replaced by a word that is valid in any name.
 pub fn with_placeholders(text: &str) -> String {
     replace_variables(text, |found| {
-        format!("{PLACEHOLDER_PREFIX}{}", found[2].to_lowercase().replace('_', "-").trim_end_matches('-'))
+        format!("{PLACEHOLDER_PREFIX}{}", found[1].to_lowercase().replace('_', "-").trim_end_matches('-'))
     })
 }
 
@@ -138,6 +154,7 @@ mod tests {
     #[case::unset("${B}", true, "${B}")]
     #[case::other_function("${A^^}", true, "${A^^}")]
     #[case::escaped("$${A}", true, "${A}")]
+    #[case::escaped_without_braces("$$ $$$", true, "$ $$")]
     #[case::without_braces("$A $ref", true, "$A $ref")]
     fn only_known_values_are_filled_in(#[case] text: &str, #[case] is_complete: bool, #[case] expected: &str) {
         let values = [("A", "1"), ("EMPTY", "")].map(|(name, value)| (name.to_owned(), value.to_owned())).into();

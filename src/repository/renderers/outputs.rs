@@ -27,10 +27,13 @@ const RELEVANT_WORDS: [&str; 5] = ["ConfigMap", "Namespace", "Secret", "toolkit.
 const NO_SUBSTITUTION: &str = "kustomize.toolkit.fluxcd.io/substitute: disabled";
 
 /// The objects that an environment deploys.
+#[derive(Default)]
 pub struct Output {
     pub documents: Vec<Document>,
     /// The parts that had to be left out.
     pub gaps: Vec<String>,
+    /// The texts in `documents` that Flux's substitution damages, each with the part as it was written.
+    pub damaged_texts: HashMap<String, String>,
 }
 
 /// An output, or why there is none.
@@ -70,7 +73,11 @@ impl Outputs {
     fn outcome(&self, key: JobKey, environment: &Environment) -> Outcome {
         let parse = || {
             let (text, gaps) = self.printed.borrow()[&key].clone()?;
-            Ok(Rc::new(Output { documents: read_output(&text, environment)?, gaps }))
+            Ok(Rc::new(Output {
+                documents: read_output(&text, environment)?,
+                gaps,
+                damaged_texts: damaged_texts(&text, environment),
+            }))
         };
         self.outcomes.borrow_mut().entry((key, environment.settings.variables.clone())).or_insert_with(parse).clone()
     }
@@ -90,6 +97,22 @@ pub fn read_output(text: &str, environment: &Environment) -> Result<Vec<Document
 fn substitute(text: &str, variables: &Variables) -> String {
     let fill = |part: &str| if part.contains(NO_SUBSTITUTION) { part.to_owned() } else { variables.substitute(part) };
     document::split_documents(text).map(fill).collect()
+}
+
+fn damaged_texts(printed: &str, environment: &Environment) -> HashMap<String, String> {
+    let mut damaged = HashMap::new();
+    let Some(variables) = &environment.settings.variables else { return damaged };
+    for part in document::split_documents(printed).filter(|part| part.contains('$') && !part.contains(NO_SUBSTITUTION))
+    {
+        // `read_output` reports a syntax error.
+        for Document { value, .. } in document::parse_selected("", part, &["kind: ConfigMap"]).unwrap_or_default() {
+            let data = value["data"].as_object().into_iter().flat_map(|data| data.values());
+            for text in data.chain([&value["spec"]["schema"]]).filter_map(|text| text.as_str()) {
+                damaged.extend(variables.damaged_part(text).map(|part| (variables.substitute(text), part)));
+            }
+        }
+    }
+    damaged
 }
 
 fn cache_key(Request { environment, files, .. }: &Request<'_>, inputs: &Inputs) -> JobKey {

@@ -71,6 +71,8 @@ pub struct Source {
     pub has_unknown_level: bool,
     /// The JSON pointers of the fields that have such a variable.
     pub unfilled_fields: Vec<String>,
+    /// A part of its text that does not survive Flux's substitution.
+    pub damaged_by_flux: Option<String>,
     /// Whether it is a plain file whose subject is only its path, because no rule or template gives it one.
     pub has_default_subject: bool,
     /// Whether it is an Avro IDL record with a default subject that is only registered inside another record.
@@ -131,6 +133,7 @@ impl Source {
             problem: None,
             has_unknown_level: false,
             unfilled_fields: Vec::new(),
+            damaged_by_flux: None,
             has_default_subject: false,
             is_only_inlined: false,
             may_not_apply: false,
