@@ -9,6 +9,7 @@ pub const SUBJECT_DELETED: &str = "SubjectDeleted";
 pub const SUBJECT_NOT_REGISTERED: &str = "SubjectNotRegistered";
 pub const SUBJECT_SHARED: &str = "SubjectShared";
 pub const TEXT_SUBSTITUTED: &str = "TextSubstituted";
+pub const LEVEL_ASSUMED: &str = "LevelAssumed";
 pub const FILE_SKIPPED: &str = "FileSkipped";
 pub const STALE_OUTPUT: &str = "StaleOutput";
 pub const UNUSED_RULE: &str = "UnusedRule";
@@ -20,7 +21,8 @@ pub const ALREADY_INVALID: &str = "AlreadyInvalid";
 pub const APPLY_WOULD_REFUSE: &str = "ApplyWouldRefuse";
 pub const DRAFT_IN_HISTORY: &str = "DraftInHistory";
 
-pub const COMMAND_LINE_WARNINGS: [&str; 18] = [
+pub const COMMAND_LINE_WARNINGS: [&str; 19] = [
+    LEVEL_ASSUMED,
     TEXT_SUBSTITUTED,
     LEVELS_NOT_APPLIED,
     DRAFT_IN_HISTORY,

@@ -9,6 +9,7 @@
 use super::levels;
 use super::offline::{Assumptions, Compatibility, SchemaReview};
 use super::preflight::CheckedResources;
+use crate::api::Level;
 use crate::gate::report::{Action, Diagnostic, Entry};
 use crate::repository::codes;
 use crate::repository::coverage::levels::UnreadLevel;
@@ -102,4 +103,24 @@ pub fn warn_of_substituted_text(resource: &Resource, entry: &mut Entry) {
         "Flux substitutes variables in this text, and will replace or reject {part:?}; to keep it, annotate the resource that has the text with kustomize.toolkit.fluxcd.io/substitute: disabled"
     );
     entry.warn(codes::TEXT_SUBSTITUTED, message, resource.document.locate_field("/spec/schema"));
+}
+
+/// Explains a rejection at a level that may belong to another cluster.
+pub fn warn_of_assumed_level(placed: &PlacedSchema, past: &SchemaPast, assumptions: Assumptions, entry: &mut Entry) {
+    if !entry.is_incompatible {
+        return;
+    }
+    let rejects = |level: Level| {
+        let review = SchemaReview::new(placed, past, assumptions);
+        let result = review.map(|review| review.compatibility_with(past.versions(), Some(level)));
+        matches!(result, Some(Compatibility::Incompatible { .. }))
+    };
+    let Some((level, resource)) = levels::assumed_levels(placed).into_iter().find(|(level, _)| rejects(*level)) else {
+        return;
+    };
+    let kind = &resource.kind;
+    let message = format!(
+        "{level} was assumed, because the files do not show whether this {kind} is deployed with the Schema; if it is not, give that environment a {kind} of its own"
+    );
+    entry.warn(codes::LEVEL_ASSUMED, message, resource.document.locate_field("/spec"));
 }

@@ -226,3 +226,21 @@ pub fn loosened_level(
     let new = weakest_implying_all(&levels_to_pass(placed, predecessor, level_flag));
     (!new.implies(old)).then_some((old, new))
 }
+
+/// The levels that a Schema has to pass only because their resources may be deployed with it.
+pub fn assumed_levels(placed: &PlacedSchema) -> Vec<(Level, &Rc<Resource>)> {
+    let declared = declared_level(placed);
+    let mut assumed = Vec::new();
+    for config in config_resources(placed) {
+        assumed.extend(config.config().and_then(|config| config.spec.compatibility).map(|level| (level, config)));
+    }
+    for resource in placed.catalog.registries_of(&placed.resource) {
+        let Some(registry) = resource.registry() else { continue };
+        let global = registry.spec.global.as_ref().filter(|_| declared.is_none());
+        assumed.extend(global.and_then(|global| global.compatibility).map(|level| (level, resource)));
+        assumed.extend(MatchedEntry::find(registry, &placed.subject).map(|entry| (entry.level, resource)));
+    }
+    assumed
+        .retain(|(level, resource)| resource.source.may_not_apply && !declared.is_some_and(|own| own.implies(*level)));
+    assumed
+}

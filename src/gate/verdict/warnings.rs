@@ -29,6 +29,7 @@ pub fn add_schema_warnings(placed: &PlacedSchema, past: &SchemaPast, assumptions
     warn_of_loosened_level(placed, past, assumptions, entry);
     warn_of_retained_level(placed, past, entry);
     warn_of_unknown_level(placed, entry);
+    deployment::warn_of_assumed_level(placed, past, assumptions, entry);
     deployment::warn_of_substituted_text(&placed.resource, entry);
     warn_of_changed_subject(placed, past, entry);
     warn_of_shared_subject(placed, past, assumptions, entry);
