@@ -16,8 +16,11 @@ use super::{possible, unrendered};
 use crate::api::Follow;
 use crate::gate::report::Diagnostic;
 use crate::repository::codes;
+use crate::repository::coverage::levels::UnreadLevel;
+use crate::repository::formats::pinpoint::Location;
 use crate::repository::inventory::Inventory;
 use crate::repository::past::revision::Revision;
+use crate::repository::paths;
 use crate::repository::renderers::cached_tree::CachedTree;
 use crate::repository::resources::catalog::Catalog;
 use crate::repository::resources::resource::Resource;
@@ -123,6 +126,29 @@ pub fn settings_of_possible_environments(
         }
     }
     warnings
+}
+
+/// The levels that registry resources declare only in an environment that may not be deployed.
+pub fn levels_of_possible_registries(
+    rendered: &[RenderedEnvironment],
+    judged: &[Rc<Resource>],
+    head: &CachedTree<'_>,
+) -> Vec<UnreadLevel> {
+    let mut levels = Vec::new();
+    for candidate in rendered.iter().filter(|candidate| candidate.purpose == Purpose::Possible) {
+        for resource in &candidate.head.resources {
+            let Some(registry) = resource.registry() else { continue };
+            if judged.iter().any(|other| has_same_kind_and_spec(other, resource)) {
+                continue;
+            }
+            let location =
+                Location::start_of(&paths::display(&unrendered::defining_file(&candidate.environment, head)));
+            let global = registry.spec.global.as_ref().and_then(|global| global.compatibility);
+            let declared = registry.spec.levels.iter().map(|entry| entry.compatibility).chain(global);
+            levels.extend(declared.map(|level| UnreadLevel { level, location: location.clone() }));
+        }
+    }
+    levels
 }
 
 fn has_same_kind_and_spec(left: &Resource, right: &Resource) -> bool {

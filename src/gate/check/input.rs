@@ -142,7 +142,9 @@ pub fn read_input(options: &Options, disk: &Disk, is_live: bool) -> Result<Check
             files: &files,
             environments: &environments,
         };
-        gaps = Some(coverage.find_gaps(&texts));
+        let found = gaps.insert(coverage.find_gaps(&texts));
+        let levels = cross_environment::levels_of_possible_registries(&environments.rendered, &judged_resources, &head);
+        found.unread_levels.extend(levels);
     }
     let setting_warnings =
         cross_environment::settings_of_possible_environments(&environments.rendered, &judged_resources, &head);
