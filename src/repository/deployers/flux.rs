@@ -20,12 +20,7 @@ pub fn kustomization(object: &Value, surroundings: &Surroundings<'_>) -> Option<
     for (field, key) in [("targetNamespace", "namespace"), ("namePrefix", "namePrefix"), ("nameSuffix", "nameSuffix")] {
         fields.extend(name_in(&spec[field]).map(|name| (key.to_owned(), name.into())));
     }
-    let exists = |component: &&Value| {
-        let path = surroundings.path_in_repository(&directory, component.as_str().unwrap_or_default());
-        spec["ignoreMissingComponents"] != true
-            || path.is_some_and(|path| surroundings.files.kustomization(&path).is_some())
-    };
-    let components: Vec<_> = items(&spec["components"]).filter(exists).cloned().collect();
+    let components = surroundings.components(spec, &directory);
     for (key, list) in [("components", components), ("patches", items(&spec["patches"]).cloned().collect())] {
         fields.extend((!list.is_empty()).then(|| (key.to_owned(), list.into())));
     }

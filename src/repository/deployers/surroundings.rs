@@ -28,6 +28,9 @@ pub struct Applied {
     pub missing_values: Vec<String>,
     pub has_unapplied_patches: bool,
     pub unknown_options: Vec<String>,
+    pub unknown_values: Vec<String>,
+    /// The further files that its settings come from.
+    pub read_files: Vec<PathBuf>,
     /// Whether its URL is not among those that git knows for this repository.
     pub may_be_elsewhere: bool,
 }
@@ -99,6 +102,16 @@ impl Surroundings<'_> {
         let top = &self.repository.top;
         let joined = path.strip_prefix('/').map_or_else(|| from.join(path), |rest| top.join(rest));
         Some(paths::normalize(&joined)).filter(|path| path.starts_with(top))
+    }
+
+    /// The `components` in a deployer's options, without those that `ignoreMissingComponents` leaves out.
+    pub fn components(&self, options: &Value, directory: &Path) -> Vec<Value> {
+        let exists = |component: &Value| {
+            let path = self.path_in_repository(directory, component.as_str().unwrap_or_default());
+            path.is_some_and(|path| self.files.kustomization(&path).is_some())
+        };
+        let keeps_missing = options["ignoreMissingComponents"] != true;
+        items(&options["components"]).filter(|component| keeps_missing || exists(component)).cloned().collect()
     }
 
     /// The entries of the ConfigMap or Secret that a reference names. None if it is elsewhere, or encrypted.

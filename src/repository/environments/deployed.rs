@@ -317,6 +317,7 @@ impl DeployerSearch<'_> {
         let mut sources = parent_deployer.map(|deployer| deployer.sources.clone()).unwrap_or_default();
         sources.extend(parent.inputs.files.iter().cloned());
         sources.extend_from_slice(referenced_files);
+        sources.extend(applied.read_files);
 
         let deployer = Deployer {
             id,
@@ -326,6 +327,7 @@ impl DeployerSearch<'_> {
             name,
             file,
             source: applied.source,
+            unknown_values: applied.unknown_values,
             unknown_options: applied.unknown_options,
             missing_values: applied.missing_values,
             may_be_elsewhere: applied.may_be_elsewhere,
@@ -368,8 +370,8 @@ fn object_id(document: &Document) -> String {
 }
 
 fn single_file_environment(file: &Path) -> Environment {
-    let include = vec![paths::file_name(file).to_owned()];
-    let selection = FileSelection { skips_subdirectories: true, include, exclude: Vec::new() };
+    let include = Some(globset::escape(paths::file_name(file)));
+    let selection = FileSelection { skips_subdirectories: true, include, exclude: None };
     let settings = Settings { selection, ..Settings::default() };
     Environment { directory: Some(paths::parent(file).to_owned()), settings, ..Environment::default() }
 }

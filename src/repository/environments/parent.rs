@@ -49,7 +49,7 @@ impl ParentEnvironment {
     /// represented as the file's directory, with only that file selected.
     pub fn is_single_file(&self) -> bool {
         self.environment.directory.is_some()
-            && !self.environment.settings.selection.include.is_empty()
+            && self.environment.settings.selection.include.is_some()
             && self.parent.is_none()
     }
 }

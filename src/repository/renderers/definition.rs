@@ -70,9 +70,9 @@ pub struct Settings {
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct FileSelection {
     pub skips_subdirectories: bool,
-    /// Globs. Without any, every file is included.
-    pub include: Vec<String>,
-    pub exclude: Vec<String>,
+    /// A glob. Without one, every file is included.
+    pub include: Option<String>,
+    pub exclude: Option<String>,
 }
 
 /// A Flux Kustomization, a HelmRelease or an Argo CD Application.
@@ -94,6 +94,8 @@ pub struct Deployer {
     pub has_unapplied_patches: bool,
     /// Its options that `check` cannot apply.
     pub unknown_options: Vec<String>,
+    /// What only the cluster can tell its chart, such as `.Values.region` or `.Release.Name`.
+    pub unknown_values: Vec<String>,
     /// Whether it may apply a directory of the same name in another repository.
     pub may_be_elsewhere: bool,
 }

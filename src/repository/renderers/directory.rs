@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
-use wildmatch::WildMatch;
+use globset::Glob;
 
 use super::cached_tree::CachedTree;
 use super::chart;
@@ -45,11 +45,10 @@ impl Renderer for Directory {
             folders
                 .any(|folder| files.kustomization(folder).is_some() || files.has_file(&folder.join(chart::FILE_NAME)))
         };
+        let is_selected = selector(&environment.settings.selection, root);
         let mut manifests = files.files_below(root);
         manifests.retain(|file| {
-            is_selected(&environment.settings.selection, file, root)
-                && !is_rendered_by_a_program(file)
-                && files.text(file).contains("apiVersion")
+            is_selected(file) && !is_rendered_by_a_program(file) && files.text(file).contains("apiVersion")
         });
         Inputs {
             main_file: root.to_owned(),
@@ -77,13 +76,19 @@ fn distinguishing_folder(folder: &Path, all: &[&Path]) -> Option<PathBuf> {
     (!is_nested).then(|| folder.components().take(shared + 1).collect())
 }
 
-fn is_selected(selection: &FileSelection, file: &Path, root: &Path) -> bool {
-    let name = paths::with_slashes(file.strip_prefix(root).unwrap_or(file));
-    let matches = |globs: &[String]| globs.iter().any(|glob| WildMatch::new(glob).matches(&name));
-    matches!(&*extension(file), "yaml" | "yml" | "json")
-        && paths::file_name(file) != PROJECT_FILE
-        && !is_hidden(file, root)
-        && (!selection.skips_subdirectories || paths::parent(file) == root)
-        && (selection.include.is_empty() || matches(&selection.include))
-        && !matches(&selection.exclude)
+/// Returns the test for the files that are applied.
+fn selector(selection: &FileSelection, root: &Path) -> impl Fn(&Path) -> bool {
+    // As in Argo CD, an invalid pattern matches nothing.
+    let compile = |glob: &Option<String>| Some(Glob::new(glob.as_ref()?).ok()?.compile_matcher());
+    let include = compile(&selection.include);
+    let exclude = compile(&selection.exclude);
+    move |file| {
+        let name = file.strip_prefix(root).unwrap_or(file);
+        matches!(&*extension(file), "yaml" | "yml" | "json")
+            && paths::file_name(file) != PROJECT_FILE
+            && !is_hidden(file, root)
+            && (!selection.skips_subdirectories || paths::parent(file) == root)
+            && (selection.include.is_none() || include.as_ref().is_some_and(|glob| glob.is_match(name)))
+            && !exclude.as_ref().is_some_and(|glob| glob.is_match(name))
+    }
 }

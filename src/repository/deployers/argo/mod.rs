@@ -1,104 +1,104 @@
 //! What an Argo CD Application applies.
 
+mod helm;
+mod path_pattern;
+mod unknown;
+
 use std::path::{Path, PathBuf};
 
-use serde_json::Value;
+use serde_json::{Map, Value};
 
-use super::surroundings::{Applied, Surroundings, items, name_in, scalar_text};
+use self::helm::HelmSource;
+use super::options::{self, is_set, unknown_options};
+use super::surroundings::{Applied, Surroundings, items, name_in};
+use crate::repository::formats::document::parse_values_leniently;
+use crate::repository::paths;
 use crate::repository::renderers::chart;
 use crate::repository::renderers::definition::{Environment, FileSelection, Settings};
-
-/// The fields of `source.kustomize` that mean the same in a kustomization.
-const KUSTOMIZE_FIELDS: [&str; 5] = ["namePrefix", "nameSuffix", "namespace", "patches", "components"];
+use crate::repository::renderers::kustomization::may_patch_our_resources;
 
 pub fn application(object: &Value, surroundings: &Surroundings<'_>) -> Vec<Applied> {
-    let spec = &object["spec"];
-    let sources: Vec<_> =
-        if spec["sources"].is_array() { items(&spec["sources"]).collect() } else { vec![&spec["source"]] };
-    let applied = |source: &&Value| {
-        let path = source["path"].as_str().filter(|_| source["plugin"].is_null() && source["chart"].is_null())?;
-        let directory = surroundings.directory(source["repoURL"].as_str(), path)?;
-        let is_explicit_directory = source["directory"].is_object();
-        let mut environment =
-            if !is_explicit_directory && surroundings.files.has_file(&directory.join(chart::FILE_NAME)) {
-                let release = name_in(&source["helm"]["releaseName"]).or_else(|| name_in(&object["metadata"]["name"]));
-                Environment { release, ..chart_environment(&source["helm"], directory, &sources, surroundings) }
-            } else if surroundings.files.kustomization(&directory).is_some() {
-                kustomize_environment(&source["kustomize"], directory)
-            } else {
-                directory_environment(&source["directory"], directory)
-            };
-        environment.namespace = name_in(&spec["destination"]["namespace"]);
-        let files = items(&source["helm"]["valueFiles"]).filter_map(Value::as_str);
-        let is_elsewhere = |name: &&str| values_file(name, environment.root(), &sources, surroundings).is_none();
-        let missing_values = files.filter(is_elsewhere).map(|name| format!("values file {name:?}")).collect();
-        let may_be_elsewhere =
-            source["repoURL"].as_str().is_some_and(|url| surroundings.repository.has_another_name_than(url));
-        Some(Applied { missing_values, may_be_elsewhere, ..Applied::new(environment) })
-    };
-    sources.iter().filter_map(applied).collect()
+    sources_of(object).iter().filter_map(|source| applied_source(object, source.clone(), surroundings)).collect()
 }
 
-fn chart_environment(helm: &Value, chart: PathBuf, sources: &[&Value], surroundings: &Surroundings<'_>) -> Environment {
-    let find = |name: &Value| values_file(name.as_str()?, &chart, sources, surroundings);
-    let mut values: Vec<_> = items(&helm["valueFiles"]).filter_map(find).collect();
-    values.retain(|file| helm["ignoreMissingValueFiles"] != true || surroundings.files.has_file(file));
-    // `valuesObject` replaces `values`.
-    let inline = [&helm["valuesObject"], &helm["values"]].into_iter().find(|values| !values.is_null());
-    let file_parameter = |parameter: &Value| {
-        // Helm would take what follows one of these characters for another path.
-        let key = parameter["name"].as_str().filter(|key| !key.contains([',', '=']))?;
-        Some((key.to_owned(), find(&parameter["path"])?))
-    };
-    let settings = Settings {
-        values: inline.map(scalar_text).into_iter().collect(),
-        parameters: items(&helm["parameters"]).map(set_flag).collect(),
-        file_parameters: items(&helm["fileParameters"]).filter_map(file_parameter).collect(),
-        ..Settings::default()
-    };
-    Environment {
-        values,
-        kube_version: name_in(&helm["kubeVersion"]),
-        api_versions: items(&helm["apiVersions"]).filter_map(name_in).collect(),
-        settings,
-        chart: Some(chart),
-        ..Environment::default()
+fn sources_of(application: &Value) -> &[Value] {
+    match application["spec"]["sources"].as_array() {
+        Some(sources) if !sources.is_empty() => sources,
+        _ => std::slice::from_ref(&application["spec"]["source"]),
     }
 }
 
-/// A path relative to the chart, or `$NAME/PATH` in the source with that `ref`. None if it is in another repository.
-fn values_file(name: &str, chart: &Path, sources: &[&Value], surroundings: &Surroundings<'_>) -> Option<PathBuf> {
-    let Some((reference, path)) = name.strip_prefix('$').and_then(|rest| rest.split_once('/')) else {
-        return surroundings.path_in_repository(chart, name).filter(|_| !name.contains("://") && !name.contains('$'));
-    };
-    let url = sources.iter().find(|source| source["ref"] == reference)?["repoURL"].as_str()?;
-    surroundings.path_in_repository(&surroundings.repository.top, path).filter(|_| surroundings.is_this_repository(url))
+fn applied_source(application: &Value, mut source: Value, surroundings: &Surroundings<'_>) -> Option<Applied> {
+    let path = source["path"].as_str().filter(|_| source["plugin"].is_null() && !is_set(&source["chart"]))?;
+    let url = source["repoURL"].as_str();
+    let directory = surroundings.directory(url, path)?;
+    let may_be_elsewhere = url.is_some_and(|url| surroundings.repository.has_another_name_than(url));
+
+    let override_files = override_files(application, &directory, surroundings);
+    let mut unapplied = Vec::new();
+    for file in &override_files {
+        match parse_values_leniently(&surroundings.files.text(file)) {
+            Ok(patches) => {
+                patches.iter().filter(|patch| patch.is_object()).for_each(|patch| json_patch::merge(&mut source, patch))
+            }
+            Err(_) => unapplied.push(format!("the invalid file {}", paths::display(file))),
+        }
+    }
+
+    let mut applied = by_type(application, &source, directory, surroundings);
+    applied.environment.namespace = name_in(&application["spec"]["destination"]["namespace"]);
+    applied.unknown_options.extend(unapplied);
+    applied.unknown_options.extend(unknown_options(application, options::APPLICATION));
+    applied.unknown_options.extend(unknown_options(&source, options::APPLICATION_SOURCE));
+    applied.read_files.extend(override_files);
+    Some(Applied { may_be_elsewhere, ..applied })
 }
 
-/// Argo CD escapes the commas of a value, unless it is a list in braces.
-fn set_flag(parameter: &Value) -> String {
-    let value = if parameter["value"].is_null() { String::new() } else { scalar_text(&parameter["value"]) };
-    let is_list = value.starts_with('{') && value.ends_with('}');
-    let value = if is_list { value } else { value.replace("\\,", ",").replace(',', "\\,") };
-    let flag = if parameter["forceString"] == true { "--set-string" } else { "--set" };
-    format!("{flag}={}={value}", scalar_text(&parameter["name"]))
+/// The files that Argo CD merges over a source, in that order.
+fn override_files(application: &Value, directory: &Path, surroundings: &Surroundings<'_>) -> Vec<PathBuf> {
+    let name = name_in(&application["metadata"]["name"]).unwrap_or_default();
+    let namespace = name_in(&application["metadata"]["namespace"]).unwrap_or_default();
+    // An Application outside Argo CD's own namespace has that as a prefix.
+    let suffixes = [String::new(), format!("-{name}"), format!("-{namespace}_{name}")];
+    let files = suffixes.iter().map(|suffix| directory.join(format!(".argocd-source{suffix}.yaml")));
+    files.filter(|file| paths::parent(file) == directory && surroundings.files.has_file(file)).collect()
 }
 
-fn kustomize_environment(options: &Value, directory: PathBuf) -> Environment {
-    let fields = KUSTOMIZE_FIELDS.into_iter().filter_map(|key| Some((key.to_owned(), options.get(key)?.clone())));
-    let settings = Settings { kustomization: fields.collect(), ..Settings::default() };
+/// A source has the type whose options it sets. Without any, a kustomization outranks a chart.
+fn by_type(application: &Value, source: &Value, directory: PathBuf, surroundings: &Surroundings<'_>) -> Applied {
+    let is_chart = surroundings.files.has_file(&directory.join(chart::FILE_NAME));
+    let is_kustomization = surroundings.files.kustomization(&directory).is_some();
+    if is_set(&source["directory"]) || (!is_chart && !is_kustomization) {
+        Applied::new(directory_environment(&source["directory"], directory))
+    } else if is_chart && (is_set(&source["helm"]) || !is_kustomization) {
+        HelmSource { application, source, chart: &directory, surroundings }.applied()
+    } else {
+        Applied::new(kustomize_environment(&source["kustomize"], directory, surroundings))
+    }
+}
+
+fn kustomize_environment(options: &Value, directory: PathBuf, surroundings: &Surroundings<'_>) -> Environment {
+    let mut fields = Map::new();
+    for key in ["namePrefix", "nameSuffix", "namespace"].into_iter().filter(|key| is_set(&options[key])) {
+        fields.insert(key.to_owned(), options[key].clone());
+    }
+    // An unknown value may make a patch invalid.
+    let is_needed =
+        |patch: &str| !unknown::is_in(patch) || may_patch_our_resources(patch) || patch.contains("Application");
+    let patches = items(&options["patches"]).filter(|patch| is_needed(&patch.to_string())).cloned().collect();
+    for (key, list) in [("components", surroundings.components(options, &directory)), ("patches", patches)] {
+        fields.extend((!list.is_empty()).then(|| (key.to_owned(), list.into())));
+    }
+    let settings = Settings { kustomization: fields, ..Settings::default() };
     Environment { kustomize: Some(directory), settings, ..Environment::default() }
 }
 
 fn directory_environment(options: &Value, directory: PathBuf) -> Environment {
-    let globs = |key: &str| {
-        let list = options[key].as_str().unwrap_or_default().trim_matches(['{', '}']);
-        list.split(',').map(str::trim).filter(|glob| !glob.is_empty()).map(str::to_owned).collect()
-    };
+    let glob = |key: &str| options[key].as_str().filter(|glob| !glob.is_empty()).map(str::to_owned);
     let selection = FileSelection {
         skips_subdirectories: options["recurse"] != true,
-        include: globs("include"),
-        exclude: globs("exclude"),
+        include: glob("include"),
+        exclude: glob("exclude"),
     };
     Environment {
         directory: Some(directory),

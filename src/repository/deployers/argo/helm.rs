@@ -1,0 +1,234 @@
+//! The values that an Argo CD Application gives a chart.
+
+use std::path::{Path, PathBuf};
+use std::sync::LazyLock;
+
+use regex::{Captures, Regex};
+use serde_json::Value;
+
+use super::path_pattern::{Asterisk, PathPattern, is_glob};
+use super::{sources_of, unknown};
+use crate::repository::deployers::surroundings::{Applied, Surroundings, items, name_in, scalar_text};
+use crate::repository::formats::document::parse_values_leniently;
+use crate::repository::renderers::definition::Environment;
+
+pub struct HelmSource<'a> {
+    pub application: &'a Value,
+    pub source: &'a Value,
+    pub chart: &'a Path,
+    pub surroundings: &'a Surroundings<'a>,
+}
+
+impl HelmSource<'_> {
+    pub fn applied(&self) -> Applied {
+        let helm = &self.source["helm"];
+        let release =
+            helm.get("releaseName").filter(|name| *name != "").unwrap_or(&self.application["metadata"]["name"]);
+        let namespace = helm.get("namespace").unwrap_or(&self.application["spec"]["destination"]["namespace"]);
+        let mut applied = Applied::new(Environment {
+            chart: Some(self.chart.to_owned()),
+            release: name_in(release),
+            kube_version: name_in(&helm["kubeVersion"]),
+            api_versions: items(&helm["apiVersions"]).filter_map(name_in).collect(),
+            ..Environment::default()
+        });
+        for (name, value) in [(".Release.Name", release), (".Release.Namespace", namespace)] {
+            if unknown::is_in(&scalar_text(value)) {
+                applied.unknown_values.push(name.to_owned());
+            }
+        }
+
+        self.add_values_files(&mut applied);
+        self.add_inline_values(&mut applied);
+        self.add_parameters(&mut applied);
+        let flags = &mut applied.environment.settings.parameters;
+        flags.extend(name_in(&helm["namespace"]).map(|namespace| format!("--namespace={namespace}")));
+        flags.extend((helm["skipSchemaValidation"] == true).then(|| "--skip-schema-validation".to_owned()));
+        applied
+    }
+
+    /// Resolves a path relative to the chart, or `$NAME/PATH` in the source with that `ref`. None if it is in another
+    /// repository.
+    pub fn path_of(&self, name: &str) -> Option<PathBuf> {
+        let surroundings = self.surroundings;
+        let name = self.with_build_variables(without_secrets_scheme(name));
+        let known_part = unknown::replace(&name, |_| String::new());
+        if !known_part.contains('$') && !name.contains("://") {
+            return surroundings.path_in_repository(self.chart, &name);
+        }
+        let (reference, path) = name.strip_prefix('$')?.split_once('/')?;
+        let url = sources_of(self.application).iter().find(|source| source["ref"] == reference)?["repoURL"].as_str()?;
+        surroundings
+            .path_in_repository(&surroundings.repository.top, path)
+            .filter(|_| surroundings.is_this_repository(url))
+    }
+
+    fn known_path_of(&self, name: &str) -> Option<PathBuf> {
+        self.path_of(name).filter(|path| !unknown::is_in(&path.to_string_lossy()))
+    }
+
+    fn add_values_files(&self, applied: &mut Applied) {
+        let files = self.surroundings.files;
+        let names: Vec<_> = items(&self.source["helm"]["valueFiles"]).filter_map(Value::as_str).collect();
+        let listed: Vec<_> = names.iter().map(|name| self.known_path_of(name)).collect();
+        let ignores_missing = self.source["helm"]["ignoreMissingValueFiles"] == true;
+
+        for (name, path) in names.iter().zip(&listed) {
+            let Some(path) = path else {
+                applied.missing_values.push(format!("values file {name:?}"));
+                continue;
+            };
+            if is_glob(without_secrets_scheme(name)) {
+                let matches = PathPattern::new(path, Asterisk::OneName, self.surroundings).map(|glob| glob.files());
+                // A file that is also listed keeps that position.
+                let is_listed = |file: &PathBuf| listed.iter().flatten().any(|other| other == file);
+                for file in matches.unwrap_or_default().into_keys().filter(|file| !is_listed(file)) {
+                    self.add_values_file(file, applied);
+                }
+            } else if files.has_file(path) {
+                self.add_values_file(path.clone(), applied);
+            } else if name.contains("://") && !ignores_missing {
+                applied.missing_values.push(format!("values file {name:?}"));
+            } else if !ignores_missing {
+                // Rendering reports it.
+                applied.environment.values.push(path.clone());
+            }
+        }
+    }
+
+    /// SOPS encrypts the values of a file, and leaves its keys readable.
+    fn add_values_file(&self, file: PathBuf, applied: &mut Applied) {
+        let text = self.surroundings.files.text(&file);
+        if text.contains("ENC[")
+            && let Some(Value::Object(mut values)) = parse(&text)
+            && values.remove("sops").is_some()
+        {
+            self.add_values(with_marks_for_secrets(values.into()), applied);
+            applied.read_files.push(file);
+        } else if !applied.environment.values.contains(&file) {
+            applied.environment.values.push(file);
+        }
+    }
+
+    fn add_inline_values(&self, applied: &mut Applied) {
+        let helm = &self.source["helm"];
+        // `valuesObject` replaces `values`.
+        let Some(inline) = [&helm["valuesObject"], &helm["values"]].into_iter().find(|values| !values.is_null()) else {
+            return;
+        };
+        let text = scalar_text(inline);
+        if !unknown::is_in(&text) {
+            applied.environment.settings.values.push(text);
+            return;
+        }
+        match parse(&text) {
+            Some(values) => self.add_values(values, applied),
+            None => applied.unknown_values.push(".Values".to_owned()),
+        }
+    }
+
+    fn add_values(&self, mut values: Value, applied: &mut Applied) {
+        note_unknown(&mut values, ".Values", &self.default_values(), &mut applied.unknown_values);
+        applied.environment.settings.values.push(values.to_string());
+    }
+
+    fn add_parameters(&self, applied: &mut Applied) {
+        let helm = &self.source["helm"];
+        for parameter in items(&helm["parameters"]) {
+            let key = scalar_text(&parameter["name"]);
+            let value = if parameter["value"].is_null() { String::new() } else { scalar_text(&parameter["value"]) };
+            let value = self.with_build_variables(&value);
+            if unknown::is_in(&value) {
+                applied.unknown_values.push(format!(".Values.{key}"));
+                let defaults = self.default_values();
+                if keeps_default(&value, key.split('.').fold(&defaults, |parent, key| &parent[key])) {
+                    continue;
+                }
+            }
+            applied.environment.settings.parameters.push(set_flag(&key, &value, parameter["forceString"] == true));
+        }
+
+        for parameter in items(&helm["fileParameters"]) {
+            let key = scalar_text(&parameter["name"]);
+            // Helm would take what follows one of these characters for another path.
+            match self.known_path_of(&scalar_text(&parameter["path"])).filter(|_| !key.contains([',', '='])) {
+                Some(file) => applied.environment.settings.file_parameters.push((key, file)),
+                None => applied.unknown_values.push(format!(".Values.{key}")),
+            }
+        }
+    }
+
+    fn default_values(&self) -> Value {
+        parse(&self.surroundings.files.text(&self.chart.join("values.yaml"))).unwrap_or_default()
+    }
+
+    /// Fills in variables such as `$ARGOCD_APP_NAME`. One that the manifest does not determine is unknown.
+    fn with_build_variables(&self, text: &str) -> String {
+        static VARIABLE: LazyLock<Option<Regex>> =
+            LazyLock::new(|| Regex::new(r"\$\$|\$ARGOCD_(\w+)|\$\{ARGOCD_(\w+)\}").ok());
+        let value_of = |found: &Captures<'_>| {
+            let Some(name) = found.get(1).or(found.get(2)) else { return "$".to_owned() };
+            let value = match name.as_str() {
+                "APP_NAME" => &self.application["metadata"]["name"],
+                "APP_NAMESPACE" => &self.application["spec"]["destination"]["namespace"],
+                "APP_PROJECT_NAME" => &self.application["spec"]["project"],
+                "APP_SOURCE_PATH" => &self.source["path"],
+                "APP_SOURCE_REPO_URL" => &self.source["repoURL"],
+                "APP_SOURCE_TARGET_REVISION" => &self.source["targetRevision"],
+                _ => &Value::Null,
+            };
+            value.as_str().map_or_else(|| unknown::mark(name.as_str()), str::to_owned)
+        };
+        VARIABLE.as_ref().map_or_else(|| text.to_owned(), |pattern| pattern.replace_all(text, value_of).into_owned())
+    }
+}
+
+/// The plugin helm-secrets names a file as `secrets://PATH`, or as `secrets+age-import://KEY?PATH`.
+fn without_secrets_scheme(name: &str) -> &str {
+    match name.split_once("://") {
+        Some((scheme, rest)) if scheme.starts_with("secrets") => rest.rsplit('?').next().unwrap_or(rest),
+        _ => name,
+    }
+}
+
+/// None unless the text is a mapping.
+fn parse(text: &str) -> Option<Value> {
+    parse_values_leniently(text).ok()?.pop().filter(Value::is_object)
+}
+
+fn with_marks_for_secrets(values: Value) -> Value {
+    match values {
+        Value::Object(members) => {
+            members.into_iter().map(|(key, value)| (key, with_marks_for_secrets(value))).collect()
+        }
+        Value::Array(items) => items.into_iter().map(with_marks_for_secrets).collect(),
+        Value::String(text) if text.starts_with("ENC[") => unknown::mark("secret").into(),
+        other => other,
+    }
+}
+
+/// Adds the path of each unknown value to `found`, and removes those that keep their default.
+fn note_unknown(values: &mut Value, path: &str, defaults: &Value, found: &mut Vec<String>) {
+    let Value::Object(members) = values else {
+        found.extend(unknown::is_in(&scalar_text(values)).then(|| path.to_owned()));
+        return;
+    };
+    members.retain(|key, value| {
+        found.extend(unknown::is_in(key).then(|| path.to_owned()));
+        note_unknown(value, &format!("{path}.{key}"), &defaults[key], found);
+        !keeps_default(&scalar_text(value), &defaults[key])
+    });
+}
+
+/// A chart's default has the right type, so it stands in for an unknown value better than a mark does.
+fn keeps_default(value: &str, default: &Value) -> bool {
+    unknown::is_all_of(value) && !default.is_null() && default != ""
+}
+
+/// Argo CD escapes the commas of a value, unless it is a list in braces.
+fn set_flag(key: &str, value: &str, is_string: bool) -> String {
+    let is_list = value.starts_with('{') && value.ends_with('}');
+    let value = if is_list { value.to_owned() } else { value.replace("\\,", ",").replace(',', "\\,") };
+    let flag = if is_string { "--set-string" } else { "--set" };
+    format!("{flag}={key}={value}")
+}
