@@ -154,6 +154,7 @@ fn why_not_written(registry: &SchemaRegistry) -> Option<&'static str> {
 fn decides_a_write(resource: &Resource, pointer: &str) -> bool {
     let spec = &resource.document.value["spec"];
     match pointer.split('/').collect::<Vec<_>>()[..] {
+        ["", "spec"] => true,
         ["", "spec", field, ..] if resource.registry().is_some() => REGISTRY_FIELDS.contains(&field),
         ["", "spec", field, ..] => !["registryRef", "pods", "contact"].contains(&field),
         // The name is the default subject.

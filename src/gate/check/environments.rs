@@ -9,7 +9,7 @@
 use std::collections::HashSet;
 use std::path::{Path, PathBuf};
 
-use super::conditional_warning::{Concern, ConditionalWarning};
+use super::conditional_warning::ConditionalWarning;
 use super::options::Options;
 use super::selection::select_environments;
 use super::unrendered::{self, file_skipped};
@@ -18,7 +18,6 @@ use crate::repository::environments::discovery::FoundEnvironments;
 use crate::repository::environments::earlier::{Counterpart, counterpart_of, is_same_environment};
 use crate::repository::environments::relevance::Change;
 use crate::repository::environments::render::{EnvironmentReader, Rendering};
-use crate::repository::environments::unchecked::mentions_registry_settings;
 use crate::repository::error::CommandError;
 use crate::repository::inventory::Inventory;
 use crate::repository::renderers::cached_tree::CachedTree;
@@ -371,9 +370,7 @@ impl<'a> EnvironmentSearch<'a> {
     fn unknown_settings(&self, inputs: &Inputs, error: &CommandError) -> Option<ConditionalWarning> {
         let file = unrendered::files_with_settings(inputs, self.head).next()?;
         let message = format!("the levels and consumers in this file are not checked; {error}");
-        let is_global = unrendered::files_with_settings(inputs, self.head)
-            .any(|file| mentions_registry_settings(&self.head.text(file)));
-        let concern = if is_global { Concern::Any } else { Concern::NamedIn(unrendered::all_text(inputs, self.head)) };
+        let concern = unrendered::concern_of_settings(inputs, self.head)?;
         Some(ConditionalWarning { finding: file_skipped(file, message), concern })
     }
 }

@@ -18,6 +18,7 @@ use crate::repository::environments::relevance::Change;
 use crate::repository::environments::unchecked::{
     UncheckedChange, files_with_levels, find_unchecked_change, mentions_registry_settings,
 };
+use crate::repository::environments::unknown_values::{IRRELEVANT_TO_VERDICTS, first_used};
 use crate::repository::error::CommandError;
 use crate::repository::formats::level_words::find_levels;
 use crate::repository::formats::pinpoint::Location;
@@ -189,12 +190,31 @@ pub fn conditional_deployer_warnings(found: &FoundEnvironments, files: &CachedTr
         );
         warnings.push(ConditionalWarning { finding: file_skipped(file, message), concern: Concern::Any });
     }
-    for environment in &found.selected {
+    for environment in found.selected.iter().chain(&found.outside) {
         for finding in unapplied_patches_and_values(environment, found, files) {
-            warnings.push(ConditionalWarning { finding, concern: Concern::InEnvironment(environment.name.clone()) });
+            warnings.extend(for_affected_schemas(finding, environment, files));
         }
     }
     warnings
+}
+
+/// Shows a finding for an environment's own Schemas, and for those that its levels and consumers may apply to.
+pub fn for_affected_schemas(
+    finding: Diagnostic,
+    environment: &Environment,
+    files: &CachedTree<'_>,
+) -> Vec<ConditionalWarning> {
+    let own = Concern::InEnvironment(environment.name.clone());
+    let concerns = [own].into_iter().chain(concern_of_settings(&inputs_of(environment, files), files));
+    concerns.map(|concern| ConditionalWarning { finding: finding.clone(), concern }).collect()
+}
+
+/// The Schemas that the levels and consumers among these inputs may apply to.
+pub fn concern_of_settings(inputs: &Inputs, files: &CachedTree<'_>) -> Option<Concern> {
+    if files_with_settings(inputs, files).any(|file| mentions_registry_settings(&files.text(file))) {
+        return Some(Concern::Any);
+    }
+    has_settings(inputs, files).then(|| Concern::NamedIn(all_text(inputs, files)))
 }
 
 /// Warns of the patches and values that an environment gets in the cluster, but not in the check's rendering.
@@ -221,6 +241,12 @@ fn unapplied_patches_and_values(
         let options = listed(&deployer.unknown_options);
         let message = format!(
             "environment {name:?} is checked without {options}, which check cannot apply; if that affects schemas, render both revisions, and pass them with --against"
+        );
+        warnings.push(file_skipped(&deployer.file, message));
+    }
+    if let Some(value) = first_used(environment, &inputs_of(environment, files), files, IRRELEVANT_TO_VERDICTS) {
+        let message = format!(
+            "only Argo CD knows {value} in environment {name:?}, so its effect on schemas and levels is not checked; set it in a values file, or in a list or git generator"
         );
         warnings.push(file_skipped(&deployer.file, message));
     }

@@ -85,7 +85,7 @@ fn warn_of_unknown_level(placed: &PlacedSchema, entry: &mut Entry) {
     }
     let Some(resource) = levels::resource_with_unknown_level(placed) else { return };
     let message = "this level is a variable without a known value, so the default level was used; \
-                   set it in postBuild or in a ConfigMap of this repository, and check with --render";
+                   give it a value in this repository, and check with --render";
     let mut unfilled = resource.source.unfilled_fields.iter().map(String::as_str);
     let usual = if resource.registry().is_some() { "/spec/global/compatibility" } else { "/spec/compatibility" };
     let field = unfilled.find(|field| variables::is_level(field)).unwrap_or(usual);

@@ -14,3 +14,4 @@ pub mod render;
 mod sources;
 pub mod suggestion;
 pub mod unchecked;
+pub mod unknown_values;

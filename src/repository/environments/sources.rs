@@ -9,6 +9,7 @@ use std::hash::{DefaultHasher, Hash, Hasher};
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
+use super::unknown_values::{IRRELEVANT_TO_WRITES, first_used};
 use crate::repository::formats::document::Document;
 use crate::repository::formats::outline::{OriginalText, SchemaFile, without_whitespace};
 use crate::repository::formats::variables::PLACEHOLDER_PREFIX;
@@ -85,6 +86,7 @@ impl<'a> SourceTracer<'a> {
         let mut used: BTreeSet<_> =
             self.inputs.with_our_resources.iter().chain(&self.inputs.transforming).cloned().collect();
         let mut inventory = Inventory::default();
+        let uses_unknown_value = first_used(self.environment, self.inputs, self.files, IRRELEVANT_TO_WRITES).is_some();
         let mut needed_config_maps = Vec::new();
         for resource in &others {
             let schema_from = resource.text_and_references().and_then(|body| body.spec.schema_from.as_ref());
@@ -96,6 +98,7 @@ impl<'a> SourceTracer<'a> {
             };
 
             let mut source = resource.source.clone();
+            source.unfilled_fields.extend(uses_unknown_value.then(|| "/spec".to_owned()));
             source.damaged_by_flux = text.and_then(|text| output.damaged_texts.get(text)).cloned();
 
             // If the text is found in a file, `traced` has it inline and no longer needs the ConfigMap.
