@@ -187,7 +187,7 @@ impl CoveragePass<'_> {
         self.plain_files.contains(file) || self.files.has_failed(file)
     }
 
-    /// Warns if an ApplicationSet, a helmfile or a script changes a value that our resources in the chart use.
+    /// Warns if a helmfile, a script or another tool changes a value that our resources in the chart use.
     fn changed_values_of_other_tools(&self, chart: &Path, inputs: &Inputs) -> Vec<Diagnostic> {
         let change = self.change;
         let found = &self.environments.found;

@@ -1,6 +1,6 @@
 //! Finds compatibility levels in the files that no environment has read.
 //!
-//! A helmfile or an ApplicationSet may give a Schema a stricter level than the one that it was judged at.
+//! A helmfile or a script may give a Schema a stricter level than the one that it was judged at.
 //!
 //! An *environment* is a kustomization, chart or directory that the check knows. A *deployer* is a Flux or Argo CD
 //! object, and it was *followed* if the files that it applies were found in this repository.
@@ -9,6 +9,7 @@ use std::collections::HashSet;
 use std::path::{Path, PathBuf};
 
 use crate::api::Level;
+use crate::repository::deployers::object::{is_unfollowed_deployer, kind_of};
 use crate::repository::formats::document::split_documents;
 use crate::repository::formats::level_words::find_levels;
 use crate::repository::formats::pinpoint::Location;
@@ -73,33 +74,7 @@ fn has_settings(file: &Path) -> bool {
     (EXTENSIONS.split(' ').any(|known| known == extension) || name == "Makefile") && name != "registrar.yaml"
 }
 
-/// Whether a document is a deployer whose environments were not found.
-fn is_unfollowed_deployer(document: &str, followed: &HashSet<String>) -> bool {
-    match kind_of(document) {
-        "ApplicationSet" => true,
-        "Application" | "HelmRelease" | "Kustomization" => {
-            // A template was either rendered, or its chart is not deployed.
-            let is_template = document.contains("{{");
-            let is_kustomize_file = document.contains("kustomize.config");
-            !is_template && !is_kustomize_file && !followed.contains(value_after(document, "name:"))
-        }
-        _ => false,
-    }
-}
-
 fn has_unrelated_kind(document: &str) -> bool {
     let kind = kind_of(document);
     UNRELATED_KINDS.split(' ').any(|unrelated| unrelated == kind)
-}
-
-fn kind_of(document: &str) -> &str {
-    let key = if document.starts_with("kind:") { "kind:" } else { "\nkind:" };
-    value_after(document, key)
-}
-
-/// Returns the word after the first `key`, or an empty string. The document need not be valid YAML.
-fn value_after<'a>(document: &'a str, key: &str) -> &'a str {
-    let Some((_, rest)) = document.split_once(key) else { return "" };
-    let value = rest.trim_start_matches([' ', '"', '\'']);
-    value.split([' ', '"', '\'', ',', '}', '\r', '\n']).next().unwrap_or_default()
 }

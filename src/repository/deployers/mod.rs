@@ -1,6 +1,6 @@
 //! Turns the objects of Flux and Argo CD into environments. The list of kinds and fields is closed.
 
-mod argo;
+pub mod argo;
 mod flux;
 mod flux_values;
 pub mod object;

@@ -1,5 +1,6 @@
 //! Recognises deployers.
 
+use std::collections::HashSet;
 use std::sync::LazyLock;
 
 use regex::Regex;
@@ -56,6 +57,33 @@ pub fn applied_by(object: &Value, surroundings: &Surroundings<'_>) -> Vec<Applie
         }
         Some(("helm.toolkit.fluxcd.io", "HelmRelease")) => Vec::from_iter(flux::helm_release(object, surroundings)),
         Some(("argoproj.io", "Application")) => argo::application(object, surroundings),
+        Some(("argoproj.io", "ApplicationSet")) => argo::application_set::applied_by_set(object, surroundings),
         _ => Vec::new(),
     }
+}
+
+/// Whether a document is a deployer whose environments were not found. `followed` has the names of the others.
+pub fn is_unfollowed_deployer(document: &str, followed: &HashSet<String>) -> bool {
+    match kind_of(document) {
+        "ApplicationSet" => !followed.contains(value_after(document, "name:")),
+        "Application" | "HelmRelease" | "Kustomization" => {
+            // A template was either rendered, or its chart is not deployed.
+            let is_template = document.contains("{{");
+            let is_kustomize_file = document.contains("kustomize.config");
+            !is_template && !is_kustomize_file && !followed.contains(value_after(document, "name:"))
+        }
+        _ => false,
+    }
+}
+
+pub fn kind_of(document: &str) -> &str {
+    let key = if document.starts_with("kind:") { "kind:" } else { "\nkind:" };
+    value_after(document, key)
+}
+
+/// Returns the word after the first `key`, or an empty string. The document need not be valid YAML.
+fn value_after<'a>(document: &'a str, key: &str) -> &'a str {
+    let Some((_, rest)) = document.split_once(key) else { return "" };
+    let value = rest.trim_start_matches([' ', '"', '\'']);
+    value.split([' ', '"', '\'', ',', '}', '\r', '\n']).next().unwrap_or_default()
 }

@@ -33,6 +33,12 @@ pub const HELM_RELEASE: KnownOptions = &[
 pub const APPLICATION: KnownOptions =
     &[("/spec", "destination ignoreDifferences info project revisionHistoryLimit source sources syncPolicy")];
 
+pub const APPLICATION_SET: KnownOptions = &[(
+    "/spec",
+    "applyNestedSelectors generators goTemplate goTemplateOptions ignoreApplicationDifferences preservedFields \
+     strategy syncPolicy template templatePatch",
+)];
+
 pub const APPLICATION_SOURCE: KnownOptions = &[
     ("", "directory helm kustomize name path ref repoURL tagPrefix targetRevision"),
     ("/directory", "exclude include recurse"),

@@ -22,6 +22,8 @@ pub struct Surroundings<'a> {
 #[derive(Default)]
 pub struct Applied {
     pub environment: Environment,
+    /// The name of the Application, if an ApplicationSet generates it.
+    pub generated_name: Option<String>,
     /// The name of its Flux source.
     pub source: Option<String>,
     /// The ConfigMaps and Secrets that it reads, and that the repository does not have.

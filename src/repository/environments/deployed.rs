@@ -6,7 +6,7 @@
 //! Deployers form trees: a Kustomization in `clusters/production` applies `apps/production`, whose HelmRelease applies
 //! a chart with Schemas. The search starts at the roots, which nothing includes, and goes down one level at a time.
 
-use std::collections::HashSet;
+use std::collections::{HashMap, HashSet};
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
@@ -272,9 +272,12 @@ impl DeployerSearch<'_> {
             }
 
             let (children, referenced_files) = reader.applied(&document.value, parent);
-            for (number, applied) in children.into_iter().enumerate() {
+            let mut source_counts = HashMap::new();
+            for applied in children {
+                let number = source_counts.entry(applied.generated_name.clone()).or_insert(0);
+                *number += 1;
                 let mut id = parent.id.clone();
-                id.extend([object_id(document), format!("source {number}")]);
+                id.extend([object_id(document), format!("source {number} of {:?}", applied.generated_name)]);
                 let environment = self.with_deployer(applied, document, id.clone(), parent, &referenced_files);
                 let inputs = Rc::new(inputs_of(&environment, self.files));
                 if self.is_left_out(&environment, &inputs) {
@@ -303,7 +306,7 @@ impl DeployerSearch<'_> {
         parent: &ParentEnvironment,
         referenced_files: &[PathBuf],
     ) -> Environment {
-        let name = document.text("/metadata/name").to_owned();
+        let name = applied.generated_name.unwrap_or_else(|| document.text("/metadata/name").to_owned());
         let file = self.source_file_of(document, &parent.inputs);
         let parent_deployer = parent.environment.deployer.as_ref();
 
@@ -321,7 +324,8 @@ impl DeployerSearch<'_> {
 
         let deployer = Deployer {
             id,
-            kind: document.text("/kind").to_owned(),
+            kind: document.text("/kind").trim_end_matches("Set").to_owned(),
+            is_generated: document.text("/kind") == "ApplicationSet",
             route,
             sources,
             name,

@@ -147,7 +147,7 @@ impl RevisionSearch<'_> {
 
         if !candidates.is_empty() {
             let included = self.listing.iter().filter(|file| !self.is_excluded(file));
-            found.other_tools = OtherTools::read(included, self.files);
+            found.other_tools = OtherTools::read(included, self.files, &found.deployed.resolved_names);
         }
         self.add_candidates(candidates, &mut found);
         found

@@ -1,14 +1,16 @@
-//! Guesses which directories are deployed by unsupported tools: ApplicationSets, helmfile, Terraform and scripts.
+//! Guesses which directories are deployed by helmfile, Terraform, scripts, and ApplicationSets that were not followed.
 //!
 //! This is a guess, so a directory that is found in this way can cause a warning, but never an error.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::path::{Path, PathBuf};
 use std::sync::LazyLock;
 
 use regex::Regex;
 use wildmatch::WildMatch;
 
+use crate::repository::deployers::object::is_unfollowed_deployer;
+use crate::repository::formats::document::split_documents;
 use crate::repository::formats::source::extension;
 use crate::repository::paths;
 use crate::repository::renderers::cached_tree::CachedTree;
@@ -24,9 +26,14 @@ pub struct OtherTools {
 }
 
 impl OtherTools {
-    pub fn read<'a>(listing: impl Iterator<Item = &'a PathBuf>, files: &CachedTree<'_>) -> OtherTools {
+    /// `followed` has the names of the deployers whose environments are known.
+    pub fn read<'a>(
+        listing: impl Iterator<Item = &'a PathBuf>,
+        files: &CachedTree<'_>,
+        followed: &HashSet<String>,
+    ) -> OtherTools {
         let mut words = BTreeMap::new();
-        for file in listing.filter(|file| may_deploy_something(file, files)) {
+        for file in listing.filter(|file| may_deploy_something(file, files, followed)) {
             words.insert(file.clone(), words_of(&files.text(file)));
         }
         OtherTools { words }
@@ -47,7 +54,7 @@ impl OtherTools {
     }
 }
 
-fn may_deploy_something(file: &Path, files: &CachedTree<'_>) -> bool {
+fn may_deploy_something(file: &Path, files: &CachedTree<'_>, followed: &HashSet<String>) -> bool {
     let is_readable = matches!(&*extension(file), "yaml" | "yml" | "gotmpl" | "sh" | "mk" | "tf")
         || matches!(paths::file_name(file), "Makefile" | "Jenkinsfile");
     if !is_readable {
@@ -57,7 +64,8 @@ fn may_deploy_something(file: &Path, files: &CachedTree<'_>) -> bool {
     let runs_a_command =
         |line: &str| !line.trim_start().starts_with('#') && COMMANDS.iter().any(|command| line.contains(command));
     file.iter().any(|part| part.to_string_lossy().starts_with("helmfile"))
-        || text.contains("kind: ApplicationSet")
+        || split_documents(&text)
+            .any(|yaml| yaml.contains("kind: ApplicationSet") && is_unfollowed_deployer(yaml, followed))
         || (COMMANDS.iter().any(|command| text.contains(command)) && text.lines().any(runs_a_command))
 }
 

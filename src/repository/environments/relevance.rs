@@ -49,7 +49,7 @@ impl Change<'_> {
             return [".sourceignore", ".argocd-source"].iter().any(|name| paths::file_name(file).starts_with(name));
         }
         let text = || self.head.text(file);
-        let is_values = matches!(&*extension(file), "yaml" | "yml" | "env" | "properties")
+        let is_values = matches!(&*extension(file), "yaml" | "yml" | "json" | "env" | "properties")
             && !FILE_NAMES.contains(&paths::file_name(file))
             && !text().contains("apiVersion:");
         is_values || (is_yaml(file) && text().contains("kustomize.config") && may_patch_our_resources(&text()))

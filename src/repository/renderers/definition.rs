@@ -80,6 +80,8 @@ pub struct Deployer {
     /// The same in every revision: a step for each thing that leads to it, and one for itself.
     pub id: Vec<String>,
     pub kind: String,
+    /// Whether it comes from an ApplicationSet.
+    pub is_generated: bool,
     pub name: String,
     pub file: PathBuf,
     /// The name of its Flux source.

@@ -1,7 +1,11 @@
 //! What an Argo CD Application applies.
 
+pub mod application_set;
+mod generators;
 mod helm;
+mod path_guesses;
 mod path_pattern;
+mod placeholders;
 mod unknown;
 
 use std::path::{Path, PathBuf};

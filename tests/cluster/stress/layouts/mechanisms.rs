@@ -32,9 +32,14 @@ pub enum Mechanism {
     PublishedChart,
     HiddenChart,
     Jsonnet,
+    SetOfAList,
+    SetOfDirectories,
+    SetOfFiles,
+    SetOfClusters,
+    SetWithUnknownLevel,
 }
 
-pub const UNDERSTOOD: [Mechanism; 20] = [
+pub const UNDERSTOOD: [Mechanism; 24] = [
     Overlay,
     OverlayUnderAPreview,
     Component,
@@ -55,6 +60,10 @@ pub const UNDERSTOOD: [Mechanism; 20] = [
     ArgoValuesFile,
     ArgoDirectory,
     AppOfApps,
+    SetOfAList,
+    SetOfDirectories,
+    SetOfFiles,
+    SetOfClusters,
 ];
 
 /// The names of the folders.
@@ -108,6 +117,12 @@ fn helm_release(chart: &str, spec: &str) -> String {
 fn application(source: &str) -> String {
     let spec = format!("source: {{repoURL: 'https://git.example.test/own', {source}}}");
     object("argoproj.io/v1alpha1", "Application", "parcels", &spec)
+}
+
+fn application_set(generator: &str, helm: &str) -> String {
+    let template = format!("metadata: {{name: parcels}}, spec: {{source: {{path: @chart@, helm: {{{helm}}}}}}}");
+    let spec = format!("generators: [{{{generator}}}], template: {{{template}}}");
+    object("argoproj.io/v1alpha1", "ApplicationSet", "parcels-@cluster@", &spec)
 }
 
 fn base() -> Files {
@@ -303,6 +318,29 @@ impl Cluster {
                 );
                 with(chart(), &[(DEPLOYER, object("argoproj.io/v1alpha1", "ApplicationSet", "parcels", &template))])
             }
+            SetOfAList => {
+                let set = application_set("list: {elements: [{level: @level@}]}", "values: 'strictness: {{level}}'");
+                with(chart(), &[(DEPLOYER, set)])
+            }
+            SetOfDirectories => {
+                let set = application_set("git: {directories: [{path: 'sets/*'}]}", "valueFiles: ['/{{path}}/a.yaml']");
+                with(chart(), &[("sets/all.yaml", set), ("sets/@cluster@/a.yaml", values + "text: '@text@'\n")])
+            }
+            SetOfFiles => {
+                let set = application_set("git: {files: [{path: '*/config.json'}]}", "values: 'strictness: {{level}}'");
+                with(
+                    chart(),
+                    &[("files.yaml", set), ("@clusters@/@cluster@/config.json", r#"{"level": "@level@"}"#.into())],
+                )
+            }
+            SetOfClusters => {
+                let set = application_set("clusters: {}", "valueFiles: ['for-{{name}}.yaml']");
+                with(chart(), &[("clusters.yaml", set), ("@chart@/for-@cluster@.yaml", values)])
+            }
+            SetWithUnknownLevel => with(
+                chart(),
+                &[(DEPLOYER, application_set("clusters: {}", "values: 'strictness: {{metadata.labels.level}}'"))],
+            ),
             Helmfile => {
                 let releases = "releases: [{name: parcels, chart: ../../@chart@, values: [parcels.yaml.gotmpl]}]\n";
                 let files = [

@@ -45,7 +45,12 @@ async fn no_break_passes_in_silence(
         Script,
         PublishedChart,
         HiddenChart,
-        Jsonnet
+        Jsonnet,
+        SetOfAList,
+        SetOfDirectories,
+        SetOfFiles,
+        SetOfClusters,
+        SetWithUnknownLevel
     )]
     mechanism: Mechanism,
 ) {
@@ -68,7 +73,9 @@ async fn no_break_passes_in_silence(
     let (broken, context) = check(&format!("{edit:?}")).await;
     assert!(broken.code == 1 || broken.stdout.contains("error[NotChecked]"), "{context}");
     if repository.is_understood() {
-        assert!(broken.stdout.contains(" rejected") || broken.stdout.contains("has a problem there"), "{context}");
+        let is_set = matches!(mechanism, SetOfAList | SetOfDirectories | SetOfFiles | SetOfClusters);
+        let is_warned_of = !is_set && broken.stdout.contains("has a problem there");
+        assert!(broken.stdout.contains(" rejected") || is_warned_of, "{context}");
         repository.edit_texts(Edit::AddOptional, &repository.clusters);
         let (harmless, context) = check("a harmless edit").await;
         assert!(harmless.code == 0 && harmless.stdout.contains("; 0 warnings."), "{context}");

@@ -1,0 +1,121 @@
+//! Fills in the unknown values in an Application's paths with the names that the repository has.
+//!
+//! With `envs/{{name}}/values.yaml` and a cluster generator, each folder in `envs` stands for one cluster.
+
+use std::collections::BTreeSet;
+use std::path::PathBuf;
+
+use serde_json::Value;
+
+use super::generators::MAX_APPLICATIONS;
+use super::helm::HelmSource;
+use super::path_pattern::{Asterisk, Names, PathPattern};
+use super::placeholders::with_names;
+use super::{sources_of, unknown};
+use crate::repository::deployers::surroundings::{Surroundings, items};
+use crate::repository::renderers::chart;
+
+/// A path that an Application names.
+struct NamedPath {
+    /// None if it is in another repository, or if nothing of it is known.
+    pattern: Option<PathBuf>,
+    kind: Kind,
+    is_optional: bool,
+}
+
+#[derive(Clone, Copy, PartialEq)]
+enum Kind {
+    Source,
+    Component,
+    File,
+}
+
+/// Each way of filling in the paths. A value that matches nothing stays unknown.
+pub fn guesses(application: &Value, surroundings: &Surroundings<'_>) -> BTreeSet<Names> {
+    let mut guesses = BTreeSet::from([Names::new()]);
+    for (position, written) in named_paths(application, surroundings).iter().enumerate() {
+        if !written.pattern.as_ref().is_some_and(|pattern| unknown::is_in(&pattern.to_string_lossy())) {
+            continue;
+        }
+        let mut refined = BTreeSet::new();
+        for known in &guesses {
+            let paths = named_paths(&with_names(application, known), surroundings);
+            for mut names in paths.get(position).map(|path| path.matches(surroundings)).unwrap_or_default() {
+                names.extend(known.clone());
+                refined.insert(names);
+            }
+            // A cluster need not have an optional file.
+            if written.is_optional {
+                refined.insert(known.clone());
+            }
+            if refined.len() > MAX_APPLICATIONS {
+                return refined;
+            }
+        }
+        if !refined.is_empty() {
+            guesses = refined;
+        }
+    }
+    guesses
+}
+
+/// Removes the optional values files that are still unknown: this Application stands for the clusters that lack them.
+pub fn remove_absent_files(application: &mut Value) {
+    let has_several = application["spec"]["sources"].is_array();
+    let sources = match application.pointer_mut(if has_several { "/spec/sources" } else { "/spec/source" }) {
+        Some(Value::Array(sources)) => sources.as_mut_slice(),
+        Some(source) => std::slice::from_mut(source),
+        None => return,
+    };
+    for source in sources.iter_mut().filter(|source| source["helm"]["ignoreMissingValueFiles"] == true) {
+        if let Some(Value::Array(files)) = source.pointer_mut("/helm/valueFiles") {
+            files.retain(|file| file.as_str().is_some_and(|name| !unknown::is_in(name) || unknown::is_all_of(name)));
+        }
+    }
+}
+
+/// Lists the paths in a fixed order, each source's directory first.
+fn named_paths(application: &Value, surroundings: &Surroundings<'_>) -> Vec<NamedPath> {
+    let mut all = Vec::new();
+    for source in sources_of(application) {
+        let directory = pattern_in(&source["path"])
+            .and_then(|path| surroundings.path_in_repository(&surroundings.repository.top, path));
+        let Some(directory) = directory else { continue };
+        let mut add = |pattern, kind, is_optional| all.push(NamedPath { pattern, kind, is_optional });
+        add(Some(directory.clone()), Kind::Source, false);
+
+        let helm = HelmSource { application, source, chart: &directory, surroundings };
+        let file = |name| helm.path_of(pattern_in(name)?);
+        for name in items(&source["helm"]["valueFiles"]) {
+            add(file(name), Kind::File, source["helm"]["ignoreMissingValueFiles"] == true);
+        }
+        for parameter in items(&source["helm"]["fileParameters"]) {
+            add(file(&parameter["path"]), Kind::File, false);
+        }
+        let inside = |name| surroundings.path_in_repository(&directory, pattern_in(name)?);
+        for name in items(&source["kustomize"]["components"]) {
+            add(inside(name), Kind::Component, source["kustomize"]["ignoreMissingComponents"] == true);
+        }
+        add(inside(&source["directory"]["include"]), Kind::File, false);
+    }
+    all
+}
+
+/// A path that is wholly unknown would match everything.
+fn pattern_in(path: &Value) -> Option<&str> {
+    path.as_str().filter(|path| !unknown::is_all_of(path))
+}
+
+impl NamedPath {
+    fn matches(&self, surroundings: &Surroundings<'_>) -> Vec<Names> {
+        let pattern = self.pattern.as_ref().and_then(|glob| PathPattern::new(glob, Asterisk::OneName, surroundings));
+        let Some(pattern) = pattern else { return Vec::new() };
+        let mut found = if self.kind == Kind::File { pattern.files() } else { pattern.directories() };
+        found.retain(|path, _| {
+            let is_component =
+                surroundings.files.kustomization(path).is_some_and(|read| read.kustomization.is_component());
+            is_component == (self.kind == Kind::Component) && !path.ends_with(chart::FILE_NAME)
+        });
+        found.into_values().collect()
+    }
+}

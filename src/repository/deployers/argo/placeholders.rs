@@ -1,0 +1,143 @@
+//! Fills in the placeholders of an ApplicationSet, such as `{{env}}` or `{{ .path.basename }}`. No IO.
+//!
+//! Of Go's templates it reads fields, `index` and `default`. Anything else is an unknown value.
+
+use std::collections::BTreeMap;
+use std::sync::LazyLock;
+
+use regex::{Captures, Regex};
+use serde_json::Value;
+
+use super::path_pattern::Names;
+use super::unknown;
+use crate::repository::deployers::surroundings::scalar_text;
+
+#[derive(Clone, Copy, PartialEq)]
+pub enum Syntax {
+    Plain,
+    Go,
+}
+
+/// What the generators give one Application.
+#[derive(Clone, Default)]
+pub struct Parameters {
+    /// By their path, such as `cluster.name`.
+    pub values: BTreeMap<String, String>,
+    /// Whether a generator that needs the cluster may add any other parameter.
+    pub is_open: bool,
+}
+
+impl Parameters {
+    /// Adds each scalar in a value, below a path.
+    pub fn add(&mut self, path: &str, value: &Value) {
+        let below = |key: &str| if path.is_empty() { key.to_owned() } else { format!("{path}.{key}") };
+        match value {
+            Value::Null => {}
+            Value::Object(members) => members.iter().for_each(|(key, member)| self.add(&below(key), member)),
+            Value::Array(items) => {
+                items.iter().enumerate().for_each(|(at, item)| self.add(&below(&at.to_string()), item))
+            }
+            scalar => drop(self.values.insert(path.to_owned(), scalar_text(scalar))),
+        }
+    }
+
+    pub fn fill(&self, template: &Value, syntax: Syntax) -> Value {
+        map_strings(template, &|text| self.fill_text(text, syntax))
+    }
+
+    pub fn fill_text(&self, text: &str, syntax: Syntax) -> String {
+        static PLAIN: LazyLock<Option<Regex>> = LazyLock::new(|| Regex::new(r"\{\{([^{}]*)\}\}").ok());
+        // A condition or a loop extends to the last `end`, and has no group.
+        static GO: LazyLock<Option<Regex>> = LazyLock::new(|| {
+            Regex::new(r"(?s)\{\{-?\s*(?:if|range|with)\b.*\bend\s*-?\}\}|(?:\s*\{\{-|\{\{)(.*?)(?:-\}\}\s*|\}\})").ok()
+        });
+        let value_of = |found: &Captures<'_>| {
+            let Some(expression) = found.get(1).map(|group| group.as_str().trim()) else {
+                return unknown::mark("condition");
+            };
+            match syntax {
+                Syntax::Plain => self.get(expression).unwrap_or_else(|| found[0].to_owned()),
+                Syntax::Go => self.evaluate(expression).unwrap_or_else(|| unknown::mark(expression)),
+            }
+        };
+        let pattern = if syntax == Syntax::Go { &*GO } else { &*PLAIN };
+        pattern.as_ref().map_or_else(|| text.to_owned(), |pattern| pattern.replace_all(text, value_of).into_owned())
+    }
+
+    /// None if the parameter certainly does not exist.
+    fn get(&self, path: &str) -> Option<String> {
+        let may_exist = self.is_open && !path.starts_with('.') && !path.contains(' ');
+        self.values.get(path).cloned().or_else(|| may_exist.then(|| unknown::mark(path)))
+    }
+
+    /// None for an expression that needs a template engine.
+    fn evaluate(&self, expression: &str) -> Option<String> {
+        let spaced = expression.replace('|', " | ");
+        let words: Vec<_> = spaced.split_whitespace().collect();
+        match words.as_slice() {
+            [reference @ .., "|", "default", default] | ["default", default, reference @ ..] => {
+                let value = self.get(&path_of(reference)?).filter(|value| !value.is_empty());
+                value.or_else(|| unquoted(default).map(str::to_owned).or_else(|| self.evaluate(default)))
+            }
+            reference => Some(self.get(&path_of(reference)?).unwrap_or_else(|| "<no value>".to_owned())),
+        }
+    }
+}
+
+/// The parameter that `.a.b` or `index .a "b"` names.
+fn path_of(words: &[&str]) -> Option<String> {
+    match words {
+        [field] => field.trim_start_matches('$').strip_prefix('.').map(str::to_owned),
+        ["index", field, key] => {
+            let key = if key.parse::<usize>().is_ok() { key } else { unquoted(key)? };
+            Some(format!("{}.{key}", path_of(&[field])?).trim_start_matches('.').to_owned())
+        }
+        _ => None,
+    }
+}
+
+fn unquoted(word: &str) -> Option<&str> {
+    word.strip_prefix('"')?.strip_suffix('"')
+}
+
+/// Replaces unknown values with the names that they have matched.
+pub fn with_names(value: &Value, names: &Names) -> Value {
+    map_strings(value, &|text| unknown::replace(text, |mark| names.get(mark).map_or(mark, String::as_str).to_owned()))
+}
+
+fn map_strings(value: &Value, change: &dyn Fn(&str) -> String) -> Value {
+    match value {
+        Value::String(text) => change(text).into(),
+        Value::Array(items) => items.iter().map(|item| map_strings(item, change)).collect(),
+        Value::Object(members) => {
+            members.iter().map(|(key, member)| (change(key), map_strings(member, change))).collect()
+        }
+        other => other.clone(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::Syntax::{Go, Plain};
+    use super::*;
+
+    #[rstest::rstest]
+    #[case::plain(Plain, "{{ a.b }}-{{a.b}}", false, "x-x")]
+    #[case::absent_stays(Plain, "{{other}}", false, "{{other}}")]
+    #[case::of_a_cluster(Plain, "{{name}}", true, "${ARGOCD_name}")]
+    #[case::meant_for_helm(Plain, "{{ .Release.Name }}", true, "{{ .Release.Name }}")]
+    #[case::trimmed(Go, "1 {{- .a.b -}} 2", false, "1x2")]
+    #[case::index(Go, r#"{{ index .a "b" }}{{index .list 1}}"#, false, "x8")]
+    #[case::default_unused(Go, r#"{{ .a.b|default "y" }}"#, false, "x")]
+    #[case::default_is_a_field(Go, "{{ default .a.b .other }}", false, "x")]
+    #[case::default_may_be_unused(Go, r#"{{ .other | default "y" }}"#, true, "${ARGOCD_other}")]
+    #[case::function(Go, "{{upper .a}}", false, "${ARGOCD_upper__a}")]
+    #[case::condition(Go, "{{ if .a }}1{{ else }}2{{ end }}/{{ .a.b }}", false, "${ARGOCD_condition}/x")]
+    fn placeholder(#[case] syntax: Syntax, #[case] text: &str, #[case] is_open: bool, #[case] expected: &str) {
+        let mut parameters = Parameters { is_open, ..Parameters::default() };
+        parameters.add("", &json!({"a": {"b": "x"}, "list": [7, 8]}));
+        assert_eq!(parameters.fill_text(text, syntax), expected);
+    }
+}
