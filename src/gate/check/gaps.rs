@@ -23,7 +23,7 @@ use crate::repository::codes;
 use crate::repository::coverage::judged::JudgedTexts;
 use crate::repository::coverage::levels::{UnreadLevel, unread_levels};
 use crate::repository::coverage::policies::declares_policies;
-use crate::repository::coverage::revisions::changed_revisions;
+use crate::repository::coverage::revisions::{changed_generated_revisions, changed_revisions};
 use crate::repository::coverage::texts::{
     Unjudged, UnjudgedText, declared_kinds, declares_our_kinds, has_lost_a_text, may_be_deployed, unjudged_texts,
 };
@@ -128,7 +128,9 @@ impl CoveragePass<'_> {
     fn add_changed_revisions(&self, changed: &[&PathBuf], gaps: &mut Gaps) {
         let message = "this revision changed, and may bring other schemas, but only the working tree is checked; check the change in the repository that it comes from";
         let environments: Vec<_> = self.environments.found.selected.iter().collect();
-        for location in changed_revisions(changed, self.change, &environments) {
+        let mut locations = changed_revisions(changed, self.change, &environments);
+        locations.extend(changed_generated_revisions(changed, self.change, &self.environments.found));
+        for location in locations {
             gaps.findings.push(Diagnostic::warning(codes::FILE_SKIPPED, message, location));
         }
     }

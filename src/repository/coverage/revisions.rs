@@ -7,12 +7,16 @@ use std::path::{Path, PathBuf};
 
 use serde_json::Value;
 
+use crate::repository::deployers::argo::application_set::expand;
+use crate::repository::deployers::surroundings::{Repository, Surroundings};
+use crate::repository::environments::discovery::FoundEnvironments;
 use crate::repository::environments::relevance::Change;
 use crate::repository::formats::document::{self, API_VERSION_PREFIX, Document};
 use crate::repository::formats::embedded::find_texts;
 use crate::repository::formats::file_names::is_yaml;
 use crate::repository::formats::pinpoint::Location;
 use crate::repository::paths;
+use crate::repository::renderers::cached_tree::CachedTree;
 use crate::repository::renderers::definition::Environment;
 
 /// Where Flux and Argo CD name what they fetch.
@@ -44,6 +48,50 @@ pub fn changed_revisions(files: &[&PathBuf], change: &Change<'_>, environments: 
         }
     }
     found
+}
+
+/// Like [`changed_revisions`], for the Applications of ApplicationSets. A generator may read a revision from a file.
+pub fn changed_generated_revisions(
+    changed: &[&PathBuf],
+    change: &Change<'_>,
+    found: &FoundEnvironments,
+) -> Vec<Location> {
+    let names = names_in_use(&found.selected.iter().collect::<Vec<_>>());
+    let repository = Repository::new(&found.top, &[], std::iter::empty());
+    let expand_in = |set: &Document, files: &CachedTree<'_>| {
+        expand(&set.value, &Surroundings { files, repository: &repository, find_object: &|_, _| None })
+    };
+    let has_set = |file: &&PathBuf| {
+        is_yaml(file)
+            && change.head.count_if_only_ours(file).is_none()
+            && change.head.text(file).contains("ApplicationSet")
+    };
+
+    let mut locations = Vec::new();
+    for file in found.listing.iter().filter(has_set) {
+        let earlier_sets = parse_gitops_objects("", &change.before.text(file));
+        for set in parse_gitops_objects(&change.head.tree.name(file), &change.head.text(file)) {
+            let Some(old_set) = earlier_sets.iter().find(|old| is_same_object(old, &set)) else { continue };
+            let earlier = expand_in(old_set, change.before);
+            for generated in expand_in(&set, change.head) {
+                let namesakes: Vec<_> = earlier.iter().filter(|old| old.name == generated.name).collect();
+                if namesakes.is_empty() || namesakes.iter().any(|old| old.revisions == generated.revisions) {
+                    continue;
+                }
+                let application = set.with_value(generated.application);
+                if !names.contains(&*generated.name) && !may_deploy_our_resources(&application, file, &names) {
+                    continue;
+                }
+                match generated.files.iter().find(|source| changed.contains(source)) {
+                    Some(source) => locations.push(Location::start_of(&paths::display(source))),
+                    None if changed.contains(&file) => locations.push(set.locate_field("/spec/template")),
+                    None => {}
+                }
+            }
+        }
+    }
+    locations.dedup();
+    locations
 }
 
 /// Collects the names of the environments' deployers, Flux sources and charts.
