@@ -277,7 +277,9 @@ impl<'a> EnvironmentSearch<'a> {
                         result.notes.push(format!("{error}; the listed environment with that chart stands in"));
                         result.conditional_warnings.extend(unrendered::unapplied_level(environment, &error));
                     } else if is_judged && self.is_touched(environment, &environments, fork.or(tip)) {
-                        errors.push(error);
+                        if !self.add_stand_in(environment, &error, fork.or(tip), result) {
+                            errors.push(error);
+                        }
                     } else {
                         self.record_failure(environment, purpose, &error, result);
                     }
@@ -375,10 +377,11 @@ impl<'a> EnvironmentSearch<'a> {
     }
 }
 
-/// Whether a deployer needs values that are not in the repository, and registrar.yaml lists the same chart.
+/// Whether a deployer may need values that are not in the repository, and registrar.yaml lists the same chart.
 fn has_listed_stand_in(environment: &Environment, all: &[&Environment]) -> bool {
-    environment.deployer.as_ref().is_some_and(|deployer| !deployer.missing_values.is_empty())
-        && all.iter().any(|other| other.project_file.is_some() && other.root() == environment.root())
+    environment.deployer.as_ref().is_some_and(|deployer| {
+        deployer.is_generated || !deployer.missing_values.is_empty() || !deployer.unknown_values.is_empty()
+    }) && all.iter().any(|other| other.project_file.is_some() && other.root() == environment.root())
 }
 
 /// Whether both renderings succeeded, and have equal resources in the same order.

@@ -14,6 +14,7 @@ mod possible;
 pub mod review;
 mod revisions;
 mod selection;
+mod stand_in;
 pub mod units;
 pub mod unread;
 mod unrendered;
