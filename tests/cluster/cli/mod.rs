@@ -4,6 +4,7 @@ pub mod apply;
 pub mod cases;
 mod cluster;
 mod command_config;
+mod deployers;
 mod examples;
 mod init_registry;
 mod legacy_texts;

@@ -1,0 +1,131 @@
+//! An ApplicationSet is checked as the Applications that it generates.
+
+use rstest::rstest;
+
+use super::Expected::{Passed, Rejected, Skipped};
+use super::*;
+
+const LIST: &str = "list: {elements: [{env: dev}, {env: prod}]}";
+const DIRECTORIES: &str = "git: {directories: [{path: 'envs/*'}]}";
+const FILES: &str = "git: {files: [{path: 'envs/**/config.json'}]}";
+const CLUSTERS: &str = "clusters: {}";
+
+fn application_set(generator: &str, source: &str) -> String {
+    let is_go = source.contains("{{ .") || source.contains("{{ index");
+    let template = format!("metadata: {{name: orders}}, spec: {{source: {{path: chart, {source}}}}}");
+    let spec = format!("goTemplate: {is_go}, generators: [{{{generator}}}], template: {{{template}}}");
+    object("argoproj.io/v1alpha1", "ApplicationSet", "all", &spec)
+}
+
+#[rstest]
+#[case::list(LIST, "envs/{{env}}", Rejected)]
+#[case::default(LIST, r#"envs/{{ .stage | default "prod" }}"#, Rejected)]
+#[case::directories(DIRECTORIES, "{{path}}", Rejected)]
+#[case::segment(DIRECTORIES, "envs/{{ index .path.segments 1 }}", Rejected)]
+#[case::files(FILES, "envs/{{ .cluster.stage }}", Rejected)]
+#[case::clusters(CLUSTERS, "envs/{{metadata.labels.env}}", Rejected)]
+#[case::matrix(
+    "matrix: {generators: [{clusters: {}}, {git: {files: [{path: 'envs/{{name}}/config.json'}]}}]}",
+    "envs/{{name}}",
+    Rejected
+)]
+#[case::not_listed("list: {elements: [{env: dev}]}", "envs/{{env}}", Skipped("is not checked"))]
+#[case::not_selected(
+    "list: {elements: [{env: dev}, {env: prod}]}, selector: {matchLabels: {env: dev}}",
+    "envs/{{env}}",
+    Skipped("is not checked")
+)]
+#[case::excluded(
+    "git: {directories: [{path: envs/prod, exclude: true}, {path: 'envs/*'}]}",
+    "{{path}}",
+    Skipped("is not checked")
+)]
+#[tokio::test]
+async fn generator_selects_the_values(#[case] generator: &str, #[case] folder: &str, #[case] expected: Expected) {
+    let workspace = repository();
+    add_values_files(&workspace);
+    workspace.write("envs/prod/config.json", "\u{feff}{\"cluster\": {\"stage\": \"prod\"}}\r\n");
+    workspace
+        .write("set.yaml", application_set(generator, &format!("helm: {{valueFiles: ['/{folder}/values.yaml']}}")));
+    assert_removal(&workspace, expected).await;
+}
+
+#[rstest]
+#[case::known("list: {elements: [{level: FULL}]}", "parameters: [{name: level, value: '{{level}}'}]", Rejected)]
+#[case::values_of_clusters("clusters: {values: {level: FULL}}", "values: 'level: {{values.level}}'", Rejected)]
+#[case::unknown(CLUSTERS, "parameters: [{name: level, value: '{{metadata.labels.level}}'}]", Skipped(".Values.level"))]
+#[case::unknown_label(CLUSTERS, "valuesObject: {cluster: '{{name}}', image: '{{server}}'}", Passed)]
+#[case::function(LIST, "valuesObject: {level: '{{ .env | upper }}'}", Skipped(".Values.level"))]
+#[case::never_rendered(LIST, "valueFiles: [absent.yaml]", Skipped("absent.yaml"))]
+#[tokio::test]
+async fn generator_sets_a_value(#[case] generator: &str, #[case] helm: &str, #[case] expected: Expected) {
+    let workspace = repository();
+    workspace.write("set.yaml", application_set(generator, &format!("helm: {{{helm}}}")));
+    assert_removal(&workspace, expected).await;
+}
+
+#[tokio::test]
+async fn cluster_without_a_values_file_gets_the_defaults() {
+    let workspace = repository();
+    workspace.write("chart/values.yaml", "level: FULL\n");
+    workspace.write("chart/values-dev.yaml", "level: NONE\n");
+    let helm = "helm: {ignoreMissingValueFiles: true, valueFiles: ['values-{{name}}.yaml']}";
+    workspace.write("set.yaml", application_set(CLUSTERS, helm));
+    assert_removal(&workspace, Rejected).await;
+}
+
+#[rstest]
+#[case::revision(
+    r#"{"tag": "v2", "file": "order.avsc"}"#,
+    Skipped("config.json:1:1: warning[FileSkipped]: this revision")
+)]
+#[case::text(r#"{"tag": "v1", "file": "short.avsc"}"#, Rejected)]
+#[case::unrelated(r#"{"tag": "v1", "file": "order.avsc", "owner": "sales"}"#, Passed)]
+#[tokio::test]
+async fn only_the_generators_file_changes(#[case] config: &str, #[case] expected: Expected) {
+    let workspace = repository();
+    workspace.write("chart/templates/schema.yaml", TEMPLATE.replace(r#""order.avsc""#, ".Values.file"));
+    workspace.write("chart/short.avsc", record("Order", "id:string"));
+    workspace.write("envs/prod/config.json", r#"{"tag": "v1", "file": "order.avsc"}"#);
+    let source = "targetRevision: '{{tag}}', helm: {valuesObject: {level: FULL, file: '{{file}}'}}";
+    workspace.write("set.yaml", application_set(FILES, source));
+    workspace.commit();
+
+    workspace.write("envs/prod/config.json", config);
+
+    assert_result(&check(&workspace).await, expected);
+}
+
+#[rstest]
+#[case::deployed(true, Rejected)]
+#[case::maybe_deployed(false, Skipped("no environment reads this level FULL"))]
+#[tokio::test]
+async fn values_of_another_chart_set_the_global_level(#[case] has_set: bool, #[case] expected: Expected) {
+    let workspace = repository();
+    workspace.write("chart/templates/schema.yaml", TEMPLATE.replace("compatibility: {{ .Values.level }}", ""));
+    workspace.write("platform/Chart.yaml", "apiVersion: v2\nname: platform\nversion: 1.0.0\n");
+    workspace.write("platform/values.yaml", "level: BACKWARD\n");
+    workspace.write("platform/values-prod.yaml", "level: FULL\n");
+    let spec = "urls: ['http://registry.test'], global: {compatibility: '{{ .Values.level }}'}";
+    let registry = object("schemaregistrar.dev/v1alpha1", "SchemaRegistry", "default", spec);
+    workspace.write("platform/templates/registry.yaml", registry);
+    if has_set {
+        let set = application_set(CLUSTERS, "helm: {valueFiles: ['values-{{name}}.yaml']}");
+        workspace.write("set.yaml", set.replace("path: chart", "path: platform"));
+    }
+    assert_removal(&workspace, expected).await;
+}
+
+#[tokio::test]
+async fn apply_refuses_an_unknown_value() {
+    let workspace = repository();
+    workspace.write("set.yaml", application_set(CLUSTERS, "helm: {valuesObject: {level: '{{name}}'}}"));
+    workspace.commit();
+    let fake = test_support::fake::Fake::start(test_support::fake::Flavour::Confluent).await;
+
+    let ran =
+        bash(&workspace, "schema-registrar apply --render --new-registry --registry $URL", &[("URL", &fake.url())])
+            .await;
+
+    assert!(ran.code == 2 && ran.stdout.contains("a variable without a value"), "{}", ran.stdout);
+}
