@@ -33,7 +33,11 @@ use crate::repository::tree::disk::Disk;
 
 /// Runs `check` or `plan`, and returns its report.
 pub fn run(options: &Options, is_plan: bool, connect: &dyn Connect) -> Result<Report, CommandError> {
-    let disk = Disk::excluding_path(options.against.as_deref().map(paths::absolute));
+    let mut disk = Disk::excluding_path(options.against.as_deref().map(paths::absolute));
+    if options.against_git.is_some() {
+        let checked = options.paths.first().map_or(paths::current_directory(), |path| path);
+        disk = disk.with_absent_files(&paths::absolute(checked))?;
+    }
     let input = input::read_input(options, &disk, options.asks_a_registry(is_plan))?;
     let review = Review { options, is_plan, connect, disk: &disk, input: &input };
     let mut report = review.report_on_all()?;

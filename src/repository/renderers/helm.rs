@@ -109,7 +109,6 @@ fn value_files(environment: &Environment) -> impl Iterator<Item = &PathBuf> {
 /// The tree that a values file is read from. An earlier revision borrows one that git ignores, such as decrypted
 /// secrets, unless it has a schema: that would only be compared with itself.
 fn tree_with_values<'a>(file: &Path, request: &Request<'a>) -> Result<&'a dyn Tree, String> {
-    static WORKING_TREE: Disk = Disk::WHOLE;
     let (name, tree) = (paths::display(file), request.files.tree);
     if request.files.has_file(file) {
         let may_be_read = request.is_earlier
@@ -119,8 +118,8 @@ fn tree_with_values<'a>(file: &Path, request: &Request<'a>) -> Result<&'a dyn Tr
             .then_some(tree)
             .ok_or(format!("its values file {name} leads outside the repository; commit the file itself"));
     }
-    match WORKING_TREE.text(file, 1).and_then(Result::ok).filter(|_| request.is_earlier) {
-        Some(text) if embedded::find_texts(file, &text).is_empty() => Ok(&WORKING_TREE),
+    match Disk::WHOLE.text(file, 1).and_then(Result::ok).filter(|_| request.is_earlier) {
+        Some(text) if embedded::find_texts(file, &text).is_empty() => Ok(Disk::WHOLE),
         Some(_) => Err(format!("{name} has a schema, but is not in git; commit it")),
         None => Err(format!("its values file {name} does not exist; correct the path")),
     }

@@ -1,7 +1,7 @@
 //! The files of a git commit, with symbolic links and submodules followed.
 
 use std::cell::RefCell;
-use std::collections::{BTreeMap, HashMap};
+use std::collections::{BTreeMap, HashMap, HashSet};
 use std::io;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
@@ -46,6 +46,11 @@ impl Commit {
             commit.add_repository(top, hash)?;
         }
         Ok(commit)
+    }
+
+    pub fn with_only(mut self, files: &HashSet<PathBuf>) -> Commit {
+        self.nodes.retain(|path, _| files.contains(path));
+        self
     }
 
     fn add_repository(&mut self, top: &Path, hash: &str) -> Result<(), CommandError> {

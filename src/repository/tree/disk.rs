@@ -4,7 +4,9 @@ use std::collections::HashSet;
 use std::io;
 use std::path::{Path, PathBuf};
 
-use super::{Entry, Listing, Omission, Tree, git};
+use super::commit::Commit;
+use super::{Entry, Listing, Omission, Tree, git, sparse};
+use crate::repository::error::CommandError;
 use crate::repository::formats::file_names::is_candidate;
 use crate::repository::formats::source::{InputError, decode_text, display_name, is_standard_input, read_bytes};
 use crate::repository::paths;
@@ -15,6 +17,8 @@ pub struct Disk {
     mount: Option<(PathBuf, PathBuf)>,
     /// A base directory to skip, because it lies among the checked files.
     excluded: Option<PathBuf>,
+    /// The files outside a sparse checkout.
+    absent: Option<Commit>,
 }
 
 /// What a walk does with the files that git ignores.
@@ -26,15 +30,38 @@ enum IgnoredFiles {
 
 impl Disk {
     /// All files, under their own paths.
-    pub const WHOLE: Disk = Disk { mount: None, excluded: None };
+    pub const WHOLE: &'static Disk = &Disk { mount: None, excluded: None, absent: None };
 
     /// Shows the files of `copy` under the paths of `original`, and nothing else.
     pub fn mounted(original: PathBuf, copy: PathBuf) -> Disk {
-        Disk { mount: Some((original, copy)), excluded: None }
+        Disk { mount: Some((original, copy)), excluded: None, absent: None }
     }
 
     pub fn excluding_path(base: Option<PathBuf>) -> Disk {
-        Disk { mount: None, excluded: base }
+        Disk { mount: None, excluded: base, absent: None }
+    }
+
+    /// Also shows the files that a sparse checkout of the repository at `path` leaves out.
+    pub fn with_absent_files(self, path: &Path) -> Result<Disk, CommandError> {
+        Ok(Disk { absent: sparse::absent_files(path)?, ..self })
+    }
+
+    fn list_on_disk(&self, path: &Path) -> Result<Listing, InputError> {
+        let Some(root) = self.path_on_disk(path).filter(|actual| actual.exists() || is_standard_input(actual)) else {
+            return Ok(Listing::new());
+        };
+        if is_standard_input(&root) || !root.is_dir() {
+            // A named pipe is read too, as in `<(kustomize build)`.
+            let named =
+                if is_standard_input(&root) { Entry::omitted(&root, Omission::Special) } else { file_entry(&root) };
+            return Ok([(path.to_owned(), Entry { omission: None, ..named })].into());
+        }
+        let mut listing = self.walk(&root, IgnoredFiles::Omit)?;
+        // If git ignores every candidate, the user named a build output directory on purpose, so list it anyway.
+        if !listing.iter().any(|(path, entry)| entry.omission.is_none() && is_candidate(path)) {
+            listing = self.walk(&root, IgnoredFiles::Include)?;
+        }
+        Ok(listing.into_iter().map(|(path, entry)| (self.path_in_working_tree(&path), entry)).collect())
     }
 
     fn path_on_disk(&self, path: &Path) -> Option<PathBuf> {
@@ -189,44 +216,41 @@ fn file_entry(path: &Path) -> Entry {
 
 impl Tree for Disk {
     fn list(&self, path: &Path) -> Result<Listing, InputError> {
-        let Some(root) = self.path_on_disk(path).filter(|actual| actual.exists() || is_standard_input(actual)) else {
-            return Ok(Listing::new());
-        };
-        if is_standard_input(&root) || !root.is_dir() {
-            // A named pipe is read too, as in `<(kustomize build)`.
-            let named =
-                if is_standard_input(&root) { Entry::omitted(&root, Omission::Special) } else { file_entry(&root) };
-            return Ok([(path.to_owned(), Entry { omission: None, ..named })].into());
+        let mut listing = self.list_on_disk(path)?;
+        if let Some(absent) = &self.absent {
+            listing.extend(absent.list(path)?.into_iter().filter(|(_, entry)| entry.omission.is_none()));
         }
-        let mut listing = self.walk(&root, IgnoredFiles::Omit)?;
-        // If git ignores every candidate, the user named a build output directory on purpose, so list it anyway.
-        if !listing.iter().any(|(path, entry)| entry.omission.is_none() && is_candidate(path)) {
-            listing = self.walk(&root, IgnoredFiles::Include)?;
-        }
-        Ok(listing.into_iter().map(|(path, entry)| (self.path_in_working_tree(&path), entry)).collect())
+        Ok(listing)
     }
 
     fn file(&self, path: &Path) -> Option<Entry> {
-        Some(file_entry(&self.path_on_disk(path)?)).filter(|entry| entry.omission.is_none())
+        let on_disk = Some(file_entry(&self.path_on_disk(path)?)).filter(|entry| entry.omission.is_none());
+        on_disk.or_else(|| self.absent.as_ref()?.file(path))
     }
 
     fn has_file(&self, path: &Path) -> bool {
         self.path_on_disk(path).is_some_and(|actual| actual.is_file())
+            || self.absent.iter().any(|absent| absent.has_file(path))
     }
 
     fn read(&self, entry: &Entry, limit: u64) -> io::Result<Vec<u8>> {
-        read_bytes(&entry.real, limit)
+        match &self.absent {
+            Some(absent) if entry.id.is_some() => absent.read(entry, limit),
+            _ => read_bytes(&entry.real, limit),
+        }
     }
 
     fn text(&self, path: &Path, mib: u64) -> Option<Result<String, InputError>> {
-        let actual = self.path_on_disk(path).filter(|actual| actual.is_file())?;
+        let Some(actual) = self.path_on_disk(path).filter(|actual| actual.is_file()) else {
+            return self.absent.as_ref()?.text(path, mib);
+        };
         let bytes = read_bytes(&actual, (mib << 20) + 1)
             .map_err(|error| InputError::Unreadable { file: self.name(path), error });
         Some(bytes.and_then(|bytes| decode_text(self.name(path), &bytes, mib)))
     }
 
     fn on_disk(&self, path: &Path) -> Option<PathBuf> {
-        self.path_on_disk(path)
+        self.path_on_disk(path).filter(|_| self.absent.is_none())
     }
 
     fn walk_files(&self, directory: &Path) -> Vec<PathBuf> {
@@ -236,7 +260,8 @@ impl Tree for Disk {
         let walk = ignore::WalkBuilder::new(root).hidden(false).ignore(false).filter_entry(is_walked).build();
         // Unlike `list`, this skips an unreadable directory without an error.
         let files = walk.filter_map(Result::ok).filter(|entry| entry.file_type().is_some_and(|kind| !kind.is_dir()));
-        files.map(|entry| self.path_in_working_tree(entry.path())).collect()
+        let absent = self.absent.iter().flat_map(|absent| absent.walk_files(directory));
+        files.map(|entry| self.path_in_working_tree(entry.path())).chain(absent).collect()
     }
 
     fn name(&self, path: &Path) -> String {

@@ -4,6 +4,7 @@ pub mod changes;
 pub mod commit;
 pub mod disk;
 pub mod git;
+mod sparse;
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
