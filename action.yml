@@ -5,8 +5,8 @@ inputs:
     description: Files or directories, one per line.
     default: .
   base:
-    description: The git revision to compare with. Check out with fetch-depth 0.
-    default: ${{ github.event.pull_request.base.sha || github.event.merge_group.base_sha || github.event.before }}
+    description: The git revision to compare with. By default, the event decides. Check out with fetch-depth 0.
+    default: (event)
   registry:
     description: A registry URL to check against. Credentials come from SCHEMA_REGISTRAR_* variables.
   applied-ref:
@@ -56,7 +56,16 @@ runs:
         ENVIRONMENT: ${{ inputs.environment }}
         FAIL_ON: ${{ inputs.fail-on }}
         DEFAULT_BRANCH: ${{ github.event.repository.default_branch }}
+        TARGET_BRANCH: ${{ github.event.pull_request.base.ref }}
+        PULL_REQUEST_HEAD: ${{ github.event.pull_request.head.sha }}
+        BEFORE: ${{ github.event.merge_group.base_sha || github.event.before }}
       run: |
+        # In a container job, another user owns the checkout. This trusts it for the present step only.
+        count=${GIT_CONFIG_COUNT:-0}
+        export "GIT_CONFIG_KEY_$count=safe.directory" "GIT_CONFIG_VALUE_$count=$GITHUB_WORKSPACE" GIT_CONFIG_COUNT=$((count + 1))
+        if [ "$BASE" = "(event)" ]; then
+          BASE=$(bash "$GITHUB_ACTION_PATH/scripts/action-base.sh")
+        fi
         # The first push of a branch has no previous commit, so it is compared with the default branch.
         wanted=$BASE
         if [[ $BASE =~ ^0+$ ]]; then

@@ -20,7 +20,13 @@ schemas:
     # The target branch may have gained a stricter level since this branch left it, so its tip is the base.
     - |
       set -o pipefail
-      git fetch --quiet origin "$CI_MERGE_REQUEST_TARGET_BRANCH_NAME"
+      # In a fork's pipeline, origin is the fork, whose branch may be outdated.
+      target=origin
+      if [ "$CI_MERGE_REQUEST_PROJECT_URL" != "$CI_PROJECT_URL" ]; then
+        target=$CI_MERGE_REQUEST_PROJECT_URL.git
+      fi
+      git -c credential.helper='!f() { echo username=gitlab-ci-token; echo "password=$CI_JOB_TOKEN"; }; f' \
+        fetch --quiet "$target" "$CI_MERGE_REQUEST_TARGET_BRANCH_NAME"
       schema-registrar check --render --against-git FETCH_HEAD -o junit | tee schemas.xml
   artifacts:
     when: always

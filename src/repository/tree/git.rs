@@ -21,14 +21,23 @@ fn git_error(error: io::Error) -> CommandError {
     CommandError::Git(format!("{error}; check that git is installed"))
 }
 
-/// Runs git in a directory, and returns its output. The error has the first line of git's message.
+/// Runs git in a directory, and returns its output.
 pub fn run(directory: &Path, arguments: &[&str]) -> Result<String, CommandError> {
     let output = git_command(directory).args(arguments).output().map_err(git_error)?;
     if !output.status.success() {
         let message = String::from_utf8_lossy(&output.stderr);
-        return Err(CommandError::Git(message.lines().next().unwrap_or("failed").to_owned()));
+        return Err(CommandError::Git(summary_of(&message)));
     }
     Ok(String::from_utf8_lossy(&output.stdout).trim_end_matches('\n').to_owned())
+}
+
+/// The first line of git's message, and its remedy for a repository of another user.
+fn summary_of(message: &str) -> String {
+    let first = message.lines().next().unwrap_or("failed");
+    match message.lines().skip(1).find(|line| line.contains("safe.directory")) {
+        Some(command) => format!("{first}; if you trust it, run: {}", command.trim()),
+        None => first.to_owned(),
+    }
 }
 
 /// The top directory of the repository that holds a path. A submodule of the current repository counts as part of it.

@@ -2,6 +2,7 @@
 
 pub mod apply;
 pub mod cases;
+mod ci_events;
 mod cluster;
 mod command_config;
 mod deployers;

@@ -183,8 +183,6 @@ async fn github_action_fetches_the_base_of_a_push(#[case] is_new_branch: bool) {
     it.git("checkout --quiet FETCH_HEAD");
 
     let action: Value = serde_saphyr::from_str(include_str!("../../../../action.yml")).unwrap();
-    let default = action["inputs"]["base"]["default"].as_str().unwrap();
-    assert!(default.contains("github.event.before") && default.contains("merge_group.base_sha"));
     let base = if is_new_branch { "0".repeat(40) } else { origin.read(".git/refs/heads/trunk").trim().to_owned() };
     let directory = std::path::Path::new(env!("CARGO_BIN_EXE_schema-registrar")).parent().unwrap();
     let mut shell = Command::new("bash");
