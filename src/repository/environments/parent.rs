@@ -240,6 +240,10 @@ impl ParentReader<'_> {
 
 /// Whether a file may declare an object, directly or with a kustomize generator.
 fn may_declare(text: &str, wanted: ObjectName<'_>) -> bool {
+    // Each deployer has the kind and the name in its `sourceRef`.
+    if wanted.kind == "GitRepository" && !text.contains("source.toolkit.fluxcd.io") {
+        return false;
+    }
     text.contains(wanted.name) && (text.contains(&format!("kind: {}", wanted.kind)) || text.contains("Generator:"))
 }
 
