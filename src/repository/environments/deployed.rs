@@ -11,7 +11,7 @@ use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
 use super::parent::{ParentEnvironment, ParentReader};
-use crate::repository::deployers::object::{may_deploy_a_directory, may_have_deployer, may_name_local_chart};
+use crate::repository::deployers::object::{may_deploy_a_directory, may_have_deployer};
 use crate::repository::deployers::surroundings::{Applied, Repository};
 use crate::repository::formats::document::{self, Document};
 use crate::repository::paths;
@@ -164,20 +164,11 @@ impl DeployerSearch<'_> {
         may_have_deployer(&self.files.text(file))
     }
 
-    /// Whether an environment may apply further files of this repository. Most HelmReleases have a remote chart.
+    /// Whether an environment may apply further files of this repository.
     fn has_deployers(&self, environment: &Environment, inputs: &Inputs) -> bool {
-        let texts: Vec<_> = inputs.files.iter().map(|file| self.files.text(file)).collect();
-        if !texts.iter().any(|text| may_have_deployer(text)) {
-            return false;
-        }
-        let is_local = |path: &str| {
-            let directory = paths::normalize(&self.top.join(path.trim_start_matches('/')));
-            self.files.has_file(&directory.join(chart::FILE_NAME))
-        };
-        let patches = environment.settings.kustomization.get("patches");
-        environment.chart.is_some()
-            || texts.iter().any(|text| may_deploy_a_directory(text) || may_name_local_chart(text, is_local))
-            || patches.is_some_and(|patches| may_name_local_chart(&patches.to_string(), is_local))
+        let any_input = |test: fn(&str) -> bool| inputs.files.iter().any(|file| test(&self.files.text(file)));
+        any_input(may_deploy_a_directory)
+            || (any_input(may_have_deployer) && self.may_release_local_chart(environment, inputs))
     }
 
     /// Whether a file has a deployer that may patch our resources, and is not valid YAML.
@@ -278,11 +269,12 @@ impl DeployerSearch<'_> {
                 *number += 1;
                 let mut id = parent.id.clone();
                 id.extend([object_id(document), format!("source {number} of {:?}", applied.generated_name)]);
-                let environment = self.with_deployer(applied, document, id.clone(), parent, &referenced_files);
+                let mut environment = self.with_deployer(applied, document, id.clone(), parent, &referenced_files);
                 let inputs = Rc::new(inputs_of(&environment, self.files));
                 if self.is_left_out(&environment, &inputs) {
                     continue;
                 }
+                self.drop_patches_of_remote_releases(&mut environment, &inputs);
                 // If `parent` is the root, this deployer starts a branch.
                 let branch = child_of_root.map_or(id, |ancestor| ancestor.id.clone());
                 let has_deployers = self.has_deployers(&environment, &inputs);

@@ -10,6 +10,7 @@ mod names;
 mod other_tools;
 mod parent;
 pub mod relevance;
+mod remote_releases;
 pub mod render;
 mod sources;
 pub mod suggestion;

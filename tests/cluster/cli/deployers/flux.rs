@@ -98,8 +98,10 @@ async fn level_of_another_cluster_is_reported_as_assumed() {
 #[tokio::test]
 async fn releases_of_remote_charts_are_not_rendered() {
     let workspace = Workspace::new();
-    let deployers = [("a", "apps"), ("b", "apps"), ("c", "other")]
-        .map(|(name, path)| kustomization(name, &format!("path: {path}, postBuild: {{substitute: {{NAME: {name}}}}}")));
+    let deployers = [("a", "apps"), ("b", "apps"), ("c", "other")].map(|(name, path)| {
+        let patch = format!("{{target: {{kind: HelmRelease}}, patch: '- {{op: add, path: /spec/{name}, value: 1}}'}}");
+        kustomization(name, &format!("path: {path}, patches: [{patch}], postBuild: {{substitute: {{NAME: {name}}}}}"))
+    });
     workspace.write("cluster/all.yaml", deployers.concat());
     let spec = format!("chart: {{spec: {{chart: ./remote, {SOURCE}}}}}");
     workspace.write("other/release.yaml", object("helm.toolkit.fluxcd.io/v2", "HelmRelease", "remote", &spec));
