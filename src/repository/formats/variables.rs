@@ -14,6 +14,9 @@ const ESCAPE: &str = "$$";
 
 pub const PLACEHOLDER_PREFIX: &str = "var-";
 
+/// Stands for a value that only Argo CD knows. It is the placeholder of `${ARGOCD}`.
+pub const UNKNOWN_WORD: &str = "var-argocd";
+
 /// The JSON pointers of the fields that hold a level.
 const LEVELS: [&str; 2] = ["/spec/compatibility", "/spec/global/compatibility"];
 
@@ -117,8 +120,8 @@ fn replace_in_field(key: &str, value: &mut Value) -> Vec<String> {
         Value::Array(items) => {
             items.iter_mut().enumerate().flat_map(|(index, item)| below(&index, replace_in_field(key, item))).collect()
         }
-        Value::String(text) if text.contains("${") => {
-            *value = stand_in(key, text);
+        Value::String(text) if text.contains("${") || text.contains(UNKNOWN_WORD) => {
+            *value = stand_in(key, &text.replace(UNKNOWN_WORD, "${ARGOCD}"));
             vec![String::new()]
         }
         _ => Vec::new(),

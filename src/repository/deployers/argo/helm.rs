@@ -6,10 +6,13 @@ use std::sync::LazyLock;
 use regex::{Captures, Regex};
 use serde_json::Value;
 
+use super::partial_values::{
+    keeps_default, note_unknown, parse, path_of_section, top_level_sections, with_marks_for_secrets,
+    with_words_for_marks,
+};
 use super::path_pattern::{Asterisk, PathPattern, is_glob};
 use super::{sources_of, unknown};
 use crate::repository::deployers::surroundings::{Applied, Surroundings, items, name_in, scalar_text};
-use crate::repository::formats::document::parse_values_leniently;
 use crate::repository::renderers::definition::Environment;
 
 pub struct HelmSource<'a> {
@@ -75,7 +78,7 @@ impl HelmSource<'_> {
 
         for (name, path) in names.iter().zip(&listed) {
             let Some(path) = path else {
-                applied.missing_values.push(format!("values file {name:?}"));
+                applied.missing_values.push(format!("values file {:?}", unknown::replace(name, |_| "*".to_owned())));
                 continue;
             };
             if is_glob(without_secrets_scheme(name)) {
@@ -121,15 +124,21 @@ impl HelmSource<'_> {
             applied.environment.settings.values.push(text);
             return;
         }
-        match parse(&text) {
-            Some(values) => self.add_values(values, applied),
-            None => applied.unknown_values.push(".Values".to_owned()),
+        let parse_certain = |text: &str| parse(text).filter(|_| !text.contains(unknown::LINE));
+        if let Some(values) = parse_certain(&text) {
+            return self.add_values(values, applied);
+        }
+        for section in top_level_sections(&text) {
+            match parse_certain(&section) {
+                Some(values) => self.add_values(values, applied),
+                None => applied.unknown_values.push(path_of_section(&section)),
+            }
         }
     }
 
     fn add_values(&self, mut values: Value, applied: &mut Applied) {
         note_unknown(&mut values, ".Values", &self.default_values(), &mut applied.unknown_values);
-        applied.environment.settings.values.push(values.to_string());
+        applied.environment.settings.values.push(with_words_for_marks(&values.to_string()));
     }
 
     fn add_parameters(&self, applied: &mut Applied) {
@@ -145,7 +154,8 @@ impl HelmSource<'_> {
                     continue;
                 }
             }
-            applied.environment.settings.parameters.push(set_flag(&key, &value, parameter["forceString"] == true));
+            let flag = set_flag(&key, &with_words_for_marks(&value), parameter["forceString"] == true);
+            applied.environment.settings.parameters.push(flag);
         }
 
         for parameter in items(&helm["fileParameters"]) {
@@ -189,40 +199,6 @@ fn without_secrets_scheme(name: &str) -> &str {
         Some((scheme, rest)) if scheme.starts_with("secrets") => rest.rsplit('?').next().unwrap_or(rest),
         _ => name,
     }
-}
-
-/// None unless the text is a mapping.
-fn parse(text: &str) -> Option<Value> {
-    parse_values_leniently(text).ok()?.pop().filter(Value::is_object)
-}
-
-fn with_marks_for_secrets(values: Value) -> Value {
-    match values {
-        Value::Object(members) => {
-            members.into_iter().map(|(key, value)| (key, with_marks_for_secrets(value))).collect()
-        }
-        Value::Array(items) => items.into_iter().map(with_marks_for_secrets).collect(),
-        Value::String(text) if text.starts_with("ENC[") => unknown::mark("secret").into(),
-        other => other,
-    }
-}
-
-/// Adds the path of each unknown value to `found`, and removes those that keep their default.
-fn note_unknown(values: &mut Value, path: &str, defaults: &Value, found: &mut Vec<String>) {
-    let Value::Object(members) = values else {
-        found.extend(unknown::is_in(&scalar_text(values)).then(|| path.to_owned()));
-        return;
-    };
-    members.retain(|key, value| {
-        found.extend(unknown::is_in(key).then(|| path.to_owned()));
-        note_unknown(value, &format!("{path}.{key}"), &defaults[key], found);
-        !keeps_default(&scalar_text(value), &defaults[key])
-    });
-}
-
-/// A chart's default has the right type, so it stands in for an unknown value better than a mark does.
-fn keeps_default(value: &str, default: &Value) -> bool {
-    unknown::is_all_of(value) && !default.is_null() && default != ""
 }
 
 /// Argo CD escapes the commas of a value, unless it is a list in braces.

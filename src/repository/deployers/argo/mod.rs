@@ -3,6 +3,7 @@
 pub mod application_set;
 mod generators;
 mod helm;
+mod partial_values;
 mod path_guesses;
 mod path_pattern;
 mod placeholders;

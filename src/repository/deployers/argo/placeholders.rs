@@ -1,6 +1,6 @@
 //! Fills in the placeholders of an ApplicationSet, such as `{{env}}` or `{{ .path.basename }}`. No IO.
 //!
-//! Of Go's templates it reads fields, `index` and `default`. Anything else is an unknown value.
+//! Of Go's templates it reads fields, `index`, `default` and `lower`. Anything else is an unknown value.
 
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
@@ -47,21 +47,17 @@ impl Parameters {
 
     pub fn fill_text(&self, text: &str, syntax: Syntax) -> String {
         static PLAIN: LazyLock<Option<Regex>> = LazyLock::new(|| Regex::new(r"\{\{([^{}]*)\}\}").ok());
-        // A condition or a loop extends to the last `end`, and has no group.
-        static GO: LazyLock<Option<Regex>> = LazyLock::new(|| {
-            Regex::new(r"(?s)\{\{-?\s*(?:if|range|with)\b.*\bend\s*-?\}\}|(?:\s*\{\{-|\{\{)(.*?)(?:-\}\}\s*|\}\})").ok()
-        });
-        let value_of = |found: &Captures<'_>| {
-            let Some(expression) = found.get(1).map(|group| group.as_str().trim()) else {
-                return unknown::mark("condition");
-            };
-            match syntax {
-                Syntax::Plain => self.get(expression).unwrap_or_else(|| found[0].to_owned()),
-                Syntax::Go => self.evaluate(expression).unwrap_or_else(|| unknown::mark(expression)),
-            }
-        };
-        let pattern = if syntax == Syntax::Go { &*GO } else { &*PLAIN };
-        pattern.as_ref().map_or_else(|| text.to_owned(), |pattern| pattern.replace_all(text, value_of).into_owned())
+        static GO: LazyLock<Option<Regex>> =
+            LazyLock::new(|| Regex::new(r"(?s)(?:(\s*)\{\{-|\{\{)(.*?)(?:-\}\}(\s*)|\}\})").ok());
+        if syntax == Syntax::Plain {
+            return replace_all(&PLAIN, text, |found| self.get(found[1].trim()).unwrap_or_else(|| found[0].to_owned()));
+        }
+        replace_all(&GO, &without_blocks(text), |found| {
+            let expression = found[2].trim();
+            // An unknown expression may print whole lines, so it stays on its own line.
+            let space = |group| found.get(group).map_or("", |space| space.as_str());
+            self.evaluate(expression).unwrap_or_else(|| [space(1), &unknown::mark(expression), space(3)].concat())
+        })
     }
 
     /// None if the parameter certainly does not exist.
@@ -79,9 +75,50 @@ impl Parameters {
                 let value = self.get(&path_of(reference)?).filter(|value| !value.is_empty());
                 value.or_else(|| unquoted(default).map(str::to_owned).or_else(|| self.evaluate(default)))
             }
+            [field, "|", "lower"] | ["lower", field] => self
+                .values
+                .get(&path_of(&[field])?)
+                .filter(|value| !unknown::is_in(value))
+                .map(|value| value.to_lowercase()),
             reference => Some(self.get(&path_of(reference)?).unwrap_or_else(|| "<no value>".to_owned())),
         }
     }
+}
+
+/// Marks each condition and loop as unknown. One of several lines keeps its keys, with a mark on each line.
+fn without_blocks(text: &str) -> String {
+    static CONTROL: LazyLock<Option<Regex>> =
+        LazyLock::new(|| Regex::new(r"(?s)\{\{-?\s*(if|range|with|else|end)\b.*?\}\}").ok());
+    let masked = |block: &str| {
+        if !block.contains('\n') {
+            return unknown::mark(block);
+        }
+        let body = replace_all(&CONTROL, block, |_| String::new());
+        let marked =
+            |line: &str| if line.trim().is_empty() { String::new() } else { format!("{line} {}", unknown::LINE) };
+        body.split('\n').map(marked).collect::<Vec<_>>().join("\n")
+    };
+
+    let mut result = String::new();
+    let mut copied = 0;
+    let mut open_blocks = Vec::new();
+    for action in CONTROL.iter().flat_map(|pattern| pattern.captures_iter(text)) {
+        let span = action.get_match().range();
+        if !matches!(&action[1], "else" | "end") {
+            open_blocks.push(span.start);
+        } else if &action[1] == "end"
+            && let Some(start) = open_blocks.pop()
+            && open_blocks.is_empty()
+        {
+            result.extend([&text[copied..start], &masked(&text[start..span.end])]);
+            copied = span.end;
+        }
+    }
+    result + &text[copied..]
+}
+
+fn replace_all(pattern: &Option<Regex>, text: &str, replacement: impl Fn(&Captures<'_>) -> String) -> String {
+    pattern.as_ref().map_or_else(|| text.to_owned(), |pattern| pattern.replace_all(text, replacement).into_owned())
 }
 
 /// The parameter that `.a.b` or `index .a "b"` names.
@@ -134,7 +171,7 @@ mod tests {
     #[case::default_is_a_field(Go, "{{ default .a.b .other }}", false, "x")]
     #[case::default_may_be_unused(Go, r#"{{ .other | default "y" }}"#, true, "${ARGOCD_other}")]
     #[case::function(Go, "{{upper .a}}", false, "${ARGOCD_upper__a}")]
-    #[case::condition(Go, "{{ if .a }}1{{ else }}2{{ end }}/{{ .a.b }}", false, "${ARGOCD_condition}/x")]
+    #[case::condition(Go, "{{if .a}}1{{end}}/{{ .a.b }}", false, "${ARGOCD___if__a__1__end__}/x")]
     fn placeholder(#[case] syntax: Syntax, #[case] text: &str, #[case] is_open: bool, #[case] expected: &str) {
         let mut parameters = Parameters { is_open, ..Parameters::default() };
         parameters.add("", &json!({"a": {"b": "x"}, "list": [7, 8]}));

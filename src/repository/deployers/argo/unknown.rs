@@ -8,6 +8,9 @@ use regex::{Captures, Regex};
 
 const PREFIX: &str = "${ARGOCD_";
 
+/// Ends a line of YAML that may be absent or repeated.
+pub const LINE: &str = "${ARGOCD_CONDITIONAL_LINE}";
+
 pub fn mark(name: &str) -> String {
     format!("{PREFIX}{}}}", name.replace(|letter: char| !letter.is_ascii_alphanumeric(), "_"))
 }

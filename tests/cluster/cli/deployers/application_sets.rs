@@ -11,7 +11,7 @@ const FILES: &str = "git: {files: [{path: 'envs/**/config.json'}]}";
 const CLUSTERS: &str = "clusters: {}";
 
 fn application_set(generator: &str, source: &str) -> String {
-    let is_go = source.contains("{{ .") || source.contains("{{ index");
+    let is_go = ["{{ .", "{{ index", "{{-"].iter().any(|start| source.contains(start));
     let template = format!("metadata: {{name: orders}}, spec: {{source: {{path: chart, {source}}}}}");
     let spec = format!("goTemplate: {is_go}, generators: [{{{generator}}}], template: {{{template}}}");
     object("argoproj.io/v1alpha1", "ApplicationSet", "all", &spec)
@@ -20,6 +20,7 @@ fn application_set(generator: &str, source: &str) -> String {
 #[rstest]
 #[case::list(LIST, "envs/{{env}}", Rejected)]
 #[case::default(LIST, r#"envs/{{ .stage | default "prod" }}"#, Rejected)]
+#[case::lower("list: {elements: [{env: DEV}]}", "envs/{{ .env | lower }}", Skipped("is not checked"))]
 #[case::directories(DIRECTORIES, "{{path}}", Rejected)]
 #[case::segment(DIRECTORIES, "envs/{{ index .path.segments 1 }}", Rejected)]
 #[case::files(FILES, "envs/{{ .cluster.stage }}", Rejected)]
@@ -56,6 +57,13 @@ async fn generator_selects_the_values(#[case] generator: &str, #[case] folder: &
 #[case::unknown(CLUSTERS, "parameters: [{name: level, value: '{{metadata.labels.level}}'}]", Skipped(".Values.level"))]
 #[case::unknown_label(CLUSTERS, "valuesObject: {cluster: '{{name}}', image: '{{server}}'}", Passed)]
 #[case::function(LIST, "valuesObject: {level: '{{ .env | upper }}'}", Skipped(".Values.level"))]
+#[case::conditional_level(LIST, r#"values: "a: 1\n{{- if .a }}\nlevel: FULL\n{{- end }}""#, Skipped(".Values.level"))]
+#[case::between_conditions(
+    LIST,
+    r#"values: "a: {{- if .a }} 1{{ end }}\nlevel: FULL\n{{- if .b }}\nb: 1\n{{- end }}""#,
+    Rejected
+)]
+#[case::computed_keys(LIST, r#"values: "a: 1\n{{- toYaml .more | nindent 0 }}""#, Skipped(".Values "))]
 #[case::never_rendered(LIST, "valueFiles: [absent.yaml]", Skipped("absent.yaml"))]
 #[tokio::test]
 async fn generator_sets_a_value(#[case] generator: &str, #[case] helm: &str, #[case] expected: Expected) {
@@ -128,4 +136,13 @@ async fn apply_refuses_an_unknown_value() {
             .await;
 
     assert!(ran.code == 2 && ran.stdout.contains("a variable without a value"), "{}", ran.stdout);
+}
+
+#[tokio::test]
+async fn unknown_value_without_a_default_renders() {
+    let workspace = repository();
+    let template = r#"{kind: Service, spec: {region: {{ required "a region" .Values.region }} }}"#;
+    workspace.write("chart/templates/other.yaml", template);
+    workspace.write("set.yaml", application_set(CLUSTERS, "helm: {valuesObject: {region: '{{name}}'}}"));
+    assert_removal(&workspace, Passed).await;
 }
