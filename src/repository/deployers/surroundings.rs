@@ -24,6 +24,8 @@ pub struct Applied {
     pub environment: Environment,
     /// The name of the Application, if an ApplicationSet generates it.
     pub generated_name: Option<String>,
+    /// Whether its ApplicationSet also has Applications that cannot be followed.
+    pub may_apply_more: bool,
     /// The name of its Flux source.
     pub source: Option<String>,
     /// The ConfigMaps and Secrets that it reads, and that the repository does not have.

@@ -37,6 +37,8 @@ pub struct Deployed {
     pub unfollowed: Vec<(PathBuf, String)>,
     /// The names of the deployers that apply files of this repository.
     pub resolved_names: HashSet<String>,
+    /// The names of the ApplicationSets that may apply more than was found. They do not count as resolved.
+    unresolved_sets: HashSet<String>,
 }
 
 /// A parent environment that cannot be rendered. Its deployers were read as written, unless they are templates.
@@ -102,6 +104,7 @@ impl DeployerSearch<'_> {
         let mut deployed = Deployed { parent_environments: roots.clone(), ..Deployed::default() };
         roots.retain(|root| self.has_deployers(root, &inputs_of(root, self.files)));
         let nodes = self.descendants_of(roots, &reader, &mut deployed);
+        deployed.resolved_names.retain(|name| !deployed.unresolved_sets.contains(name));
 
         for file in deployer_files {
             if self.has_invalid_deployer(file) {
@@ -138,7 +141,7 @@ impl DeployerSearch<'_> {
         let mut seen = HashSet::new();
         for _ in 0..MAX_DEPTH {
             for parent in self.read_parents(reader, std::mem::take(&mut pending), &mut deployed.failures) {
-                for node in self.children_of(&parent, reader, &mut deployed.resolved_names) {
+                for node in self.children_of(&parent, reader, deployed) {
                     // Visit a deployer once per branch. If several apply each other, many routes lead to each.
                     let deployer = node.environment.deployer.as_ref();
                     let kind_and_name = deployer.map(|deployer| (deployer.kind.clone(), deployer.name.clone()));
@@ -244,7 +247,7 @@ impl DeployerSearch<'_> {
         &self,
         parent: &Rc<ParentEnvironment>,
         reader: &ParentReader<'_>,
-        resolved_names: &mut HashSet<String>,
+        deployed: &mut Deployed,
     ) -> Vec<Node> {
         let root = std::iter::successors(Some(parent), |child| child.parent.as_ref()).last().unwrap_or(parent);
         let child_of_root = parent.chain().filter(|ancestor| ancestor.parent.is_some()).last();
@@ -253,8 +256,11 @@ impl DeployerSearch<'_> {
         for document in &parent.output.documents {
             // Looking up its ConfigMaps and Secrets may render other environments, so first see whether the deployer matters.
             let candidates = reader.applied_without_values(&document.value, parent);
-            if !candidates.is_empty() {
-                resolved_names.insert(document.text("/metadata/name").to_owned());
+            let name = document.text("/metadata/name").to_owned();
+            if candidates.iter().any(|applied| !applied.may_apply_more) {
+                deployed.resolved_names.insert(name);
+            } else if document.text("/kind") == "ApplicationSet" {
+                deployed.unresolved_sets.insert(name);
             }
             // A deployer often applies the directory that it lies in.
             let is_own_ancestor = parent.id.contains(&object_id(document));

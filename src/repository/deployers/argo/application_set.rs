@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use serde_json::Value;
 
 use super::generators::{Generators, MAX_APPLICATIONS, Row, type_and_options};
-use super::path_guesses::{guesses, remove_absent_files};
+use super::path_guesses::{Guesses, guesses, remove_absent_files};
 use super::path_pattern::Names;
 use super::placeholders::{Syntax, with_names};
 use super::{application, sources_of, unknown};
@@ -21,18 +21,24 @@ pub struct Generated {
     pub files: Vec<PathBuf>,
     /// The git revisions and chart versions of its generators and its sources.
     pub revisions: Vec<Value>,
-    has_unapplied_patch: bool,
+    /// The parts of the set that it lacks.
+    unapplied: Vec<String>,
 }
 
 /// What the Applications of a set apply from this repository.
 pub fn applied_by_set(set: &Value, surroundings: &Surroundings<'_>) -> Vec<Applied> {
     let mut all = Vec::new();
-    for generated in expand(set, surroundings) {
+    let expanded = expand(set, surroundings);
+    let mut sources = expanded.iter().flat_map(|generated| sources_of(&generated.application));
+    let may_apply_more =
+        sources.any(|source| unknown::is_in(&source["path"].to_string()) || source["plugin"].is_object());
+    for generated in expanded {
         for mut applied in application(&generated.application, surroundings) {
+            applied.may_apply_more = may_apply_more;
             applied.generated_name = Some(generated.name.clone());
             applied.read_files.extend_from_slice(&generated.files);
             applied.unknown_options.extend(unknown_options(set, options::APPLICATION_SET));
-            applied.unknown_options.extend(generated.has_unapplied_patch.then(|| "spec.templatePatch".to_owned()));
+            applied.unknown_options.extend(generated.unapplied.clone());
             all.push(applied);
         }
     }
@@ -65,9 +71,16 @@ pub fn expand(set: &Value, surroundings: &Surroundings<'_>) -> Vec<Generated> {
 fn generate(template: &Value, patch: &Value, row: &Row, generators: &Generators<'_>) -> Vec<Generated> {
     let mut filled = row.parameters.fill(template, generators.syntax);
     let patch = patch.as_str().unwrap_or_default();
-    let may_change_sources = patch.contains("source:") || patch.contains("sources:") || patch.contains("\"source");
-    let is_patched = apply_patch(&mut filled, &row.parameters.fill_text(patch, generators.syntax));
+    let filled_patch = row.parameters.fill_text(patch, generators.syntax);
+    let mut unapplied = Vec::new();
+    if !apply_patch(&mut filled, &filled_patch) && may_change_sources(&filled_patch) {
+        unapplied.push("spec.templatePatch".to_owned());
+    }
     let filled = with_names(&filled, &row.names);
+    let Guesses { all, is_complete } = guesses(&filled, generators.surroundings);
+    if !is_complete {
+        unapplied.push("most combinations of the unknown names in its paths".to_owned());
+    }
 
     let generated = |mut names: Names| {
         let mut application = with_names(&filled, &names);
@@ -78,11 +91,27 @@ fn generate(template: &Value, patch: &Value, row: &Row, generators: &Generators<
             name: name_of(&application, &names),
             revisions: of_sources.chain(&row.revisions).cloned().collect(),
             files: row.files.clone(),
-            has_unapplied_patch: may_change_sources && !is_patched,
+            unapplied: unapplied.clone(),
             application,
         }
     };
-    guesses(&filled, generators.surroundings).into_iter().map(generated).collect()
+    all.into_iter().map(generated).collect()
+}
+
+/// Whether a patch names a source, or has a computed key where a source could be.
+fn may_change_sources(patch: &str) -> bool {
+    let mut previous = "spec:";
+    for line in patch.lines().map(|line| line.trim_end_matches(unknown::LINE).trim()).filter(|line| !line.is_empty()) {
+        let is_computed =
+            unknown::is_in(line) && (line.starts_with("spec:") || (previous == "spec:" && line.starts_with('$')));
+        if is_computed
+            || line.split(|letter: char| !letter.is_alphabetic()).any(|word| matches!(word, "source" | "sources"))
+        {
+            return true;
+        }
+        previous = line;
+    }
+    false
 }
 
 /// Returns false if the patch is not fully known.

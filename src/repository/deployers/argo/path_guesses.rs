@@ -7,13 +7,15 @@ use std::path::PathBuf;
 
 use serde_json::Value;
 
-use super::generators::MAX_APPLICATIONS;
 use super::helm::HelmSource;
 use super::path_pattern::{Asterisk, Names, PathPattern};
 use super::placeholders::with_names;
 use super::{sources_of, unknown};
 use crate::repository::deployers::surroundings::{Surroundings, items};
 use crate::repository::renderers::chart;
+
+/// Independent unknown values multiply, and each combination is rendered.
+const MAX_COMBINATIONS: usize = 64;
 
 /// A path that an Application names.
 struct NamedPath {
@@ -30,30 +32,36 @@ enum Kind {
     File,
 }
 
-/// Each way of filling in the paths. A value that matches nothing stays unknown.
-pub fn guesses(application: &Value, surroundings: &Surroundings<'_>) -> BTreeSet<Names> {
-    let mut guesses = BTreeSet::from([Names::new()]);
+pub struct Guesses {
+    pub all: BTreeSet<Names>,
+    /// False if each match occurs, but not with each match of the other paths.
+    pub is_complete: bool,
+}
+
+/// The ways of filling in the paths. A value that matches nothing stays unknown.
+pub fn guesses(application: &Value, surroundings: &Surroundings<'_>) -> Guesses {
+    let mut guesses = Guesses { all: BTreeSet::from([Names::new()]), is_complete: true };
     for (position, written) in named_paths(application, surroundings).iter().enumerate() {
-        if !written.pattern.as_ref().is_some_and(|pattern| unknown::is_in(&pattern.to_string_lossy())) {
+        if !written.is_unknown() {
             continue;
         }
         let mut refined = BTreeSet::new();
-        for known in &guesses {
+        let mut seen = BTreeSet::new();
+        for known in &guesses.all {
             let paths = named_paths(&with_names(application, known), surroundings);
-            for mut names in paths.get(position).map(|path| path.matches(surroundings)).unwrap_or_default() {
-                names.extend(known.clone());
-                refined.insert(names);
-            }
-            // A cluster need not have an optional file.
-            if written.is_optional {
-                refined.insert(known.clone());
-            }
-            if refined.len() > MAX_APPLICATIONS {
-                return refined;
+            let matches = paths.get(position).map(|path| path.matches(&paths, surroundings)).unwrap_or_default();
+            for (number, mut names) in matches.into_iter().enumerate() {
+                let is_needed = seen.insert(names.clone()) || number == 0;
+                if is_needed || refined.len() < MAX_COMBINATIONS {
+                    names.extend(known.clone());
+                    refined.insert(names);
+                } else {
+                    guesses.is_complete = false;
+                }
             }
         }
         if !refined.is_empty() {
-            guesses = refined;
+            guesses.all = refined;
         }
     }
     guesses
@@ -97,6 +105,8 @@ fn named_paths(application: &Value, surroundings: &Surroundings<'_>) -> Vec<Name
             add(inside(name), Kind::Component, source["kustomize"]["ignoreMissingComponents"] == true);
         }
         add(inside(&source["directory"]["include"]), Kind::File, false);
+        let name = application["metadata"]["name"].as_str().unwrap_or_default();
+        add(Some(directory.join(format!(".argocd-source-{name}.yaml"))), Kind::File, true);
     }
     all
 }
@@ -107,15 +117,23 @@ fn pattern_in(path: &Value) -> Option<&str> {
 }
 
 impl NamedPath {
-    fn matches(&self, surroundings: &Surroundings<'_>) -> Vec<Names> {
+    fn is_unknown(&self) -> bool {
+        self.pattern.as_ref().is_some_and(|pattern| unknown::is_in(&pattern.to_string_lossy()))
+    }
+
+    /// `all` are the paths of its Application.
+    fn matches(&self, all: &[NamedPath], surroundings: &Surroundings<'_>) -> BTreeSet<Names> {
         let pattern = self.pattern.as_ref().and_then(|glob| PathPattern::new(glob, Asterisk::OneName, surroundings));
-        let Some(pattern) = pattern else { return Vec::new() };
+        let Some(pattern) = pattern else { return BTreeSet::new() };
         let mut found = if self.kind == Kind::File { pattern.files() } else { pattern.directories() };
         found.retain(|path, _| {
             let is_component =
                 surroundings.files.kustomization(path).is_some_and(|read| read.kustomization.is_component());
-            is_component == (self.kind == Kind::Component) && !path.ends_with(chart::FILE_NAME)
+            // A file that every cluster gets, such as values-common.yaml, is not that of a cluster "common".
+            let is_shared = self.is_unknown() && all.iter().any(|other| other.pattern.as_ref() == Some(path));
+            is_component == (self.kind == Kind::Component) && !is_shared && !path.ends_with(chart::FILE_NAME)
         });
-        found.into_values().collect()
+        // A cluster need not have an optional file.
+        found.into_values().chain(self.is_optional.then(Names::new)).collect()
     }
 }

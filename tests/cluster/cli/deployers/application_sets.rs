@@ -146,3 +146,30 @@ async fn unknown_value_without_a_default_renders() {
     workspace.write("set.yaml", application_set(CLUSTERS, "helm: {valuesObject: {region: '{{name}}'}}"));
     assert_removal(&workspace, Passed).await;
 }
+
+#[rstest]
+#[case::computed_patch(
+    "goTemplate: false",
+    "goTemplate: true, templatePatch: '{{ toYaml .patch }}'",
+    Skipped("templatePatch")
+)]
+#[case::source_file("name: orders", "name: 'orders-{{name}}'", Rejected)]
+#[case::shared_file("helm: {}", "helm: {valueFiles: [/envs/prod/values.yaml, '/envs/{{name}}/values.yaml']}", Passed)]
+#[tokio::test]
+async fn variant_of_a_cluster_generator(#[case] from: &str, #[case] to: &str, #[case] expected: Expected) {
+    let workspace = repository();
+    add_values_files(&workspace);
+    if to.contains("orders-") {
+        workspace.write("chart/.argocd-source-orders-prod.yaml", "helm: {valueFiles: [/envs/prod/values.yaml]}");
+    }
+    workspace.write("set.yaml", application_set(CLUSTERS, "helm: {}").replace(from, to));
+    assert_removal(&workspace, expected).await;
+}
+
+#[tokio::test]
+async fn level_of_an_application_with_an_unknown_path_is_reported() {
+    let workspace = repository();
+    let generators = "list: {elements: [{folder: chart}]}}, {plugin: {values: {level: FULL}}";
+    workspace.write("set.yaml", application_set(generators, "").replace("path: chart", "path: '{{folder}}'"));
+    assert_removal(&workspace, Skipped("no environment reads this level FULL")).await;
+}
