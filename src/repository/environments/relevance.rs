@@ -48,8 +48,15 @@ impl Change<'_> {
         if is_hidden(file, &found.top) {
             return [".sourceignore", ".argocd-source"].iter().any(|name| paths::file_name(file).starts_with(name));
         }
+        if extension(file) == "json" {
+            let may_name_it = |text: &str| {
+                text.contains(paths::file_name(file)) || text.contains("*.json") || text.contains("}}.json")
+            };
+            let mut texts = found.listing.iter().filter(|other| is_yaml(other)).map(|other| self.head.text(other));
+            return texts.any(|text| text.contains("argoproj.io") && may_name_it(&text));
+        }
         let text = || self.head.text(file);
-        let is_values = matches!(&*extension(file), "yaml" | "yml" | "json" | "env" | "properties")
+        let is_values = matches!(&*extension(file), "yaml" | "yml" | "env" | "properties")
             && !FILE_NAMES.contains(&paths::file_name(file))
             && !text().contains("apiVersion:");
         is_values || (is_yaml(file) && text().contains("kustomize.config") && may_patch_our_resources(&text()))
