@@ -6,11 +6,17 @@
 //! *base* is the branch that the change is compared with: `tip` is its newest commit, and `fork` the merge base, if
 //! older.
 
+use std::collections::BTreeSet;
+
 use super::environments::{EarlierRevision, EnvironmentSearch, Environments, FormerEnvironment};
 use super::unrendered::{self, file_skipped};
 use crate::repository::environments::discovery::FoundEnvironments;
 use crate::repository::environments::earlier::{Counterpart, counterpart_of, is_removed, is_same_environment};
 use crate::repository::error::CommandError;
+use crate::repository::formats::document;
+use crate::repository::paths;
+use crate::repository::renderers::cached_tree::CachedTree;
+use crate::repository::renderers::chart::chart_of_template;
 use crate::repository::renderers::definition::Environment;
 
 impl EnvironmentSearch<'_> {
@@ -22,6 +28,7 @@ impl EnvironmentSearch<'_> {
         fork: Option<&EarlierRevision<'_>>,
         result: &mut Environments,
     ) -> Result<(), CommandError> {
+        self.require_valid_deployers(tip)?;
         let mut former = Vec::new();
         for environment in only_in_base(found, tip) {
             if fork.is_none_or(|fork| exists_in(environment, fork)) {
@@ -55,6 +62,21 @@ impl EnvironmentSearch<'_> {
                 rendering,
                 is_removed,
             });
+        }
+        Ok(())
+    }
+
+    /// Fails if the change makes a deployer's file invalid. Its environments would otherwise seem to be removed.
+    fn require_valid_deployers(&self, tip: &EarlierRevision<'_>) -> Result<(), CommandError> {
+        let Some(change) = self.change else { return Ok(()) };
+        let deployers = tip.found.selected.iter().flat_map(|environment| &environment.deployer);
+        let files: BTreeSet<_> =
+            deployers.flat_map(|deployer| deployer.read_files.iter().chain([&deployer.file])).collect();
+        for file in files.into_iter().filter(|file| change.changes.has(file)) {
+            let parse = |files: &CachedTree<'_>| document::parse(&paths::display(file), &files.text(file));
+            if chart_of_template(self.head.tree, file).is_none() && parse(tip.files).is_ok() {
+                parse(self.head)?;
+            }
         }
         Ok(())
     }

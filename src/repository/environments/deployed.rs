@@ -318,7 +318,7 @@ impl DeployerSearch<'_> {
         let mut sources = parent_deployer.map(|deployer| deployer.sources.clone()).unwrap_or_default();
         sources.extend(parent.inputs.files.iter().cloned());
         sources.extend_from_slice(referenced_files);
-        sources.extend(applied.read_files);
+        sources.extend_from_slice(&applied.read_files);
 
         let deployer = Deployer {
             id,
@@ -328,6 +328,7 @@ impl DeployerSearch<'_> {
             sources,
             name,
             file,
+            read_files: applied.read_files,
             source: applied.source,
             unknown_values: applied.unknown_values,
             unknown_options: applied.unknown_options,

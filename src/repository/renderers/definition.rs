@@ -84,6 +84,8 @@ pub struct Deployer {
     pub is_generated: bool,
     pub name: String,
     pub file: PathBuf,
+    /// The further files that its settings come from, such as those of a git generator.
+    pub read_files: Vec<PathBuf>,
     /// The name of its Flux source.
     pub source: Option<String>,
     /// The paths that lead to it, outermost first. They tell one cluster from another.

@@ -173,3 +173,17 @@ async fn level_of_an_application_with_an_unknown_path_is_reported() {
     workspace.write("set.yaml", application_set(generators, "").replace("path: chart", "path: '{{folder}}'"));
     assert_removal(&workspace, Skipped("no environment reads this level FULL")).await;
 }
+
+#[rstest]
+#[tokio::test]
+async fn new_syntax_error_is_reported(#[values("set.yaml", "envs/prod/config.json")] file: &str) {
+    let workspace = repository();
+    workspace.write("envs/prod/config.json", "{}");
+    workspace.write("set.yaml", application_set(FILES, ""));
+    workspace.commit();
+    workspace.write(file, workspace.read(file).replacen('}', "", 1));
+
+    let ran = check(&workspace).await;
+
+    assert!(ran.code == 2 && ran.stdout.contains(&format!("{file}: invalid YAML")), "{}", ran.stdout);
+}
