@@ -385,7 +385,8 @@ impl Step<'_> {
             Some(revision) => revision,
             None => &self.loader.load(self.commit)?,
         };
-        let mut pending = step_to_predecessors(searches, pending, &RevisionPair { earlier, later, later_tree: None });
+        let mut pending =
+            step_to_predecessors(searches, pending, &RevisionPair { earlier, later, later_tree: None }, self.loader);
         if pending.is_empty() {
             return Ok(());
         }
@@ -397,7 +398,7 @@ impl Step<'_> {
         if may_be_outside {
             let whole_repository = self.loader.load_all(self.parent, &self.parent.top)?;
             let pair = RevisionPair { earlier: &whole_repository, later, later_tree: Some(self.commit) };
-            pending = step_to_predecessors(searches, pending, &pair);
+            pending = step_to_predecessors(searches, pending, &pair, self.loader);
         }
 
         for search_id in pending {
@@ -408,7 +409,12 @@ impl Step<'_> {
 }
 
 /// Moves each pending search to its predecessor in `pair.earlier`. Returns those without one.
-fn step_to_predecessors(searches: &mut [HistorySearch], pending: Vec<usize>, pair: &RevisionPair<'_>) -> Vec<usize> {
+fn step_to_predecessors(
+    searches: &mut [HistorySearch],
+    pending: Vec<usize>,
+    pair: &RevisionPair<'_>,
+    loader: &Loader,
+) -> Vec<usize> {
     let mut wanted = Vec::new();
     let mut movable = HashSet::new();
     for search in pending.iter().map(|search_id| &searches[*search_id]) {
@@ -420,10 +426,15 @@ fn step_to_predecessors(searches: &mut [HistorySearch], pending: Vec<usize>, pai
     }
     let found = pair.relatives(&wanted, |placed| movable.contains(&placed.resource.id));
 
+    let has_deployer = loader.reading.environment().is_some_and(|environment| environment.deployer.is_some());
     let mut unmatched = Vec::new();
     for (search_id, relatives) in pending.into_iter().zip(found) {
-        match relatives.predecessors.first() {
-            Some(old) => searches[search_id].step_back(old, pair.later),
+        let search = &mut searches[search_id];
+        // A deployer that was renamed may have given the same file another namespace.
+        let may_have_moved = has_deployer && search.position != SearchPosition::Absent;
+        let in_same_file = relatives.others.iter().find(|old| may_have_moved && old.path() == search.current.path());
+        match relatives.predecessors.first().or(in_same_file) {
+            Some(old) => search.step_back(old, pair.later),
             None => unmatched.push(search_id),
         }
     }

@@ -187,3 +187,28 @@ async fn new_syntax_error_is_reported(#[values("set.yaml", "envs/prod/config.jso
 
     assert!(ran.code == 2 && ran.stdout.contains(&format!("{file}: invalid YAML")), "{}", ran.stdout);
 }
+
+/// A set whose Applications have their folder in `envs` as their name and their namespace.
+fn set_of_folders() -> String {
+    application_set(DIRECTORIES, "helm: {valueFiles: ['/{{path}}/values.yaml']}").replace(
+        "{name: orders}, spec: {",
+        "{name: '{{path.basename}}'}, spec: {destination: {namespace: '{{path.basename}}'}, ",
+    )
+}
+
+#[tokio::test]
+async fn renamed_environment_keeps_its_history() {
+    let workspace = repository();
+    workspace.write("envs/prod/values.yaml", "level: FULL_TRANSITIVE");
+    workspace.write("set.yaml", set_of_folders());
+    workspace.commit();
+    workspace.write("chart/order.avsc", record("Order", r#"id:string note:string="""#));
+    workspace.commit();
+    workspace.git("mv envs/prod envs/live");
+    workspace.commit();
+    workspace.write("chart/order.avsc", record("Order", "id:string"));
+
+    let ran = check(&workspace).await;
+
+    assert!(ran.code == 1 && ran.stdout.contains("not FULL_TRANSITIVE compatible"), "{}", ran.stdout);
+}
