@@ -170,7 +170,8 @@ pub fn unapplied_level(environment: &Environment, error: &CommandError) -> Optio
 
 /// Warns if the change deletes a directory, but leaves the deployer that applies it.
 pub fn missing_directory(former: &Environment, change: &Change<'_>) -> Option<Diagnostic> {
-    let deployer = former.deployer.as_ref()?;
+    // A generator that lists directories no longer has that Application.
+    let deployer = former.deployer.as_ref().filter(|deployer| !deployer.is_generated)?;
     let directory_exists = !change.head.list(former.root()).is_empty();
     if directory_exists || deployer.sources.iter().any(|file| change.changes.has(file)) {
         return None;

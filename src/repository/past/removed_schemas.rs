@@ -32,7 +32,12 @@ impl RemovedSchemas {
             Some(environment) => Place::of_paths(environment.places()),
             None => Place::of_paths([placed.path()]),
         };
-        let same_subject: Vec<_> = self.schemas.iter().filter(|old| old.schema.subject == placed.subject).collect();
+        let mut same_subject: Vec<_> = self.schemas.iter().filter(|old| old.schema.subject == placed.subject).collect();
+        // A Schema of another registry that lives on in its own successor is no predecessor here.
+        let went_elsewhere = |old: &RemovedSchema| {
+            old.successor.as_ref().zip(environment).is_some_and(|(name, here)| *name != here.name)
+        };
+        same_subject.retain(|old| old.schema.has_same_registry(placed) || !went_elsewhere(old));
         let best = paths::highest_scoring(same_subject, |old| {
             let same_registry = old.schema.has_same_registry(placed);
             let moved_here = environment.is_some_and(|environment| old.successor.as_ref() == Some(&environment.name));

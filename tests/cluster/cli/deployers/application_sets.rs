@@ -212,3 +212,26 @@ async fn renamed_environment_keeps_its_history() {
 
     assert!(ran.code == 1 && ran.stdout.contains("not FULL_TRANSITIVE compatible"), "{}", ran.stdout);
 }
+
+#[tokio::test]
+async fn replacing_an_application_with_a_set_warns_of_nothing() {
+    let workspace = repository();
+    add_values_files(&workspace);
+    let spec = "destination: {namespace: prod}, source: {path: chart, helm: {valueFiles: [/envs/prod/values.yaml]}}";
+    workspace.write("set.yaml", object("argoproj.io/v1alpha1", "Application", "prod", spec));
+    workspace.commit();
+    workspace.write("set.yaml", set_of_folders());
+
+    let printed = check(&workspace).await.ok();
+
+    assert!(printed.contains("0 warnings"), "{printed}");
+}
+
+#[tokio::test]
+async fn generated_directory_may_be_deleted() {
+    let workspace = repository();
+    workspace.write("set.yaml", application_set("git: {directories: [{path: chart}]}", ""));
+    workspace.commit();
+    workspace.git("rm -r --quiet chart");
+    assert_result(&check(&workspace).await, Passed);
+}
