@@ -14,6 +14,15 @@ const MAX_MESSAGE: usize = 1_000;
 /// The default terminal width.
 const WIDTH: usize = 120;
 
+/// The values of `-o` in a command that has no further formats.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, clap::ValueEnum)]
+pub enum Format {
+    #[default]
+    #[value(alias = "text")]
+    Human,
+    Json,
+}
+
 /// The display settings of standard output.
 #[derive(Clone, Copy, Debug)]
 pub struct Terminal {

@@ -12,6 +12,7 @@ use crate::gate::report::{
 #[derive(Clone, Copy, Debug, Default, clap::ValueEnum)]
 pub enum Format {
     #[default]
+    #[value(alias = "text")]
     Human,
     Json,
     Sarif,

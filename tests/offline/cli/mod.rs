@@ -12,4 +12,5 @@ mod generate_consumers;
 mod init;
 mod readme;
 mod recipes;
+mod surface;
 mod usage;

@@ -10,7 +10,7 @@ use std::path::PathBuf;
 
 use self::input::Input;
 use crate::cli::connect::RegistryFlags;
-use crate::cli::output::{self, files};
+use crate::cli::output::{self, Format, files};
 use crate::repository::error::CommandError;
 use crate::repository::tree::disk::Disk;
 
@@ -39,13 +39,6 @@ pub struct AuditArguments {
     verbose: bool,
     #[command(flatten)]
     connection: RegistryFlags,
-}
-
-#[derive(Clone, Copy, Debug, Default, clap::ValueEnum)]
-enum Format {
-    #[default]
-    Human,
-    Json,
 }
 
 pub async fn run(arguments: &AuditArguments) -> Result<u8, CommandError> {

@@ -9,7 +9,7 @@ use super::outcome::{
     EXIT_BLOCKED, EXIT_DONE, EXIT_WORK_TO_DO, dropped_by_registry, interruption_error, report_outcome,
 };
 use super::report;
-use super::shared::{CONCURRENT_REQUESTS, Format, ProgressCounter, TextReport, count_with_noun, print, read_error};
+use super::shared::{CONCURRENT_REQUESTS, ProgressCounter, TextReport, count_with_noun, print, read_error};
 use crate::api::{Management, Mode};
 use crate::backup::restore::apply::{Outcome, apply};
 use crate::backup::restore::notices::changed_guids;
@@ -20,7 +20,7 @@ use crate::backup::restore::send::RestoreError;
 use crate::backup::restore::target::Method;
 use crate::backup::restore::topic;
 use crate::cli::connect::RegistryFlags;
-use crate::cli::output;
+use crate::cli::output::{self, Format};
 use crate::reconcile::Connection;
 use crate::registry::archive::model::matches_any;
 use crate::registry::archive::versions::Scan;
@@ -30,7 +30,8 @@ use crate::repository::error::CommandError;
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, clap::ValueEnum)]
 enum RestoreFormat {
     #[default]
-    Text,
+    #[value(alias = "text")]
+    Human,
     Json,
     /// The records for the topic of a Karapace without IMPORT mode.
     Topic,
@@ -203,7 +204,7 @@ pub async fn run(arguments: &RestoreArguments) -> Result<u8, CommandError> {
         code = if code == EXIT_DONE { EXIT_BLOCKED } else { code };
     }
     match arguments.output {
-        RestoreFormat::Text => print(Format::Text, &text, &json)?,
+        RestoreFormat::Human => print(Format::Human, &text, &json)?,
         RestoreFormat::Json => print(Format::Json, &text, &json)?,
         RestoreFormat::Topic => eprint!("{}", text.as_str()),
     }

@@ -6,7 +6,7 @@ use indicatif::{ProgressBar, ProgressStyle};
 use serde_json::Value;
 
 use crate::backup::contents::Summary;
-use crate::cli::output::{self, escape_controls_in_json, message_line};
+use crate::cli::output::{self, Format, escape_controls_in_json, message_line};
 use crate::gate::progress::progress_bar;
 use crate::reconcile::Connection;
 use crate::registry::RegistryError;
@@ -18,13 +18,6 @@ pub const CONCURRENT_REQUESTS: usize = 8;
 
 /// The items of a list that the text output shows. The JSON output has all.
 const MAX_ITEMS: usize = 20;
-
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, clap::ValueEnum)]
-pub enum Format {
-    #[default]
-    Text,
-    Json,
-}
 
 /// Lines of text output. Names and schemas come from a file or a registry, so each line is sanitized.
 #[derive(Default)]
@@ -59,7 +52,7 @@ impl TextReport {
 
 pub fn print(format: Format, text: &TextReport, json: &Value) -> Result<(), CommandError> {
     match format {
-        Format::Text => Ok(output::print(text.as_str())?),
+        Format::Human => Ok(output::print(text.as_str())?),
         Format::Json => Ok(output::print(&escape_controls_in_json(&format!("{json:#}\n")))?),
     }
 }

@@ -4,11 +4,10 @@ use serde_json::json;
 
 use super::location::StoreFlags;
 use super::report::NOT_IN_BACKUP;
-use super::shared::{
-    CONCURRENT_REQUESTS, Format, ProgressCounter, TextReport, count_versions_and_subjects, print, read_error,
-};
+use super::shared::{CONCURRENT_REQUESTS, ProgressCounter, TextReport, count_versions_and_subjects, print, read_error};
 use crate::backup::capture::{Captured, capture};
 use crate::cli::connect::RegistryFlags;
+use crate::cli::output::Format;
 use crate::ids::account::{Issued, account};
 use crate::ids::danger::Danger;
 use crate::ids::set::IdSet;

@@ -12,9 +12,7 @@ mod verdict;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
-use clap::ValueEnum;
-
-use crate::cli::output::{self, Terminal, message_line};
+use crate::cli::output::{self, Format, Terminal, message_line};
 use crate::cli::values;
 use crate::gate::counterexample::{DecodingSide, SearchBudget};
 use crate::repository::formats::plain::{PlainFile, SchemaBody};
@@ -83,7 +81,7 @@ pub struct CompareArguments {
     all: bool,
     /// The output format.
     #[arg(long, short, value_enum, default_value_t, value_name = "FORM")]
-    output: Output,
+    output: Format,
     /// Reads pairs as JSON lines from standard input, and writes one JSON line for each. Exits with 0 regardless of the
     /// verdicts, or 2 on an IO error.
     #[arg(long, conflicts_with_all = ["old", "new", "schema_type", "level", "policy", "references", "old_references",
@@ -105,15 +103,6 @@ schemas are JSON strings.
 
 Exit codes: 0 compatible, 1 incompatible, 2 error or compatibility unknown (unreadable input, rules that are
 not known for the profile, or a registry error). Errors go to standard error.";
-
-#[derive(Clone, Copy, Debug, Default, ValueEnum)]
-enum Output {
-    /// Diagnostics with source excerpts.
-    #[default]
-    Human,
-    /// One JSON object.
-    Json,
-}
 
 /// The exit code for an error or an unknown verdict.
 const EXIT_ERROR: u8 = 2;
@@ -149,8 +138,8 @@ fn compare_files(arguments: &CompareArguments, schemas: [&Path; 2]) -> Result<Ex
     let mut comparison = comparison::compare_schemas(&old, &new, &terms)?;
 
     let text = match arguments.output {
-        Output::Json => json::render_json(&comparison, &old, &new, &terms),
-        Output::Human => {
+        Format::Json => json::render_json(&comparison, &old, &new, &terms),
+        Format::Human => {
             comparison.counterexamples = find_counterexamples(&comparison, &old, &new, level);
             let terminal = Terminal::of_standard_output();
             let (comparison, shows_all) = (&comparison, arguments.all);

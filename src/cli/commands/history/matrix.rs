@@ -1,6 +1,7 @@
 //! Compares every pair of versions. No IO.
 
 use serde::Serialize;
+use serde_json::{Value, json};
 
 use crate::api::Level;
 use crate::cli::output::message_line;
@@ -25,6 +26,8 @@ const MAX_DESCRIPTION: usize = 72;
 pub struct Matrix {
     title: String,
     scope: String,
+    /// The number of versions, including those that were not compared.
+    total: usize,
     rows: Vec<Row>,
     levels: Vec<(Level, String)>,
 }
@@ -64,9 +67,21 @@ impl Matrix {
         Matrix {
             title: message_line(title),
             scope,
-            levels: Level::ALL.map(|level| (level, describe_level_result(&rows, total, level))).into(),
+            total,
+            levels: Level::ALL.map(|level| (level, level_result(&rows, total, level).1)).into(),
             rows,
         }
+    }
+
+    pub fn to_json(&self) -> Value {
+        let version = |row: &Row| {
+            let writer = |(cell, writer): (&Cell, &Row)| json!({"version": writer.number, "readable": cell.reads, "violations": cell.violations});
+            let writers: Value = row.cells.iter().zip(&self.rows).map(writer).collect();
+            json!({"version": row.number, "label": row.label, "description": row.description, "writers": writers})
+        };
+        let levels = Level::ALL.map(|level| (level.to_string(), level_result(&self.rows, self.total, level).0));
+        let versions: Value = self.rows.iter().map(version).collect();
+        json!({"total": self.total, "versions": versions, "levels": Value::from_iter(levels)})
     }
 
     pub fn render_text(&self) -> String {
@@ -121,8 +136,8 @@ fn compare_versions(history: &History, reader: &Past, writer: &Past, profile: &P
     }
 }
 
-/// Whether every version would have passed a level, or else the first pair that does not.
-fn describe_level_result(rows: &[Row], total: usize, level: Level) -> String {
+/// Whether every version would have passed a level, if that is known, and a description.
+fn level_result(rows: &[Row], total: usize, level: Level) -> (Option<bool>, String) {
     let pairs = (1..rows.len())
         .flat_map(|new| (if level.is_transitive() { 0 } else { new - 1 }..new).map(move |old| (new, old)));
     let checks = pairs.flat_map(|(new, old)| {
@@ -137,12 +152,15 @@ fn describe_level_result(rows: &[Row], total: usize, level: Level) -> String {
             .map(|pair| (rows[pair.0].number, rows[pair.1].number))
     };
     match (first(Some(false)), first(None)) {
-        (Some((reader, writer)), _) => format!("violated: {reader} cannot read {writer}"),
-        (_, Some((reader, writer))) => format!("unknown: {reader} cannot be compared with {writer}"),
-        _ if rows.len() < total && level != Level::None => format!(
-            "unknown: only the last {} of {total} versions were compared (see --last), and they pass",
-            rows.len()
+        (Some((reader, writer)), _) => (Some(false), format!("violated: {reader} cannot read {writer}")),
+        (_, Some((reader, writer))) => (None, format!("unknown: {reader} cannot be compared with {writer}")),
+        _ if rows.len() < total && level != Level::None => (
+            None,
+            format!(
+                "unknown: only the last {} of {total} versions were compared (see --last), and they pass",
+                rows.len()
+            ),
         ),
-        _ => "satisfied".to_owned(),
+        _ => (Some(true), "satisfied".to_owned()),
     }
 }

@@ -7,7 +7,7 @@ use std::rc::Rc;
 
 use self::matrix::Matrix;
 use crate::cli::connect::RegistryFlags;
-use crate::cli::output::{self, files};
+use crate::cli::output::{self, Format, files};
 use crate::cli::values;
 use crate::compat::assess::Versions;
 use crate::compat::model::profile::{CONFLUENT_8_3, Profile};
@@ -49,6 +49,9 @@ pub struct HistoryArguments {
     /// Also writes a self-contained page, where a click on a cell shows the differences.
     #[arg(long, value_name = "FILE")]
     html: Option<PathBuf>,
+    /// The output format.
+    #[arg(long, short, value_enum, default_value_t, value_name = "FORMAT")]
+    output: Format,
     #[command(flatten)]
     connection: RegistryFlags,
 }
@@ -71,7 +74,10 @@ pub async fn run(arguments: &HistoryArguments) -> Result<u8, CommandError> {
     if let Some(file) = &arguments.html {
         files::write_page(file, include_str!("page.html"), &matrix)?;
     }
-    output::print(&matrix.render_text())?;
+    output::print(&match arguments.output {
+        Format::Human => matrix.render_text(),
+        Format::Json => output::escape_controls_in_json(&format!("{:#}\n", matrix.to_json())),
+    })?;
     Ok(0)
 }
 

@@ -10,7 +10,7 @@ use self::table::{Column, Table};
 use crate::api::{SchemaConsumer, condition, find_condition};
 use crate::cli::connect::ClusterFlags;
 use crate::cli::connect::RegistryFlags;
-use crate::cli::output::{self, files};
+use crate::cli::output::{self, Format, files};
 use crate::reconcile::consumer::source::Source;
 use crate::repository::error::CommandError;
 use crate::repository::formats::document::KINDS;
@@ -46,13 +46,6 @@ pub struct UsageArguments {
     connection: RegistryFlags,
     #[command(flatten)]
     cluster: ClusterFlags,
-}
-
-#[derive(Clone, Copy, Debug, Default, clap::ValueEnum)]
-enum Format {
-    #[default]
-    Human,
-    Json,
 }
 
 pub async fn run(arguments: &UsageArguments) -> Result<u8, CommandError> {
