@@ -122,8 +122,8 @@ Exit codes: 0 done, 1 something could not be checked, 2 error.")]
     Audit(audit::AuditArguments),
     /// Explains a rule, an advice code or a reason.
     Explain {
-        /// The code, "levels" for how to choose a level, or "policies" for their rules.
-        code: String,
+        /// The code, "levels" for how to choose a level, or "policies" for their rules. Default: lists them.
+        code: Option<String>,
     },
     /// Prints a shell completion script.
     Completions { shell: clap_complete::Shell },
@@ -152,7 +152,8 @@ pub fn main(arguments: Arguments) -> ExitCode {
         Command::History(arguments) => block_on(history::run(&arguments)),
         Command::Usage(arguments) => block_on(usage::run(&arguments)),
         Command::Audit(arguments) => block_on(audit::run(&arguments)),
-        Command::Explain { code } => explain::explain_code(&code).and_then(print),
+        Command::Explain { code: None } => print(explain::list_codes()),
+        Command::Explain { code: Some(code) } => explain::explain_code(&code).and_then(print),
         Command::Completions { shell } => print(completion_script(shell)),
         Command::Counterexample => print(counterexample::run()),
     };

@@ -1,9 +1,11 @@
 //! `explain`: prints the manual's entry for a rule, advice code or reason, or its guide to levels.
 
+use std::collections::BTreeSet;
+
 use wildmatch::WildMatch;
 
 use crate::api::Level;
-use crate::cli::output::message_line;
+use crate::cli::output::{Terminal, message_line, wrap};
 use crate::gate::manual::{Row, WARNINGS, documentation_rows};
 use crate::repository::error::CommandError;
 use crate::repository::formats::validate::did_you_mean;
@@ -12,6 +14,18 @@ const RULES: &str = include_str!("../../../docs/reference/compatibility-rules.md
 const POLICIES: &str = include_str!("../../../docs/reference/policies.md");
 const PAGES: [&str; 5] =
     [WARNINGS[0], WARNINGS[1], include_str!("../../../docs/reference/reasons.md"), RULES, POLICIES];
+
+/// Lists everything that can be explained.
+pub fn list_codes() -> String {
+    let titles = ["Advice", "Warnings of the command line", "Reasons", "Compatibility rules", "Policy rules"];
+    let mut text = "Usage: schema-registrar explain CODE\n\nTopics:\n  levels, policies\n".to_owned();
+    for (title, page) in titles.into_iter().zip(PAGES) {
+        let codes: BTreeSet<_> = documentation_rows(&[page]).iter().flat_map(Row::codes).collect();
+        let lines = wrap(&Vec::from_iter(codes).join(", "), Terminal::of_standard_output().width, "  ", "  ");
+        text += &format!("\n{title}:\n{lines}\n");
+    }
+    text
+}
 
 pub fn explain_code(code: &str) -> Result<String, CommandError> {
     if code.eq_ignore_ascii_case("levels") || code.parse::<Level>().is_ok() {
@@ -22,13 +36,15 @@ pub fn explain_code(code: &str) -> Result<String, CommandError> {
         return Ok(POLICIES.split("```").nth(1).unwrap_or_default().trim_start_matches("yaml\n").to_owned()
             + "\nEach rule has its own entry, such as: schema-registrar explain fieldNames\n");
     }
-    let Some(Explanation(parts)) = Explanation::for_code(code) else {
+    let Some(explanation) = Explanation::for_code(code) else {
         return Err(CommandError::Usage(format!(
             "{code:?} is not a rule, an advice code, a reason, \"levels\" or \"policies\"{}",
             did_you_mean(code, documentation_rows(&PAGES).iter().flat_map(Row::codes))
         )));
     };
-    Ok(parts.iter().fold(message_line(code) + "\n", |text, (title, cell)| text + &format!("  {title}: {cell}\n")))
+    let terminal = Terminal::of_standard_output();
+    let lines: Vec<_> = explanation.lines().map(|line| terminal.paragraph(&line, "  ")).collect();
+    Ok(format!("{}\n{}\n", message_line(code), lines.join("\n")))
 }
 
 /// The manual's entry for a code: the title of each column in lower case, and its text.

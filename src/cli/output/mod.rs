@@ -26,6 +26,8 @@ pub enum Format {
 /// The display settings of standard output.
 #[derive(Clone, Copy, Debug)]
 pub struct Terminal {
+    /// False for a pipe or a file, where a program may read the lines.
+    pub is_interactive: bool,
     pub is_coloured: bool,
     /// The width in columns.
     pub width: usize,
@@ -35,11 +37,33 @@ impl Terminal {
     pub fn of_standard_output() -> Terminal {
         let variable = |name| std::env::var(name).ok().filter(|value| !value.is_empty());
         let is_terminal = io::stdout().is_terminal();
+        let measured = || terminal_size::terminal_size_of(io::stdout()).map(|(width, _)| width.0.to_string());
         Terminal {
+            is_interactive: is_terminal,
             is_coloured: has_colours(is_terminal, variable("NO_COLOR").is_some(), variable("TERM").as_deref()),
-            width: terminal_width(variable("COLUMNS").as_deref()),
+            width: terminal_width(variable("COLUMNS").or_else(measured).as_deref()),
         }
     }
+
+    /// Indents a message. On a terminal, it also breaks the message into lines.
+    pub fn paragraph(&self, text: &str, indent: &str) -> String {
+        if self.is_interactive {
+            wrap(text, self.width, indent, &format!("{indent}  "))
+        } else {
+            format!("{indent}{text}")
+        }
+    }
+}
+
+/// Breaks lines only at spaces, so that paths and flags can be copied.
+pub fn wrap(text: &str, width: usize, first_indent: &str, indent: &str) -> String {
+    let options = textwrap::Options::new(width)
+        .initial_indent(first_indent)
+        .subsequent_indent(indent)
+        .break_words(false)
+        .word_separator(textwrap::WordSeparator::AsciiSpace)
+        .word_splitter(textwrap::WordSplitter::NoHyphenation);
+    textwrap::fill(text, options)
 }
 
 fn has_colours(is_terminal: bool, no_color: bool, terminal: Option<&str>) -> bool {

@@ -191,11 +191,24 @@ fn type_mismatch(schema: &Value, value: &Value) -> Option<String> {
     (!fits).then(|| format!("must be {expected}"))
 }
 
-/// A long list is replaced by the closest word, if one is close.
+/// Rewrites serde's "unknown variant `a`, expected one of `B`, `C`", which has no structured form.
+pub fn with_suggested_value(message: &str) -> String {
+    let Some((field, rest)) = message.split_once("unknown variant ") else { return message.to_owned() };
+    let quoted: Vec<_> = rest.split('`').skip(1).step_by(2).collect();
+    let Some((word, known)) = quoted.split_first() else { return message.to_owned() };
+    let position = rest.rsplit('`').next().unwrap_or_default();
+    format!("{}{position}: {}", field.trim_end_matches([':', ' ']), not_one_of(&json!(word), known))
+}
+
+/// The list is replaced by the closest word, if the list is long or only the letter case differs.
 fn not_one_of(value: &Value, words: &[&str]) -> String {
     const MAX_LISTED: usize = 10;
-    match did_you_mean(value.as_str().unwrap_or_default(), words.iter()) {
-        closest if words.len() > MAX_LISTED && !closest.is_empty() => format!("{value} is unknown{closest}"),
+    let word = value.as_str().unwrap_or_default();
+    let has_other_case = words.iter().any(|known| known.eq_ignore_ascii_case(word));
+    match did_you_mean(word, words.iter()) {
+        closest if has_other_case || (words.len() > MAX_LISTED && !closest.is_empty()) => {
+            format!("{value} is unknown{closest}")
+        }
         _ => format!("must be one of {}", words.join(", ")),
     }
 }

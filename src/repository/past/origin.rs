@@ -61,7 +61,10 @@ impl Origin {
             !head.resources.is_empty() && head.resources.iter().all(|resource| resource.is_outside_project());
         let has_templates = head.files.values().any(|file| matches!(file.state, FileState::Incomplete(_)));
         if !path.exists() && !is_standard_input(named) {
-            return Err(CommandError::for_file(named, "no such file or directory"));
+            return Err(CommandError::for_file(
+                named,
+                "no such file or directory; for a branch or a commit, use --against-git",
+            ));
         }
         if !path.is_dir() && has_only_plain_files && !has_templates {
             return Err(CommandError::Usage(

@@ -18,6 +18,7 @@ pub use self::normalize::Normalize;
 use super::formats::pinpoint::Location;
 use super::formats::plain::PlainFile;
 use super::formats::position::Lines;
+use super::formats::validate::with_suggested_value;
 use super::paths;
 use super::renderers::definition::Environment;
 use crate::api::{Acknowledgement, Adoption, DriftPolicy, Level, Override, RegistryRef, SchemaPolicy, SchemaType};
@@ -228,7 +229,8 @@ impl Project {
         } else if is_large {
             super::formats::document::parse_values(text).map_err(invalid)?;
         }
-        let project: Option<Project> = serde_yaml::from_str(text).map_err(|error| invalid(error.to_string()))?;
+        let project: Option<Project> =
+            serde_yaml::from_str(text).map_err(|error| invalid(with_suggested_value(&error.to_string())))?;
         let mut project = Project { file: file.to_owned(), text: text.to_owned(), ..project.unwrap_or_default() };
         project.accepts_default_subjects = project.subject.take_if(|template| template == DEFAULT_SUBJECTS).is_some();
         for path in project.include.iter_mut().chain(&mut project.output) {

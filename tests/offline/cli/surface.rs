@@ -2,7 +2,7 @@
 
 use rstest::rstest;
 use serde_json::Value;
-use test_support::harness::workspace::{Workspace, record};
+use test_support::harness::workspace::{Workspace, manifest, record};
 
 use crate::cli::repository::committed;
 
@@ -27,4 +27,18 @@ async fn history_prints_json() {
     assert_eq!(history["levels"]["BACKWARD"], true);
     assert_eq!(history["levels"]["FULL"], false);
     assert_eq!(history["versions"][0]["writers"][1]["readable"], false);
+}
+
+#[rstest]
+#[case::branch_as_a_directory("check a.avsc --against main", 2, "use --against-git")]
+#[case::explain_alone("explain", 0, "NotAdopted")]
+#[case::level_in_a_project("check project", 2, r#""full" is unknown; did you mean FULL?"#)]
+#[case::level_in_a_resource("check a.yaml", 1, r#""full" is unknown; did you mean FULL?"#)]
+#[tokio::test]
+async fn common_mistake_gets_a_suggestion(#[case] line: &str, #[case] code: i32, #[case] expected: &str) {
+    let workspace = Workspace::new();
+    workspace.write("a.avsc", record("A", "id:int"));
+    workspace.write("a.yaml", manifest("a", "compatibility: full", &record("A", "id:int")));
+    workspace.write("project/registrar.yaml", "compatibility: full\n");
+    workspace.expect(line, code, expected).await;
 }
