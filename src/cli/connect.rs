@@ -31,76 +31,96 @@ const CLOUD_RATE: u16 = 20;
 #[derive(Args, Debug)]
 #[command(next_help_heading = "Registry")]
 pub struct RegistryFlags {
-    /// The base URL of the registry. Only apply and restore --apply write to it.
+    /// The base URL of the registry.
     #[arg(long, value_name = "URL", env = REGISTRY_VARIABLE, hide_env_values = true)]
     registry: Option<String>,
     /// A Kafka client's properties file, for the registry's URL and credentials. Flags and variables take precedence.
-    #[arg(long, value_name = "FILE", value_parser = ClientProperties::read)]
+    #[arg(long, hide_short_help = true, value_name = "FILE", value_parser = ClientProperties::read)]
     command_config: Option<ClientProperties>,
     /// The registry's product, if a gateway hides it. Default: it is detected.
-    #[arg(long, value_name = "PRODUCT", env = "SCHEMA_REGISTRAR_IMPLEMENTATION", value_parser = parse_implementation)]
+    #[arg(long, hide_short_help = true, value_name = "PRODUCT", env = "SCHEMA_REGISTRAR_IMPLEMENTATION", value_parser = parse_implementation)]
     implementation: Option<ImplementationChoice>,
     /// The user name, API key or OAuth2 client id.
-    #[arg(long, env = "SCHEMA_REGISTRAR_USERNAME", hide_env_values = true)]
+    #[arg(long, hide_short_help = true, env = "SCHEMA_REGISTRAR_USERNAME", hide_env_values = true)]
     username: Option<String>,
     /// A file with the password or client secret. Default: $SCHEMA_REGISTRAR_PASSWORD.
-    #[arg(long, value_name = "FILE", requires = "username")]
+    #[arg(long, hide_short_help = true, value_name = "FILE", requires = "username")]
     password_file: Option<PathBuf>,
     /// A file with a bearer token. Default: $SCHEMA_REGISTRAR_TOKEN.
-    #[arg(long, value_name = "FILE", conflicts_with = "username")]
+    #[arg(long, hide_short_help = true, value_name = "FILE", conflicts_with = "username")]
     token_file: Option<PathBuf>,
     /// Exchanges the user name and password for a token at this endpoint.
-    #[arg(long, value_name = "URL", env = "SCHEMA_REGISTRAR_OAUTH2_TOKEN_URL", requires = "username")]
+    #[arg(
+        long,
+        hide_short_help = true,
+        value_name = "URL",
+        env = "SCHEMA_REGISTRAR_OAUTH2_TOKEN_URL",
+        requires = "username"
+    )]
     oauth2_token_url: Option<String>,
     /// An OAuth2 scope to request.
-    #[arg(long, value_name = "SCOPE", requires = "oauth2_token_url")]
+    #[arg(long, hide_short_help = true, value_name = "SCOPE", requires = "oauth2_token_url")]
     oauth2_scope: Vec<String>,
     /// The API that the OAuth2 token is for. Auth0 requires it. Default: $SCHEMA_REGISTRAR_OAUTH2_AUDIENCE.
-    #[arg(long, value_name = "AUDIENCE", requires = "oauth2_token_url")]
+    #[arg(long, hide_short_help = true, value_name = "AUDIENCE", requires = "oauth2_token_url")]
     oauth2_audience: Option<String>,
     /// An extra parameter of the token request.
-    #[arg(long, value_name = "NAME=VALUE", requires = "oauth2_token_url")]
+    #[arg(long, hide_short_help = true, value_name = "NAME=VALUE", requires = "oauth2_token_url")]
     oauth2_parameter: Vec<String>,
     /// Where the token request carries the client id and secret. Default: $SCHEMA_REGISTRAR_OAUTH2_CLIENT_AUTHENTICATION,
     /// or Header.
     #[arg(
-        long,
+        long, hide_short_help = true,
         value_name = "WHERE",
         value_parser = ["Header", "Body"],
         requires = "oauth2_token_url"
     )]
     oauth2_client_authentication: Option<String>,
     /// An extra request header.
-    #[arg(long, value_name = "NAME=VALUE")]
+    #[arg(long, hide_short_help = true, value_name = "NAME=VALUE")]
     header: Vec<String>,
     /// PEM certificates to trust instead of the system's.
-    #[arg(long, value_name = "FILE", env = "SCHEMA_REGISTRAR_CA_FILE")]
+    #[arg(long, hide_short_help = true, value_name = "FILE", env = "SCHEMA_REGISTRAR_CA_FILE")]
     ca_file: Option<PathBuf>,
     /// A PEM client certificate.
-    #[arg(long, value_name = "FILE", env = "SCHEMA_REGISTRAR_CERT_FILE", requires = "key_file")]
+    #[arg(
+        long,
+        hide_short_help = true,
+        value_name = "FILE",
+        env = "SCHEMA_REGISTRAR_CERT_FILE",
+        requires = "key_file"
+    )]
     cert_file: Option<PathBuf>,
     /// The client certificate's PEM key.
-    #[arg(long, value_name = "FILE", env = "SCHEMA_REGISTRAR_KEY_FILE", requires = "cert_file")]
+    #[arg(
+        long,
+        hide_short_help = true,
+        value_name = "FILE",
+        env = "SCHEMA_REGISTRAR_KEY_FILE",
+        requires = "cert_file"
+    )]
     key_file: Option<PathBuf>,
     /// Accepts any certificate. For testing only.
-    #[arg(long)]
+    #[arg(long, hide_short_help = true)]
     insecure_skip_verify: bool,
     /// The timeout of one request.
-    #[arg(long, value_name = "SECONDS", default_value_t = 10, value_parser = clap::value_parser!(u8).range(1..=120))]
+    #[arg(long, hide_short_help = true, value_name = "SECONDS", default_value_t = 10, value_parser = clap::value_parser!(u8).range(1..=120))]
     timeout: u8,
     /// The maximum request rate. Default: 20 on Confluent Cloud; elsewhere no limit, until the registry answers HTTP 429.
-    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..))]
+    #[arg(long, hide_short_help = true, value_name = "N", value_parser = clap::value_parser!(u16).range(1..))]
     requests_per_second: Option<u16>,
 }
 
 #[derive(clap::Args, Debug)]
 #[command(next_help_heading = "Cluster")]
 pub struct ClusterFlags {
-    /// Also reads Schemas, settings, access rules and consumers from the current kubeconfig context. It never writes.
+    /// Also reads the resources in the current kubeconfig context.
+    ///
+    /// Those are Schemas, settings, access rules and consumers. It never writes.
     #[arg(long)]
     pub cluster: bool,
     /// The namespace of resources that name none. Default: the one that they have in the cluster, or else the context's.
-    #[arg(long, short, value_name = "NAME", requires = "cluster", value_parser = values::parse_object_name)]
+    #[arg(long, hide_short_help = true, short, value_name = "NAME", requires = "cluster", value_parser = values::parse_object_name)]
     namespace: Option<String>,
 }
 

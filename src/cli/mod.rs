@@ -3,6 +3,7 @@
 mod client_properties;
 mod commands;
 mod connect;
+mod help;
 mod output;
 mod pem;
 mod values;
@@ -19,7 +20,7 @@ use crate::gate::remote::block_on;
 
 /// Manages a Kafka schema registry from Kubernetes resources.
 #[derive(Debug, Parser)]
-#[command(name = "schema-registrar", version)]
+#[command(name = "schema-registrar", version, help_template = help::overview())]
 pub struct Arguments {
     #[command(subcommand)]
     command: Command,
@@ -32,13 +33,13 @@ enum Command {
     /// Checks two schemas for compatibility, without a registry.
     Compare(compare::CompareArguments),
     /// Writes a registrar.yaml for the schema files of a repository.
-    #[command(after_help = "Examples:
+    #[command(after_help = help::MORE, after_long_help = "Examples:
   schema-registrar init
   schema-registrar init services/orders
   schema-registrar init --registry https://registry.example.com")]
     Init(init::InitArguments),
-    /// Validates resources and schema files, and checks them against a registry, a directory or a git revision.
-    #[command(after_help = "Examples:
+    /// Checks resources and schema files against git, a directory or a registry.
+    #[command(after_help = help::MORE, after_long_help = "Examples:
   schema-registrar check --against-git origin/main
   schema-registrar check schemas --against-git origin/main --fail-on NumberChanged,RenameWithoutAlias
   schema-registrar check manifests --registry https://registry.example.com
@@ -49,14 +50,14 @@ enum Command {
 Exit codes: 0 clean, 1 findings, 2 error or no verdict.")]
     Check(check::CheckArguments),
     /// Shows what the operator would do in a registry. Never writes.
-    #[command(after_help = "Examples:
+    #[command(after_help = help::MORE, after_long_help = "Examples:
   schema-registrar plan manifests --registry https://registry.example.com
   schema-registrar plan --registry https://registry.example.com --against-git origin/main -o markdown
 
 Exit codes: 0 no changes, 1 rejected, 2 error, 3 changes.")]
     Plan(check::CheckArguments),
-    /// Registers schemas and sets their levels as the operator would, without a cluster. Never deletes.
-    #[command(after_help = "Examples:
+    /// Registers schemas and sets their levels, without a cluster. Never deletes.
+    #[command(after_help = help::MORE, after_long_help = "Examples:
   schema-registrar apply --registry http://localhost:8081 --new-registry --wait 60
   schema-registrar apply schemas --registry https://registry.example.com
   schema-registrar apply --render --environment production --registry https://registry.example.com
@@ -64,7 +65,7 @@ Exit codes: 0 no changes, 1 rejected, 2 error, 3 changes.")]
 Exit codes: 0 all in sync, 1 rejected, 2 error.")]
     Apply(apply::ApplyArguments),
     /// Turns Avro, Protobuf and JSON Schema files into Schema resources.
-    #[command(after_help = "Examples:
+    #[command(after_help = help::MORE, after_long_help = "Examples:
   schema-registrar generate
   schema-registrar generate schemas --dir manifests
   schema-registrar generate --check
@@ -72,27 +73,27 @@ Exit codes: 0 all in sync, 1 rejected, 2 error.")]
 Exit codes: 0 done, 1 out of date (with --check), 2 error.")]
     Generate(generate::GenerateArguments),
     /// Writes a registry's subjects as resources.
-    #[command(after_help = "Examples:
+    #[command(after_help = help::MORE, after_long_help = "Examples:
   schema-registrar export --registry https://registry.example.com --dir manifests --subject 'orders-*'
 
 Exit codes: 0 done, 1 some subjects were skipped, 2 error.")]
     Export(export::ExportArguments),
     /// Backs up a registry's versions, ids and settings.
-    #[command(after_help = "Examples:
+    #[command(after_help = help::MORE, after_long_help = "Examples:
   schema-registrar backup --registry https://registry.example.com --to registry.jsonl.gz
   schema-registrar backup --registry https://registry.example.com --to s3://backups/registry-prod
 
 Exit codes: 0 done, 2 error.")]
     Backup(backup::take::BackupArguments),
-    /// Checks a backup, and that its ids mean the same schemas in a registry. Never writes.
-    #[command(after_help = "Examples:
+    /// Checks a backup, and compares its ids with a registry. Never writes.
+    #[command(after_help = help::MORE, after_long_help = "Examples:
   schema-registrar verify registry.jsonl.gz
   schema-registrar verify s3://backups/registry-prod --registry https://registry.example.com
 
 Exit codes: 0 the same, 1 missing or different, 2 error.")]
     Verify(backup::verify::VerifyArguments),
     /// Brings versions back into a registry with their ids. Writes only with --apply.
-    #[command(after_help = "Examples:
+    #[command(after_help = help::MORE, after_long_help = "Examples:
   schema-registrar restore s3://backups/registry-prod --registry https://registry.example.com
   schema-registrar restore registry.jsonl.gz --registry https://registry.example.com --id 42 --apply
   schema-registrar restore --cluster --registry https://registry.example.com --apply
@@ -100,20 +101,20 @@ Exit codes: 0 the same, 1 missing or different, 2 error.")]
 Exit codes: 0 done or nothing to do, 1 conflict, loss or rejection, 2 error, 3 work to do.")]
     Restore(backup::restore::RestoreArguments),
     /// Shows which versions of a subject or file can read each other.
-    #[command(after_help = "Examples:
+    #[command(after_help = help::MORE, after_long_help = "Examples:
   schema-registrar history schemas/orders-value.avsc --html history.html
   schema-registrar history orders-value --registry https://registry.example.com")]
     History(history::HistoryArguments),
     /// Shows which declared consumer reads which field of a subject.
-    #[command(after_help = "Examples:
+    #[command(after_help = help::MORE, after_long_help = "Examples:
   schema-registrar usage orders-value --cluster
   schema-registrar usage orders-value manifests --html usage.html
   schema-registrar usage orders-value --cluster --registry https://registry.example.com -o json
 
 Exit codes: 0 done, 1 some consumers could not be checked, 2 error.")]
     Usage(usage::UsageArguments),
-    /// Counts the violations of policies in the schemas that already exist, by rule and by subject. Never writes.
-    #[command(after_help = "Examples:
+    /// Counts the violations of policies in existing schemas. Never writes.
+    #[command(after_help = help::MORE, after_long_help = "Examples:
   schema-registrar audit
   schema-registrar audit platform/registry.yaml --registry https://registry.example.com --html audit.html
   schema-registrar audit --subject 'public.*' --verbose

@@ -15,27 +15,34 @@ use crate::repository::error::CommandError;
     // A variable that was set for `plan` may name production.
     mut_arg("registry", |flag| flag.env(None).required(true).help("The base URL of the registry to write to. No variable sets it")),
     mut_arg("against", |flag| flag.help("A directory or file with the manifests that were last applied. It stands in for git history")),
-    mut_arg("against_git", |flag| flag.help("The git revision that was last applied. Subjects that were added since count as new. Empty or all zeros: none")),
+    mut_arg("against_git", |flag| flag.help("The git revision that was last applied").long_help("The git revision that was last applied. Subjects that were added since count as new. Empty or all zeros: none")),
     mut_arg("allow_empty_base", |flag| flag.help("Accepts an --against that is empty")),
+    mut_arg("cluster", |flag| flag.hide_short_help(true)),
     mut_arg("level", |flag| flag.hide(true)),
     mut_arg("profile", |flag| flag.hide(true)),
 )]
 pub struct ApplyArguments {
-    /// Confirms that no message carries an id that this registry has lost. Needed if it is empty, or lacks an old subject.
+    /// Confirms that no message carries an id that this registry has lost.
+    ///
+    /// Needed if it is empty, or lacks an old subject.
     #[arg(long)]
     pub new_registry: bool,
     /// Continues from the newest commit whose subjects the registry has, for a job that cannot record what it applied.
     /// It cannot see that a registry was rolled back to such a commit.
-    #[arg(long)]
+    #[arg(long, hide_short_help = true)]
     pub catch_up: bool,
-    /// Adds a version to a subject whose latest version is not in git history. Use it only on the newest commit.
+    /// Adds to a subject whose latest version is not in git history.
+    ///
+    /// Use it only on the newest commit.
     #[arg(long)]
     pub adopt: bool,
-    /// For a laptop or a test. Implies --new-registry and --adopt, and a file whose text is any live version is in sync.
+    /// For a laptop or a test.
+    ///
+    /// Implies --new-registry and --adopt, and a file whose text is any live version is in sync.
     #[arg(long)]
     pub disposable: bool,
     /// Also writes a registry resource's spec.global and spec.levels, or registrar.yaml's globalCompatibility.
-    #[arg(long)]
+    #[arg(long, hide_short_help = true)]
     pub global: bool,
     /// How long to wait for a registry that is starting.
     #[arg(long, value_name = "SECONDS", default_value_t = 0, value_parser = clap::value_parser!(u32).range(..=86_400))]

@@ -14,43 +14,53 @@ use crate::repository::error::CommandError;
 
 #[derive(clap::Args, Debug)]
 pub struct CheckArguments {
-    /// Files, directories, or - for standard input. Other kinds of resource are ignored.
+    /// Files, directories, or - for standard input.
+    ///
+    /// Other kinds of resource are ignored.
     #[arg(value_name = "PATH", default_value = ".")]
     pub paths: Vec<PathBuf>,
     /// A directory or file with the previous manifests.
-    #[arg(long, value_name = "DIR")]
+    #[arg(long, hide_short_help = true, value_name = "DIR")]
     pub against: Option<PathBuf>,
-    /// The git revision that the change will be merged into. Only changes since the merge base are judged.
+    /// The git revision that the change will be merged into.
+    ///
+    /// Only changes since the merge base are judged.
     #[arg(long, value_name = "REV", conflicts_with = "against")]
     pub against_git: Option<String>,
     /// Accepts a base that is empty, or that lacks a rendered file. Their Schemas count as new.
-    #[arg(long)]
+    #[arg(long, hide_short_help = true)]
     pub allow_empty_base: bool,
-    /// Renders each overlay and chart as Flux or Argo CD would, with your kustomize, kubectl or helm, and judges each separately.
+    /// Renders each overlay and chart as Flux or Argo CD would.
+    ///
+    /// It runs your kustomize, kubectl or helm, and judges each environment separately.
     #[arg(long)]
     pub render: bool,
-    /// With --render: only this environment. --registry and --cluster need it if there are several.
+    /// With --render: only this environment.
+    ///
+    /// --registry and --cluster need it if there are several.
     #[arg(long, value_name = "NAME", requires = "render")]
     pub environment: Option<String>,
     /// With --render: the time limit of each rendering.
-    #[arg(long, value_name = "SECONDS", default_value_t = 60, value_parser = clap::value_parser!(u32).range(1..))]
+    #[arg(long, hide_short_help = true, value_name = "SECONDS", default_value_t = 60, value_parser = clap::value_parser!(u32).range(1..))]
     pub render_timeout: u32,
     /// Without --registry: the level of subjects that declare none. Default: registrar.yaml's, or BACKWARD.
-    #[arg(long, value_parser = values::parse_level, conflicts_with_all = ["registry", "command_config"])]
+    #[arg(long, hide_short_help = true, value_parser = values::parse_level, conflicts_with_all = ["registry", "command_config"])]
     pub level: Option<Level>,
     /// Without --registry: the registry rules to apply.
-    #[arg(long, default_value = "confluent-8.3", value_parser = values::parse_profile, conflicts_with_all = ["registry", "command_config"])]
+    #[arg(long, hide_short_help = true, default_value = "confluent-8.3", value_parser = values::parse_profile, conflicts_with_all = ["registry", "command_config"])]
     pub profile: &'static Profile,
     /// Only the resources whose registryRef has this name.
-    #[arg(long, value_name = "NAME")]
+    #[arg(long, hide_short_help = true, value_name = "NAME")]
     pub registry_name: Option<String>,
     /// The project file. Default: the nearest registrar.yaml of each file.
-    #[arg(long, value_name = "FILE")]
+    #[arg(long, hide_short_help = true, value_name = "FILE")]
     pub config: Option<PathBuf>,
     /// The output format.
     #[arg(long, short, value_enum, default_value_t, value_name = "FORMAT")]
     pub output: Format,
-    /// The findings that cause exit code 1: error, advice for all warnings too, or the codes of some warnings.
+    /// The findings that cause exit code 1.
+    ///
+    /// Either error, advice for all warnings too, or the codes of some warnings.
     #[arg(long, value_name = "WHAT", value_delimiter = ',', value_parser = values::parse_fail_on, default_value = "error")]
     pub fail_on: Vec<String>,
     /// Lists every candidate file with its outcome.

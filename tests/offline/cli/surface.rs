@@ -1,6 +1,8 @@
 //! The commands feel like one tool: the same words for formats, short help, and a suggestion for a common mistake.
 
+use clap::CommandFactory;
 use rstest::rstest;
+use schema_registrar::cli::Arguments;
 use serde_json::Value;
 use test_support::harness::workspace::{Workspace, manifest, record};
 
@@ -41,4 +43,17 @@ async fn common_mistake_gets_a_suggestion(#[case] line: &str, #[case] code: i32,
     workspace.write("a.yaml", manifest("a", "compatibility: full", &record("A", "id:int")));
     workspace.write("project/registrar.yaml", "compatibility: full\n");
     workspace.expect(line, code, expected).await;
+}
+
+#[tokio::test]
+async fn each_command_is_in_a_group_and_its_short_help_fits_a_screen() {
+    let workspace = Workspace::new();
+    let overview = workspace.expect("-h", 0, "Check a change:").await;
+    for command in Arguments::command().get_subcommands().filter(|command| !command.is_hide_set()) {
+        let name = command.get_name();
+        assert!(overview.contains(&format!("\n  {name} ")), "{name} is in no group");
+        let help = command.clone().term_width(100).render_help().to_string();
+        assert!(help.lines().count() <= 40, "{help}");
+    }
+    workspace.expect("check --help", 0, "--oauth2-token-url").await;
 }
