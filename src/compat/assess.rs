@@ -1,6 +1,7 @@
 //! The one path from a candidate and its history to verdicts, findings, hints and advice, for the operator and the CLI.
 
 use std::collections::HashSet;
+use std::sync::Arc;
 
 use super::advice::{self, Advice, Advised, Change, Code};
 use super::formats::{self, Parsed, Unreadable};
@@ -65,6 +66,8 @@ pub struct Assessed {
     pub violation: Violation,
     pub message: String,
     pub hint: Option<String>,
+    /// The candidate after following the hint.
+    pub fixed_text: Option<Arc<str>>,
 }
 
 impl Assessment {
@@ -93,7 +96,12 @@ pub fn assess_parsed(request: &Request<'_>, schema: &Result<Parsed, Unreadable>)
         let message = formats::render_against(&difference, one.direction, &request.history.name(one.version));
         // The registry's checker can report the same difference several times.
         if known.insert((one.direction, difference.rule, difference.path.clone(), message.clone())) {
-            assessment.findings.push(Assessed { violation: Violation { difference, ..one }, message, hint: None });
+            assessment.findings.push(Assessed {
+                violation: Violation { difference, ..one },
+                message,
+                hint: None,
+                fixed_text: None,
+            });
         }
     }
     request.add_hints(&mut assessment, budget);
@@ -196,7 +204,9 @@ impl Request<'_> {
         let most = self.max_hints.min(MAX_HINTED_BYTES / self.candidate.text.len().max(1));
         let hints =
             hint::suggest(&self.candidate, &older.collect::<Vec<_>>(), &violations, most, &self.terms, &mut budget);
-        breaking.iter_mut().zip(hints).for_each(|(one, hint)| one.hint = hint);
+        for (one, fix) in breaking.iter_mut().zip(hints) {
+            (one.hint, one.fixed_text) = fix.map(|fix| (fix.hint, fix.text)).unzip();
+        }
         if let (Some(first), Some(newest)) =
             (breaking.first_mut().filter(|it| passes_latest && it.hint.is_none()), live.last())
         {

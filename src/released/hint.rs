@@ -27,4 +27,7 @@ pub fn hints(
         terms,
         budget,
     )
+    .into_iter()
+    .map(|fix| Some(fix?.hint))
+    .collect()
 }

@@ -73,7 +73,7 @@ pub struct Violation {
 }
 
 impl Violation {
-    fn new(Assessed { violation, message, hint }: Assessed) -> Violation {
+    fn new(Assessed { violation, message, hint, .. }: Assessed) -> Violation {
         let finding = Finding { difference: violation.difference, direction: violation.direction, message };
         Violation { version: violation.version, finding, hint }
     }

@@ -3,6 +3,7 @@
 
 pub(crate) mod avro;
 mod candidates;
+pub(crate) mod diff;
 pub(crate) mod json;
 pub(crate) mod model;
 pub(crate) mod protobuf;
@@ -31,7 +32,7 @@ pub(crate) fn suggest(
     most: usize,
     terms: &Terms<'_>,
     budget: &mut Budget,
-) -> Vec<Option<String>> {
+) -> Vec<Option<VerifiedFix>> {
     let reported = &violations[..most.min(violations.len())];
     if violations.iter().filter(|one| !one.difference.is_duplicate()).count() > MAX_VIOLATIONS {
         return vec![None; reported.len()];
@@ -49,7 +50,7 @@ fn best_hint(
     reported: &[Violation],
     own: &[Vec<VerifiedFix>],
     at: usize,
-) -> Option<String> {
+) -> Option<VerifiedFix> {
     let score = |change: &VerifiedFix| verifier.score(change, at);
     let first = own[at].iter().find(|change| score(change).is_some());
     let is_elsewhere =
@@ -57,7 +58,7 @@ fn best_hint(
     let elsewhere = reported.iter().zip(own).filter(|(other, _)| is_elsewhere(other)).flat_map(|(_, changes)| changes);
     let others = elsewhere.filter(|change| !own[at].iter().any(|own| own.has_same_text(change)));
     let all = first.into_iter().chain(others.filter(|change| score(change).is_some()));
-    all.min_by_key(|change| Reverse(score(change))).map(|change| change.hint.clone())
+    all.min_by_key(|change| Reverse(score(change))).cloned()
 }
 
 #[cfg(test)]

@@ -2,6 +2,7 @@
 
 use std::collections::HashMap;
 use std::rc::Rc;
+use std::sync::Arc;
 
 use super::candidates::{is_allowed_by_lenient, minimal_fixes, reverts};
 use super::model::{Candidate, Fix, Older, Terms};
@@ -14,9 +15,12 @@ use crate::compat::model::levels::{Violation, directions};
 use crate::schema::{Reading, Version};
 
 /// A fix that introduces no new violation of the level.
-pub(super) struct VerifiedFix {
+#[derive(Clone)]
+pub(crate) struct VerifiedFix {
     /// The description of the fix.
-    pub(super) hint: String,
+    pub(crate) hint: String,
+    /// The edited schema.
+    pub(crate) text: Arc<str>,
     outcome: Rc<FixOutcome>,
 }
 
@@ -47,7 +51,7 @@ pub(super) struct FixVerifier<'a, 'e> {
     terms: &'a Terms<'a>,
     budget: &'e mut Budget,
     /// Results by edited text. `None` if the text does not parse or adds a violation of the level.
-    cache: HashMap<String, Option<Rc<FixOutcome>>>,
+    cache: HashMap<Arc<str>, Option<Rc<FixOutcome>>>,
 }
 
 /// Budget cost per byte of editing and parsing a schema.
@@ -97,7 +101,7 @@ impl<'a, 'e> FixVerifier<'a, 'e> {
     }
 
     /// Returns a hint to revert the affected element, if that resolves the violation at index `at`.
-    pub(super) fn verified_revert(&mut self, at: usize) -> Option<String> {
+    pub(super) fn verified_revert(&mut self, at: usize) -> Option<VerifiedFix> {
         let violation = &self.reported[at];
         let older = self.older_of(violation)?;
         self.budget.spend((self.candidate.text.len() + older.text.len()) * COST_PER_BYTE);
@@ -105,9 +109,7 @@ impl<'a, 'e> FixVerifier<'a, 'e> {
             return None;
         }
         let mut changes = reverts(self.candidate, older, &violation.difference, violation.direction).into_iter();
-        changes
-            .find_map(|change| self.verified(change).filter(|verified| self.score(verified, at).is_some()))
-            .map(|it| it.hint)
+        changes.find_map(|change| self.verified(change).filter(|verified| self.score(verified, at).is_some()))
     }
 
     /// Counts the violations that a fix resolves. Returns `None` if it leaves the one at index `at`, or adds one in
@@ -156,15 +158,16 @@ impl<'a, 'e> FixVerifier<'a, 'e> {
     }
 
     fn verified(&mut self, Fix { hint, text }: Fix) -> Option<VerifiedFix> {
-        let outcome = match self.cache.get(&text) {
-            Some(cache) => cache.clone(),
+        let (text, outcome) = match self.cache.get_key_value(text.as_str()) {
+            Some((text, outcome)) => (text.clone(), outcome.clone()),
             None => {
                 let outcome = self.read(&text).and_then(|new| self.outcome(&new)).map(Rc::new);
-                self.cache.insert(text, outcome.clone());
-                outcome
+                let text = Arc::<str>::from(text);
+                self.cache.insert(text.clone(), outcome.clone());
+                (text, outcome)
             }
         };
-        outcome.map(|outcome| VerifiedFix { hint, outcome })
+        outcome.map(|outcome| VerifiedFix { hint, text, outcome })
     }
 
     fn outcome(&mut self, new: &Parsed) -> Option<FixOutcome> {

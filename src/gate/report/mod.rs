@@ -176,6 +176,9 @@ pub struct Diagnostic {
     pub code: String,
     pub message: String,
     pub hint: Option<String>,
+    /// The hint as lines of a diff, if it is short.
+    #[serde(skip)]
+    pub fix: Vec<String>,
     pub location: Location,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub environments: Vec<String>,
@@ -226,6 +229,7 @@ impl Diagnostic {
             code: code.to_string(),
             message: message.to_string(),
             hint: None,
+            fix: Vec::new(),
             location,
             environments: Vec::new(),
             is_old: false,

@@ -3,14 +3,16 @@
 //! The *engine* is our own compatibility checker. Its input, `Work`, has the *candidate* (the new text) and the earlier
 //! versions. A *profile* is the rules of one registry release.
 
+use std::collections::HashMap;
 use std::rc::Rc;
 
 use super::diff;
 use crate::api::{AdviceStatus, Level, Reason, SchemaType};
 use crate::compat::advice::Code;
-use crate::compat::assess::Versions;
+use crate::compat::assess::{Assessed, Versions};
 use crate::compat::explain::locate::{Side, locate_all};
 use crate::compat::formats;
+use crate::compat::hint::diff::of_fix;
 use crate::compat::model::direction::Direction;
 use crate::compat::model::levels::directions;
 use crate::compat::model::profile::{CONFLUENT_7_9, CONFLUENT_8_3};
@@ -87,6 +89,7 @@ impl EntryDetails<'_> {
             self.entry.summary += &format!(" (the first {MAX_LISTED} of {} violations)", all.len());
         }
 
+        let mut fixes = self.fixes_by_hint();
         let mut searched_directions = Vec::new();
         for violation in all.into_iter().take(MAX_LISTED) {
             let located = self.work.and_then(|work| locate_violation(work, &violation));
@@ -98,12 +101,24 @@ impl EntryDetails<'_> {
                 self.entry.counterexamples.extend(self.searches.find_undecodable_record(&old, &new, direction));
             }
 
-            let Explained { rule, message, hint, .. } = violation;
+            let Explained { rule, message, hint, path, .. } = violation;
+            let fix = fixes.remove(&(hint.clone(), path.unwrap_or_default())).unwrap_or_default();
             let code = rule.unwrap_or_else(|| Reason::Incompatible.to_string());
             let location = location_in_text(self.catalog, self.resource, located.and_then(|located| located.offset));
             self.entry.action = Action::Rejected;
-            self.entry.findings.push(Diagnostic { hint, ..Diagnostic::error(code, message, location) });
+            self.entry.findings.push(Diagnostic { hint, fix, ..Diagnostic::error(code, message, location) });
         }
+    }
+
+    /// The diff of each fix, by its hint and the violation's path. A status has only the hints, so this compares again.
+    fn fixes_by_hint(&self) -> HashMap<(Option<String>, String), Vec<String>> {
+        // The text of an IDL file is not the one that was compared.
+        let Some(work) = self.work.filter(|_| !self.resource.document.is_from_idl()) else { return HashMap::new() };
+        let fix = |Assessed { violation, hint, fixed_text, .. }| {
+            let lines = of_fix(work.schema_type, work.history.text(violation.version)?, &work.text, &fixed_text?);
+            Some(((hint, violation.difference.path), lines))
+        };
+        work.assess_with(work.profile).findings.into_iter().filter_map(fix).collect()
     }
 
     /// Adds the advice as warnings, with a counterexample if a field is renamed without an alias.

@@ -11,7 +11,7 @@ use super::update::Update;
 use super::{EngineAnswer, Evaluation, Explained, Observed, SchemaState, Target};
 use crate::api::{Level, LevelVerdict, SchemaType};
 use crate::compat::advice::{self, Code};
-use crate::compat::assess::{Assessed, Detail, Request, Versions, assess};
+use crate::compat::assess::{Assessed, Assessment, Detail, Request, Versions, assess};
 use crate::compat::formats::{self, Unreadable};
 use crate::compat::hint::model::{Candidate, Terms};
 use crate::compat::model::levels::{Violation, compared};
@@ -260,11 +260,8 @@ impl Work {
         }
     }
 
-    fn evaluate_with(&self, profile: &Profile) -> Evaluation {
-        let level = self.level;
-        let policy = self.history.policy;
-        let live = self.history.numbers();
-        let mut assessment = assess(&Request {
+    pub(crate) fn assess_with(&self, profile: &Profile) -> Assessment {
+        assess(&Request {
             candidate: Candidate {
                 schema_type: self.schema_type,
                 text: &self.text,
@@ -272,11 +269,18 @@ impl Work {
             },
             reading: self.reading,
             history: &self.history,
-            terms: Terms { level, profile, policy },
+            terms: Terms { level: self.level, profile, policy: self.history.policy },
             is_key: self.is_key,
             detail: Detail::Violations,
             max_hints: MAX_HINTS,
-        });
+        })
+    }
+
+    fn evaluate_with(&self, profile: &Profile) -> Evaluation {
+        let level = self.level;
+        let policy = self.history.policy;
+        let live = self.history.numbers();
+        let mut assessment = self.assess_with(profile);
 
         let causes = assessment.findings.into_iter().filter(|finding| !finding.violation.difference.is_duplicate());
         let mut violations: Vec<Explained> = causes.map(explained).collect();
@@ -324,7 +328,7 @@ fn level_verdict(answer: EngineAnswer) -> LevelVerdict {
     }
 }
 
-fn explained(Assessed { violation, message, hint }: Assessed) -> Explained {
+fn explained(Assessed { violation, message, hint, .. }: Assessed) -> Explained {
     let Violation { version, difference, .. } = violation;
     Explained {
         rule: Some(difference.rule.to_string()),

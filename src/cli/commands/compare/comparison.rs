@@ -68,6 +68,8 @@ pub struct ExplainedFinding {
     pub difference: Finding,
     pub message: String,
     pub hint: Option<String>,
+    /// The hint as lines of a diff, if it is short.
+    pub fix: Vec<String>,
     pub place: Option<Located>,
     /// Its location in a referenced file, if it is in neither schema.
     pub in_reference: Option<Location>,
@@ -128,14 +130,17 @@ pub fn compare_schemas(old: &Source, new: &Source, terms: &ComparisonOptions<'_>
     advice.extend(advice::reference_bump(&referred).filter(|_| is_same_text));
     advice.extend(pair.advice_for_other_registries(&verdict));
     advice.retain(|advice| !new.declared.acknowledges(advice));
-    let reported = |Assessed { violation: Violation { direction, difference, .. }, message, hint }| ExplainedFinding {
-        direction,
-        difference,
-        message,
-        hint,
-        place: None,
-        in_reference: None,
-    };
+    let diff = |fixed: &str| hint::diff::of_fix(new.schema_type, &old.text, &new.text, fixed);
+    let reported =
+        |Assessed { violation: Violation { direction, difference, .. }, message, hint, fixed_text }| ExplainedFinding {
+            fix: fixed_text.as_deref().map(diff).unwrap_or_default(),
+            direction,
+            difference,
+            message,
+            hint,
+            place: None,
+            in_reference: None,
+        };
     let mut differences: Vec<ExplainedFinding> = findings.into_iter().map(reported).collect();
     pair.locate_findings(&mut differences);
     let advice = pinpoint::locate_advice(new, advice);

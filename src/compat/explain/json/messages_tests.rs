@@ -51,7 +51,9 @@ fn rendered_by(profile: &Profile, rule: &str, old: &str, new: &str) -> Option<(S
         let candidate = Candidate { schema_type: Json, text: new, references: &[] };
         let older = Older { version, schema: &old_schema, text: old, name: "version 3" };
         let terms = Terms { level: Level::Backward, profile, policy: Policy::Strict };
-        hint::suggest(&candidate, &[older], &violations, 1, &terms, &mut Budget::default()).remove(0)
+        hint::suggest(&candidate, &[older], &violations, 1, &terms, &mut Budget::default())
+            .remove(0)
+            .map(|fix| fix.hint)
     });
     Some((render, hint.flatten().unwrap_or_default()))
 }
