@@ -1,12 +1,16 @@
 //! Terminal output: colour, width, closed pipes, and sanitizing of control characters.
 
 pub mod columns;
+pub mod diagnostic;
+pub mod excerpt;
 pub mod files;
 mod machine;
 pub mod render;
 mod root;
 
 use std::io::{self, IsTerminal, Write};
+
+use annotate_snippets::renderer::Style;
 
 /// The longest message, in characters: unions and enums can have any number of members.
 const MAX_MESSAGE: usize = 1_000;
@@ -43,6 +47,10 @@ impl Terminal {
             is_coloured: has_colours(is_terminal, variable("NO_COLOR").is_some(), variable("TERM").as_deref()),
             width: terminal_width(variable("COLUMNS").or_else(measured).as_deref()),
         }
+    }
+
+    pub fn paint(&self, style: Style, text: &str) -> String {
+        if self.is_coloured { format!("{style}{text}{style:#}") } else { text.to_owned() }
     }
 
     /// Indents a message. On a terminal, it also breaks the message into lines.

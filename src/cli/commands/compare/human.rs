@@ -35,14 +35,18 @@ pub struct Report<'a> {
 impl Report<'_> {
     pub fn render(&self) -> String {
         let display = ExcerptRenderer::new(self.old, self.new, self.terminal);
-        let mut parts = vec![self.verdict_line()];
+        let paragraph = |text: String| self.terminal.paragraph(&text, "");
+        let mut parts = vec![paragraph(self.verdict_line())];
         parts.extend(self.render_differences(&display));
         parts.extend(
-            self.comparison.counterexamples.iter().map(|example| format!("Example: {}", message_line(example))),
+            self.comparison
+                .counterexamples
+                .iter()
+                .map(|example| paragraph(format!("Example: {}", message_line(example)))),
         );
-        parts.extend(self.omitted_findings_note());
+        parts.extend(self.omitted_findings_note().map(paragraph));
         parts.push(self.table_of_levels());
-        parts.extend(self.comparison.order.map(|order| format!("Upgrade order: {}.", upgrade_order(order))));
+        parts.extend(self.comparison.order.map(|order| paragraph(format!("Upgrade order: {}.", upgrade_order(order)))));
         parts.extend(self.render_advice(&display));
         parts.join("\n\n") + "\n"
     }
