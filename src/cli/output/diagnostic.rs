@@ -73,5 +73,5 @@ pub fn diff_line(line: &str, terminal: Terminal) -> String {
         Some('~') => AnsiColor::Yellow.on_default(),
         _ => Style::new(),
     };
-    terminal.paint(style, &message_line(&line.replace('\t', "    ")))
+    terminal.paint(style, &message_line(line))
 }

@@ -4,9 +4,12 @@ pub mod columns;
 pub mod diagnostic;
 pub mod excerpt;
 pub mod files;
+mod human;
 mod machine;
+mod markdown;
 pub mod render;
 mod root;
+mod summary;
 
 use std::io::{self, IsTerminal, Write};
 
@@ -16,7 +19,7 @@ use annotate_snippets::renderer::Style;
 const MAX_MESSAGE: usize = 1_000;
 
 /// The default terminal width.
-const WIDTH: usize = 120;
+const WIDTH: usize = 100;
 
 /// The values of `-o` in a command that has no further formats.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, clap::ValueEnum)]
@@ -162,11 +165,11 @@ mod tests {
     }
 
     #[rstest]
-    #[case(None, 120)]
-    #[case(Some("100"), 100)]
+    #[case(None, 100)]
+    #[case(Some("80"), 80)]
     #[case(Some("10"), 60)]
     #[case(Some("100000"), 200)]
-    #[case(Some("wide"), 120)]
+    #[case(Some("wide"), 100)]
     fn terminal_width_is_clamped(#[case] columns: Option<&str>, #[case] expected: usize) {
         assert_eq!(terminal_width(columns), expected);
     }

@@ -54,7 +54,8 @@ fn defaults<'a>(value: &'a Value, key: &'a str) -> Vec<(&'a str, &'a Value)> {
 }
 
 fn changed_lines(text: &str, fixed: &str) -> Vec<String> {
-    let [before, after] = [text, fixed].map(|text| text.lines().collect::<Vec<_>>());
+    let [text, fixed] = [text, fixed].map(|text| text.replace('\t', "    "));
+    let [before, after] = [&text, &fixed].map(|text| text.lines().collect::<Vec<_>>());
     let (start, end) = common_ends(&before, &after);
     let [removed, added] = [&before, &after].map(|lines| &lines[start..lines.len() - end]);
     if removed.len() + added.len() > MAX_LINES {

@@ -20,7 +20,7 @@ use super::unread::withhold_verdicts;
 use crate::gate::apply::predicted;
 use crate::gate::remote::{Connect, block_on};
 use crate::gate::report::combine;
-use crate::gate::report::{Action, Diagnostic, Entry, Report};
+use crate::gate::report::{Action, BASE_IS_ASSUMED, Diagnostic, Entry, Report};
 use crate::gate::verdict::judge::Judge;
 use crate::gate::verdict::offline::{Assumptions, SchemaReview};
 use crate::gate::verdict::policies::{self, Policies};
@@ -343,9 +343,7 @@ fn note_on_assumptions(unit: &ReviewUnit, checked: &CheckedResources) -> Option<
         return None;
     }
     if checked.iter().any(|(_, entry)| entry.is_incompatible) {
-        return Some(
-            "the base's versions are assumed to be registered; if one was rejected, check with --registry, or against the last applied commit",
-        );
+        return Some(BASE_IS_ASSUMED);
     }
 
     let are_all_new = !checked.is_empty() && checked.iter().all(|(_, entry)| entry.action == Action::Create);

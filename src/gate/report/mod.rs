@@ -17,6 +17,9 @@ use crate::api::{BrokenConsumer, Level};
 use crate::reconcile::producer::obstacle::Obstacle;
 use crate::repository::formats::pinpoint::Location;
 
+/// The note on a rejection that no registry has confirmed.
+pub const BASE_IS_ASSUMED: &str = "the base's versions are assumed to be registered; if one was rejected, check with --registry, or against the last applied commit";
+
 /// The result of `check`, `plan` or `apply`.
 #[derive(Default)]
 pub struct Report {

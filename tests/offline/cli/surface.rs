@@ -57,3 +57,19 @@ async fn each_command_is_in_a_group_and_its_short_help_fits_a_screen() {
     }
     workspace.expect("check --help", 0, "--oauth2-token-url").await;
 }
+
+#[tokio::test]
+async fn check_shows_the_source_the_fix_and_one_summary_line() {
+    let workspace = committed(&[("a.avsc", &record("A", "id:int"))]);
+    workspace.write("a.avsc", record("A", "id:string"));
+
+    let output = workspace.expect("check --against-git HEAD", 1, "  a.avsc:2:16: error[TYPE_MISMATCH]: ").await;
+
+    for part in [r#"2 |   {"name":"id","type":"string"}"#, " ^^^^^^^^^^^^^^^\n", r#"+ {"name":"id","type":"int"}"#] {
+        assert!(output.contains(part), "{part} is not in\n{output}");
+    }
+    assert!(
+        output.ends_with("\n\n1 changed schema text: 1 compared. 1 resource: 1 rejected; 0 warnings.\n"),
+        "{output}"
+    );
+}
