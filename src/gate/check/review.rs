@@ -342,7 +342,12 @@ fn note_on_assumptions(unit: &ReviewUnit, checked: &CheckedResources) -> Option<
     if base_is_cluster {
         return None;
     }
-    if checked.iter().any(|(_, entry)| entry.is_incompatible) {
+    if let Some((_, rejected)) = checked.iter().find(|(_, entry)| entry.is_incompatible) {
+        if rejected.findings.first().is_some_and(|finding| base.is_reverted(Path::new(&finding.location.file))) {
+            return Some(
+                "this is a revert; if the reverted text was never registered, check with --registry, or against the last applied commit",
+            );
+        }
         return Some(BASE_IS_ASSUMED);
     }
 

@@ -90,6 +90,15 @@ pub fn changed_paths(top: &Path, hash: Option<&str>) -> Result<Vec<PathBuf>, Com
     Ok(edited.split_terminator('\0').chain(added.split_terminator('\0')).map(|name| top.join(name)).collect())
 }
 
+/// Whether a file is again as it was before its last change in the history of a commit.
+pub fn is_reverted(top: &Path, hash: &str, file: &Path) -> bool {
+    let file = file.to_string_lossy();
+    let last_change = run(top, &["log", "-1", "--format=", "--raw", "--no-abbrev", hash, "--", &file]);
+    let (Ok(last_change), Ok(current)) = (last_change, run(top, &["hash-object", "--", &file])) else { return false };
+    // The line is `:<old mode> <new mode> <old id> <new id> <letter>`.
+    last_change.split(' ').nth(2) == Some(&current)
+}
+
 pub fn is_ignored(path: &Path) -> bool {
     // A repository has its own history, even inside a directory that another one ignores.
     let is_repository = path.join(".git").exists();

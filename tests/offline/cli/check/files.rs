@@ -183,7 +183,7 @@ async fn changed_openapi_fragment_is_skipped_with_a_warning() {
 #[tokio::test]
 async fn invalid_idl_is_an_error_unless_it_is_unchanged() {
     let it = committed(&[("a.avsc", &avro(GOOD)), ("b.avdl", "protocol P { import idl \"from-a-jar.avdl\"; }")]);
-    it.expect(CHECK, 0, "1 skipped").await;
+    it.expect(&format!("{CHECK} --verbose"), 0, "1 skipped").await;
     for line in ["check", "check b.avdl"] {
         it.expect(line, 1, "b.avdl:1:25: error[InvalidSchema]: import \"from-a-jar.avdl\" was not found").await;
     }

@@ -39,7 +39,7 @@ async fn two_projects_may_have_the_same_subject() {
 #[tokio::test]
 async fn a_changed_file_outside_include_is_a_warning() {
     let it = committed(&[("registrar.yaml", PROJECT), ("s/a.avsc", &avro(GOOD)), ("more/b-value.avsc", &avro(GOOD))]);
-    it.expect(&format!("{CHECK} --fail-on advice"), 0, "1 skipped").await;
+    it.expect(&format!("{CHECK} --fail-on advice --verbose"), 0, "1 skipped").await;
     it.write("more/b-value.avsc", avro(BROKEN));
     it.expect(CHECK, 0, "more/b-value.avsc:1:1: warning[FileSkipped]").await;
     it.expect(&format!("{CHECK} --fail-on FileSkipped"), 1, "1 selected by --fail-on").await;
