@@ -6,16 +6,17 @@
 //! `head` is the working tree. An *environment* is a kustomization, chart or directory that is rendered as a whole.
 
 use std::collections::BTreeSet;
+use std::path::Path;
 
 use super::loader::{Loader, Reading};
-use super::origin::Origin;
+use super::origin::{Branch, Origin};
 use super::revision::Revision;
 use crate::repository::cluster::Cluster;
 use crate::repository::environments::render::Rendering;
 use crate::repository::error::CommandError;
 use crate::repository::inventory::Inventory;
 use crate::repository::paths;
-use crate::repository::tree::Tree;
+use crate::repository::tree::{Tree, git};
 
 pub struct Base {
     /// Its name in messages.
@@ -121,6 +122,12 @@ impl Base {
     /// The files of the base, if it has any.
     pub fn tree(&self) -> Option<&dyn Tree> {
         Some(self.origin.tree_and_root()?.0)
+    }
+
+    /// Whether the working tree undoes the base's last change of this file.
+    pub fn is_reverted(&self, file: &Path) -> bool {
+        let Origin::Git(Branch { tip, hash: Some(hash), .. }) = &self.origin else { return false };
+        git::is_reverted(&tip.top, hash, &paths::absolute(file))
     }
 
     /// The files as they were before the change. A cluster has none.
