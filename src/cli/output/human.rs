@@ -10,7 +10,7 @@ use annotate_snippets::renderer::Style;
 
 use super::diagnostic::{Shown, diff_line};
 use super::excerpt::SourceFile;
-use super::summary::{entries_to_print, entry_heading, file_lines, folded_warnings, is_folded, notes, totals_line};
+use super::summary::{entries_to_print, entry_heading, file_lines, folded_warnings, is_folded, notes, summary_line};
 use super::{Terminal, message_line};
 use crate::gate::report::{Action, Diagnostic, Entry, OverrideOffer, Report, Severity};
 use crate::repository::formats::pinpoint::Location;
@@ -128,8 +128,8 @@ impl Page<'_> {
             file_lines(report).iter().for_each(|line| self.add_text(line, ""));
         }
         match report.coverage.filter(|_| !report.is_verbose) {
-            Some(coverage) => self.add_text(&format!("{coverage} {}", totals_line(report)), ""),
-            None => self.add_text(&totals_line(report), ""),
+            Some(coverage) => self.add_text(&format!("{coverage} {}", summary_line(report)), ""),
+            None => self.add_text(&summary_line(report), ""),
         }
     }
 

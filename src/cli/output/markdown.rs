@@ -1,11 +1,11 @@
 //! The report as a comment on a pull request.
 
 use super::message_line;
-use super::summary::{entries_to_print, entry_heading, file_lines, folded_warnings, is_folded, notes, totals_line};
+use super::summary::{entries_to_print, entry_heading, file_lines, folded_warnings, is_folded, notes, summary_line};
 use crate::gate::report::{Diagnostic, OverrideOffer, Report};
 
 pub fn lines(report: &Report) -> Vec<String> {
-    let mut blocks = vec![format!("### {}", text(&totals_line(report)).replace("\\:", ":"))];
+    let mut blocks = vec![format!("### {}", text(&summary_line(report)).replace("\\:", ":"))];
     if !report.is_verbose {
         blocks.extend(report.coverage.map(|coverage| coverage.to_string()));
     }

@@ -1,7 +1,7 @@
 //! The headings and totals that the line-based formats share.
 
 use crate::compat::advice::Code;
-use crate::gate::report::{Action, BASE_IS_ASSUMED, Diagnostic, Entry, Report, Severity, Status};
+use crate::gate::report::{Action, BASE_IS_ASSUMED, Diagnostic, Entry, FileEntry, Report, Severity, Status};
 
 fn count_with_noun(count: usize, noun: &str) -> String {
     format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
@@ -28,6 +28,23 @@ pub fn totals_line(report: &Report) -> String {
         if parts.is_empty() { "" } else { ": " },
         count_with_noun(warnings.len(), "warning")
     )
+}
+
+/// The totals for a person. They include the files that gave no resource, so that a damaged one does not look clean.
+pub fn summary_line(report: &Report) -> String {
+    let mut line = totals_line(report);
+    let has_error = |file: &&FileEntry| file.findings.iter().any(|finding| finding.severity == Severity::Error);
+    if let count @ 1.. = report.files.iter().filter(has_error).count() {
+        line += &format!(" {} with errors.", count_with_noun(count, "file"));
+    }
+
+    let is_skipped_silently =
+        |file: &&FileEntry| file.status == Status::Skipped && !file.is_unrelated && file.findings.is_empty();
+    let skipped = report.files.iter().filter(is_skipped_silently).count();
+    if skipped > 0 && !report.is_verbose {
+        line += &format!(" {} skipped; --verbose says why.", count_with_noun(skipped, "file"));
+    }
+    line
 }
 
 /// With --verbose, a line for each file. Then the coverage, and the totals of the files.

@@ -73,3 +73,19 @@ async fn check_shows_the_source_the_fix_and_one_summary_line() {
         "{output}"
     );
 }
+
+#[rstest]
+#[case::skipped("b.avsc", r#"{"type":"record","#, 0, "1 file skipped; --verbose says why.")]
+#[case::invalid("b.yaml", "apiVersion: schemaregistrar.dev/v1alpha1\nkind: [", 1, "1 file with errors.")]
+#[tokio::test]
+async fn summary_counts_a_damaged_file(
+    #[case] file: &str,
+    #[case] text: &str,
+    #[case] code: i32,
+    #[case] expected: &str,
+) {
+    let workspace = Workspace::new();
+    workspace.write("a.yaml", manifest("a", "", &record("A", "id:int")));
+    workspace.write(file, text);
+    workspace.expect("check", code, expected).await;
+}
