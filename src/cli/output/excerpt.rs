@@ -40,7 +40,11 @@ impl SourceFile {
         let start = Lines::of(&self.text).offset_of(position)?;
         let rest = self.text.get(start..)?.lines().next()?;
         // The start of a YAML block stands for a place that the text no longer has.
-        if rest.trim_end_matches(['-', '+', ' ']).ends_with(['|', '>']) {
+        let value = rest.split_once(": ").map_or(rest, |(_, value)| value);
+        let starts_block = matches!(value.trim_end_matches(['-', '+', ' ']), "|" | ">");
+        // Such a line may hold other resources, including a Secret.
+        let is_whole_manifest = [self.text[..start].rsplit('\n').next()?, rest].concat().contains("apiVersion");
+        if starts_block || is_whole_manifest {
             return None;
         }
         self.excerpt_around(&(start..start + length_of_element(rest)), width, AnnotationKind::Primary, "")

@@ -12,6 +12,7 @@ use super::diagnostic::{Shown, diff_line};
 use super::excerpt::SourceFile;
 use super::summary::{entries_to_print, entry_heading, file_lines, folded_warnings, is_folded, notes, summary_line};
 use super::{Terminal, message_line};
+use crate::api::Reason;
 use crate::gate::report::{Action, Diagnostic, Entry, OverrideOffer, Report, Severity};
 use crate::repository::formats::pinpoint::Location;
 use crate::repository::formats::source::read_text;
@@ -75,7 +76,7 @@ impl Page<'_> {
         let Diagnostic { severity, code, location, .. } = finding;
         let message = message_line(&finding.message)
             + &entry.map(|entry| message_line(&finding.own_environments(entry))).unwrap_or_default();
-        let source = entry.and_then(|entry| self.source_of(location, entry));
+        let source = entry.and_then(|entry| self.source_of(finding, entry));
         let excerpt = source.as_ref().and_then(|source| source.excerpt_at(location.position, self.terminal.width));
         let level = if *severity == Severity::Error { Level::ERROR } else { Level::WARNING };
         let shown = Shown {
@@ -100,18 +101,15 @@ impl Page<'_> {
         self.lines.extend(details.map(|line| format!("{indent}{line}")));
     }
 
-    /// A registry resource is never quoted, because a URL or a header may have a password.
-    fn source_of(&mut self, location: &Location, entry: &Entry) -> Option<SourceFile> {
+    fn source_of(&mut self, finding: &Diagnostic, entry: &Entry) -> Option<SourceFile> {
+        let location = &finding.location;
+        // A URL or a header may have one, and an invalid resource may be a misspelt registry resource.
+        let may_have_password = entry.kind.ends_with("Registry") || finding.code == Reason::InvalidResource.as_str();
         let is_whole_file = *location == Location::start_of(&location.file);
         // Its location is in the base.
         let is_removed = entry.action == Action::Remove;
         let path = Path::new(&location.file);
-        if is_whole_file
-            || is_removed
-            || entry.kind.ends_with("Registry")
-            || self.excerpts == MAX_EXCERPTS
-            || !path.is_file()
-        {
+        if is_whole_file || is_removed || may_have_password || self.excerpts == MAX_EXCERPTS || !path.is_file() {
             return None;
         }
         self.excerpts += 1;

@@ -75,17 +75,31 @@ async fn check_shows_the_source_the_fix_and_one_summary_line() {
 }
 
 #[rstest]
-#[case::skipped("b.avsc", r#"{"type":"record","#, 0, "1 file skipped; --verbose says why.")]
-#[case::invalid("b.yaml", "apiVersion: schemaregistrar.dev/v1alpha1\nkind: [", 1, "1 file with errors.")]
+#[case::skipped("b.avsc", r#"{"type":"record","#, "check", 0, "1 file skipped; --verbose says why.")]
+#[case::invalid("b.avdl", "protocol P {", "check b.avdl", 1, "1 file with errors.")]
 #[tokio::test]
 async fn summary_counts_a_damaged_file(
     #[case] file: &str,
     #[case] text: &str,
+    #[case] line: &str,
     #[case] code: i32,
     #[case] expected: &str,
 ) {
     let workspace = Workspace::new();
     workspace.write("a.yaml", manifest("a", "", &record("A", "id:int")));
     workspace.write(file, text);
-    workspace.expect("check", code, expected).await;
+    workspace.expect(line, code, expected).await;
+}
+
+#[rstest]
+#[case::misplaced_url(manifest("a", "registryRef: {url: 'https://a:hunter2@r.invalid'}", "1"))]
+#[case::list_in_one_line(
+    r#"{"apiVersion":"v1","kind":"List","items":[{"apiVersion":"schemaregistrar.dev/v1alpha1","kind":"Schema","metadata":{"name":"a"},"spec":{"schema":"1"}},{"stringData":{"a":"hunter2"},"apiVersion":"v1","kind":"Secret"}]}"#
+)]
+#[tokio::test]
+async fn excerpt_shows_no_password(#[case] text: String) {
+    let workspace = Workspace::new();
+    workspace.write("a.yaml", text);
+    let output = workspace.expect("check a.yaml", 1, "error[").await;
+    assert!(!output.contains("hunter2"), "{output}");
 }
