@@ -17,7 +17,7 @@ const PAGES: [&str; 5] =
 
 /// Lists everything that can be explained.
 pub fn list_codes() -> String {
-    let titles = ["Advice", "Warnings of the command line", "Reasons", "Compatibility rules", "Policy rules"];
+    let titles = ["Advice", "Warnings of the command line", "Reasons", "Compatibility rules", "Policies"];
     let mut text = "Usage: schema-registrar explain CODE\n\nTopics:\n  levels, policies\n".to_owned();
     for (title, page) in titles.into_iter().zip(PAGES) {
         let codes: BTreeSet<_> = documentation_rows(&[page]).iter().flat_map(Row::codes).collect();

@@ -30,7 +30,9 @@ pub fn of_fix(schema_type: SchemaType, old: &str, text: &str, fixed: &str) -> Ve
     }
     // A fixed JSON Schema has lost its formatting.
     if schema_type == SchemaType::Json {
-        changed_lines(&format!("{value:#}"), &format!("{fixed_value:#}"))
+        // Without the commas, a new or removed last member changes no other line.
+        let [text, fixed] = [&value, &fixed_value].map(|value| format!("{value:#}").replace(",\n", "\n"));
+        changed_lines(&text, &fixed)
     } else {
         changed_lines(text, fixed)
     }
@@ -108,6 +110,12 @@ mod tests {
     #[case::too_many_lines("[]", "[\n1,\n2,\n3,\n4,\n5,\n6,\n7]", "")]
     fn diff(#[case] text: &str, #[case] fixed: &str, #[case] expected: &str) {
         assert_eq!(of_fix(SchemaType::Avro, r#"{"default":7}"#, text, fixed).join("|"), expected);
+    }
+
+    #[test]
+    fn removed_last_item_is_one_line() {
+        let (old, text) = (r#"{"required":["a"]}"#, r#"{"required":["a","b"]}"#);
+        assert_eq!(of_fix(SchemaType::Json, old, text, old), [r#"- "b""#]);
     }
 
     #[test]
