@@ -17,13 +17,17 @@ async fn report_shows_the_file_and_cause_first_and_the_override_last() {
     let starts = [
         "a.yaml: Schema a: not BACKWARD compatible",
         "  a.yaml:8:20: error[TYPE_MISMATCH]",
-        "    help: ",
+        "  8 | ",
+        "    | ",
+        "    = help: ",
         "  example: ",
+        "  what changed:",
         "  ~ field \"id\": type \"string\" -> \"long\"",
         "  to register it anyway, add to spec:",
         "    override: {fingerprint: ",
     ];
-    assert!(output.lines().zip(starts).all(|(line, start)| line.starts_with(start)), "{output}");
+    let mut lines = output.lines();
+    assert!(starts.iter().all(|start| lines.any(|line| line.starts_with(start))), "{output}");
 }
 
 #[rstest]
