@@ -20,6 +20,7 @@ use crate::fixture::control_planes::turn;
 const WITHOUT_LEASE: &str = "4642077";
 const WITH_LEASE: &str = "c4f5e0a";
 const VERSION_0_2: &str = "35b9275b";
+const VERSION_0_4: &str = "6ca64dc3";
 
 const NEW_IMAGE: &str = concat!("schema-registrar:", env!("CARGO_PKG_VERSION"));
 
@@ -125,7 +126,11 @@ async fn upgrade(server: &ApiServer, number: usize, release: &str, tool: Tool, s
     installation
         .apply(tool, &format!("{}/tests/cluster/chart/released/{release}.tgz", env!("CARGO_MANIFEST_DIR")))
         .await;
-    let image = if release == VERSION_0_2 { "schema-registrar:0.2.0" } else { "schema-registrar:0.1.0" };
+    let image = match release {
+        VERSION_0_4 => "schema-registrar:0.4.0",
+        VERSION_0_2 => "schema-registrar:0.2.0",
+        _ => "schema-registrar:0.1.0",
+    };
     installation.roll_out(&mut pods, image, if release == WITHOUT_LEASE { 1 } else { 2 }).await;
 
     let mut had_two_writers = false;
@@ -147,7 +152,7 @@ async fn upgrades_from_every_release_never_have_two_writers() {
     let (helm, offline, online) = (Helm(&[]), Template(&[]), Template(&["--dry-run=server", "--take-ownership"]));
     let (rolling, recreate) = (Helm(&["--set=strategy=RollingUpdate"]), Helm(&["--set=strategy=Recreate"]));
     // The release, how it was installed, and its upgrades.
-    let safe: [(&str, Tool, &[Step]); 9] = [
+    let safe: [(&str, Tool, &[Step]); 10] = [
         (WITHOUT_LEASE, helm, &[(Helm(&["--reuse-values"]), 1), (helm, 2)]),
         (WITHOUT_LEASE, ArgoCd, &[(ArgoCd, 1), (ArgoCd, 2)]),
         (WITHOUT_LEASE, offline, &[(online, 1), (online, 2)]),
@@ -157,6 +162,7 @@ async fn upgrades_from_every_release_never_have_two_writers() {
         (WITH_LEASE, offline, &[(offline, 2)]),
         (VERSION_0_2, helm, &[(helm, 2)]),
         (VERSION_0_2, ArgoCd, &[(ArgoCd, 2)]),
+        (VERSION_0_4, helm, &[(Helm(&["--reuse-values"]), 2)]),
     ];
     for (number, (release, tool, steps)) in safe.into_iter().enumerate() {
         assert!(!upgrade(&server, number, release, tool, steps).await, "from {release} with {steps:?}");

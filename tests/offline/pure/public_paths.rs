@@ -4,16 +4,19 @@
 
 mod api {
     use schema_registrar::api::{
-        AccessRule, Acknowledgement, Adoption, AdviceStatus, Allow, AnyDeletionPolicy, Auth, BasicAuth, BearerAuth,
-        BrokenDependent, CaRef, CompatibilityStatus, ConfigDeletionPolicy, ContractRule, DataKind, DeletionPolicy,
-        DriftPolicy, Follow, GROUP, GlobalConfig, Header, HistoryStatus, HistoryViolation, ImplementationChoice,
-        ImplementationStatus, KeyRef, LabelOperator, LabelRequirement, LastApplied, Level, LevelStatus, LevelVerdict,
-        LevelVerdicts, Limits, LocalRef, ManagedKind, Management, Metadata, Mode, NamespaceSelector, NamingStrategy,
-        OAuth2, Override, OverrideStatus, PAUSED_ANNOTATION, RECONCILE_ANNOTATION, Reason, RecordRole, ReferenceStatus,
-        RegistryKind, RegistryRef, Role, RuleSet, Schema, SchemaReference, SchemaRegistry, SchemaRegistrySpec,
-        SchemaRegistryStatus, SchemaSource, SchemaSpec, SchemaStatus, SchemaType, SubjectConfig, SubjectConfigSpec,
-        SubjectConfigStatus, SubjectNaming, Tls, UnknownWord, VerdictChoice, ViolationStatus, crds, find_condition,
-        to_yaml,
+        AccessRule, Acknowledgement, Adoption, AdviceStatus, Allow, AnyDeletionPolicy, Auth, BackupSpec, BackupStatus,
+        BasicAuth, BearerAuth, BrokenConsumer, BrokenDependent, CaRef, ClientAuthentication, CompatibilityStatus,
+        ConfigDeletionPolicy, ConsumerPods, ConsumersStatus, ContractRule, DataKind, DeletionPolicy, DriftPolicy,
+        Enforcement, Follow, GROUP, GlobalConfig, Header, HistoryStatus, HistoryViolation, ImplementationChoice,
+        ImplementationStatus, ImportedSchema, KeyRef, LabelOperator, LabelRequirement, LastApplied, Level, LevelStatus,
+        LevelVerdict, LevelVerdicts, Limits, LocalRef, ManagedKind, Management, Metadata, MissingVersion, Mode,
+        NameStyle, NamespaceSelector, NamingStrategy, OAuth2, Override, OverrideStatus, PAUSED_ANNOTATION,
+        PodDeclaration, PodSelector, PolicyException, RECONCILE_ANNOTATION, ReadProblemStatus, Reason, RecordRole,
+        ReferenceStatus, RegistryKind, RegistryRef, RequiredTag, Requirement, Role, RolloutStatus, RuleSet, Schema,
+        SchemaConsumer, SchemaConsumerSpec, SchemaConsumerStatus, SchemaPolicy, SchemaReference, SchemaRegistry,
+        SchemaRegistrySpec, SchemaRegistryStatus, SchemaSource, SchemaSpec, SchemaStatus, SchemaType, SubjectConfig,
+        SubjectConfigSpec, SubjectConfigStatus, SubjectNaming, Tls, UnknownWord, VerdictChoice, ViolationStatus,
+        WaitingChange, WhenUnsure, crds, find_condition, to_yaml,
     };
 }
 
@@ -27,9 +30,10 @@ mod cli {
 
 mod compat {
     use schema_registrar::compat::{
-        APICURIO_3, AmbiguousField, AvroRules, CONFLUENT_7_9, CONFLUENT_8_3, CONFLUENT_NEXT, Difference, Direction,
-        Facts, Failure, Harm, JsonRules, KARAPACE_6, Oneof, PROFILES, Policy, Profile, ProtobufRules, REDPANDA_25,
-        Rule, Taken,
+        APICURIO_3, AmbiguousField, Answer, AvroRules, CONFLUENT_7_9, CONFLUENT_8_3, CONFLUENT_NEXT, ConsumerError,
+        Diff, Difference, Direction, Engine, Facts, Failure, Finding, Harm, JsonRules, KARAPACE_6, Located, Oneof,
+        PROFILES, Parsed, Policy, Profile, ProtobufRules, REDPANDA_25, Report, Rule, SchemaText, Side, Taken,
+        Unreadable, UpgradeOrder, Verdict, Violation, check_consumer, locate_findings,
     };
 }
 
@@ -42,6 +46,12 @@ mod compat_advice {
 
 mod compat_avro {
     use schema_registrar::compat::avro::{differences, lacks_field, mended, restored, sentence};
+}
+
+mod compat_consumer {
+    use schema_registrar::compat::consumer::{
+        Effect, Field, Fields, Parsed, Problem, Unreadable, breaks, fields, fields_read, parse, problems,
+    };
 }
 
 mod compat_content {
