@@ -7,6 +7,10 @@ on:
 permissions:
   contents: read
 
+env:
+  # The version of the Dockerfile.
+  RUSTUP_TOOLCHAIN: "1.95"
+
 defaults:
   run:
     shell: bash
@@ -32,6 +36,7 @@ jobs:
           if git grep OWNER/schema-registrar -- SECURITY.md docs; then echo "run make address" >&2; exit 1; fi
           echo "version=$version" >> "$GITHUB_OUTPUT"
           echo "image=ghcr.io/${GITHUB_REPOSITORY,,}" >> "$GITHUB_OUTPUT"
+      - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal --no-self-update
       - run: cargo test --locked --lib --test offline
 
   build:
@@ -99,6 +104,7 @@ jobs:
       - uses: actions/checkout@v7
         with:
           persist-credentials: false
+      - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal --no-self-update
       - name: Build the binary, and start it
         run: |
           source scripts/packaging.sh

@@ -8,6 +8,10 @@ on:
 permissions:
   contents: read
 
+env:
+  # The version of the Dockerfile. A newer Clippy has lints that the code has not passed.
+  RUSTUP_TOOLCHAIN: "1.95"
+
 defaults:
   run:
     shell: bash
@@ -24,6 +28,7 @@ jobs:
         with: {distribution: temurin, java-version: "21"}
       # `make docs` gets its tools from conda-forge.
       - uses: mamba-org/setup-micromamba@v2
+      - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal --no-self-update --component clippy,rustfmt
       - uses: Swatinem/rust-cache@v2
         with:
           cache-directories: ~/.cache/schema-registrar
@@ -58,6 +63,7 @@ jobs:
       - uses: actions/checkout@v7
         with:
           persist-credentials: false
+      - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal --no-self-update
       - uses: Swatinem/rust-cache@v2
       - name: Start Kafka
         if: matrix.registry != 'redpanda'
