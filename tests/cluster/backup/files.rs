@@ -46,6 +46,19 @@ async fn format_version_1_is_restored(#[case] file: Vec<u8>) {
     assert_same(&dump(&target).await, &dump(&expected).await, "restored");
 }
 
+/// That release's operator wrote the prefix on Confluent 8.3.1, before and after it registered five versions.
+#[tokio::test]
+async fn prefix_of_release_0_4_0_is_restored() {
+    let prefix = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/cluster/backup/prefix-0.4.0");
+    let ((_fake, target), workspace) = (started(Flavour::Confluent).await, Workspace::new());
+    let arguments = format!("{prefix} {}", flags(target.url()));
+
+    workspace.expect(&format!("restore {arguments} --apply"), 0, "Restored 5 versions").await;
+
+    assert_eq!(target.version("orders", 2).await.unwrap()["id"], 5);
+    workspace.expect(&format!("verify {arguments}"), 0, "").await;
+}
+
 #[rstest::rstest]
 #[case::empty(Vec::new(), "is empty")]
 #[case::cut_in_the_middle(VERSION_1[..VERSION_1.len() / 2].to_vec(), "is truncated")]
