@@ -8,7 +8,7 @@ use schema_registrar::compat::{Answer, CONFLUENT_8_3, Direction, Engine, Report,
 use schema_registrar::schema::Version;
 
 use Answer::{Compatible as Passes, Incompatible as Refused};
-use test_support::tables::{order, rows};
+use test_support::tables::{Row, order, rows};
 
 fn check(schema_type: SchemaType, old: &[&str], new: &str, level: Level) -> Report {
     let schema = |text| SchemaText::new(schema_type, text);
@@ -73,32 +73,60 @@ fn docs_page_of_compatible_changes_is_up_to_date() {
 const OPENING: &str = "\
 # What passes
 
-Common changes, and whether a registry accepts them under BACKWARD (new readers read old data), FORWARD (old readers read
-new data) and FULL (both). Some contradict common tutorials:
-a new namespace is compatible, a new record name needs an alias, `string` and `bytes` are compatible both ways, Protobuf's
-integer encodings do not mix, and an open JSON model cannot be extended freely.
+Common changes, by the levels that accept them. Under BACKWARD, new readers read old data. Under FORWARD, old readers read
+new data. FULL requires both.
 
 `schema-registrar compare OLD NEW` checks and explains your own change.
 ";
 
+const VERDICTS: [([bool; 3], &str); 4] = [
+    ([true, true, true], "Every level accepts these:"),
+    ([true, false, false], "BACKWARD accepts these, and FORWARD and FULL reject them:"),
+    ([false, true, false], "FORWARD accepts these, and BACKWARD and FULL reject them:"),
+    ([false, false, false], "Only NONE accepts these:"),
+];
+
+/// Rows that make the same change as another one, to another record.
+const REPEATED: [&str; 3] = ["note-added-without-default", "field-without-default-removed", "amount-to-string"];
+
 fn as_page() -> String {
+    let mut rows = rows();
+    rows.retain(|row| !REPEATED.contains(&row.name));
     let mut page = OPENING.to_owned();
     for (schema_type, title) in [("AVRO", "Avro"), ("PROTOBUF", "Protobuf"), ("JSON", "JSON Schema")] {
-        page += &format!(
-            "\n## {title}\n\n| change | BACKWARD | FORWARD | FULL | before | after |\n|---|---|---|---|---|---|\n"
-        );
-        for row in rows().iter().filter(|row| row.schema_type == schema_type) {
-            let [backward, forward, full] = row.passes.map(|passes| if passes { "yes" } else { "no" });
-            let (name, old, new) = (row.name.replace('-', " "), shown(&row.old), shown(&row.new));
-            page += &format!("| {name} | {backward} | {forward} | {full} | `{old}` | `{new}` |\n");
+        page += &format!("\n## {title}\n");
+        for (passes, verdict) in VERDICTS {
+            let diffs: Vec<_> =
+                rows.iter().filter(|row| row.schema_type == schema_type && row.passes == passes).map(diff).collect();
+            if !diffs.is_empty() {
+                page += &format!("\n{verdict}\n\n```diff\n{}```\n", diffs.join("\n"));
+            }
         }
     }
     page
 }
 
-/// Strips the format's boilerplate.
-fn shown(text: &str) -> String {
-    text.replace("syntax = \"proto3\"; ", "").replace("\"$schema\":\"http://json-schema.org/draft-07/schema#\",", "")
+fn diff(row: &Row) -> String {
+    let (old, new) = (lines(&row.old), lines(&row.new));
+    let mut diff = format!("# {}\n", row.name.replace('-', " "));
+    for (sign, own, other) in [('-', &old, &new), ('+', &new, &old)] {
+        diff.extend(own.iter().filter(|line| !other.contains(line)).map(|line| format!("{sign} {line}\n")));
+    }
+    diff
+}
+
+/// The text without its format's boilerplate. An Avro record gets one line for its name, and one for each field.
+fn lines(text: &str) -> Vec<String> {
+    if let Some((_, body)) = text.split_once("message M { ") {
+        return vec![body.strip_suffix(" }").unwrap_or(body).to_owned()];
+    }
+    let text = match text.split_once(r#""fields":["#) {
+        Some((head, fields)) => {
+            format!("{head}…}}\n{}", fields.strip_suffix("]}").unwrap_or(fields).replace("},{", "}\n{"))
+        }
+        None => text.replace(r#""$schema":"http://json-schema.org/draft-07/schema#","#, ""),
+    };
+    text.lines().map(str::to_owned).collect()
 }
 
 /// Columns: the level, the directions that it checks, and which of three live versions it compares with.
