@@ -11,7 +11,8 @@ use super::partial_values::{
     with_words_for_marks,
 };
 use super::path_pattern::{Asterisk, PathPattern, is_glob};
-use super::{sources_of, unknown};
+use super::sources::sources_of;
+use super::unknown;
 use crate::repository::deployers::surroundings::{Applied, Surroundings, items, name_in, scalar_text};
 use crate::repository::renderers::definition::Environment;
 

@@ -7,6 +7,7 @@ mod partial_values;
 mod path_guesses;
 mod path_pattern;
 mod placeholders;
+mod sources;
 mod unknown;
 
 use std::path::{Path, PathBuf};
@@ -14,6 +15,7 @@ use std::path::{Path, PathBuf};
 use serde_json::{Map, Value};
 
 use self::helm::HelmSource;
+use self::sources::sources_of;
 use super::options::{self, is_set, unknown_options};
 use super::surroundings::{Applied, Surroundings, items, name_in};
 use crate::repository::formats::document::parse_values_leniently;
@@ -24,13 +26,6 @@ use crate::repository::renderers::kustomization::may_patch_our_resources;
 
 pub fn application(object: &Value, surroundings: &Surroundings<'_>) -> Vec<Applied> {
     sources_of(object).iter().filter_map(|source| applied_source(object, source.clone(), surroundings)).collect()
-}
-
-fn sources_of(application: &Value) -> &[Value] {
-    match application["spec"]["sources"].as_array() {
-        Some(sources) if !sources.is_empty() => sources,
-        _ => std::slice::from_ref(&application["spec"]["source"]),
-    }
 }
 
 fn applied_source(application: &Value, mut source: Value, surroundings: &Surroundings<'_>) -> Option<Applied> {

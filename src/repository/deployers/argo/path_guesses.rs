@@ -10,7 +10,8 @@ use serde_json::Value;
 use super::helm::HelmSource;
 use super::path_pattern::{Asterisk, Names, PathPattern};
 use super::placeholders::with_names;
-use super::{sources_of, unknown};
+use super::sources::sources_of;
+use super::unknown;
 use crate::repository::deployers::surroundings::{Surroundings, items};
 use crate::repository::renderers::chart;
 
