@@ -44,5 +44,9 @@ async fn edit_is_rejected_with_the_shown_event_and_its_fix_is_registered() {
 
     apply(&stage, &patched(&broken, diffs[1])).await;
     stage.until_version(NAME, 2).await;
+
+    // The same text is compatible with version 2, so the verdict must not blame that one.
+    apply(&stage, &broken).await;
+    stage.until_message("Schema", NAME, "not BACKWARD_TRANSITIVE compatible: field").await;
     stage.end_without_vetting().await;
 }

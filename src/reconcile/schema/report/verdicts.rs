@@ -6,7 +6,6 @@
 
 use super::names::Names;
 use crate::api::Level;
-use crate::reconcile::common::messages::versions;
 use crate::reconcile::consumer::impact::Affected;
 use crate::reconcile::one_line;
 use crate::reconcile::schema::{Blocked, EngineAnswer, Explained, InSync, Observed, Plan, Refused};
@@ -233,10 +232,10 @@ fn first_violation(all: &[Explained]) -> String {
     format!(": {}{hint}{more}", first.message)
 }
 
+/// Several versions are not named, because the schema may be compatible with some. Each violation names its own.
 fn against(compared: &[Version]) -> String {
     match compared {
-        [] => String::new(),
         [one] => format!(" with version {one}"),
-        many => format!(" with versions {}", versions(many)),
+        _ => String::new(),
     }
 }
