@@ -18,7 +18,7 @@ impl fmt::Display for Coverage {
         let parts: Vec<_> =
             counts.iter().filter(|(count, _)| *count > 0).map(|(count, word)| format!("{count} {word}")).collect();
         match self.compared + self.new + self.not_checked {
-            0 => write!(f, "No schema text changed."),
+            0 => write!(f, "No new schema text."),
             1 => write!(f, "1 changed schema text: {}.", parts.join(", ")),
             total => write!(f, "{total} changed schema texts: {}.", parts.join(", ")),
         }
