@@ -18,7 +18,7 @@ use crate::api::{crds, to_yaml};
 use crate::gate::counterexample;
 use crate::gate::remote::block_on;
 
-/// Manages a Kafka schema registry from Kubernetes resources.
+/// Manages a Kafka schema registry from Kubernetes resources or schema files.
 #[derive(Debug, Parser)]
 #[command(name = "schema-registrar", version, help_template = help::overview())]
 pub struct Arguments {

@@ -103,3 +103,12 @@ async fn excerpt_shows_no_password(#[case] text: String) {
     let output = workspace.expect("check a.yaml", 1, "error[").await;
     assert!(!output.contains("hunter2"), "{output}");
 }
+
+#[tokio::test]
+async fn unreachable_registry_is_not_named_after_its_flag() {
+    // The port stays reserved, but nothing listens on it.
+    let socket = tokio::net::TcpSocket::new_v4().unwrap();
+    socket.bind(([127, 0, 0, 1], 0).into()).unwrap();
+    let line = format!("history orders-value --registry http://{}", socket.local_addr().unwrap());
+    Workspace::new().expect(&line, 2, "the registry: connection refused").await;
+}
