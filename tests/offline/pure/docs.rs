@@ -189,7 +189,7 @@ fn every_manifest_and_excerpt_in_the_manual_passes_check() {
             checked += 1;
         }
     }
-    assert!(checked > 10, "only {checked} manifests were found");
+    assert!(checked > 15, "only {checked} manifests were found");
 }
 
 /// Flux undoes the edits of kubectl's own field managers.

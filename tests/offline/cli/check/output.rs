@@ -20,6 +20,8 @@ async fn report_shows_the_file_and_cause_first_and_the_override_last() {
         "  8 | ",
         "    | ",
         "    = help: ",
+        "            - ",
+        "            + ",
         "  example: ",
         "  what changed:",
         "  ~ field \"id\": type \"string\" -> \"long\"",
@@ -27,7 +29,7 @@ async fn report_shows_the_file_and_cause_first_and_the_override_last() {
         "    override: {fingerprint: ",
     ];
     let mut lines = output.lines();
-    assert!(starts.iter().all(|start| lines.any(|line| line.starts_with(start))), "{output}");
+    assert!(starts.iter().all(|start| lines.next().is_some_and(|line| line.starts_with(start))), "{output}");
 }
 
 #[rstest]
