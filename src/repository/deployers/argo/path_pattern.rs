@@ -1,4 +1,4 @@
-//! Finds the files and directories that a glob matches. An unknown value in it matches any name.
+//! Finds the files and directories that a glob matches. An unknown value in it matches any name that it may have.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -49,7 +49,11 @@ impl<'a> PathPattern<'a> {
             SLOT.to_owned()
         });
         let glob = GlobBuilder::new(&with_slots).literal_separator(asterisk == Asterisk::OneName).build().ok()?;
-        let regex = Regex::new(&glob.regex().replace(SLOT, "([^/]*)")).ok()?;
+        let mut pattern = glob.regex().to_owned();
+        for mark in &marks {
+            pattern = pattern.replacen(SLOT, &format!("({})", unknown::pattern_of(mark)), 1);
+        }
+        let regex = Regex::new(&pattern).ok()?;
         let mut start = top.clone();
         start.extend(relative.split('/').take_while(|name| !is_glob(name) && !name.contains('{')));
         Some(PathPattern { surroundings, start, regex, marks })

@@ -12,6 +12,10 @@ use super::path_pattern::Names;
 use super::unknown;
 use crate::repository::deployers::surroundings::scalar_text;
 
+/// An action that starts, divides or ends a condition or a loop.
+static CONTROL: LazyLock<Option<Regex>> =
+    LazyLock::new(|| Regex::new(r"(?s)\{\{-?\s*(if|range|with|else|end)\b.*?\}\}").ok());
+
 #[derive(Clone, Copy, PartialEq)]
 pub enum Syntax {
     Plain,
@@ -52,7 +56,7 @@ impl Parameters {
         if syntax == Syntax::Plain {
             return replace_all(&PLAIN, text, |found| self.get(found[1].trim()).unwrap_or_else(|| found[0].to_owned()));
         }
-        replace_all(&GO, &without_blocks(text), |found| {
+        replace_all(&GO, &without_blocks(text, self), |found| {
             let expression = found[2].trim();
             // An unknown expression may print whole lines, so it stays on its own line.
             let space = |group| found.get(group).map_or("", |space| space.as_str());
@@ -86,12 +90,13 @@ impl Parameters {
 }
 
 /// Marks each condition and loop as unknown. One of several lines keeps its keys, with a mark on each line.
-fn without_blocks(text: &str) -> String {
-    static CONTROL: LazyLock<Option<Regex>> =
-        LazyLock::new(|| Regex::new(r"(?s)\{\{-?\s*(if|range|with|else|end)\b.*?\}\}").ok());
+fn without_blocks(text: &str, parameters: &Parameters) -> String {
     let masked = |block: &str| {
         if !block.contains('\n') {
-            return unknown::mark(block);
+            return match known_branches(block, parameters) {
+                Some(texts) => unknown::mark_choice(block, &texts),
+                None => unknown::mark(block),
+            };
         }
         let body = replace_all(&CONTROL, block, |_| String::new());
         let marked =
@@ -115,6 +120,24 @@ fn without_blocks(text: &str) -> String {
         }
     }
     result + &text[copied..]
+}
+
+/// The texts that a condition may print. None for a loop, a nested condition, or a branch with an unknown value.
+fn known_branches(block: &str, parameters: &Parameters) -> Option<Vec<String>> {
+    let control = CONTROL.as_ref()?;
+    let actions: Vec<_> = control.captures_iter(block).collect();
+    let [first, dividers @ .., _end] = actions.as_slice() else { return None };
+    if &first[1] != "if" || dividers.iter().any(|action| &action[1] != "else") {
+        return None;
+    }
+
+    let branches = control.split(block).skip(1).take(dividers.len() + 1);
+    let mut texts: Vec<_> = branches.map(|branch| parameters.fill_text(branch.trim(), Syntax::Go)).collect();
+    let has_final_else = dividers.last().is_some_and(|action| !action[0].contains("if"));
+    if !has_final_else {
+        texts.push(String::new());
+    }
+    if texts.iter().any(|text| unknown::is_in(text)) { None } else { Some(texts) }
 }
 
 fn replace_all(pattern: &Option<Regex>, text: &str, replacement: impl Fn(&Captures<'_>) -> String) -> String {
@@ -171,10 +194,23 @@ mod tests {
     #[case::default_is_a_field(Go, "{{ default .a.b .other }}", false, "x")]
     #[case::default_may_be_unused(Go, r#"{{ .other | default "y" }}"#, true, "${ARGOCD_other}")]
     #[case::function(Go, "{{upper .a}}", false, "${ARGOCD_upper__a}")]
-    #[case::condition(Go, "{{if .a}}1{{end}}/{{ .a.b }}", false, "${ARGOCD___if__a__1__end__}/x")]
+    #[case::condition(Go, "{{if .a}}1{{end}}/{{ .a.b }}", false, "${ARGOCD___if__a__1__end___CHOICE_x31_CHOICE_}/x")]
     fn placeholder(#[case] syntax: Syntax, #[case] text: &str, #[case] is_open: bool, #[case] expected: &str) {
         let mut parameters = Parameters { is_open, ..Parameters::default() };
         parameters.add("", &json!({"a": {"b": "x"}, "list": [7, 8]}));
         assert_eq!(parameters.fill_text(text, syntax), expected);
+    }
+
+    #[rstest::rstest]
+    #[case::with_else("{{if .a}}1{{else}}2{{end}}", Some("1,2"))]
+    #[case::without_else("{{if .a}}1{{else if .b}}2{{end}}", Some("1,2,"))]
+    #[case::known_field("{{if .a -}} 1 {{- else}}{{.env}}{{end}}", Some("1,dev"))]
+    #[case::unknown_field("{{if .a}}1{{else}}{{.name}}{{end}}", None)]
+    #[case::nested("{{if .a}}1{{if .b}}2{{end}}{{end}}", None)]
+    #[case::repeated("{{range .a}}1{{end}}", None)]
+    fn branches(#[case] block: &str, #[case] expected: Option<&str>) {
+        let mut parameters = Parameters { is_open: true, ..Parameters::default() };
+        parameters.add("env", &json!("dev"));
+        assert_eq!(known_branches(block, &parameters).map(|texts| texts.join(",")).as_deref(), expected);
     }
 }
