@@ -96,7 +96,9 @@ pub fn declared_level(placed: &PlacedSchema) -> Option<Level> {
 
 /// The level that the change no longer declares, and that the registry keeps.
 pub fn undeclared_level(placed: &PlacedSchema, predecessor: &PlacedSchema) -> Option<Level> {
-    let is_declared = declared_level(placed).is_some() || resource_with_unknown_level(placed).is_some();
+    let is_declared = declared_level(placed).is_some()
+        || resource_with_unknown_level(placed).is_some()
+        || has_config_become_invalid(placed, predecessor);
     if is_declared || placed.subject != predecessor.subject {
         return None;
     }
@@ -104,6 +106,13 @@ pub fn undeclared_level(placed: &PlacedSchema, predecessor: &PlacedSchema) -> Op
     let retained = retained_level(predecessor).or_else(of_earlier_entry)?;
     let is_replaced = entries_for(placed).iter().any(|entry| entry.may_replace(retained));
     if is_replaced { None } else { Some(retained) }
+}
+
+/// An invalid SubjectConfig has no subject, so it is found by the name that it had.
+fn has_config_become_invalid(placed: &PlacedSchema, predecessor: &PlacedSchema) -> bool {
+    config_resources(predecessor)
+        .flat_map(|old| placed.catalog.resources_named(&old.kind, old.key.clone()))
+        .any(|new| new.config().is_none())
 }
 
 /// The resource that gives a Schema a level which is a variable without a known value.

@@ -46,6 +46,17 @@ async fn common_mistake_gets_a_suggestion(#[case] line: &str, #[case] code: i32,
 }
 
 #[tokio::test]
+async fn misspelt_level_is_not_also_reported_as_removed() {
+    let config = "apiVersion: schemaregistrar.dev/v1alpha1\nkind: SubjectConfig\nmetadata: {name: a}\nspec: {compatibility: FULL}";
+    let workspace = committed(&[("a.yaml", &manifest("a", "", &record("A", "id:int"))), ("level.yaml", config)]);
+    workspace.write("level.yaml", config.replace("FULL", "full"));
+
+    let printed = workspace.expect("check --against-git HEAD", 1, "did you mean FULL?").await;
+
+    assert!(printed.contains("0 warnings"), "{printed}");
+}
+
+#[tokio::test]
 async fn each_command_is_in_a_group_and_its_short_help_fits_a_screen() {
     let workspace = Workspace::new();
     let overview = workspace.expect("-h", 0, "Check a change:").await;
