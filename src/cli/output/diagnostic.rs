@@ -41,10 +41,12 @@ impl<'a> Shown<'a> {
             true => wrap(&message_line(text), terminal.width - HELP_INDENT, "", ""),
             false => message_line(text),
         };
-        let origin =
-            self.location.filter(|_| has_location && self.excerpts.is_empty()).map(|Location { file, position }| {
-                Origin::path(message_line(file)).line(position.line).char_column(position.column)
-            });
+        let origin = match self.location {
+            Some(Location { file, position }) if has_location && self.excerpts.is_empty() => {
+                Some(Origin::path(message_line(file)).line(position.line).char_column(position.column))
+            }
+            _ => None,
+        };
         let help = self
             .hint
             .map(|hint| self.fix.iter().fold(fitted(hint), |text, line| text + "\n" + &diff_line(line, terminal)));

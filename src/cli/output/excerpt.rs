@@ -87,11 +87,14 @@ impl Excerpt<'_> {
 
     /// Corrects the column, which the renderer counts from the start of the excerpt.
     pub fn with_corrected_column(&self, rendered: String) -> String {
+        if self.skipped == 0 {
+            return rendered;
+        }
         let column = 1 + self.text[..self.span.start].chars().count();
         let place = |column: usize| format!("{}:{}:{column}", self.name, self.line);
         let is_first = self.kind == AnnotationKind::Primary;
         let found = if is_first { rendered.find(&place(column)) } else { rendered.rfind(&place(column)) };
-        match found.filter(|_| self.skipped > 0) {
+        match found {
             Some(at) => {
                 let rest = &rendered[at + place(column).len()..];
                 [&rendered[..at], &place(self.skipped + column), rest].concat()

@@ -125,9 +125,9 @@ impl Page<'_> {
         if report.is_verbose {
             file_lines(report).iter().for_each(|line| self.add_text(line, ""));
         }
-        match report.coverage.filter(|_| !report.is_verbose) {
-            Some(coverage) => self.add_text(&format!("{coverage} {}", summary_line(report)), ""),
-            None => self.add_text(&summary_line(report), ""),
+        match report.coverage {
+            Some(coverage) if !report.is_verbose => self.add_text(&format!("{coverage} {}", summary_line(report)), ""),
+            _ => self.add_text(&summary_line(report), ""),
         }
     }
 

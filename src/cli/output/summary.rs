@@ -49,11 +49,8 @@ pub fn summary_line(report: &Report) -> String {
 
 /// With --verbose, a line for each file. Then the coverage, and the totals of the files.
 pub fn file_lines(report: &Report) -> Vec<String> {
-    let listed = report
-        .files
-        .iter()
-        .filter(|_| report.is_verbose)
-        .map(|file| format!("{}: {}", file.file, file.status_with_reason()));
+    let shown = if report.is_verbose { report.files.as_slice() } else { &[] };
+    let listed = shown.iter().map(|file| format!("{}: {}", file.file, file.status_with_reason()));
     let has_hidden = !report.is_verbose && report.files.iter().any(|file| file.status == Status::Skipped);
     let more = if has_hidden { "; --verbose says why" } else { "" };
     listed

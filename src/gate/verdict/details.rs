@@ -112,8 +112,11 @@ impl EntryDetails<'_> {
 
     /// The diff of each fix, by its hint and the violation's path. A status has only the hints, so this compares again.
     fn fixes_by_hint(&self) -> HashMap<(Option<String>, String), Vec<String>> {
+        let Some(work) = self.work else { return HashMap::new() };
         // The text of an IDL file is not the one that was compared.
-        let Some(work) = self.work.filter(|_| !self.resource.document.is_from_idl()) else { return HashMap::new() };
+        if self.resource.document.is_from_idl() {
+            return HashMap::new();
+        }
         let fix = |Assessed { violation, hint, fixed_text, .. }| {
             let lines = of_fix(work.schema_type, work.history.text(violation.version)?, &work.text, &fixed_text?);
             Some(((hint, violation.difference.path), lines))

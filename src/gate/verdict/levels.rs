@@ -245,8 +245,11 @@ pub fn assumed_levels(placed: &PlacedSchema) -> Vec<(Level, &Rc<Resource>)> {
     }
     for resource in placed.catalog.registries_of(&placed.resource) {
         let Some(registry) = resource.registry() else { continue };
-        let global = registry.spec.global.as_ref().filter(|_| declared.is_none());
-        assumed.extend(global.and_then(|global| global.compatibility).map(|level| (level, resource)));
+        if declared.is_none()
+            && let Some(global) = &registry.spec.global
+        {
+            assumed.extend(global.compatibility.map(|level| (level, resource)));
+        }
         assumed.extend(MatchedEntry::find(registry, &placed.subject).map(|entry| (entry.level, resource)));
     }
     assumed

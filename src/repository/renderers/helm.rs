@@ -118,7 +118,8 @@ fn tree_with_values<'a>(file: &Path, request: &Request<'a>) -> Result<&'a dyn Tr
             .then_some(tree)
             .ok_or(format!("its values file {name} leads outside the repository; commit the file itself"));
     }
-    match Disk::WHOLE.text(file, 1).and_then(Result::ok).filter(|_| request.is_earlier) {
+    let on_disk = if request.is_earlier { Disk::WHOLE.text(file, 1).and_then(Result::ok) } else { None };
+    match on_disk {
         Some(text) if embedded::find_texts(file, &text).is_empty() => Ok(Disk::WHOLE),
         Some(_) => Err(format!("{name} has a schema, but is not in git; commit it")),
         None => Err(format!("its values file {name} does not exist; correct the path")),

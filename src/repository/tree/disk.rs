@@ -250,7 +250,7 @@ impl Tree for Disk {
     }
 
     fn on_disk(&self, path: &Path) -> Option<PathBuf> {
-        self.path_on_disk(path).filter(|_| self.absent.is_none())
+        if self.absent.is_some() { None } else { self.path_on_disk(path) }
     }
 
     fn walk_files(&self, directory: &Path) -> Vec<PathBuf> {

@@ -62,9 +62,10 @@ impl HelmSource<'_> {
         }
         let (reference, path) = name.strip_prefix('$')?.split_once('/')?;
         let url = sources_of(self.application).iter().find(|source| source["ref"] == reference)?["repoURL"].as_str()?;
-        surroundings
-            .path_in_repository(&surroundings.repository.top, path)
-            .filter(|_| surroundings.is_this_repository(url))
+        if !surroundings.is_this_repository(url) {
+            return None;
+        }
+        surroundings.path_in_repository(&surroundings.repository.top, path)
     }
 
     fn known_path_of(&self, name: &str) -> Option<PathBuf> {
@@ -125,7 +126,7 @@ impl HelmSource<'_> {
             applied.environment.settings.values.push(text);
             return;
         }
-        let parse_certain = |text: &str| parse(text).filter(|_| !text.contains(unknown::LINE));
+        let parse_certain = |text: &str| if text.contains(unknown::LINE) { None } else { parse(text) };
         if let Some(values) = parse_certain(&text) {
             return self.add_values(values, applied);
         }
@@ -162,9 +163,10 @@ impl HelmSource<'_> {
         for parameter in items(&helm["fileParameters"]) {
             let key = scalar_text(&parameter["name"]);
             // Helm would take what follows one of these characters for another path.
-            match self.known_path_of(&scalar_text(&parameter["path"])).filter(|_| !key.contains([',', '='])) {
-                Some(file) => applied.environment.settings.file_parameters.push((key, file)),
-                None => applied.unknown_values.push(format!(".Values.{key}")),
+            let is_plain_key = !key.contains([',', '=']);
+            match self.known_path_of(&scalar_text(&parameter["path"])) {
+                Some(file) if is_plain_key => applied.environment.settings.file_parameters.push((key, file)),
+                _ => applied.unknown_values.push(format!(".Values.{key}")),
             }
         }
     }

@@ -29,7 +29,10 @@ pub fn application(object: &Value, surroundings: &Surroundings<'_>) -> Vec<Appli
 }
 
 fn applied_source(application: &Value, mut source: Value, surroundings: &Surroundings<'_>) -> Option<Applied> {
-    let path = source["path"].as_str().filter(|_| source["plugin"].is_null() && !is_set(&source["chart"]))?;
+    if !source["plugin"].is_null() || is_set(&source["chart"]) {
+        return None;
+    }
+    let path = source["path"].as_str()?;
     let url = source["repoURL"].as_str();
     let directory = surroundings.directory(url, path)?;
     let may_be_elsewhere = url.is_some_and(|url| surroundings.repository.has_another_name_than(url));
