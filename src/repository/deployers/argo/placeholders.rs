@@ -127,7 +127,9 @@ fn known_branches(block: &str, parameters: &Parameters) -> Option<Vec<String>> {
     let control = CONTROL.as_ref()?;
     let actions: Vec<_> = control.captures_iter(block).collect();
     let [first, dividers @ .., _end] = actions.as_slice() else { return None };
-    if &first[1] != "if" || dividers.iter().any(|action| &action[1] != "else") {
+    // After `else with`, the fields are no longer the parameters.
+    let is_plain_else = |action: &Captures<'_>| &action[1] == "else" && !action[0].contains(" with ");
+    if &first[1] != "if" || !dividers.iter().all(is_plain_else) {
         return None;
     }
 
@@ -194,7 +196,12 @@ mod tests {
     #[case::default_is_a_field(Go, "{{ default .a.b .other }}", false, "x")]
     #[case::default_may_be_unused(Go, r#"{{ .other | default "y" }}"#, true, "${ARGOCD_other}")]
     #[case::function(Go, "{{upper .a}}", false, "${ARGOCD_upper__a}")]
-    #[case::condition(Go, "{{if .a}}1{{end}}/{{ .a.b }}", false, "${ARGOCD___if__a__1__end___CHOICE_x31_CHOICE_}/x")]
+    #[case::condition(
+        Go,
+        "{{if .a}}1{{end}}/{{ .a.b }}",
+        false,
+        "${ARGOCD___if__a__1__end___ARGOCD_OR_x31_ARGOCD_OR_}/x"
+    )]
     fn placeholder(#[case] syntax: Syntax, #[case] text: &str, #[case] is_open: bool, #[case] expected: &str) {
         let mut parameters = Parameters { is_open, ..Parameters::default() };
         parameters.add("", &json!({"a": {"b": "x"}, "list": [7, 8]}));
@@ -207,6 +214,7 @@ mod tests {
     #[case::known_field("{{if .a -}} 1 {{- else}}{{.env}}{{end}}", Some("1,dev"))]
     #[case::unknown_field("{{if .a}}1{{else}}{{.name}}{{end}}", None)]
     #[case::nested("{{if .a}}1{{if .b}}2{{end}}{{end}}", None)]
+    #[case::other_fields("{{if .a}}1{{else with .b}}{{.env}}{{end}}", None)]
     #[case::repeated("{{range .a}}1{{end}}", None)]
     fn branches(#[case] block: &str, #[case] expected: Option<&str>) {
         let mut parameters = Parameters { is_open: true, ..Parameters::default() };

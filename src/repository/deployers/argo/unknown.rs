@@ -12,7 +12,7 @@ const PREFIX: &str = "${ARGOCD_";
 pub const LINE: &str = "${ARGOCD_CONDITIONAL_LINE}";
 
 /// Precedes each text that a value may have. The text follows as bytes, such as `x64x65x76`.
-const CHOICE: &str = "_CHOICE_";
+const CHOICE: &str = "_ARGOCD_OR_";
 
 pub fn mark(name: &str) -> String {
     format!("{PREFIX}{}}}", name.replace(|letter: char| !letter.is_ascii_alphanumeric(), "_"))
