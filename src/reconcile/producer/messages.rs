@@ -9,6 +9,10 @@ use crate::reconcile::one_line;
 const MAX_MESSAGE: usize = 900;
 const MAX_PATH: usize = 200;
 
+/// Python, Go and Node take a message's index from their own file, and the id from the latest version.
+const KEEP_MESSAGE_ORDER: &str =
+    "then add messages only at the end of the file, or clients other than Java label records as another message";
+
 impl Obstacle {
     /// The advice for a resource.
     pub fn advice(&self) -> AdviceStatus {
@@ -142,9 +146,10 @@ impl Obstacle {
             Obstacle::NormalizationEnds => "if there is one, first set normalize.schemas=true in its producers, and \
                  spec.normalize: true for their later builds"
                 .to_owned(),
-            Obstacle::ImportRenumbered => "set follow: Always on the references to it, and use.latest.version=true in \
-                 the producers that were built with an earlier text of an importer"
-                .to_owned(),
+            Obstacle::ImportRenumbered => format!(
+                "set follow: Always on the references to it, and use.latest.version=true in the producers that were \
+                 built with an earlier text of an importer; {KEEP_MESSAGE_ORDER}"
+            ),
             Obstacle::JavaStringsAdded => {
                 "remove that property, and generate the classes with stringType=String instead".to_owned()
             }
@@ -170,10 +175,25 @@ impl Obstacle {
     }
 }
 
-/// The latest version is safe only for Protobuf, which numbers its fields. There, an id would not cover the imports.
-fn skip_the_lookup(format: SchemaType) -> &'static str {
+/// For Protobuf, an id would not cover the lookups of the imports.
+fn skip_the_lookup(format: SchemaType) -> String {
     match format {
-        SchemaType::Protobuf => "set use.latest.version=true in those producers",
-        SchemaType::Avro | SchemaType::Json => "set use.schema.id in those producers to the id of their own version",
+        SchemaType::Protobuf => format!("set use.latest.version=true in those producers; {KEEP_MESSAGE_ORDER}"),
+        SchemaType::Avro | SchemaType::Json => {
+            "set use.schema.id in those producers to the id of their own version".to_owned()
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[rstest::rstest]
+    #[case(Obstacle::ImportRenumbered)]
+    #[case(Obstacle::Respelled { format: SchemaType::Protobuf, normalizing_helps: false })]
+    fn latest_version_is_offered_with_its_danger(#[case] obstacle: Obstacle) {
+        let remedy = obstacle.remedy();
+        assert!(remedy.contains("use.latest.version=true") && remedy.contains("only at the end"), "{remedy}");
     }
 }
