@@ -10,14 +10,15 @@ use k8s_openapi::jiff::Timestamp;
 use rstest::rstest;
 
 use super::*;
-use crate::api::{Enforcement, LevelVerdict, Mode, Reason, SchemaStatus, SchemaType, condition, find_condition};
+use crate::api::{Enforcement, Level, LevelVerdict, Mode, Reason, SchemaStatus, SchemaType, condition, find_condition};
 use crate::compat::consumer::{Problem, breaks, parse};
-use crate::reconcile::ObjectKey;
-use crate::reconcile::Timings;
-use crate::reconcile::consumer::impact::{Consumer, Harm, Loss, Outdated};
+use crate::reconcile::consumer::fault::Gap;
+use crate::reconcile::consumer::impact::{Affected, Consumer, Harm, Loss, Outdated};
+use crate::reconcile::schema::ConfigView;
 use crate::reconcile::schema::observed::{Applied, EngineAnswer, Evaluation, Spec, Takeover, Unread};
 use crate::reconcile::schema::report::status::status;
-use crate::registry::{LevelInForce, LevelSource};
+use crate::reconcile::{Failed, ObjectKey, RegistryFailure, Timings};
+use crate::registry::{LevelInForce, LevelSource, Rejection};
 use crate::schema::{
     CanonicalForm, Fingerprint, MAX_SUBJECT_BYTES, Reading, SchemaId, Subject, SubjectError, TextError,
 };
