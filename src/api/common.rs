@@ -161,6 +161,8 @@ pub mod condition {
     pub const RECONCILING: &str = "Reconciling";
     /// Another client registered a newer version. Present only while true.
     pub const DRIFTED: &str = "Drifted";
+    /// The resource is Stalled only because a wait has lasted too long. Present only while true.
+    pub(crate) const DEADLINE_EXCEEDED: &str = "DeadlineExceeded";
     /// Whether a consumer's pods read with its schema. Present only with `spec.pods`.
     pub(crate) const ROLLED_OUT: &str = "RolledOut";
     /// Whether the last attempt to back up the registry succeeded. Present only with `spec.backup`.

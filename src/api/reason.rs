@@ -7,7 +7,7 @@ use std::fmt;
 pub enum Reason {
     /// The registry matches the spec.
     InSync,
-    /// A newer external version is accepted (`driftPolicy: Ignore`).
+    /// A newer external version is accepted: with `driftPolicy: Ignore`, or if it differs only by Java properties.
     Superseded,
     /// The registry is reachable.
     Connected,
@@ -111,6 +111,8 @@ pub enum Reason {
     NoPods,
     /// The consumer's pods cannot be listed.
     PodsUnknown,
+    /// The spec is a live version that is not the latest (`readyWhen: Registered`).
+    EarlierVersion,
 }
 
 impl Reason {
@@ -119,6 +121,7 @@ impl Reason {
         match self {
             Reason::InSync => "InSync",
             Reason::Superseded => "Superseded",
+            Reason::EarlierVersion => "EarlierVersion",
             Reason::Connected => "Connected",
             Reason::Incompatible => "Incompatible",
             Reason::RefusedByEngine => "RefusedByEngine",

@@ -110,6 +110,12 @@ pub struct SchemaSpec {
     #[serde(default)]
     pub drift_policy: DriftPolicy,
 
+    /// When the Schema is Ready. Latest (default): while this schema is the latest version. Registered: also while it is
+    /// an earlier version, as after a git revert or another client's version. Use Registered for a Schema that is
+    /// deployed with its producer.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub ready_when: Option<ReadyWhen>,
+
     /// Entries of status.advice to silence.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 64))]
@@ -179,6 +185,18 @@ pub enum DriftPolicy {
     Ignore,
 }
 
+/// What the registry must have for a Schema to be Ready.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+#[schemars(transform = crate::api::vocabulary::leave_the_description_to_the_field)]
+pub enum ReadyWhen {
+    /// The schema is the latest version.
+    #[default]
+    Latest,
+    /// The schema is any live version.
+    Registered,
+}
+
 /// The observed state of the subject, and the verdict on the schema.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
@@ -231,6 +249,11 @@ pub struct SchemaStatus {
     /// The version that this resource last registered or adopted. It is kept while a change is rejected.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub last_applied: Option<LastApplied>,
+
+    /// The earlier version that readyWhen: Registered accepted. Producers of this schema write its id. It is kept while a
+    /// later edit is not registered.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub earlier_version: Option<EarlierVersion>,
 
     /// The versions that this resource applied, and whose ids the registry has lost. schema-registrar restore --cluster
     /// brings them back. An entry is removed once its id is back or given up.
@@ -299,10 +322,32 @@ pub struct SchemaStatus {
     pub violated_rules: Vec<ViolatedRule>,
 
     /// Ready and Compatible are always present after the first reconcile. Stalled (a user has to act), Reconciling (in
-    /// progress) and Drifted (another client registered a version) are present while true.
+    /// progress), DeadlineExceeded (a wait has lasted too long) and Drifted (another client registered a version) are
+    /// present while true.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(schema_with = "conditions_schema")]
     pub conditions: Vec<Condition>,
+}
+
+impl SchemaStatus {
+    /// The version and id that the Schema's producers write.
+    pub(crate) fn version_in_use(&self) -> Option<(i64, i64)> {
+        match self.earlier_version {
+            Some(EarlierVersion { version, id }) => Some((version, id)),
+            None => self.last_applied.as_ref().map(|applied| (applied.version, applied.id)),
+        }
+    }
+}
+
+/// A live version that is not the latest.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct EarlierVersion {
+    /// The registry's id of the version.
+    pub id: i64,
+    /// The version of the subject.
+    pub version: i64,
 }
 
 /// A version that this resource registered or adopted.

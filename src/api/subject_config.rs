@@ -151,7 +151,8 @@ pub struct SubjectConfigStatus {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub owned_elsewhere: Option<bool>,
 
-    /// Ready is always present after the first reconcile. Stalled (a user has to act) and Reconciling (in progress) are
+    /// Ready is always present after the first reconcile. Stalled (a user has to act), DeadlineExceeded (a wait has lasted
+    /// too long) and Reconciling (in progress) are
     /// present while true.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(schema_with = "conditions_schema")]

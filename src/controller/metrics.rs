@@ -95,6 +95,8 @@ fn labels<K>(object: &Guarded<K>, conditions: fn(&K) -> Option<&Vec<Condition>>)
     let state = match ready.reason.as_str() {
         "Paused" | "Planned" => "suspended",
         _ if ready.status == "True" => "ready",
+        // A long wait has its own alert.
+        _ if find_condition(conditions, condition::DEADLINE_EXCEEDED).is_some() => "reconciling",
         _ if find_condition(conditions, condition::STALLED).is_some() => "stalled",
         _ => "reconciling",
     };

@@ -10,6 +10,7 @@ use serde::{Deserialize, Serialize};
 /// Users always get [`Timings::REAL`]. With the feature `test-timings`, a test can replace them for each resource, so
 /// that it decides when a wait ends, and the machine's speed does not.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
 #[non_exhaustive]
 pub struct Timings {
     /// How long the rest of an apply may take to arrive after an edit: a level, a consumer, or a consumer's replacement.
@@ -28,6 +29,8 @@ pub struct Timings {
     pub data_loss_confirmation: Duration,
     /// How long a consumer still holds a change after it has gone missing unseen. A restore may bring it back.
     pub missing_holder: Duration,
+    /// A change that has waited for this long is Stalled, although the operator keeps trying.
+    pub wait_deadline: Duration,
 
     /// How long a deletion waits for resources in the same deletion. Short enough for a namespace to terminate within
     /// a minute.
@@ -69,6 +72,7 @@ impl Timings {
         late_write_window: Duration::from_secs(30),
         data_loss_confirmation: Duration::from_secs(10),
         missing_holder: Duration::from_secs(600),
+        wait_deadline: Duration::from_secs(600),
         deletion_short_wait: Duration::from_secs(20),
         deletion_long_wait: Duration::from_secs(600),
         deletion_attempt: Duration::from_secs(30),

@@ -20,8 +20,12 @@ pub const FORCED_DELETION: &str = "ForcedDeletion";
 pub const ALREADY_INVALID: &str = "AlreadyInvalid";
 pub const APPLY_WOULD_REFUSE: &str = "ApplyWouldRefuse";
 pub const DRAFT_IN_HISTORY: &str = "DraftInHistory";
+pub const EARLIER_VERSION: &str = "EarlierVersion";
+pub const BREAKS_REVERTED_VERSION: &str = "BreaksRevertedVersion";
 
-pub const COMMAND_LINE_WARNINGS: [&str; 19] = [
+pub const COMMAND_LINE_WARNINGS: [&str; 21] = [
+    EARLIER_VERSION,
+    BREAKS_REVERTED_VERSION,
     LEVEL_ASSUMED,
     TEXT_SUBSTITUTED,
     LEVELS_NOT_APPLIED,

@@ -46,6 +46,15 @@ impl Problem {
             )
     }
 
+    /// Whether the reader may fail on the data, or misread it. A promotion such as long to double does not count.
+    pub(crate) fn may_prevent_reading(&self) -> bool {
+        match self.cause {
+            Cause::Lossy { .. } => false,
+            Cause::TooComplex | Cause::Opaque { .. } | Cause::Keyword { .. } => true,
+            _ => matches!(self.effect, Effect::Undecodable | Effect::Reinterpreted),
+        }
+    }
+
     /// What the producer can do, such as `keep the field`.
     pub fn producer_fix(&self) -> String {
         messages::producer_fix(&self.cause)

@@ -5,18 +5,22 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::Condition;
 use super::events::Transition;
 use crate::api::{Reason, condition, find_condition};
 use crate::reconcile::common::conditions::MAX_MESSAGE;
-use crate::reconcile::{Progress, Truth, Verdict, one_line};
+use crate::reconcile::{Truth, Verdict, one_line};
 
 /// The longest message that an event repeats in full, in bytes.
 const MAX_NOTE: usize = 340;
 
-/// The event for a change of Ready. Only a state that needs a person is a Warning.
+/// The event for a change of Ready. It is a Warning if a person has to act, or the latest version is not the spec.
 pub fn state_event(before: &[Condition], verdict: &Verdict) -> Option<Transition> {
     if !is_news(before, verdict) {
         return None;
     }
-    let warning = verdict.progress == Progress::Stalled;
+    let warning = verdict.progress.is_stalled() || is_behind(verdict);
     Some(Transition { warning, reason: verdict.reason.as_str(), note: note(verdict) })
+}
+
+fn is_behind(verdict: &Verdict) -> bool {
+    matches!(verdict.reason, Reason::EarlierVersion | Reason::Drifted)
 }
 
 fn is_news(before: &[Condition], verdict: &Verdict) -> bool {
@@ -24,13 +28,13 @@ fn is_news(before: &[Condition], verdict: &Verdict) -> bool {
     if verdict.reason == Reason::Progressing {
         return false;
     }
-    let is_ready = verdict.ready == Truth::True;
+    let is_well = verdict.ready == Truth::True && !is_behind(verdict);
     // Installing the operator over a large registry stays quiet.
-    let Some(old) = find_condition(before, condition::READY) else { return !is_ready };
+    let Some(old) = find_condition(before, condition::READY) else { return !is_well };
 
     let was_stalled = find_condition(before, condition::STALLED).is_some();
-    let is_stalled = verdict.progress == Progress::Stalled;
-    let has_new_cause = !is_ready && old.message != one_line(&verdict.message, MAX_MESSAGE);
+    let is_stalled = verdict.progress.is_stalled();
+    let has_new_cause = !is_well && old.message != one_line(&verdict.message, MAX_MESSAGE);
     old.reason != verdict.reason.as_str() || was_stalled != is_stalled || has_new_cause
 }
 
@@ -52,7 +56,7 @@ mod tests {
     use k8s_openapi::jiff::Timestamp;
 
     use super::*;
-    use crate::reconcile::conditions;
+    use crate::reconcile::{Progress, conditions};
 
     fn ready(message: &str) -> Verdict {
         Verdict::new(Truth::True, Progress::Settled, Reason::InSync, message.into())

@@ -12,17 +12,16 @@ use crate::api::{Schema, SchemaStatus};
 use crate::controller::context::Context;
 use crate::controller::report::events::Transition;
 use crate::reconcile::consumer::impact::Affected;
+use crate::reconcile::schema::blocking_consumers;
 use crate::reconcile::schema::drive::Outcome;
 use crate::reconcile::schema::report::consumers::first_of;
-use crate::reconcile::schema::{Plan, Wait, blocking_consumers};
 use crate::reconcile::{ObjectKey, key_of};
 
 const CONCURRENT_EVENTS: usize = 8;
 
 /// Updates `waitingChange` for the consumers that block this Schema's change, or blocked it before.
 pub fn record_blocking(schema: &Schema, Outcome { observed, plan, .. }: &Outcome, context: &Context) {
-    // These plans leave the Schema's status as it is.
-    if matches!(plan, Plan::Keep | Plan::Wait(Wait::Grace { .. })) {
+    if plan.has_no_result() {
         return;
     }
 

@@ -211,7 +211,8 @@ fn next_action(observed: &Observed, plan: &Plan, state: &mut ObjectState<SchemaS
             Some(READBACK_EVERY)
         }
         (Plan::Wait(Wait::Confirmation), _) => Some(READBACK_EVERY),
-        (Plan::Wait(Wait::Input(_)), _) => Some(INPUT_EVERY),
+        (Plan::Wait(Wait::Input(_) | Wait::FollowedEdit { .. }), _) => Some(INPUT_EVERY),
+        (Plan::Wait(Wait::NewText), _) => Some(Duration::ZERO),
         (Plan::Wait(Wait::Config), _) => Some(CONFIG_EVERY),
         (Plan::Wait(Wait::Grace { left }), _) => Some(*left),
         // A `follow: Always` reference has yet to move to a newer version. Poll, because no watch covers indirect

@@ -58,7 +58,7 @@ fn next_action(Outcome { before, observed, plan, .. }: &Outcome, waits: &mut u32
         }
         Plan::Report(failure) => {
             // A missing subject is retried only once, in case its first version arrived before the status was written.
-            // After that, the Schema's watch triggers a reconcile.
+            // After that, the Schema's watch or the drift check triggers a reconcile.
             if failure.reason == Reason::SubjectMissing && has_reason(&before.conditions, Reason::SubjectMissing) {
                 return outcome::after(None, waits);
             }

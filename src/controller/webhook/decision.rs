@@ -215,6 +215,7 @@ fn verdict(prediction: Prediction, may_deny: bool, denies_incompatible: bool, is
     } else if is_dry_run || prediction.caveat.is_some() {
         warnings.extend(prediction.plan);
     }
+    warnings.extend(prediction.earlier_version.map(|warning| format!("{}: {warning}", Reason::EarlierVersion)));
     for advice in prediction.advice.unwrap_or_default() {
         if !prediction.verdict.message.contains(&advice.message) {
             warnings.push(advice_warning(&advice));

@@ -135,6 +135,9 @@ fn with_advice(prediction: Prediction) -> Prediction {
 #[case::accepted(predicted(Reason::Planned), "final strict", "allow: .")]
 #[case::accepted_in_a_dry_run(predicted(Reason::Planned), "dry", "allow: the plan.")]
 #[case::accepted_with_a_caveat(Prediction { caveat: Some("unsure"), ..predicted(Reason::Planned) }, "", "allow: the plan.")]
+#[case::earlier_version(
+    Prediction { earlier_version: Some("it is version 1".into()), ..predicted(Reason::Planned) }, "final strict", "allow: EarlierVersion: it is version 1."
+)]
 #[case::advice(with_advice(predicted(Reason::Planned)), "dry", "allow: the plan | EnumGrew: careful.")]
 fn a_prediction_becomes_a_denial_or_warnings(
     #[case] prediction: Prediction,

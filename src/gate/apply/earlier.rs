@@ -98,7 +98,7 @@ impl<'a> Earlier<'a> {
             Reason::NotAdopted => format!("{cause}, or else add --adopt to register this schema after it"),
             _ => format!(
                 "{cause}, or else commit the registry's text, apply that, and revert the commit; to leave an \
-                 unedited file alone, set driftPolicy: Ignore, or on a laptop add --disposable"
+                 unedited file alone, set driftPolicy: Ignore or readyWhen: Registered, or on a laptop add --disposable"
             ),
         }
     }

@@ -50,6 +50,7 @@ use crate::reconcile::dry_run::manifests::Manifests;
 use crate::reconcile::dry_run::one_shot::Planned;
 use crate::reconcile::env::GivenPolicies;
 use crate::reconcile::schema::report::advice::{REGISTRY_IGNORED_CHANGE, is_about_lookups};
+use crate::repository::codes;
 use crate::repository::error::CommandError;
 use crate::repository::formats::validate::Validator;
 use crate::repository::past::policies::DeclaredPolicies;
@@ -282,8 +283,8 @@ impl Apply<'_> {
         for (_, entry) in checked.iter_mut().filter(|(_, entry)| !changed_subjects.contains(&entry.subject)) {
             let is_unedited = || entry.subject.as_deref().is_some_and(|subject| self.earlier.is_unedited(subject));
             for finding in &mut entry.findings {
-                finding.is_old =
-                    is_about_lookups(&finding.code) || (finding.code == REGISTRY_IGNORED_CHANGE && is_unedited());
+                finding.is_old = is_about_lookups(&finding.code)
+                    || ([REGISTRY_IGNORED_CHANGE, codes::EARLIER_VERSION].contains(&&*finding.code) && is_unedited());
             }
         }
     }

@@ -35,7 +35,7 @@ impl Before {
         let source = compatibility.and_then(|compatibility| compatibility.level_source.clone());
         let is_planned = status.latest_version.is_some() && source == Some(LevelSource::Planned.to_string());
         Some(Before {
-            version_and_id: status.last_applied.as_ref().map(|applied| (applied.version, applied.id)),
+            version_and_id: status.version_in_use(),
             replaced_level: if status.candidate.is_none() { level } else { None },
             planned_level: if is_planned { level } else { None },
         })

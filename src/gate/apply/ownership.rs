@@ -253,6 +253,7 @@ fn earlier_schema(current: &PlacedSchema, earlier: &Version, registered: &[Store
         breaking_change: None,
         adoption: Adoption::IfLatest,
         drift_policy: DriftPolicy::Report,
+        ready_when: None,
         ..schema.spec.clone()
     };
     let mut earlier = Schema::new(&current.resource.key.name, spec);

@@ -229,7 +229,9 @@ fn may_be_edited(placed: &PlacedSchema, without_status: &Planned) -> bool {
     let has_contract = spec.is_some_and(has_contract);
     match prediction.expected {
         Expected::Create => false,
-        Expected::Unchanged => has_contract || prediction.verdict.reason == Reason::Superseded,
+        Expected::Unchanged => {
+            has_contract || matches!(prediction.verdict.reason, Reason::Superseded | Reason::EarlierVersion)
+        }
         _ => true,
     }
 }

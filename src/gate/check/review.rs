@@ -32,6 +32,7 @@ use crate::repository::codes;
 use crate::repository::error::CommandError;
 use crate::repository::inventory::Inventory;
 use crate::repository::past::base::Base;
+use crate::repository::past::lineage::HistoryDepth;
 use crate::repository::past::policies::DeclaredPolicies;
 use crate::repository::past::revision::{PlacedSchema, Revision};
 use crate::repository::past::schema_past::SchemaPast;
@@ -258,6 +259,7 @@ impl Review<'_> {
         let mut policy_scopes = self.policy_scopes(unit, &pasts)?;
         notes.extend(base.note.clone());
 
+        let has_full_history = LazyCell::new(|| base.has_full_history());
         if !self.asks_a_registry() {
             // With `--cluster`, the statuses show which texts a policy has rejected.
             let deployed = unit.deployed.as_ref().unwrap_or(base);
@@ -265,11 +267,19 @@ impl Review<'_> {
 
             let scope_by_id: HashMap<_, _> =
                 head.schemas.iter().map(|placed| placed.resource.id).zip(&policy_scopes).collect();
-            let has_full_history = LazyCell::new(|| base.has_full_history());
             let history_notes = base.add_history(head, &mut pasts, |placed, past| {
-                self.needs_history(placed, past, scope_by_id.get(&placed.resource.id).copied(), || *has_full_history)
+                let scope = scope_by_id.get(&placed.resource.id).copied();
+                let needs_all = self.needs_history(placed, past, scope, || *has_full_history);
+                Some(if needs_all { HistoryDepth::Subject } else { HistoryDepth::Latest })
             })?;
             notes.extend(history_notes);
+        } else {
+            // Only git knows that the registry's latest version is a reverted one of ours, and not another client's.
+            base.add_history(head, &mut pasts, |placed, past| {
+                let review = SchemaReview::new(placed, past, self.assumptions())?;
+                let is_wanted = !past.versions().is_empty() && review.may_involve_revert() && *has_full_history;
+                is_wanted.then_some(HistoryDepth::Subject)
+            })?;
         }
         if let Some(deployed) = &unit.deployed {
             deployed.fill_missing_pasts(head, self.disk, &mut pasts)?;
@@ -297,8 +307,11 @@ impl Review<'_> {
         has_full_history: impl Fn() -> bool,
     ) -> bool {
         let Some(review) = SchemaReview::new(placed, past, self.assumptions()) else { return false };
+        // History could only excuse a revert, so a shallow clone still gets a verdict.
+        if review.may_involve_revert() && has_full_history() {
+            return true;
+        }
         let Some(scope) = scope.filter(|scope| scope.has_policies()) else { return review.needs_history(|| false) };
-        // History could only excuse such a change, so a shallow clone still gets a verdict.
         let may_be_revert =
             || !review.is_unchanged() && precedents::is_needed(placed, past, scope) && has_full_history();
         review.needs_history(|| policies::needs_history(placed, scope) || may_be_revert())

@@ -15,12 +15,13 @@ use std::thread;
 
 use super::consumer_entries::LatestVersion;
 use super::details::EntryDetails;
+use super::live::BaseResources;
 use super::offline::{self, Assumptions};
 use super::policies::OfflineReview;
 use super::precedents::{UnchangedSchemas, content_of};
 use super::preflight::{self, CheckedResources};
 use super::producers::ProducerAdvice;
-use super::{consumer_entries, live, offer, policies, warnings};
+use super::{consumer_entries, live, offer, policies, reverts, warnings};
 use crate::api::Reason;
 use crate::gate::counterexample::SearchBudget;
 use crate::gate::progress::progress_bar;
@@ -29,6 +30,7 @@ use crate::gate::report::{Action, Entry};
 use crate::policy::Scope;
 use crate::reconcile::ObjectKey;
 use crate::reconcile::env::GivenPolicies;
+use crate::registry::Stored;
 use crate::repository::codes;
 use crate::repository::error::CommandError;
 use crate::repository::formats::validate::Validator;
@@ -276,7 +278,8 @@ impl<'a> Judge<'a> {
             Some(catalog) => preflight::check_resources(&mut self.validator, catalog, &catalog.resources),
             None => CheckedResources::new(),
         };
-        let base = base_catalog.as_ref().map(|catalog| (catalog, &checked_base));
+        let reverted = self.reverted_texts(&set.catalog);
+        let base = base_catalog.as_ref().map(|catalog| BaseResources { catalog, checked: &checked_base, reverted });
         let policies = self.given_policies(&set.catalog);
         notes.extend(live::review_against_registry(&set.catalog, &mut checked, base, policies, remote).await?);
 
@@ -292,6 +295,14 @@ impl<'a> Judge<'a> {
         let own_ids: HashSet<_> = set.own.iter().map(|resource| resource.id).collect();
         checked.retain(|(resource, _)| own_ids.contains(&resource.id));
         Ok(checked)
+    }
+
+    fn reverted_texts(&self, catalog: &Catalog) -> HashMap<ObjectKey, Stored> {
+        let reverted_text = |resource: &Rc<Resource>| {
+            let reverted = reverts::reverted(self.past_of(resource)?.versions())?;
+            Some((resource.key.clone(), reverted.snapshot.stored.clone()))
+        };
+        catalog.of_kind("Schema").filter_map(reverted_text).collect()
     }
 
     /// Whether the project's output directory has a manifest for this plain file.

@@ -7,12 +7,15 @@
 use std::collections::HashMap;
 use std::rc::Rc;
 
-use super::details::{EntryDetails, location_of_reason};
+use super::details::{EntryDetails, location_in_text, location_of_reason};
 use super::level_entries::LevelEntries;
 use super::manifests::{add_registry, producer_schema, valid_manifests};
 use super::preflight::CheckedResources;
 use super::{consumer_entries, offer};
-use crate::api::{AdviceStatus, DriftPolicy, ManagedKind, Reason, SchemaRegistrySpec, ViolationStatus};
+use crate::api::{
+    AdviceStatus, DriftPolicy, EarlierVersion, LastApplied, ManagedKind, Reason, SchemaRegistrySpec, SchemaStatus,
+    ViolationStatus,
+};
 use crate::gate::counterexample::SearchBudget;
 use crate::gate::progress::progress_bar;
 use crate::gate::remote::RegistryConnection;
@@ -29,28 +32,38 @@ use crate::reconcile::history::references::borrowed;
 use crate::reconcile::schema::observed::Explained;
 use crate::reconcile::schema::report::advice::{acknowledges, fetched_url, is_about_lookups, remote_reference};
 use crate::reconcile::schema::report::policies::is_own_code;
+use crate::reconcile::schema::{references_of, with_references};
 use crate::reconcile::settings::global;
 use crate::reconcile::settings::tracker::Tracker;
+use crate::registry::Stored;
+use crate::repository::codes;
 use crate::repository::error::CommandError;
 use crate::repository::resources::catalog::Catalog;
 use crate::repository::resources::resource::{Resource, Role};
-use crate::schema::Version;
+use crate::schema::{CanonicalForm, Subject, Version};
 
 const OWNERSHIP_ASSUMED: &str = "assumed that each Schema registered its subject's latest version; add --against-git to detect drift and unadopted subjects";
 
-/// Checks resources against a registry, and returns the notes for the report. `base` has the earlier revision of each
-/// resource.
+/// The earlier revision of each resource.
+pub struct BaseResources<'a> {
+    pub catalog: &'a Catalog,
+    pub checked: &'a CheckedResources,
+    /// For each Schema whose text in the base is a revert, the text that was reverted.
+    pub reverted: HashMap<ObjectKey, Stored>,
+}
+
+/// Checks resources against a registry, and returns the notes for the report.
 pub async fn review_against_registry(
     catalog: &Catalog,
     checked: &mut CheckedResources,
-    base: Option<(&Catalog, &CheckedResources)>,
+    base: Option<BaseResources<'_>>,
     policies: HashMap<ObjectKey, GivenPolicies>,
     remote: &RegistryConnection,
 ) -> Result<Vec<String>, CommandError> {
     let used = used_registry(catalog, checked)?;
     let mut input = Manifests { policies, ..valid_manifests(catalog, checked, remote) };
-    if let Some((base_catalog, base_resources)) = base {
-        add_statuses_from_base(&mut input, base_catalog, base_resources, remote).await?;
+    if let Some(base) = &base {
+        add_statuses_from_base(&mut input, base, remote).await?;
     }
     let used_registries = input.registries.clone();
     let all_have_status = input.schemas.iter().all(|schema| schema.status.is_some());
@@ -175,11 +188,10 @@ pub async fn plan_unsettled(
 /// `lastApplied`, and each consumer its referenced versions.
 async fn add_statuses_from_base(
     input: &mut Manifests,
-    base: &Catalog,
-    checked: &CheckedResources,
+    base: &BaseResources<'_>,
     remote: &RegistryConnection,
 ) -> Result<(), CommandError> {
-    let mut before = valid_manifests(base, checked, remote);
+    let mut before = valid_manifests(base.catalog, base.checked, remote);
     // Plan only the resources whose statuses are needed, and let no consumer block them.
     before.configs.clear();
     before.consumers.retain(|consumer| !consumer.spec.references.is_empty());
@@ -205,8 +217,36 @@ async fn add_statuses_from_base(
     }
     let mut statuses: HashMap<_, _> = schemas.into_iter().map(|schema| (key_of(&schema), schema.status)).collect();
     for schema in input.schemas.iter_mut().filter(|schema| schema.status.is_none()) {
-        schema.status = statuses.remove(&key_of(schema)).flatten();
+        let key = key_of(schema);
+        schema.status = statuses.remove(&key).flatten();
+        if let (Some(status), Some(reverted)) = (&mut schema.status, base.reverted.get(&key)) {
+            record_revert(status, reverted, remote).await?;
+        }
     }
+    Ok(())
+}
+
+/// Gives a status the records that the operator has after a revert, if the latest version is the `reverted` text.
+async fn record_revert(
+    status: &mut SchemaStatus,
+    reverted: &Stored,
+    remote: &RegistryConnection,
+) -> Result<(), CommandError> {
+    let Some(Ok(subject)) = status.subject.as_deref().map(Subject::parse) else { return Ok(()) };
+    let Some((version, id)) = status.version_in_use() else { return Ok(()) };
+    let Some(latest) = remote.session.connection.latest(&subject).await? else { return Ok(()) };
+    let read = |stored: &Stored| CanonicalForm::read(stored.schema_type, &stored.text);
+    let (Ok(form), Ok(reverted)) = (read(&latest), read(reverted)) else { return Ok(()) };
+    let is_reverted = form.clone().without_java_properties().has_same_text(&reverted.without_java_properties());
+    if !is_reverted || latest.version.number() <= version {
+        return Ok(());
+    }
+
+    status.references = references_of(&latest);
+    let fingerprint = with_references(form, &subject, &status.references).fingerprint().as_str().to_owned();
+    status.last_applied =
+        Some(LastApplied { fingerprint, version: latest.version.number(), id: latest.id.0, stored: None });
+    status.earlier_version = Some(EarlierVersion { version, id });
     Ok(())
 }
 
@@ -231,6 +271,9 @@ fn report_planned_outcome(prediction: Prediction, details: &mut EntryDetails<'_>
     }
     details.entry.action = action;
     details.entry.broken_level = prediction.broken_level;
+    if let Some(warning) = prediction.earlier_version {
+        details.entry.warn(codes::EARLIER_VERSION, warning, location_in_text(details.catalog, details.resource, None));
+    }
 
     if action != Action::Unknown {
         // A change that breaks a blocking consumer passes only with an override.

@@ -24,6 +24,7 @@ pub mod policies;
 pub mod precedents;
 pub mod preflight;
 mod producers;
+mod reverts;
 mod rules;
 pub mod undeclared;
 pub mod warnings;

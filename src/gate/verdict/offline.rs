@@ -8,9 +8,10 @@
 
 use super::details::{EntryDetails, location_in_text, location_of_reason};
 use super::drafts;
+use super::reverts::{self, AcceptedTexts};
 use super::rules::{self, EarlierVersions, Facts, Obstacle, OverrideEffect, Verdict};
 use super::{consumer_impact, invalid, levels, offer, preflight};
-use crate::api::{Level, Reason, Schema};
+use crate::api::{Level, ReadyWhen, Reason, Schema};
 use crate::compat::model::profile::Profile;
 use crate::compat::verdicts::Answer;
 use crate::gate::counterexample::SearchBudget;
@@ -117,6 +118,11 @@ impl<'a> SchemaReview<'a> {
         (is_transitive || for_policies()) && !self.is_unchanged()
     }
 
+    /// Whether git history may show that this change is a revert, or follows one.
+    pub fn may_involve_revert(&self) -> bool {
+        self.schema.spec.ready_when == Some(ReadyWhen::Registered) && !self.is_unchanged()
+    }
+
     /// Compares the Schema with `versions`, at the given level or else at its own.
     pub fn compatibility_with(&self, versions: &[Version], level: Option<Level>) -> Compatibility {
         let levels = match level {
@@ -172,12 +178,15 @@ impl<'a> SchemaReview<'a> {
         }
         let EngineResult { latest, work, evaluation } = result;
         let override_effect = self.override_effect(latest, &work);
+        let accepted = self.accepted_texts(evaluation.answer);
+        let reverted_to = accepted.as_ref().and_then(|accepted| accepted.readable_revert(&self.snapshot));
         let verdict = rules::decide(&Facts {
             earlier: self.earlier_version_facts(),
             level: work.level,
             answer: evaluation.answer,
             external_reference: external_reference.as_deref(),
             permission: override_effect,
+            is_accepted_revert: reverted_to.is_some(),
         });
 
         let mut details = EntryDetails { catalog, resource, work: Some(&work), entry, searches };
@@ -193,13 +202,81 @@ impl<'a> SchemaReview<'a> {
                 }
                 details.add_violations(evaluation.violations);
             }
+            Verdict::EarlierVersion => self.warn_of_earlier_version(reverted_to, work.level, details.entry),
+            Verdict::Compatible if reverted_to.is_none() => {
+                self.warn_of_reverted_text(accepted.as_ref(), details.entry)
+            }
             _ => {}
         }
         self.review_consumers(latest, override_effect, &work, &mut details);
+        // No version is registered, so the advice on a change does not apply.
+        if verdict == Verdict::EarlierVersion {
+            return;
+        }
 
         let mut advice: Vec<_> = evaluation.advice.iter().map(advice_status).collect();
         advice.retain(|advice| !self.schema.spec.acknowledge.iter().any(|known| acknowledges(known, advice)));
         details.add_advice(advice);
+    }
+
+    /// Replays git history, if the change is rejected or follows a revert.
+    fn accepted_texts(&self, answer: Answer) -> Option<AcceptedTexts> {
+        let history = self.earlier_versions();
+        if !self.may_involve_revert() || (answer != Answer::Incompatible && reverts::reverted(history).is_none()) {
+            return None;
+        }
+        Some(AcceptedTexts::of(history, |version, before| {
+            // A later commit may have added the override or the level that let the text in.
+            let mut revisions =
+                version.after_settings_edits.iter().chain([&version.as_first_committed, &version.placed]);
+            revisions.any(|placed| self.as_committed(placed, version).is_some_and(|review| review.passes_after(before)))
+        }))
+    }
+
+    /// The review of an earlier text, with the settings that `placed` has.
+    fn as_committed<'v>(&self, placed: &'v PlacedSchema, version: &Version) -> Option<SchemaReview<'v>> {
+        let schema = placed.resource.schema()?;
+        Some(SchemaReview {
+            placed,
+            schema,
+            snapshot: version.snapshot.clone(),
+            past: None,
+            assumptions: self.assumptions,
+        })
+    }
+
+    fn passes_after(&self, versions: &[Version]) -> bool {
+        let EngineResult { latest, work, evaluation } = self.evaluate_levels(versions, self.levels_to_pass());
+        evaluation.answer == Answer::Compatible || self.override_effect(latest, &work) == OverrideEffect::Granted
+    }
+
+    fn warn_of_earlier_version(&self, earlier: Option<&Version>, level: Level, entry: &mut Entry) {
+        let Some(Version { label, .. }) = earlier else { return };
+        let message = format!(
+            "this returns to the version in {label}, which is not {level} compatible with the base; nothing is \
+             registered, and if the base's text was, the next edit must be compatible with that"
+        );
+        entry.warn(
+            codes::EARLIER_VERSION,
+            message,
+            location_in_text(&self.placed.catalog, &self.placed.resource, None),
+        );
+    }
+
+    /// Warns if the change conflicts with a reverted text. Only the registry knows whether that is still the latest.
+    fn warn_of_reverted_text(&self, accepted: Option<&AcceptedTexts>, entry: &mut Entry) {
+        let Some(reverted) = accepted.and_then(AcceptedTexts::reverted) else { return };
+        let Compatibility::Incompatible { first_violation } =
+            self.compatibility_with(std::slice::from_ref(reverted), None)
+        else {
+            return;
+        };
+        let message = format!(
+            "{first_violation}; that version was reverted in git, but may still be the registry's latest, and then \
+             this change is rejected; check with --registry"
+        );
+        let location = location_in_text(&self.placed.catalog, &self.placed.resource, None);
+        entry.warn(codes::BREAKS_REVERTED_VERSION, message, location);
     }
 
     fn earlier_version_facts(&self) -> EarlierVersions<'a> {
@@ -237,6 +314,7 @@ impl<'a> SchemaReview<'a> {
             Verdict::Repaired => (Action::Create, "new; its text in the base is not valid".to_owned()),
             Verdict::AcceptedAtNone => self.passing_action_and_summary("changed; the level is NONE"),
             Verdict::Compatible => self.passing_action_and_summary(&format!("{level} compatible")),
+            Verdict::EarlierVersion => self.passing_action_and_summary("returns to an earlier version"),
             Verdict::Overridden => {
                 self.passing_action_and_summary(&format!("not {level} compatible, but permitted by spec.override"))
             }
@@ -335,13 +413,7 @@ impl<'a> SchemaReview<'a> {
         }
         let versions = self.earlier_versions();
         let (latest, older) = versions.split_last()?;
-        let base = SchemaReview {
-            placed: &latest.placed,
-            schema: latest.placed.resource.schema()?,
-            snapshot: latest.snapshot.clone(),
-            past: None,
-            assumptions: self.assumptions,
-        };
+        let base = self.as_committed(&latest.placed, latest)?;
 
         let mut kept = Vec::new();
         for (position, old) in older.iter().enumerate() {

@@ -28,7 +28,7 @@ use crate::repository::codes;
 use crate::repository::error::CommandError;
 use crate::repository::past::lineage::Version;
 use crate::repository::past::policies::DeclaredPolicies;
-use crate::repository::past::revision::{PlacedSchema, is_new_version};
+use crate::repository::past::revision::{PlacedSchema, is_same_version};
 use crate::repository::past::schema_past::{self, SchemaPast};
 use crate::repository::resources::catalog::{Catalog, Snapshot};
 use crate::repository::resources::resource::{Resource, Role};
@@ -210,11 +210,6 @@ fn past_with_precedents(placed: &PlacedSchema, candidate: &Snapshot, history: &S
         }
     }
     past
-}
-
-/// Whether two revisions of a Schema have the same text, references and metadata.
-pub fn is_same_version(old: &Snapshot, new: &Snapshot) -> bool {
-    !is_new_version(old, new) && old.has_same_references(new)
 }
 
 /// Whether the policies need all versions of a Schema. A rule on tags does if the Schema declares metadata, because

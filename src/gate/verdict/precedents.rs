@@ -4,10 +4,10 @@
 
 use std::collections::HashMap;
 
-use super::policies::{as_version, is_same_version, past_of};
+use super::policies::{as_version, past_of};
 use crate::policy::{self, Precedent, Scope};
 use crate::reconcile::history::references::borrowed;
-use crate::repository::past::revision::PlacedSchema;
+use crate::repository::past::revision::{PlacedSchema, is_same_version};
 use crate::repository::past::schema_past::SchemaPast;
 use crate::repository::resources::catalog::Snapshot;
 use crate::schema::{CanonicalForm, Fingerprint};

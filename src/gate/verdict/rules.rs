@@ -18,6 +18,8 @@ pub struct Facts<'a> {
     /// A reference whose text only the registry has.
     pub external_reference: Option<&'a str>,
     pub permission: OverrideEffect,
+    /// Whether `readyWhen: Registered` accepts the text as an earlier version.
+    pub is_accepted_revert: bool,
 }
 
 /// What the base has of the subject.
@@ -52,6 +54,8 @@ pub enum Verdict<'a> {
     Repaired,
     AcceptedAtNone,
     Compatible,
+    /// The level rejects it, but it is registered already.
+    EarlierVersion,
     Overridden,
     OverrideDenied,
     Incompatible,
@@ -102,9 +106,10 @@ fn change_is_compatible<'a>(facts: &Facts<'a>) -> Option<Verdict<'a>> {
     (facts.answer == Answer::Compatible).then_some(Verdict::Compatible)
 }
 
-/// Only an override for exactly this change lets it pass.
+/// Only an override for exactly this change lets it pass, or a return to an earlier version.
 fn change_is_incompatible<'a>(facts: &Facts<'a>) -> Option<Verdict<'a>> {
     (facts.answer == Answer::Incompatible).then_some(match facts.permission {
+        OverrideEffect::Absent if facts.is_accepted_revert => Verdict::EarlierVersion,
         OverrideEffect::Absent => Verdict::Incompatible,
         OverrideEffect::Granted => Verdict::Overridden,
         OverrideEffect::Denied => Verdict::OverrideDenied,
@@ -124,6 +129,7 @@ mod tests {
         answer: Answer::Compatible,
         external_reference: None,
         permission: OverrideEffect::Absent,
+        is_accepted_revert: false,
     };
     const BREAK: Facts = Facts { answer: Answer::Incompatible, ..HARMLESS };
     const PINNED: Facts = Facts { external_reference: Some("Money"), ..HARMLESS };
@@ -139,6 +145,7 @@ mod tests {
     #[case::harmless(HARMLESS, Compatible)]
     #[case::unused_override(Facts { permission: OverrideEffect::Unknown, ..HARMLESS }, Compatible)]
     #[case::breaking(BREAK, Incompatible)]
+    #[case::revert(Facts { is_accepted_revert: true, ..BREAK }, EarlierVersion)]
     #[case::overridden(Facts { permission: OverrideEffect::Granted, ..BREAK }, Overridden)]
     #[case::foreign_level(Facts { permission: OverrideEffect::Denied, ..BREAK }, OverrideDenied)]
     #[case::override_with_versions(Facts { permission: OverrideEffect::Unknown, ..BREAK }, NotChecked(OverrideFingerprints))]

@@ -60,7 +60,7 @@ impl Stage {
         }
         match verdict.reason {
             Reason::DependencyNotReady | Reason::WaitingForConfig | Reason::SubjectMissing => Stage::Waiting,
-            _ if verdict.progress == Progress::Reconciling => Stage::Retrying,
+            _ if matches!(verdict.progress, Progress::Reconciling | Progress::Overdue) => Stage::Retrying,
             _ => Stage::Failed,
         }
     }
@@ -136,7 +136,7 @@ impl Job<Schema, SchemaState> {
         self.record(Prediction::of_schema(&outcome, status.as_ref()));
         if let Some(status) = status {
             self.registration = Registration {
-                version_and_id: status.last_applied.as_ref().map(|applied| (applied.version, applied.id)),
+                version_and_id: status.version_in_use(),
                 advice: status.advice.clone(),
                 obstacles: outcome.observed.settings.findability.as_ref().map(|found| found.obstacles.clone()),
             };

@@ -39,6 +39,14 @@ pub enum Progress {
     Reconciling,
     /// A user has to act.
     Stalled,
+    /// The operator is still retrying, but has waited so long that a user should look.
+    Overdue,
+}
+
+impl Progress {
+    pub(crate) fn is_stalled(self) -> bool {
+        matches!(self, Progress::Stalled | Progress::Overdue)
+    }
 }
 
 impl Verdict {
@@ -120,6 +128,11 @@ pub fn conditions(verdict: &Verdict, before: &[Condition], generation: i64, now:
         Progress::Settled => {}
         Progress::Reconciling => all.push(build(condition::RECONCILING, Truth::True, reason, message)),
         Progress::Stalled => all.push(build(condition::STALLED, Truth::True, reason, message)),
+        Progress::Overdue => {
+            all.push(build(condition::STALLED, Truth::True, reason, message));
+            let note = "the wait has lasted too long; the operator keeps trying";
+            all.push(build(condition::DEADLINE_EXCEEDED, Truth::True, reason, note));
+        }
     }
     if verdict.drifted {
         all.push(build(condition::DRIFTED, Truth::True, reason, message));

@@ -1,6 +1,7 @@
 //! The parts that all kinds share: identity, in-memory state, conditions and messages.
 
 pub mod conditions;
+pub mod deadline;
 pub mod deletion;
 pub mod input_error;
 pub mod messages;

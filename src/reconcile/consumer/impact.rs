@@ -1,6 +1,7 @@
 //! Decides how a schema change affects the consumers of its subject. Pure.
 
 use std::cell::OnceCell;
+use std::time::Duration;
 
 use super::fault::Gap;
 use super::readability::parse_reader;
@@ -23,6 +24,8 @@ pub struct Consumer {
     /// Whether the Schema's status records that it holds this very change.
     pub has_held: bool,
     pub pods: Pods,
+    /// `spec.pods.minReadySeconds`.
+    pub min_ready: Duration,
     /// The fields of the other texts that its pods may read with. None if they are unknown.
     pub earlier_fields: Option<FieldKeys>,
 }
@@ -42,6 +45,7 @@ impl Consumer {
     pub fn new(key: ObjectKey, spec: Option<&SchemaConsumerSpec>, enforcement: Enforcement) -> Consumer {
         let contact = spec.and_then(|spec| spec.contact.clone());
         let when_unsure = spec.and_then(|spec| spec.when_unsure).unwrap_or_default();
+        let min_ready = spec.and_then(|spec| u64::try_from(spec.pods.as_ref()?.min_ready_seconds).ok());
         Consumer {
             key,
             contact,
@@ -49,6 +53,7 @@ impl Consumer {
             when_unsure,
             has_held: false,
             pods: Pods::AsDeclared,
+            min_ready: Duration::from_secs(min_ready.unwrap_or(0)),
             earlier_fields: None,
         }
     }

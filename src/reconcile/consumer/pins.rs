@@ -84,8 +84,14 @@ mod tests {
         #[case] is_same_text: Option<bool>,
         #[case] expected: i64,
     ) {
-        let declared =
-            [Declared { name: "Money".into(), subject: target.into(), follow, available, lookup_version: None }];
+        let declared = [Declared {
+            name: "Money".into(),
+            subject: target.into(),
+            follow,
+            available,
+            lookup_version: None,
+            follows_revert: false,
+        }];
         let known =
             is_same_text.map(|_| ReferenceStatus { name: "Money".into(), subject: target.into(), version: 2, id: 2 });
         let is_same_text = is_same_text == Some(true);

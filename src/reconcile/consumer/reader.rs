@@ -183,6 +183,7 @@ async fn declare(
         follow: reference.follow,
         available,
         lookup_version: None,
+        follows_revert: false,
     };
     if declared.available == Available::Unknown {
         let latest =
@@ -194,7 +195,7 @@ async fn declare(
 
 fn last_applied(consumer: &SchemaConsumer, reference: &SchemaReference, env: &Env) -> Option<i64> {
     let key = key_of(consumer).sibling(&reference.schema_ref.as_ref()?.name);
-    env.with_schema(&key, |schema| Some(schema.status.as_ref()?.last_applied.as_ref()?.version))?
+    env.with_schema(&key, |schema| Some(schema.status.as_ref()?.version_in_use()?.0))?
 }
 
 async fn transitive(subject: &str, direct: &[StoredReference], connection: &Connection) -> Result<Vec<Named>, Fault> {

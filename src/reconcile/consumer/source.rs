@@ -48,6 +48,12 @@ impl Source {
         consumer::parse(self.schema_type, &self.text, &borrowed(&self.references), self.reading)
     }
 
+    /// Whether it is known to read all data of `writer`, whatever a registry's rules say.
+    pub fn reads_data_of(&self, writer: &Source) -> bool {
+        let (Ok(reader), Ok(writer)) = (self.parse(), writer.parse()) else { return false };
+        !consumer::problems(&reader, &writer).iter().any(consumer::Problem::may_prevent_reading)
+    }
+
     /// The fields that it declares as a reader. None if they are unknown.
     pub fn declared_fields(&self) -> Option<consumer::FieldKeys> {
         let referenced = self.references.iter().map(|named| &*named.stored.text);

@@ -123,12 +123,12 @@ fn planned_globals(registries: &[SchemaRegistry]) -> HashMap<ObjectKey, GlobalCo
 
 /// Reduces a status to what the Schema has last applied.
 fn keep_applied_record(schema: &mut Schema, unedited: &HashSet<ObjectKey>) {
-    let SchemaStatus { last_applied, references, declared_entries, registry_epoch, .. } =
+    let SchemaStatus { last_applied, earlier_version, references, declared_entries, registry_epoch, .. } =
         schema.status.take().unwrap_or_default();
     // An observed generation that equals the generation marks the spec as not edited.
     let observed_generation = if unedited.contains(&key_of(schema)) { Some(GENERATION) } else { None };
     let kept = SchemaStatus { last_applied, references, declared_entries, registry_epoch, ..SchemaStatus::default() };
-    schema.status = Some(SchemaStatus { observed_generation, ..kept });
+    schema.status = Some(SchemaStatus { observed_generation, earlier_version, ..kept });
     schema.metadata.generation = Some(GENERATION);
 }
 

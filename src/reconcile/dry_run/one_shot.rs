@@ -208,6 +208,7 @@ fn as_applied(mut schema: Schema, outcome: &Outcome) -> Schema {
     {
         let version = schema::drive::next_version(&outcome.observed).number();
         status.last_applied = Some(LastApplied { fingerprint, version, id: PLANNED_ID.0, stored: None });
+        status.earlier_version = None;
         status.references = outcome.observed.inputs.resolved.clone().unwrap_or_default();
     }
     schema

@@ -13,8 +13,8 @@ use crate::reconcile::consumer::impact::Affected;
 use crate::reconcile::producer::obstacle::Obstacle;
 use crate::reconcile::schema::evaluate::Work;
 use crate::reconcile::schema::report::advice::is_about_a_gap;
-use crate::reconcile::schema::report::{external, status, verdicts};
-use crate::reconcile::schema::{self, Answer, Change, Plan, Step};
+use crate::reconcile::schema::report::{earlier_version, external, status, verdicts};
+use crate::reconcile::schema::{self, Answer, Change, InSync, Plan, Step};
 use crate::reconcile::{Progress, Truth, Verdict, consumer, subject_config};
 
 /// What the operator would do with a resource.
@@ -49,6 +49,8 @@ pub struct Prediction {
     pub is_unverified: bool,
     /// Whether an older version would become the latest again.
     pub is_rollback: bool,
+    /// The warning that the Schema would be Ready at a version that is not the latest.
+    pub earlier_version: Option<String>,
     /// Why the subject is not adopted, without the operator's remedy.
     pub adoption_problem: Option<String>,
     /// The inputs of the comparison.
@@ -98,6 +100,7 @@ impl Prediction {
             caveat: None,
             is_unverified: false,
             is_rollback: false,
+            earlier_version: None,
             adoption_problem: None,
             compared: None,
             broken_level: None,
@@ -127,6 +130,12 @@ impl Prediction {
             ..Prediction::of(status::verdict(observed, plan), status.plan.clone())
         };
 
+        if let Plan::InSync(InSync::EarlierVersion | InSync::Drifted(_)) = plan {
+            prediction.earlier_version = earlier_version::warning(observed, status);
+            prediction.advice = Some(status.advice.clone());
+            prediction.consumers = observed.consumers.verdicts.clone().unwrap_or_default().affected;
+            return prediction;
+        }
         if matches!(plan, Plan::Planned(_)) {
             prediction.caveat = observed.settings.caveat;
             prediction.is_unverified = observed.is_unverified();

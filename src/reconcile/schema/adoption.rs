@@ -29,6 +29,10 @@ pub fn check_additive(observed: &Observed) -> Result<(), NotAdditive> {
         return Err(NotAdditive::Deleted(version));
     }
 
+    if observed.latest().is_some_and(|latest| latest.is_java_variant) {
+        return Ok(());
+    }
+
     let contract = &observed.contract.difference;
     let alters_contract = !contract.changed.is_empty() || !contract.extra.is_empty();
     // The texts then differ in something that the diff does not list, such as the order of fields.

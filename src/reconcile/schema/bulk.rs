@@ -99,6 +99,7 @@ fn verifiable_status(schema: &Schema) -> Option<&SchemaStatus> {
     let has_other_inputs = schema.spec.schema_from.is_some()
         || schema.spec.references.iter().any(|reference| reference.follow == Follow::Always)
         || status.last_override.is_some()
+        || status.earlier_version.is_some()
         || !status.missing_versions.is_empty()
         || !status.broken_dependents.is_empty()
         || names_consumers(status)

@@ -187,7 +187,9 @@ async fn live_predecessors(
     texts: &mut Texts,
 ) -> Result<Predecessors> {
     let applied = observed.last_applied.as_ref().map(|applied| applied.version);
-    let live = predecessors(latest, applied, target, texts).await?;
+    // After a revert, the producers write the earlier version again.
+    let reverted_to = observed.provenance.accepted_earlier.and_then(|accepted| Version::new(accepted.version));
+    let live = predecessors(latest, reverted_to.or(applied), target, texts).await?;
     if applied.is_some_and(|applied| applied <= latest) {
         return Ok(live);
     }

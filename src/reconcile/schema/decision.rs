@@ -53,6 +53,19 @@ pub enum InSync {
     LatestToRegistry,
     /// A newer external version is accepted.
     Superseded,
+    /// The latest version is another client's copy of the spec, with other `avro.java.*` properties.
+    JavaVariant,
+    /// `readyWhen: Registered`: another client registered a newer version, which is reported.
+    Drifted(RevertHindrance),
+    /// `readyWhen: Registered`: the spec is an earlier version, which does not become the latest.
+    EarlierVersion,
+}
+
+impl InSync {
+    /// Whether the spec is the subject's latest version.
+    pub(crate) fn is_latest(self) -> bool {
+        matches!(self, InSync::Latest | InSync::LatestToRegistry)
+    }
 }
 
 /// One step towards a change.
@@ -98,6 +111,10 @@ pub enum Wait {
     Consumers,
     /// The spec or level has just changed, and the rest of the same apply may follow.
     Grace { left: Duration },
+    /// The ConfigMap has a new text. Status says so before the registry is asked.
+    NewText,
+    /// This Schema follows another one, whose edit is not decided yet.
+    FollowedEdit { schema: String },
     /// The registry returned an error for the candidate; a retry is scheduled.
     RegistryFailed { message: String },
 }
@@ -191,12 +208,19 @@ pub enum RevertHindrance {
     CannotMakeLatest,
     /// The hourly limit on reverts was reached.
     TooOften,
+    /// A level, a consumer or the registry's mode does not allow the revert.
+    Rejected,
 }
 
 impl Plan {
     /// Whether the plan is a step to run, as opposed to a final result.
     pub(crate) fn is_step(&self) -> bool {
         matches!(self, Plan::Act(_) | Plan::SetLevel(_) | Plan::Normalize | Plan::Override(_)) || self.is_record()
+    }
+
+    /// Whether status keeps its last result, and at most stops being Ready.
+    pub(crate) fn has_no_result(&self) -> bool {
+        matches!(self, Plan::Keep | Plan::Wait(Wait::Grace { .. } | Wait::NewText | Wait::FollowedEdit { .. }))
     }
 
     /// Whether the change is held back because it breaks a consumer, or may do so.

@@ -18,10 +18,11 @@ use super::{
     overrides, timeouts,
 };
 use crate::api::{Schema, SchemaStatus};
+use crate::reconcile::common::deadline::Deadline;
 use crate::reconcile::connection::shared_check::SharedCheck;
 use crate::reconcile::{Env, ObjectState, Writer, newest};
 use crate::registry::Stored;
-use crate::schema::Version;
+use crate::schema::{Fingerprint, Version};
 
 /// The step limit of one reconcile: set the level, evaluate, check, register. Anything further is requeued.
 const MAX_STEPS: usize = 4;
@@ -59,6 +60,7 @@ pub async fn drive(schema: &Schema, env: &Arc<Env>, state: &mut ObjectState<Sche
     let restore_error = overrides::recover(schema, &before, env, &mut state.own).await.err();
     let (mut observed, opened) = observe::observe(schema, &before, restore_error, env, state).await;
     let Some((target, mut writer)) = opened else {
+        start_or_continue_wait(&before, &mut observed, env, &mut state.own);
         return Outcome { before, plan: plan(&observed), observed, registered: None, compared: None, check: None };
     };
 
@@ -69,6 +71,7 @@ pub async fn drive(schema: &Schema, env: &Arc<Env>, state: &mut ObjectState<Sche
         state.journal = Journal::Closed;
     }
     timeouts::count(&target.timed_out, &observed, &plan, state);
+    start_or_continue_wait(&before, &mut observed, env, state);
 
     // `shown` is the write that this reconcile has read back.
     let registered = state.shown.take();
@@ -90,6 +93,25 @@ pub async fn drive(schema: &Schema, env: &Arc<Env>, state: &mut ObjectState<Sche
     }
     let compared = if env.run.returns_comparisons { target.compared.into_inner() } else { None };
     Outcome { before, observed, plan, registered, compared, check: writer.into_check() }
+}
+
+/// Sets the deadline of a wait. Another text gets a new one, and so does a rollout in which an old pod has gone.
+fn start_or_continue_wait(before: &SchemaStatus, observed: &mut Observed, env: &Env, state: &mut SchemaState) {
+    if !env.run.stores_statuses {
+        return;
+    }
+    let has_new_input = before.observed_generation != Some(observed.generation)
+        || before.config_map_version != observed.inputs.config_map_version;
+    // The candidate alone does not show an edit, because it is only estimated while the references are unresolved.
+    let is_new_text = has_new_input
+        && before.candidate.as_deref() != observed.spec.fingerprint.as_ref().ok().map(Fingerprint::as_str);
+    let mut has_progressed = false;
+    if let Some(old_pods) = observed.consumers.old_pods() {
+        has_progressed = state.old_pods.replace(old_pods).is_some_and(|earlier| old_pods < earlier);
+    }
+
+    let conditions = if is_new_text || has_progressed { &[][..] } else { &before.conditions };
+    observed.update(Update::Deadline(Deadline::of(conditions, observed.timings.wait_deadline, &observed.now)));
 }
 
 /// Plans and applies steps until the plan is a final result, or has to wait for the next reconcile. Returns that plan.
@@ -143,7 +165,7 @@ async fn observe_for_status(
         if observed.latest().is_some_and(|latest| latest.is_spec() && Some(latest.version) > applied) {
             state.applied_before = applied;
         }
-        if *why != InSync::Superseded && target.session.env.run.shows_history {
+        if why.is_latest() && target.session.env.run.shows_history {
             updates.extend(evaluate_in_sync(observed, before, target, state).await.unwrap_or_default());
             updates.extend(consumers_in_sync(schema, observed, before, target, state).await);
         }

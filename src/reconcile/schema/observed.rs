@@ -15,15 +15,17 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 use super::contract::{Difference, Entry};
 use super::references::Declared;
 use crate::api::{
-    Acknowledgement, Adoption, AdviceStatus, BrokenDependent, DriftPolicy, Follow, Level, LevelVerdicts, Management,
-    Mode, Override, OverrideStatus, ReferenceStatus, SchemaType,
+    Acknowledgement, Adoption, AdviceStatus, BrokenDependent, DriftPolicy, EarlierVersion, Follow, Level,
+    LevelVerdicts, Management, Mode, Override, OverrideStatus, ReadyWhen, ReferenceStatus, SchemaType,
 };
 use crate::compat::advice::Advice;
 use crate::compat::diff::Changes;
 use crate::compat::model::direction::UpgradeOrder;
 use crate::policy::{PolicyReview, Violation};
 use crate::reconcile::bindings::levels::Declarer;
-use crate::reconcile::consumer::impact::Affected;
+use crate::reconcile::common::deadline::Deadline;
+use crate::reconcile::consumer::impact::{Affected, Pods};
+use crate::reconcile::consumer::rollout::Awaited;
 use crate::reconcile::producer::obstacle::Obstacle;
 use crate::reconcile::settings::Inheritance;
 use crate::reconcile::{Claim, Failed, InputError, RegistryFailure, Timings};
@@ -83,6 +85,8 @@ pub struct Observed {
     pub consumers: Consumers,
     /// The result of checking a pending edit against the policies. None without one, or if the subject was not read.
     pub policies: Option<PolicyReview>,
+    /// Since when the change has waited, if its status is stored.
+    pub deadline: Option<Deadline>,
 }
 
 /// What is known about the consumers of a subject.
@@ -124,6 +128,32 @@ impl Consumers {
         self.blocking().next().is_some() || (self.are_hidden && self.is_risky())
     }
 
+    /// The number of old pods whose end the change waits for. None if it waits for no rollout, or pods are unknown.
+    pub(crate) fn old_pods(&self) -> Option<usize> {
+        let mut total = None;
+        for affected in self.blocking() {
+            let count = match &affected.consumer.pods {
+                Pods::Awaited(Awaited::EarlierPods { pods, .. }) => pods.count,
+                Pods::Awaited(Awaited::Unknown(_)) => return None,
+                Pods::Awaited(_) => 0,
+                Pods::AsDeclared | Pods::Unassessed => continue,
+            };
+            *total.get_or_insert(0) += count;
+        }
+        total
+    }
+
+    /// The `minReadySeconds` that the change waits for. Zero if it also waits for something else.
+    pub(crate) fn min_ready(&self) -> Duration {
+        let min_ready = |affected: &Affected| {
+            let is_counting =
+                matches!(affected.consumer.pods, Pods::Awaited(Awaited::MinReady { .. } | Awaited::Unrecorded));
+            is_counting.then_some(affected.consumer.min_ready)
+        };
+        let all: Option<Vec<_>> = self.blocking().map(min_ready).collect();
+        all.into_iter().flatten().max().unwrap_or_default()
+    }
+
     pub(crate) fn is_risky(&self) -> bool {
         self.verdicts.as_ref().is_some_and(|verdicts| verdicts.is_risky)
     }
@@ -151,6 +181,18 @@ pub struct Provenance {
     pub(crate) planned_on: Option<i64>,
     /// Set for a new resource whose text is none of the subject's versions, unless it has `adoption: Update`.
     pub(crate) takeover: Option<Takeover>,
+    /// The earlier version that the stored status has accepted. The spec may have been edited since.
+    pub(crate) accepted_earlier: Option<EarlierVersion>,
+    /// Whether the stored status is Ready because of that version.
+    pub(crate) is_ready_at_earlier: bool,
+}
+
+/// A live version that has the spec's text, shared types and contract, and is not the latest.
+#[derive(Clone, Copy, Debug)]
+pub struct EarlierMatch {
+    pub version: EarlierVersion,
+    /// Whether the latest version is known to read its data.
+    pub is_readable_by_latest: bool,
 }
 
 /// What would happen if a new resource registered its text after the latest version.
@@ -265,6 +307,10 @@ pub struct Inputs {
     /// The registry resources that the namespace may use, if `spec.registryRef` does not resolve.
     pub(crate) other_registries: Vec<String>,
     pub(crate) config_map_version: Option<String>,
+    /// Whether the ConfigMap has another text than the one that a settled status describes.
+    pub(crate) has_unreported_text: bool,
+    /// A Schema that this one follows with `follow: Always`, and whose edit is not decided yet.
+    pub(crate) followed_edit: Option<String>,
     /// The entries of `spec.references`.
     pub(crate) declared: Vec<Declared>,
     /// The version chosen for each entry of `declared`.
@@ -326,6 +372,7 @@ pub struct Spec {
     pub fingerprint: Result<Fingerprint, TextError>,
     pub adoption: Adoption,
     pub drift_policy: DriftPolicy,
+    pub ready_when: ReadyWhen,
 }
 
 /// The version that the resource last registered or adopted.
@@ -361,6 +408,8 @@ pub struct SubjectSnapshot {
     pub latest: Option<Latest>,
     /// The version that equals the spec, if that is not the latest.
     pub spec_at: Option<Version>,
+    /// Set if the spec is pending, although its producers would find their schema.
+    pub earlier_match: Option<EarlierMatch>,
     /// Whether the latest version came from a lagging node: the lookup found the spec at a higher version.
     pub lags: bool,
     /// Whether the last applied version still exists with the same content.
@@ -399,6 +448,8 @@ pub struct Latest {
     pub(crate) is_respelled: bool,
     /// Whether it has the property of classes that were generated with `stringType=String`.
     pub(crate) has_java_strings: bool,
+    /// Whether it differs from the spec only by `avro.java.*` properties.
+    pub(crate) is_java_variant: bool,
     /// Its fingerprint, if it parses and differs from the spec's.
     pub stored: Option<Fingerprint>,
 }
@@ -470,7 +521,7 @@ impl Inputs {
     /// Whether a `follow: Always` reference is behind the newest version of its target, or waits for a new one.
     pub(crate) fn is_following(&self) -> bool {
         self.declared.iter().zip(self.resolved.iter().flatten()).any(|(declared, used)| {
-            let is_behind = declared.newer_than(used.version).is_some();
+            let is_behind = declared.followed_from(used.version).is_some();
             declared.is_awaited() || (declared.follow == Follow::Always && is_behind)
         })
     }
@@ -625,6 +676,20 @@ impl Observed {
             || stored.is_some_and(is_named)
             || former.latest.as_ref().is_some_and(is_named)
             || former.kept.as_ref().is_some_and(|(current, old)| current.as_str() == replaced && is_named(old))
+    }
+
+    /// Whether `readyWhen` accepts a version that is not the latest.
+    pub(crate) fn accepts_earlier_versions(&self) -> bool {
+        self.spec.ready_when == ReadyWhen::Registered
+    }
+
+    pub(crate) fn earlier_match(&self) -> Option<EarlierMatch> {
+        self.reading()?.earlier_match
+    }
+
+    /// Whether the latest version is newer than the last applied one.
+    pub(crate) fn has_external_version(&self) -> bool {
+        matches!((self.latest(), &self.last_applied), (Some(latest), Some(applied)) if latest.version > applied.version)
     }
 
     /// Whether the spec differs from the last applied schema.

@@ -14,6 +14,7 @@
 //! for a short *grace period* after an edit.
 
 mod change;
+pub(super) mod earlier_version;
 
 use self::change::{failed, plan_change, read_only, set_level, unavailable, waiting_for_config};
 use super::adoption::{check_additive, rejected_by};
@@ -30,8 +31,10 @@ pub const REVERTS_AN_HOUR: usize = 3;
 
 /// Returns the next step or the final result for a Schema.
 pub fn plan(observed: &Observed) -> Plan {
-    let plan = first_match(RULES, observed).unwrap_or_else(|| plan_change(observed, first_or_next(observed)));
+    let plan = first_match(RULES, observed).unwrap_or_else(|| plan_edit(observed));
     match plan {
+        // A new resource may be outdated, and so may its level.
+        Plan::InSync(InSync::EarlierVersion) if observed.last_applied.is_none() => plan,
         Plan::InSync(_) => first_match(SETTINGS_RULES, observed).unwrap_or(plan),
         _ => plan,
     }
@@ -46,6 +49,7 @@ const RULES: &[Rule] = &[
     registry_missing,
     input_unavailable,
     invalid_text,
+    changes_without_generation,
     registry_unavailable,
     awaiting_readback,
     went_backwards,
@@ -56,16 +60,22 @@ const RULES: &[Rule] = &[
     drifted,
     undefined,
     type_clash,
-    not_adopted,
-    overwrites_foreign,
-    rollback,
+    accepts_earlier_version,
 ];
+
+/// What may keep a text that is not the latest version from becoming it.
+const EDIT_RULES: &[Rule] = &[not_adopted, overwrites_foreign, rollback];
 
 /// Settings are written only for a subject that this resource has adopted.
 const SETTINGS_RULES: &[Rule] = &[set_level, normalize];
 
 fn first_match(rules: &[Rule], observed: &Observed) -> Option<Plan> {
     rules.iter().find_map(|rule| rule(observed))
+}
+
+/// Plans making the spec the latest version.
+fn plan_edit(observed: &Observed) -> Plan {
+    first_match(EDIT_RULES, observed).unwrap_or_else(|| plan_change(observed, first_or_next(observed)))
 }
 
 /// Nothing else happens until the level that an override lowered is known to be restored.
@@ -129,6 +139,14 @@ fn invalid_text(observed: &Observed) -> Option<Plan> {
     Some(Plan::Refused(rejection))
 }
 
+/// An input changed, but the generation did not. Deployers would take the old status for the new input's.
+fn changes_without_generation(observed: &Observed) -> Option<Plan> {
+    if observed.inputs.has_unreported_text {
+        return Some(Plan::Wait(Wait::NewText));
+    }
+    observed.inputs.followed_edit.clone().map(|schema| Plan::Wait(Wait::FollowedEdit { schema }))
+}
+
 /// The registry is unavailable. A converged resource keeps its status, unless the error is specific to its subject.
 fn registry_unavailable(observed: &Observed) -> Option<Plan> {
     let failure = match &observed.registry {
@@ -137,7 +155,8 @@ fn registry_unavailable(observed: &Observed) -> Option<Plan> {
         RegistryView::NotLooked => return Some(Plan::Keep),
         RegistryView::Away(failure) => failure,
     };
-    let is_work_pending = observed.is_pending() || observed.unread_write.is_some() || observed.unsettled_before;
+    let has_edit = observed.is_pending() && !observed.provenance.is_ready_at_earlier;
+    let is_work_pending = has_edit || observed.unread_write.is_some() || observed.unsettled_before;
     let must_report = is_work_pending || failure.affects_converged();
     Some(if must_report { unavailable(failure.clone()) } else { Plan::Keep })
 }
@@ -246,17 +265,30 @@ fn corrects_deleted_version(observed: &Observed, deleted: Version) -> bool {
 /// The spec is unchanged, and another client registered a newer version.
 fn drifted(observed: &Observed) -> Option<Plan> {
     let applied = observed.last_applied.as_ref()?.version;
-    let latest = observed.latest()?.version;
+    let Latest { version: latest, is_java_variant, .. } = *observed.latest()?;
     if observed.is_pending() || latest <= applied {
         return None;
+    }
+    if is_java_variant {
+        return Some(Plan::InSync(InSync::JavaVariant));
     }
     let obstacle = match observed.spec.drift_policy {
         DriftPolicy::Ignore => return Some(Plan::InSync(InSync::Superseded)),
         DriftPolicy::Report => RevertHindrance::NotAsked,
         DriftPolicy::Revert if !observed.reading()?.can_make_latest => RevertHindrance::CannotMakeLatest,
         DriftPolicy::Revert if observed.reverts.len() >= REVERTS_AN_HOUR => RevertHindrance::TooOften,
-        DriftPolicy::Revert => return Some(plan_change(observed, Change::Revert(applied))),
+        DriftPolicy::Revert => match plan_change(observed, Change::Revert(applied)) {
+            Plan::Refused(_) | Plan::Blocked(_) | Plan::Wait(Wait::Consumers)
+                if observed.accepts_earlier_versions() =>
+            {
+                RevertHindrance::Rejected
+            }
+            revert => return Some(revert),
+        },
     };
+    if observed.accepts_earlier_versions() {
+        return Some(Plan::InSync(InSync::Drifted(obstacle)));
+    }
     Some(Plan::Blocked(Blocked::Drifted { latest, revert: obstacle }))
 }
 
@@ -268,6 +300,15 @@ fn undefined(observed: &Observed) -> Option<Plan> {
 /// The registry would serve the text as another format.
 fn type_clash(observed: &Observed) -> Option<Plan> {
     observed.inputs.type_clash.map(|other| Plan::Refused(Refused::TypeClash(other)))
+}
+
+/// `readyWhen: Registered`, and the spec is a live version that is not the latest.
+fn accepts_earlier_version(observed: &Observed) -> Option<Plan> {
+    let earlier = observed.earlier_match()?;
+    if !observed.accepts_earlier_versions() {
+        return None;
+    }
+    earlier_version::plan(observed, earlier.version, plan_edit(observed))
 }
 
 /// A new resource whose spec is an older version, or not in the history: stale YAML never moves a subject backwards.

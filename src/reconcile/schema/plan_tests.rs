@@ -10,12 +10,15 @@ use k8s_openapi::jiff::Timestamp;
 use rstest::rstest;
 
 use super::*;
-use crate::api::{Enforcement, Level, LevelVerdict, Mode, Reason, SchemaStatus, SchemaType, condition, find_condition};
+use crate::api::{
+    EarlierVersion, Enforcement, Level, LevelVerdict, Mode, ReadyWhen, Reason, SchemaStatus, SchemaType, condition,
+    find_condition,
+};
 use crate::compat::consumer::{Problem, breaks, parse};
 use crate::reconcile::consumer::fault::Gap;
 use crate::reconcile::consumer::impact::{Affected, Consumer, Harm, Loss, Outdated};
 use crate::reconcile::schema::ConfigView;
-use crate::reconcile::schema::observed::{Applied, EngineAnswer, Evaluation, Spec, Takeover, Unread};
+use crate::reconcile::schema::observed::{Applied, EarlierMatch, EngineAnswer, Evaluation, Spec, Takeover, Unread};
 use crate::reconcile::schema::report::status::status;
 use crate::reconcile::{Failed, ObjectKey, RegistryFailure, Timings};
 use crate::registry::{LevelInForce, LevelSource, Rejection};
@@ -23,6 +26,9 @@ use crate::schema::{
     CanonicalForm, Fingerprint, MAX_SUBJECT_BYTES, Reading, SchemaId, Subject, SubjectError, TextError,
 };
 use Text::{A, B, C};
+
+#[path = "release_tests.rs"]
+mod releases;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Text {
@@ -54,6 +60,7 @@ fn given() -> Scenario {
         management: Management::Full,
         latest: None,
         spec_at: None,
+        earlier_match: None,
         lags: false,
         applied_is_there: true,
         level: LevelInForce { level: Level::Backward, source: LevelSource::Global, own: None },
@@ -72,6 +79,7 @@ fn given() -> Scenario {
         fingerprint: Ok(A.fingerprint()),
         adoption: Adoption::IfLatest,
         drift_policy: DriftPolicy::Report,
+        ready_when: ReadyWhen::Latest,
     };
     let observed = Observed {
         generation: 1,
@@ -101,6 +109,7 @@ fn given() -> Scenario {
         acknowledged: Vec::new(),
         consumers: Default::default(),
         policies: None,
+        deadline: None,
     };
     Scenario { spec: A, history: Vec::new(), applied: None, observed, unavailable: false }
 }
@@ -268,9 +277,16 @@ impl Scenario {
             has_same_text: false,
             is_respelled: false,
             has_java_strings: false,
+            is_java_variant: false,
             stored: None,
         });
         reading.spec_at = at(spec).filter(|_| latest != Some(spec));
+        if applied.is_none_or(|(text, _)| text != spec) {
+            reading.earlier_match = reading.spec_at.map(|version| EarlierMatch {
+                version: EarlierVersion { version: version.number(), id: id(spec).0 },
+                is_readable_by_latest: true,
+            });
+        }
         reading.applied_is_there =
             applied.is_none_or(|(text, version)| history.get(version as usize - 1).is_some_and(|known| *known == text));
         observed
@@ -288,6 +304,7 @@ impl Scenario {
                 has_same_text: false,
                 is_respelled: false,
                 has_java_strings: false,
+                is_java_variant: false,
                 stored: None,
             })
         })
@@ -993,7 +1010,8 @@ fn assert_conditions_follow_flux_rules(plan: &Plan, status: &SchemaStatus) {
     assert!(!(stalled && reconciling), "never both");
     assert!(!stalled || ready.status == "False", "stalled is not ready");
     assert!(!reconciling || ready.status != "True", "under way is not ready");
-    assert!(!is_true(condition::DRIFTED) || ready.status != "True", "drifted is not ready");
+    let accepts_drift = matches!(plan, Plan::InSync(InSync::Drifted(_) | InSync::EarlierVersion));
+    assert!(!is_true(condition::DRIFTED) || ready.status != "True" || accepts_drift, "drifted is not ready");
     let absent_unless_true = [condition::STALLED, condition::RECONCILING, condition::DRIFTED];
     assert!(status.conditions.iter().all(|c| !absent_unless_true.contains(&c.type_.as_str()) || c.status == "True"));
     let is_of_observed = |c: &Condition| c.observed_generation == status.observed_generation;

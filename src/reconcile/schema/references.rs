@@ -20,6 +20,8 @@ pub struct Declared {
     pub available: Available,
     /// An older version with the same text as the current one, if a Kafka producer's lookup by text returns that one.
     pub lookup_version: Option<i64>,
+    /// Whether the target has returned to an earlier version, and the referring Schema may return with it.
+    pub follows_revert: bool,
 }
 
 /// The version that a reference would use if the referring schema were registered now.
@@ -56,6 +58,14 @@ impl Declared {
     /// The current version, if a reference to the version `used` is behind it.
     pub(crate) fn newer_than(&self, used: i64) -> Option<i64> {
         self.current().ok().filter(|current| *current > used && self.lookup_version != Some(used))
+    }
+
+    /// The version that `follow: Always` moves a reference to, if that is not `used`.
+    pub(crate) fn followed_from(&self, used: i64) -> Option<i64> {
+        match self.available {
+            Available::Current(version) if self.follows_revert && version < used => Some(version),
+            _ => self.newer_than(used),
+        }
     }
 
     /// Whether `registered`, a reference of a version of `subject`, is the one that is declared here.
@@ -107,7 +117,7 @@ pub fn choose(declared: &[Declared], unchanged: Option<&[ReferenceStatus]>) -> R
         let version = match used {
             None => reference.current()?,
             Some(used) if reference.follow == Follow::Always && may_follow => {
-                reference.newer_than(used).unwrap_or(used)
+                reference.followed_from(used).unwrap_or(used)
             }
             Some(used) => used,
         };
@@ -194,6 +204,7 @@ mod tests {
                 follow,
                 available,
                 lookup_version: None,
+                follows_revert: false,
             })
             .collect()
     }
@@ -226,6 +237,13 @@ mod tests {
     ) {
         let before = [registered("a", "a"), registered("b", "b")];
         assert_eq!(choose(&declared(all), (!changed).then_some(&before)).map_err(|error| error.reason()), expected);
+    }
+
+    #[test]
+    fn only_a_following_reference_returns_with_a_reverted_target() {
+        let mut all = declared(&[(OnOwnChange, Current(1)), (Always, Current(1))]);
+        all.iter_mut().for_each(|reference| reference.follows_revert = true);
+        assert_eq!(choose(&all, Some(&[registered("a", "a"), registered("b", "b")])), Ok(vec![2, 1]));
     }
 
     /// Version 3 has the text of version 1, which a lookup returns.

@@ -55,6 +55,8 @@ pub struct SchemaState {
     pub(crate) applied_before: Option<Version>,
     /// Since when a consumer that blocks the change, according to status, has been missing.
     pub(crate) blocker_missing_since: Option<Instant>,
+    /// The number of old pods that held the change at the last look.
+    pub(crate) old_pods: Option<usize>,
     /// Since when reads have returned an older latest version than the status has.
     regressed_since: Option<Instant>,
     /// The candidate and level of the last reported rejection.
@@ -333,6 +335,7 @@ pub struct SearchKey {
     pub spec: Fingerprint,
     pub latest_id: SchemaId,
     pub versions: Vec<Version>,
+    pub compares_content: bool,
 }
 
 /// The newest older versions that match the spec.
@@ -342,6 +345,8 @@ pub struct Found {
     pub spec: Option<Version>,
     /// The newest version with the spec's schema, ignoring its contract.
     pub schema: Option<Version>,
+    /// The newest version that differs from the spec only in the numbers of the versions that it references.
+    pub content: Option<Version>,
 }
 
 /// The first violation of each dependent, if it has one.
@@ -384,6 +389,7 @@ pub(crate) mod tests {
     pub fn seen_with(spec: Fingerprint, last_applied: Option<Applied>) -> Observed {
         Observed {
             policies: None,
+            deadline: None,
             generation: 1,
             now: Time(k8s_openapi::jiff::Timestamp::UNIX_EPOCH),
             paused_by: None,
@@ -394,6 +400,7 @@ pub(crate) mod tests {
                 fingerprint: Ok(spec),
                 adoption: crate::api::Adoption::IfLatest,
                 drift_policy: crate::api::DriftPolicy::Report,
+                ready_when: Default::default(),
             },
             last_applied,
             unsettled_before: false,

@@ -12,6 +12,7 @@ use super::references::Declared;
 use super::{Answer, Applied, ConfigView, Declarer, Evaluation, Observed, RegistryView};
 use crate::api::{AdviceStatus, BrokenDependent, DriftPolicy, Level, Mode, Reason, ReferenceStatus, SchemaType};
 use crate::policy::PolicyReview;
+use crate::reconcile::common::deadline::Deadline;
 use crate::reconcile::{Failed, InputError, NoSession, RegistryFailure};
 use crate::registry::{LevelInForce, LevelSource};
 use crate::schema::Fingerprint;
@@ -74,6 +75,7 @@ pub enum Update {
     /// Why a rejected change is not offered an override.
     OverrideUnavailable(String),
     BreaksDeletedVersion(AdviceStatus),
+    Deadline(Deadline),
 }
 
 /// What follows from the registry's product, role and identity.
@@ -212,6 +214,7 @@ impl Observed {
             Update::Takeover(takeover) => self.provenance.takeover = Some(takeover),
             Update::BreaksDeletedVersion(advice) => self.inputs.deleted_version_advice = Some(advice),
             Update::OverrideUnavailable(why) => self.settings.override_unavailable = Some(why),
+            Update::Deadline(deadline) => self.deadline = Some(deadline),
             Update::Dependents(broken) => self.inputs.broken_dependents = Some(broken),
         }
         Ok(())

@@ -3,6 +3,7 @@
 use kube::ResourceExt;
 
 use crate::api::{Level, Management, Reason, SubjectConfig, SubjectConfigStatus, condition, find_condition};
+use crate::reconcile::common::deadline::is_waiting;
 use crate::reconcile::{Env, has_reason};
 
 /// Whether the SubjectConfig is Ready at its current generation.
@@ -29,7 +30,7 @@ pub(crate) fn is_unsettled_where(config: &SubjectConfig, is_paused: bool, manage
     if says(Reason::Paused) || (says(Reason::Planned) && management == Some(Management::Full)) {
         return true;
     }
-    let is_reconciling = find_condition(&status.conditions, condition::RECONCILING).is_some();
+    let is_reconciling = is_waiting(&status.conditions);
     status.observed_generation != config.metadata.generation || (is_reconciling && !says(Reason::SubjectMissing))
 }
 

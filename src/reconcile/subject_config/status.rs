@@ -1,10 +1,13 @@
 //! Builds the status of a `SubjectConfig` from the outcome of a reconcile. Pure.
 
+use std::time::Duration;
+
 use super::audit_history::Audit;
 use super::drive::Outcome;
 use super::plan::{Observed, Plan};
 use crate::api::{AdviceStatus, LevelStatus, Reason, SubjectConfigStatus};
 use crate::compat::advice::Code;
+use crate::reconcile::common::deadline::Deadline;
 use crate::reconcile::common::messages::paused_message;
 use crate::reconcile::common::missing_registry;
 use crate::reconcile::producer::obstacle::{NOT_FINDABLE, Obstacle};
@@ -63,7 +66,12 @@ pub fn status(outcome: &Outcome) -> Option<SubjectConfigStatus> {
         plan: planned,
         owned_elsewhere: observed.claim.is_owned_elsewhere(),
         advice,
-        conditions: conditions(&verdict, &before.conditions, observed.generation, &observed.now),
+        conditions: deadline(outcome).record(conditions(
+            &verdict,
+            &before.conditions,
+            observed.generation,
+            &observed.now,
+        )),
     })
 }
 
@@ -83,8 +91,15 @@ pub fn level_status(level: LevelInForce) -> LevelStatus {
     LevelStatus { level: level.level, level_source: level.source.to_string() }
 }
 
+/// An edit starts a new wait.
+fn deadline(Outcome { before, observed, .. }: &Outcome) -> Deadline {
+    let is_edited = before.observed_generation != Some(observed.generation);
+    Deadline::of(if is_edited { &[] } else { &before.conditions }, observed.timings.wait_deadline, &observed.now)
+}
+
 /// The content of the conditions.
-pub fn verdict(Outcome { before, observed, plan, audit, .. }: &Outcome) -> Verdict {
+pub fn verdict(outcome: &Outcome) -> Verdict {
+    let Outcome { before, observed, plan, audit, .. } = outcome;
     let (name, registry) = (observed.name(), &observed.registry_name);
     match plan {
         Plan::Keep | Plan::Paused => Verdict::new(
@@ -107,7 +122,7 @@ pub fn verdict(Outcome { before, observed, plan, audit, .. }: &Outcome) -> Verdi
             let message = missing_registry::message(registry, &observed.other_registries, was_connected);
             Verdict::new(Truth::False, progress, Reason::RegistryNotFound, message)
         }
-        Plan::Report(failure) => Verdict::of(failure),
+        Plan::Report(failure) => deadline(outcome).apply(Verdict::of(failure), Duration::ZERO, &observed.now),
     }
 }
 

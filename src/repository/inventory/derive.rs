@@ -87,6 +87,7 @@ impl<'a> DerivedSubject<'a> {
                 "registryRef": project.registry_ref,
                 "normalize": project.normalize.as_ref().and_then(|normalize| normalize.of(body.schema_type)),
                 "driftPolicy": project.drift_policy,
+                "readyWhen": project.ready_when,
                 "adoption": project.adoption,
                 "override": project.override_of(&self.subject),
                 "acknowledge": Some(acknowledged).filter(|entries| !entries.is_empty()),

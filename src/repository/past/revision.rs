@@ -90,6 +90,11 @@ pub fn is_new_version(old: &Snapshot, new: &Snapshot) -> bool {
     follows_references && !old.has_same_references(new)
 }
 
+/// Whether two revisions of a Schema have the same text, references and metadata.
+pub fn is_same_version(old: &Snapshot, new: &Snapshot) -> bool {
+    !is_new_version(old, new) && old.has_same_references(new)
+}
+
 impl Revision {
     /// Builds a revision. If `registry` is set, keeps only the resources whose registryRef has that name.
     pub fn new(mut inventory: Inventory, registry: Option<&str>) -> Revision {

@@ -133,17 +133,19 @@ impl Base {
         matches!(&self.origin, Origin::Git(branch) if !git::is_shallow(&branch.tip.top))
     }
 
-    /// Adds versions from git history: all of them where `is_transitive`, and the last one of a Schema that the base lacks.
+    /// Adds versions from git history: all of a subject's, or only the last one of a Schema that the base lacks.
     /// Returns a note if the history is incomplete.
     pub fn add_history(
         &self,
         head: &Revision,
         pasts: &mut [SchemaPast],
-        is_transitive: impl Fn(&PlacedSchema, &SchemaPast) -> bool,
+        depth_of: impl Fn(&PlacedSchema, &SchemaPast) -> Option<HistoryDepth>,
     ) -> Result<Option<String>, CommandError> {
         if matches!(self.origin, Origin::Cluster) {
             let mut schemas = head.schemas.iter().zip(&*pasts);
-            if schemas.any(|(placed, past)| !past.versions().is_empty() && is_transitive(placed, past)) {
+            if schemas.any(|(placed, past)| {
+                !past.versions().is_empty() && depth_of(placed, past) == Some(HistoryDepth::Subject)
+            }) {
                 return Ok(Some(CLUSTER_NOTE.to_owned()));
             }
         }
@@ -156,7 +158,7 @@ impl Base {
         let mut searches = Vec::new();
         let mut schema_indexes = Vec::new();
         for (index, (placed, past)) in head.schemas.iter().zip(&*pasts).enumerate() {
-            let depth = if is_transitive(placed, past) { HistoryDepth::Subject } else { HistoryDepth::Latest };
+            let Some(depth) = depth_of(placed, past) else { continue };
             if !needs_history(placed, past, depth) {
                 continue;
             }

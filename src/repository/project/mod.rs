@@ -21,7 +21,9 @@ use super::formats::position::Lines;
 use super::formats::validate::with_suggested_value;
 use super::paths;
 use super::renderers::definition::Environment;
-use crate::api::{Acknowledgement, Adoption, DriftPolicy, Level, Override, RegistryRef, SchemaPolicy, SchemaType};
+use crate::api::{
+    Acknowledgement, Adoption, DriftPolicy, Level, Override, ReadyWhen, RegistryRef, SchemaPolicy, SchemaType,
+};
 use crate::repository::error::CommandError;
 
 pub const FILE_NAME: &str = super::formats::file_names::PROJECT_FILE;
@@ -74,6 +76,8 @@ pub struct Project {
     pub normalize: Option<Normalize>,
     /// What happens if another client registers a newer version. With `Ignore`, a file whose text is a live version is left alone.
     pub drift_policy: Option<DriftPolicy>,
+    /// With `Registered`, a file whose text is an earlier version passes, as after a git revert.
+    pub ready_when: Option<ReadyWhen>,
     /// With `Update`, a file's new text is also registered after a version that did not come from this repository.
     /// With `IfAdditive`, only a text that adds to that version is.
     pub adoption: Option<Adoption>,

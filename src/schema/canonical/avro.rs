@@ -10,6 +10,22 @@ pub(crate) fn fold(schema: Value) -> Value {
     fold_in(schema, "")
 }
 
+/// The start of the properties that Java's generated classes add to their schema, such as `avro.java.string`.
+pub(super) const JAVA_PROPERTY: &str = "avro.java.";
+
+pub(super) fn remove_java_properties(schema: &mut Value) {
+    match schema {
+        Value::Array(items) => items.iter_mut().for_each(remove_java_properties),
+        Value::Object(object) => {
+            object.retain(|key, _| !key.starts_with(JAVA_PROPERTY));
+            for key in ["type", "fields", "items", "values"] {
+                object.get_mut(key).into_iter().for_each(remove_java_properties);
+            }
+        }
+        _ => {}
+    }
+}
+
 fn fold_in(schema: Value, enclosing: &str) -> Value {
     match schema {
         Value::Array(branches) => branches.into_iter().map(|branch| fold_in(branch, enclosing)).collect(),

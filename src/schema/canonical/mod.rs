@@ -92,6 +92,24 @@ impl CanonicalForm {
         CanonicalForm { contract: (!contract.is_empty()).then(|| written(&contract.into())), ..self }
     }
 
+    /// Whether it is an Avro schema that may have properties such as `avro.java.string`.
+    pub(crate) fn has_java_properties(&self) -> bool {
+        self.schema_type == SchemaType::Avro && self.text.contains(avro::JAVA_PROPERTY)
+    }
+
+    /// Removes the properties that only tell Java which classes to use. They change nothing in the data.
+    pub(crate) fn without_java_properties(self) -> CanonicalForm {
+        if !self.has_java_properties() {
+            return self;
+        }
+        let Some(mut schema) = self.json() else { return self };
+        avro::remove_java_properties(&mut schema);
+        match CanonicalForm::read(SchemaType::Avro, &written(&schema)) {
+            Ok(CanonicalForm { text, respelled, .. }) => CanonicalForm { text, respelled, ..self },
+            Err(_) => self,
+        }
+    }
+
     /// Whether [`CanonicalForm::linked_with`] can change it.
     pub(crate) fn has_imported_names(&self) -> bool {
         self.linked.is_some()
@@ -254,6 +272,23 @@ mod tests {
 
     fn form(schema_type: SchemaType, text: &str) -> CanonicalForm {
         CanonicalForm::read(schema_type, text).unwrap()
+    }
+
+    #[rstest]
+    #[case::string(r#"{"type": "string", "avro.java.string": "String"}"#, r#""string""#, true)]
+    #[case::map(
+        r#"["null", {"type": "map", "values": "int", "avro.java.string": "String"}]"#,
+        r#"["null", {"type": "map", "values": "int"}]"#,
+        true
+    )]
+    #[case::other_property(r#"{"type": "string", "avro.java.string": "String", "pii": true}"#, r#""string""#, false)]
+    #[case::default_is_data(
+        r#"{"fields": [{"default": {"avro.java.string": 1}}]}"#,
+        r#"{"fields": [{"default": {}}]}"#,
+        false
+    )]
+    fn only_java_properties_are_removed(#[case] text: &str, #[case] other: &str, #[case] is_equal: bool) {
+        assert_eq!(form(SchemaType::Avro, text).without_java_properties() == form(SchemaType::Avro, other), is_equal);
     }
 
     #[rstest]

@@ -19,5 +19,6 @@ mod ordinary_histories;
 mod outage;
 mod pipelines;
 mod recreated_objects;
+mod release_histories;
 mod rollout_histories;
 mod scale;

@@ -185,6 +185,12 @@ spec:
                 - reason
                 - replacesFingerprint
                 type: object
+              readyWhen:
+                description: "When the Schema is Ready. Latest (default): while this schema is the latest version. Registered: also while it is an earlier version, as after a git revert or another client's version. Use Registered for a Schema that is deployed with its producer."
+                enum:
+                - Latest
+                - Registered
+                type: string
               references:
                 description: >-
                   Other schemas that the text uses, at most 100. List the direct ones; a JSON
@@ -794,8 +800,8 @@ spec:
               conditions:
                 description: >-
                   Ready and Compatible are always present after the first reconcile. Stalled (a
-                  user has to act), Reconciling (in progress) and Drifted (another client registered
-                  a version) are present while true.
+                  user has to act), Reconciling (in progress), DeadlineExceeded (a wait has lasted
+                  too long) and Drifted (another client registered a version) are present while true.
                 items:
                   description: One aspect of the resource's state.
                   properties:
@@ -906,6 +912,21 @@ spec:
                   others are kept.
                 maxLength: 65536
                 type: string
+              earlierVersion:
+                description: "The earlier version that readyWhen: Registered accepted. Producers of this schema write its id. It is kept while a later edit is not registered."
+                properties:
+                  id:
+                    description: The registry's id of the version.
+                    format: int64
+                    type: integer
+                  version:
+                    description: The version of the subject.
+                    format: int64
+                    type: integer
+                required:
+                - id
+                - version
+                type: object
               id:
                 description: >-
                   The registry's id of the latest version. After a rollback, a producer that

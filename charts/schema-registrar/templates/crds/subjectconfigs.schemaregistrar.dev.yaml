@@ -710,8 +710,9 @@ spec:
                 type: object
               conditions:
                 description: >-
-                  Ready is always present after the first reconcile. Stalled (a user has to act)
-                  and Reconciling (in progress) are present while true.
+                  Ready is always present after the first reconcile. Stalled (a user has to act),
+                  DeadlineExceeded (a wait has lasted too long) and Reconciling (in progress) are
+                  present while true.
                 items:
                   description: One aspect of the resource's state.
                   properties:

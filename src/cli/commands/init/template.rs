@@ -94,6 +94,9 @@ subject: "{{default}}"
 # Unset: every kustomize overlay and Helm chart with these kinds.
 {environments}
 
+# If a commit changes a schema together with its producer: let its git revert pass.
+# readyWhen: Registered
+
 # If other clients register versions too: leave unedited files alone, and register edits after those versions.
 # driftPolicy: Ignore
 # adoption: Update

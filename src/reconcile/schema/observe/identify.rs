@@ -5,14 +5,16 @@
 //! is a version's `metadata` and `ruleSet`. A *manifest* is a Schema that the command line read from a file, without a
 //! status.
 
+use super::earlier;
 use super::equality::{self, Baseline};
 use crate::api::DriftPolicy;
 use crate::reconcile::Result;
 use crate::reconcile::history::{self, MAX_VERSIONS};
 use crate::reconcile::schema::canonical::references_of;
+use crate::reconcile::schema::observed::Latest;
 use crate::reconcile::schema::references::satisfies;
 use crate::reconcile::schema::state::{Found, SearchKey};
-use crate::reconcile::schema::{Applied, SchemaState, form_in};
+use crate::reconcile::schema::{Applied, SchemaState, Target, form_in};
 use crate::registry::Stored;
 use crate::schema::{CanonicalForm, Version};
 
@@ -24,7 +26,9 @@ pub async fn find_in_history(baseline: &Baseline<'_>, latest: &Stored, state: &m
         return Ok(found);
     }
 
-    let key = SearchKey { spec: target.form.fingerprint(), latest_id: latest.id, versions: target.versions().await? };
+    let compares_content = baseline.observed.accepts_earlier_versions();
+    let versions = target.versions().await?;
+    let key = SearchKey { spec: target.form.fingerprint(), latest_id: latest.id, versions, compares_content };
     if let Some((cached_key, found)) = &state.search
         && *cached_key == key
     {
@@ -48,6 +52,15 @@ pub async fn find_in_history(baseline: &Baseline<'_>, latest: &Stored, state: &m
         if equality.holds() || (equality.has_schema && equality.contract.lacks_only_rules()) {
             found.spec = Some(version);
             break;
+        }
+        // The revert of a shared type gave its old text a new number, which the spec now references.
+        if compares_content
+            && is_older_text
+            && found.content.is_none()
+            && earlier::has_same_content(target, &stored).await?
+            && equality::compare_contract(baseline, version).await?.holds()
+        {
+            found.content = Some(version);
         }
     }
     state.search = Some((key, found));
@@ -81,20 +94,21 @@ pub async fn recover_interrupted(
 /// latest version. `spec_at` is the older version that equals the spec.
 pub async fn recover_applied(
     baseline: &Baseline<'_>,
-    latest: Version,
+    latest: &Latest,
     spec_at: Option<Version>,
 ) -> Result<Option<Applied>> {
     let target = baseline.target;
     if let Some(applied) = &baseline.applied {
         // Newer versions may be this resource's own, so a restored status must not justify a rollback or revert.
-        let is_outdated = baseline.observed.provenance.is_restored && (spec_at.is_some() || latest > applied.version);
+        let is_outdated =
+            baseline.observed.provenance.is_restored && (spec_at.is_some() || latest.version > applied.version);
         if !is_outdated {
             return Ok(Some(applied.clone()));
         }
     }
 
-    // `driftPolicy: Ignore` accepts newer versions, so an older one that equals the spec can be adopted.
-    if baseline.observed.spec.drift_policy == DriftPolicy::Ignore
+    // The newer version is no drift, so an older one that equals the spec can be adopted.
+    if (baseline.observed.spec.drift_policy == DriftPolicy::Ignore || latest.is_java_variant)
         && let Some(version) = spec_at
         && let Some(stored) = target.version(version).await?
     {
@@ -105,16 +119,23 @@ pub async fn recover_applied(
     }
 
     // A manifest has no status. Without this assumption, every edit would be reported as NotAdopted.
-    if target.is_assumed_owner
-        && let Some(stored) = target.version(latest).await?
+    if target.is_assumed_owner {
+        return as_applied(target, latest.version).await;
+    }
+
+    // The resource was created at an earlier version, and this is its first edit.
+    if spec_at.is_none()
+        && let Some(accepted) = baseline.observed.provenance.accepted_earlier
+        && let Some(version) = Version::new(accepted.version)
     {
-        let form = form_in(target, &stored).await;
-        return Ok(form.map(|form| Applied {
-            fingerprint: form.fingerprint(),
-            version: latest,
-            id: stored.id,
-            stored: None,
-        }));
+        return Ok(as_applied(target, version).await?.filter(|applied| applied.id.0 == accepted.id));
     }
     Ok(None)
+}
+
+/// The record that the resource would have if it had registered this version.
+async fn as_applied(target: &Target, version: Version) -> Result<Option<Applied>> {
+    let Some(stored) = target.version(version).await? else { return Ok(None) };
+    let form = form_in(target, &stored).await;
+    Ok(form.map(|form| Applied { fingerprint: form.fingerprint(), version, id: stored.id, stored: None }))
 }

@@ -13,11 +13,12 @@ use tokio::time::Instant;
 
 use super::{migrate, referents, resolve};
 use crate::api::{
-    AdviceStatus, DeletionPolicy, ManagedKind, Schema, SchemaSpec, SchemaStatus, SchemaType, condition, find_condition,
+    AdviceStatus, DeletionPolicy, ManagedKind, Reason, Schema, SchemaSpec, SchemaStatus, SchemaType, condition,
+    find_condition,
 };
 use crate::ids::known::Annotations;
-use crate::reconcile::common::missing_registry;
 use crate::reconcile::common::naming::{NamingError, schema_subject};
+use crate::reconcile::common::{deadline, missing_registry};
 use crate::reconcile::index::ownership::claimant;
 use crate::reconcile::schema::canonical::form_of;
 use crate::reconcile::schema::observed::{Consumers, ContractState, Inputs, Provenance, SettingsState, Spec};
@@ -25,7 +26,9 @@ use crate::reconcile::schema::report::status::{applied_from, is_unsettled};
 use crate::reconcile::schema::{
     ConfigView, Observed, RegistryView, SchemaState, blocking_consumers, contract, with_references,
 };
-use crate::reconcile::{Claim, Env, InputError, ObjectState, RegistryFailure, Timings, key_of, within_the_hour};
+use crate::reconcile::{
+    Claim, Env, InputError, ObjectState, RegistryFailure, Timings, has_reason, key_of, within_the_hour,
+};
 use crate::schema::{CanonicalForm, Fingerprint, Subject, Version, comment_hides_definitions};
 
 const BYTE_ORDER_MARK: char = '\u{feff}';
@@ -110,11 +113,27 @@ pub async fn observe(
         }
     }
 
+    let mut has_unreported_text = false;
+    let mut followed_edit = None;
+    if valid_spec.is_some() && env.run.stores_statuses {
+        let is_applied = last_applied.as_ref().map(|applied| &applied.fingerprint) == fingerprint.as_ref().ok();
+        has_unreported_text = !is_edited
+            && config_map_version != before.config_map_version
+            && describes_other_text(before, is_applied, fingerprint.as_ref().ok());
+        // An edit of its own waits for the references anyway.
+        if is_applied || (provenance.accepted_earlier.is_some() && !is_edited) {
+            followed_edit = referents::followed_edit(schema, &declared, env);
+        }
+        // Neither needs the registry, which may be slow.
+        valid_spec.take_if(|_| has_unreported_text || followed_edit.is_some());
+    }
+
     let error_age = match &error {
         Some(error) => state.own.input_error_age(error, env.run),
         None => Duration::ZERO,
     };
     let SchemaSpec { schema_type, adoption, drift_policy, .. } = *spec;
+    let ready_when = spec.ready_when.unwrap_or_default();
     let other_registries = missing_registry::alternatives(&key.namespace, &spec.registry_ref, env);
     let timings = Timings::of(&schema.metadata);
     let observed = Observed {
@@ -123,7 +142,7 @@ pub async fn observe(
         timings,
         paused_by,
         claim,
-        spec: Spec { subject, schema_type, fingerprint, adoption, drift_policy },
+        spec: Spec { subject, schema_type, fingerprint, adoption, drift_policy, ready_when },
         last_applied,
         unsettled_before: provenance.is_restored || is_unsettled(before) || is_edited,
         reverts: within_the_hour(before.reverts.iter().chain(&state.own.reverts), &env.now()),
@@ -133,7 +152,16 @@ pub async fn observe(
         may_be_tightened: age.and_then(|age| timings.grace.checked_sub(age)),
         config: ConfigView::Settled,
         undefined: None,
-        inputs: Inputs { error, error_age, config_map_version, declared, other_registries, ..Inputs::default() },
+        inputs: Inputs {
+            error,
+            error_age,
+            config_map_version,
+            has_unreported_text,
+            followed_edit,
+            declared,
+            other_registries,
+            ..Inputs::default()
+        },
         settings: SettingsState {
             requested_override: spec.breaking_change.clone(),
             override_failed: state.own.override_failed.is_some(),
@@ -156,8 +184,21 @@ pub async fn observe(
             ..Consumers::default()
         },
         policies: None,
+        deadline: None,
     };
     (observed, valid_spec)
+}
+
+/// Whether a status has a final result for another text than the one with this fingerprint.
+fn describes_other_text(status: &SchemaStatus, is_applied: bool, fingerprint: Option<&Fingerprint>) -> bool {
+    let is_same_text = match &status.candidate {
+        Some(candidate) => fingerprint.is_some_and(|fingerprint| fingerprint.as_str() == candidate),
+        None => is_applied,
+    };
+    // Older CRDs drop `configMapVersion`.
+    let is_final =
+        status.config_map_version.is_some() && find_condition(&status.conditions, condition::RECONCILING).is_none();
+    is_final && !is_same_text
 }
 
 /// Returns the installation's advice on finalizers, if the deletion policy needs one.
@@ -227,12 +268,15 @@ fn provenance(schema: &Schema, before: &SchemaStatus, env: &Env, state: &SchemaS
         && state.written.as_ref().is_some_and(|written| written.status().last_applied != before.last_applied);
     let has_other_uid = before.observed_uid.is_some() && before.observed_uid != schema.uid();
     let registry = key_of(schema).registry(&schema.spec.registry_ref);
-    let was_reconciling = find_condition(&before.conditions, condition::RECONCILING).is_some();
+    let was_reconciling = deadline::is_waiting(&before.conditions);
     let interrupted = if was_reconciling { before.candidate.as_deref().map(Fingerprint::from_status) } else { None };
+    let is_restored = is_replaced || has_other_uid || before.observed_generation > schema.metadata.generation;
 
     Provenance {
         uid: schema.uid(),
-        is_restored: is_replaced || has_other_uid || before.observed_generation > schema.metadata.generation,
+        is_restored,
+        accepted_earlier: if is_restored { None } else { before.earlier_version },
+        is_ready_at_earlier: has_reason(&before.conditions, Reason::EarlierVersion),
         epoch: env.with_registry(&registry, Annotations::of).and_then(|annotations| annotations.epoch),
         recorded_ids: None,
         last_read: before.latest_version.and_then(Version::new),

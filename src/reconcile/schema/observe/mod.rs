@@ -5,6 +5,7 @@
 //! level, and it could not be restored yet.
 
 pub mod deleted_version;
+mod earlier;
 pub mod equality;
 pub mod findable;
 mod hidden_versions;

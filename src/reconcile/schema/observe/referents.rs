@@ -5,9 +5,10 @@
 //! the version has to be read from the registry. A reference with `follow: Always` is updated whenever its target has a
 //! new version.
 
-use crate::api::{Follow, Reason, RegistryRef, Schema, SchemaReference, condition, find_condition};
+use crate::api::{Follow, ReadyWhen, Reason, RegistryRef, Schema, SchemaReference, condition, find_condition};
 use crate::reconcile::index::dependencies::config_map_of;
 use crate::reconcile::schema::references::{Available, Declared, find_path, pinned_version};
+use crate::reconcile::schema::report::consumers::is_held;
 use crate::reconcile::{Env, InputError, ObjectKey, has_reason, key_of, subject_of};
 use crate::schema::Subject;
 
@@ -31,9 +32,32 @@ pub fn declared(schema: &Schema, subject: &Subject, env: &Env) -> Result<Vec<Dec
             follow: reference.follow,
             available,
             lookup_version,
+            // Without `readyWhen`, the return to its own earlier version would stall this Schema.
+            follows_revert: schema.spec.ready_when == Some(ReadyWhen::Registered) && is_reverted(&key, reference, env),
         });
     }
     Ok(all)
+}
+
+/// Returns a Schema that this one follows with `follow: Always`, and whose edit is not decided yet.
+pub fn followed_edit(schema: &Schema, declared: &[Declared], env: &Env) -> Option<String> {
+    let key = key_of(schema);
+    let mut awaited = declared.iter().filter(|reference| reference.is_awaited());
+    awaited.find_map(|reference| {
+        let Available::Pending { schema: name } = &reference.available else { return None };
+        let is_undecided = env.with_schema(&key.sibling(name), has_undecided_edit)?;
+        is_undecided.then(|| name.clone())
+    })
+}
+
+/// Whether a Schema may get a new version without anyone's help. A change that consumers hold is decided.
+fn has_undecided_edit(schema: &Schema) -> bool {
+    let Some(status) = &schema.status else { return true };
+    if status.observed_generation != schema.metadata.generation {
+        return schema.metadata.deletion_timestamp.is_none() && !has_reason(&status.conditions, Reason::Paused);
+    }
+    let has_edit = status.candidate.is_some() || has_reason(&status.conditions, Reason::Progressing);
+    has_edit && find_condition(&status.conditions, condition::RECONCILING).is_some() && !is_held(status)
 }
 
 /// Finds a path among the Schemas in the namespace of `start`. `successors` names the Schemas that one leads to.
@@ -52,6 +76,14 @@ fn find_schema_path(
 fn lookup_version(from: &ObjectKey, reference: &SchemaReference, env: &Env) -> Option<i64> {
     let key = from.sibling(&reference.schema_ref.as_ref()?.name);
     env.with_schema(&key, |target| target.status.as_ref()?.lookup_version)?
+}
+
+/// Whether a `schemaRef` names a Schema that is at an earlier version.
+fn is_reverted(from: &ObjectKey, reference: &SchemaReference, env: &Env) -> bool {
+    let Some(target) = &reference.schema_ref else { return false };
+    let has_earlier_version =
+        |target: &Schema| target.status.as_ref().is_some_and(|status| status.earlier_version.is_some());
+    env.with_schema(&from.sibling(&target.name), has_earlier_version) == Some(true)
 }
 
 /// Returns the state of a reference that names a subject. `latest` waits for a Schema that is about to register a
@@ -175,8 +207,8 @@ fn own_state(target: &Schema, env: &Env) -> Available {
         return Available::Pending { schema };
     }
 
-    match &status.last_applied {
-        Some(applied) if ready.status == "True" => Available::Current(applied.version),
+    match status.version_in_use() {
+        Some((version, _)) if ready.status == "True" => Available::Current(version),
         _ => Available::Stuck { schema, reason: ready.reason.clone() },
     }
 }

@@ -130,15 +130,18 @@ async fn choose_versions(
     }
 
     // The registered references, if the schema itself has not changed.
-    let unchanged = if is_pending { adoptable(target, declared).await? } else { Some(applied.to_vec()) };
+    let mut unchanged = if is_pending { adoptable(target, declared).await? } else { Some(applied.to_vec()) };
     let is_adopting = is_pending && unchanged.is_some();
+    if unchanged.is_none() {
+        unchanged = of_accepted_version(observed, target, declared).await?;
+    }
     let registered = unchanged.as_deref().unwrap_or_default();
     let versions = choose(declared, unchanged.as_deref())?;
     for (reference, version) in declared.iter().zip(versions) {
         let status = if is_adopting {
             adopted_reference(target, reference, version, registered).await?
         } else {
-            chosen_reference(target, reference, version, registered).await?
+            chosen_reference(target, reference, version, if is_pending { &[] } else { applied }).await?
         };
         target.references.push(status);
     }
@@ -277,19 +280,38 @@ fn all_references<'a>(target: &'a Target, referenced: &'a [Named]) -> Vec<(&'a s
 /// The references of the subject's latest version, if that version is this spec. Without this, a recreated resource
 /// would differ from its own version as soon as a referenced subject has a newer one.
 async fn adoptable(target: &Target, declared: &[Declared]) -> Result<Option<Vec<ReferenceStatus>>> {
-    let connection = &target.session.connection;
-    let Some(latest) = connection.latest(&target.subject).await? else { return Ok(None) };
-    let references = references_of(&latest);
+    let Some(latest) = target.session.connection.latest(&target.subject).await? else { return Ok(None) };
+    references_if_spec(target, declared, &latest).await
+}
+
+/// The references of the accepted earlier version, if that is still this spec. It is no edit, so they stay.
+async fn of_accepted_version(
+    observed: &Observed,
+    target: &Target,
+    declared: &[Declared],
+) -> Result<Option<Vec<ReferenceStatus>>> {
+    let accepted = observed.provenance.accepted_earlier.and_then(|accepted| Version::new(accepted.version));
+    let Some(version) = accepted else { return Ok(None) };
+    let Some(stored) = target.version(version).await? else { return Ok(None) };
+    references_if_spec(target, declared, &stored).await
+}
+
+async fn references_if_spec(
+    target: &Target,
+    declared: &[Declared],
+    stored: &Stored,
+) -> Result<Option<Vec<ReferenceStatus>>> {
+    let references = references_of(stored);
     if !satisfies(&target.subject, declared, &references) {
         return Ok(None);
     }
     let ours = with_references((*target.form).clone(), &target.subject, &references);
-    let is_same = match form_in(target, &latest).await {
-        Some(theirs) => is_same_schema(target, &ours, &theirs, &latest).await?,
+    let is_same = match form_in(target, stored).await {
+        Some(theirs) => is_same_schema(target, &ours, &theirs, stored).await?,
         None => false,
     };
     // The texts may differ in a way that the registry ignores, so ask its lookup too.
-    if is_same || target.lookup(&references).await? == Some(latest.version) {
+    if is_same || target.lookup(&references).await? == Some(stored.version) {
         return Ok(Some(references));
     }
     Ok(None)

@@ -51,7 +51,7 @@ pub async fn review(
 
     let Some(theirs) = linked_form(target, latest).await? else { return Ok(review) };
     let ours = equality::linked(target, (*target.form).clone(), &target.as_stored()).await?;
-    match target.session.blocking(move || diff_schemas(base, &theirs, &ours)).await.flatten() {
+    match target.session.blocking(move || diff_schemas(base, theirs, ours)).await.flatten() {
         Some(diff) => Ok(Review { lost_contract: review.lost_contract, ..diff }),
         None => Ok(review),
     }
@@ -68,7 +68,12 @@ async fn version_before(latest: Version, target: &Target) -> Result<Option<Store
 }
 
 /// Makes a three-way comparison of the schemas, without their contracts. None if they cannot be compared.
-fn diff_schemas(base: Option<CanonicalForm>, theirs: &CanonicalForm, ours: &CanonicalForm) -> Option<Review> {
+fn diff_schemas(base: Option<CanonicalForm>, theirs: CanonicalForm, ours: CanonicalForm) -> Option<Review> {
+    // Java producers register their own variant of each text, and nothing is lost with it.
+    let base = base.map(CanonicalForm::without_java_properties);
+    let theirs = &theirs.without_java_properties();
+    let ours = &ours.without_java_properties();
+
     let their_content = Content::of(theirs)?;
     let our_content = Content::of(ours)?;
     let lost = match base {

@@ -9,7 +9,7 @@ use tokio::time::Instant;
 
 use super::equality::{self, Baseline, ContractMatch};
 use super::review::{Review, review};
-use super::{identify, migrate, spelling, type_clash};
+use super::{earlier, identify, migrate, spelling, type_clash};
 use crate::api::{Adoption, Level, Management, Mode, Reason, VerdictChoice};
 use crate::reconcile::Result;
 use crate::reconcile::connection::id_check::guard;
@@ -48,11 +48,17 @@ pub async fn read(
 
     let mut latest = None;
     let mut spec_at = None;
+    let mut earlier_match = None;
     let mut contract = ContractMatch::default();
     if let Some(stored) = &stored {
         let located = locate(&baseline, stored, form.as_ref(), state).await?;
         if !located.latest.is_spec() {
-            baseline.applied = identify::recover_applied(&baseline, stored.version, located.older.spec).await?;
+            baseline.applied = identify::recover_applied(&baseline, &located.latest, located.older.spec).await?;
+        }
+        if baseline.is_pending()
+            && let Some(version) = located.older.spec.or(located.older.content)
+        {
+            earlier_match = earlier::describe(target, version, stored, &mut state.texts).await?;
         }
         // For a new resource, an older version that differs only in its contract counts as the spec, so stale YAML is
         // not registered again.
@@ -82,7 +88,11 @@ pub async fn read(
     let (level, mode) = level_and_mode(observed, target, needs_mode).await?;
 
     let registry_ignores_difference = latest.as_ref().is_some_and(|latest| latest.sameness == Sameness::SameToRegistry);
-    let needs_review = registry_ignores_difference || (is_new_text && observed.spec.adoption != Adoption::Update);
+    // The review shows whether a rollback would only drop another client's Java properties.
+    let has_java_properties =
+        target.form.has_java_properties() || form.as_ref().is_some_and(CanonicalForm::has_java_properties);
+    let may_overwrite = is_new_text || (earlier_match.is_some() && has_java_properties);
+    let needs_review = registry_ignores_difference || (may_overwrite && observed.spec.adoption != Adoption::Update);
     let review = match &stored {
         Some(stored) if needs_review => {
             review(&baseline, stored, &contract.difference, registry_ignores_difference).await?
@@ -98,6 +108,7 @@ pub async fn read(
         lags: spec_at > latest.as_ref().map(|latest| latest.version),
         latest,
         spec_at,
+        earlier_match,
         applied_is_there,
         level: level.unwrap_or(UNKNOWN_LEVEL),
         level_is_known: level.is_some(),
@@ -301,12 +312,20 @@ async fn locate(
         is_respelled: sameness != Sameness::Other
             && !is_spelled_alike(stored.schema_type, &stored.text, &target.candidate.text),
         has_java_strings: has_java_strings(&stored.text),
+        is_java_variant: sameness == Sameness::Other
+            && contract.holds()
+            && form.is_some_and(|form| is_equal_without_java_properties(form, &target.form)),
         stored: stored_as,
     };
 
     let older =
         if latest.is_spec() { Found::default() } else { find_older(baseline, stored, looked_up, state).await? };
     Ok(Located { latest, has_schema: registry_sees_same_schema, contract, older })
+}
+
+fn is_equal_without_java_properties(one: &CanonicalForm, other: &CanonicalForm) -> bool {
+    (one.has_java_properties() || other.has_java_properties())
+        && one.clone().without_java_properties() == other.clone().without_java_properties()
 }
 
 /// Searches the versions before `latest` for the spec, starting with the one that the registry's lookup returned.
@@ -317,7 +336,7 @@ async fn find_older(
     state: &mut SchemaState,
 ) -> Result<Found> {
     state.texts.keep(latest);
-    let mut found = Found { spec: None, schema: looked_up.filter(|version| *version != latest.version) };
+    let mut found = Found { schema: looked_up.filter(|version| *version != latest.version), ..Found::default() };
     // The lookup ignores the contract.
     if let Some(version) = found.schema {
         let contract = equality::compare_contract(baseline, version).await?;
@@ -327,8 +346,8 @@ async fn find_older(
         }
     }
     if found.spec.is_none() && (baseline.is_pending() || baseline.observed.provenance.is_restored) {
-        let Found { spec, schema } = identify::find_in_history(baseline, latest, state).await?;
-        found = Found { spec, schema: schema.or(found.schema) };
+        let in_history = identify::find_in_history(baseline, latest, state).await?;
+        found = Found { schema: in_history.schema.or(found.schema), ..in_history };
     }
     Ok(found)
 }

@@ -99,6 +99,10 @@ pub fn advice(
 /// Returns the advice that comes from comparing the spec with the registered versions.
 fn change_advice(observed: &Observed, plan: &Plan, still_valid: Option<&SchemaStatus>) -> Vec<AdviceStatus> {
     let mut all = Vec::new();
+    // No version is registered, so nothing changes for the clients of the latest one.
+    if *plan == Plan::InSync(InSync::EarlierVersion) {
+        return all;
+    }
     // The registry takes the spec for its latest version, although the two differ.
     if *plan == Plan::InSync(InSync::LatestToRegistry) {
         all.push(plain(REGISTRY_IGNORED_CHANGE, one_line(&ignored_change(observed), 500)));

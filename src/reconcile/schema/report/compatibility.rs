@@ -9,7 +9,8 @@ use crate::api::{CompatibilityStatus, LevelVerdict, LevelVerdicts, ViolationStat
 use crate::reconcile::bindings::levels::REGISTRY_LEVELS;
 use crate::reconcile::common::messages::versions;
 use crate::reconcile::one_line;
-use crate::reconcile::schema::{Declarer, Explained, Observed, Plan, Refused};
+use crate::reconcile::schema::plan::earlier_version::{LevelResult, level_result};
+use crate::reconcile::schema::{Declarer, Explained, InSync, Observed, Plan, Refused};
 use crate::registry::LevelSource;
 use crate::schema::Version;
 
@@ -24,6 +25,12 @@ pub fn compatibility(
     before: Option<&CompatibilityStatus>,
     is_same_change: bool,
 ) -> Option<CompatibilityStatus> {
+    let level_result = (*plan == Plan::InSync(InSync::EarlierVersion)).then(|| level_result(observed));
+    // An earlier version is Ready even if the level rejects it, and keeps that verdict.
+    if let Some(LevelResult::Rejects(rejection)) = level_result {
+        return compatibility(observed, &Plan::Refused(rejection), before, is_same_change);
+    }
+
     let mut status = level_and_source(observed, plan, before)?;
     if let Some(evaluation) = &observed.judged {
         status.levels = evaluation.levels.map(|levels| with_answer(levels, observed, plan));
@@ -34,6 +41,9 @@ pub fn compatibility(
     }
 
     match plan {
+        Plan::InSync(InSync::EarlierVersion) => {
+            status.compatible = matches!(level_result, Some(LevelResult::Passes)).then_some(true);
+        }
         // A level that was set later may reject the registered version. Report that only if the engine may decide.
         Plan::InSync(_) => {
             let can_decide = observed.reading().is_some_and(|reading| reading.engine_binds);
@@ -109,6 +119,7 @@ fn version_list(compared: &[Version]) -> Option<String> {
 /// Fills unknown verdicts from the registry's answer at the effective level.
 fn with_answer(levels: LevelVerdicts, observed: &Observed, plan: &Plan) -> LevelVerdicts {
     let answer = match plan {
+        Plan::InSync(InSync::EarlierVersion) => return levels,
         // The schema was evaluated as a pending change and is now in sync, so the registry has accepted it.
         Plan::InSync(_) if observed.judged.as_ref().is_some_and(|evaluation| evaluation.is_of_candidate) => {
             LevelVerdict::Compatible

@@ -94,6 +94,10 @@ pub fn drifted(
             "{what}, and registry {registry} cannot make an older version the latest again; {} to adopt it",
             how_to_copy(observed, &format!("version {latest}"))
         ),
+        RevertHindrance::Rejected => format!(
+            "{what}, and a level, a consumer or the registry's mode does not allow reverting it; {} to adopt it",
+            how_to_copy(observed, &format!("version {latest}"))
+        ),
         RevertHindrance::TooOften => format!(
             "{what}, and it was already reverted 3 times within an hour; stop that client, or set driftPolicy to \
              Ignore to accept it"
@@ -156,6 +160,9 @@ fn entries(difference: &Difference) -> String {
 
 /// How the spec differs from the latest version.
 fn difference_from_latest(observed: &Observed) -> String {
+    if observed.latest().is_some_and(|latest| latest.is_java_variant) {
+        return " (they differ only by avro.java properties, which Java's generated classes add)".to_owned();
+    }
     let schema = observed.reading().and_then(|reading| reading.from_latest.clone()).unwrap_or_default();
     // These changes lead from the spec to the latest version, the opposite of `schema`, so added and removed swap.
     let contract = observed.contract.difference.changes();

@@ -6,7 +6,7 @@
 
 use super::names::Names;
 use super::verdicts::{by_engine, incompatible, is_known_to_pass};
-use super::{consumers, external, policies};
+use super::{consumers, earlier_version, external, policies};
 use crate::api::{Level, Mode, Reason, SchemaType};
 use crate::reconcile::common::messages::{paused_message, subject_conflict_message};
 use crate::reconcile::common::missing_registry;
@@ -37,6 +37,9 @@ pub fn message(observed: &Observed, plan: &Plan) -> String {
         }
         Plan::Normalize => format!("registering a normalized version of subject {subject}"),
         Plan::Wait(wait) => waiting(observed, names, wait),
+        Plan::Refused(why @ (Refused::Incompatible { .. } | Refused::ByEngine)) => {
+            refused(observed, names, why) + &earlier_version::note_on_rejection(observed, names)
+        }
         Plan::Refused(why) => refused(observed, names, why),
         Plan::Blocked(why) => blocked(observed, names, why),
     }
@@ -92,7 +95,8 @@ pub fn planned(observed: &Observed, step: Step) -> String {
     }
 }
 
-fn in_sync(observed: &Observed, Names { registry, subject, version, .. }: &Names, why: InSync) -> String {
+fn in_sync(observed: &Observed, names: &Names, why: InSync) -> String {
+    let Names { registry, subject, version, .. } = names;
     let difference = &observed.contract.difference;
     let fields = difference.fields();
     match (why, observed.last_applied.as_ref().map(|applied| applied.version)) {
@@ -103,6 +107,12 @@ fn in_sync(observed: &Observed, Names { registry, subject, version, .. }: &Names
             "another client registered {version} of subject {subject}, which driftPolicy Ignore accepts; this \
              schema is version {own}"
         ),
+        (InSync::JavaVariant, Some(own)) => format!(
+            "registered as version {own} of subject {subject}; another client's {version} differs only by \
+             avro.java properties"
+        ),
+        (InSync::Drifted(revert), _) => external::drifted(observed, names, revert),
+        (InSync::EarlierVersion, _) => earlier_version::accepted(observed, names),
         (InSync::LatestToRegistry, _) if !difference.is_empty() => {
             format!("registered as {version} of subject {subject}, but without all of {fields}; see status.advice")
         }
@@ -143,6 +153,10 @@ fn waiting(observed: &Observed, Names { registry, subject, .. }: &Names, wait: &
         Wait::Consumers => consumers::first_of(observed.consumers.blocking(), /* is_registered */ false)
             .unwrap_or_else(|| format!("{}; nothing was written", hidden_consumers().message)),
         Wait::Grace { .. } => format!("the registry rejects this schema for subject {subject}; checking once more"),
+        Wait::NewText => format!("the ConfigMap has a new text; checking the change to subject {subject}"),
+        Wait::FollowedEdit { schema } => {
+            format!("waiting for the edit of Schema {schema:?}, which this one follows with follow: Always")
+        }
         Wait::RegistryFailed { message } => {
             format!("registry {registry} failed to process this schema ({message}); retrying")
         }
@@ -210,9 +224,9 @@ fn blocked(observed: &Observed, names: &Names, blocked: &Blocked) -> String {
         Blocked::Input(error) => error.to_string(),
         Blocked::RegistryTrouble(failure) => failure.message.clone(),
         Blocked::VersionMissing { applied } => version_missing(observed, names, *applied),
-        Blocked::Drifted { revert, .. } => external::drifted(observed, names, *revert),
+        Blocked::Drifted { revert, .. } => external::drifted(observed, names, *revert) + earlier_version::STAY_READY,
         Blocked::NotLatest { spec_at, can_make_latest, .. } => {
-            external::not_latest(observed, names, *spec_at, *can_make_latest)
+            external::not_latest(observed, names, *spec_at, *can_make_latest) + earlier_version::offer(observed)
         }
         Blocked::ChangedSincePlan { .. } => {
             format!(
@@ -220,7 +234,7 @@ fn blocked(observed: &Observed, names: &Names, blocked: &Blocked) -> String {
             )
         }
         Blocked::NotAdopted { .. } => external::not_adopted(observed, names),
-        Blocked::OverwritesForeign { .. } => external::overwritten(observed, names),
+        Blocked::OverwritesForeign { .. } => external::overwritten(observed, names) + earlier_version::offer(observed),
         Blocked::ByPolicy => policies::rejection(observed),
         Blocked::BreaksConsumers | Blocked::UnevaluatedConsumers => {
             consumers::first_of(observed.consumers.blocking(), /* is_registered */ false).unwrap_or_default()

@@ -3,6 +3,7 @@
 pub mod advice;
 pub mod compatibility;
 pub mod consumers;
+pub mod earlier_version;
 pub mod external;
 pub mod messages;
 pub mod names;

@@ -10,10 +10,12 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::Condition;
 use super::compatibility::{MAX_VIOLATIONS, compatibility};
 use super::{advice, consumers, messages, policies, verdicts};
 use crate::api::{
-    BrokenDependent, CompatibilityStatus, LastApplied, Management, OverrideStatus, Reason, Schema, SchemaStatus,
-    condition, find_condition,
+    BrokenDependent, CompatibilityStatus, ConsumersStatus, LastApplied, Management, OverrideStatus, Reason, Schema,
+    SchemaStatus, condition, find_condition,
 };
+use crate::reconcile::common::deadline;
 use crate::reconcile::schema::observed::{Provenance, SubjectSnapshot};
+use crate::reconcile::schema::plan::earlier_version::{LevelResult, level_result};
 use crate::reconcile::schema::{Applied, Blocked, InSync, Observed, Plan, Refused, RegistryView, Wait};
 use crate::reconcile::{Progress, Truth, Verdict, conditions, frozen, has_reason, one_line};
 use crate::schema::{Fingerprint, SchemaId, Version};
@@ -31,6 +33,7 @@ pub fn status(observed: &Observed, plan: &Plan, before: &SchemaStatus) -> Option
         {
             None
         }
+        (Plan::Wait(Wait::NewText | Wait::FollowedEdit { .. }), _) => Some(progressing(observed, plan, before)),
         (Plan::Paused, _) => Some(paused(observed, before)),
         _ => Some(consumers::within_limit(new_status(observed, plan, before))),
     }
@@ -43,6 +46,19 @@ fn paused(observed: &Observed, before: &SchemaStatus) -> SchemaStatus {
     let kept = |condition: &&Condition| [condition::COMPATIBLE, condition::DRIFTED].contains(&condition.type_.as_str());
     all.extend(before.conditions.iter().filter(kept).cloned());
     SchemaStatus { conditions: all, ..before.clone() }
+}
+
+/// Keeps the status and its generation, and sets Ready to Progressing.
+fn progressing(observed: &Observed, plan: &Plan, before: &SchemaStatus) -> SchemaStatus {
+    let mut status = before.clone();
+    status.conditions = frozen(&verdict(observed, plan), &before.conditions, before.observed_generation, &observed.now);
+    // Without Ready, the consumers that the last change broke would count as holding one.
+    if is_ready(before)
+        && let Some(consumers) = &mut status.consumers
+    {
+        *consumers = ConsumersStatus { count: consumers.count, ..ConsumersStatus::default() };
+    }
+    status
 }
 
 fn new_status(observed: &Observed, plan: &Plan, before: &SchemaStatus) -> SchemaStatus {
@@ -68,6 +84,7 @@ fn new_status(observed: &Observed, plan: &Plan, before: &SchemaStatus) -> Schema
     let compatibility = compatibility(observed, plan, before.compatibility.as_ref(), is_same_change);
     let verdict = verdict_at_current_level(observed, plan, compatibility.as_ref());
     let (broken_dependents, broken_dependent_count) = broken_dependents(observed, previous);
+    let conditions = conditions(&verdict, &before.conditions, observed.generation, &observed.now);
     SchemaStatus {
         observed_generation: Some(observed.generation),
         references: match &observed.inputs.resolved {
@@ -96,6 +113,12 @@ fn new_status(observed: &Observed, plan: &Plan, before: &SchemaStatus) -> Schema
         id,
         last_override: override_record(observed, plan, applied.as_ref()),
         last_applied,
+        earlier_version: match plan {
+            Plan::InSync(InSync::EarlierVersion) => observed.earlier_match().map(|found| found.version),
+            Plan::InSync(_) => None,
+            _ if observed.latest().is_some_and(|latest| latest.is_spec()) => None,
+            _ => observed.provenance.accepted_earlier,
+        },
         missing_versions: match &observed.provenance.recorded_ids {
             Some(ids) => ids.missing_versions.clone(),
             None => before.missing_versions.clone(),
@@ -111,7 +134,10 @@ fn new_status(observed: &Observed, plan: &Plan, before: &SchemaStatus) -> Schema
         violated_rules: policies::violated_rules(observed),
         reverts: observed.reverts.clone(),
         advice: advice::advice(observed, plan, before, previous),
-        conditions: conditions(&verdict, &before.conditions, observed.generation, &observed.now),
+        conditions: match observed.deadline {
+            Some(deadline) => deadline.record(conditions),
+            None => conditions,
+        },
     }
 }
 
@@ -123,7 +149,7 @@ fn confirmed_reading<'a>(observed: &'a Observed, plan: &Plan) -> Option<&'a Subj
 /// Like [`verdict`], but Compatible is False for a registered schema that violates the level now in force.
 fn verdict_at_current_level(observed: &Observed, plan: &Plan, compatibility: Option<&CompatibilityStatus>) -> Verdict {
     let mut verdict = verdict(observed, plan);
-    if matches!(plan, Plan::InSync(_))
+    if matches!(plan, Plan::InSync(why) if *why != InSync::EarlierVersion)
         && let Some(CompatibilityStatus { compatible: Some(false), level: Some(level), .. }) = compatibility
     {
         let message = format!("this schema is registered, but violates {level}, which applies to the next version");
@@ -316,14 +342,16 @@ const TRANSIENT: [Reason; 14] = [
 /// Whether the status is transient, and so must be replaced even during an outage.
 pub fn is_unsettled(status: &SchemaStatus) -> bool {
     TRANSIENT.into_iter().any(|reason| has_reason(&status.conditions, reason))
-        || find_condition(&status.conditions, condition::RECONCILING).is_some()
+        || deadline::is_waiting(&status.conditions)
 }
 
 /// Maps a plan to the content of the conditions.
 pub fn verdict(observed: &Observed, plan: &Plan) -> Verdict {
     let (ready, progress, reason) = match plan {
         Plan::Keep | Plan::Paused => (Truth::Unknown, Progress::Settled, Reason::Paused),
-        Plan::InSync(InSync::Superseded) => (Truth::True, Progress::Settled, Reason::Superseded),
+        Plan::InSync(InSync::Superseded | InSync::JavaVariant) => (Truth::True, Progress::Settled, Reason::Superseded),
+        Plan::InSync(InSync::Drifted(_)) => (Truth::True, Progress::Settled, Reason::Drifted),
+        Plan::InSync(InSync::EarlierVersion) => (Truth::True, Progress::Settled, Reason::EarlierVersion),
         Plan::InSync(_) => (Truth::True, Progress::Settled, Reason::InSync),
         Plan::RecordOverride
         | Plan::RecordConsumers
@@ -336,18 +364,42 @@ pub fn verdict(observed: &Observed, plan: &Plan) -> Verdict {
         Plan::Refused(refused) => (Truth::False, Progress::Stalled, refused_reason(refused)),
         Plan::Blocked(blocked) => (Truth::False, Progress::Stalled, blocked.reason()),
     };
-    let compatible = match plan {
-        Plan::InSync(_) => Truth::True,
-        Plan::Refused(Refused::Incompatible { .. } | Refused::ByEngine) => Truth::False,
-        _ => Truth::Unknown,
+    let (compatible, compatible_reason) = match plan {
+        Plan::InSync(InSync::EarlierVersion) => match level_result(observed) {
+            LevelResult::Passes => (Truth::True, reason),
+            LevelResult::Rejects(rejection) => (Truth::False, refused_reason(&rejection)),
+            LevelResult::Unknown => (Truth::Unknown, reason),
+        },
+        Plan::InSync(_) => (Truth::True, reason),
+        Plan::Refused(Refused::Incompatible { .. } | Refused::ByEngine) => (Truth::False, reason),
+        _ => (Truth::Unknown, reason),
     };
-    Verdict {
+    let drifted = match plan {
+        Plan::InSync(InSync::EarlierVersion) => observed.has_external_version(),
+        _ => matches!(plan, Plan::Blocked(Blocked::Drifted { .. }) | Plan::InSync(InSync::Drifted(_))),
+    };
+    let verdict = Verdict {
         ready,
         progress,
         reason,
         message: messages::message(observed, plan),
-        compatible: Some((compatible, reason, verdicts::compatible(observed, plan))),
-        drifted: matches!(plan, Plan::Blocked(Blocked::Drifted { .. })),
+        compatible: Some((compatible, compatible_reason, verdicts::compatible(observed, plan))),
+        drifted,
+    };
+    match (plan, observed.deadline) {
+        (Plan::Wait(wait), Some(deadline)) if !ends_by_itself(observed, wait) => {
+            deadline.apply(verdict, observed.consumers.min_ready(), &observed.now)
+        }
+        _ => verdict,
+    }
+}
+
+/// Whether a wait has a shorter limit of its own, or ends with another resource's deadline.
+fn ends_by_itself(observed: &Observed, wait: &Wait) -> bool {
+    match wait {
+        Wait::Readback => !observed.reading().is_some_and(|reading| reading.lags),
+        Wait::Confirmation | Wait::Grace { .. } | Wait::NewText | Wait::FollowedEdit { .. } => true,
+        _ => false,
     }
 }
 
@@ -360,7 +412,7 @@ fn wait_reason(wait: &Wait) -> Reason {
         Wait::Replication => Reason::AwaitingReplication,
         Wait::Config => Reason::WaitingForConfig,
         Wait::Consumers => Reason::WaitingForConsumers,
-        Wait::Grace { .. } => Reason::Progressing,
+        Wait::Grace { .. } | Wait::NewText | Wait::FollowedEdit { .. } => Reason::Progressing,
         Wait::RegistryFailed { .. } => Reason::RegistryError,
     }
 }

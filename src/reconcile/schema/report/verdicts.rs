@@ -8,6 +8,7 @@ use super::names::Names;
 use crate::api::Level;
 use crate::reconcile::consumer::impact::Affected;
 use crate::reconcile::one_line;
+use crate::reconcile::schema::plan::earlier_version::{LevelResult, level_result};
 use crate::reconcile::schema::{Blocked, EngineAnswer, Explained, InSync, Observed, Plan, Refused};
 use crate::registry::{Rejection, Violation};
 use crate::schema::Version;
@@ -36,8 +37,17 @@ pub fn compatible_with_offer(observed: &Observed, plan: &Plan, offer: &str) -> S
     let is_unchecked = registry_cannot_check && !is_known_to_pass(observed);
 
     match plan {
-        Plan::InSync(InSync::Superseded) => "this schema is registered, but is not the latest version".to_owned(),
-        Plan::InSync(_) => "this schema is the latest version".to_owned(),
+        Plan::InSync(InSync::EarlierVersion) => match level_result(observed) {
+            LevelResult::Passes => format!("{engine_level} compatible with the latest version"),
+            LevelResult::Rejects(_) => {
+                format!("not {engine_level} compatible, so it does not become the latest version")
+            }
+            LevelResult::Unknown => {
+                "not checked: the registry checks this schema only when it is registered".to_owned()
+            }
+        },
+        Plan::InSync(why) if why.is_latest() => "this schema is the latest version".to_owned(),
+        Plan::InSync(_) => "this schema is registered, but is not the latest version".to_owned(),
         Plan::Refused(Refused::Incompatible { refusal, .. }) if is_about_reserved_fields(refusal) => {
             "rejected by validateFields, which applies at every level; rename the field, or keep its name reserved"
                 .to_owned()

@@ -14,3 +14,4 @@ mod output;
 mod policies;
 mod producers;
 mod projects;
+mod reverts;

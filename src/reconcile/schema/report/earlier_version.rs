@@ -1,0 +1,67 @@
+//! The messages about `readyWhen: Registered`. Pure.
+
+use super::names::Names;
+use crate::api::{EarlierVersion, Level, SchemaStatus};
+use crate::reconcile::schema::Observed;
+use crate::reconcile::schema::plan::earlier_version::{LevelResult, level_result};
+
+/// The end of a message about drift, under `readyWhen: Latest`.
+pub const STAY_READY: &str = "; to stay Ready meanwhile, set readyWhen: Registered";
+
+/// The message of Ready for an earlier version.
+pub fn accepted(observed: &Observed, names: &Names) -> String {
+    let Names { registry, subject, latest, engine_level, .. } = names;
+    let Some(found) = observed.earlier_match() else { return String::new() };
+    let EarlierVersion { version, id } = found.version;
+
+    let can_make_latest = observed.reading().is_some_and(|reading| reading.can_make_latest);
+    let cause = if observed.last_applied.is_none() {
+        "a new resource never rolls a subject back".to_owned()
+    } else if observed.has_external_version() {
+        "another client registered it".to_owned()
+    } else if matches!(level_result(observed), LevelResult::Rejects(_)) {
+        format!("going back is not {engine_level} compatible")
+    } else if can_make_latest {
+        "this schema cannot be registered again now".to_owned()
+    } else {
+        format!("registry {registry} cannot make an older version the latest")
+    };
+    let mut message = format!(
+        "this schema is version {version} (id {id}) of subject {subject}; version {latest} stays the latest, because \
+         {cause}, and the next edit must be compatible with it"
+    );
+    if observed.last_applied.is_none() && observed.settings.levels.due.is_some() {
+        message += "; spec.compatibility is not written until then";
+    }
+    message
+}
+
+/// Names `readyWhen` at the end of a message, if that would accept the spec.
+pub fn offer(observed: &Observed) -> &'static str {
+    let Some(found) = observed.earlier_match() else { return "" };
+    let passes = found.is_readable_by_latest || observed.judged_level() == Some(Level::None);
+    if passes && !observed.accepts_earlier_versions() && !observed.consumers.may_hold() {
+        "; if this is a revert, set readyWhen: Registered to accept the earlier version"
+    } else {
+        ""
+    }
+}
+
+/// The end of the message about a change that the level rejects.
+pub fn note_on_rejection(observed: &Observed, Names { latest, .. }: &Names) -> String {
+    let is_own_latest = observed.last_applied.is_some() && !observed.has_external_version();
+    if observed.provenance.accepted_earlier.is_some() && is_own_latest {
+        return format!("; version {latest} was reverted in git, but is still the latest, and its data may exist");
+    }
+    offer(observed).to_owned()
+}
+
+/// The warning of a dry run, which may not know who registered the latest version.
+pub fn warning(observed: &Observed, status: &SchemaStatus) -> Option<String> {
+    let Names { subject, latest, .. } = Names::of(observed);
+    let (version, id) = status.version_in_use()?;
+    Some(format!(
+        "this schema is version {version} (id {id}) of subject {subject}; version {latest} stays the latest, and the \
+         next edit must be compatible with it"
+    ))
+}

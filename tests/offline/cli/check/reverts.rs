@@ -1,0 +1,51 @@
+//! With `readyWhen: Registered`, a revert passes if the operator would be Ready after it.
+
+use rstest::rstest;
+use serde_json::json;
+use test_support::harness::workspace::{Workspace, record};
+
+const REGISTERED: &str = "compatibility: BACKWARD\nreadyWhen: Registered";
+const PASSES: &str = "warning[EarlierVersion]";
+
+fn symbols(symbols: &[&str]) -> String {
+    json!({"type": "enum", "name": "Status", "symbols": symbols}).to_string()
+}
+
+fn order(fields: &str) -> String {
+    record("Order", fields)
+}
+
+/// The last text is the change.
+#[rstest]
+#[case::added_symbol(REGISTERED, [symbols(&["A"]), symbols(&["A", "B"]), symbols(&["A"])], 0, PASSES)]
+#[case::by_default("compatibility: BACKWARD", [symbols(&["A"]), symbols(&["A", "B"]), symbols(&["A"])], 1, "not BACKWARD")]
+#[case::text_is_new(REGISTERED, [symbols(&["A"]), symbols(&["A", "B"]), symbols(&["B"])], 1, "not BACKWARD")]
+#[case::rejected_commit(REGISTERED, [order("id:int"), order("id:string"), order("id:int")], 0, PASSES)]
+#[case::earlier_text_was_rejected(
+    REGISTERED, [symbols(&["A", "B"]), symbols(&["A"]), symbols(&["A", "B", "C"]), symbols(&["A"])], 1, "not BACKWARD"
+)]
+#[case::latest_cannot_read_its_data(
+    "compatibility: FORWARD\nreadyWhen: Registered", [order("id:int"), order("id:int a:int"), order("id:int")], 1, "not FORWARD"
+)]
+#[case::edit_breaks_the_reverted_text(
+    REGISTERED, [order("id:int"), order("id:int a:string=\"\""), order("id:int"), order("id:int a:int=0")], 0, "warning[BreaksRevertedVersion]"
+)]
+#[case::edit_passes_both(
+    REGISTERED, [order("id:int"), order("id:int a:int=0"), order("id:int"), order("id:int b:int=0")], 0, "0 warnings"
+)]
+#[tokio::test]
+async fn change_after_these_commits<const N: usize>(
+    #[case] settings: &str,
+    #[case] texts: [String; N],
+    #[case] code: i32,
+    #[case] expected: &str,
+) {
+    let workspace = Workspace::new();
+    workspace.write("registrar.yaml", format!("include: [schemas]\n{settings}\n"));
+    for text in texts {
+        workspace.write("schemas/orders-value.avsc", text);
+        workspace.commit();
+    }
+
+    workspace.expect("check --against-git HEAD~1", code, expected).await;
+}
