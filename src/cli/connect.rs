@@ -16,8 +16,8 @@ use crate::gate::remote::RegistryConnection;
 use crate::reconcile::connection::session::Session;
 use crate::reconcile::dry_run::loaded;
 use crate::reconcile::dry_run::manifests::{MemoryStore, store};
-use crate::reconcile::{Env, RunSettings, Writer};
-use crate::registry::credentials::{Object, Objects};
+use crate::reconcile::{Connection, Env, RunSettings, Writer};
+use crate::registry::credentials::{self, Object, Objects};
 use crate::registry::{BaseUrl, Implementation, Priority};
 use crate::repository::cluster::ClusterReader;
 use crate::repository::error::CommandError;
@@ -169,10 +169,7 @@ impl RegistryFlags {
 
     /// The writer refuses every write, except those of a restore under `Management::Full`.
     pub async fn connect_as(&self, management: Management) -> Result<(RegistryConnection, Writer), CommandError> {
-        let (spec, secrets) = self.registry_spec_and_secrets()?;
-        let spec = SchemaRegistrySpec { management, implementation: self.implementation.unwrap_or_default(), ..spec };
-        let mut resource = SchemaRegistry::new("--registry", spec);
-        resource.metadata.namespace = Some("default".into());
+        let (resource, secrets) = self.resource_and_secrets(management)?;
         let objects = Arc::new(MemoryStore::default());
         store(&objects.registries, resource.clone());
         let run = RunSettings { restores_backups: true, ..RunSettings::DRY_RUN };
@@ -197,6 +194,24 @@ impl RegistryFlags {
             }
             Err(failure) => Err(failure.into()),
         }
+    }
+
+    /// A connection that has made no request, for an account that a probe may be denied to.
+    pub fn connect_without_probe(&self) -> Result<Connection, CommandError> {
+        let (resource, secrets) = self.resource_and_secrets(Management::Observe)?;
+        let allow_link_local = false;
+        let connection = Connection::new(&resource, allow_link_local)?;
+        let credentials = credentials::build(&resource.spec, &secrets);
+        connection.set_credentials(Ok(credentials.map_err(|error| CommandError::Usage(error.to_string()))?));
+        Ok(connection)
+    }
+
+    fn resource_and_secrets(&self, management: Management) -> Result<(SchemaRegistry, Objects), CommandError> {
+        let (spec, secrets) = self.registry_spec_and_secrets()?;
+        let spec = SchemaRegistrySpec { management, implementation: self.implementation.unwrap_or_default(), ..spec };
+        let mut resource = SchemaRegistry::new("--registry", spec);
+        resource.metadata.namespace = Some("default".into());
+        Ok((resource, secrets))
     }
 
     /// A forgotten variable must not send the file's credentials to another registry.

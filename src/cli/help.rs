@@ -8,7 +8,7 @@ pub const MORE: &str = "--help has every flag, and examples.";
 const GROUPS: [(&str, &[&str]); 5] = [
     ("Check a change", &["check", "plan", "compare", "explain"]),
     ("Register schemas", &["init", "apply", "generate", "export"]),
-    ("Inspect what exists", &["history", "usage", "audit"]),
+    ("Inspect what exists", &["lookup", "history", "usage", "audit"]),
     ("Back up a registry", &["backup", "verify", "restore"]),
     ("Install", &["run", "crd", "completions"]),
 ];

@@ -13,7 +13,9 @@ use std::process::ExitCode;
 use clap::{Parser, Subcommand};
 
 pub use self::commands::operator::RunArguments;
-use self::commands::{apply, audit, backup, check, compare, explain, export, generate, history, init, operator, usage};
+use self::commands::{
+    apply, audit, backup, check, compare, explain, export, generate, history, init, lookup, operator, usage,
+};
 use crate::api::{crds, to_yaml};
 use crate::gate::counterexample;
 use crate::gate::remote::block_on;
@@ -100,6 +102,14 @@ Exit codes: 0 the same, 1 missing or different, 2 error.")]
 
 Exit codes: 0 done or nothing to do, 1 conflict, loss or rejection, 2 error, 3 work to do.")]
     Restore(backup::restore::RestoreArguments),
+    /// Prints the version and id of each schema file, or waits for them. Never writes.
+    #[command(after_help = help::MORE, after_long_help = "Examples:
+  schema-registrar lookup schemas --registry https://registry.example.com
+  schema-registrar lookup order.avsc --subject orders-value --registry https://registry.example.com
+  schema-registrar lookup /schemas --registry http://registry.kafka:8081 --wait 600 --ids-to /ids
+
+Exit codes: 0 all found, 1 one is not registered, 2 error or no schema.")]
+    Lookup(lookup::LookupArguments),
     /// Shows which versions of a subject or file can read each other.
     #[command(after_help = help::MORE, after_long_help = "Examples:
   schema-registrar history schemas/orders-value.avsc --html history.html
@@ -150,6 +160,7 @@ pub fn main(arguments: Arguments) -> ExitCode {
         Command::Backup(arguments) => block_on(backup::take::run(&arguments)),
         Command::Verify(arguments) => block_on(backup::verify::run(&arguments)),
         Command::Restore(arguments) => block_on(backup::restore::run(&arguments)),
+        Command::Lookup(arguments) => lookup::run(&arguments),
         Command::History(arguments) => block_on(history::run(&arguments)),
         Command::Usage(arguments) => block_on(usage::run(&arguments)),
         Command::Audit(arguments) => block_on(audit::run(&arguments)),

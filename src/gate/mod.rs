@@ -5,6 +5,7 @@
 pub mod apply;
 pub mod check;
 pub mod counterexample;
+pub mod lookup;
 pub mod manual;
 pub mod progress;
 pub mod remote;

@@ -24,7 +24,7 @@ pub enum RegistryError {
         host: String,
     },
     /// 403, or a registry's equivalent.
-    #[error("{host} denied access ({status}){}; check the permissions of the operator's account", with_colon(message))]
+    #[error("{host} denied access ({status}){}; check the permissions of the account", with_colon(message))]
     Forbidden {
         /// The host and port.
         host: String,

@@ -11,9 +11,10 @@ use super::error::RegistryError;
 use super::features::{Contexts, Contracts, Features};
 use super::products::{Capabilities, Dialect, FeatureProbe, Implementation};
 use super::reply::Reply;
-use super::server_info::ServerInfo;
+use super::server_info::{GlobalSettings, ServerInfo};
 use super::settings::GROUP_HEADER;
 use super::text::one_line;
+use crate::api::Mode;
 
 /// The prefix of Apicurio's Confluent-compatible API.
 const APICURIO_PREFIX: &str = "/apis/ccompat/";
@@ -99,6 +100,18 @@ impl Client {
             self.ping().await?;
         }
         Ok(ServerInfo { implementation, version, cluster_id, capabilities, global })
+    }
+
+    /// Detects the product and its features, as far as the account may, and adapts later requests to them.
+    pub(crate) async fn learn_product(&self, declared: Option<Implementation>) -> Result<(), RegistryError> {
+        let Identity { implementation, version, cluster_id } = self.identify(Detection::BestEffort).await?;
+        let implementation = declared.unwrap_or(implementation);
+        let capabilities = Capabilities::of(implementation, version.as_deref());
+        let global = GlobalSettings { level: None, mode: Mode::Readwrite };
+        let server = ServerInfo { implementation, version, cluster_id, capabilities, global };
+        self.learn(&server);
+        self.learn_features(self.detect_features(server.dialect(), Detection::BestEffort).await?);
+        Ok(())
     }
 
     /// A cheap health check. Fails for rejected credentials, or if two different routes return server errors.

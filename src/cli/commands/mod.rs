@@ -10,5 +10,6 @@ pub mod export;
 pub mod generate;
 pub mod history;
 pub mod init;
+pub mod lookup;
 pub mod operator;
 pub mod usage;

@@ -57,6 +57,15 @@ impl Connection {
         self.probe().await
     }
 
+    /// Replaces the probe for a caller that may read nothing but some subjects. It reads no settings, and leaves the
+    /// product unknown if it cannot be detected. Makes no request once that has been settled.
+    pub(crate) async fn identify(&self) {
+        let is_settled = *self.probed.borrow();
+        if !is_settled && self.client.learn_product(Implementation::declared(self.implementation)).await.is_ok() {
+            self.probed.send_replace(true);
+        }
+    }
+
     /// Records the result of a probe. A `hint` is appended to the message of an error.
     fn record_probe(&self, result: Result<ServerInfo, RegistryError>, hint: Option<&str>) -> Result<Arc<ServerInfo>> {
         self.record(&result);

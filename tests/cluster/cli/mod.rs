@@ -9,6 +9,7 @@ mod deployers;
 mod examples;
 mod init_registry;
 mod legacy_texts;
+mod lookup;
 mod oauth;
 mod other_tools;
 mod output_formats;

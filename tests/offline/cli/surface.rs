@@ -11,7 +11,7 @@ use crate::cli::repository::committed;
 #[tokio::test]
 async fn every_command_knows_both_words_for_its_default_format() {
     let workspace = Workspace::new();
-    for command in "compare check plan apply backup verify restore history usage audit".split(' ') {
+    for command in "compare check plan apply backup verify restore lookup history usage audit".split(' ') {
         for word in ["human", "text"] {
             workspace.expect(&format!("{command} -o {word} --help"), 0, "Usage:").await;
         }

@@ -1,0 +1,190 @@
+//! The flags and the output of `lookup`.
+
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
+use serde_json::{Value, json};
+
+use crate::cli::connect::RegistryFlags;
+use crate::cli::output::columns::align_columns;
+use crate::cli::output::files::write_atomically;
+use crate::cli::output::{self, Format, escape_controls_in_json, message_line};
+use crate::gate::lookup::input::{self, Input, LocalSchema};
+use crate::gate::lookup::outcome::{Found, Outcome};
+use crate::gate::lookup::wait::look_up_all;
+use crate::repository::error::CommandError;
+use crate::repository::formats::source::is_standard_input;
+use crate::schema::Subject;
+use crate::signals;
+
+/// The characters of a subject that are percent-encoded in the name of its file.
+const ENCODED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'_').remove(b'.');
+/// File systems allow 255 bytes, and the temporary file has a suffix.
+const MAX_FILE_NAME: usize = 240;
+
+#[derive(clap::Args, Debug)]
+pub struct LookupArguments {
+    /// Schema files with their shared types, Schema manifests, or directories of them.
+    #[arg(value_name = "PATH", required = true)]
+    paths: Vec<PathBuf>,
+    /// How long to wait for a missing version, or for a registry that is unavailable.
+    #[arg(long, value_name = "SECONDS", default_value_t = 0, value_parser = clap::value_parser!(u32).range(..=86_400))]
+    wait: u32,
+    /// The subject, if there is a single schema. Default: from its manifest, registrar.yaml or its file's name.
+    #[arg(long, value_name = "NAME", value_parser = Subject::parse)]
+    subject: Option<Subject>,
+    /// Once all are found, writes a file for each subject with its id.
+    #[arg(long, value_name = "DIR")]
+    ids_to: Option<PathBuf>,
+    /// The output format.
+    #[arg(long, short, value_enum, default_value_t)]
+    output: Format,
+    #[command(flatten)]
+    connection: RegistryFlags,
+}
+
+pub fn run(arguments: &LookupArguments) -> Result<u8, CommandError> {
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
+    let result = runtime.block_on(async {
+        // A handler would keep Ctrl-C from ending a read of standard input.
+        if arguments.paths.iter().any(|path| is_standard_input(path)) {
+            return look_up(arguments).await;
+        }
+        // Process 1 of a container ignores SIGTERM unless it has a handler.
+        let stop_requested = signals::stop_requested()?;
+        tokio::select! {
+            result = look_up(arguments) => result,
+            () = stop_requested => Err(CommandError::Usage("stopped by a signal before all schemas were found".into())),
+        }
+    });
+    // Dropping the runtime would wait for a DNS query that hangs.
+    runtime.shutdown_background();
+    result
+}
+
+async fn look_up(arguments: &LookupArguments) -> Result<u8, CommandError> {
+    let Input { schemas, warnings } = input::read(&arguments.paths, arguments.subject.as_ref())?;
+    warnings.iter().for_each(|warning| eprintln!("warning: {}", message_line(warning)));
+    if arguments.ids_to.is_some() {
+        schemas.iter().try_for_each(|schema| id_file_name(&schema.subject).map(drop))?;
+    }
+
+    let connection = arguments.connection.connect_without_probe()?;
+    let announce = |line: &str| eprintln!("waiting up to {} s: {}", arguments.wait, message_line(line));
+    let outcomes = look_up_all(&connection, &schemas, Duration::from_secs(arguments.wait.into()), announce).await?;
+    let results: Vec<_> = schemas.iter().zip(&outcomes).collect();
+    let found: Vec<_> =
+        results.iter().filter_map(|(schema, outcome)| Some((*schema, outcome.as_ref().ok()?))).collect();
+    let is_complete = found.len() == schemas.len();
+    if let Some(directory) = &arguments.ids_to
+        && is_complete
+    {
+        write_ids(directory, &found)?;
+    }
+
+    match arguments.output {
+        Format::Human => {
+            output::print(&table(&found))?;
+            for (schema, outcome) in results {
+                if let Err(missing) = outcome {
+                    eprintln!("not found: {}", message_line(&format!("{}: {}", schema.file, missing.message(schema))));
+                }
+            }
+        }
+        Format::Json => {
+            let entries: Vec<_> = results.iter().map(|(schema, outcome)| json_entry(schema, outcome)).collect();
+            let report = json!({"found": is_complete, "schemas": entries});
+            output::print(&escape_controls_in_json(&format!("{report:#}\n")))?;
+        }
+    }
+    Ok(u8::from(!is_complete))
+}
+
+fn table(found: &[(&LocalSchema, &Found)]) -> String {
+    if found.is_empty() {
+        return String::new();
+    }
+    let mut rows = vec![["SUBJECT", "VERSION", "ID", "FILE", ""].map(str::to_owned).to_vec()];
+    for (schema, found) in found {
+        let mut notes = Vec::new();
+        if found.version != found.latest {
+            notes.push(format!("the latest is version {}", found.latest));
+        }
+        if !found.is_equal {
+            notes.push("differs in a way that the registry ignores".to_owned());
+        }
+        rows.push(vec![
+            schema.subject.shown().into_owned(),
+            found.version.to_string(),
+            found.id.to_string(),
+            message_line(&schema.file),
+            if notes.is_empty() { String::new() } else { format!("({})", notes.join("; ")) },
+        ]);
+    }
+    align_columns(&rows)
+}
+
+fn json_entry(schema: &LocalSchema, outcome: &Outcome) -> Value {
+    let mut entry = json!({"file": schema.file, "subject": schema.subject.as_str(), "found": outcome.is_ok()});
+    match outcome {
+        Ok(found) => {
+            entry["version"] = json!(found.version.number());
+            entry["id"] = json!(found.id.0);
+            entry["latestVersion"] = json!(found.latest.number());
+            entry["equal"] = json!(found.is_equal);
+        }
+        Err(missing) => entry["message"] = json!(missing.message(schema)),
+    }
+    entry
+}
+
+fn write_ids(directory: &Path, found: &[(&LocalSchema, &Found)]) -> Result<(), CommandError> {
+    let mut files = BTreeMap::new();
+    for (schema, found) in found {
+        if let Some((other, id)) = files.insert(id_file_name(&schema.subject)?, (&schema.file, found.id))
+            && id != found.id
+        {
+            return Err(CommandError::Usage(format!(
+                "{other} and {} have different ids in subject {:?}, but --ids-to writes one; leave one of them out",
+                schema.file,
+                schema.subject.as_str()
+            )));
+        }
+    }
+    // Without a line break, a client can parse the whole file as a number.
+    files.iter().try_for_each(|(name, (_, id))| write_atomically(&directory.join(name), &id.to_string()))
+}
+
+/// Percent-encodes a subject, so that it is the name of a visible file, and of no other subject's.
+fn id_file_name(subject: &Subject) -> Result<String, CommandError> {
+    let mut name = utf8_percent_encode(subject.without_default_context(), ENCODED).to_string();
+    if name.starts_with('.') {
+        name.replace_range(..1, "%2E");
+    }
+    if name.len() > MAX_FILE_NAME {
+        let subject = subject.as_str();
+        return Err(CommandError::Usage(format!(
+            "subject {subject:?} is too long for a file name; use -o json instead of --ids-to"
+        )));
+    }
+    Ok(name)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[rstest::rstest]
+    #[case("shop.orders_v2-value", Some("shop.orders_v2-value"))]
+    #[case("a/b", Some("a%2Fb"))]
+    #[case("a%2Fb", Some("a%252Fb"))]
+    #[case("../b", Some("%2E.%2Fb"))]
+    #[case(":.ctx:x", Some("%3A.ctx%3Ax"))]
+    #[case(":.:..", Some("%2E."))]
+    #[case(&"/".repeat(81), None)]
+    fn a_subject_stays_a_file_name(#[case] subject: &str, #[case] expected: Option<&str>) {
+        assert_eq!(id_file_name(&Subject::parse(subject).unwrap()).ok().as_deref(), expected);
+    }
+}

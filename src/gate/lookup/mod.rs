@@ -1,0 +1,10 @@
+//! Finds the registered version of each schema file or manifest. It only reads the registry.
+//!
+//! `input` reads the files, `wait` polls the registry, and `search` goes through the versions of one subject.
+
+mod comparison;
+pub mod input;
+mod order;
+pub mod outcome;
+mod search;
+pub mod wait;

@@ -1,0 +1,102 @@
+//! The result of looking one schema up, and its message.
+
+use super::input::LocalSchema;
+use crate::compat::diff::{Changes, listed};
+use crate::schema::{SchemaId, Version};
+
+const NEXT_STEP: &str =
+    "to see why it is not registered, run \"kubectl get schemas -o wide\", or read the log of apply";
+
+pub type Outcome = Result<Found, Missing>;
+
+#[derive(Clone, Copy, Debug)]
+pub struct Found {
+    pub version: Version,
+    pub id: SchemaId,
+    pub latest: Version,
+    /// False if the texts differ, and the registry's lookup takes one for the other.
+    pub is_equal: bool,
+}
+
+#[derive(Clone, Debug)]
+pub enum Missing {
+    /// The subject has no live version. Some registries say the same about one that the account may not read.
+    Subject { may_be_hidden: bool },
+    /// No version matches. `version` is the closest one.
+    Version { version: Version, mismatch: Mismatch },
+}
+
+/// Why a version is not the local schema. The changes lead from the version to the file.
+#[derive(Clone, Debug)]
+pub enum Mismatch {
+    Text(Changes),
+    Order,
+    SharedType {
+        name: String,
+    },
+    /// The registry does not return a version that this one references.
+    Unresolved,
+    Contract {
+        changes: Changes,
+        lacks_only_rules: bool,
+    },
+}
+
+impl Mismatch {
+    /// Whether the version has the text of the file itself.
+    pub(super) fn has_same_text(&self) -> bool {
+        !matches!(self, Mismatch::Text(_) | Mismatch::Order)
+    }
+}
+
+impl Missing {
+    /// One line, without the file's name.
+    pub fn message(&self, schema: &LocalSchema) -> String {
+        let subject = schema.subject.as_str();
+        match self {
+            Missing::Subject { .. } if schema.has_default_subject => format!(
+                "subject {subject:?} does not exist, and is only the file's name; rename the file to TOPIC-value, pass \
+                 --subject, or add the project's registrar.yaml"
+            ),
+            Missing::Subject { may_be_hidden } => {
+                let hidden = if *may_be_hidden { ", or the account may not read it" } else { "" };
+                format!("subject {subject:?} has no versions{hidden}; {NEXT_STEP}")
+            }
+            Missing::Version { version, mismatch } => {
+                format!(
+                    "subject {subject:?} has no version with this schema ({}); {}",
+                    detail(*version, mismatch),
+                    remedy(mismatch)
+                )
+            }
+        }
+    }
+}
+
+fn detail(version: Version, mismatch: &Mismatch) -> String {
+    match mismatch {
+        Mismatch::Text(changes) if changes.is_empty() => format!("the latest is version {version}"),
+        Mismatch::Text(changes) => format!("compared with the latest, version {version}, it {}", describe(changes)),
+        Mismatch::Order => format!("version {version} has its fields, symbols or messages in another order"),
+        Mismatch::SharedType { name } => format!("version {version} has its text, but with another {name:?}"),
+        Mismatch::Unresolved => format!("version {version} has its text, but references a version that is missing"),
+        Mismatch::Contract { changes, .. } => {
+            format!("version {version} has its text, but the manifest {}", describe(changes))
+        }
+    }
+}
+
+fn remedy(mismatch: &Mismatch) -> &'static str {
+    match mismatch {
+        Mismatch::Contract { lacks_only_rules: true, .. } => {
+            "register it, or remove spec.ruleSet if the registry drops rules, as Confluent's community edition does"
+        }
+        _ => NEXT_STEP,
+    }
+}
+
+fn describe(changes: &Changes) -> String {
+    let kinds = [("adds", &changes.added), ("removes", &changes.removed), ("changes", &changes.changed)];
+    let present = kinds.into_iter().filter(|(_, elements)| !elements.is_empty());
+    present.map(|(verb, elements)| format!("{verb} {}", listed(elements))).collect::<Vec<_>>().join(" and ")
+}

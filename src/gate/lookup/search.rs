@@ -1,0 +1,58 @@
+//! Searches the live versions of one subject, and remembers those that need not be read again.
+
+use std::collections::BTreeMap;
+
+use super::comparison::{Comparison, Match};
+use super::input::LocalSchema;
+use super::outcome::{Found, Mismatch, Missing, Outcome};
+use crate::reconcile::{Connection, Result};
+use crate::schema::{SchemaId, Version};
+
+#[derive(Default)]
+pub struct Search {
+    /// The versions that did not match in an earlier pass.
+    different: BTreeMap<Version, (SchemaId, Mismatch)>,
+}
+
+impl Search {
+    /// Finds the newest version that equals the schema, or else the newest that the registry takes for it.
+    pub async fn run(&mut self, connection: &Connection, local: &LocalSchema) -> Result<Outcome> {
+        let versions = connection.versions(&local.subject).await?;
+        // Only now, so that a wrong password costs one failed login.
+        connection.identify().await;
+        let last_compared = self.different.keys().next_back().copied();
+        self.different.retain(|version, _| versions.binary_search(version).is_ok());
+        let no_subject = Missing::Subject { may_be_hidden: connection.capabilities().not_found_may_be_forbidden };
+        let Some(&latest) = versions.last() else { return Ok(Err(no_subject)) };
+
+        let mut comparison = Comparison::new(connection, local);
+        let mut same_to_registry = None;
+        for &version in versions.iter().rev() {
+            // A permanent delete frees version numbers. Reading the newest known one again shows whether that happened.
+            let is_settled = version < latest && Some(version) < last_compared;
+            if is_settled && self.different.get(&version).is_some_and(|(_, why)| !matches!(why, Mismatch::Unresolved)) {
+                continue;
+            }
+            let Some(stored) = connection.version(&local.subject, version).await? else { continue };
+            if self.different.get(&version).is_some_and(|(id, _)| *id != stored.id) {
+                self.different.retain(|known, _| *known > version);
+            }
+
+            let found = |is_equal| Found { version, id: stored.id, latest, is_equal };
+            match comparison.compare(&stored).await? {
+                Match::Equal => return Ok(Ok(found(true))),
+                Match::SameToRegistry => same_to_registry = same_to_registry.or(Some(found(false))),
+                Match::Different(mismatch) => {
+                    self.different.insert(version, (stored.id, mismatch));
+                }
+            }
+        }
+        Ok(same_to_registry.ok_or_else(|| self.closest().unwrap_or(no_subject)))
+    }
+
+    /// The newest version with the file's text, or else the latest.
+    fn closest(&self) -> Option<Missing> {
+        let closest = self.different.iter().max_by_key(|(version, (_, why))| (why.has_same_text(), **version));
+        closest.map(|(&version, (_, mismatch))| Missing::Version { version, mismatch: mismatch.clone() })
+    }
+}
