@@ -56,7 +56,10 @@ impl<'a> Comparison<'a> {
             let referenced = match referenced {
                 Ok(referenced) => referenced,
                 Err(Unresolved::Unreadable { why }) => {
-                    return Err(RegistryFailure::permanent(Reason::RegistryError, format!("its shared type in {why}")));
+                    return Err(RegistryFailure::permanent(
+                        Reason::RegistryError,
+                        format!("a shared type cannot be compared, because {why}"),
+                    ));
                 }
                 Err(_) => return Ok(Match::Different(Mismatch::Unresolved)),
             };

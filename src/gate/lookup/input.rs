@@ -137,12 +137,13 @@ fn select<'a>(revision: &'a Revision, scope: &Scope) -> Vec<&'a PlacedSchema> {
     let mut selected: Vec<_> = revision.schemas.iter().filter(is_requested).collect();
 
     let shared = SharedTypes::of(&selected);
-    let is_built_from = |placed: &PlacedSchema| {
+    // A file may stand beside the manifest or the JSON that was made from it.
+    let is_duplicate = |placed: &PlacedSchema| {
         let mut same_subject = revision.schemas_of_subject(&placed.subject);
         placed.resource.source.role == Role::Incidental
             && same_subject.any(|other| other.resource.source.role != Role::Incidental)
     };
-    selected.retain(|placed| !shared.has(placed) && !is_built_from(placed));
+    selected.retain(|placed| !shared.has(placed) && !is_duplicate(placed));
     selected
 }
 

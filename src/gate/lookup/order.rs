@@ -92,6 +92,8 @@ mod tests {
 
     const AB: &str = r#"{"type": "enum", "name": "E", "symbols": ["A", "B"]}"#;
     const BA: &str = r#"{"type": "enum", "name": "E", "symbols": ["B", "A"]}"#;
+    const AB_OR_NULL: &str = r#"["null", {"type": "enum", "name": "E", "symbols": ["A", "B"]}]"#;
+    const BA_OR_NULL: &str = r#"["null", {"type": "enum", "name": "E", "symbols": ["B", "A"]}]"#;
     const INT: &str = r#""int""#;
 
     fn record(fields: &[(&str, &str)]) -> String {
@@ -103,9 +105,9 @@ mod tests {
     #[case::same(&[("a", INT), ("b", AB)], &[("a", INT), ("b", AB)], true)]
     #[case::fields(&[("a", INT), ("b", INT)], &[("b", INT), ("a", INT)], false)]
     #[case::symbols(&[("a", AB)], &[("a", BA)], false)]
-    #[case::symbols_in_a_union(&[("a", &format!("[{INT}, {AB}]"))], &[("a", &format!("[{INT}, {BA}]"))], false)]
+    #[case::symbols_in_a_union(&[("a", AB_OR_NULL)], &[("a", BA_OR_NULL)], false)]
     #[case::branches(&[("a", r#"["null", "int"]"#)], &[("a", r#"["int", "null"]"#)], false)]
-    #[case::inlined_type(&[("a", r#"["null", "E"]"#)], &[("a", &format!(r#"["null", {AB}]"#))], true)]
+    #[case::inlined_type(&[("a", r#"["null", "E"]"#)], &[("a", AB_OR_NULL)], true)]
     fn avro_order(#[case] one: &[(&str, &str)], #[case] other: &[(&str, &str)], #[case] expected: bool) {
         assert_eq!(has_same_order(SchemaType::Avro, &record(one), &record(other)), expected);
     }

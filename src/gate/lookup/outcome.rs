@@ -79,7 +79,9 @@ fn detail(version: Version, mismatch: &Mismatch) -> String {
         Mismatch::Text(changes) => format!("compared with the latest, version {version}, it {}", describe(changes)),
         Mismatch::Order => format!("version {version} has its fields, symbols or messages in another order"),
         Mismatch::SharedType { name } => format!("version {version} has its text, but with another {name:?}"),
-        Mismatch::Unresolved => format!("version {version} has its text, but references a version that is missing"),
+        Mismatch::Unresolved => {
+            format!("version {version} has its text, but references a version that is missing or not readable")
+        }
         Mismatch::Contract { changes, .. } => {
             format!("version {version} has its text, but the manifest {}", describe(changes))
         }

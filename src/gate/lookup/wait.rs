@@ -46,7 +46,7 @@ pub async fn look_up_all(
                 } else {
                     "check --registry, and that the registry is up"
                 };
-                return Err(CommandError::Timeout(format!("{error}; {remedy}")));
+                return Err(CommandError::Usage(format!("{error}; {remedy}")));
             }
             Err(PollError::Permanent(error)) => return Err(error),
         }
