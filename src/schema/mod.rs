@@ -7,6 +7,7 @@ pub(crate) mod encoding;
 pub(crate) mod java_hash_order;
 pub mod json;
 pub(crate) mod json_text;
+pub(crate) mod order;
 pub mod protobuf;
 mod reference;
 pub(crate) mod sanitize;

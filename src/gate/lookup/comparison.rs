@@ -4,7 +4,6 @@ use std::collections::HashMap;
 use std::sync::Arc;
 
 use super::input::LocalSchema;
-use super::order::has_same_order;
 use super::outcome::Mismatch;
 use crate::api::{Reason, ReferenceStatus, SchemaReference, SchemaType};
 use crate::compat::diff::{Changes, Content};
@@ -19,6 +18,7 @@ use crate::registry::contract::Contract;
 use crate::registry::features::Contracts;
 use crate::registry::settings::Settings;
 use crate::registry::{Candidate, Lookup, RegistryError, Stored, Submission};
+use crate::schema::order::has_same_order;
 use crate::schema::{CanonicalForm, Subject};
 
 pub enum Match {

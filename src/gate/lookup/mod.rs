@@ -4,7 +4,6 @@
 
 mod comparison;
 pub mod input;
-mod order;
 pub mod outcome;
 mod search;
 pub mod wait;

@@ -6,9 +6,9 @@ use std::collections::{HashMap, HashSet};
 
 use serde_json::Value;
 
+use super::CanonicalForm;
+use super::protobuf::{self, Body, TypeId};
 use crate::api::SchemaType;
-use crate::schema::CanonicalForm;
-use crate::schema::protobuf::{self, Body, TypeId};
 
 /// The names of the members of each type, in their order.
 type Members = HashMap<String, Vec<String>>;
