@@ -218,7 +218,8 @@ pub struct SchemaConsumerStatus {
     #[schemars(length(max = 32))]
     pub advice: Vec<AdviceStatus>,
 
-    /// Ready is always present after the first reconcile. Stalled (a user has to act) and Reconciling (in progress) are
+    /// Ready is always present after the first reconcile. Stalled (a user has to act), DeadlineExceeded (a wait has lasted
+    /// too long) and Reconciling (in progress) are
     /// present while true. RolledOut is present with spec.pods.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(schema_with = "conditions_schema")]

@@ -15,6 +15,7 @@ use super::report::outcome;
 use super::report::state_event::state_event;
 use super::report::status_write::Importance;
 use crate::api::{Reason, SchemaConsumer, SchemaConsumerStatus, condition, find_condition};
+use crate::reconcile::common::deadline::is_waiting;
 use crate::reconcile::consumer::drive::{ConsumerState, drive};
 use crate::reconcile::consumer::fault::Fault;
 use crate::reconcile::consumer::flagger::PODS_NOT_SELECTED;
@@ -108,8 +109,7 @@ fn next_check(
         state.own.outdated_since = None;
     }
 
-    let is_reconciling =
-        status.is_some_and(|status| find_condition(&status.conditions, condition::RECONCILING).is_some());
+    let is_reconciling = status.is_some_and(|status| is_waiting(&status.conditions));
     let delay = match &observed.result {
         Checked::Failed(fault, _) if is_missing_in_registry(fault) || is_reconciling || fault.is_transient() => {
             return Some(outcome::next_backoff(&mut state.waits));

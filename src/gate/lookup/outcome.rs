@@ -5,7 +5,7 @@ use crate::compat::diff::{Changes, listed};
 use crate::schema::{SchemaId, Version};
 
 const NEXT_STEP: &str =
-    "to see why it is not registered, run \"kubectl get schemas -o wide\", or read the log of apply";
+    "to see why it is not registered, run \"kubectl get rschema -o wide\", or read the log of apply";
 
 pub type Outcome = Result<Found, Missing>;
 
@@ -92,6 +92,9 @@ fn remedy(mismatch: &Mismatch) -> &'static str {
     match mismatch {
         Mismatch::Contract { lacks_only_rules: true, .. } => {
             "register it, or remove spec.ruleSet if the registry drops rules, as Confluent's community edition does"
+        }
+        Mismatch::SharedType { .. } => {
+            "set follow: Always on the references that lead to it, or if they have that, see \"kubectl get rschema -o wide\""
         }
         _ => NEXT_STEP,
     }

@@ -21,7 +21,7 @@ use super::policies::OfflineReview;
 use super::precedents::{UnchangedSchemas, content_of};
 use super::preflight::{self, CheckedResources};
 use super::producers::ProducerAdvice;
-use super::{consumer_entries, live, offer, policies, reverts, warnings};
+use super::{consumer_entries, live, offer, policies, warnings};
 use crate::api::Reason;
 use crate::gate::counterexample::SearchBudget;
 use crate::gate::progress::progress_bar;
@@ -278,8 +278,8 @@ impl<'a> Judge<'a> {
             Some(catalog) => preflight::check_resources(&mut self.validator, catalog, &catalog.resources),
             None => CheckedResources::new(),
         };
-        let reverted = self.reverted_texts(&set.catalog);
-        let base = base_catalog.as_ref().map(|catalog| BaseResources { catalog, checked: &checked_base, reverted });
+        let older_texts = self.texts_in_history(&set.catalog);
+        let base = base_catalog.as_ref().map(|catalog| BaseResources { catalog, checked: &checked_base, older_texts });
         let policies = self.given_policies(&set.catalog);
         notes.extend(live::review_against_registry(&set.catalog, &mut checked, base, policies, remote).await?);
 
@@ -297,12 +297,12 @@ impl<'a> Judge<'a> {
         Ok(checked)
     }
 
-    fn reverted_texts(&self, catalog: &Catalog) -> HashMap<ObjectKey, Stored> {
-        let reverted_text = |resource: &Rc<Resource>| {
-            let reverted = reverts::reverted(self.past_of(resource)?.versions())?;
-            Some((resource.key.clone(), reverted.snapshot.stored.clone()))
+    fn texts_in_history(&self, catalog: &Catalog) -> HashMap<ObjectKey, Vec<Stored>> {
+        let texts = |resource: &Rc<Resource>| {
+            let (_base, older) = self.past_of(resource)?.versions().split_last()?;
+            Some((resource.key.clone(), older.iter().map(|version| version.snapshot.stored.clone()).collect()))
         };
-        catalog.of_kind("Schema").filter_map(reverted_text).collect()
+        catalog.of_kind("Schema").filter_map(texts).collect()
     }
 
     /// Whether the project's output directory has a manifest for this plain file.

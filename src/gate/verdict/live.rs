@@ -48,8 +48,8 @@ const OWNERSHIP_ASSUMED: &str = "assumed that each Schema registered its subject
 pub struct BaseResources<'a> {
     pub catalog: &'a Catalog,
     pub checked: &'a CheckedResources,
-    /// For each Schema whose text in the base is a revert, the text that was reverted.
-    pub reverted: HashMap<ObjectKey, Stored>,
+    /// The texts that each Schema had before the base, as far as git history was read.
+    pub older_texts: HashMap<ObjectKey, Vec<Stored>>,
 }
 
 /// Checks resources against a registry, and returns the notes for the report.
@@ -219,26 +219,29 @@ async fn add_statuses_from_base(
     for schema in input.schemas.iter_mut().filter(|schema| schema.status.is_none()) {
         let key = key_of(schema);
         schema.status = statuses.remove(&key).flatten();
-        if let (Some(status), Some(reverted)) = (&mut schema.status, base.reverted.get(&key)) {
-            record_revert(status, reverted, remote).await?;
+        if let (Some(status), Some(older_texts)) = (&mut schema.status, base.older_texts.get(&key)) {
+            record_revert(status, older_texts, remote).await?;
         }
     }
     Ok(())
 }
 
-/// Gives a status the records that the operator has after a revert, if the latest version is the `reverted` text.
+/// Gives a status the records that the operator has after a revert, if the latest version is one of `older_texts`.
 async fn record_revert(
     status: &mut SchemaStatus,
-    reverted: &Stored,
+    older_texts: &[Stored],
     remote: &RegistryConnection,
 ) -> Result<(), CommandError> {
     let Some(Ok(subject)) = status.subject.as_deref().map(Subject::parse) else { return Ok(()) };
     let Some((version, id)) = status.version_in_use() else { return Ok(()) };
+    if older_texts.is_empty() || status.latest_version <= Some(version) {
+        return Ok(());
+    }
     let Some(latest) = remote.session.connection.latest(&subject).await? else { return Ok(()) };
-    let read = |stored: &Stored| CanonicalForm::read(stored.schema_type, &stored.text);
-    let (Ok(form), Ok(reverted)) = (read(&latest), read(reverted)) else { return Ok(()) };
-    let is_reverted = form.clone().without_java_properties().has_same_text(&reverted.without_java_properties());
-    if !is_reverted || latest.version.number() <= version {
+    let read = |stored: &Stored| CanonicalForm::read(stored.schema_type, &stored.text).ok();
+    let Some(form) = read(&latest) else { return Ok(()) };
+    let plain = form.clone().without_java_properties();
+    if !older_texts.iter().filter_map(read).any(|older| older.without_java_properties().has_same_text(&plain)) {
         return Ok(());
     }
 

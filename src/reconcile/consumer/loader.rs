@@ -13,6 +13,7 @@ use super::rollout::Awaited;
 use super::source::Source;
 use crate::api::{Enforcement, Reason, SchemaConsumer, condition, find_condition};
 use crate::compat::consumer::FieldKeys;
+use crate::reconcile::common::deadline::is_waiting;
 use crate::reconcile::{Result, Session};
 use crate::registry::Stored;
 use crate::schema::{Subject, Version};
@@ -118,7 +119,9 @@ impl<'a> Loader<'a> {
         // The consumer's own reconcile decides when something has been missing for too long.
         let status = resource.status.as_ref().filter(|own| own.observed_generation == resource.metadata.generation);
         let timed_out = !session.env.run.watches_resources
-            || status.is_some_and(|own| find_condition(&own.conditions, condition::STALLED).is_some());
+            || status.is_some_and(|own| {
+                find_condition(&own.conditions, condition::STALLED).is_some() && !is_waiting(&own.conditions)
+            });
         let registry = consumer.key.registry(&resource.spec.registry_ref);
         if let Some(reason) = session.env.why_registry_is_unknown(&registry, &session.registry_id()) {
             return Err(Gap { reason: Some(reason), is_stalled: timed_out });

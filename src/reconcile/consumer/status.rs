@@ -13,6 +13,7 @@ use super::rollout::{Assessment, Awaited, PodsError};
 use super::rollout_fields;
 use super::rollout_messages::ROLLED_OUT;
 use crate::api::{AdviceStatus, Enforcement, Reason, SchemaConsumerStatus, condition, find_condition};
+use crate::reconcile::common::deadline::Deadline;
 use crate::reconcile::common::messages::{consumer_registry_not_found, paused_message, versions, waiting_for_registry};
 use crate::reconcile::schema::report::advice::MORE;
 use crate::reconcile::{Progress, Truth, Verdict, conditions, frozen, has_reason, one_line};
@@ -81,7 +82,12 @@ pub fn status(observed: &Observed, before: &SchemaConsumerStatus) -> Option<Sche
         alias_of: observed.alias_of.clone(),
         enforcement: Some(observed.owner.as_ref().map_or(observed.enforcement, |it| it.enforcement)),
         waiting_change: observed.owner.as_ref().and_then(|it| it.waiting_change.clone()),
-        conditions: conditions(&verdict, &before.conditions, observed.generation, &observed.now),
+        conditions: deadline(observed, before).record(conditions(
+            &verdict,
+            &before.conditions,
+            observed.generation,
+            &observed.now,
+        )),
         ..next
     };
     let mut next = with_rollout(next, observed, before);
@@ -204,6 +210,12 @@ fn enforcement_advice(observed: &Observed) -> Option<AdviceStatus> {
     }
 }
 
+/// An edit starts a new wait.
+fn deadline(observed: &Observed, before: &SchemaConsumerStatus) -> Deadline {
+    let is_edited = before.observed_generation != Some(observed.generation);
+    Deadline::of(if is_edited { &[] } else { &before.conditions }, observed.timings.wait_deadline, &observed.now)
+}
+
 /// The content of the conditions, or None to keep the current status.
 pub fn verdict(observed: &Observed, before: &SchemaConsumerStatus) -> Option<Verdict> {
     let not_ready = |is_stalled, reason, message| {
@@ -222,6 +234,7 @@ pub fn verdict(observed: &Observed, before: &SchemaConsumerStatus) -> Option<Ver
         let may_recover = grace_left(observed).is_some() || observed.owner.as_ref().is_some_and(|it| it.is_changing);
         not_ready((is_same && was_stalled(Reason::Unreadable)) || !may_recover, Reason::Unreadable, message)
     };
+    let after_deadline = |verdict| deadline(observed, before).apply(verdict, Duration::ZERO, &observed.now);
     let readable = |message| Verdict::new(Truth::True, Progress::Settled, Reason::Readable, message);
     let has_verdict =
         is_same && [Reason::Readable, Reason::Unreadable].iter().any(|it| has_reason(&before.conditions, *it));
@@ -246,14 +259,14 @@ pub fn verdict(observed: &Observed, before: &SchemaConsumerStatus) -> Option<Ver
         Checked::Failed(fault, _) if has_verdict && fault.is_transient() && !matches!(fault, Fault::Registry(_)) => {
             return None;
         }
-        Checked::Failed(Fault::Registry(failure), _) => Verdict::of(failure),
+        Checked::Failed(Fault::Registry(failure), _) => after_deadline(Verdict::of(failure)),
         Checked::Failed(Fault::SubjectMissing(subject), _) if observed.is_subject_transient => {
             let message = format!("the transient subject {subject:?} has no version, so there is nothing to read yet");
             Verdict::new(Truth::True, Progress::Settled, Reason::SubjectMissing, message)
         }
         Checked::Failed(fault, lasted) => {
             let timed_out = *lasted >= observed.timings.missing_timeout || was_stalled(fault.reason());
-            not_ready(fault.is_stalled(timed_out), fault.reason(), fault.to_string())
+            after_deadline(not_ready(fault.is_stalled(timed_out), fault.reason(), fault.to_string()))
         }
         Checked::Read(reading) => match reading.readability.first_problem() {
             Some(message) => unreadable(message),

@@ -173,6 +173,9 @@ impl Prediction {
         } else {
             prediction.compatibility = verdicts::compatible(observed, plan);
         }
+        if prediction.expected == Expected::Incompatible {
+            prediction.compatibility += &earlier_version::note_on_rejection(observed);
+        }
         prediction
     }
 

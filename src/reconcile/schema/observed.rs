@@ -687,9 +687,17 @@ impl Observed {
         self.reading()?.earlier_match
     }
 
-    /// Whether the latest version is newer than the last applied one.
+    /// Whether another client has registered a version after the last applied one, with changes that the spec lacks.
     pub(crate) fn has_external_version(&self) -> bool {
-        matches!((self.latest(), &self.last_applied), (Some(latest), Some(applied)) if latest.version > applied.version)
+        let (Some(reading), Some(applied)) = (self.reading(), &self.last_applied) else { return false };
+        let is_newer = reading.latest.as_ref().is_some_and(|latest| latest.version > applied.version);
+        is_newer && !reading.lost.as_ref().is_some_and(Changes::is_empty)
+    }
+
+    /// Whether the resource has never had the latest version, so that `last_applied` is the accepted earlier one.
+    pub(crate) fn has_only_earlier_version(&self) -> bool {
+        let both = self.last_applied.as_ref().zip(self.provenance.accepted_earlier);
+        both.is_some_and(|(applied, accepted)| applied.version.number() == accepted.version)
     }
 
     /// Whether the spec differs from the last applied schema.

@@ -6,7 +6,7 @@ use test_support::harness::workspace::record;
 
 use crate::behaviour::consumers::reading;
 use crate::fixture::judge::engine;
-use crate::fixture::orders::{V1, WITH_COUPON};
+use crate::fixture::orders::{LIST, V1, WITH_COUPON};
 use crate::fixture::stage::{Stage, with_spec};
 
 fn registered() -> Value {
@@ -159,13 +159,81 @@ async fn references_resolve_to_the_reverted_version_and_followers_return() {
 }
 
 #[tokio::test]
+async fn latest_version_of_a_reverted_subject_is_the_one_in_git() {
+    let (stage, _fake) = confluent("revert-by-subject").await;
+    release(&stage, "status", &status_enum(&["PAID"]), 1).await;
+    release(&stage, "status", &status_enum(&["PAID", "REFUNDED"]), 2).await;
+    revert(&stage, "status", &status_enum(&["PAID"]), 1).await;
+
+    let references = json!([{"name": "Status", "subject": stage.subject("status"), "version": "latest"}]);
+    stage.apply_schema("orders", &record("Order", "status:Status"), json!({"references": references})).await;
+
+    assert_eq!(stage.until_version("orders", 1).await.object["status"]["references"][0]["version"], 1);
+    stage.end().await;
+}
+
+#[tokio::test]
+async fn reverted_follower_stays_where_it_is_while_its_shared_type_is_rejected() {
+    let (stage, _fake) = confluent("revert-follower-stays").await;
+    let references = json!([{"name": "Status", "schemaRef": {"name": "status"}, "follow": "Always"}]);
+    release(&stage, "status", &status_enum(&["PAID"]), 1).await;
+    let follower = json!({"readyWhen": "Registered", "references": references});
+    stage.apply_schema("orders", &record("Order", "status:Status"), follower).await;
+    stage.until_version("orders", 1).await;
+    release(&stage, "status", &status_enum(&["PAID", "REFUNDED"]), 2).await;
+    stage.until_version("orders", 2).await;
+    revert(&stage, "status", &status_enum(&["PAID"]), 1).await;
+    stage.until_schema_is("orders", "True", "EarlierVersion").await;
+
+    let rejected_edit = async || {
+        stage.apply_schema("status", &status_enum(&["OPEN"]), registered()).await;
+        stage.until_schema_is("orders", "False", "Progressing").await;
+    };
+    stage.as_one_apply(rejected_edit).await;
+
+    stage.until_schema_is("status", "False", "Incompatible").await;
+    assert_eq!(stage.until_decided("Schema", "orders").await.reason(), "EarlierVersion");
+    stage.end().await;
+}
+
+#[tokio::test]
+async fn earlier_version_that_lacks_a_new_rule_is_not_the_spec() {
+    let (stage, _fake) = confluent("revert-rule").await;
+    release(&stage, "status", &status_enum(&["PAID"]), 1).await;
+    release(&stage, "status", &status_enum(&["PAID", "REFUNDED"]), 2).await;
+    let rule = json!({"name": "encrypt", "kind": "TRANSFORM", "mode": "WRITEREAD", "type": "ENCRYPT"});
+
+    let fields = json!({"readyWhen": "Registered", "ruleSet": {"domainRules": [rule]}});
+    stage.apply_schema("status", &status_enum(&["PAID"]), fields).await;
+
+    assert_eq!(stage.until_decided("Schema", "status").await.reason(), "Incompatible");
+    stage.end().await;
+}
+
+#[tokio::test]
+async fn rejected_edit_does_not_let_a_new_resource_roll_its_subject_back() {
+    let (stage, _fake) = confluent("revert-never-backwards").await;
+    for text in [V1, WITH_COUPON] {
+        stage.registry.register(&stage.subject("orders"), "AVRO", text).await.ok();
+    }
+
+    let edit = record("Order", "id:int");
+    for (text, reason) in [(V1, "EarlierVersion"), (&edit, "OverwritesForeign"), (V1, "EarlierVersion")] {
+        stage.apply_schema("orders", text, json!({"readyWhen": "Registered", "driftPolicy": "Revert"})).await;
+        assert_eq!(stage.until_decided("Schema", "orders").await.reason(), reason);
+    }
+    assert_eq!(stage.writes().await, 0);
+    stage.end().await;
+}
+
+#[tokio::test]
 async fn shared_type_that_is_promoted_does_not_hide_the_earlier_version() {
     let (stage, _fake) = confluent("revert-promoted-type").await;
     let commit = |money: &str, symbols: &[&str]| {
         let status: Value = status_enum(symbols).parse().unwrap();
         let fields = json!([{"name": "total", "type": "Money"}, {"name": "status", "type": status}]);
         let order = json!({"type": "record", "name": "Order", "fields": fields}).to_string();
-        let references = json!({"references": [{"name": "Money", "schemaRef": {"name": "money"}}]});
+        let references = json!({"references": [{"name": "Money", "schemaRef": {"name": "money"}, "follow": "Always"}]});
         [stage.schema("money", &record("Money", money)), with_spec(stage.schema("orders", &order), references)]
             .map(|schema| with_spec(schema, registered()))
     };
@@ -179,6 +247,8 @@ async fn shared_type_that_is_promoted_does_not_hide_the_earlier_version() {
     stage.until_version("money", 3).await;
     let orders = stage.until_decided("Schema", "orders").await;
     assert_eq!(orders.object["status"]["earlierVersion"]["version"], 1, "{orders}");
+    stage.apply_schema("list", LIST, json!({"references": [{"name": "Order", "schemaRef": {"name": "orders"}}]})).await;
+    assert_eq!(stage.until_version("list", 1).await.object["status"]["references"][0]["version"], 1);
     stage.end().await;
 }
 

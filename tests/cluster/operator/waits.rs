@@ -10,7 +10,7 @@ use test_support::harness::{TIMEOUT, until};
 use super::config_maps;
 use crate::behaviour::consumers::{ORIGINAL, READS_USER_ID, RENAMED, hold_rename, order, reading};
 use crate::fixture::judge::engine;
-use crate::fixture::orders::{V1, WITH_CURRENCY};
+use crate::fixture::orders::{LIST, V1, WITH_CURRENCY};
 use crate::fixture::snapshot::Snapshot;
 use crate::fixture::stage::pods::pods_of;
 use crate::fixture::stage::{Stage, with_spec};
@@ -125,14 +125,36 @@ async fn changes_during_a_long_outage_are_stalled_and_then_applied() {
     fake.stop();
     stage.until_registry_is("default", "False", "RegistryUnavailable").await;
 
-    stage.apply_all(&[stage.config("orders", "FULL"), stage.schema("orders", V1)]).await;
+    let consumer = reading(&stage, "invoicing", "id:string", "Warn");
+    stage.apply_all(&[stage.config("orders", "FULL"), stage.schema("orders", V1), consumer]).await;
 
-    for kind in ["SubjectConfig", "Schema"] {
-        let overdue = stage.until(kind, "orders", "stalled", TIMEOUT, |found| found.is("Stalled")).await;
+    for (kind, name) in [("SubjectConfig", "orders"), ("Schema", "orders"), ("SchemaConsumer", "invoicing")] {
+        let overdue = stage.until(kind, name, "stalled", TIMEOUT, |found| found.is("Stalled")).await;
         assert!(overdue.reason() == "RegistryUnavailable" && overdue.is("DeadlineExceeded"), "{overdue}");
     }
     fake.restart().await;
     stage.until_version("orders", 1).await;
     stage.until_config_is("orders", "True", "InSync").await;
+    stage.until_consumer_is("invoicing", "True", "Readable").await;
+    stage.end().await;
+}
+
+#[tokio::test]
+async fn deadline_of_a_shared_type_does_not_release_the_edit_of_its_user() {
+    let (stage, _fake) = Stage::with_fake("wait-overdue-type", Flavour::Confluent).await;
+    stage.register("orders", &order(ORIGINAL), 1).await;
+    stage.create_pod("failing", "invoicing", "1").await;
+    stage.apply(&with_spec(reading(&stage, "invoicing", RENAMED, "Block"), pods_of("invoicing", "1", 0))).await;
+    stage.until_consumer_is("invoicing", "True", "Readable").await;
+    stage.set_timings(|timings| timings.wait_deadline = Duration::ZERO);
+    stage.apply(&stage.schema("orders", &order(RENAMED))).await;
+    stage.until("Schema", "orders", "overdue", TIMEOUT, |orders| orders.is("DeadlineExceeded")).await;
+
+    let references = json!([{"name": "Order", "subject": stage.subject("orders"), "version": "latest"}]);
+    stage.apply_schema("list", LIST, json!({"references": references})).await;
+
+    assert_eq!(stage.until_decided("Schema", "list").await.reason(), "DependencyNotReady");
+    stage.make_pod_ready("failing").await;
+    assert_eq!(stage.until_version("list", 1).await.object["status"]["references"][0]["version"], 2);
     stage.end().await;
 }

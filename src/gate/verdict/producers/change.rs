@@ -8,7 +8,7 @@
 use serde_json::Value;
 
 use super::files::declared_settings;
-use crate::api::{AdviceStatus, SchemaSpec, SchemaType};
+use crate::api::{AdviceStatus, Follow, SchemaReference, SchemaSpec, SchemaType};
 use crate::reconcile::producer::java_strings::{change_of_java_strings, has_java_strings};
 use crate::reconcile::producer::obstacle::Obstacle;
 use crate::reconcile::producer::running_builds::{
@@ -151,8 +151,10 @@ impl<'a> Change<'a> {
 
     /// Warns of each unpinned reference whose target changes. Only for a Schema that gets no new version itself.
     pub fn references_left_behind(&self) -> Vec<AdviceStatus> {
+        let stays =
+            |reference: &&SchemaReference| pinned_version(reference).is_none() && reference.follow != Follow::Always;
         let mut all = Vec::new();
-        for reference in self.new.spec.references.iter().filter(|reference| pinned_version(reference).is_none()) {
+        for reference in self.new.spec.references.iter().filter(stays) {
             let target = |side: &Side<'a>| side.snapshot.references.iter().find(|named| named.name == reference.name);
             if let (Some(old), Some(new)) = (target(&self.old), target(&self.new))
                 && !is_same_stored_schema(&old.stored, &new.stored)

@@ -1,5 +1,6 @@
 //! Reads what the planner needs to know about a spec that is an earlier version of its subject. Reads only.
 
+use super::equality::{Baseline, compare_contract, is_lookup_reliable};
 use crate::api::EarlierVersion;
 use crate::reconcile::Result;
 use crate::reconcile::consumer::source::Source;
@@ -8,17 +9,27 @@ use crate::reconcile::history::{self, Texts};
 use crate::reconcile::schema::Target;
 use crate::reconcile::schema::observed::EarlierMatch;
 use crate::registry::Stored;
+use crate::schema::order::has_same_order;
 use crate::schema::{CanonicalForm, Version};
 
-/// Describes `version`, which has the spec's content. None if it has just been deleted.
+/// Describes a version that seems to be the spec. None unless the spec's producers may write its id.
 pub async fn describe(
-    target: &Target,
+    baseline: &Baseline<'_>,
     version: Version,
     latest: &Stored,
     texts: &mut Texts,
 ) -> Result<Option<EarlierMatch>> {
+    let target = baseline.target;
     let connection = &target.session.connection;
     let Some(earlier) = history::stored(connection, &target.subject, version, texts).await? else { return Ok(None) };
+    // The registry's lookup may ignore the format, the references and the order, and the search tolerates missing rules.
+    let is_spec = (is_lookup_reliable(target, &earlier) || has_same_content(target, &earlier).await?)
+        && has_same_order(earlier.schema_type, &earlier.text, &target.candidate.text)
+        && compare_contract(baseline, version).await?.holds();
+    if !is_spec {
+        return Ok(None);
+    }
+
     let is_readable_by_latest = match (source(target, latest).await?, source(target, &earlier).await?) {
         (Some(reader), Some(writer)) => {
             target.session.blocking(move || reader.reads_data_of(&writer)).await == Some(true)

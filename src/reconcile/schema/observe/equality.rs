@@ -10,7 +10,7 @@ use crate::api::{Adoption, DriftPolicy};
 use crate::reconcile::Result;
 use crate::reconcile::history::references::{self, borrowed};
 use crate::reconcile::schema::contract::{self, Difference, Entry};
-use crate::reconcile::schema::{Applied, Observed, Target, form_in};
+use crate::reconcile::schema::{Applied, Observed, Target, form_in, references_of, with_references};
 use crate::registry::Stored;
 use crate::registry::contract::Contract;
 use crate::registry::features::Contracts;
@@ -99,6 +99,13 @@ pub async fn is_same_schema(
     let ours = linked(target, ours.clone(), stored).await?;
     let theirs = linked(target, theirs.clone(), stored).await?;
     Ok(ours == theirs)
+}
+
+/// Whether to trust a match from the registry's lookup, which may ignore the format or the references.
+pub fn is_lookup_reliable(target: &Target, stored: &Stored) -> bool {
+    let registered = with_references((*target.form).clone(), &target.subject, &references_of(stored));
+    stored.schema_type == target.candidate.schema_type
+        && (target.references.is_empty() || registered.references() == target.form.references())
 }
 
 /// A form with its imported names resolved among the references of `stored`. Unreadable references resolve nothing.

@@ -54,7 +54,9 @@ pub async fn observe(
     let spec = &schema.spec;
     let generation = schema.metadata.generation.unwrap_or_default();
     let SchemaText { text, config_map_version, mut error } = read_text(schema, env).await;
+    let earlier_digest = state.own.text_digest;
     let form = form_of(spec, &text, generation, env, state).await;
+    let has_seen_edit = earlier_digest != [0; 32] && earlier_digest != state.own.text_digest;
     let generation_age = state.generation_age(generation, before.observed_generation, Instant::now());
     let age = if env.run.watches_resources { generation_age } else { None };
 
@@ -117,9 +119,10 @@ pub async fn observe(
     let mut followed_edit = None;
     if valid_spec.is_some() && env.run.stores_statuses {
         let is_applied = last_applied.as_ref().map(|applied| &applied.fingerprint) == fingerprint.as_ref().ok();
-        has_unreported_text = !is_edited
-            && config_map_version != before.config_map_version
-            && describes_other_text(before, is_applied, fingerprint.as_ref().ok());
+        // The fingerprint of a text that is not applied is only an estimate until its references are resolved.
+        let is_new_text = if before.candidate.is_some() { has_seen_edit } else { !is_applied };
+        has_unreported_text =
+            is_new_text && !is_edited && has_result_for_other_content(before, config_map_version.as_ref());
         // An edit of its own waits for the references anyway.
         if is_applied || (provenance.accepted_earlier.is_some() && !is_edited) {
             followed_edit = referents::followed_edit(schema, &declared, env);
@@ -189,16 +192,10 @@ pub async fn observe(
     (observed, valid_spec)
 }
 
-/// Whether a status has a final result for another text than the one with this fingerprint.
-fn describes_other_text(status: &SchemaStatus, is_applied: bool, fingerprint: Option<&Fingerprint>) -> bool {
-    let is_same_text = match &status.candidate {
-        Some(candidate) => fingerprint.is_some_and(|fingerprint| fingerprint.as_str() == candidate),
-        None => is_applied,
-    };
-    // Older CRDs drop `configMapVersion`.
-    let is_final =
-        status.config_map_version.is_some() && find_condition(&status.conditions, condition::RECONCILING).is_none();
-    is_final && !is_same_text
+/// Whether a status has a final result for another resourceVersion of the ConfigMap. Older CRDs drop that field.
+fn has_result_for_other_content(status: &SchemaStatus, config_map_version: Option<&String>) -> bool {
+    let is_outdated = status.config_map_version.as_ref().is_some_and(|reported| Some(reported) != config_map_version);
+    is_outdated && find_condition(&status.conditions, condition::RECONCILING).is_none()
 }
 
 /// Returns the installation's advice on finalizers, if the deletion policy needs one.

@@ -6,6 +6,7 @@
 //! new version.
 
 use crate::api::{Follow, ReadyWhen, Reason, RegistryRef, Schema, SchemaReference, condition, find_condition};
+use crate::reconcile::common::deadline::is_waiting;
 use crate::reconcile::index::dependencies::config_map_of;
 use crate::reconcile::schema::references::{Available, Declared, find_path, pinned_version};
 use crate::reconcile::schema::report::consumers::is_held;
@@ -33,7 +34,8 @@ pub fn declared(schema: &Schema, subject: &Subject, env: &Env) -> Result<Vec<Dec
             available,
             lookup_version,
             // Without `readyWhen`, the return to its own earlier version would stall this Schema.
-            follows_revert: schema.spec.ready_when == Some(ReadyWhen::Registered) && is_reverted(&key, reference, env),
+            follows_revert: schema.spec.ready_when == Some(ReadyWhen::Registered)
+                && is_reverted(schema, reference, env),
         });
     }
     Ok(all)
@@ -78,12 +80,11 @@ fn lookup_version(from: &ObjectKey, reference: &SchemaReference, env: &Env) -> O
     env.with_schema(&key, |target| target.status.as_ref()?.lookup_version)?
 }
 
-/// Whether a `schemaRef` names a Schema that is at an earlier version.
-fn is_reverted(from: &ObjectKey, reference: &SchemaReference, env: &Env) -> bool {
-    let Some(target) = &reference.schema_ref else { return false };
-    let has_earlier_version =
-        |target: &Schema| target.status.as_ref().is_some_and(|status| status.earlier_version.is_some());
-    env.with_schema(&from.sibling(&target.name), has_earlier_version) == Some(true)
+/// Whether a reference leads to a Schema that is at an earlier version.
+fn is_reverted(from: &Schema, reference: &SchemaReference, env: &Env) -> bool {
+    let Some(name) = owner(from, reference, env) else { return false };
+    let earlier_version = |target: &Schema| target.status.as_ref()?.earlier_version;
+    env.with_schema(&key_of(from).sibling(&name), earlier_version).flatten().is_some()
 }
 
 /// Returns the state of a reference that names a subject. `latest` waits for a Schema that is about to register a
@@ -96,7 +97,12 @@ fn state_by_subject(from: &Schema, reference: &SchemaReference, env: &Env) -> Av
     let Some(owner_name) = owner(from, reference, env) else { return Available::Unknown };
     let owner_key = key.sibling(&owner_name);
     let owner_state = env.with_schema(&owner_key, |owner| state_from_status(owner, env));
-    let Some(pending @ Available::Pending { .. }) = owner_state else { return Available::Unknown };
+    let pending = match owner_state {
+        Some(pending @ Available::Pending { .. }) => pending,
+        // The registry's latest version was reverted in git.
+        Some(earlier @ Available::Current(_)) if is_reverted(from, reference, env) => return earlier,
+        _ => return Available::Unknown,
+    };
 
     // Two Schemas that depend on each other would wait forever.
     let path_back = find_schema_path(&owner_key, env, |schema| dependencies(schema, env), |name| name == key.name);
@@ -202,7 +208,7 @@ fn own_state(target: &Schema, env: &Env) -> Available {
     let has_new_text = version.is_some()
         && config_map_of(target).is_some_and(|key| !env.resources.is_config_map_current(&key, version));
     let is_outdated = has_new_text || status.observed_generation != target.metadata.generation;
-    let is_reconciling = find_condition(&status.conditions, condition::RECONCILING).is_some();
+    let is_reconciling = is_waiting(&status.conditions);
     if (is_outdated || is_reconciling) && ready.reason != Reason::Paused.as_str() {
         return Available::Pending { schema };
     }
@@ -249,6 +255,10 @@ fn is_reference_behind(schema: &Schema, reference: &SchemaReference, env: &Env) 
     };
 
     let Some(status) = &schema.status else { return false };
+    // The references in status are those of the reverted version.
+    if has_reason(&status.conditions, Reason::EarlierVersion) {
+        return false;
+    }
     let same_text = lookup_version(&key, reference, env);
     let is_behind = |used: i64| used < current && Some(used) != same_text;
     status.references.iter().any(|used| used.name == reference.name && is_behind(used.version))

@@ -130,10 +130,11 @@ async fn choose_versions(
     }
 
     // The registered references, if the schema itself has not changed.
-    let mut unchanged = if is_pending { adoptable(target, declared).await? } else { Some(applied.to_vec()) };
-    let is_adopting = is_pending && unchanged.is_some();
+    let mut unchanged = of_accepted_version(observed, target, declared).await?;
+    let mut is_adopting = false;
     if unchanged.is_none() {
-        unchanged = of_accepted_version(observed, target, declared).await?;
+        unchanged = if is_pending { adoptable(target, declared).await? } else { Some(applied.to_vec()) };
+        is_adopting = is_pending && unchanged.is_some();
     }
     let registered = unchanged.as_deref().unwrap_or_default();
     let versions = choose(declared, unchanged.as_deref())?;

@@ -7,7 +7,7 @@
 
 use tokio::time::Instant;
 
-use super::equality::{self, Baseline, ContractMatch};
+use super::equality::{self, Baseline, ContractMatch, is_lookup_reliable};
 use super::review::{Review, review};
 use super::{earlier, identify, migrate, spelling, type_clash};
 use crate::api::{Adoption, Level, Management, Mode, Reason, VerdictChoice};
@@ -17,9 +17,7 @@ use crate::reconcile::producer::java_strings::has_java_strings;
 use crate::reconcile::schema::observed::{Latest, Sameness, SubjectSnapshot};
 use crate::reconcile::schema::state::Found;
 use crate::reconcile::schema::update::SubjectRead;
-use crate::reconcile::schema::{
-    Applied, Observed, SchemaState, Target, Update, evaluate, form_in, references_of, with_references,
-};
+use crate::reconcile::schema::{Applied, Observed, SchemaState, Target, Update, evaluate, form_in};
 use crate::registry::{LevelInForce, LevelSource, Placement, Stored};
 use crate::schema::spelling::is_spelled_alike;
 use crate::schema::{CanonicalForm, Fingerprint, Version};
@@ -58,7 +56,7 @@ pub async fn read(
         if baseline.is_pending()
             && let Some(version) = located.older.spec.or(located.older.content)
         {
-            earlier_match = earlier::describe(target, version, stored, &mut state.texts).await?;
+            earlier_match = earlier::describe(&baseline, version, stored, &mut state.texts).await?;
         }
         // For a new resource, an older version that differs only in its contract counts as the spec, so stale YAML is
         // not registered again.
@@ -350,13 +348,6 @@ async fn find_older(
         found = Found { schema: in_history.schema.or(found.schema), ..in_history };
     }
     Ok(found)
-}
-
-/// Whether to trust a match from the registry's lookup, which may ignore the format or the references.
-fn is_lookup_reliable(target: &Target, stored: &Stored) -> bool {
-    let registered = with_references((*target.form).clone(), &target.subject, &references_of(stored));
-    stored.schema_type == target.candidate.schema_type
-        && (target.references.is_empty() || registered.references() == target.form.references())
 }
 
 /// The effective level; None if the account may not read it.

@@ -48,8 +48,10 @@ pub fn offer(observed: &Observed) -> &'static str {
 }
 
 /// The end of the message about a change that the level rejects.
-pub fn note_on_rejection(observed: &Observed, Names { latest, .. }: &Names) -> String {
-    let is_own_latest = observed.last_applied.is_some() && !observed.has_external_version();
+pub fn note_on_rejection(observed: &Observed) -> String {
+    let latest = Names::of(observed).latest;
+    let is_own_latest =
+        observed.last_applied.is_some() && !observed.has_only_earlier_version() && !observed.has_external_version();
     if observed.provenance.accepted_earlier.is_some() && is_own_latest {
         return format!("; version {latest} was reverted in git, but is still the latest, and its data may exist");
     }

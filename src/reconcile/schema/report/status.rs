@@ -10,8 +10,8 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::Condition;
 use super::compatibility::{MAX_VIOLATIONS, compatibility};
 use super::{advice, consumers, messages, policies, verdicts};
 use crate::api::{
-    BrokenDependent, CompatibilityStatus, ConsumersStatus, LastApplied, Management, OverrideStatus, Reason, Schema,
-    SchemaStatus, condition, find_condition,
+    BrokenDependent, CompatibilityStatus, ConsumersStatus, DriftPolicy, LastApplied, Management, OverrideStatus,
+    Reason, Schema, SchemaStatus, condition, find_condition,
 };
 use crate::reconcile::common::deadline;
 use crate::reconcile::schema::observed::{Provenance, SubjectSnapshot};
@@ -224,6 +224,9 @@ fn last_applied(observed: &Observed, plan: &Plan) -> Option<Applied> {
         (Some(latest), Ok(fingerprint)) if is_confirmed && latest.is_spec() => {
             Some(latest.applied(fingerprint.clone()))
         }
+        // A resource that was created at an earlier version only compares its edits with that one. As a record, it
+        // would let `driftPolicy: Revert` move the subject backwards.
+        _ if !matches!(plan, Plan::InSync(_)) && observed.has_only_earlier_version() => None,
         _ => observed.last_applied.clone(),
     }
 }
@@ -375,7 +378,9 @@ pub fn verdict(observed: &Observed, plan: &Plan) -> Verdict {
         _ => (Truth::Unknown, reason),
     };
     let drifted = match plan {
-        Plan::InSync(InSync::EarlierVersion) => observed.has_external_version(),
+        Plan::InSync(InSync::EarlierVersion) => {
+            observed.has_external_version() && observed.spec.drift_policy != DriftPolicy::Ignore
+        }
         _ => matches!(plan, Plan::Blocked(Blocked::Drifted { .. }) | Plan::InSync(InSync::Drifted(_))),
     };
     let verdict = Verdict {

@@ -11,6 +11,7 @@ mod output;
 mod policies;
 mod predicted;
 mod requests;
+mod reverts;
 mod skipped_runs;
 mod writes;
 

@@ -1,0 +1,39 @@
+//! With `readyWhen: Registered`, `check --registry` knows a reverted version from another client's.
+
+use test_support::fake::Flavour;
+
+use super::{A, B, Setting};
+
+/// B was registered and reverted, and a rejected commit came in between. The registry cannot promote A.
+async fn reverted() -> Setting {
+    let setting = Setting::on(Flavour::Karapace).await;
+    setting.workspace.write("registrar.yaml", "include: [schemas]\ncompatibility: BACKWARD\nreadyWhen: Registered\n");
+    for (fields, flags, code, output) in [
+        (A, "--new-registry", 0, "registered"),
+        (B, "", 0, "registered"),
+        ("id:int", "", 1, "not BACKWARD"),
+        (A, "", 0, "unchanged: version 1, id 1"),
+    ] {
+        setting.commit_orders(fields);
+        setting.apply(flags, code, output).await;
+    }
+    setting
+}
+
+#[rstest::rstest]
+#[case::compatible("id:string c:int=0", 0, "would register")]
+#[case::breaks_the_reverted_version(r#"id:string b:string="""#, 1, "version 2 was reverted in git")]
+#[tokio::test]
+async fn edit_after_a_revert_is_judged_against_the_reverted_version(
+    #[case] fields: &str,
+    #[case] code: i32,
+    #[case] expected: &str,
+) {
+    let setting = reverted().await;
+
+    setting.commit_orders(fields);
+
+    let check = format!("check --against-git HEAD~1 --registry {}", setting.fake.url());
+    setting.workspace.expect(&check, code, expected).await;
+    setting.apply("", code, "").await;
+}
