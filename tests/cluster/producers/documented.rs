@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use serde_json::{Value, json};
 use test_support::ROOT;
 use test_support::harness::workspace::{Workspace, record};
+use test_support::harness::{programs, tools};
 
 use super::project::{LOOK_UP, NORMALIZE, OWN_ID, Project, with_project};
 use super::recording::{Build, Client};
@@ -22,6 +23,12 @@ async fn every_example_produces() {
         let directory = file.parent().unwrap();
         let text = if file.ends_with("registrar.yaml") || file.ends_with("compose.yaml") {
             Workspace::new().pipe(&format!("generate {}/schemas", directory.display()), "").await.ok()
+        } else if file.ends_with("Chart.yaml") {
+            let mut helm = std::process::Command::new(programs::helm());
+            helm.arg("template").arg(directory);
+            tools::run("helm", helm, "").await.ok()
+        } else if directory.ends_with("templates") {
+            continue;
         } else {
             std::fs::read_to_string(&file).unwrap()
         };
