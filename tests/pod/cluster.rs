@@ -29,7 +29,7 @@ impl Cluster {
         assert!(is_allowed, "these tests delete resources in the whole cluster; run them with `make test-pod`");
         let kubeconfig = std::env::var_os("KUBECONFIG").expect("set KUBECONFIG to the disposable cluster's file");
         let loader = std::env::var("LOAD_IMAGE").expect("set LOAD_IMAGE, such as to `kind load image-archive`");
-        for image in images::servers().into_iter().chain([dist_file("-image.tar")]) {
+        for image in images::servers().into_iter().chain(images::producers()).chain([dist_file("-image.tar")]) {
             let mut load = Command::new("sh");
             load.arg("-c").arg(format!("{loader} \"$0\"")).arg(image);
             tools::run("sh", load, "").await.ok();

@@ -1,21 +1,13 @@
 //! The example chart of a consuming application, with the example Schemas that it reads.
 
-use std::process::Command;
-
 use serde_json::{Value, json};
 use test_support::harness::workspace::{manifest, record};
 use test_support::harness::{chart, tools};
 
 use crate::cluster::Cluster;
-use crate::source;
+use crate::copy_of;
 
-async fn copy_of_chart() -> tempfile::TempDir {
-    let chart = tempfile::tempdir().expect("a temporary folder");
-    let mut copy = Command::new("cp");
-    copy.arg("-R").arg(source("examples/consumers/invoicing/.")).arg(chart.path());
-    tools::run("cp", copy, "").await.ok();
-    chart
-}
+const CHART: &str = "examples/consumers/invoicing";
 
 #[tokio::test]
 async fn chart_installs_as_shipped_and_its_job_names_only_the_broken_consumer() {
@@ -24,7 +16,7 @@ async fn chart_installs_as_shipped_and_its_job_names_only_the_broken_consumer() 
     let team = cluster.team("billing").await;
     team.apply(include_str!("../../examples/orders-value.yaml")).await;
     team.apply(include_str!("../../examples/payments-value.yaml")).await;
-    let chart = copy_of_chart().await;
+    let chart = copy_of(CHART).await;
     let roll_out = async |flag: &str| {
         let path = chart.path().to_str().expect("the path is text");
         let arguments = ["upgrade", "--install", "invoicing", path, "--namespace", team.name, "--timeout=150s", flag];
@@ -52,7 +44,7 @@ async fn rename_is_held_through_a_failed_rollout_and_released_by_a_good_one() {
     let signup = |field: &str| record("Signup", &format!(r#"id:string {field}:string="""#));
     team.apply(manifest("signups-value", "", &signup("user_id"))).await;
     team.until_ready(SCHEMA).await;
-    let copy = copy_of_chart().await;
+    let copy = copy_of(CHART).await;
     let write = |file: &str, text: &str| std::fs::write(copy.path().join(file), text).expect("the copy is writable");
     let upgrade = async |flags: &[&str]| {
         let values = "--set=reads.orders.subject=signups-value,reads.payments=null,minReadySeconds=5";

@@ -13,12 +13,25 @@ mod dist;
 mod images;
 mod install;
 mod node;
+mod producer_chart;
 
 use std::path::{Path, PathBuf};
+use std::process::Command;
+
+use test_support::harness::tools;
 
 /// The path of a file in the repository.
 fn source(path: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join(path)
+}
+
+/// An editable copy of a folder of the repository.
+async fn copy_of(folder: &str) -> tempfile::TempDir {
+    let target = tempfile::tempdir().expect("a temporary folder");
+    let mut copy = Command::new("cp");
+    copy.arg("-R").arg(source(folder).join(".")).arg(target.path());
+    tools::run("cp", copy, "").await.ok();
+    target
 }
 
 /// The file that `make dist` wrote whose name has this ending.
