@@ -72,7 +72,7 @@ impl Row {
         let settings: Vec<_> = match self.client {
             // No file shows these two clients, so their settings are those of the guide.
             Client::Connect => vec![LOOK_UP, OWN_ID],
-            Client::AnnotatedPojo => vec![LOOK_UP],
+            Client::AnnotatedPojo => vec![LOOK_UP, "json.default.property.inclusion=NON_NULL"],
             _ => [LOOK_UP]
                 .into_iter()
                 .chain(lines.take_while(|line| line.contains('=') && !line.contains(' ')))

@@ -17,6 +17,8 @@ use crate::schema::protobuf::is_built_in_file;
 const LOOK_UP: &str = "auto.register.schemas=false";
 const NORMALIZE: &str = "normalize.schemas=true";
 const REMOVE_JAVA_STRINGS: &str = "avro.remove.java.properties=true";
+/// Otherwise Java writes an unset field as `null`, which its schema forbids.
+const OMIT_NULLS: &str = "json.default.property.inclusion=NON_NULL";
 const STRATEGY: &str = "value.subject.name.strategy=io.confluent.kafka.serializers.subject.";
 
 #[derive(Default)]
@@ -129,7 +131,7 @@ fn settings_for(
         SchemaType::Protobuf => ("Protobuf", vec![LOOK_UP, NORMALIZE]),
         // A class without `@Schema` sends a schema that is derived from its fields, which no lookup finds.
         SchemaType::Json => {
-            ("JSON Schema", vec![LOOK_UP, "use.latest.version=true", "latest.compatibility.strict=false"])
+            ("JSON Schema", vec![LOOK_UP, "use.latest.version=true", "latest.compatibility.strict=false", OMIT_NULLS])
         }
         SchemaType::Avro if text.starts_with('[') => {
             ("A union, where ID is the id that apply prints for the build's commit", vec![LOOK_UP, "use.schema.id=ID"])
