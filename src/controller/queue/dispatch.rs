@@ -123,8 +123,9 @@ async fn controller<K: Kind>(context: Arc<Context>, input: Inputs<K>, mut stop: 
     let synced = input.synced;
     let stream = watch_kind(events.boxed(), input.writer, move |event| on_event(&event_context, event, &synced));
 
-    // Status writes must not trigger a reconcile.
-    let relevant = predicates::generation.combine(predicates::annotations);
+    // Status writes must not trigger a reconcile. `kubectl replace` drops the finalizer without a new generation.
+    let lost_finalizer = |object: &Guarded<K>| Some(u64::from(object.0.as_ref().is_ok_and(K::has_lost_finalizer)));
+    let relevant = predicates::generation.combine(predicates::annotations).combine(lost_finalizer);
     let stream = stream.predicate_filter(relevant, PredicateConfig::default());
 
     let lanes = Arc::new(Lanes::default());

@@ -14,9 +14,10 @@ use serde::de::DeserializeOwned;
 
 use super::triggers::Queue;
 use super::{consumer_triggers, watches};
-use crate::api::{SchemaRegistry, SubjectConfig};
+use crate::api::{ConfigDeletionPolicy, DeletionPolicy, SchemaRegistry, SubjectConfig};
 use crate::controller::cache::stores::Stores;
 use crate::controller::context::Context;
+use crate::controller::report::finalizer;
 use crate::controller::{consumer, schema, schema_registry, subject_config};
 use crate::reconcile::consumer::owner;
 use crate::reconcile::schema::report::status::is_converged;
@@ -36,6 +37,11 @@ pub trait Kind:
 {
     /// Returns what selects the object's lane. None if the kind's reconciles are not limited.
     fn scheduling(&self) -> Option<Scheduling>;
+
+    /// Whether the finalizer is missing although the current spec, which needs it, has been reconciled.
+    fn has_lost_finalizer(&self) -> bool {
+        false
+    }
 
     fn cache_and_queue(context: &Context) -> (&Stores<Self>, &Queue);
 
@@ -69,6 +75,11 @@ impl Kind for SubjectConfig {
         Some(Scheduling { registry, is_converged: readiness::is_converged(self) })
     }
 
+    fn has_lost_finalizer(&self) -> bool {
+        let observed = self.status.as_ref().and_then(|status| status.observed_generation);
+        self.spec.deletion_policy == Some(ConfigDeletionPolicy::Reset) && finalizer::is_missing_at(self, observed)
+    }
+
     fn cache_and_queue(context: &Context) -> (&Stores<Self>, &Queue) {
         (&context.cluster.configs, &context.queues.configs)
     }
@@ -86,6 +97,12 @@ impl Kind for CachedSchema {
     fn scheduling(&self) -> Option<Scheduling> {
         let registry = key_of(self).registry(&self.spec.registry_ref);
         Some(Scheduling { registry, is_converged: is_converged(self) })
+    }
+
+    fn has_lost_finalizer(&self) -> bool {
+        let observed = self.status.as_ref().and_then(|status| status.observed_generation);
+        self.spec.deletion_policy.unwrap_or_default() != DeletionPolicy::Retain
+            && finalizer::is_missing_at(self, observed)
     }
 
     fn cache_and_queue(context: &Context) -> (&Stores<Self>, &Queue) {

@@ -53,6 +53,11 @@ pub fn is_present(object: &impl ResourceExt) -> bool {
     object.finalizers().iter().any(|name| name == FINALIZER)
 }
 
+/// Whether the finalizer is absent from an object whose current generation is the `observed` one.
+pub fn is_missing_at(object: &impl ResourceExt, observed: Option<i64>) -> bool {
+    observed == object.meta().generation && !is_present(object)
+}
+
 /// Adds or removes the finalizer. Returns false if that has to be retried.
 pub async fn set<K: Finalized>(object: &K, is_wanted: bool, context: &Context) -> bool {
     if is_present(object) == is_wanted {
