@@ -14,6 +14,7 @@ use super::producers::is_referenced;
 use super::{deployment, details, levels};
 use crate::api::{DeletionPolicy, Level, LevelEntry};
 use crate::gate::report::{Action, Diagnostic, Entry, Report};
+use crate::reconcile::common::force::ForceMark;
 use crate::reconcile::producer::running_builds::is_import_path;
 use crate::repository::codes;
 use crate::repository::formats::variables;
@@ -180,26 +181,34 @@ pub fn add_setting_warnings(resource: &Resource, in_base: &Resource, entry: &mut
     }
 }
 
-/// Warns of each destructive deletion policy that Flux's `force` could trigger.
+/// Warns of each destructive deletion policy that a forced update by Flux or Argo CD could trigger.
 ///
-/// With `force`, Flux deletes a resource whose edit the API server rejects, so a typo is enough. Any Kustomization in
+/// With force, both delete a resource whose edit the API server rejects, so a typo is enough. Any Kustomization in
 /// `kustomizations` is assumed to apply any resource.
 pub fn warn_of_forced_deletions(kustomizations: &[Rc<Resource>], checked: &mut CheckedResources) {
-    let kustomization = kustomizations.iter().find(|resource| flux::forces_all(&resource.document));
+    let forcing = kustomizations.iter().filter(|resource| flux::forces_all(&resource.document));
+    let kustomization = forcing.min_by_key(|resource| !flux::forces_without_a_mark(&resource.document));
     for (resource, entry) in checked {
         // Read the raw document, because a resource with such a typo cannot be decoded.
         let document = &resource.document;
         let field = "/spec/deletionPolicy";
         let policy @ ("SoftDelete" | "HardDelete" | "Reset") = document.text(field) else { continue };
-        let cause = if flux::is_forced(&document.value["metadata"]) {
-            "its metadata".to_owned()
-        } else if let Some(kustomization) = kustomization {
-            format!("Kustomization {:?} in {}", kustomization.key.name, kustomization.document.file_name())
+        let (cause, tool, is_marked) = if let Some(mark) = ForceMark::find(&document.value["metadata"]) {
+            ("its metadata".to_owned(), mark.tool(), true)
+        } else if let Some(Resource { key, document, .. }) = kustomization.map(Rc::as_ref) {
+            let cause = format!("Kustomization {:?} in {}", key.name, document.file_name());
+            (cause, ForceMark::Flux.tool(), !flux::forces_without_a_mark(document))
         } else {
             continue;
         };
+        // The operator keeps the subject of a marked Schema, but the object that the marking commit replaces has no mark.
+        let effect = if is_marked && document.text("/kind") == "Schema" {
+            format!("{policy} can run in the sync that first enables force, and is skipped after it")
+        } else {
+            format!("that runs {policy}")
+        };
         let message = format!(
-            "{cause} enables force, so an invalid edit would make Flux delete this resource and run {policy}; disable force, or set deletionPolicy: Retain"
+            "{cause} enables force, so {tool} may delete and recreate this resource to update it; {effect}; disable force, or first set deletionPolicy: Retain"
         );
         entry.warn(codes::FORCED_DELETION, message, document.locate_field(field));
     }

@@ -3,6 +3,7 @@
 pub mod conditions;
 pub mod deadline;
 pub mod deletion;
+pub(crate) mod force;
 pub mod input_error;
 pub mod messages;
 pub mod missing_registry;

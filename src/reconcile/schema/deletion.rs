@@ -3,6 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use serde_json::json;
 use tokio::time::Instant;
 
 use super::state::Delete;
@@ -11,6 +12,7 @@ use crate::api::{DeletionPolicy, LastApplied, Reason, Schema};
 use crate::ids::account::Served;
 use crate::ids::known::in_status;
 use crate::reconcile::common::deletion::{Obstacle, open_as_owner};
+use crate::reconcile::common::force::ForceMark;
 use crate::reconcile::common::messages::versions;
 use crate::reconcile::connection::id_check::read;
 use crate::reconcile::consumer::fault::hidden_consumers;
@@ -123,6 +125,12 @@ pub async fn drive(schema: &Schema, env: &Arc<Env>, state: &mut ObjectState<Sche
     let (Some(applied), Some(subject)) = (applied, subject_of(schema)) else {
         return Err(Obstacle::Keep("this resource has no record of registering or adopting it".into()));
     };
+    if let Some(mark) = ForceMark::find(&json!(schema.metadata)) {
+        return Err(Obstacle::Keep(format!(
+            "this Schema has {mark}, so {} may only be recreating it; to delete the subject, apply the Schema without that setting, and delete it again",
+            mark.tool()
+        )));
+    }
     let (session, mut writer, _guard) = open_as_owner(env, schema, &subject, state.deleting_since).await?;
     let mut sent = Vec::new();
     loop {

@@ -27,6 +27,7 @@ mod rbac;
 mod recorded_holds;
 mod redpanda;
 mod referrers;
+mod replaced_objects;
 mod replicas;
 mod reported_levels;
 mod request_counts;

@@ -1,4 +1,4 @@
-//! `check` warns when Flux's `force` could run a deletion policy.
+//! `check` warns when a forced update by Flux or Argo CD could run a deletion policy.
 
 use rstest::rstest;
 use test_support::harness::workspace::manifest;
@@ -7,6 +7,7 @@ use crate::cli::repository::{CHECK, GOOD, avro, committed};
 
 const FLUX: &str = "kustomize.toolkit.fluxcd.io/v1";
 const LABEL: &str = "labels: {kustomize.toolkit.fluxcd.io/force: enabled}";
+const ARGO_CD: &str = "annotations: {argocd.argoproj.io/sync-options: 'Force=true,Replace=true'}";
 const WARNING: &str = "a.yaml:5:3: warning[ForcedDeletion]";
 
 fn kustomization(version: &str, spec: &str) -> String {
@@ -41,6 +42,9 @@ async fn a_deletion_policy_under_a_forcing_kustomization_is_a_warning(
 #[case::label(LABEL, true)]
 #[case::annotation_in_any_case("annotations: {kustomize.toolkit.fluxcd.io/force: Enabled}", true)]
 #[case::disabled("annotations: {kustomize.toolkit.fluxcd.io/force: disabled}", false)]
+#[case::argo_cd(ARGO_CD, true)]
+#[case::argo_cd_force_alone("annotations: {argocd.argoproj.io/sync-options: Force=true}", true)]
+#[case::argo_cd_replace_alone("annotations: {argocd.argoproj.io/sync-options: Replace=true}", false)]
 #[tokio::test]
 async fn a_deletion_policy_beside_the_force_key_is_a_warning(#[case] metadata: &str, #[case] warns: bool) {
     let config = format!(
@@ -48,4 +52,21 @@ async fn a_deletion_policy_beside_the_force_key_is_a_warning(#[case] metadata: &
     );
     let output = committed(&[("a.yaml", &config)]).expect("check", 0, "").await;
     assert_eq!(output.contains(WARNING), warns, "{output}");
+}
+
+#[rstest]
+#[case::argo_cd(ARGO_CD, "", "Argo CD may delete and recreate this resource to update it; HardDelete can run in")]
+#[case::own_mark(LABEL, "force: true", "is skipped after it")]
+#[case::common_mark("", &format!("commonMetadata: {{{LABEL}}}"), "is skipped after it")]
+#[case::no_mark("", "force: true", "Flux may delete and recreate this resource to update it; that runs HardDelete")]
+#[tokio::test]
+async fn the_warning_says_whether_the_operator_keeps_the_subject(
+    #[case] metadata: &str,
+    #[case] spec: &str,
+    #[case] expected: &str,
+) {
+    let schema = format!(
+        "apiVersion: schemaregistrar.dev/v1alpha1\nkind: Schema\nmetadata: {{name: a, {metadata}}}\nspec:\n  deletionPolicy: HardDelete\n  schema: '\"int\"'\n"
+    );
+    committed(&[("a.yaml", &schema), ("apps.yaml", &kustomization(FLUX, spec))]).expect("check", 0, expected).await;
 }
