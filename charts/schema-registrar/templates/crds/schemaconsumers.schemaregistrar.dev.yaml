@@ -402,9 +402,9 @@ spec:
                 type: string
               conditions:
                 description: >-
-                  Ready is always present after the first reconcile. Stalled (a user has to act)
-                  and Reconciling (in progress) are present while true. RolledOut is present with
-                  spec.pods.
+                  Ready is always present after the first reconcile. Stalled (a user has to act),
+                  DeadlineExceeded (a wait has lasted too long) and Reconciling (in progress) are
+                  present while true. RolledOut is present with spec.pods.
                 items:
                   description: One aspect of the resource's state.
                   properties:
