@@ -116,7 +116,11 @@ mod tests {
     #[case::messages("message A {} message B {}", "message B {} message A {}", false)]
     #[case::nested("message A { message B {} message C {} }", "message A { message C {} message B {} }", false)]
     #[case::enums_have_no_index("message A {} enum E { X = 0; }", "enum E { X = 0; } message A {}", true)]
-    #[case::fields_have_numbers("message A { bool a = 1; bool b = 2; }", "message A { bool b = 2; bool a = 1; }", true)]
+    #[case::fields_have_numbers(
+        "message A { optional bool a = 1; optional bool b = 2; }",
+        "message A { optional bool b = 2; optional bool a = 1; }",
+        true
+    )]
     #[case::unreadable("message A {}", "message A {", false)]
     fn protobuf_order(#[case] one: &str, #[case] other: &str, #[case] expected: bool) {
         assert_eq!(has_same_order(SchemaType::Protobuf, one, other), expected);
