@@ -18,6 +18,7 @@ use crate::gate::counterexample::SearchBudget;
 use crate::gate::report::{Action, Entry};
 use crate::reconcile::common::messages::advice_status;
 use crate::reconcile::common::naming::is_key;
+use crate::reconcile::consumer::impact::Affected;
 use crate::reconcile::history::{History, next_group};
 use crate::reconcile::schema::contract;
 use crate::reconcile::schema::evaluate::Work;
@@ -225,8 +226,8 @@ impl<'a> SchemaReview<'a> {
         if !self.may_involve_revert() || (answer != Answer::Incompatible && reverts::reverted(history).is_none()) {
             return None;
         }
-        Some(AcceptedTexts::of(history, |version, before| {
-            // A later commit may have added the override or the level that let the text in.
+        Some(AcceptedTexts::of(history, &self.snapshot, |version, before| {
+            // A later commit may have changed the override, the level or the consumer that kept the text out.
             let mut revisions =
                 version.after_settings_edits.iter().chain([&version.as_first_committed, &version.placed]);
             revisions.any(|placed| self.as_committed(placed, version).is_some_and(|review| review.passes_after(before)))
@@ -247,7 +248,13 @@ impl<'a> SchemaReview<'a> {
 
     fn passes_after(&self, versions: &[Version]) -> bool {
         let EngineResult { latest, work, evaluation } = self.evaluate_levels(versions, self.levels_to_pass());
-        evaluation.answer == Answer::Compatible || self.override_effect(latest, &work) == OverrideEffect::Granted
+        let is_held = |old: &Version| {
+            let verdicts =
+                consumer_impact::judge_change_for_consumers(self.placed, None, &old.snapshot, &self.snapshot);
+            verdicts.affected.iter().any(Affected::blocks)
+        };
+        (evaluation.answer == Answer::Compatible && !latest.is_some_and(is_held))
+            || self.override_effect(latest, &work) == OverrideEffect::Granted
     }
 
     fn warn_of_earlier_version(&self, earlier: Option<&Version>, level: Level, entry: &mut Entry) {

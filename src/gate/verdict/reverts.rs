@@ -15,15 +15,32 @@ pub struct AcceptedTexts(Vec<Version>);
 
 impl AcceptedTexts {
     /// `passed_rules` says whether a text passed the rules of its own commit, after the texts that were accepted before.
-    pub fn of(history: &[Version], passed_rules: impl Fn(&Version, &[Version]) -> bool) -> AcceptedTexts {
-        let mut accepted = AcceptedTexts(Vec::new());
-        for version in &history[history.len().saturating_sub(MAX_VERSIONS)..] {
-            let is_first = accepted.0.is_empty();
-            if is_first || accepted.readable_revert(&version.snapshot).is_some() || passed_rules(version, &accepted.0) {
-                accepted.0.push(version.clone());
+    ///
+    /// The oldest texts may predate the first deployment. So the replay starts again at the first rejected text, until
+    /// it accepts the base or `change` is a revert.
+    pub fn of(
+        history: &[Version],
+        change: &Snapshot,
+        passed_rules: impl Fn(&Version, &[Version]) -> bool,
+    ) -> AcceptedTexts {
+        let mut start = history.len().saturating_sub(MAX_VERSIONS);
+        loop {
+            let mut accepted = AcceptedTexts(Vec::new());
+            let mut rejected = Vec::new();
+            for (position, version) in history.iter().enumerate().skip(start) {
+                let is_revert = || accepted.readable_revert(&version.snapshot).is_some();
+                if position == start || is_revert() || passed_rules(version, &accepted.0) {
+                    accepted.0.push(version.clone());
+                } else {
+                    rejected.push(position);
+                }
             }
+            let is_base_rejected = rejected.last().is_some_and(|last| last + 1 == history.len());
+            if !is_base_rejected || accepted.readable_revert(change).is_some() {
+                return accepted;
+            }
+            start = rejected[0];
         }
-        accepted
     }
 
     /// The accepted version that has this text, if the newest accepted one can read its data.

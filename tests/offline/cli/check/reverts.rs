@@ -5,6 +5,8 @@ use serde_json::json;
 use test_support::harness::workspace::{Workspace, record};
 
 const REGISTERED: &str = "compatibility: BACKWARD\nreadyWhen: Registered";
+const READS_A: &str = "compatibility: BACKWARD\nreadyWhen: Registered
+consumers: [{name: billing, file: billing/order.avsc, subject: orders-value, enforcement: Block}]";
 const PASSES: &str = "warning[EarlierVersion]";
 
 fn symbols(symbols: &[&str]) -> String {
@@ -24,6 +26,15 @@ fn order(fields: &str) -> String {
 #[case::earlier_text_was_rejected(
     REGISTERED, [symbols(&["A", "B"]), symbols(&["A"]), symbols(&["A", "B", "C"]), symbols(&["A"])], 1, "not BACKWARD"
 )]
+#[case::two_rejected_commits(
+    REGISTERED, [order("id:int"), order("id:string"), order("id:string a:int=0"), order("id:int")], 0, PASSES
+)]
+#[case::first_text_was_never_deployed(
+    REGISTERED, [order("id:string"), order("id:int"), order("id:long"), order("id:int")], 0, PASSES
+)]
+#[case::reverted_text_was_held(
+    READS_A, [order("id:int a:int"), order("id:int b:int=0"), order("id:int a:int"), order("id:int a:int b:string=\"\"")], 0, "0 warnings"
+)]
 #[case::latest_cannot_read_its_data(
     "compatibility: FORWARD\nreadyWhen: Registered", [order("id:int"), order("id:int a:int"), order("id:int")], 1, "not FORWARD"
 )]
@@ -42,6 +53,9 @@ async fn change_after_these_commits<const N: usize>(
 ) {
     let workspace = Workspace::new();
     workspace.write("registrar.yaml", format!("include: [schemas]\n{settings}\n"));
+    if settings == READS_A {
+        workspace.write("billing/order.avsc", order("a:int"));
+    }
     for text in texts {
         workspace.write("schemas/orders-value.avsc", text);
         workspace.commit();
