@@ -60,7 +60,7 @@ impl Missing {
             ),
             Missing::Subject { may_be_hidden } => {
                 let hidden = if *may_be_hidden { ", or the account may not read it" } else { "" };
-                format!("subject {subject:?} has no versions{hidden}; {NEXT_STEP}")
+                format!("subject {subject:?} has no versions{hidden}; check that name; {NEXT_STEP}")
             }
             Missing::Version { version, mismatch } => {
                 format!(

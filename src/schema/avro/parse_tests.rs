@@ -360,6 +360,10 @@ fn syntax_error_gives_the_line_and_column() {
     "\"type\":\"int\",\"default\":{\n  \"a\": [\n    1 // one\n  ]\n}",
     r#"the default {"a":[1]} of field "a" is not a valid int"#
 )]
+#[case::misspelt_type(
+    r#""type":"strng","default":"""#,
+    r#"the default "" of field "a" is not a valid value of "strng", which is an unknown type here"#
+)]
 #[case::a_number_in_quotes(
     r#""type":"int","default":"0""#,
     r#"the default of field "a" is the string "0"; write 0 without quotes"#

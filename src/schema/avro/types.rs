@@ -392,6 +392,7 @@ fn unique(mut texts: Vec<&str>) -> Vec<Box<str>> {
 
 pub(super) fn bad_default(field: &str, default: &str, kind: &Kind, any_branch: bool) -> ParseError {
     let kind = match (kind, kind.names()) {
+        (Kind::Unresolved(name), _) if any_branch => format!("value of \"{name}\", which is an unknown type here"),
         (_, Some((name, _))) => name.to_string(),
         (Kind::Union(_), _) if any_branch => "value of its union".to_owned(),
         (Kind::Union(_), _) => "value of the first branch of its union".to_owned(),

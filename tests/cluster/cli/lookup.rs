@@ -241,7 +241,7 @@ async fn naming_one_file_of_a_project_leaves_out_the_others() {
     setting.workspace.write("schemas/payments-value.avsc", record("Payment", A));
 
     assert_eq!(setting.result(ORDERS).await["id"], 101);
-    setting.expect("schemas --ids-to ids", 1, r#"subject "payments-value" has no versions"#).await;
+    setting.expect("schemas --ids-to ids", 1, r#"subject "payments-value" has no versions; check that name"#).await;
     assert!(!setting.workspace.0.join("ids").exists(), "ids are written only when all are found");
     setting.expect("schemas --subject orders-value", 2, "--subject needs a single schema, but there are 2").await;
 }

@@ -142,7 +142,7 @@ pub fn ignored_change(observed: &Observed) -> String {
 
 /// How to copy the latest version into the spec, with its references and contract.
 fn how_to_copy(observed: &Observed, version: &str) -> String {
-    let mut remedy = format!("put {version} in spec.schema");
+    let mut remedy = format!("put {version} in {}", place_of_text(observed));
     if observed.latest().is_some_and(|latest| latest.refers) {
         remedy += " and its references in spec.references";
     }
@@ -152,6 +152,10 @@ fn how_to_copy(observed: &Observed, version: &str) -> String {
         remedy += &format!(" and its {} in {}", entries(&theirs), theirs.fields());
     }
     remedy
+}
+
+fn place_of_text(observed: &Observed) -> &'static str {
+    if observed.inputs.config_map_version.is_some() { "the text of spec.schemaFrom" } else { "spec.schema" }
 }
 
 fn entries(difference: &Difference) -> String {
@@ -200,11 +204,11 @@ fn fields_to_merge(observed: &Observed) -> String {
     let lost_in_schema = observed.reading().and_then(|reading| reading.lost.as_ref());
     let lost_in_contract = &observed.contract.lost;
     if lost_in_contract.is_empty() {
-        "spec.schema".to_owned()
+        place_of_text(observed).to_owned()
     } else if lost_in_schema.is_some_and(|changes| changes.is_empty()) {
         lost_in_contract.fields().to_owned()
     } else {
-        format!("spec.schema and {}", lost_in_contract.fields())
+        format!("{} and {}", place_of_text(observed), lost_in_contract.fields())
     }
 }
 
