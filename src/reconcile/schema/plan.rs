@@ -24,6 +24,7 @@ use super::{Answer, Blocked, Change, InSync, Observed, Plan, Refused, RegistryVi
 use crate::api::{Adoption, DriftPolicy, Management};
 use crate::compat::diff::Changes;
 use crate::reconcile::Claim;
+use crate::reconcile::InputError;
 use crate::schema::{SubjectError, Version};
 
 /// The number of reverts in an hour after which the resource is Stalled.
@@ -119,9 +120,15 @@ fn registry_missing(observed: &Observed) -> Option<Plan> {
 /// The ConfigMap or a reference is missing or not ready, or a referenced Schema may be about to change.
 fn input_unavailable(observed: &Observed) -> Option<Plan> {
     let inputs = &observed.inputs;
+    let grace = observed.timings.grace;
+    let is_settled = observed.last_applied.is_some() && !observed.unsettled_before;
     match inputs.error.clone() {
         Some(error) if error.is_stalled(inputs.error_age >= observed.timings.missing_timeout) => {
             Some(Plan::Blocked(Blocked::Input(error)))
+        }
+        // Argo CD prunes a ConfigMap with a hashed name just before it gives the Schema the new name.
+        Some(InputError::ConfigMapNotFound(_)) if is_settled && inputs.error_age < grace => {
+            Some(Plan::Wait(Wait::Grace { left: grace - inputs.error_age }))
         }
         Some(error) => Some(Plan::Wait(Wait::Input(error))),
         None => inputs.settling.map(|left| Plan::Wait(Wait::Grace { left })),

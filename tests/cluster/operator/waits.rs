@@ -10,7 +10,7 @@ use test_support::harness::{TIMEOUT, until};
 use super::config_maps;
 use crate::behaviour::consumers::{ORIGINAL, READS_USER_ID, RENAMED, hold_rename, order, reading};
 use crate::fixture::judge::engine;
-use crate::fixture::orders::{LIST, V1, WITH_CURRENCY};
+use crate::fixture::orders::{LIST, V1, WITH_COUPON, WITH_CURRENCY};
 use crate::fixture::snapshot::Snapshot;
 use crate::fixture::stage::pods::pods_of;
 use crate::fixture::stage::{Stage, with_spec};
@@ -42,6 +42,26 @@ async fn edit_of_another_key_leaves_a_schema_ready() {
     let is_newer = |now: &Snapshot| now.text("/status/configMapVersion") != before.text("/status/configMapVersion");
     stage.until("Schema", "orders", "on the new ConfigMap", TIMEOUT, is_newer).await;
     assert_eq!(reasons(&stage, "orders"), ["InSync"]);
+    stage.end().await;
+}
+
+#[tokio::test]
+async fn config_map_that_is_pruned_before_the_edit_is_not_reported() {
+    let (stage, _fake) = Stage::with_fake("wait-pruned", Flavour::Confluent).await;
+    stage.apply_config_map("schemas", json!({"orders": V1})).await;
+    stage.apply(&config_maps::schema(&stage, "orders")).await;
+    stage.until_version("orders", 1).await;
+    stage.retime(&[("Schema", "orders")], |timings| timings.grace = NEVER).await;
+    // A new Schema shows when the operator has noticed the deletion.
+    stage.kubectl("delete configmap schemas").await;
+    stage.apply(&config_maps::schema(&stage, "payments")).await;
+    stage.until_schema_is("payments", "False", "ConfigMapNotFound").await;
+
+    stage.set_timings(|timings| timings.grace = BRIEF);
+    stage.apply(&stage.schema("orders", WITH_COUPON)).await;
+
+    stage.until_version("orders", 2).await;
+    assert!(!reasons(&stage, "orders").contains(&"ConfigMapNotFound".to_owned()));
     stage.end().await;
 }
 
