@@ -219,8 +219,7 @@ pub struct SchemaConsumerStatus {
     pub advice: Vec<AdviceStatus>,
 
     /// Ready is always present after the first reconcile. Stalled (a user has to act), DeadlineExceeded (a wait has lasted
-    /// too long) and Reconciling (in progress) are
-    /// present while true. RolledOut is present with spec.pods.
+    /// too long) and Reconciling (in progress) are present while true. RolledOut is present with spec.pods.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(schema_with = "conditions_schema")]
     pub conditions: Vec<Condition>,

@@ -152,8 +152,7 @@ pub struct SubjectConfigStatus {
     pub owned_elsewhere: Option<bool>,
 
     /// Ready is always present after the first reconcile. Stalled (a user has to act), DeadlineExceeded (a wait has lasted
-    /// too long) and Reconciling (in progress) are
-    /// present while true.
+    /// too long) and Reconciling (in progress) are present while true.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(schema_with = "conditions_schema")]
     pub conditions: Vec<Condition>,

@@ -286,3 +286,17 @@ async fn subject_of_a_java_producer_is_adopted_with_the_step_that_its_message_na
     stage.until_version("orders", 2).await;
     stage.end().await;
 }
+
+#[tokio::test]
+async fn earlier_version_is_the_newest_one_with_the_text() {
+    let (stage, _fake) = confluent("revert-twice").await;
+    let narrow = record("Order", "id:int");
+    release(&stage, "orders", &narrow, 1).await;
+    release(&stage, "orders", &record("Order", "id:int a:int=0"), 2).await;
+    release(&stage, "orders", &narrow, 3).await;
+    release(&stage, "orders", &record("Order", "id:long"), 4).await;
+
+    revert(&stage, "orders", &narrow, 3).await;
+
+    stage.end().await;
+}

@@ -343,9 +343,12 @@ async fn find_older(
             found.spec = Some(version);
         }
     }
-    if found.spec.is_none() && (baseline.is_pending() || baseline.observed.provenance.is_restored) {
-        let in_history = identify::find_in_history(baseline, latest, state).await?;
-        found = Found { schema: in_history.schema.or(found.schema), ..in_history };
+    let is_missing = found.spec.is_none() && (baseline.is_pending() || baseline.observed.provenance.is_restored);
+    // After a rollback, several versions have the text. The registry returns the first, and our `lookup` the newest.
+    let needs_newest = baseline.is_pending() && baseline.observed.accepts_earlier_versions();
+    if is_missing || needs_newest {
+        let Found { spec, schema, content } = identify::find_in_history(baseline, latest, state).await?;
+        found = Found { spec: spec.or(found.spec), schema: schema.or(found.schema), content };
     }
     Ok(found)
 }
