@@ -250,8 +250,8 @@ pub struct SchemaStatus {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub last_applied: Option<LastApplied>,
 
-    /// The earlier version that readyWhen: Registered accepted, and that schema-registrar lookup returns. It is kept
-    /// while a later edit is not registered.
+    /// The earlier version that readyWhen: Registered accepted. It is the one that schema-registrar lookup returns,
+    /// and is kept while a later edit is not registered.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub earlier_version: Option<EarlierVersion>,
 

@@ -116,7 +116,7 @@ async fn api_resources_lists_each_kind_with_its_short_name() {
 #[case("rregistry.spec.limits", &["maxInFlight", "requestsPerSecond", "timeoutSeconds"], "")]
 #[case(
     "rschema.spec",
-    &["acknowledge", "adoption", "compatibility", "deletionPolicy", "driftPolicy", "metadata", "normalize", "override", "references", "registryRef", "ruleSet", "schema", "schemaFrom", "schemaType", "subject", "subjectNaming"], ""
+    &["acknowledge", "adoption", "compatibility", "deletionPolicy", "driftPolicy", "metadata", "normalize", "override", "readyWhen", "references", "registryRef", "ruleSet", "schema", "schemaFrom", "schemaType", "subject", "subjectNaming"], ""
 )]
 #[case("rschema.spec.registryRef", &["kind", "name"], "")]
 #[case("rsubject.spec", &["alias", "compatibility", "compatibilityGroup", "compatibilityPolicy", "defaultMetadata", "defaultRuleSet", "deletionPolicy", "mode", "normalize", "overrideMetadata", "overrideRuleSet", "registryRef", "subject", "validateFields", "validateRules"], "")]

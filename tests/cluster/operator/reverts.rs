@@ -160,7 +160,7 @@ async fn references_resolve_to_the_reverted_version_and_followers_return() {
 
 #[tokio::test]
 async fn latest_version_of_a_reverted_subject_is_the_one_in_git() {
-    let (stage, _fake) = confluent("revert-by-subject").await;
+    let (stage, _fake) = confluent("revert-latest-in-git").await;
     release(&stage, "status", &status_enum(&["PAID"]), 1).await;
     release(&stage, "status", &status_enum(&["PAID", "REFUNDED"]), 2).await;
     revert(&stage, "status", &status_enum(&["PAID"]), 1).await;
