@@ -230,14 +230,11 @@ impl SearchIndex {
         for (search_id, HistorySearch { current, position, .. }) in searches.iter().enumerate() {
             match position {
                 SearchPosition::Valid(inputs) => {
-                    let watched: HashSet<_> = inputs.iter().flat_map(|input| input.ancestors()).collect();
-                    for path in watched {
-                        index.by_path.entry(path.to_owned()).or_default().push(search_id);
-                    }
+                    index.watch(inputs, search_id);
                     index.valid.push(search_id);
                 }
                 SearchPosition::Invalid => {
-                    index.by_path.entry(current.path().to_owned()).or_default().push(search_id);
+                    index.watch(&input_files(current), search_id);
                     index.invalid.push(search_id);
                 }
                 SearchPosition::Absent => {
@@ -251,6 +248,13 @@ impl SearchIndex {
             }
         }
         index
+    }
+
+    fn watch(&mut self, inputs: &[PathBuf], search_id: usize) {
+        let watched: HashSet<_> = inputs.iter().flat_map(|input| input.ancestors()).collect();
+        for path in watched {
+            self.by_path.entry(path.to_owned()).or_default().push(search_id);
+        }
     }
 
     fn is_empty(&self) -> bool {

@@ -1,0 +1,5 @@
+resources: [schema.yaml]
+configMapGenerator:
+  - name: schemas
+    files: [receipt.avsc]
+    options: {disableNameSuffixHash: true}
