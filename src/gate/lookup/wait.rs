@@ -15,7 +15,7 @@ use crate::repository::error::CommandError;
 /// The longest pause delays the start of a pod, so it is short.
 const PAUSE: Backoff = Backoff { first: Duration::from_millis(250), longest: Duration::from_secs(3), jitter: 0.3 };
 
-/// Returns the outcome of each schema. `announce` is told once about each missing schema, and once about an outage.
+/// Returns the outcome of each schema. `announce` is called once for each missing schema, and once for an outage.
 pub async fn look_up_all(
     connection: &Connection,
     schemas: &[LocalSchema],

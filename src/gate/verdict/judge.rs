@@ -387,12 +387,23 @@ impl<'a> Judge<'a> {
         let catalogs = base.catalogs_by_resource();
         for (resource, entry) in checked.iter_mut().filter(|(resource, _)| resource.source.role != Role::Incidental) {
             let Some(old) = before.counterpart_of(resource).cloned() else { continue };
-            if let Some(why) = preflight::immutable_change((&set.catalog, resource), (catalogs[&old.id], &old)) {
+            if let Some(why) = preflight::immutable_change((&set.catalog, resource), (catalogs[&old.id], &old))
+                && !self.restores_subject(&set.catalog, resource)
+            {
                 entry.reject(Reason::InvalidSubject, why, resource.document.locate_field("/spec/subject"));
             }
             warnings::add_setting_warnings(resource, &old, entry);
         }
         checked
+    }
+
+    /// Whether git history shows that the Schema had its subject before the base's edit, which the API server refused.
+    fn restores_subject(&self, catalog: &Catalog, resource: &Rc<Resource>) -> bool {
+        let Some(past) = self.past_of(resource).filter(|past| past.predecessors.is_empty()) else { return false };
+        past.versions().last().map(|version| &version.placed).is_some_and(|earlier| {
+            earlier.resource.key == resource.key
+                && preflight::immutable_change((catalog, resource), (&earlier.catalog, &earlier.resource)).is_none()
+        })
     }
 
     /// Finishes the results: drops the resources that were only context, adds the warnings, and sorts by file.

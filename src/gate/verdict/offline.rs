@@ -28,7 +28,7 @@ use crate::reconcile::schema::report::advice::acknowledges;
 use crate::registry::Comparison;
 use crate::repository::codes;
 use crate::repository::past::lineage::Version;
-use crate::repository::past::revision::{PlacedSchema, is_new_version};
+use crate::repository::past::revision::{PlacedSchema, is_new_version, is_same_version};
 use crate::repository::past::schema_past::{Past, SchemaPast};
 use crate::repository::resources::catalog::Snapshot;
 use crate::schema::Reading;
@@ -180,6 +180,7 @@ impl<'a> SchemaReview<'a> {
         let EngineResult { latest, work, evaluation } = result;
         let override_effect = self.override_effect(latest, &work);
         let accepted = self.accepted_texts(evaluation.answer);
+        let undoes_rejected_commits = accepted.as_ref().is_some_and(|accepted| accepted.ends_with(&self.snapshot));
         let reverted_to = accepted.as_ref().and_then(|accepted| accepted.readable_revert(&self.snapshot));
         let verdict = rules::decide(&Facts {
             earlier: self.earlier_version_facts(),
@@ -203,7 +204,9 @@ impl<'a> SchemaReview<'a> {
                 }
                 details.add_violations(evaluation.violations);
             }
-            Verdict::EarlierVersion => self.warn_of_earlier_version(reverted_to, work.level, details.entry),
+            Verdict::EarlierVersion if !undoes_rejected_commits => {
+                self.warn_of_earlier_version(reverted_to, work.level, details.entry)
+            }
             Verdict::Compatible if reverted_to.is_none() => {
                 self.warn_of_reverted_text(accepted.as_ref(), details.entry)
             }
@@ -211,7 +214,7 @@ impl<'a> SchemaReview<'a> {
         }
         self.review_consumers(latest, override_effect, &work, &mut details);
         // No version is registered, so the advice on a change does not apply.
-        if verdict == Verdict::EarlierVersion {
+        if verdict == Verdict::EarlierVersion || undoes_rejected_commits {
             return;
         }
 
@@ -220,10 +223,12 @@ impl<'a> SchemaReview<'a> {
         details.add_advice(advice);
     }
 
-    /// Replays git history, if the change is rejected or follows a revert.
+    /// Replays git history, if the change is rejected, is a revert, or follows one.
     fn accepted_texts(&self, answer: Answer) -> Option<AcceptedTexts> {
         let history = self.earlier_versions();
-        if !self.may_involve_revert() || (answer != Answer::Incompatible && reverts::reverted(history).is_none()) {
+        let is_revert = || history.iter().any(|earlier| is_same_version(&earlier.snapshot, &self.snapshot));
+        let is_needed = || answer == Answer::Incompatible || is_revert() || reverts::reverted(history).is_some();
+        if !self.may_involve_revert() || !is_needed() {
             return None;
         }
         Some(AcceptedTexts::of(history, &self.snapshot, |version, before| {
@@ -260,8 +265,8 @@ impl<'a> SchemaReview<'a> {
     fn warn_of_earlier_version(&self, earlier: Option<&Version>, level: Level, entry: &mut Entry) {
         let Some(Version { label, .. }) = earlier else { return };
         let message = format!(
-            "this returns to the version in {label}, which is not {level} compatible with the base; nothing is \
-             registered, and if the base's text was, the next edit must be compatible with that"
+            "this returns to the version in {label}, but going back is not {level} compatible; the newer version \
+             stays the latest, and the next edit must be compatible with it"
         );
         entry.warn(
             codes::EARLIER_VERSION,
@@ -279,8 +284,8 @@ impl<'a> SchemaReview<'a> {
             return;
         };
         let message = format!(
-            "{first_violation}; that version was reverted in git, but may still be the registry's latest, and then \
-             this change is rejected; check with --registry"
+            "{first_violation}; that version was reverted in git, but its data may exist, and the registry \
+             rejects this change if it is still the latest; check with --registry"
         );
         let location = location_in_text(&self.placed.catalog, &self.placed.resource, None);
         entry.warn(codes::BREAKS_REVERTED_VERSION, message, location);

@@ -169,8 +169,7 @@ pub fn immutable_change(
         || has_subject_naming(old) != has_subject_naming(resource);
     is_moved.then(|| {
         format!(
-            "the subject ({from:?}) and registryRef are immutable; restore them, or create a resource with another name; \
-             if this reverts such an edit, check against the commit before that"
+            "the subject ({from:?}) and registryRef are immutable; restore them, or create a resource with another name"
         )
     })
 }

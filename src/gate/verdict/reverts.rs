@@ -48,7 +48,12 @@ impl AcceptedTexts {
         let earlier = self.0.iter().find(|version| is_same_version(&version.snapshot, text))?;
         let newest = &self.0.last()?.snapshot;
         let source = |snapshot: &Snapshot| Source::stored(&snapshot.stored, snapshot.references.clone());
-        (is_same_version(newest, text) || source(newest).reads_data_of(&source(text))).then_some(earlier)
+        (self.ends_with(text) || source(newest).reads_data_of(&source(text))).then_some(earlier)
+    }
+
+    /// Whether this is the newest accepted text, so that every commit since was rejected.
+    pub fn ends_with(&self, text: &Snapshot) -> bool {
+        self.0.last().is_some_and(|newest| is_same_version(&newest.snapshot, text))
     }
 
     /// The registry's latest version if it could not promote a revert, provided that the base is such a revert.

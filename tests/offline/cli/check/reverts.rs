@@ -2,7 +2,7 @@
 
 use rstest::rstest;
 use serde_json::json;
-use test_support::harness::workspace::{Workspace, record};
+use test_support::harness::workspace::{Workspace, manifest, record};
 
 const REGISTERED: &str = "compatibility: BACKWARD\nreadyWhen: Registered";
 const READS_A: &str = "compatibility: BACKWARD\nreadyWhen: Registered
@@ -22,12 +22,13 @@ fn order(fields: &str) -> String {
 #[case::added_symbol(REGISTERED, [symbols(&["A"]), symbols(&["A", "B"]), symbols(&["A"])], 0, PASSES)]
 #[case::by_default("compatibility: BACKWARD", [symbols(&["A"]), symbols(&["A", "B"]), symbols(&["A"])], 1, "not BACKWARD")]
 #[case::text_is_new(REGISTERED, [symbols(&["A"]), symbols(&["A", "B"]), symbols(&["B"])], 1, "not BACKWARD")]
-#[case::rejected_commit(REGISTERED, [order("id:int"), order("id:string"), order("id:int")], 0, PASSES)]
+#[case::rejected_commit(REGISTERED, [order("id:int"), order("id:string"), order("id:int")], 0, "0 warnings")]
+#[case::rejected_required_field(REGISTERED, [order("id:int"), order("id:int a:int"), order("id:int")], 0, "0 warnings")]
 #[case::earlier_text_was_rejected(
     REGISTERED, [symbols(&["A", "B"]), symbols(&["A"]), symbols(&["A", "B", "C"]), symbols(&["A"])], 1, "not BACKWARD"
 )]
 #[case::two_rejected_commits(
-    REGISTERED, [order("id:int"), order("id:string"), order("id:string a:int=0"), order("id:int")], 0, PASSES
+    REGISTERED, [order("id:int"), order("id:string"), order("id:string a:int=0"), order("id:int")], 0, "0 warnings"
 )]
 #[case::first_text_was_never_deployed(
     REGISTERED, [order("id:string"), order("id:int"), order("id:long"), order("id:int")], 0, PASSES
@@ -58,6 +59,22 @@ async fn change_after_these_commits<const N: usize>(
     }
     for text in texts {
         workspace.write("schemas/orders-value.avsc", text);
+        workspace.commit();
+    }
+
+    workspace.expect("check --against-git HEAD~1", code, expected).await;
+}
+
+/// The last subject is the change.
+#[rstest]
+#[case::edit(&["orders", "bills"], 1, "immutable")]
+#[case::its_revert(&["orders", "bills", "orders"], 0, "0 warnings")]
+#[case::another_edit(&["orders", "bills", "receipts"], 1, "immutable")]
+#[tokio::test]
+async fn subject_can_only_be_restored(#[case] subjects: &[&str], #[case] code: i32, #[case] expected: &str) {
+    let workspace = Workspace::new();
+    for subject in subjects {
+        workspace.write("orders.yaml", manifest("orders", &format!("subject: {subject}"), &order("id:int")));
         workspace.commit();
     }
 
