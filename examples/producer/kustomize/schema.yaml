@@ -1,7 +1,7 @@
 apiVersion: schemaregistrar.dev/v1alpha1
 kind: Schema
 metadata:
-  name: receipts-value
+  name: checkout
 spec:
   subject: receipts-value
   # Stay Ready after a revert to an earlier version.
