@@ -23,7 +23,7 @@ async fn revert(stage: &Stage<'_>, name: &str, text: &str, version: i64) -> Valu
     stage.apply_schema(name, text, registered()).await;
     let reverted = stage.until_decided("Schema", name).await;
     assert_eq!((reverted.state("Ready"), reverted.reason()), ("True", "EarlierVersion"), "{reverted}");
-    let id = &stage.registry.version(&stage.subject(name), version).await.unwrap()["id"];
+    let id = &stage.registry.version(&stage.subject(name), version).await.expect("the version exists")["id"];
     assert_eq!(reverted.object["status"]["earlierVersion"], json!({"version": version, "id": id}));
     reverted.object["status"].clone()
 }

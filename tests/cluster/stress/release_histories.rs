@@ -104,7 +104,7 @@ impl History<'_> {
 
     async fn assert_version_has(&self, subject: &str, version: &Value, text: &Text) {
         let stored = self.stage.registry.version(subject, version).await.expect("a live version");
-        assert_eq!(stored["schema"].as_str().unwrap().parse::<Value>().unwrap(), text.json());
+        assert_eq!(stored["schema"].as_str().and_then(|schema| schema.parse::<Value>().ok()), Some(text.json()));
     }
 
     /// The next text that an event releases. An edit keeps every symbol, because reverted data may have it.

@@ -913,7 +913,7 @@ spec:
                 maxLength: 65536
                 type: string
               earlierVersion:
-                description: "The earlier version that readyWhen: Registered accepted, and that schema-registrar lookup returns. It is kept while a later edit is not registered."
+                description: "The earlier version that readyWhen: Registered accepted. It is the one that schema-registrar lookup returns, and is kept while a later edit is not registered."
                 properties:
                   id:
                     description: The registry's id of the version.
