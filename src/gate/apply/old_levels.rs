@@ -8,9 +8,9 @@ use super::ownership::Ownership;
 use crate::api::{Level, Reason};
 use crate::gate::remote::RegistryConnection;
 use crate::gate::report::Action;
-use crate::gate::verdict::levels;
 use crate::gate::verdict::preflight::CheckedResources;
 use crate::repository::error::CommandError;
+use crate::repository::past::levels;
 use crate::repository::past::revision::Revision;
 use crate::schema::Subject;
 

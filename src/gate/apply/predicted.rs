@@ -8,11 +8,11 @@
 use super::selection::Selection;
 use super::{refusals, unnamed};
 use crate::gate::report::{Action, Edit, Entry};
-use crate::gate::verdict::levels;
 use crate::gate::verdict::offer::level_to_declare;
 use crate::gate::verdict::preflight::CheckedResources;
 use crate::repository::codes;
 use crate::repository::inventory::FileState;
+use crate::repository::past::levels;
 use crate::repository::past::revision::Revision;
 use crate::repository::resources::resource::Role;
 

@@ -6,11 +6,11 @@
 use std::path::Path;
 
 use crate::gate::report::Action;
-use crate::gate::verdict::levels::config_resources;
 use crate::gate::verdict::preflight::CheckedResources;
 use crate::repository::codes;
 use crate::repository::formats::validate::Validator;
 use crate::repository::inventory::{FileState, Inventory};
+use crate::repository::past::levels::config_resources;
 use crate::repository::past::revision::{PlacedSchema, Revision};
 use crate::repository::resources::resource::{Object, Role};
 use crate::repository::tree::Tree;

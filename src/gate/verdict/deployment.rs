@@ -6,13 +6,13 @@
 //! Argo CD resource that applies one. A `PlacedSchema` (`placed`) is a Schema with its subject and the catalog of
 //! resources around it.
 
-use super::levels;
 use super::offline::{Assumptions, Compatibility, SchemaReview};
 use super::preflight::CheckedResources;
 use crate::api::Level;
 use crate::gate::report::{Action, Diagnostic, Entry};
 use crate::repository::codes;
 use crate::repository::coverage::levels::UnreadLevel;
+use crate::repository::past::levels;
 use crate::repository::past::revision::PlacedSchema;
 use crate::repository::past::schema_past::SchemaPast;
 use crate::repository::resources::resource::Resource;

@@ -5,8 +5,8 @@
 
 use std::rc::Rc;
 
-use super::levels;
 use crate::api::Level;
+use crate::repository::past::levels;
 use crate::repository::past::lineage::Version;
 use crate::repository::past::revision::PlacedSchema;
 use crate::repository::resources::resource::Role;

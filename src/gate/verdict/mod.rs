@@ -15,7 +15,6 @@ pub mod in_place;
 pub mod invalid;
 pub mod judge;
 pub mod level_entries;
-pub mod levels;
 pub mod live;
 pub mod manifests;
 pub mod offer;

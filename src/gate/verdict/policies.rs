@@ -12,7 +12,6 @@ use std::collections::HashMap;
 use std::sync::Arc;
 
 use super::details::{EntryDetails, location_in_text};
-use super::levels;
 use super::offline::Assumptions;
 use crate::api::{AdviceStatus, Enforcement, Level, Reason, SchemaPolicy, SchemaType, ViolatedRule, recorded};
 use crate::gate::report::{Action, Diagnostic, Entry, Severity};
@@ -26,6 +25,7 @@ use crate::reconcile::schema::report::policies::{trap_advice, violation_advice};
 use crate::registry::Comparison;
 use crate::repository::codes;
 use crate::repository::error::CommandError;
+use crate::repository::past::levels;
 use crate::repository::past::lineage::Version;
 use crate::repository::past::policies::DeclaredPolicies;
 use crate::repository::past::revision::{PlacedSchema, is_same_version};

@@ -5,7 +5,6 @@
 //! schema in its own file, such as an `.avsc`.
 
 use crate::api::{Schema, SchemaType};
-use crate::gate::verdict::levels;
 use crate::reconcile::history::references::Named;
 use crate::reconcile::producer::java_strings::has_java_strings;
 use crate::reconcile::producer::obstacle::Obstacle;
@@ -14,6 +13,7 @@ use crate::reconcile::producer::running_builds::normalizes;
 use crate::reconcile::settings;
 use crate::registry::settings::Settings;
 use crate::registry::{Stored, StoredReference};
+use crate::repository::past::levels;
 use crate::repository::past::revision::PlacedSchema;
 use crate::repository::project::Normalize;
 use crate::repository::resources::catalog::Snapshot;

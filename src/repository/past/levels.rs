@@ -9,13 +9,13 @@
 
 use std::rc::Rc;
 
+use super::revision::PlacedSchema;
 use crate::api::{ConfigDeletionPolicy, Level, SubjectConfigSpec};
 use crate::reconcile::bindings::entries::{MatchedEntry, is_in_context};
 use crate::reconcile::bindings::levels::{ConfigLevel, DeclaredLevels, Standing, declared_levels};
 use crate::reconcile::schema::evaluate::needs_own_comparison;
 use crate::reconcile::settings;
 use crate::registry::settings::Settings;
-use crate::repository::past::revision::PlacedSchema;
 use crate::repository::resources::resource::Resource;
 use crate::schema::Subject;
 
