@@ -14,7 +14,8 @@ impl Precedent {
         candidate: &Version,
         past: &Past,
     ) -> bool {
-        let drops_tags = rule == Rule::Tags && !self.are_tags_kept_by(candidate);
+        // A tag protects data, so a revert may not remove one. A copy has to keep those of its original.
+        let drops_tags = rule == Rule::Tags && (self.elsewhere.is_none() || !self.are_tags_kept_by(candidate));
         if !rule.is_on_text() || drops_tags {
             return false;
         }

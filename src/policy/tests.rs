@@ -451,10 +451,19 @@ fn revert_is_excused_only_from_rules_on_the_text(
 }
 
 #[test]
-fn precedent_does_not_excuse_dropping_its_tags() {
+fn revert_may_not_remove_a_tag() {
     let policy = json!({"tags": [{"fields": ["email"], "tag": "PII"}]});
     let candidate = named(&["email"]);
-    let mut past = reverted();
+    let past = Past { precedents: reverted().precedents, ..after(candidate.clone().tagged("**.email", "PII")) };
+    assert_eq!(paths(policy, &candidate, &past), ["shop.Order.email"]);
+}
+
+#[test]
+fn copy_of_another_subject_may_not_drop_its_tags() {
+    let policy = json!({"tags": [{"fields": ["email"], "tag": "PII"}]});
+    let candidate = named(&["email"]);
+    let original = Precedent { tags: FieldTags::new(), elsewhere: Some(scope(policy.clone())) };
+    let mut past = Past { precedents: vec![original], ..Past::default() };
     assert!(paths(policy.clone(), &candidate, &past).is_empty());
 
     past.precedents[0].tags = candidate.clone().tagged("**.email", "PII").tags;

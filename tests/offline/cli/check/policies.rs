@@ -106,6 +106,20 @@ async fn inherited_tag_may_not_be_replaced() {
 }
 
 #[tokio::test]
+async fn revert_may_not_remove_a_tag() {
+    let untagged = record("Order", "email:string");
+    let tagged = untagged.replace(r#"{"name""#, r#"{"confluent:tags": ["PII"], "name""#);
+    let workspace = committed(&[(ORDERS, &untagged)]);
+    workspace.write("registrar.yaml", "policies: [{name: p, enforcement: Block, tags: [{fields: [email], tag: PII}]}]");
+    workspace.write(ORDERS, tagged);
+    workspace.commit();
+
+    workspace.write(ORDERS, untagged);
+
+    workspace.expect(CHECK, 1, "lacks the tag").await;
+}
+
+#[tokio::test]
 async fn violation_is_only_a_warning_without_a_base() {
     let workspace = with_new_violation("registrar.yaml", SNAKE_CASE);
 
