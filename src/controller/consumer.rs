@@ -22,7 +22,7 @@ use crate::reconcile::consumer::flagger::PODS_NOT_SELECTED;
 use crate::reconcile::consumer::observed::{Checked, Observed, ObservedRollout};
 use crate::reconcile::consumer::readability::FIELD_NOT_WRITTEN;
 use crate::reconcile::consumer::rollout::{Awaited, PodsError};
-use crate::reconcile::consumer::status::{self, BLOCK_NOT_ALLOWED, REGISTRY_NOT_WRITTEN};
+use crate::reconcile::consumer::status::{self, BLOCK_NOT_ALLOWED, REGISTRY_NOT_WRITTEN, SUBJECT_TRANSIENT};
 use crate::reconcile::{InputError, ObjectState, key_of, one_line};
 
 /// How many times to read the registry again if it shows an older latest version than the Schema's status. After that,
@@ -157,6 +157,7 @@ fn transitions(observed: &Observed, before: &SchemaConsumerStatus, next: &Schema
     let enforcement =
         new_advice(BLOCK_NOT_ALLOWED, before, next).or_else(|| new_advice(REGISTRY_NOT_WRITTEN, before, next));
     events.extend(enforcement);
+    events.extend(new_advice(SUBJECT_TRANSIENT, before, next));
     events.extend(new_advice(PODS_NOT_SELECTED, before, next));
     events
 }

@@ -95,18 +95,22 @@ impl Issued {
 
 /// Returns the state of each id, in the order of the observations.
 pub fn account<'a>(observations: &[Observation<'a>], issued: &Issued) -> Vec<Entry<'a>> {
-    let has_live_id_gone = observations.iter().any(|observation| is_live_id_gone(observation, issued));
-    observations
-        .iter()
-        .map(|observation| Entry { known: observation.known, state: state_of(observation, issued, has_live_id_gone) })
-        .collect()
+    let has_live_id_gone = observations.iter().any(|observation| is_gone(observation, issued, LastSeen::Live));
+    let has_missing_id = observations.iter().any(|observation| is_gone(observation, issued, LastSeen::Gone));
+    let entry = |observation: &Observation<'a>| {
+        // An application does not purge an ordinary id, so whatever took that one has taken the transient ones too.
+        let went_with_others = has_live_id_gone || (has_missing_id && observation.known.last_seen == LastSeen::Gone);
+        let observation = Observation { is_transient: observation.is_transient && !went_with_others, ..*observation };
+        Entry { known: observation.known, state: state_of(&observation, issued, has_live_id_gone) }
+    };
+    observations.iter().map(entry).collect()
 }
 
-/// Whether an id that was live is gone or reissued, although nobody gave it up.
-fn is_live_id_gone(observation: &Observation<'_>, issued: &Issued) -> bool {
+/// Whether an id that was `last_seen` in this state is gone or reissued, although nobody gave it up.
+fn is_gone(observation: &Observation<'_>, issued: &Issued, last_seen: LastSeen) -> bool {
     let is_gone = matches!(observation.served, Served::Nothing | Served::OtherSchema);
     let may_go = observation.is_given_up || is_cleaned_up(observation, issued);
-    is_gone && !may_go && observation.known.last_seen == LastSeen::Live
+    is_gone && !may_go && observation.known.last_seen == last_seen
 }
 
 /// Whether an application has purged a transient subject. A wipe or a rollback would have lowered the counter too.
@@ -168,6 +172,9 @@ mod tests {
     #[case::soft_deleted_id_is_reissued("other,soft", 1, "Reissued")]
     #[case::transient_is_purged("same nothing,transient unlisted,transient", 3, "Present Deleted Deleted")]
     #[case::transient_is_declared_afterwards("same nothing,gone,transient", 2, "Present Deleted")]
+    #[case::transient_goes_with_a_live_id("nothing nothing,transient same", 3, "Missing Missing Present")]
+    #[case::both_stay_missing("nothing,gone nothing,gone,transient same", 3, "Missing Missing Present")]
+    #[case::transient_is_purged_after_another_loss("nothing,gone nothing,transient same", 3, "Missing Deleted Present")]
     #[case::transient_is_rolled_back("same nothing,transient", 1, "Present Missing")]
     #[case::transient_is_wiped("nothing,transient nothing,soft", 0, "Missing Missing")]
     #[case::transient_is_reissued("other,transient", 1, "Reissued")]

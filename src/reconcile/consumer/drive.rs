@@ -11,8 +11,8 @@ use super::reader::{self, IfPending, Resolver, Text};
 use super::subject::Reuse;
 use super::{advice, owner, pods, readability, subject};
 use crate::api::{Reason, SchemaConsumer, SchemaConsumerStatus};
-use crate::matching::is_transient;
 use crate::reconcile::common::messages::without_values;
+use crate::reconcile::connection::id_check::transient::is_transient;
 use crate::reconcile::connection::id_check::{evidence, guard};
 use crate::reconcile::{Connection, Env, ObjectState, RegistryFailure, Session, Timings, Written, key_of, newest};
 use crate::registry::Priority;
@@ -233,6 +233,6 @@ async fn read(
 
 fn is_subject_transient(consumer: &SchemaConsumer, subject: &Subject, env: &Env) -> bool {
     let registry = key_of(consumer).registry(&consumer.spec.registry_ref);
-    env.with_registry(&registry, |registry| is_transient(&registry.spec, subject.without_default_context()))
+    env.with_registry(&registry, |registry| is_transient(registry, subject.without_default_context(), env))
         == Some(true)
 }

@@ -22,7 +22,7 @@ pub struct Observed {
     pub timings: Timings,
     pub registry_name: String,
     pub subject: Option<String>,
-    /// Whether the registry resource lists the subject in `spec.transientSubjects`.
+    /// Whether `spec.transientSubjects` matches the subject, and no Schema manages it.
     pub is_subject_transient: bool,
     /// The subject that is read instead, as far as it is known.
     pub alias_of: Option<String>,

@@ -25,8 +25,11 @@ pub const SUBJECT_NOT_MANAGED: &str = "SubjectNotManaged";
 /// `enforcement: Block` has no effect, because this cluster does not write to the registry.
 pub const REGISTRY_NOT_WRITTEN: &str = "RegistryNotWritten";
 
-/// The codes of [`enforcement_advice`].
-const OF_ENFORCEMENT: [&str; 3] = [BLOCK_NOT_ALLOWED, SUBJECT_NOT_MANAGED, REGISTRY_NOT_WRITTEN];
+/// A blocking consumer is Ready only because its subject is transient, and has no version.
+pub const SUBJECT_TRANSIENT: &str = "SubjectTransient";
+
+/// The codes of the advice on enforcement.
+const OF_ENFORCEMENT: [&str; 4] = [BLOCK_NOT_ALLOWED, SUBJECT_NOT_MANAGED, REGISTRY_NOT_WRITTEN, SUBJECT_TRANSIENT];
 
 const MAX_MESSAGE: usize = 1024;
 const MAX_PROBLEMS: usize = 10;
@@ -74,6 +77,7 @@ pub fn status(observed: &Observed, before: &SchemaConsumerStatus) -> Option<Sche
     let is_derived = |code: &str| OF_ENFORCEMENT.contains(&code) || OF_SPEC.contains(&code);
     next.advice.retain(|known| !is_derived(&known.code));
     next.advice.splice(0..0, enforcement_advice(observed));
+    next.advice.extend(transient_advice(observed));
     next.advice.extend(observed.spec_advice.iter().cloned());
     let next = SchemaConsumerStatus {
         observed_generation: Some(observed.generation),
@@ -273,6 +277,18 @@ pub fn verdict(observed: &Observed, before: &SchemaConsumerStatus) -> Option<Ver
             None => readable(readable_message(reading, observed.subject.as_deref().unwrap_or_default())),
         },
     })
+}
+
+fn transient_advice(observed: &Observed) -> Option<AdviceStatus> {
+    let Checked::Failed(Fault::SubjectMissing(subject), _) = &observed.result else { return None };
+    if !observed.is_subject_transient || observed.enforcement != Enforcement::Block {
+        return None;
+    }
+    let message = format!(
+        "subject {subject:?} has no version, and spec.transientSubjects gives up its ids, so nothing protects this \
+         consumer; if it needs old messages, narrow that pattern in the registry resource"
+    );
+    Some(AdviceStatus { code: SUBJECT_TRANSIENT.to_owned(), message: one_line(&message, MAX_MESSAGE), path: None })
 }
 
 fn readable_message(reading: &Reading, subject: &str) -> String {

@@ -8,6 +8,7 @@ use test_support::harness::S3;
 use super::guided::*;
 use super::operator::{backed_up, spec, until_backup_has};
 use super::support::*;
+use crate::fixture::orders::{V1, WITH_COUPON};
 use crate::fixture::stage::Stage;
 use crate::fixture::world::shared;
 
@@ -108,5 +109,54 @@ async fn alarm_names_the_subject_and_the_pattern_that_ends_it() {
     declare(&stage, &store, 28).await;
 
     stage.until_event("SchemaRegistry", "default", "Normal IdsIntact").await;
+    stage.end_without_vetting().await;
+}
+
+#[tokio::test]
+async fn transient_id_that_goes_with_an_ordinary_one_is_missing_too() {
+    let Some(store) = S3::start("s3-transient-retention").await else { return };
+    let (stage, fake) = backed_up(shared().await, "transient-retention", &store, 30).await;
+    add(&stage.registry, CHANGELOG, "Total", "id:int").await;
+    add(&stage.registry, "users-value", "User", "id:int").await;
+    register_all(&stage, &["a"]).await;
+    declare(&stage, &store, 29).await;
+    until_backup_has(&stage, 3, 3).await;
+
+    purge_at_once(&fake, &[CHANGELOG, "users-value"]);
+    declare(&stage, &store, 28).await;
+
+    let registry = until_ids_are_missing(&stage, "no longer has id").await;
+    assert!(ids_message(&registry).contains("ids 1-2"), "{registry}");
+    stage.end_without_vetting().await;
+}
+
+#[tokio::test]
+async fn subject_that_a_schema_manages_is_never_transient() {
+    let Some(store) = S3::start("s3-transient-managed").await else { return };
+    let (stage, fake) = backed_up(shared().await, "transient-managed", &store, 30).await;
+    let (name, subject) = ("a-changelog-b", stage.subject("a-changelog-b"));
+    stage.register(name, V1, 1).await;
+    stage.register(name, WITH_COUPON, 2).await;
+    declare(&stage, &store, 29).await;
+    until_backup_has(&stage, 2, 2).await;
+
+    for query in ["", "?permanent=true"] {
+        fake.behind("DELETE", &format!("/subjects/{subject}/versions/1{query}"), json!(null));
+    }
+    declare(&stage, &store, 28).await;
+
+    until_ids_are_missing(&stage, "no longer has id 1").await;
+    stage.end_without_vetting().await;
+}
+
+#[tokio::test]
+async fn blocking_consumer_of_an_absent_transient_subject_gets_a_warning() {
+    let (stage, _fake, _) =
+        connected(shared().await, "transient-read", json!({"transientSubjects": ["*orders"]})).await;
+
+    stage.apply(&stage.consumer("billing", json!({"schema": V1, "enforcement": "Block"}))).await;
+
+    let event = stage.until_event("SchemaConsumer", "billing", "Warning SubjectTransient").await;
+    assert!(event.contains("spec.transientSubjects"), "{event}");
     stage.end_without_vetting().await;
 }

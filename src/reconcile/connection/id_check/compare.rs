@@ -106,7 +106,7 @@ async fn compare_and_store(connection: &Connection, env: &Env, listing: Option<L
     let previous_findings = connection.ledger.findings();
     let is_after_loss =
         initial_suspension.is_some() || snapshot.is_some_and(|snapshot| evidence.was_restored_since(snapshot));
-    transient::mark(&mut records, &connection.resource.spec, &evidence.lost_ids());
+    transient::mark(&mut records, &connection.resource, &evidence.lost_ids(), env);
     if let Some(previous) = &previous_findings {
         transient::keep_deleted(&mut records, &previous.deleted);
     }
@@ -223,7 +223,7 @@ pub async fn observe_backups<'a>(
 
 /// Finds out what the registry serves for each record, the highest id first.
 ///
-/// A peer's id is left out if the peer cannot read it, so that another account's error does not block this connection.
+/// A peer's id is left out if the peer's account may not read it, so that its error does not block this connection.
 async fn observe<'a>(
     connection: &Connection,
     mut records: Vec<IdToCheck<'a>>,
@@ -244,9 +244,9 @@ async fn observe<'a>(
         let mut served = match listed {
             Some(listed) if is_conclusive(listed, &record, confirmations) => listed,
             _ if failed_peers.contains(&&via.registry) => continue,
-            _ => match read::served(via, &known).await {
+            _ => match read::served_via(via, connection, &known).await {
                 Ok(Served::Unreadable) if is_from_peer => continue,
-                Err(_) if is_from_peer => {
+                Err(failure) if is_from_peer && !failure.passes => {
                     failed_peers.push(&via.registry);
                     continue;
                 }

@@ -76,13 +76,12 @@ pub fn peers(connection: &Connection, env: &Env) -> Vec<Arc<Connection>> {
     all
 }
 
-/// Returns the peers whose ids can be checked: those that are not paused, unavailable or disposable.
+/// Returns the peers whose ids can be checked: those that are not paused or disposable.
 fn usable_peers(connection: &Connection, env: &Env) -> Vec<Peer> {
     let mut usable = Vec::new();
     for peer in peers(connection, env) {
         let is_active = env.resources.registry(&peer.registry).is_some_and(|registry| !is_paused(&*registry));
-        let is_breaker_open = peer.is_breaker_open();
-        if is_active && !is_breaker_open && !is_disposable(&peer, env) {
+        if is_active && !is_disposable(&peer, env) {
             usable.push(Peer { annotations: annotations(&peer, env), connection: peer });
         }
     }

@@ -216,7 +216,8 @@ async fn confirm_findings(connection: &Connection, env: &Env, context: &str) -> 
     let mut proof = Proof::NothingIsKnown;
     let mut highest_lacking = None;
     while let Some(IdToCheck { known, via, .. }) = take_highest(&mut records) {
-        let served = match read::served(via, &known).await {
+        let served = match read::served_via(via, connection, &known).await {
+            Err(failure) if failure.passes => return Err(failure),
             // Another account's error must neither block this connection nor replace its check.
             Ok(Served::Unreadable) | Err(_) if matches!(known.source, Source::OtherStatus) => {
                 records.retain(|record| record.via.registry != via.registry);

@@ -12,4 +12,4 @@ pub mod compare;
 pub mod evidence;
 pub mod guard;
 pub mod read;
-mod transient;
+pub mod transient;

@@ -24,6 +24,15 @@ pub async fn served(connection: &Connection, known: &Known<'_>) -> Result<Served
     }
 }
 
+/// Like [`served`], through the connection `via` that knows the id. If that is an unavailable peer, `own` reads the id.
+pub async fn served_via(via: &Connection, own: &Connection, known: &Known<'_>) -> Result<Served> {
+    match served_or_error(via, known).await {
+        Err(failure) if failure.passes && via.registry != own.registry => served(own, known).await,
+        Err(failure) if failure.is_of_subject => Ok(Served::Unreadable),
+        result => result,
+    }
+}
+
 /// Like [`served`], but returns every error.
 pub async fn served_or_error(connection: &Connection, known: &Known<'_>) -> Result<Served> {
     let wanted = Archived {
