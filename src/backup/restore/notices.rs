@@ -17,6 +17,10 @@ pub enum Notice {
     StaysInImportMode(String),
     /// The number of imports that have a GUID. Only Confluent knows which texts it will respell.
     GuidsMayChange(usize),
+    /// The number of imports from statuses that may stem from a revert. A status records no GUID.
+    RevertedGuidsChange(usize),
+    /// The loss record in the status of this registry resource cannot be read.
+    DamagedLossRecord(String),
     /// The registry judges imports by its level.
     ImportsAreChecked,
     /// An import has the schema of a live version with another id, and lookups will find only one of them.
@@ -42,6 +46,14 @@ impl fmt::Display for Notice {
             Notice::GuidsMayChange(count) => write!(
                 f,
                 "GUIDs may change (at most {count}), because Confluent respells texts that an older release stored; --apply lists those that did"
+            ),
+            Notice::RevertedGuidsChange(count) => write!(
+                f,
+                "a version that a revert registered gets another GUID (at most {count}), because status does not record its metadata; if messages carry GUIDs instead of ids, restore from a backup"
+            ),
+            Notice::DamagedLossRecord(resource) => write!(
+                f,
+                "{resource} has no readable record of the loss, so the highest lost id is unknown; restore from a backup, or make --id-margin reach past every id that messages may carry"
             ),
             Notice::ImportsAreChecked => f.write_str(
                 "this release rejects an import that violates its compatibility level; if it does, upgrade it to 7.3 or newer, and run this again"
@@ -101,6 +113,13 @@ pub fn about_imports(wanted: &Contents, target: &Target, imports: &[Arc<Archived
         }
     }
     notices
+}
+
+/// The notice for imports that were rebuilt from the statuses of Schemas.
+pub fn about_rebuilt(target: &Target, imports: &[Arc<Archived>]) -> Option<Notice> {
+    // A revert repeats an earlier version after a later one, so it is at least the third.
+    let count = imports.iter().filter(|version| version.version >= 3 && !is_placeholder(version)).count();
+    (target.dialect.listing.has_guids && count > 0).then_some(Notice::RevertedGuidsChange(count))
 }
 
 /// The subjects whose producers may rely on the lookups of a newer release. Only such a release has GUIDs.

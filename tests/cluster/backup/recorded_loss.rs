@@ -7,6 +7,7 @@ use test_support::harness::workspace::record;
 
 use super::guided::*;
 use super::support::*;
+use crate::fixture::orders::{V1, WITH_COUPON};
 use crate::fixture::snapshot::Snapshot;
 use crate::fixture::stage::Stage;
 use crate::fixture::timings::SHORTEST_DRIFT_CHECK;
@@ -176,4 +177,55 @@ async fn restore_from_the_cluster_names_the_id_of_another_clients_version() {
     let line = advised(&*until_lost(&stage, "has lost ids 1-2").await);
     workspace.expect(&format!("{line} --apply"), 1, "(id 2) of Schema loss-drifted/orders: another client").await;
     stage.end_without_vetting().await;
+}
+
+#[tokio::test]
+async fn restore_from_the_cluster_says_that_a_reverted_version_gets_another_guid() {
+    let (stage, fake, workspace) = connected(shared().await, "loss-reverted", json!({})).await;
+    let empty = fake.backup();
+    for (text, version) in [(V1, 1), (WITH_COUPON, 2), (V1, 3)] {
+        stage.register("orders", text, version).await;
+    }
+
+    fake.restore(empty);
+
+    workspace.expect(&format!("restore --cluster {}", flags(&fake.url())), 3, "gets another GUID").await;
+    stage.end_without_vetting().await;
+}
+
+#[tokio::test]
+async fn restore_from_the_cluster_reports_a_damaged_record_of_the_loss() {
+    let world = World::lease("loss-damaged").await;
+    let (stage, fake, workspace) = connected(&world, "loss-damaged", json!({})).await;
+    let empty = fake.backup();
+    register_all(&stage, &["old"]).await;
+    fake.restore(empty);
+    expect_stopped(&stage, "new").await;
+    until_lost(&stage, "").await;
+    world.kill_operator().await;
+
+    let damage = json!({"status": {"loss": {"highestIds": "damaged"}}});
+    stage.kubectl(&format!("patch rregistry default --subresource=status --type=merge --patch={damage}")).await;
+
+    let line = format!("restore --cluster {}", flags(&fake.url()));
+    let ran = workspace.pipe(&line, "").await;
+    assert!(ran.stdout.contains("loss-damaged/default has no readable record of the loss"), "{}", ran.stdout);
+    world.start_operator_again().await;
+    stage.end_without_vetting().await;
+}
+
+#[tokio::test]
+async fn ids_of_a_connection_that_is_down_are_still_protected() {
+    let (stage, fake, _) = connected(shared().await, "loss-peer", json!({})).await;
+    let (node, empty) = (fake.another_node().await, fake.backup());
+    let peer = Stage::bare(stage.world, "loss-peer-down", &node.url()).await;
+    peer.connect_and_wait(json!({})).await;
+    stage.connect_and_wait(json!({"urls": [fake.url(), node.url()]})).await;
+    register_all(&peer, &["theirs"]).await;
+
+    node.stop();
+    fake.restore(empty);
+
+    expect_stopped(&stage, "new").await;
+    tokio::join!(stage.end_without_vetting(), peer.end_without_vetting());
 }

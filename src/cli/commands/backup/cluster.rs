@@ -27,6 +27,8 @@ pub struct RecordedVersions {
     /// Names the cluster and its registry resources.
     pub origin: String,
     pub skipped: Vec<SkippedVersion>,
+    /// The registry resources whose record of a loss cannot be read, so that the highest lost id is unknown.
+    pub damaged_records: Vec<String>,
 }
 
 /// A version that cannot be rebuilt from its Schema.
@@ -52,7 +54,7 @@ pub async fn read_recorded_versions(
     let annotations: BTreeMap<_, _> =
         registries.iter().map(|registry| (key_of(registry), Annotations::of(registry))).collect();
 
-    let mut issued = highest_lost_ids(&registries);
+    let (mut issued, damaged_records) = highest_lost_ids(&registries);
     let mut versions = Vec::new();
     let mut skipped = Vec::new();
     for schema in list_resources::<Schema>(&server, ("Schema", "schemas")).await? {
@@ -92,6 +94,7 @@ pub async fn read_recorded_versions(
         origin: format!("The Schemas of {} in the cluster at {}", resources.join(", "), server.url),
         contents: Contents { summary, versions, ..Contents::default() },
         skipped,
+        damaged_records,
     })
 }
 
@@ -104,13 +107,19 @@ impl SkippedVersion {
     }
 }
 
-/// A recorded loss also knows the highest ids of backups, and of Schemas that have been deleted since.
-fn highest_lost_ids(registries: &[SchemaRegistry]) -> Issued {
+/// A recorded loss also knows the highest ids of backups, and of Schemas that have been deleted since. Also returns the
+/// names of the resources whose record cannot be read.
+fn highest_lost_ids(registries: &[SchemaRegistry]) -> (Issued, Vec<String>) {
     let mut issued = Issued::default();
-    for loss in registries.iter().filter_map(Loss::recorded_in).filter_map(|record| Loss::of_record(&record)) {
-        loss.highest_ids.highest_of_each_context().iter().for_each(|id| issued.raise(id));
+    let mut damaged = Vec::new();
+    for registry in registries {
+        let Some(record) = Loss::recorded_in(registry) else { continue };
+        match Loss::of_record(&record) {
+            Some(loss) => loss.highest_ids.highest_of_each_context().iter().for_each(|id| issued.raise(id)),
+            None => damaged.push(namespaced_name(&key_of(registry))),
+        }
     }
-    issued
+    (issued, damaged)
 }
 
 /// Messages may also carry the ids of the versions that a Schema references.

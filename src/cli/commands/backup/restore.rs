@@ -12,7 +12,7 @@ use super::report;
 use super::shared::{CONCURRENT_REQUESTS, ProgressCounter, TextReport, count_with_noun, print, read_error};
 use crate::api::{Management, Mode};
 use crate::backup::restore::apply::{Outcome, apply};
-use crate::backup::restore::notices::changed_guids;
+use crate::backup::restore::notices::{Notice, about_rebuilt, changed_guids};
 use crate::backup::restore::plan::{Options, plan};
 use crate::backup::restore::protect::protect_and_read;
 use crate::backup::restore::read::{read_listed, read_settings, read_unlisted};
@@ -103,7 +103,8 @@ pub async fn run(arguments: &RestoreArguments) -> Result<u8, CommandError> {
     }
     let (recorded, undecided) = match backup {
         Some(Loaded { contents, location, undecided, .. }) => {
-            let recorded = RecordedVersions { contents, origin: location, skipped: Vec::new() };
+            let recorded =
+                RecordedVersions { contents, origin: location, skipped: Vec::new(), damaged_records: Vec::new() };
             (recorded, undecided.unaccounted_in(connection).await?)
         }
         None => {
@@ -112,7 +113,7 @@ pub async fn run(arguments: &RestoreArguments) -> Result<u8, CommandError> {
             (recorded, Undecided::default())
         }
     };
-    let RecordedVersions { contents: wanted, origin: location, skipped } =
+    let RecordedVersions { contents: wanted, origin: location, skipped, damaged_records } =
         select_versions(recorded, &undecided, arguments)?;
 
     let counter = ProgressCounter::new();
@@ -127,7 +128,7 @@ pub async fn run(arguments: &RestoreArguments) -> Result<u8, CommandError> {
         id_margin: arguments.id_margin,
         skips_conflicts: arguments.skip_conflicts,
         accepts_loss: arguments.accept_loss,
-        has_unknown_ids,
+        has_unknown_ids: has_unknown_ids || !damaged_records.is_empty(),
     };
     let unreadable = |error| read_error(connection, error);
     let mut target = read_listed(connection, scan, method).await.map_err(unreadable)?;
@@ -147,6 +148,10 @@ pub async fn run(arguments: &RestoreArguments) -> Result<u8, CommandError> {
     }
     let mut first = plan(&wanted, &target, options);
     first.skipped.extend(skipped.into_iter().map(|skipped| skipped.message));
+    if arguments.cluster {
+        first.notices.extend(about_rebuilt(&target, &first.imports));
+        first.notices.extend(damaged_records.into_iter().map(Notice::DamagedLossRecord));
+    }
 
     let mut text = TextReport::default();
     report::describe_backup(&mut text, &location, &wanted.summary);
