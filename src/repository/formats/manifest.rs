@@ -2,10 +2,12 @@
 
 use std::ops::Range;
 
+use serde::Deserialize;
 use serde_json::Value;
 
 use crate::api::{Level, SchemaType, UnknownWord};
 use crate::compat::advice::Advice;
+use crate::reconcile::common::naming::schema_subject;
 
 /// A Schema in a file.
 #[derive(Debug)]
@@ -32,11 +34,16 @@ impl DeclaredSettings {
         })
     }
 
-    fn of_resource(schema: &Value, documents: &[Value]) -> Result<DeclaredSettings, ManifestError> {
+    fn of_resource(schema: &Value, text: &str, documents: &[Value]) -> Result<DeclaredSettings, ManifestError> {
         let target = |resource: &Value| {
-            let subject = resource["spec"]["subject"].as_str().or(resource["metadata"]["name"].as_str());
-            [subject, resource["spec"]["registryRef"]["name"].as_str().or(Some("default"))]
-                .map(|name| name.map(str::to_owned))
+            let spec = &resource["spec"];
+            let derived = || schema_subject(&Deserialize::deserialize(resource).ok()?, text, None).ok();
+            let subject = match spec["subjectNaming"] {
+                Value::Null => spec["subject"].as_str().or(resource["metadata"]["name"].as_str()).map(str::to_owned),
+                _ => derived(),
+            };
+            let subject = subject.map(|name| name.strip_prefix(":.:").unwrap_or(&name).to_owned());
+            (subject, spec["registryRef"]["name"].as_str().unwrap_or("default").to_owned())
         };
         let configs = documents
             .iter()
@@ -137,7 +144,7 @@ pub fn read_schema_manifest(text: &str) -> Result<Manifest, ManifestError> {
     let schema = schema.trim_start_matches('\u{feff}').to_owned();
     Ok(Manifest {
         schema_type: schema_type(spec)?,
-        declared: DeclaredSettings::of_resource(resource, &documents)?,
+        declared: DeclaredSettings::of_resource(resource, &schema, &documents)?,
         lines: LineStarts::find(text, &schema),
         schema,
     })
