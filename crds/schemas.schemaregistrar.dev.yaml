@@ -621,6 +621,57 @@ spec:
                   type: object
                 maxItems: 32
                 type: array
+              appliedSettings:
+                description: The level that this resource has applied, and the level before it.
+                properties:
+                  earlierLevel:
+                    description: >-
+                      The level in force before the first write. Absent if the registry had the
+                      declared level already.
+                    enum:
+                    - NONE
+                    - BACKWARD
+                    - BACKWARD_TRANSITIVE
+                    - FORWARD
+                    - FORWARD_TRANSITIVE
+                    - FULL
+                    - FULL_TRANSITIVE
+                    type: string
+                  level:
+                    description: The declared level that the registry was last seen to have.
+                    enum:
+                    - NONE
+                    - BACKWARD
+                    - BACKWARD_TRANSITIVE
+                    - FORWARD
+                    - FORWARD_TRANSITIVE
+                    - FULL
+                    - FULL_TRANSITIVE
+                    type: string
+                  mode:
+                    description: The declared mode, if it is read-only.
+                    enum:
+                    - READWRITE
+                    - READONLY
+                    - READONLY_OVERRIDE
+                    - IMPORT
+                    - FORWARD
+                    type: string
+                  pendingLevel:
+                    description: A declared level that is about to be written.
+                    enum:
+                    - NONE
+                    - BACKWARD
+                    - BACKWARD_TRANSITIVE
+                    - FORWARD
+                    - FORWARD_TRANSITIVE
+                    - FULL
+                    - FULL_TRANSITIVE
+                    type: string
+                  wasInherited:
+                    description: Whether earlierLevel was inherited.
+                    type: boolean
+                type: object
               brokenDependentCount:
                 description: The number of broken dependents, including those that are not listed.
                 format: int64

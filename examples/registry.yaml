@@ -6,4 +6,5 @@ metadata:
   name: default
 spec:
   urls: ["http://localhost:8081"]
+  resetRemovedSettings: true
   driftCheckSeconds: 600

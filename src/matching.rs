@@ -82,6 +82,14 @@ fn matches_glob(pattern: &str, name: &str) -> bool {
     middle.is_some_and(|middle| &pattern[first..=last] == "*" || WildMatch::new(&pattern[first..=last]).matches(middle))
 }
 
+/// Whether a text has a name, and not only a longer one that contains it.
+pub fn has_word(text: &str, name: &str) -> bool {
+    let continues_name = |character: char| character.is_alphanumeric() || "-_.".contains(character);
+    text.match_indices(name).any(|(start, _)| {
+        !text[..start].ends_with(continues_name) && !text[start + name.len()..].starts_with(continues_name)
+    })
+}
+
 /// Whether `spec.transientSubjects` matches a subject.
 pub fn is_transient(spec: &SchemaRegistrySpec, subject: &str) -> bool {
     spec.transient_subjects.iter().any(|pattern| matches_subject(pattern, spec.context.as_deref(), subject))

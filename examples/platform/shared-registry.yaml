@@ -7,6 +7,7 @@ metadata:
 spec:
   urls: ["http://localhost:8081"]
   global: {compatibility: BACKWARD}
+  resetRemovedSettings: true
   access:
     - namespaceSelector: {matchLabels: {team: shop}}
       subjects: ["shop.*"]

@@ -1,9 +1,9 @@
-//! `spec.levels` of a registry resource, and its status.
+//! `spec.levels` of a registry resource, and the status of levels and modes.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::vocabulary::Level;
+use super::vocabulary::{Level, Mode};
 
 /// One level for a group of subjects.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -45,7 +45,7 @@ pub struct LevelEntryStatus {
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
 pub struct LeftAlone {
-    /// SubjectConfig, Stricter, WouldLoosen, Unreadable, Override, Planned or Failed.
+    /// SubjectConfig, Stricter, WouldLoosen, Unreadable, Override, Waiting, Planned or Failed.
     #[schemars(length(max = 64))]
     pub cause: String,
     /// The number of subjects.
@@ -53,4 +53,43 @@ pub struct LeftAlone {
     /// The first three of them.
     #[schemars(length(max = 3), inner(length(max = 256)))]
     pub examples: Vec<String>,
+}
+
+/// The level and mode that a resource has applied. The operator needs them once their declaration is removed.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct AppliedSettings {
+    /// The declared level that the registry was last seen to have.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub level: Option<Level>,
+    /// A declared level that is about to be written.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub pending_level: Option<Level>,
+    /// The level in force before the first write. Absent if the registry had the declared level already.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub earlier_level: Option<Level>,
+    /// Whether earlierLevel was inherited.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub was_inherited: Option<bool>,
+    /// The declared mode, if it is read-only.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub mode: Option<Mode>,
+}
+
+impl AppliedSettings {
+    /// The levels that the registry may have from this resource.
+    pub(crate) fn levels(self) -> impl Iterator<Item = Level> {
+        self.level.into_iter().chain(self.pending_level)
+    }
+
+    /// The earlier level, unless it was inherited.
+    pub(crate) fn earlier_own_level(self) -> Option<Level> {
+        if self.was_inherited == Some(true) { None } else { self.earlier_level }
+    }
+
+    /// The value for a status, which leaves out an empty record.
+    pub(crate) fn for_status(self) -> Option<AppliedSettings> {
+        if self == AppliedSettings::default() { None } else { Some(self) }
+    }
 }

@@ -41,7 +41,7 @@ pub(crate) use crds::{crd_of, kind_names};
 pub use crds::{crds, to_yaml};
 pub use credentials::{Auth, BasicAuth, BearerAuth, CaRef, ClientAuthentication, DataKind, Header, OAuth2, Tls};
 pub use enforcement::{BrokenConsumer, ConsumersStatus, Enforcement, WhenUnsure};
-pub use levels::{LeftAlone, LevelEntry, LevelEntryStatus};
+pub use levels::{AppliedSettings, LeftAlone, LevelEntry, LevelEntryStatus};
 pub use lifecycle::{
     ConfigDeletionPolicy, DeletionPolicy, NamingStrategy, Override, OverrideStatus, RecordRole, SubjectNaming,
 };

@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 use super::common::{RegistryRef, conditions_schema, times_schema};
 use super::contract::{Metadata, RuleSet};
 use super::enforcement::ConsumersStatus;
+use super::levels::AppliedSettings;
 use super::lifecycle::{DeletionPolicy, Override, OverrideStatus, SubjectNaming};
 use super::recorded::ViolatedRule;
 use super::references::{BrokenDependent, ReferenceStatus, SchemaReference, SchemaSource};
@@ -214,6 +215,10 @@ pub struct SchemaStatus {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 128))]
     pub registry_epoch: Option<String>,
+
+    /// The level that this resource has applied, and the level before it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub applied_settings: Option<AppliedSettings>,
 
     /// Settings copied from the global or context config. Confluent stops inheriting them once a subject has its own level,
     /// so the operator keeps the copies equal to their source. Absent if it does not maintain copies for this subject.

@@ -9,9 +9,10 @@ use super::access::AccessRule;
 use super::backup::{BackupSpec, BackupStatus};
 use super::common::conditions_schema;
 use super::credentials::{Auth, Header, Tls};
-use super::levels::{LevelEntry, LevelEntryStatus};
+use super::levels::{AppliedSettings, LevelEntry, LevelEntryStatus};
 use super::policy::SchemaPolicy;
 use super::recorded::LossStatus;
+use super::schema::AdviceStatus;
 use super::vocabulary::{Level, Mode};
 
 /// A connection to one Kafka Schema Registry. Schemas and SubjectConfigs of the same namespace name it in registryRef.
@@ -113,10 +114,14 @@ pub struct SchemaRegistrySpec {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub global: Option<GlobalConfig>,
     /// Levels for groups of subjects, including those that other clients create. The first matching entry applies,
-    /// unless a SubjectConfig sets the subject's level. A subject that stops matching keeps its level.
+    /// unless a SubjectConfig sets the subject's level.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 64))]
     pub levels: Vec<LevelEntry>,
+    /// Whether a setting is reset when its declaration is removed. This covers levels and read-only modes, so that a git
+    /// revert undoes them. Default false: the setting stays, with a warning unless it is a stricter level.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub reset_removed_settings: Option<bool>,
     /// The namespaces that may use this registry, and their permissions. One rule must permit everything that a
     /// resource declares. Unset: nobody for a ClusterSchemaRegistry, and no restriction for a SchemaRegistry.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -143,6 +148,10 @@ pub struct SchemaRegistrySpec {
 }
 
 impl SchemaRegistrySpec {
+    pub(crate) fn resets_removed_settings(&self) -> bool {
+        self.reset_removed_settings == Some(true)
+    }
+
     /// Whether access rules or policies may depend on the labels of a namespace.
     pub(crate) fn selects_namespaces(&self) -> bool {
         self.access.is_some() || self.policies.iter().any(|policy| policy.namespace_selector.is_some())
@@ -340,6 +349,20 @@ pub struct SchemaRegistryStatus {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 16), inner(length(max = 64)))]
     pub inherited_settings: Vec<String>,
+
+    /// The level and mode that spec.global has applied, and the level before it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub applied_settings: Option<AppliedSettings>,
+
+    /// The entries of spec.levels with loosen. A removed one stays here while a subject keeps its looser level.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 128))]
+    pub loosening_levels: Vec<LevelEntry>,
+
+    /// Warnings about the settings that outlive their declaration.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 32))]
+    pub advice: Vec<AdviceStatus>,
 
     /// The newest backup. Absent without spec.backup.
     #[serde(default, skip_serializing_if = "Option::is_none")]

@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use super::common::{RegistryRef, conditions_schema, times_schema};
 use super::contract::{Metadata, RuleSet};
+use super::levels::AppliedSettings;
 use super::lifecycle::ConfigDeletionPolicy;
 use super::schema::AdviceStatus;
 use super::vocabulary::{Level, Mode};
@@ -98,9 +99,10 @@ pub struct SubjectConfigSpec {
     /// Rules that take precedence over a new version's.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub override_rule_set: Option<RuleSet>,
-    /// The effect of deleting this resource. Retain (default) keeps the settings. Reset restores the inherited value of
-    /// each setting that still has the declared one. Warning: with force enabled, Flux deletes this resource whenever an
-    /// edit of it is invalid, so a typo runs this policy.
+    /// The effect of deleting this resource. Retain keeps the settings. Reset restores the inherited value of each
+    /// setting that still has the declared one. Unset: like Retain, but resetRemovedSettings of the registry resource
+    /// restores a stricter earlier level. Warning: with force enabled, Flux deletes this resource whenever an edit of it
+    /// is invalid, so a typo runs this policy.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub deletion_policy: Option<ConfigDeletionPolicy>,
 }
@@ -125,6 +127,10 @@ pub struct SubjectConfigStatus {
     /// The result of checking the existing versions against the level.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub history: Option<HistoryStatus>,
+
+    /// The level and mode that this resource has applied, and the level before it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub applied_settings: Option<AppliedSettings>,
 
     /// Settings copied from the global or context config. Confluent stops inheriting them once a subject has its own level,
     /// so the operator keeps the copies equal to their source. Absent if it does not maintain copies for this subject.

@@ -188,7 +188,7 @@ impl RegistryFlags {
             ))
         };
         match opened.map_err(late)? {
-            Ok((session, writer)) => Ok((RegistryConnection { session, secrets }, writer)),
+            Ok((session, writer)) => Ok((RegistryConnection { session, secrets, levels: Default::default() }, writer)),
             Err(failure) if uses_oauth2 && failure.reason == Reason::RegistryUnauthorized => {
                 Err(CommandError::OAuth2(failure))
             }

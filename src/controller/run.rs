@@ -1,5 +1,6 @@
 //! Starts and stops the watches, and one controller per kind and scope.
 
+use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
@@ -9,6 +10,7 @@ use kube::Client;
 use tokio::sync::watch;
 
 use super::cache::cluster::Cluster;
+use super::cache::cluster_registry_watch::cluster_registry_events;
 use super::cache::config_maps::ConfigMaps;
 use super::cache::consumer_watch::{HiddenConsumers, consumer_events};
 use super::cache::forbidden::Forbidden;
@@ -154,7 +156,8 @@ fn start(
     let hidden_consumers = Arc::new(HiddenConsumers::default());
 
     // The ClusterSchemaRegistries come first, so theirs is the first cache.
-    let mut registry_watches = vec![watch_cluster_registries(&client, options)];
+    let hides_cluster_registries = Arc::new(AtomicBool::new(false));
+    let mut registry_watches = vec![watch_cluster_registries(&client, options, hides_cluster_registries.clone())];
     registry_watches.extend(watch_scopes(&client, scopes, &forbidden));
     let registries = KindSetup::new(registry_watches);
     let cluster_registries = Stores::new(vec![registries.inputs[0].store.clone()], Vec::new());
@@ -176,6 +179,7 @@ fn start(
         forbidden,
         registries: registries.stores,
         cluster_registries,
+        hides_cluster_registries,
         namespaces: Default::default(),
         // A namespaced installation does not watch Namespaces, so there is no list to wait for.
         namespaces_synced: watch::Sender::new(options.installation.is_namespaced),
@@ -209,9 +213,16 @@ fn start(
     (context, all)
 }
 
-fn watch_cluster_registries(client: &Client, options: &Options) -> ScopeWatch<SchemaRegistry> {
-    let events =
-        if options.installation.is_namespaced { stores::no_events() } else { stores::cluster_registry_events(client) };
+fn watch_cluster_registries(
+    client: &Client,
+    options: &Options,
+    is_hidden: Arc<AtomicBool>,
+) -> ScopeWatch<SchemaRegistry> {
+    let events = if options.installation.is_namespaced {
+        stores::no_events()
+    } else {
+        cluster_registry_events(client, is_hidden)
+    };
     // The empty namespace stands for the cluster-scoped kind.
     ScopeWatch { scope: Scope::Namespace(String::new()), events }
 }

@@ -1,8 +1,11 @@
 //! The registry that a command asks or writes to.
 
+use std::sync::Arc;
+
 use futures::future::LocalBoxFuture;
 
 use crate::reconcile::Session;
+use crate::reconcile::other_levels::RepositoryLevels;
 use crate::registry::credentials::Objects;
 use crate::repository::error::CommandError;
 
@@ -21,6 +24,8 @@ impl<F: AsyncFn() -> Result<RegistryConnection, CommandError>> Connect for F {
 pub struct RegistryConnection {
     pub session: Session,
     pub secrets: Objects,
+    /// What the rest of the repository says about levels. Every plan and write takes it into account.
+    pub levels: Arc<RepositoryLevels>,
 }
 
 pub fn block_on<T>(work: impl Future<Output = Result<T, CommandError>>) -> Result<T, CommandError> {

@@ -15,6 +15,7 @@ use super::connection::registry_id::{Address, RegistryId, Reported};
 use super::connection::subject_lock::SubjectLocks;
 use super::index::Index;
 use super::installation::Installation;
+use super::other_levels::{DeletedLevels, RepositoryLevels};
 use super::{Connection, Guarded, ObjectKey, Resources, Result, RunSettings, is_paused, key_of, registry_name};
 use crate::api::{GlobalConfig, ManagedKind, RegistryRef, Schema, SchemaConsumer, SchemaRegistry, SubjectConfig};
 use crate::matching::Namespace;
@@ -54,6 +55,8 @@ pub struct Env {
     pub planned_globals: std::collections::HashMap<ObjectKey, GlobalConfig>,
     /// In a dry run, where every registry resource only observes, those that are declared to write.
     pub(crate) planned_writers: std::collections::HashSet<ObjectKey>,
+    pub(crate) repository_levels: Arc<RepositoryLevels>,
+    pub(crate) deleted_levels: Mutex<DeletedLevels>,
     pub connections: Connections,
     pub(crate) index: Mutex<Index>,
     pub subject_locks: SubjectLocks,
@@ -78,6 +81,8 @@ impl Env {
             given_policies: Default::default(),
             planned_globals: Default::default(),
             planned_writers: Default::default(),
+            repository_levels: Arc::default(),
+            deleted_levels: Mutex::default(),
             index: Mutex::default(),
             subject_locks: SubjectLocks::default(),
             late_writes: LateWrites::default(),

@@ -16,6 +16,7 @@ pub mod history;
 pub mod index;
 pub mod installation;
 pub(crate) mod levels;
+pub(crate) mod other_levels;
 pub(crate) mod producer;
 pub mod resources;
 pub mod retries;

@@ -30,6 +30,10 @@ pub trait Resources: Send + Sync {
     fn registries(&self) -> Vec<Arc<Guarded<SchemaRegistry>>>;
 
     fn cluster_registries(&self) -> Vec<Arc<Guarded<SchemaRegistry>>>;
+    /// Whether ClusterSchemaRegistries may exist that cannot be listed.
+    fn hides_cluster_registries(&self) -> bool {
+        false
+    }
     fn namespace(&self, name: &str) -> Option<Arc<NamespaceInfo>>;
     fn config(&self, key: &ObjectKey) -> Option<Arc<Guarded<SubjectConfig>>>;
     fn schema(&self, key: &ObjectKey) -> Option<Arc<Guarded<CachedSchema>>>;

@@ -1,7 +1,9 @@
 //! The codes of the warnings that only the command line reports. docs/reference/check.md explains each.
 
 pub const LEVEL_LOOSENED: &str = "LevelLoosened";
-pub const LEVEL_RETAINED: &str = "LevelRetained";
+/// The operator reports these two as well.
+pub const LEVEL_RETAINED: &str = crate::reconcile::settings::record::LEVEL_RETAINED;
+pub const MODE_RETAINED: &str = crate::reconcile::settings::record::MODE_RETAINED;
 pub const LEVELS_NOT_APPLIED: &str = "LevelsNotApplied";
 pub const NOT_DEPLOYED: &str = "NotDeployed";
 pub const SUBJECT_CHANGED: &str = "SubjectChanged";
@@ -23,7 +25,8 @@ pub const DRAFT_IN_HISTORY: &str = "DraftInHistory";
 pub const EARLIER_VERSION: &str = "EarlierVersion";
 pub const BREAKS_REVERTED_VERSION: &str = "BreaksRevertedVersion";
 
-pub const COMMAND_LINE_WARNINGS: [&str; 21] = [
+pub const COMMAND_LINE_WARNINGS: [&str; 22] = [
+    MODE_RETAINED,
     EARLIER_VERSION,
     BREAKS_REVERTED_VERSION,
     LEVEL_ASSUMED,

@@ -9,3 +9,4 @@ metadata:
   name: default
 spec:
   urls: ["http://registry.staging:8081"]
+  resetRemovedSettings: true

@@ -1,6 +1,7 @@
 //! The operator's view of the cluster: its API client and watch caches.
 
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 
 use futures::future::BoxFuture;
 use kube::Client;
@@ -23,6 +24,8 @@ pub struct Cluster {
     /// Both kinds of registry resource.
     pub registries: Stores<SchemaRegistry>,
     pub cluster_registries: Stores<SchemaRegistry>,
+    /// Whether ClusterSchemaRegistries are installed, and the operator may not list them.
+    pub hides_cluster_registries: Arc<AtomicBool>,
     pub namespaces: std::sync::Mutex<std::collections::HashMap<String, Arc<NamespaceInfo>>>,
     pub namespaces_synced: tokio::sync::watch::Sender<bool>,
     pub configs: Stores<SubjectConfig>,
@@ -48,6 +51,10 @@ impl Resources for Cluster {
 
     fn cluster_registries(&self) -> Vec<Arc<Guarded<SchemaRegistry>>> {
         self.cluster_registries.all()
+    }
+
+    fn hides_cluster_registries(&self) -> bool {
+        self.hides_cluster_registries.load(Ordering::Relaxed)
     }
 
     fn namespace(&self, name: &str) -> Option<Arc<NamespaceInfo>> {

@@ -2,6 +2,7 @@
 
 pub mod api_reads;
 pub mod cluster;
+pub mod cluster_registry_watch;
 pub mod config_map_watch;
 pub mod config_maps;
 pub mod consumer_watch;

@@ -16,7 +16,6 @@ use kube::{Api, Client, Resource, ResourceExt};
 use serde::de::DeserializeOwned;
 use tokio::sync::watch;
 
-use crate::api::{ClusterSchemaRegistry, SchemaRegistry};
 use crate::backoff::Backoff;
 use crate::controller::api_failures::log_failure;
 use crate::reconcile::{Guarded, ObjectKey, key_of};
@@ -193,21 +192,6 @@ where
     events(api).map(filter).filter_map(std::future::ready).boxed()
 }
 
-/// ClusterSchemaRegistries, as SchemaRegistries without a namespace.
-pub fn cluster_registry_events(client: &Client) -> Events<Guarded<SchemaRegistry>> {
-    use watcher::Event::{Apply, Delete, Init, InitApply, InitDone};
-    let convert = |object: Guarded<ClusterSchemaRegistry>| object.map(|decoded| decoded.0);
-    optional_events(Api::all(client.clone()))
-        .map_ok(move |event| match event {
-            Apply(object) => Apply(convert(object)),
-            Delete(object) => Delete(convert(object)),
-            InitApply(object) => InitApply(convert(object)),
-            Init => Init,
-            InitDone => InitDone,
-        })
-        .boxed()
-}
-
 /// Feeds a cache from a watch. Calls `on_event` after the cache is updated. Logs and retries errors with its own
 /// backoff.
 pub fn watch_kind<K>(
@@ -267,7 +251,7 @@ mod tests {
     use futures::stream::FuturesUnordered;
 
     use super::*;
-    use crate::api::Schema;
+    use crate::api::{Schema, SchemaRegistry};
 
     #[test]
     fn all_waiters_are_woken_when_the_stores_sync() {

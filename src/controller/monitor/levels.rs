@@ -1,19 +1,27 @@
 //! Applies `spec.levels`: to all subjects at the interval of the drift check, and to a Schema's subject on request.
+//! Also follows up on the levels of removed entries and deleted resources.
 
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use tokio::time::{sleep, timeout};
+use tokio::time::{sleep, sleep_until, timeout};
 
-use crate::api::Level;
-use crate::api::SchemaRegistry;
+use crate::api::{AdviceStatus, LevelEntry, Management, Reason, SchemaRegistry, condition, find_condition};
 use crate::controller::context::Context;
 use crate::controller::report::events::Transition;
+use crate::controller::report::level_events;
 use crate::controller::schema_registry::event_target;
-use crate::reconcile::Connection;
+use crate::reconcile::levels::owner::request_level;
 use crate::reconcile::levels::plan::Outcome;
+use crate::reconcile::levels::removed;
+use crate::reconcile::levels::state::{DeletedResource, RemovedEntries};
 use crate::reconcile::levels::sweep::Sweep;
+use crate::reconcile::settings::LevelChange;
+use crate::reconcile::settings::level::{list_changes, list_loosenings_by_entries};
+use crate::reconcile::settings::record::LEVEL_RETAINED;
+use crate::reconcile::{Connection, FAILURE_TRIES, backoff, one_line};
+use crate::registry::admin::Scope;
 use crate::schema::Subject;
 use crate::sync::lock;
 
@@ -24,9 +32,13 @@ const FIRST_RETRY: Duration = Duration::from_secs(2);
 const INACTIVE_POLL: Duration = Duration::from_secs(1);
 
 pub async fn run(connection: &Arc<Connection>, context: &Context) {
-    if !connection.resource.spec.levels.is_empty() {
-        tokio::join!(Box::pin(sweep_regularly(connection, context)), Box::pin(serve_requests(connection, context)));
-    }
+    let has_entries = !connection.resource.spec.levels.is_empty() || !removed_entries(connection, context).is_empty();
+    let entries = async {
+        if has_entries {
+            tokio::join!(Box::pin(sweep_regularly(connection, context)), Box::pin(serve_requests(connection, context)));
+        }
+    };
+    tokio::join!(entries, follow_deletions(connection, context));
 }
 
 async fn sweep_regularly(connection: &Arc<Connection>, context: &Context) {
@@ -35,24 +47,11 @@ async fn sweep_regularly(connection: &Arc<Connection>, context: &Context) {
     let mut retry = FIRST_RETRY;
     loop {
         until_active(connection, context).await;
-        let sweep = Sweep::new(connection.clone(), context.env.clone());
-        let recorded = recorded_settings(connection, context);
-        let mut loosened = Vec::new();
-        let report = |subject: &str, new: Level, outcome: &Outcome| {
-            enqueue_if_written(subject, outcome, context);
-            if let Outcome::Written { old } = outcome
-                && !new.implies(*old)
-            {
-                loosened.push(format!("{subject:?} from {old} to {new}"));
-            }
-        };
-        let result = sweep.run(recorded, report).await;
-        report_loosened(&loosened, connection, context).await;
-        let needs_retry = match &result {
-            Ok(summary) => summary.needs_retry,
-            Err(failure) => failure.passes || connection.failure().is_some(),
-        };
-        *lock(&connection.levels.last_sweep) = Some(result);
+        // Resets come first, because a remaining entry may tighten a level only half the way.
+        let mut needs_retry = reset_removed_entries(connection, context).await;
+        if !connection.resource.spec.levels.is_empty() {
+            needs_retry |= sweep(connection, context).await;
+        }
         context.queues.registries.enqueue(connection.registry.clone());
 
         let pause = if needs_retry { retry.min(connection.drift_check) } else { connection.drift_check };
@@ -61,14 +60,107 @@ async fn sweep_regularly(connection: &Arc<Connection>, context: &Context) {
     }
 }
 
+/// Returns whether it has to be repeated soon.
+async fn sweep(connection: &Arc<Connection>, context: &Context) -> bool {
+    let was_applied = context.env.with_registry(&connection.registry, has_applied_levels) == Some(true);
+    let mut sweep = Sweep::new(connection.clone(), context.env.clone());
+    let result = sweep.run(recorded_settings(connection, context), |_, _| {}).await;
+    report_written(sweep.take_written(), was_applied, connection, context).await;
+    let needs_retry = match &result {
+        Ok(summary) => summary.needs_retry,
+        Err(failure) => failure.passes || connection.failure().is_some(),
+    };
+    *lock(&connection.levels.last_sweep) = Some(result);
+    needs_retry
+}
+
+/// Returns whether it has to be repeated soon.
+async fn reset_removed_entries(connection: &Arc<Connection>, context: &Context) -> bool {
+    let entries = removed_entries(connection, context);
+    if entries.is_empty() {
+        return false;
+    }
+    let result = match removed::reset_entries(connection, &context.env, &entries, |_| false).await {
+        Ok(result) => result,
+        // Another resource has the right to the levels.
+        Err(failure) if matches!(failure.reason, Reason::AccessDenied | Reason::SubjectConflict) => {
+            RemovedEntries::default()
+        }
+        Err(failure) if failure.passes => return true,
+        Err(failure) => {
+            let message =
+                format!("the subjects of a removed entry of spec.levels may keep its level: {}", failure.message);
+            let advice =
+                AdviceStatus { code: LEVEL_RETAINED.to_owned(), message: one_line(&message, 1024), path: None };
+            RemovedEntries { remaining: entries, advice: vec![advice], ..RemovedEntries::default() }
+        }
+    };
+    if connection.management == Management::Full
+        && let Some(subjects) = list_changes(&result.resets)
+    {
+        context.enqueue_claimants(result.resets.iter().map(|(subject, _)| subject.clone()));
+        let note = format!("an entry was removed from spec.levels; reset the level of {subjects}");
+        context.events.publish(&Transition::normal("LevelReset", note), &event_target(&connection.resource)).await;
+    }
+    let needs_retry = result.failure.as_ref().is_some_and(|failure| failure.passes);
+    *lock(&connection.levels.removed_entries) = Some(result);
+    needs_retry
+}
+
 async fn serve_requests(connection: &Arc<Connection>, context: &Context) {
     let sweep = Sweep::new(connection.clone(), context.env.clone());
     loop {
         let Ok(subject) = Subject::parse(&connection.levels.next_request().await) else { continue };
         until_active(connection, context).await;
-        // The next sweep retries and reports an error.
-        if let Ok(outcome) = sweep.run_for(&subject).await {
-            enqueue_if_written(subject.as_str(), &outcome, context);
+        // The next sweep retries, and reports an error or a wait. A grace period ends soon, so it starts one.
+        if matches!(sweep.run_for(&subject).await, Ok(Outcome::Waiting(wait)) if wait.reason == Reason::Progressing) {
+            connection.levels.sweep_requested.notify_one();
+        }
+        let was_applied = context.env.with_registry(&connection.registry, has_applied_levels) == Some(true);
+        report_written(sweep.take_written(), was_applied, connection, context).await;
+    }
+}
+
+/// Reports the settings that deleted resources have left, on the registry resource.
+async fn follow_deletions(connection: &Arc<Connection>, context: &Context) {
+    loop {
+        let deleted = connection.levels.next_deleted().await;
+        sleep_until(deleted.grace_until).await;
+        for event in Box::pin(settle_deletion(&deleted, connection, context)).await {
+            context.events.publish(&event, &event_target(&connection.resource)).await;
+        }
+        connection.levels.settle_deleted();
+    }
+}
+
+async fn settle_deletion(
+    deleted: &DeletedResource,
+    connection: &Arc<Connection>,
+    context: &Context,
+) -> Vec<Transition> {
+    let DeletedResource { subject, record, .. } = deleted;
+    let scope = Scope::Subject(subject).to_string();
+    let mut tries = 0;
+    let result = loop {
+        until_active(connection, context).await;
+        tries += 1;
+        match removed::reset(connection, &context.env, Some(subject), record.clone()).await {
+            Err(failure) if failure.passes && tries < FAILURE_TRIES => sleep(backoff(tries, fastrand::f64())).await,
+            result => break result,
+        }
+    };
+    request_level(&connection.resource, subject, &context.env);
+    match result {
+        Ok(reset) => {
+            let is_new_subject = false;
+            let written = reset.level_write.and_then(|write| level_events::of_write(write, &scope, is_new_subject));
+            let warnings = reset.retained.iter().filter(|retained| retained.is_warning);
+            written.into_iter().chain(level_events::of_retained(warnings, &[])).collect()
+        }
+        Err(failure) => {
+            let note =
+                format!("{scope} may keep the looser level or the mode of a deleted resource: {}", failure.message);
+            vec![Transition { warning: true, reason: LEVEL_RETAINED, note }]
         }
     }
 }
@@ -90,22 +182,45 @@ fn recorded_settings(connection: &Connection, context: &Context) -> Vec<String> 
     context.env.with_registry(&connection.registry, recorded).flatten().unwrap_or_default()
 }
 
-fn enqueue_if_written(subject: &str, outcome: &Outcome, context: &Context) {
-    if matches!(outcome, Outcome::Written { .. }) {
-        context.enqueue_claimants([subject.to_owned()]);
-    }
+fn removed_entries(connection: &Connection, context: &Context) -> Vec<LevelEntry> {
+    let removed = |registry: &SchemaRegistry| {
+        Some(removed::removed_entries(&registry.status.as_ref()?.loosening_levels, &connection.resource))
+    };
+    context.env.with_registry(&connection.registry, removed).flatten().unwrap_or_default()
 }
 
-/// Reverting a wrong pattern does not undo its writes, so they get an event.
-async fn report_loosened(changes: &[String], connection: &Connection, context: &Context) {
-    let subjects = match changes {
-        [] => return,
-        [only] => format!("subject {only}"),
-        [first, ..] => format!("{} subjects, such as {first}", changes.len()),
-    };
-    let note = format!(
-        "spec.levels loosened {subjects}; removing the entry does not undo that, but an entry with the old level does; \
-         the operator's log has each old level"
-    );
-    context.events.publish(&Transition::normal("LevelsLoosened", note), &event_target(&connection.resource)).await;
+/// Whether a sweep of the current entries has ended before.
+fn has_applied_levels(registry: &SchemaRegistry) -> bool {
+    let Some(status) = &registry.status else { return false };
+    find_condition(&status.conditions, condition::LEVELS_APPLIED).is_some_and(|applied| {
+        applied.status != "Unknown" && applied.observed_generation == registry.metadata.generation
+    })
+}
+
+/// Enqueues the resources of the subjects that got a level, and publishes the loosenings. If the entries `were_applied`
+/// before, a subject with another level of its own was changed by another client.
+async fn report_written(
+    written: Vec<(String, LevelChange)>,
+    were_applied: bool,
+    connection: &Connection,
+    context: &Context,
+) {
+    context.enqueue_claimants(written.iter().map(|(subject, _)| subject.clone()));
+    let (loosened, mut put_back): (Vec<_>, Vec<_>) = written.into_iter().partition(|(_, change)| change.is_loosening());
+    put_back.retain(|(_, change)| were_applied && !change.was_inherited && change.from != change.to);
+
+    let target = event_target(&connection.resource);
+    if let Some(subjects) = list_changes(&put_back) {
+        context
+            .events
+            .publish(
+                &Transition::normal("LevelPutBack", format!("spec.levels put back the level of {subjects}")),
+                &target,
+            )
+            .await;
+    }
+    if let Some(subjects) = list_loosenings_by_entries(&loosened) {
+        let note = format!("spec.levels loosened the level of {subjects}");
+        context.events.publish(&Transition { warning: true, reason: "LevelsLoosened", note }, &target).await;
+    }
 }

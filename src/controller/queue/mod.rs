@@ -1,6 +1,7 @@
 //! Decides which objects to reconcile, and when.
 
 pub mod consumer_triggers;
+mod deleted_levels;
 pub mod dispatch;
 pub mod invalid_object;
 pub mod kind;

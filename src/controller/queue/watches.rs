@@ -10,7 +10,7 @@
 use kube::runtime::watcher::Event;
 use kube::{Resource, ResourceExt};
 
-use super::consumer_triggers;
+use super::{consumer_triggers, deleted_levels};
 use crate::api::{ManagedKind, ReferenceStatus, Schema, SchemaRegistry, SubjectConfig};
 use crate::controller::context::{Context, KINDS, SeenRegistry, SpecRevision};
 use crate::reconcile::index::dependencies::Dependency;
@@ -22,7 +22,12 @@ use crate::sync::lock;
 pub fn on_schema(context: &Context, event: &Event<Guarded<CachedSchema>>) {
     match event {
         Event::Apply(object) | Event::InitApply(object) => schema_applied(context, object),
-        Event::Delete(object) => schema_deleted(context, &key_of(object)),
+        Event::Delete(object) => {
+            if let Ok(schema) = &object.0 {
+                deleted_levels::of_schema(context, schema);
+            }
+            schema_deleted(context, &key_of(object));
+        }
         Event::Init => {}
         Event::InitDone => schemas_listed(context),
     }
@@ -136,7 +141,12 @@ fn must_recheck_dependents(referenced: &Schema, references: &[ReferenceStatus]) 
 pub fn on_config(context: &Context, event: &Event<Guarded<SubjectConfig>>) {
     match event {
         Event::Apply(object) | Event::InitApply(object) => config_applied(context, object),
-        Event::Delete(object) => config_deleted(context, &key_of(object)),
+        Event::Delete(object) => {
+            if let Ok(config) = &object.0 {
+                deleted_levels::of_config(context, config);
+            }
+            config_deleted(context, &key_of(object));
+        }
         Event::Init => {}
         Event::InitDone => configs_listed(context),
     }

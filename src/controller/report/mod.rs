@@ -2,6 +2,7 @@
 
 pub mod events;
 pub mod finalizer;
+pub mod level_events;
 pub mod outcome;
 pub mod state_event;
 pub mod status_write;

@@ -14,9 +14,9 @@ use crate::api::{Reason, Schema, SchemaStatus};
 use crate::controller::api_failures::log_failure;
 use crate::controller::context::Context;
 use crate::controller::report::events::Transition;
-use crate::controller::report::outcome;
 use crate::controller::report::state_event::state_event;
 use crate::controller::report::status_write::{self, Importance};
+use crate::controller::report::{level_events, outcome};
 use crate::reconcile::schema::drive::Outcome;
 use crate::reconcile::schema::report::advice::BREAKS_DELETED_VERSION;
 use crate::reconcile::schema::report::messages;
@@ -24,7 +24,9 @@ use crate::reconcile::schema::report::status::{self, applied_from};
 use crate::reconcile::schema::{
     Answer, Blocked, Change, EngineAnswer, Observed, Plan, Refused, RegistryView, SchemaState, Wait,
 };
+use crate::reconcile::settings::task::RetainedSetting;
 use crate::reconcile::{InputError, ObjectState, Progress, has_reason};
+use crate::registry::admin::Scope;
 use crate::telemetry::RefusedBy;
 
 /// The polling interval for a write that has not been read back.
@@ -44,6 +46,17 @@ pub async fn report(
     // Concurrent reconciles can share this data-loss check until the status is written.
     let data_loss_check = outcome.check.take();
     let Outcome { before, observed, plan, .. } = &*outcome;
+    // Undoing another client's change of the level leaves the status as it was.
+    if let Some(write) = state.own.settings.take_level_write()
+        && let Ok(subject) = &observed.spec.subject
+        && let Some(event) = level_events::of_write(
+            write,
+            &Scope::Subject(subject).to_string(),
+            outcome.registered == Some(Change::First),
+        )
+    {
+        context.events.publish(&event, &schema.object_ref(&())).await;
+    }
     let Some(next) = status::status(observed, plan, before).filter(|next| next != before) else {
         return next_action(observed, plan, state);
     };
@@ -56,6 +69,8 @@ pub async fn report(
     let replaced_id = replaced_id(before, &next);
     let deleted_version = breaks_deleted_version(outcome, &next);
     let new_version = consumers::new_version(before, &next);
+    let is_shown = |retained: &&RetainedSetting| !retained.is_warning || next.advice.contains(&retained.advice);
+    let retained = level_events::of_retained(observed.settings.levels.retained.iter().filter(is_shown), &before.advice);
     let no_longer_blocking = consumers::no_longer_blocking(before, &next);
 
     let result = write(schema, next, outcome, context, state).await;
@@ -75,7 +90,8 @@ pub async fn report(
     }
 
     let loosened = loosened(outcome, &mut state.own);
-    for transition in [loosened, transition, audit, replaced_id, deleted_version].into_iter().flatten() {
+    for transition in [loosened, transition, audit, replaced_id, deleted_version].into_iter().flatten().chain(retained)
+    {
         context.events.publish(&transition, &schema.object_ref(&())).await;
     }
     consumers::report_revoked(schema, no_longer_blocking, context).await;
@@ -120,8 +136,11 @@ async fn write(
 
     let ObjectState { own, waits, .. } = state;
     let last_applied = applied_from(&status);
-    // The status is the only record of a registration or a revert, so it must then be written even after an edit.
-    let has_write = outcome.registered.is_some() || own.unreported.is_some() || !own.reverts.is_empty();
+    // The status is the only record of a registration, a revert or a level, so it must then be written even after an edit.
+    let has_write = outcome.registered.is_some()
+        || own.unreported.is_some()
+        || !own.reverts.is_empty()
+        || status.applied_settings != outcome.before.applied_settings;
     let importance = if has_write { Importance::ReportsWrite } else { Importance::Current };
     let is_written =
         outcome::write(&api, &schema.metadata, status, importance, &mut own.written, waits, context).await?;
@@ -212,7 +231,7 @@ fn next_action(observed: &Observed, plan: &Plan, state: &mut ObjectState<SchemaS
         }
         (Plan::Wait(Wait::Confirmation), _) => Some(READBACK_EVERY),
         (Plan::Wait(Wait::Input(_) | Wait::FollowedEdit { .. }), _) => Some(INPUT_EVERY),
-        (Plan::Wait(Wait::NewText), _) => Some(Duration::ZERO),
+        (Plan::Wait(Wait::NewText) | Plan::RecordLevel(_), _) => Some(Duration::ZERO),
         (Plan::Wait(Wait::Config), _) => Some(CONFIG_EVERY),
         (Plan::Wait(Wait::Grace { left }), _) => Some(*left),
         // A `follow: Always` reference has yet to move to a newer version. Poll, because no watch covers indirect

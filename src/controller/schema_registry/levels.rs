@@ -2,12 +2,16 @@
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 
-use crate::api::{Reason, SchemaRegistry, SchemaRegistryStatus, condition, find_condition};
+use crate::api::{AdviceStatus, Management, Reason, SchemaRegistry, SchemaRegistryStatus, condition, find_condition};
 use crate::reconcile::common::conditions::ConditionContent;
+use crate::reconcile::levels::removed::removed_entries;
+use crate::reconcile::levels::state::RemovedEntries;
 use crate::reconcile::levels::summary::Summary;
 use crate::reconcile::{Result, Truth, one_line};
 
 const MAX_MESSAGE: usize = 1024;
+/// The CRD's limit.
+const MAX_LOOSENING_ENTRIES: usize = 128;
 
 /// Sets `status.levels` and adds the `LevelsApplied` condition. `last_sweep` must be that of the current spec.
 pub fn add(
@@ -45,4 +49,27 @@ pub fn add(
     };
     let content = ConditionContent::new(truth, reason, one_line(&message, MAX_MESSAGE));
     next.conditions.push(content.into_condition(condition::LEVELS_APPLIED, previous, generation, now));
+}
+
+/// Sets `status.looseningLevels`, and returns the warnings about removed entries. `result` is None until they were read.
+pub fn record_loosening_entries(
+    next: &mut SchemaRegistryStatus,
+    registry: &SchemaRegistry,
+    result: Option<RemovedEntries>,
+    before: &SchemaRegistryStatus,
+) -> Option<Vec<AdviceStatus>> {
+    let writes = registry.spec.management == Management::Full;
+    let mut entries = registry.spec.levels.clone();
+    entries.retain(|entry| entry.loosen == Some(true) && (writes || before.loosening_levels.contains(entry)));
+    let mut removed = removed_entries(&before.loosening_levels, registry);
+    let advice = match result {
+        Some(result) => {
+            removed = result.remaining;
+            Some(result.advice)
+        }
+        None if removed.is_empty() => Some(Vec::new()),
+        None => None,
+    };
+    next.loosening_levels = entries.into_iter().chain(removed).take(MAX_LOOSENING_ENTRIES).collect();
+    advice
 }

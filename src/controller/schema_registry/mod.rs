@@ -11,15 +11,15 @@ use std::sync::atomic::Ordering;
 
 use kube::runtime::controller::Action;
 pub(super) use report::event_target;
-use status::Observed;
+use status::{GlobalRecord, Observed};
 
 use super::context::Context;
-use crate::api::SchemaRegistry;
+use crate::api::{Reason, SchemaRegistry, SchemaRegistryStatus};
 use crate::controller::context::RegistryState;
 use crate::controller::monitor::ids::can_check;
 use crate::reconcile::connection::id_check::guard;
-use crate::reconcile::settings::{Tracker, global};
-use crate::reconcile::{Connection, ObjectState, Result, is_paused, key_of, newest};
+use crate::reconcile::settings::{Assessment, global};
+use crate::reconcile::{Connection, ObjectState, RegistryFailure, Result, Written, is_paused, key_of, newest};
 
 pub async fn reconcile(registry: &SchemaRegistry, context: &Arc<Context>) -> Action {
     if registry.metadata.deletion_timestamp.is_some() {
@@ -29,34 +29,84 @@ pub async fn reconcile(registry: &SchemaRegistry, context: &Arc<Context>) -> Act
     let mut state = context.states.registries.take(&key, &registry.metadata);
     let version = registry.metadata.resource_version.as_deref();
     let before = newest(registry.status.as_ref(), version, state.own.written.as_ref());
-    let before = before.cloned().unwrap_or_default();
+    let mut before = before.cloned().unwrap_or_default();
+    // The CRDs of earlier releases drop these fields.
+    if let Some(written) = state.own.written.as_ref().map(Written::status) {
+        before.applied_settings = before.applied_settings.or(written.applied_settings);
+        if before.advice.is_empty() {
+            before.advice.clone_from(&written.advice);
+        }
+    }
 
-    let observed = connect(registry, context, &mut state).await.unwrap_or_else(Observed::Failed);
+    let observed = connect(registry, &mut before, context, &mut state).await.unwrap_or_else(Observed::Failed);
     let action = report::report(registry, &before, &observed, context, &mut state).await;
     context.states.registries.put(key, state, |key| context.cluster.registries.get(key).is_some());
     action
 }
 
 /// Applies `spec.global`, refreshes the cached settings, and releases the resources that wait for them.
-async fn apply_global(connection: &Arc<Connection>, context: &Context, tracker: &mut Tracker) -> Result<()> {
-    if connection.resource.spec.global.is_none() {
-        return Ok(());
+async fn apply_global(
+    registry: &SchemaRegistry,
+    connection: &Arc<Connection>,
+    status: &mut SchemaRegistryStatus,
+    context: &Context,
+    state: &mut ObjectState<RegistryState>,
+) -> (Option<GlobalRecord>, Option<RegistryFailure>) {
+    let is_declared = connection.resource.spec.global.is_some();
+    if !is_declared && status.applied_settings.is_none() {
+        return (Some(GlobalRecord::default()), None);
     }
-    let result = global::drive(connection, &context.env, tracker).await;
-    let is_changed = connection.set_global(connection.global().await?);
+    let (record, failure) = match write_global(registry, connection, status, context, state).await {
+        Ok((Assessment { applied, retained, .. }, obstacle)) => (Some(GlobalRecord { applied, retained }), obstacle),
+        // Another resource has taken over the global settings.
+        Err(failure) if !is_declared && matches!(failure.reason, Reason::AccessDenied | Reason::SubjectConflict) => {
+            (Some(GlobalRecord::default()), None)
+        }
+        Err(failure) => (None, Some(failure)),
+    };
+    let is_changed = match connection.global().await {
+        Ok(global) => connection.set_global(global),
+        Err(failure) => return (record, Some(failure)),
+    };
 
-    // Resources wait for `spec.global` until it is applied, or has failed for good. `passes` means transient.
-    let is_retried = result.as_ref().is_err_and(|failure| failure.passes && !connection.is_replica());
+    // Resources wait for `spec.global` until it is applied, or has failed for good. `passes` means transient. A
+    // loosening that has to wait holds up nothing.
+    let is_retried = failure.as_ref().is_some_and(|failure| {
+        failure.passes && failure.reason != Reason::WaitingForConfig && !connection.is_replica()
+    });
     let ends_wait = !is_retried && connection.global_pending.swap(false, Ordering::Relaxed);
     if ends_wait || is_changed {
         context.enqueue_dependents(&connection.registry);
     }
-    result
+    (record, failure)
+}
+
+/// Writes the global settings. If they replace a level, `status` records that first, and is written.
+async fn write_global(
+    registry: &SchemaRegistry,
+    connection: &Arc<Connection>,
+    status: &mut SchemaRegistryStatus,
+    context: &Context,
+    state: &mut ObjectState<RegistryState>,
+) -> Result<(Assessment, Option<RegistryFailure>)> {
+    let applied = status.applied_settings.unwrap_or_default();
+    let (assessment, obstacle) = global::drive(connection, &context.env, applied, &mut state.own.settings).await?;
+    if !assessment.needs_record {
+        return Ok((assessment, obstacle));
+    }
+    let recorded = SchemaRegistryStatus { applied_settings: assessment.applied.for_status(), ..status.clone() };
+    if report::write(registry, recorded.clone(), context, state).await != Ok(true) {
+        let message = "recording the level in status before it is replaced".to_owned();
+        return Err(RegistryFailure::transient(Reason::Progressing, message));
+    }
+    *status = recorded;
+    global::drive(connection, &context.env, assessment.applied, &mut state.own.settings).await
 }
 
 /// Opens or reuses the connection, waits for its first probe, and applies `spec.global`.
 async fn connect(
     registry: &SchemaRegistry,
+    status: &mut SchemaRegistryStatus,
     context: &Context,
     state: &mut ObjectState<RegistryState>,
 ) -> Result<Observed> {
@@ -80,7 +130,7 @@ async fn connect(
         return Err(failure);
     }
 
-    let global_failure = apply_global(&connection, context, &mut state.own.settings).await.err();
+    let (global, global_failure) = apply_global(registry, &connection, status, context, state).await;
     let identity = context.env.address(registry).name().to_owned();
-    Ok(Observed::Connected { identity, server: connection.cached_server().unwrap_or(server), global_failure })
+    Ok(Observed::Connected { identity, server: connection.cached_server().unwrap_or(server), global_failure, global })
 }

@@ -12,12 +12,17 @@ use super::{backup, ids, levels};
 use crate::api::{ClusterSchemaRegistry, Reason, SchemaRegistry, SchemaRegistryStatus, condition, find_condition};
 use crate::controller::context::{Context, RegistryState};
 use crate::controller::report::events::Transition;
-use crate::controller::report::outcome;
 use crate::controller::report::status_write::Importance;
+use crate::controller::report::{level_events, outcome};
 use crate::reconcile::connection::id_check::evidence::is_disposable;
 use crate::reconcile::connection::id_messages::without_last_resort;
+use crate::reconcile::settings::global::scope_of;
+use crate::reconcile::settings::task::RetainedSetting;
 use crate::reconcile::{ObjectState, Truth, Verdict};
 use crate::sync::lock;
+
+/// The CRD's limit.
+const MAX_ADVICE: usize = 32;
 
 pub async fn report(
     registry: &SchemaRegistry,
@@ -26,8 +31,17 @@ pub async fn report(
     context: &Arc<Context>,
     state: &mut ObjectState<RegistryState>,
 ) -> Action {
-    let next = next_status(registry, before, observed, context);
+    let target = event_target(registry);
+    let is_new_subject = false;
+    if let Some(write) = state.own.settings.take_level_write()
+        && let Some(event) = level_events::of_write(write, &scope_of(&registry.spec).to_string(), is_new_subject)
+    {
+        context.events.publish(&event, &target).await;
+    }
+
+    let (next, retained) = next_status(registry, before, observed, context);
     if next != *before {
+        let retained = level_events::of_retained(&retained, &before.advice);
         let transitions = [
             ready_transition(before, &next, verdict(registry, observed)),
             backup_transition(before, &next),
@@ -36,8 +50,7 @@ pub async fn report(
         ];
         match write(registry, next, context, state).await {
             Ok(true) => {
-                let target = event_target(registry);
-                for transition in transitions.iter().flatten() {
+                for transition in retained.iter().chain(transitions.iter().flatten()) {
                     context.events.publish(transition, &target).await;
                 }
             }
@@ -56,13 +69,14 @@ pub async fn report(
     }
 }
 
-/// Builds the status from the connection's health, its backups, its levels and its schema ids.
+/// Builds the status from the connection's health, its backups, its levels and its schema ids. Also returns the
+/// settings that outlive their declaration.
 fn next_status(
     registry: &SchemaRegistry,
     before: &SchemaRegistryStatus,
     observed: &Observed,
     context: &Context,
-) -> SchemaRegistryStatus {
+) -> (SchemaRegistryStatus, Vec<RetainedSetting>) {
     let now = context.env.now();
     let mut next = status(registry, observed, before, &now);
     let connection = context.env.connections.existing(registry).filter(|connection| connection.serves(registry));
@@ -73,17 +87,28 @@ fn next_status(
     let last_sweep = connection.as_ref().and_then(|connection| lock(&connection.levels.last_sweep).clone());
     levels::add(&mut next, registry, last_sweep, before, &now);
 
+    let removed = connection.as_ref().and_then(|connection| lock(&connection.levels.removed_entries).clone());
+    let of_entries = levels::record_loosening_entries(&mut next, registry, removed, before);
+    let mut retained = Vec::new();
+    // The advice stays as it is until everything has been read.
+    if let (Observed::Connected { global: Some(global), .. }, Some(of_entries)) = (observed, of_entries) {
+        retained.extend(global.retained.iter().cloned());
+        retained.extend(of_entries.into_iter().map(|advice| RetainedSetting { advice, is_warning: true }));
+        let warnings = retained.iter().filter(|retained| retained.is_warning);
+        next.advice = warnings.map(|retained| retained.advice.clone()).take(MAX_ADVICE).collect();
+    }
+
     let known_ids = connection.map(|connection| {
         // An annotation may have just accepted a loss of ids, so update the connection from the resource first.
         context.env.follow_ledger(&connection);
         IdReport::of(&connection, is_disposable(&connection, &context.env))
     });
     ids::add(&mut next, registry, known_ids, before, &now);
-    next
+    (next, retained)
 }
 
 /// Writes the status like [`outcome::write`]. A resource without a namespace is a ClusterSchemaRegistry.
-async fn write(
+pub(super) async fn write(
     registry: &SchemaRegistry,
     status: SchemaRegistryStatus,
     context: &Context,

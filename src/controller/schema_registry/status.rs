@@ -5,8 +5,10 @@ use std::sync::Arc;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::{Condition, Time};
 
 use crate::api::{
-    ImplementationStatus, Management, Reason, Role, SchemaRegistry, SchemaRegistryStatus, condition, find_condition,
+    AppliedSettings, ImplementationStatus, Management, Reason, Role, SchemaRegistry, SchemaRegistryStatus, condition,
+    find_condition,
 };
+use crate::reconcile::settings::task::RetainedSetting;
 use crate::reconcile::{Progress, RegistryFailure, Truth, Verdict, conditions, frozen, one_line};
 use crate::registry::ServerInfo;
 
@@ -41,7 +43,7 @@ pub fn status(
         Observed::Failed(_) => {
             SchemaRegistryStatus { observed_generation: Some(generation), conditions, ..before.clone() }
         }
-        Observed::Connected { server, identity, .. } => SchemaRegistryStatus {
+        Observed::Connected { server, identity, global, .. } => SchemaRegistryStatus {
             observed_generation: Some(generation),
             implementation: Some(ImplementationStatus {
                 profile: Some(server.dialect().profile.profile.name.to_owned()),
@@ -53,6 +55,9 @@ pub fn status(
             mode: Some(server.global.mode),
             levels: before.levels.clone(),
             inherited_settings: before.inherited_settings.clone(),
+            applied_settings: global.as_ref().map_or(before.applied_settings, |global| global.applied.for_status()),
+            loosening_levels: before.loosening_levels.clone(),
+            advice: before.advice.clone(),
             backup: before.backup.clone(),
             loss: before.loss.clone(),
             conditions,
@@ -101,8 +106,17 @@ pub(crate) enum Observed {
         identity: String,
         /// Why `spec.global` is not in effect.
         global_failure: Option<RegistryFailure>,
+        /// None if the global settings could not be read.
+        global: Option<GlobalRecord>,
     },
     Failed(RegistryFailure),
+}
+
+/// What `spec.global` has applied, and what of that has outlived its declaration.
+#[derive(Default)]
+pub(crate) struct GlobalRecord {
+    pub applied: AppliedSettings,
+    pub retained: Vec<RetainedSetting>,
 }
 
 #[cfg(test)]
@@ -126,6 +140,7 @@ mod tests {
         };
         let observed = Observed::Connected {
             global_failure: None,
+            global: None,
             server: Arc::new(server),
             identity: "http://registry:8081".into(),
         };

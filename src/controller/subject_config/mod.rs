@@ -9,13 +9,15 @@ use kube::runtime::controller::Action;
 
 use super::context::Context;
 use super::report::finalizer::{self, Finalized};
-use super::report::termination;
+use super::report::{level_events, termination};
+use super::schema_registry::event_target;
 use crate::api::{ConfigDeletionPolicy, SubjectConfig};
 use crate::reconcile::common::deletion::Obstacle;
+use crate::reconcile::settings::tracker::{LevelWrite, WriteCause};
 use crate::reconcile::subject_config::drive::drive;
 use crate::reconcile::subject_config::reset;
 use crate::reconcile::subject_config::state::ConfigState;
-use crate::reconcile::{ObjectState, key_of};
+use crate::reconcile::{ObjectState, key_of, newest};
 
 #[doc(hidden)]
 pub use crate::released::config_controller::*;
@@ -25,8 +27,10 @@ pub async fn reconcile(config: &SubjectConfig, context: &Arc<Context>) -> Action
     let key = key_of(config);
     let mut state = context.states.configs.take(&key, &config.metadata);
     let action = if config.metadata.deletion_timestamp.is_some() {
-        finalizer::finalize(config, context, &mut state).await
-    } else if finalizer::set(config, resets_on_deletion(config), context).await {
+        let action = finalizer::finalize(config, context, &mut state).await;
+        report_loosening_by_deletion(config, context, &mut state.own).await;
+        action
+    } else if finalizer::set(config, needs_finalizer(config, &state.own, context), context).await {
         let is_deleted = || context.cluster.configs.is_deleting(&key);
         let limited = termination::limit(config, context, is_deleted, converge(config, context, &mut state)).await;
         state.deleting_since = limited.deleting_since;
@@ -39,8 +43,37 @@ pub async fn reconcile(config: &SubjectConfig, context: &Arc<Context>) -> Action
 }
 
 async fn converge(config: &SubjectConfig, context: &Context, state: &mut ObjectState<ConfigState>) -> Action {
+    let had_finalizer = needs_finalizer(config, &state.own, context);
     let outcome = drive(config, &context.env, state).await;
-    report::report(config, &outcome, context, state).await
+    let action = report::report(config, &outcome, context, state).await;
+    // The new status may have another level to restore, and a status write triggers no reconcile.
+    if needs_finalizer(config, &state.own, context) != had_finalizer {
+        context.queues.configs.enqueue(key_of(config));
+    }
+    action
+}
+
+fn needs_finalizer(config: &SubjectConfig, state: &ConfigState, context: &Context) -> bool {
+    let status = newest(config.status.as_ref(), config.metadata.resource_version.as_deref(), state.written.as_ref());
+    let applied = status.and_then(|status| status.applied_settings);
+    // An operator with only Roles loses its rights with the namespace, so its finalizer would never be removed. It
+    // restores the level once the resource is gone.
+    let may_hold = !context.env.installation.is_namespaced;
+    resets_on_deletion(config) || (may_hold && reset::has_level_to_restore(config, applied, &context.env))
+}
+
+/// The resource is about to go, so its registry resource gets the warning for `deletionPolicy: Reset`.
+async fn report_loosening_by_deletion(config: &SubjectConfig, context: &Context, state: &mut ConfigState) {
+    let Some(write) = state.settings.take_level_write().filter(|write| write.change.is_loosening()) else { return };
+    let Some((subject, _)) = config.reported() else { return };
+    let write = LevelWrite { cause: WriteCause::Reset { earlier: None }, ..write };
+    let registry = key_of(config).registry(&config.spec.registry_ref);
+    let is_new_subject = false;
+    if let Some(event) = level_events::of_write(write, &format!("subject {subject:?}"), is_new_subject)
+        && let Some(target) = context.env.with_registry(&registry, event_target)
+    {
+        context.events.publish(&event, &target).await;
+    }
 }
 
 fn resets_on_deletion(config: &SubjectConfig) -> bool {
@@ -60,6 +93,13 @@ impl Finalized for SubjectConfig {
         context: &Context,
         state: &mut ObjectState<ConfigState>,
     ) -> Result<Option<String>, Obstacle> {
-        if resets_on_deletion(self) { reset::drive(self, &context.env, state).await.map(Some) } else { Ok(None) }
+        let applied = self.status.as_ref().and_then(|status| status.applied_settings);
+        if resets_on_deletion(self) {
+            reset::drive(self, &context.env, state).await.map(Some)
+        } else if reset::has_level_to_restore(self, applied, &context.env) {
+            reset::restore_level(self, &context.env, state).await
+        } else {
+            Ok(None)
+        }
     }
 }

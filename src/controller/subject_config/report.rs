@@ -1,15 +1,18 @@
 //! Reports the outcome for a SubjectConfig in status and events, and schedules the next reconcile.
 
+use std::time::Duration;
+
 use kube::runtime::controller::Action;
 use kube::{Api, Resource, ResourceExt};
 
 use crate::api::{ConfigDeletionPolicy, Reason, SubjectConfig};
 use crate::controller::context::Context;
 use crate::controller::report::events::Transition;
-use crate::controller::report::outcome;
 use crate::controller::report::state_event::state_event;
 use crate::controller::report::status_write::Importance;
+use crate::controller::report::{level_events, outcome};
 use crate::reconcile::settings::Decision;
+use crate::reconcile::settings::tracker::WriteCause;
 use crate::reconcile::subject_config::drive::Outcome;
 use crate::reconcile::subject_config::plan::{Plan, describe_change};
 use crate::reconcile::subject_config::state::{ConfigState, LevelSet};
@@ -22,6 +25,16 @@ pub async fn report(
     context: &Context,
     state: &mut ObjectState<ConfigState>,
 ) -> Action {
+    // `transition` reports a stricter level that was put back.
+    if let Some(write) = state.own.settings.take_level_write()
+        && (write.cause != WriteCause::PutBack || write.change.is_loosening())
+    {
+        let scope = format!("subject {}", outcome.observed.name());
+        if let Some(event) = level_events::of_write(write, &scope, outcome.is_for_new_subject()) {
+            context.events.publish(&event, &config.object_ref(&())).await;
+        }
+    }
+
     let mut next = status::status(outcome);
     let may_reset = config.spec.deletion_policy == Some(ConfigDeletionPolicy::Reset) && outcome.plan != Plan::Paused;
     if may_reset && let Some(next) = &mut next {
@@ -32,7 +45,9 @@ pub async fn report(
         Some(next) => {
             let namespace = config.namespace().unwrap_or_default();
             let api = Api::<SubjectConfig>::namespaced(context.cluster.client.clone(), &namespace);
-            let has_write = outcome.level_set.is_some() || next.inherited_settings != outcome.before.inherited_settings;
+            let has_write = outcome.level_set.is_some()
+                || next.inherited_settings != outcome.before.inherited_settings
+                || next.applied_settings != outcome.before.applied_settings;
             let importance = if has_write { Importance::ReportsWrite } else { Importance::Current };
             let written = &mut state.own.written;
             match outcome::write(&api, &config.metadata, next, importance, written, &mut state.waits, context).await {
@@ -44,8 +59,12 @@ pub async fn report(
         None => outcome.level_set.is_some(),
     };
 
-    if has_news && let Some(transition) = transition(outcome) {
-        context.events.publish(&transition, &config.object_ref(&())).await;
+    if has_news {
+        let retained = outcome.observed.snapshot().into_iter().flat_map(|snapshot| &snapshot.settings.retained);
+        for event in transition(outcome).into_iter().chain(level_events::of_retained(retained, &outcome.before.advice))
+        {
+            context.events.publish(&event, &config.object_ref(&())).await;
+        }
     }
     next_action(outcome, &mut state.waits)
 }
@@ -70,6 +89,9 @@ fn next_action(Outcome { before, observed, plan, .. }: &Outcome, waits: &mut u32
                 _ => outcome::after(None, waits),
             }
         }
+        Plan::Write(_) if observed.snapshot().is_some_and(|snapshot| snapshot.settings.needs_record) => {
+            outcome::after(Some(Duration::ZERO), waits)
+        }
         Plan::Write(_) => outcome::with_backoff(waits),
         _ => outcome::after(None, waits),
     }
@@ -92,8 +114,6 @@ fn transition(outcome: &Outcome) -> Option<Transition> {
 
 #[cfg(test)]
 mod tests {
-    use std::time::Duration;
-
     use super::*;
     use crate::api::{Level, SubjectConfigStatus};
     use crate::reconcile::RegistryFailure;
@@ -107,6 +127,7 @@ mod tests {
             audit: Default::default(),
             level_set: None,
             copies: None,
+            applied: None,
             obstacles: None,
         }
     }

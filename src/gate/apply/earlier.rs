@@ -13,11 +13,15 @@ use std::rc::Rc;
 
 use super::returns::is_same_version;
 use crate::api::Reason;
+use crate::gate::check::options::Options;
 use crate::gate::check::units::ReviewUnit;
 use crate::reconcile::is_paused;
+use crate::reconcile::other_levels::RepositoryLevels;
 use crate::repository::error::CommandError;
+use crate::repository::formats::source::is_standard_input;
 use crate::repository::past::ancestry::Ancestry;
 use crate::repository::past::lineage::{HistoryDepth, Version};
+use crate::repository::past::removed_settings::{RemovedSetting, keep_later_modes, removed_settings};
 use crate::repository::past::revision::{PlacedSchema, Revision, RevisionPair};
 use crate::repository::paths;
 use crate::repository::project::Project;
@@ -34,13 +38,15 @@ pub struct Earlier<'a> {
     /// The first path of the command.
     path: PathBuf,
     source: HistorySource,
-    /// Opened on first use, so that a run without changes needs no git.
+    /// Opened on first use.
     ancestry: OnceCell<Result<Option<Ancestry>, String>>,
     /// Caches the result of `applied_revision`.
     applied: OnceCell<Option<Revision>>,
+    /// Caches the result of `applied_commit`.
+    applied_hash: OnceCell<Option<String>>,
 }
 
-pub enum HistorySource {
+enum HistorySource {
     /// Git history, with the value of `--against-git`.
     Git(Option<String>),
     /// The files of `--against`, which are loaded as the unit's base.
@@ -59,8 +65,13 @@ const NO_HISTORY: &str = "these files have no git history; name the last applied
 const SHALLOW: &str = "this shallow clone lacks the earlier commits";
 
 impl<'a> Earlier<'a> {
-    pub fn new(unit: &'a ReviewUnit, path: PathBuf, source: HistorySource) -> Earlier<'a> {
-        Earlier { unit, path, source, ancestry: OnceCell::new(), applied: OnceCell::new() }
+    /// `against_git` names the last applied commit.
+    pub fn new(unit: &'a ReviewUnit, options: &Options, against_git: Option<String>) -> Earlier<'a> {
+        let path = options.paths.first().filter(|path| !is_standard_input(path));
+        let path = path.map(|path| paths::absolute(path)).unwrap_or_default();
+        let source = if options.against.is_some() { HistorySource::Directory } else { HistorySource::Git(against_git) };
+        let (ancestry, applied, applied_hash) = Default::default();
+        Earlier { unit, path, source, ancestry, applied, applied_hash }
     }
 
     /// Opens git history once. Returns None if the files have none.
@@ -114,7 +125,7 @@ impl<'a> Earlier<'a> {
     }
 
     /// The name and the hash of the default branch or of the applied commit, if this checkout is behind it.
-    fn later_commit(&self) -> Result<Option<(String, String)>, CommandError> {
+    pub fn later_commit(&self) -> Result<Option<(String, String)>, CommandError> {
         if let Some(ahead) = self.branch_ahead()? {
             return Ok(Some(ahead));
         }
@@ -126,12 +137,6 @@ impl<'a> Earlier<'a> {
             return Ok(None);
         }
         Ok(ancestry.commit_outside_head(against_git)?.map(|hash| (format!("commit {hash:.8}"), hash)))
-    }
-
-    /// The name and the files of the commit that this checkout is behind.
-    pub fn later_revision(&self) -> Result<Option<(String, Revision)>, CommandError> {
-        let (Some((name, hash)), Some(ancestry)) = (self.later_commit()?, self.git_history()) else { return Ok(None) };
-        Ok(Some((name, ancestry.revision(&hash)?)))
     }
 
     /// The versions that only the commit has which this checkout is behind.
@@ -187,6 +192,37 @@ impl<'a> Earlier<'a> {
         let commit = self.applied_commit(ancestry, against_git.as_deref())?;
         let revision = commit.map(|commit| ancestry.revision(&commit)).transpose()?;
         Ok(self.applied.get_or_init(|| revision).as_ref())
+    }
+
+    /// The settings that earlier runs may have written, and that the working tree no longer declares.
+    pub fn removed_settings(&self, others: &RepositoryLevels) -> Result<Vec<RemovedSetting>, CommandError> {
+        let head = &self.unit.head;
+        let applied = self.applied_revision()?;
+        let (mut around, mut older) = (Vec::new(), Vec::new());
+        if let (HistorySource::Git(against_git), Some(ancestry)) = (&self.source, self.git_history()) {
+            let commit = self.applied_commit(ancestry, against_git.as_deref())?;
+            around = ancestry.revisions_around(commit.as_deref().zip(applied), head)?;
+            older = ancestry.revisions_with_none(commit.as_ref().unwrap_or(&ancestry.head))?;
+        }
+        let earlier: Vec<_> = around.iter().chain(applied).collect();
+        let mut removed = removed_settings(&earlier, &older, head, &|subject| others.may_declare_level_of(subject));
+        if removed.iter().any(|setting| setting.record.applied.mode.is_some())
+            && let (Some((_, hash)), Some(ancestry)) = (self.later_commit()?, self.git_history())
+        {
+            keep_later_modes(&mut removed, &ancestry.revision(&hash)?);
+        }
+        Ok(removed)
+    }
+
+    /// A note if `resetRemovedSettings` has no earlier revision to compare with.
+    pub fn note_on_resets(&self) -> Option<String> {
+        let resets = |placed: &PlacedSchema| {
+            let registry = placed.catalog.registry_of(&placed.resource);
+            placed.project_resets || registry.is_some_and(|registry| registry.spec.resets_removed_settings())
+        };
+        let is_cut_off = self.git_history()?.is_shallow && matches!(self.applied_revision(), Ok(None));
+        (is_cut_off && self.unit.head.schemas.iter().any(resets))
+            .then(|| format!("{SHALLOW}, so removed levels are not reset; run git fetch --unshallow"))
     }
 
     /// Returns the versions of each Schema from `commit` backwards.
@@ -287,14 +323,18 @@ impl<'a> Earlier<'a> {
     /// The commit that was last applied, if there is an earlier one. Without `--against-git`, that is assumed to be
     /// HEAD if Schemas have uncommitted edits, and otherwise its parent.
     fn applied_commit(&self, ancestry: &Ancestry, against_git: Option<&str>) -> Result<Option<String>, CommandError> {
-        Ok(match against_git {
+        if let Some(known) = self.applied_hash.get() {
+            return Ok(known.clone());
+        }
+        let commit = match against_git {
             Some(revision) => match ancestry.replaced_commit(revision)? {
                 Some(replaced) => Some(replaced),
                 None => Some(ancestry.merge_base(revision)?),
             },
             None if ancestry.has_uncommitted_schemas(&self.unit.head)? => Some(ancestry.head.clone()),
             None => ancestry.parent(),
-        })
+        };
+        Ok(self.applied_hash.get_or_init(|| commit).clone())
     }
 
     /// Whether a subject's Schema is known to be the same as in the last applied revision.

@@ -1,5 +1,7 @@
 //! Decides whether `apply` writes `spec.levels`. Like `spec.global`, it affects subjects that are not in the input.
 
+use std::rc::Rc;
+
 use super::selection::Selection;
 use crate::api::SchemaRegistry;
 use crate::gate::remote::RegistryConnection;
@@ -9,18 +11,19 @@ use crate::gate::verdict::manifests::add_registry;
 use crate::gate::verdict::preflight::CheckedResources;
 use crate::reconcile::bindings::registries::RegistryResource;
 use crate::reconcile::dry_run::manifests::Manifests;
-use crate::reconcile::{ObjectKey, RegistryFailure, key_of, registry_name};
+use crate::reconcile::{RegistryFailure, key_of, registry_name};
 use crate::repository::error::CommandError;
 use crate::repository::past::revision::Revision;
 use crate::repository::resources::catalog::Catalog;
+use crate::repository::resources::resource::Resource;
 
 /// What `apply` does about `spec.levels`.
 pub struct PlannedLevels {
     /// All resources that were read. A SubjectConfig takes precedence even if this run does not write it.
     catalog: Catalog,
     registries: Vec<SchemaRegistry>,
-    /// The registry resources whose levels are written.
-    written: Vec<ObjectKey>,
+    /// The registry resources whose levels are written, each with the digests of the inherited settings before the run.
+    written: Vec<(Rc<Resource>, Vec<String>)>,
     pub notes: Vec<String>,
 }
 
@@ -61,8 +64,7 @@ pub async fn plan(
         if !has_global_flag {
             notes.push(format!("only --global writes spec.levels of {name}"));
         } else if registries.iter().any(|registry| key_of(registry) == resource.key) {
-            entries.plan(resource, entry).await?;
-            written.push(resource.key.clone());
+            written.push((resource.clone(), entries.plan(resource, entry).await?));
         } else {
             notes.push(format!(
                 "spec.levels of {name} is not written; apply it by itself or with a resource that uses it, and with \
@@ -71,7 +73,8 @@ pub async fn plan(
         }
     }
 
-    let withheld = manifests.registries.iter_mut().filter(|registry| !written.contains(&key_of(*registry)));
+    let is_written = |registry: &SchemaRegistry| written.iter().any(|(resource, _)| resource.key == key_of(registry));
+    let withheld = manifests.registries.iter_mut().filter(|registry| !is_written(registry));
     for entry in withheld.flat_map(|registry| &mut registry.spec.levels) {
         entry.loosen = None;
     }
@@ -81,8 +84,8 @@ pub async fn plan(
 impl PlannedLevels {
     pub async fn write(&self, remote: &RegistryConnection) -> Result<(), RegistryFailure> {
         let entries = LevelEntries { catalog: &self.catalog, registries: &self.registries, remote };
-        for key in &self.written {
-            entries.write(key).await?;
+        for (resource, inherited) in &self.written {
+            entries.write(resource, inherited.clone()).await?;
         }
         Ok(())
     }

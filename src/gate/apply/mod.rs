@@ -4,7 +4,7 @@
 //! takes exactly one, whose `head` is the working tree. `checked` pairs each resource with its entry in the report.
 
 mod catch_up;
-mod earlier;
+pub mod earlier;
 mod global;
 mod levels;
 mod new_registry;
@@ -21,7 +21,7 @@ mod unnamed;
 
 use std::collections::{HashMap, HashSet};
 
-use self::earlier::{Earlier, HistorySource};
+use self::earlier::Earlier;
 use self::levels::PlannedLevels;
 use self::new_registry::Subjects;
 use self::ownership::Ownership;
@@ -44,6 +44,7 @@ use crate::gate::verdict::offline::Assumptions;
 use crate::gate::verdict::policies::Policies;
 use crate::gate::verdict::precedents::content_of;
 use crate::gate::verdict::preflight::{CheckedResources, check_resources};
+use crate::gate::verdict::resets::Resets;
 use crate::gate::verdict::{consumer_entries, file_outcomes, live};
 use crate::reconcile::apply::{Applied, Run};
 use crate::reconcile::dry_run::manifests::Manifests;
@@ -54,7 +55,9 @@ use crate::repository::codes;
 use crate::repository::error::CommandError;
 use crate::repository::formats::validate::Validator;
 use crate::repository::past::policies::DeclaredPolicies;
+use crate::repository::past::removed_settings::RemovedSetting;
 use crate::repository::paths;
+use crate::repository::resources::resource::Resource;
 use crate::repository::scope::Scope;
 use crate::repository::tree::disk::Disk;
 use crate::signals;
@@ -84,14 +87,18 @@ pub fn run(mut options: Options, permissions: Permissions, connect: &dyn Connect
     }
     refuse(reasons)?;
 
-    let source =
-        if options.against.is_some() { HistorySource::Directory } else { HistorySource::Git(applied_revision) };
-    let earlier = Earlier::new(unit, argument_paths.first().cloned().unwrap_or_default(), source);
+    let earlier = Earlier::new(unit, &options, applied_revision);
     earlier.require_named_revision()?;
     let review = Review { options: &options, is_plan: true, connect, disk: &disk, input: &input };
     block_on(async {
-        let remote = connect.open().await?;
-        Apply { permissions, review: &review, unit, selection: &selection, earlier: &earlier, remote: &remote }
+        let mut remote = review.connect_for(&unit.head).await?;
+        let mut removed = earlier.removed_settings(&remote.levels)?;
+        let is_in_input = |resource: &Resource| unit.head.inventory.resources.iter().any(|own| own.id == resource.id);
+        removed.retain(|setting| selection.writes(&setting.resource) || !is_in_input(&setting.resource));
+        removed.iter_mut().filter(|_| !permissions.global).for_each(RemovedSetting::withhold_global);
+        let is_apply = true;
+        let resets = Resets::plan(removed, &unit.head, &mut remote, is_apply).await?;
+        Apply { permissions, review: &review, unit, selection: &selection, earlier: &earlier, resets, remote: &remote }
             .run()
             .await
     })
@@ -105,6 +112,7 @@ struct Apply<'a> {
     selection: &'a Selection,
     /// The history that shows what was applied before.
     earlier: &'a Earlier<'a>,
+    resets: Resets,
     remote: &'a RegistryConnection,
 }
 
@@ -138,12 +146,12 @@ impl Apply<'_> {
         withheld.add_rejections(&manifests, &mut planned, remote).await?;
         outcome::reword_adoption_problems(&mut planned.predictions, |reason| self.earlier.remedy(reason));
         live::report_predictions(catalog, &mut checked, &planned.predictions);
-        predicted::ask_for_levels_of_overrides(&self.unit.head, &mut checked);
+        let is_live = true;
+        predicted::ask_for_levels_of_overrides(&self.unit.head, &mut checked, is_live);
         unnamed::leave_out_inlined_records(&mut checked, &mut planned);
         if !self.permissions.adopt {
-            old_levels::reject(&mut checked, &self.unit.head, self.earlier, remote).await?;
-            old_levels::reject_beside_foreign_versions(&mut checked, &self.unit.head, &ownership, self.earlier, remote)
-                .await?;
+            old_levels::reject(&mut checked, &self.unit.head, self.earlier)?;
+            old_levels::reject_beside_foreign_versions(&mut checked, &self.unit.head, &ownership, self.earlier)?;
         }
 
         // Refuse before reporting rejections, because a dependency that is left out may be their cause.
@@ -151,15 +159,17 @@ impl Apply<'_> {
         reasons.extend(unnamed::refusals(self.selection, &checked));
         refuse(reasons)?;
 
-        withhold_verdicts(&self.review.input.unread_files, &self.unit.head, &mut checked);
+        withhold_verdicts(&self.review.input.other_rules.unreadable, &self.unit.head, &mut checked);
         let mut notes = Vec::from_iter(withheld.note());
         notes.extend_from_slice(&levels.notes);
         notes.extend_from_slice(&ownership.notes);
         notes.extend(unnamed::note(self.selection, &checked));
-        let mut plan = self.report(&checked, &notes);
+        notes.extend(self.earlier.note_on_resets());
+        let mut plan = self.report(&checked, &notes, /* is_written */ false);
         let changes_count_as_failure = false;
         if plan.exit_code(changes_count_as_failure) != 0 {
             plan.notes.push("nothing was written".to_owned());
+            plan.notes.extend(self.resets.note_if_not_written());
             return Ok(plan);
         }
         let mut reasons = refusals::of_unchecked_parts(&unchecked_parts(self.review, &plan)?);
@@ -182,7 +192,7 @@ impl Apply<'_> {
             // A subject gets its level only once it has a version.
             levels.write(remote).await?;
         }
-        Ok(self.report(&checked, &notes))
+        Ok(self.report(&checked, &notes, /* is_written */ true))
     }
 
     /// Adds the policies of each Schema to `manifests`, and runs the dry run.
@@ -239,6 +249,10 @@ impl Apply<'_> {
         let run = run.map_err(|error| CommandError::Usage(error.to_string()))?;
         if self.permissions.global {
             run.write_global_settings().await?;
+        }
+        self.resets.write(&self.unit.head, self.remote).await?;
+        if self.permissions.global {
+            run.read_global_settings().await?;
             levels.write(self.remote).await?;
         }
         let bar = progress_bar(changes);
@@ -246,7 +260,7 @@ impl Apply<'_> {
     }
 
     /// Builds the report on the resources that this run writes.
-    fn report(&self, checked: &CheckedResources, notes: &[String]) -> Report {
+    fn report(&self, checked: &CheckedResources, notes: &[String], is_written: bool) -> Report {
         let head = &self.unit.head;
         let options = self.review.options;
         let mut selected: CheckedResources =
@@ -260,6 +274,7 @@ impl Apply<'_> {
         if self.unit.environment.is_none() {
             file_outcomes::attach_findings(&mut files, self.file_warnings());
         }
+        self.resets.report(head, &mut selected, &mut Vec::new(), is_written);
         let mut report = Report {
             entries: selected
                 .into_iter()

@@ -6,62 +6,55 @@
 use super::earlier::Earlier;
 use super::ownership::Ownership;
 use crate::api::{Level, Reason};
-use crate::gate::remote::RegistryConnection;
-use crate::gate::report::Action;
+use crate::gate::report::{Action, Entry};
 use crate::gate::verdict::preflight::CheckedResources;
+use crate::reconcile::settings::LevelChange;
 use crate::repository::error::CommandError;
-use crate::repository::past::levels;
+use crate::repository::past::levels::declared_in;
 use crate::repository::past::revision::Revision;
-use crate::schema::Subject;
+use crate::repository::resources::resource::Resource;
 
-/// A commit whose changes this checkout may lack.
-struct Missed {
-    name: String,
-    revision: Revision,
-    /// For a hotfix: the commit at which it left this branch.
-    fork: Option<Revision>,
+fn with_loosenings(planned: &mut CheckedResources) -> impl Iterator<Item = (&Resource, &mut Entry)> {
+    let updates =
+        planned.iter_mut().filter(|(_, entry)| entry.action == Action::Update && !entry.loosenings.is_empty());
+    updates.map(|(resource, entry)| (&**resource, entry))
 }
 
-fn missed_commit(earlier: &Earlier<'_>) -> Result<Option<Missed>, CommandError> {
-    if let Some((name, revision)) = earlier.later_revision()? {
-        return Ok(Some(Missed { name, revision, fork: None }));
-    }
-    let (Some(hotfix), Some(ancestry)) = (earlier.applied_side_commit()?, earlier.git_history()) else {
-        return Ok(None);
-    };
-    let fork = ancestry.revision(&ancestry.merge_base(&hotfix)?)?;
-    Ok(Some(Missed { name: format!("commit {hotfix:.8}"), revision: ancestry.revision(&hotfix)?, fork: Some(fork) }))
-}
-
-/// Rejects each change that would loosen a level which a later commit or an applied hotfix has declared.
-pub async fn reject(
-    planned: &mut CheckedResources,
-    head: &Revision,
-    earlier: &Earlier<'_>,
-    remote: &RegistryConnection,
-) -> Result<(), CommandError> {
-    if planned.iter().all(|(_, entry)| entry.action != Action::Update) {
+/// Rejects each change that would loosen a level which a later commit or an applied hotfix no longer loosens.
+pub fn reject(planned: &mut CheckedResources, head: &Revision, earlier: &Earlier<'_>) -> Result<(), CommandError> {
+    if with_loosenings(planned).next().is_none() {
         return Ok(());
     }
-    let Some(Missed { name: branch, revision: later, fork }) = missed_commit(earlier)? else { return Ok(()) };
-    for (resource, entry) in planned.iter_mut().filter(|(_, entry)| entry.action == Action::Update) {
-        let Some(subject) = entry.subject.as_deref().and_then(|name| Subject::parse(name).ok()) else { continue };
-        let Some(in_checkout) = declared_level(head, subject.as_str()) else { continue };
-        let Some(newer) = declared_level(&later, subject.as_str()) else { continue };
-        let is_edited_since_fork =
-            fork.as_ref().is_some_and(|fork| declared_level(fork, subject.as_str()) != Some(in_checkout));
-        if in_checkout.implies(newer) || is_edited_since_fork {
-            continue;
+    let (later, hotfix) = (earlier.later_commit()?, earlier.applied_side_commit()?);
+    let Some(ancestry) = earlier.git_history() else { return Ok(()) };
+    let (name, hash, fork) = match (later, hotfix) {
+        (Some((name, hash)), _) => (name, hash, None),
+        (None, Some(hash)) => {
+            (format!("commit {hash:.8}"), hash.clone(), Some(ancestry.revision(&ancestry.merge_base(&hash)?)?))
         }
-        let in_force = remote.session.connection.level(&subject, &remote.session.server.global).await?;
-        if in_force.is_some_and(|in_force| in_force.level == newer) {
-            let remedy = if fork.is_some() { "merge or cherry-pick that commit" } else { "apply the newest commit" };
-            let message = format!(
-                "this checkout is behind {branch}, and would loosen the level from {newer}, which {branch} declares, to \
-                 {in_checkout}; {remedy}, or add --adopt to loosen it all the same"
+        (None, None) => return Ok(()),
+    };
+    let later = ancestry.revision(&hash)?;
+    let remedy = if fork.is_some() { "merge or cherry-pick that commit" } else { "apply the newest commit" };
+    for (resource, entry) in with_loosenings(planned) {
+        // A pattern also reaches the subjects of files outside the paths.
+        let whole = if resource.registry().is_some() { Some(ancestry.whole_revision(&hash)?) } else { None };
+        let outdated = entry.loosenings.iter().find(|(subject, change)| {
+            let declared = |revision: &Revision| declared_in(revision, subject.as_deref());
+            let is_in_force = |newer: Level| change.from.implies(newer) && !change.to.implies(newer);
+            let is_edited_since_fork = fork.as_ref().is_some_and(|fork| declared(fork) != declared(head));
+            let elsewhere = whole.as_ref().filter(|_| subject.is_some()).and_then(declared);
+            !is_edited_since_fork && (declared(&later).is_none_or(is_in_force) || elsewhere.is_some_and(is_in_force))
+        });
+        if let Some((subject, change)) = outdated.cloned() {
+            let what = subject.map_or("the global level".to_owned(), |subject| format!("the level of {subject:?}"));
+            reject_loosening(
+                resource,
+                entry,
+                &format!("this checkout is behind {name}, and would loosen {what}"),
+                change,
+                remedy,
             );
-            entry.summary.clear();
-            entry.reject(Reason::NotLatest, message, resource.document.locate_field("/spec/compatibility"));
         }
     }
     Ok(())
@@ -70,38 +63,34 @@ pub async fn reject(
 /// Rejects a looser level for a subject whose latest version is not in history, unless this change has edited that level.
 ///
 /// `driftPolicy` and `adoption` let such a subject through, but its version and its level may both be from a later commit.
-pub async fn reject_beside_foreign_versions(
+pub fn reject_beside_foreign_versions(
     planned: &mut CheckedResources,
     head: &Revision,
     ownership: &Ownership,
     earlier: &Earlier<'_>,
-    remote: &RegistryConnection,
 ) -> Result<(), CommandError> {
-    for (resource, entry) in planned.iter_mut().filter(|(_, entry)| entry.action == Action::Update) {
-        let Some(subject) = entry.subject.as_deref().and_then(|name| Subject::parse(name).ok()) else { continue };
-        if !head.schemas_of_subject(subject.as_str()).any(|placed| ownership.foreign.contains(&placed.resource.key)) {
+    for (resource, entry) in with_loosenings(planned) {
+        let (Some(subject), Some((_, change))) = (entry.subject.clone(), entry.loosenings.first().cloned()) else {
             continue;
-        }
-        let Some(in_checkout) = declared_level(head, subject.as_str()) else { continue };
-        let in_force = remote.session.connection.level(&subject, &remote.session.server.global).await?;
-        // `own` is the level that is set on the subject itself, as opposed to an inherited one.
-        let Some(current) = in_force.and_then(|in_force| in_force.own) else { continue };
-        let applied = earlier.applied_revision()?.and_then(|revision| declared_level(revision, subject.as_str()));
-        if !in_checkout.implies(current) && applied != Some(current) {
-            let message = format!(
-                "the subject's latest version is not in this checkout, which would loosen its level from {current} to \
-                 {in_checkout}; apply the newest commit, or add --adopt to loosen it all the same"
-            );
-            entry.summary.clear();
-            entry.reject(Reason::NotLatest, message, resource.document.locate_field("/spec/compatibility"));
+        };
+        let is_foreign =
+            head.schemas_of_subject(&subject).any(|placed| ownership.foreign.contains(&placed.resource.key));
+        if is_foreign
+            && !change.was_inherited
+            && earlier.applied_revision()?.and_then(|revision| declared_in(revision, Some(&subject)))
+                != Some(change.from)
+        {
+            let problem = "the subject's latest version is not in this checkout, which would loosen its level";
+            reject_loosening(resource, entry, problem, change, "apply the newest commit");
         }
     }
     Ok(())
 }
 
-/// The level that a revision writes for a subject, which may have only a SubjectConfig.
-fn declared_level(revision: &Revision, subject: &str) -> Option<Level> {
-    let mut configs = revision.sets.iter().flat_map(|set| set.catalog.of_subject("SubjectConfig", subject));
-    let with_schema = revision.schemas_of_subject(subject).find_map(levels::declared_level);
-    with_schema.or_else(|| configs.find_map(|config| config.config()?.spec.compatibility))
+fn reject_loosening(resource: &Resource, entry: &mut Entry, problem: &str, change: LevelChange, remedy: &str) {
+    let LevelChange { from, to, .. } = change;
+    let message = format!("{problem} from {from} to {to}; {remedy}, or add --adopt to loosen it all the same");
+    entry.summary.clear();
+    entry.loosenings.clear();
+    entry.reject(Reason::NotLatest, message, resource.document.locate_field("/spec/compatibility"));
 }

@@ -64,10 +64,7 @@ pub fn report_outcome(
             Some(before) if kind == ManagedKind::Schema => before.clone(),
             _ => Before::default(),
         };
-        let level = match resource.schema() {
-            Some(schema) => schema.spec.compatibility,
-            None => resource.config().and_then(|config| config.spec.compatibility),
-        };
+        let level = resource.level();
 
         // A resource that the plan would not change has no ending.
         let Some(ending) = endings.remove(&key) else {

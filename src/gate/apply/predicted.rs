@@ -17,11 +17,16 @@ use crate::repository::past::revision::Revision;
 use crate::repository::resources::resource::Role;
 
 /// Adds the warnings to the changed Schemas, and returns a note on new subjects that are only a path.
-pub fn add_warnings(head: &Revision, base: Option<&Revision>, checked: &mut CheckedResources) -> Option<String> {
+pub fn add_warnings(
+    head: &Revision,
+    base: Option<&Revision>,
+    checked: &mut CheckedResources,
+    is_live: bool,
+) -> Option<String> {
     if has_generated_files(head) {
         return None;
     }
-    ask_for_levels_of_overrides(head, checked);
+    ask_for_levels_of_overrides(head, checked, is_live);
     if !checked.iter().any(|(resource, entry)| is_written(entry) && resource.source.plain.is_some()) {
         return None;
     }
@@ -70,13 +75,14 @@ fn has_generated_files(head: &Revision) -> bool {
 /// Asks for a declared level wherever an override is used or offered.
 ///
 /// An override lowers the level for a moment. After a crash, `apply` can restore only a level that is declared.
-pub fn ask_for_levels_of_overrides(head: &Revision, checked: &mut CheckedResources) {
+/// `is_live` says whether a registry has given the verdicts.
+pub fn ask_for_levels_of_overrides(head: &Revision, checked: &mut CheckedResources, is_live: bool) {
     for (resource, entry) in checked {
         let (Some(level), Some(subject)) = (entry.broken_level, &entry.subject) else { continue };
         if head.schemas_of_subject(subject).any(|placed| levels::declared_level(placed).is_some()) {
             continue;
         }
-        let Edit { instruction, block } = level_to_declare(resource, level);
+        let Edit { instruction, block } = level_to_declare(resource, is_live.then_some(level));
         if let Some(offer) = &mut entry.offer {
             offer.level = Some(Edit { instruction: format!("for apply, {instruction}"), block });
         } else if entry.action == Action::Update {

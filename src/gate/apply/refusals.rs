@@ -27,8 +27,18 @@ use crate::repository::resources::resource::{Resource, Role};
 use crate::repository::tree::disk::Disk;
 
 /// The fields of a registry resource that `apply` uses. The flags replace the others.
-const REGISTRY_FIELDS: [&str; 9] =
-    ["policies", "context", "global", "levels", "management", "role", "headers", "verdict", "implementation"];
+const REGISTRY_FIELDS: [&str; 10] = [
+    "resetRemovedSettings",
+    "policies",
+    "context",
+    "global",
+    "levels",
+    "management",
+    "role",
+    "headers",
+    "verdict",
+    "implementation",
+];
 
 /// The most refusals that are printed.
 const MAX_LISTED: usize = 10;

@@ -8,17 +8,16 @@ use std::collections::{BTreeMap, HashMap, HashSet};
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
-use serde_json::{Value, json};
+use serde_json::json;
 
 use crate::api::SchemaRegistry;
 use crate::reconcile::{ObjectKey, is_paused};
 use crate::repository::formats::document::Document;
-use crate::repository::formats::validate::API_VERSION;
 use crate::repository::inventory::FileState;
 use crate::repository::past::revision::{PlacedSchema, Revision};
 use crate::repository::paths;
 use crate::repository::resources::catalog::Catalog;
-use crate::repository::resources::resource::{Resource, ResourceId, Role, Source};
+use crate::repository::resources::resource::{Resource, ResourceId, Role};
 
 pub struct Selection {
     /// The resources to write, with their references, levels, consumers and registries.
@@ -108,8 +107,7 @@ fn registries_with_global_levels(head: &Revision, written: &HashSet<ResourceId>)
         if !written.contains(&resource.id) {
             continue;
         }
-        let nearest = || head.inventory.projects.nearest_project(&resource.source.path);
-        let project = resource.source.project.as_ref().unwrap_or_else(nearest);
+        let project = head.inventory.project_of(resource);
         let Some(level) = project.global_compatibility else { continue };
         let Some(key) = resource.registry_key() else { continue };
 
@@ -119,12 +117,10 @@ fn registries_with_global_levels(head: &Revision, written: &HashSet<ResourceId>)
             continue;
         }
         registries.entry(key.clone()).or_insert_with(|| {
-            let (mut value, source) = match declared {
-                Some(declared) => (declared.document.value.clone(), declared.source.clone()),
-                None => (placeholder_registry(&key), Source::new(&project.file, Role::Manifest)),
-            };
+            let registry = declared.cloned().unwrap_or_else(|| Resource::placeholder_registry(&key, project));
+            let mut value = registry.document.value.clone();
             value["spec"]["global"]["compatibility"] = json!(level);
-            Resource::new(Document::without_file(value, paths::display(&source.path)), source)
+            Resource::new(Document::without_file(value, paths::display(&registry.source.path)), registry.source.clone())
         });
     }
     registries
@@ -132,17 +128,6 @@ fn registries_with_global_levels(head: &Revision, written: &HashSet<ResourceId>)
 
 fn has_global_level(registry: &SchemaRegistry) -> bool {
     registry.spec.global.as_ref().is_some_and(|global| global.compatibility.is_some())
-}
-
-/// Builds the manifest of a registry resource that the input does not have. The flags replace its URL.
-fn placeholder_registry(key: &ObjectKey) -> Value {
-    let mut spec = json!({"urls": ["http://registry"]});
-    let kind = if key.is_cluster_scoped() { "ClusterSchemaRegistry" } else { "SchemaRegistry" };
-    if key.is_cluster_scoped() {
-        spec["access"] = json!([{"namespaceSelector": {}}]);
-    }
-    let metadata = json!({"name": key.name, "namespace": Some(&key.namespace).filter(|name| !name.is_empty())});
-    json!({"apiVersion": API_VERSION, "kind": kind, "metadata": metadata, "spec": spec})
 }
 
 fn is_paused_resource(resource: &Resource) -> bool {

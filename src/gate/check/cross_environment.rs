@@ -145,7 +145,7 @@ pub fn levels_of_possible_registries(
                 Location::start_of(&paths::display(&unrendered::defining_file(&candidate.environment, head)));
             let global = registry.spec.global.as_ref().and_then(|global| global.compatibility);
             let declared = registry.spec.levels.iter().map(|entry| entry.compatibility).chain(global);
-            levels.extend(declared.map(|level| UnreadLevel { level, location: location.clone() }));
+            levels.extend(declared.map(|level| UnreadLevel::outside_environments(level, location.clone())));
         }
     }
     levels

@@ -20,10 +20,10 @@ use super::gaps::{CoveragePass, Gaps};
 use super::options::Options;
 use super::revisions::{Revisions, open_revisions};
 use super::units::{Neighbours, ReviewUnit, UnitBuilder};
-use super::unread::{UnreadFile, unread_files};
 use super::{cross_environment, unrendered};
 use crate::gate::report::{Diagnostic, Entry};
 use crate::repository::coverage::judged::JudgedTexts;
+use crate::repository::coverage::other_rules::OtherRules;
 use crate::repository::environments::discovery::Search;
 use crate::repository::environments::relevance::Change;
 use crate::repository::environments::render::EnvironmentReader;
@@ -63,8 +63,7 @@ pub struct CheckInput {
     pub has_only_known_deployers: bool,
     /// The changes that get no verdict. None unless the base is a copy of the repository.
     pub gaps: Option<Gaps>,
-    /// The files in and around the checked paths that cannot be parsed.
-    pub unread_files: Vec<UnreadFile>,
+    pub other_rules: OtherRules,
     pub warnings: Vec<Diagnostic>,
     /// Shown only if the change updates a Schema that they concern.
     pub conditional_warnings: Vec<ConditionalWarning>,
@@ -154,8 +153,13 @@ pub fn read_input(options: &Options, disk: &Disk, is_live: bool) -> Result<Check
     let loader = Loader { reader: classifier, scope, registry: options.registry_name.clone(), ..Loader::default() };
     let builder = UnitBuilder { options, origin: origin.as_ref(), neighbours: &neighbours };
     let mut input = CheckInput::of_environments(options, &mut environments, &loader, flux_kustomizations, gaps);
-    input.unread_files = unread_files(&files, disk);
-    input.unread_files.extend(unread_files(&outside, disk));
+    let rendered: Vec<_> = environments.rendered.iter().map(|rendered| &rendered.head).collect();
+    let listing = if is_live || change.is_some() { Some(&environments.found.listing[..]) } else { None };
+    input.other_rules = OtherRules::gather([&files, &outside], &rendered, &loader.scope, listing, &head);
+    for (path, error) in head.errors().into_iter().filter(|(path, _)| !files.has_failed(path)) {
+        let message = format!("it may have levels or environments, which are not checked; correct {error}");
+        input.warnings.push(unrendered::file_skipped(&path, message));
+    }
     if options.environment.is_none() {
         input.units.push(builder.unit_of_files(files, loader.clone())?);
     }
@@ -354,7 +358,7 @@ impl CheckInput {
                 && is_all_deployed
                 && !found.other_tools.deploys_anything(),
             gaps,
-            unread_files: Vec::new(),
+            other_rules: OtherRules::default(),
             warnings: std::mem::take(&mut environments.warnings),
             conditional_warnings: std::mem::take(&mut environments.conditional_warnings),
             notes: std::mem::take(&mut environments.notes),

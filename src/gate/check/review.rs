@@ -17,8 +17,9 @@ use super::input::CheckInput;
 use super::options::Options;
 use super::units::ReviewUnit;
 use super::unread::withhold_verdicts;
+use crate::gate::apply::earlier::Earlier;
 use crate::gate::apply::predicted;
-use crate::gate::remote::{Connect, block_on};
+use crate::gate::remote::{Connect, RegistryConnection, block_on};
 use crate::gate::report::combine;
 use crate::gate::report::{Action, BASE_IS_ASSUMED, Diagnostic, Entry, Report};
 use crate::gate::verdict::judge::Judge;
@@ -26,6 +27,7 @@ use crate::gate::verdict::offline::{Assumptions, SchemaReview};
 use crate::gate::verdict::policies::{self, Policies};
 use crate::gate::verdict::precedents;
 use crate::gate::verdict::preflight::CheckedResources;
+use crate::gate::verdict::resets::Resets;
 use crate::gate::verdict::{already_invalid, deployment, file_outcomes, undeclared, warnings};
 use crate::policy::Scope;
 use crate::repository::codes;
@@ -34,6 +36,7 @@ use crate::repository::inventory::Inventory;
 use crate::repository::past::base::Base;
 use crate::repository::past::lineage::HistoryDepth;
 use crate::repository::past::policies::DeclaredPolicies;
+use crate::repository::past::removed_settings::{RemovedSetting, removed_settings};
 use crate::repository::past::revision::{PlacedSchema, Revision};
 use crate::repository::past::schema_past::SchemaPast;
 use crate::repository::paths;
@@ -102,10 +105,15 @@ impl Review<'_> {
 
         let base_with_pasts = base.map(|base| (&base.tip, pasts.as_slice()));
         let mut judge = Judge::new(head, base_with_pasts, self.assumptions()).with_policies(&policy_scopes);
-        let (mut checked, verdict_notes) = if self.asks_a_registry() {
-            block_on(async { judge.check_against_registry(&self.connect.open().await?, self.is_plan).await })?
+        let (resets, (mut checked, verdict_notes)) = if self.asks_a_registry() {
+            block_on(async {
+                let mut remote = self.connect_for(head).await?;
+                let is_apply = false;
+                let resets = Resets::plan(self.removed_settings(unit)?, head, &mut remote, is_apply).await?;
+                Ok((resets, judge.check_against_registry(&remote, self.is_plan).await?))
+            })?
         } else {
-            judge.check_offline()
+            (Resets::predict(self.removed_settings(unit)?), judge.check_offline())
         };
         notes.extend(verdict_notes);
 
@@ -118,11 +126,16 @@ impl Review<'_> {
         {
             already_invalid::excuse_unchanged_failures(&mut checked, head, &base.tip, self.assumptions());
         }
-        withhold_verdicts(&self.input.unread_files, head, &mut checked);
+        withhold_verdicts(&self.input.other_rules.unreadable, head, &mut checked);
 
-        let removed = self.removed_resources(unit, &pasts, &mut notes);
+        let mut removed = self.removed_resources(unit, &pasts, &mut notes);
         if unit.environment.is_none() && self.options.cluster.is_none() {
-            notes.extend(predicted::add_warnings(head, base.map(|base| &base.tip), &mut checked));
+            notes.extend(predicted::add_warnings(
+                head,
+                base.map(|base| &base.tip),
+                &mut checked,
+                self.asks_a_registry(),
+            ));
         }
         self.add_deployment_warnings(unit, &mut checked, &removed);
         if !self.asks_a_registry() {
@@ -140,6 +153,8 @@ impl Review<'_> {
             file_outcomes::attach_findings(&mut files, project_warnings);
         }
 
+        let is_written = false;
+        resets.report(head, &mut checked, &mut removed, is_written);
         let mut report = Report {
             entries: report_entries(head, checked),
             removed: report_entries(head, removed),
@@ -151,6 +166,25 @@ impl Review<'_> {
             combine::label_with_environment(&mut report, name);
         }
         Ok(report)
+    }
+
+    pub async fn connect_for(&self, head: &Revision) -> Result<RegistryConnection, CommandError> {
+        let levels = self.input.other_rules.repository_levels(head).into();
+        Ok(RegistryConnection { levels, ..self.connect.open().await? })
+    }
+
+    /// With `--cluster`, the statuses show what was removed, and the operator's own plan deals with it.
+    fn removed_settings(&self, unit: &ReviewUnit) -> Result<Vec<RemovedSetting>, CommandError> {
+        let others = LazyCell::new(|| self.input.other_rules.repository_levels(&unit.head));
+        if self.options.cluster.is_some() {
+            return Ok(Vec::new());
+        }
+        if self.is_plan {
+            return Earlier::new(unit, self.options, self.options.against_git.clone()).removed_settings(&others);
+        }
+        let base = Vec::from_iter(unit.base.as_ref().map(|base| &base.tip));
+        let removed = removed_settings(&base, &[], &unit.head, &|subject| others.may_declare_level_of(subject));
+        Ok(removed.into_iter().filter_map(RemovedSetting::for_operator).collect())
     }
 
     /// Lists the resources that the change removes from a unit, and adds the notes on renamed Schemas.
@@ -207,30 +241,26 @@ impl Review<'_> {
         }
     }
 
-    /// Warns of levels in files that no environment reads, if they could reject an update that passed.
+    /// Warns of the levels that the verdicts have not considered, if they could reject an update that passed.
     fn unread_level_warnings(
         &self,
         head: &Revision,
         pasts: &[SchemaPast],
         checked: &CheckedResources,
     ) -> Vec<Diagnostic> {
-        let Some(gaps) = &self.input.gaps else { return Vec::new() };
         // A registry knows the real level.
-        if self.asks_a_registry() || gaps.unread_levels.is_empty() {
+        if self.asks_a_registry() {
             return Vec::new();
         }
-
-        let updated: HashSet<_> = checked
-            .iter()
-            .filter(|(resource, entry)| entry.action == Action::Update && resource.source.role == Role::Manifest)
-            .map(|(resource, _)| resource.id)
-            .collect();
-        let assumptions = self.assumptions();
+        let updated = checked.iter().filter(|(_, entry)| entry.action == Action::Update);
+        let updated: HashSet<_> = updated.map(|(resource, _)| resource.id).collect();
         let mut findings = Vec::new();
-        for (placed, past) in head.schemas.iter().zip(pasts) {
-            if updated.contains(&placed.resource.id) {
-                findings.extend(deployment::stricter_unread_levels(placed, past, assumptions, &gaps.unread_levels));
-            }
+        for (placed, past) in head.schemas.iter().zip(pasts).filter(|(placed, _)| updated.contains(&placed.resource.id))
+        {
+            let of_resources = self.input.other_rules.levels_for(placed);
+            let of_tools = self.input.gaps.iter().flat_map(|gaps| &gaps.unread_levels);
+            let unread = of_resources.iter().chain(of_tools.filter(|_| placed.resource.source.role == Role::Manifest));
+            findings.extend(deployment::stricter_unread_levels(placed, past, self.assumptions(), unread.collect()));
         }
         findings
     }
@@ -380,8 +410,7 @@ fn report_entries(revision: &Revision, checked: CheckedResources) -> Vec<Entry> 
 
 /// Applies `acknowledge` from registrar.yaml to the warnings that only the command line reports.
 pub fn without_acknowledged(head: &Revision, resource: &Resource, mut entry: Entry) -> Entry {
-    let nearest = || head.inventory.projects.nearest_project(&resource.source.path);
-    let project = resource.source.project.as_ref().unwrap_or_else(nearest);
+    let project = head.inventory.project_of(resource);
     let subject = entry.subject.clone().unwrap_or_else(|| entry.name.clone());
     let is_acknowledged = |code: &str| project.acknowledgements_of(&subject).any(|known| known.code == code);
     entry

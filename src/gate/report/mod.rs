@@ -15,6 +15,7 @@ use serde::Serialize;
 use self::coverage::Coverage;
 use crate::api::{BrokenConsumer, Level};
 use crate::reconcile::producer::obstacle::Obstacle;
+use crate::reconcile::settings::LevelChange;
 use crate::repository::formats::pinpoint::Location;
 
 /// The note on a rejection that no registry has confirmed.
@@ -136,6 +137,9 @@ pub struct Entry {
     /// The level that the change breaks, whether or not an override permits that.
     #[serde(skip)]
     pub broken_level: Option<Level>,
+    /// The levels that it would loosen in the registry, by subject. None stands for the global scope.
+    #[serde(skip)]
+    pub loosenings: Vec<(Option<String>, LevelChange)>,
     /// Whether it is a valid consumer that would not be Ready.
     #[serde(skip)]
     pub is_unready: bool,

@@ -11,7 +11,7 @@ use super::preflight::CheckedResources;
 use crate::api::Level;
 use crate::gate::report::{Action, Diagnostic, Entry};
 use crate::repository::codes;
-use crate::repository::coverage::levels::UnreadLevel;
+use crate::repository::coverage::levels::{UnreadCause, UnreadLevel};
 use crate::repository::past::levels;
 use crate::repository::past::revision::PlacedSchema;
 use crate::repository::past::schema_past::SchemaPast;
@@ -64,15 +64,18 @@ pub fn stricter_unread_levels(
     placed: &PlacedSchema,
     past: &SchemaPast,
     assumptions: Assumptions,
-    unread: &[UnreadLevel],
+    unread: Vec<&UnreadLevel>,
 ) -> Vec<Diagnostic> {
+    if unread.is_empty() {
+        return Vec::new();
+    }
     let passed_levels = levels::levels_to_pass(placed, past.predecessors.first(), assumptions.level);
     // Without a transitive level, `past` may hold only the latest version.
     let has_history = passed_levels.iter().any(|level| level.is_transitive());
     let subject = &placed.subject;
 
     let mut warnings = Vec::new();
-    for UnreadLevel { level, location } in unread {
+    for UnreadLevel { level, location, cause } in unread {
         if passed_levels.iter().any(|passed| passed.implies(*level)) {
             continue;
         }
@@ -86,9 +89,15 @@ pub fn stricter_unread_levels(
                 format!("the change of subject {subject:?} was not checked at it")
             }
         };
-        let message = format!(
-            "no environment reads this level {level}, and {result}; if it applies, list its environment in registrar.yaml, and otherwise exclude this file"
-        );
+        let (why, remedy) = match cause {
+            UnreadCause::NoEnvironment => ("no environment reads", "list its environment in registrar.yaml"),
+            UnreadCause::OutsideThePaths => ("the paths do not include", "add this file to the command's paths"),
+            UnreadCause::UnknownNamespace => {
+                ("only its namespace gets", "give this resource and the Schema the same namespace")
+            }
+        };
+        let message =
+            format!("{why} this level {level}, and {result}; if it applies, {remedy}, and otherwise exclude this file");
         warnings.push(Diagnostic::warning(codes::FILE_SKIPPED, message, location.clone()));
     }
     warnings

@@ -410,11 +410,13 @@ impl<'a> Judge<'a> {
     pub fn add_warnings_and_drop_unreported(&self, mut all: CheckedResources) -> CheckedResources {
         all.retain(|(resource, _)| resource.is_reported());
         for (resource, entry) in &mut all {
-            let Some(placed) = self.placed_schema(resource) else { continue };
-            offer::mark_if_denied(placed, entry);
-            if let Some(past) = self.past_of(resource) {
-                warnings::add_schema_warnings(placed, past, self.assumptions, entry);
+            if let Some(placed) = self.placed_schema(resource) {
+                offer::mark_if_denied(placed, entry);
+                if let Some(past) = self.past_of(resource) {
+                    warnings::add_schema_warnings(placed, past, self.assumptions, entry);
+                }
             }
+            warnings::warn_of_loosenings(resource, entry);
         }
         self.finish_consumer_entries(&mut all);
         all.sort_by(|(left, _), (right, _)| left.source.path.cmp(&right.source.path));

@@ -274,6 +274,7 @@ fn report_planned_outcome(prediction: Prediction, details: &mut EntryDetails<'_>
     }
     details.entry.action = action;
     details.entry.broken_level = prediction.broken_level;
+    details.entry.loosenings.extend(prediction.loosening.map(|change| (details.entry.subject.clone(), change)));
     if let Some(warning) = prediction.earlier_version {
         details.entry.warn(codes::EARLIER_VERSION, warning, location_in_text(details.catalog, details.resource, None));
     }
@@ -393,6 +394,8 @@ async fn predict_global(
             let assessment = task.assess(&mut Tracker::default()).await?;
             entry.changes =
                 assessment.changes.requested.iter().map(|(name, value)| format!("~ {name}: {value}")).collect();
+            let loosening = assessment.level_change.filter(|change| change.is_loosening());
+            entry.loosenings.extend(loosening.map(|change| (None, change)));
             task.obstacle(&assessment)
         }
         Err(failure) => Some(failure),

@@ -25,7 +25,7 @@ use crate::repository::resources::resource::{Object, Resource, Role};
 pub fn valid_manifests(catalog: &Catalog, checked: &CheckedResources, remote: &RegistryConnection) -> Manifests {
     let valid = checked.iter().filter(|(_, entry)| entry.action == Action::Valid).map(|(resource, _)| resource);
     let of_other_kinds = catalog.resources.iter().filter(|resource| !resource.document.is_ours());
-    let mut all = Manifests::default();
+    let mut all = Manifests { repository_levels: remote.levels.clone(), ..Manifests::default() };
     let mut used_registries = BTreeMap::new();
     for resource in valid.filter(|resource| !is_plain_copy(catalog, resource)).chain(of_other_kinds) {
         // Drop the annotations, so that a paused resource is checked as if it were resumed.
@@ -101,9 +101,9 @@ fn effective_consumer(catalog: &Catalog, resource: &Rc<Resource>) -> Option<Sche
 
 /// A registry resource that behaves as declared, but has the URL and the credentials of the command's flags.
 fn connected_by_flags(key: &ObjectKey, declared: &SchemaRegistrySpec, flags: &SchemaRegistrySpec) -> SchemaRegistry {
-    let SchemaRegistrySpec {
-        global, levels, context, role, verdict, management, mut implementation, mut headers, ..
-    } = declared.clone();
+    let SchemaRegistrySpec { global, levels, context, role, verdict, management, .. } = declared.clone();
+    let mut implementation = declared.implementation;
+    let mut headers = declared.headers.clone();
     // Keep the headers with a literal value, unless a flag sets the same one.
     headers.retain(|header| {
         header.value.is_some() && !flags.headers.iter().any(|own| own.name.eq_ignore_ascii_case(&header.name))
@@ -121,6 +121,7 @@ fn connected_by_flags(key: &ObjectKey, declared: &SchemaRegistrySpec, flags: &Sc
         implementation,
         headers,
         management,
+        reset_removed_settings: declared.reset_removed_settings,
         ..flags.clone()
     };
     SchemaRegistry { metadata: object_metadata(key), spec, status: None }

@@ -23,6 +23,7 @@ pub mod policies;
 pub mod precedents;
 pub mod preflight;
 mod producers;
+pub mod resets;
 mod reverts;
 mod rules;
 pub mod undeclared;

@@ -122,9 +122,14 @@ fn project_file_name(project: &Project) -> String {
     if project.file.as_os_str().is_empty() { "registrar.yaml".to_owned() } else { paths::display(&project.file) }
 }
 
-/// The line that declares the level at which a Schema was judged. Without a registry, that level is only assumed.
-pub fn level_to_declare(resource: &Resource, level: Level) -> Edit {
-    let what = "also declare the level that the subject has in the registry";
+/// The line that declares a subject's level. Without a registry it is unknown, and a guess could loosen it. So the line
+/// has a placeholder, which no command accepts.
+pub fn level_to_declare(resource: &Resource, level: Option<Level>) -> Edit {
+    let what = match level {
+        Some(_) => "also declare the level that the subject has in the registry",
+        None => "also declare the level that the subject has in the registry, which check --registry prints here",
+    };
+    let level = level.map_or("LEVEL_IN_THE_REGISTRY".to_owned(), |level| level.to_string());
     match (&resource.source.project, &resource.source.plain) {
         (Some(project), Some(file)) => Edit {
             instruction: format!("{what}, under \"rules:\" in {}:", project_file_name(project)),

@@ -16,6 +16,7 @@ use crate::api::{DeletionPolicy, Level, LevelEntry};
 use crate::gate::report::{Action, Diagnostic, Entry, Report};
 use crate::reconcile::common::force::ForceMark;
 use crate::reconcile::producer::running_builds::is_import_path;
+use crate::reconcile::settings::level::{list_changes, list_loosenings_by_entries};
 use crate::repository::codes;
 use crate::repository::formats::variables;
 use crate::repository::inventory::FileState;
@@ -29,7 +30,8 @@ use crate::repository::resources::resource::{Object, Resource, ResourceId, Role}
 /// Adds the warnings about a Schema's level and subject.
 pub fn add_schema_warnings(placed: &PlacedSchema, past: &SchemaPast, assumptions: Assumptions, entry: &mut Entry) {
     warn_of_loosened_level(placed, past, assumptions, entry);
-    warn_of_retained_level(placed, past, entry);
+    warn_of_retained_level(placed, past, assumptions, entry);
+    warn_of_read_only_subject(placed, entry);
     warn_of_unknown_level(placed, entry);
     deployment::warn_of_assumed_level(placed, past, assumptions, entry);
     deployment::warn_of_substituted_text(&placed.resource, entry);
@@ -42,7 +44,9 @@ fn warn_of_loosened_level(placed: &PlacedSchema, past: &SchemaPast, assumptions:
         return;
     }
     let predecessor = past.predecessors.first();
-    let Some((old, new)) = levels::loosened_level(placed, predecessor, assumptions.level) else { return };
+    let in_registry = entry.loosenings.first().map(|(_, change)| (change.from, change.to));
+    let predicted = || levels::loosened_level(placed, predecessor, assumptions.level);
+    let Some((old, new)) = in_registry.or_else(predicted) else { return };
     let Some(review) = SchemaReview::new(placed, past, assumptions) else { return };
 
     let verdict = if review.is_unchanged() {
@@ -72,12 +76,42 @@ fn declares_level_alike(old: &PlacedSchema, new: &PlacedSchema) -> bool {
         && levels::subject_configs_for(old).len() == levels::subject_configs_for(new).len()
 }
 
-fn warn_of_retained_level(placed: &PlacedSchema, past: &SchemaPast, entry: &mut Entry) {
+fn warn_of_read_only_subject(placed: &PlacedSchema, entry: &mut Entry) {
+    if matches!(entry.action, Action::Create | Action::Update)
+        && let Some((resource, mode)) = levels::read_only_mode(placed)
+    {
+        let message = format!(
+            "{} declares the mode {mode}, so apply and the operator would refuse this change; set mode: READWRITE there",
+            resource.document.file_name()
+        );
+        entry.warn(codes::APPLY_WOULD_REFUSE, message, placed.resource.document.locate_field("/spec/schema"));
+    }
+}
+
+/// Warns of the loosenings that the registry has shown. That replaces a warning that was based on the files alone.
+pub fn warn_of_loosenings(resource: &Resource, entry: &mut Entry) {
+    let has_warning = entry.findings.iter().any(|finding| finding.code == codes::LEVEL_LOOSENED);
+    if entry.loosenings.is_empty() || (has_warning && resource.schema().is_some()) {
+        return;
+    }
+    entry.findings.retain(|finding| finding.code != codes::LEVEL_LOOSENED);
+    let loosenings = entry.loosenings.clone();
+    let mut warn = |message, field| entry.warn(codes::LEVEL_LOOSENED, message, resource.document.locate_field(field));
+    if let Some((_, change)) = loosenings.iter().find(|(subject, _)| subject.is_none()) {
+        warn(format!("this loosens the global level from {} to {}", change.from, change.to), "/spec/global");
+    }
+    let of_subjects: Vec<_> = loosenings.into_iter().filter_map(|(subject, change)| Some((subject?, change))).collect();
+    let (subjects, field) = match resource.registry() {
+        Some(_) => (list_loosenings_by_entries(&of_subjects), "/spec/levels"),
+        None => (list_changes(&of_subjects), "/spec/compatibility"),
+    };
+    subjects.into_iter().for_each(|subjects| warn(format!("this loosens the level of {subjects}"), field));
+}
+
+fn warn_of_retained_level(placed: &PlacedSchema, past: &SchemaPast, assumptions: Assumptions, entry: &mut Entry) {
     let Some(old) = past.predecessors.first() else { return };
-    let Some(level) = levels::undeclared_level(placed, old) else { return };
-    let message = format!(
-        "the level {level} is no longer declared, but the registry keeps it; declare the level that the subject should have"
-    );
+    let Some(level) = levels::undeclared_level(placed, old, assumptions.level) else { return };
+    let message = levels::retained_message(placed, level);
     entry.warn(codes::LEVEL_RETAINED, message, placed.resource.document.locate_field("/spec"));
 }
 

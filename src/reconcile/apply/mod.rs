@@ -85,10 +85,16 @@ impl Run {
     pub async fn write_global_settings(&self) -> Result<(), RegistryFailure> {
         let connections = self.env.connections.all();
         for connection in connections.iter().filter(|connection| connection.resource.spec.global.is_some()) {
-            global::drive(connection, &self.env, &mut Tracker::default()).await?;
+            let (_, obstacle) =
+                global::drive(connection, &self.env, Default::default(), &mut Tracker::default()).await?;
+            obstacle.map_or(Ok(()), Err)?;
         }
-        // Refresh every cached copy, because several connections may lead to one registry.
-        for connection in &connections {
+        Ok(())
+    }
+
+    /// Refreshes the cached global settings after a write. Several connections may lead to one registry.
+    pub async fn read_global_settings(&self) -> Result<(), RegistryFailure> {
+        for connection in self.env.connections.all() {
             connection.set_global(connection.global().await?);
         }
         Ok(())

@@ -32,6 +32,12 @@ impl MatchedEntry {
         Some(MatchedEntry { registry: key_of(registry), index, level: entry.compatibility, may_loosen })
     }
 
+    /// The entry for a subject whose Schema declares a level. It never loosens below that.
+    pub fn beside_schema(self, schema_level: Option<Level>) -> MatchedEntry {
+        let may_loosen = self.may_loosen && schema_level.is_none_or(|level| self.level.implies(level));
+        MatchedEntry { may_loosen, ..self }
+    }
+
     pub fn may_replace(&self, in_force: Level) -> bool {
         self.may_loosen || self.level.implies(in_force)
     }
@@ -92,7 +98,8 @@ mod tests {
     #[case::loosen_replaces_the_level(None, true, Some(Backward), &[Backward])]
     #[case::stricter_schema_is_written(Some(Full), false, Some(Full), &[Backward])]
     #[case::schema_cannot_replace_it(Some(Forward), false, None, &[Forward, Backward])]
-    #[case::schema_tightens_a_loosened_level(Some(Full), true, Some(Backward), &[Full, Backward])]
+    #[case::loosen_yields_to_a_stricter_schema(Some(Full), true, Some(Full), &[Backward])]
+    #[case::loosen_outranks_a_weaker_schema(Some(Level::None), true, Some(Backward), &[Level::None, Backward])]
     fn levels_beside_an_entry_with_backward(
         #[case] own: Option<Level>,
         #[case] may_loosen: bool,
@@ -102,7 +109,7 @@ mod tests {
         let entry = MatchedEntry { may_loosen, ..MatchedEntry::find(&registry(None), "cdc.a").unwrap() };
         let mut levels = declared_levels(&entry.registry, own, &[]);
 
-        entry.add_to(&mut levels);
+        entry.beside_schema(own).add_to(&mut levels);
 
         assert_eq!(levels.written.map(|(level, _)| level), written);
         assert_eq!(levels.required.iter().map(|(level, _)| *level).collect::<Vec<_>>(), required);

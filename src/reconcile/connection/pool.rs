@@ -92,6 +92,7 @@ impl Connections {
         let connection = Arc::new(Connection::new(resource, self.allow_link_local)?);
         if let Some(replaced) = replaced {
             connection.ledger.inherit(&replaced.connection.ledger);
+            connection.levels.inherit(&replaced.connection.levels);
         }
 
         let monitor = (self.monitor)(connection.clone(), resource.spec.clone());

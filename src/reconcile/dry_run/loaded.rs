@@ -16,7 +16,8 @@ use crate::api::{
 use crate::reconcile::bindings::registries::{Bindings, RegistryResource};
 use crate::reconcile::connection::pool::Connections;
 use crate::reconcile::index::ownership::Claimant;
-use crate::reconcile::{Connection, Env, ObjectKey, RegistryFailure, RunSettings, key_of};
+use crate::reconcile::other_levels::RepositoryLevels;
+use crate::reconcile::{Connection, Env, ObjectKey, RegistryFailure, RunSettings, key_of, registry_name};
 use crate::registry::credentials::{self, Objects};
 
 /// The generation of every loaded resource, since no API server assigns one.
@@ -64,6 +65,7 @@ pub async fn load(
         planned_globals: planned_globals(&manifests.registries),
         has_volatile_statuses: manifests.is_for_apply,
         given_policies: std::mem::take(&mut manifests.policies),
+        repository_levels: manifests.repository_levels.clone(),
         ..environment(objects.clone(), secrets)
     };
     let env = Arc::new(adjust(env, &manifests));
@@ -106,6 +108,25 @@ pub async fn load(
     Ok(Loaded { env, objects, configs, schemas, consumers })
 }
 
+/// Loads only registry resources, and returns the connection of the one named `key`.
+pub(crate) async fn connect_only(
+    key: &ObjectKey,
+    registries: &[SchemaRegistry],
+    secrets: &Objects,
+    levels: &Arc<RepositoryLevels>,
+    run: RunSettings,
+) -> Result<(Arc<Connection>, Arc<Env>), RegistryFailure> {
+    let manifests =
+        Manifests { registries: registries.to_vec(), repository_levels: levels.clone(), ..Manifests::default() };
+    let loaded = load(manifests, secrets.clone(), |env, _| Env { run, ..env }).await;
+    let env =
+        loaded.map_err(|duplicate| RegistryFailure::permanent(Reason::SubjectConflict, duplicate.to_string()))?.env;
+    let missing =
+        || RegistryFailure::permanent(Reason::RegistryNotFound, format!("{} is not in the input", registry_name(key)));
+    let connection = env.with_registry(key, |registry| env.connect(registry)).ok_or_else(missing)??;
+    Ok((connection, env))
+}
+
 /// For each registry resource, the global settings that its users would get once all resources are applied.
 fn planned_globals(registries: &[SchemaRegistry]) -> HashMap<ObjectKey, GlobalConfig> {
     let mut planned = HashMap::new();
@@ -123,12 +144,13 @@ fn planned_globals(registries: &[SchemaRegistry]) -> HashMap<ObjectKey, GlobalCo
 
 /// Reduces a status to what the Schema has last applied.
 fn keep_applied_record(schema: &mut Schema, unedited: &HashSet<ObjectKey>) {
-    let SchemaStatus { last_applied, earlier_version, references, declared_entries, registry_epoch, .. } =
-        schema.status.take().unwrap_or_default();
+    let status = schema.status.take().unwrap_or_default();
+    let SchemaStatus { last_applied, earlier_version, references, declared_entries, registry_epoch, .. } = status;
     // An observed generation that equals the generation marks the spec as not edited.
     let observed_generation = if unedited.contains(&key_of(schema)) { Some(GENERATION) } else { None };
     let kept = SchemaStatus { last_applied, references, declared_entries, registry_epoch, ..SchemaStatus::default() };
-    schema.status = Some(SchemaStatus { observed_generation, earlier_version, ..kept });
+    schema.status =
+        Some(SchemaStatus { observed_generation, earlier_version, applied_settings: status.applied_settings, ..kept });
     schema.metadata.generation = Some(GENERATION);
 }
 

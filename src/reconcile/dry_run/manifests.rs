@@ -9,6 +9,7 @@ use kube::Resource;
 
 use crate::api::{KeyRef, Schema, SchemaConsumer, SchemaRegistry, SubjectConfig};
 use crate::reconcile::env::GivenPolicies;
+use crate::reconcile::other_levels::RepositoryLevels;
 use crate::reconcile::resources::{SchemaText, schema_text};
 use crate::reconcile::{
     CachedConsumer, CachedSchema, Guarded, InputError, NamespaceInfo, ObjectKey, Resources, key_of,
@@ -38,6 +39,7 @@ pub struct Manifests {
     pub(crate) hides_statuses: bool,
     /// The policies of each Schema, instead of those of `registries`.
     pub(crate) policies: HashMap<ObjectKey, GivenPolicies>,
+    pub(crate) repository_levels: Arc<RepositoryLevels>,
 }
 
 impl Manifests {

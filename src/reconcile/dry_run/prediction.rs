@@ -15,6 +15,7 @@ use crate::reconcile::schema::evaluate::Work;
 use crate::reconcile::schema::report::advice::is_about_a_gap;
 use crate::reconcile::schema::report::{earlier_version, external, status, verdicts};
 use crate::reconcile::schema::{self, Answer, Change, InSync, Plan, Step};
+use crate::reconcile::settings::LevelChange;
 use crate::reconcile::{Progress, Truth, Verdict, consumer, subject_config};
 
 /// What the operator would do with a resource.
@@ -57,6 +58,8 @@ pub struct Prediction {
     pub compared: Option<Arc<Work>>,
     /// The level that the change breaks, whether or not an override permits that.
     pub broken_level: Option<Level>,
+    /// The planned change of the level, if it is a loosening that deserves a warning.
+    pub(crate) loosening: Option<LevelChange>,
     /// The verdict on compatibility, in one line.
     pub compatibility: String,
     /// The new and the replaced fingerprint, if an override would permit the change.
@@ -104,6 +107,7 @@ impl Prediction {
             adoption_problem: None,
             compared: None,
             broken_level: None,
+            loosening: None,
             compatibility: String::new(),
             offer: None,
             consumers: Vec::new(),
@@ -126,6 +130,11 @@ impl Prediction {
             is_rollback: matches!(plan, Plan::Planned(Step::Register(Change::Rollback(_)))),
             adoption_problem: external::adoption_problem(observed, plan),
             compared: outcome.compared.clone(),
+            loosening: observed
+                .settings
+                .levels
+                .change
+                .filter(|change| change.needs_warning(observed.latest().is_none())),
             policies: observed.policies.clone().unwrap_or_default(),
             ..Prediction::of(status::verdict(observed, plan), status.plan.clone())
         };
@@ -182,7 +191,9 @@ impl Prediction {
     pub fn of_config(outcome: &subject_config::drive::Outcome, status: Option<&SubjectConfigStatus>) -> Prediction {
         let Some(status) = status else { return Prediction::registry_unreadable() };
         let prediction = Prediction::of(subject_config::status::verdict(outcome), status.plan.clone());
-        Prediction { obstacles: outcome.obstacles.clone(), ..prediction }
+        let change = outcome.observed.snapshot().and_then(|snapshot| snapshot.settings.level_change);
+        let loosening = change.filter(|change| change.needs_warning(outcome.is_for_new_subject()));
+        Prediction { obstacles: outcome.obstacles.clone(), loosening, ..prediction }
     }
 
     /// The prediction for a consumer. `status` is the status that `observed` would produce.

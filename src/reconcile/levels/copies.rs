@@ -27,6 +27,12 @@ impl Copies {
         Copies { current, earlier: recorded }
     }
 
+    /// Also treats the copies of these settings as outdated, unless they are the current ones.
+    pub fn replacing(mut self, parent: Option<&Settings>) -> Copies {
+        self.earlier.extend(parent.map(digest).filter(|digest| Some(digest) != self.current.as_ref()));
+        self
+    }
+
     /// The copies in a subject's config, if they have to be updated.
     pub fn outdated(&self, own: &Settings) -> Option<Copying> {
         let is_outdated = self.current.is_some() && !own.is_empty() && self.earlier.contains(&digest(own));

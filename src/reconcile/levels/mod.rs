@@ -2,11 +2,14 @@
 //!
 //! `owner` finds who sets a subject's level, and `plan` whether an entry may. A `sweep` visits the subjects and writes
 //! through `settings`, and `summary` counts the results. A Schema never writes an entry's level, because its account
-//! may lack that right: it asks for it through `state`.
+//! may lack that right: it asks for it through `state`. `removed` deals with the entries and resources that are gone.
 
 mod copies;
+mod listing;
 pub mod owner;
 pub mod plan;
+pub mod records;
+pub mod removed;
 pub mod state;
 pub mod summary;
 pub mod sweep;

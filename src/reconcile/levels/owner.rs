@@ -2,15 +2,23 @@
 
 use std::sync::Arc;
 
-use crate::api::{ManagedKind, Reason, SchemaRegistry};
+use crate::api::{Level, ManagedKind, Reason, SchemaRegistry};
 use crate::reconcile::bindings::entries::{MatchedEntry, is_in_context};
 use crate::reconcile::bindings::registries::{Bindings, RegistryResource};
+use crate::reconcile::settings::declared;
 use crate::reconcile::settings::global::rank;
+use crate::reconcile::settings::record::OtherDeclarations;
 use crate::reconcile::{Env, Guarded, ObjectKey, RegistryFailure, Result, context_of, key_of, registry_name};
 use crate::schema::Subject;
 
 /// The entry that applies to a subject for the users of `registry`. None if a SubjectConfig sets its level.
 pub fn entry_for(registry: &SchemaRegistry, subject: &Subject, env: &Env) -> Option<MatchedEntry> {
+    let entry = matching_entry(registry, subject, env)?;
+    let has_config = config_of(registry, subject, env).is_some_and(|config| sets_level(&config, subject, env));
+    if has_config { None } else { Some(entry) }
+}
+
+fn matching_entry(registry: &SchemaRegistry, subject: &Subject, env: &Env) -> Option<MatchedEntry> {
     let all = relevant_registries(env);
     if !all.iter().any(|other| has_levels(other)) {
         return None;
@@ -18,13 +26,45 @@ pub fn entry_for(registry: &SchemaRegistry, subject: &Subject, env: &Env) -> Opt
     let name = subject.without_default_context();
     let bindings = env.bindings(registry, &all);
     let source = oldest_source(&bindings, env, |source| is_in_context(source, name))?;
-    let entry = MatchedEntry::find(source, name)?;
-    let has_config = config_of(registry, subject, env).is_some_and(|config| sets_level(&config, subject, env));
-    if has_config { None } else { Some(entry) }
+    Some(MatchedEntry::find(source, name)?.beside_schema(level_of_schema(registry, subject, env)))
+}
+
+/// What is declared for a subject, apart from the resources that are being deleted.
+pub fn declarations(registry: &SchemaRegistry, subject: &Subject, env: &Env) -> OtherDeclarations {
+    let config = live_owner(ManagedKind::SubjectConfig, registry, subject, env);
+    let entry = matching_entry(registry, subject, env);
+    OtherDeclarations {
+        sets_level: config.as_ref().is_some_and(|config| sets_level(config, subject, env))
+            || level_of_schema(registry, subject, env).is_some()
+            || entry.as_ref().is_some_and(|entry| entry.may_loosen),
+        minimum: entry.map(|entry| entry.level),
+        settings: config.and_then(|key| env.with_config(&key, |config| declared(&config.spec))).unwrap_or_default(),
+    }
+}
+
+/// Asks the registry resource whose entry matches a subject to set its level now.
+pub fn request_level(registry: &SchemaRegistry, subject: &Subject, env: &Env) {
+    if let Some(entry) = matching_entry(registry, subject, env)
+        && let Some(Ok(source)) = env.with_registry(&entry.registry, |source| env.connect(source))
+    {
+        source.levels.request(subject);
+    }
+}
+
+/// The level that a subject's Schema declares.
+pub(super) fn level_of_schema(registry: &SchemaRegistry, subject: &Subject, env: &Env) -> Option<Level> {
+    let key = live_owner(ManagedKind::Schema, registry, subject, env)?;
+    env.with_schema(&key, |schema| schema.spec.compatibility)?
+}
+
+fn live_owner(kind: ManagedKind, registry: &SchemaRegistry, subject: &Subject, env: &Env) -> Option<ObjectKey> {
+    let claimants = env.claimants(kind, subject.without_default_context(), &env.registry_id(registry));
+    claimants.into_iter().find(|key| env.metadata(kind, key).is_some_and(|meta| meta.deletion_timestamp.is_none()))
 }
 
 /// Fails unless this resource may apply its `spec.levels`. That needs the same right as `spec.global`.
 pub fn check(registry: &SchemaRegistry, env: &Env) -> Result<()> {
+    env.expect_cluster_registries()?;
     let all = relevant_registries(env);
     let bindings = env.bindings(registry, &all);
     if let Some(shared) = bindings.level_managers().map(|shared| &shared.key).min() {
@@ -37,7 +77,7 @@ pub fn check(registry: &SchemaRegistry, env: &Env) -> Result<()> {
         return Err(RegistryFailure::permanent(Reason::SubjectConflict, message.to_owned()));
     }
     let oldest = oldest_source(&bindings, env, |source| context_of(&source.spec) == context_of(&registry.spec));
-    if oldest.is_some_and(|oldest| oldest.spec.levels != registry.spec.levels) {
+    if !registry.spec.levels.is_empty() && oldest.is_some_and(|oldest| oldest.spec.levels != registry.spec.levels) {
         let message =
             "an older resource declares other levels for this registry; move these entries to its spec.levels";
         return Err(RegistryFailure::permanent(Reason::SubjectConflict, message.to_owned()));

@@ -3,6 +3,8 @@
 use crate::api::Level;
 use crate::reconcile::RegistryFailure;
 use crate::reconcile::bindings::entries::MatchedEntry;
+use crate::reconcile::settings::LevelChange;
+use crate::reconcile::settings::level::{LevelPlan, plan_level};
 
 /// Why a subject did not get its entry's level. Status shows the variant's name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -16,6 +18,8 @@ pub enum Cause {
     Unreadable,
     /// An override has not restored its level yet.
     Override,
+    /// Another resource may want a stricter level.
+    Waiting,
     /// The connection does not write.
     Planned,
     Failed,
@@ -27,23 +31,20 @@ pub enum Outcome {
     /// It has no versions, and so does not count.
     Absent,
     InSync,
-    Written {
-        old: Level,
-    },
-    Planned {
-        old: Level,
-    },
+    Planned(LevelChange),
+    Waiting(RegistryFailure),
     LeftAlone(Cause),
     Failed(RegistryFailure),
 }
 
 /// Returns the level that the entry may replace, or why the subject is left alone.
 pub fn replaceable(entry: &MatchedEntry, in_force: Option<Level>) -> Result<Level, Cause> {
-    match in_force {
-        None => Err(Cause::Unreadable),
-        Some(level) if entry.may_replace(level) => Ok(level),
-        Some(level) if level.implies(entry.level) => Err(Cause::Stricter),
-        Some(_) => Err(Cause::WouldLoosen),
+    let in_force = in_force.ok_or(Cause::Unreadable)?;
+    match plan_level(Some(in_force), entry.level, Vec::new) {
+        LevelPlan::Keep | LevelPlan::Tighten => Ok(in_force),
+        _ if entry.may_loosen => Ok(in_force),
+        _ if in_force.implies(entry.level) => Err(Cause::Stricter),
+        _ => Err(Cause::WouldLoosen),
     }
 }
 

@@ -1,12 +1,15 @@
-//! What a connection's background task shares with reconciles about `spec.levels`.
+//! What a connection's background task shares with reconciles about levels.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, VecDeque};
 use std::sync::Mutex;
 
 use tokio::sync::Notify;
+use tokio::time::Instant;
 
 use super::summary::Summary;
-use crate::reconcile::Result;
+use crate::api::{AdviceStatus, LevelEntry};
+use crate::reconcile::settings::{LevelChange, Record};
+use crate::reconcile::{RegistryFailure, Result};
 use crate::schema::Subject;
 use crate::sync::lock;
 
@@ -14,10 +17,36 @@ use crate::sync::lock;
 pub struct LevelsState {
     /// None until the first sweep has ended.
     pub last_sweep: Mutex<Option<Result<Summary>>>,
+    /// What the last sweep found of the removed entries. None until one has ended.
+    pub removed_entries: Mutex<Option<RemovedEntries>>,
     /// Notified to start a sweep before the next drift check.
     pub sweep_requested: Notify,
     requested_subjects: Mutex<BTreeSet<String>>,
     subject_requested: Notify,
+    deleted: Mutex<VecDeque<DeletedResource>>,
+    resource_deleted: Notify,
+}
+
+/// A Schema or a SubjectConfig that is gone.
+#[derive(Clone)]
+pub struct DeletedResource {
+    pub subject: Subject,
+    pub record: Record,
+    /// Until then, another resource may take its place.
+    pub grace_until: Instant,
+}
+
+/// The result for the entries with `loosen` that are no longer in `spec.levels`.
+#[derive(Clone, Debug, Default)]
+pub struct RemovedEntries {
+    /// Those of which a subject may still have the looser level.
+    pub remaining: Vec<LevelEntry>,
+    /// The subjects that inherit again, or would in a dry run.
+    pub resets: Vec<(String, LevelChange)>,
+    /// One warning for each remaining entry.
+    pub advice: Vec<AdviceStatus>,
+    /// The first error.
+    pub failure: Option<RegistryFailure>,
 }
 
 impl LevelsState {
@@ -25,6 +54,32 @@ impl LevelsState {
     pub fn request(&self, subject: &Subject) {
         lock(&self.requested_subjects).insert(subject.without_default_context().to_owned());
         self.subject_requested.notify_one();
+    }
+
+    /// Asks for a look at the settings that a deleted resource has left.
+    pub fn report_deleted(&self, resource: DeletedResource) {
+        lock(&self.deleted).push_back(resource);
+        self.resource_deleted.notify_one();
+    }
+
+    /// Takes over the deletions that the connection of an earlier spec has not settled.
+    pub fn inherit(&self, earlier: &LevelsState) {
+        *lock(&self.deleted) = lock(&earlier.deleted).clone();
+    }
+
+    /// Removes the result of [`next_deleted`](Self::next_deleted) from the queue.
+    pub fn settle_deleted(&self) {
+        lock(&self.deleted).pop_front();
+    }
+
+    /// Waits for the oldest deletion that is not settled.
+    pub async fn next_deleted(&self) -> DeletedResource {
+        loop {
+            if let Some(resource) = lock(&self.deleted).front().cloned() {
+                return resource;
+            }
+            self.resource_deleted.notified().await;
+        }
     }
 
     /// Waits for the next requested subject.

@@ -26,6 +26,8 @@ struct Counts {
     left_alone: BTreeMap<Cause, LeftAlone>,
     /// The error of the first subject that failed.
     failure: Option<RegistryFailure>,
+    /// Why the first subject that waits does so.
+    wait: Option<RegistryFailure>,
 }
 
 impl Counts {
@@ -41,6 +43,7 @@ impl Summary {
             in_sync: 0,
             left_alone: BTreeMap::new(),
             failure: None,
+            wait: None,
         };
         let entries = entries.iter().map(counts).collect();
         Summary { entries, needs_retry: false, inherited_settings: Vec::new() }
@@ -51,11 +54,16 @@ impl Summary {
         let Some(counts) = self.entries.get_mut(index) else { return };
         let cause = match outcome {
             Outcome::Absent => return,
-            Outcome::InSync | Outcome::Written { .. } => {
+            Outcome::InSync => {
                 counts.in_sync += 1;
                 return;
             }
-            Outcome::Planned { .. } => Cause::Planned,
+            Outcome::Planned(_) => Cause::Planned,
+            Outcome::Waiting(failure) => {
+                self.needs_retry = true;
+                counts.wait.get_or_insert(failure);
+                Cause::Waiting
+            }
             Outcome::LeftAlone(cause) => cause,
             Outcome::Failed(failure) => {
                 self.needs_retry |= failure.passes;
@@ -73,7 +81,7 @@ impl Summary {
 
     /// Whether no write is left for a later sweep.
     pub fn is_complete(&self) -> bool {
-        [Cause::Failed, Cause::Planned, Cause::Override].into_iter().all(|cause| self.count(cause) == 0)
+        [Cause::Failed, Cause::Waiting, Cause::Planned, Cause::Override].into_iter().all(|cause| self.count(cause) == 0)
     }
 
     pub fn into_failure(self) -> Option<RegistryFailure> {
@@ -97,7 +105,7 @@ impl Summary {
     /// Everything that keeps the entries from being in effect, most urgent first.
     pub fn problems(&self) -> Vec<(Reason, String)> {
         let mut problems = Vec::new();
-        for cause in [Cause::Failed, Cause::Planned, Cause::Unreadable, Cause::WouldLoosen] {
+        for cause in [Cause::Failed, Cause::Waiting, Cause::Planned, Cause::Unreadable, Cause::WouldLoosen] {
             for (index, counts) in self.entries.iter().enumerate() {
                 problems.extend(Self::problem(index, counts, cause));
             }
@@ -127,6 +135,11 @@ impl Summary {
                 let failure = counts.failure.as_ref()?;
                 (failure.reason, not_set(&failure.message))
             }
+            Cause::Waiting => {
+                let wait = counts.wait.as_ref()?;
+                let others = if group.count > 1 { format!(" ({} subjects wait)", group.count) } else { String::new() };
+                (wait.reason, format!("spec.levels[{index}]{others}: {}", wait.message))
+            }
             Cause::Planned => (Reason::Planned, format!("spec.levels[{index}] would set {level} on {subjects}")),
             Cause::Unreadable => {
                 (Reason::NotHeld, not_set("the level in force cannot be read; let the registry account read /config"))
@@ -144,11 +157,15 @@ impl Summary {
     pub fn describe(&self) -> String {
         let matched: i64 = self.entries.iter().map(Counts::matched).sum();
         let in_sync: i64 = self.entries.iter().map(|counts| counts.in_sync).sum();
+        let stricter = self.count(Cause::Stricter);
+        if matched > 0 && stricter == matched {
+            return format!("every matching subject ({matched}) is stricter than its entry, and keeps its level");
+        }
         let mut parts = vec![format!("{in_sync} of {matched} matching subjects have their entry's level")];
         for (cause, words) in [
-            (Cause::SubjectConfig, "with a SubjectConfig"),
-            (Cause::Override, "with an override in progress"),
-            (Cause::Stricter, "with a stricter level, which only loosen: true replaces"),
+            (Cause::SubjectConfig, "have their level from a SubjectConfig"),
+            (Cause::Override, "have an override in progress"),
+            (Cause::Stricter, "keep a stricter level"),
         ] {
             let count = self.count(cause);
             if count > 0 {

@@ -3,12 +3,13 @@
 //! One read shows whether a subject needs a write. If so, it is locked and read again, and only that read decides.
 //! Nothing is remembered about a subject, so an interrupted sweep can simply start again.
 
-use std::collections::HashSet;
-use std::sync::Arc;
+use std::collections::HashMap;
+use std::sync::{Arc, Mutex};
 
 use futures::{StreamExt, stream};
 
 use super::copies::Copies;
+use super::listing::all_subjects;
 use super::owner;
 use super::plan::{Cause, Outcome, replaceable};
 use super::summary::Summary;
@@ -16,17 +17,29 @@ use crate::api::{Level, ManagedKind, Reason, Schema, SchemaRegistry};
 use crate::reconcile::bindings::entries::MatchedEntry;
 use crate::reconcile::schema::overrides;
 use crate::reconcile::settings::task::planned_parent;
-use crate::reconcile::settings::{Copying, Decision, Goal, Task, Tracker, only_level};
+use crate::reconcile::settings::{Copying, Decision, Goal, LevelChange, Task, Tracker, only_level};
 use crate::reconcile::{Connection, Env, RegistryFailure, Result, Session, is_paused};
 use crate::registry::Priority;
 use crate::registry::admin::{Scope, level_of};
+use crate::registry::settings::Settings;
 use crate::schema::Subject;
+use crate::sync::lock;
+
+/// On the command line, what the input declares for a subject. The sweep's own resources do not have that.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Declaration {
+    /// A SubjectConfig sets its level, or may do so.
+    SubjectConfig,
+    /// No entry may loosen it below this level.
+    Minimum(Level),
+}
 
 pub struct Sweep {
     connection: Arc<Connection>,
     env: Arc<Env>,
-    /// On the command line, the subjects whose level a SubjectConfig of the input sets.
-    pub configured: HashSet<String>,
+    pub declared: HashMap<String, Declaration>,
+    /// The levels that were written, and have not been reported.
+    written: Mutex<Vec<(String, LevelChange)>>,
     copies: Copies,
     /// The global level that a dry run would write first.
     planned_global: Option<Level>,
@@ -34,16 +47,20 @@ pub struct Sweep {
 
 impl Sweep {
     pub fn new(connection: Arc<Connection>, env: Arc<Env>) -> Sweep {
-        Sweep { connection, env, configured: HashSet::new(), copies: Copies::default(), planned_global: None }
+        let copies = Copies::default();
+        Sweep { connection, env, declared: HashMap::new(), written: Mutex::default(), copies, planned_global: None }
     }
 
-    /// Visits every matching subject, and calls `report` with its name, its entry's level and its outcome. `recorded`
-    /// is `status.inheritedSettings`.
-    pub async fn run(
-        mut self,
-        recorded: Vec<String>,
-        mut report: impl FnMut(&str, Level, &Outcome),
-    ) -> Result<Summary> {
+    /// The subjects whose config was written since the last call.
+    pub fn take_written(&self) -> Vec<(String, LevelChange)> {
+        let mut written = std::mem::take(&mut *lock(&self.written));
+        written.sort_by(|(one, _), (other, _)| one.cmp(other));
+        written
+    }
+
+    /// Visits every matching subject, and calls `report` with its name and its outcome. `recorded` is
+    /// `status.inheritedSettings`.
+    pub async fn run(&mut self, recorded: Vec<String>, mut report: impl FnMut(&str, &Outcome)) -> Result<Summary> {
         let subjects = self.prepare(recorded).await?;
         let mut summary = Summary::new(&self.connection.resource.spec.levels);
         let visits = stream::iter(subjects).map(|subject| self.visit(subject));
@@ -52,7 +69,7 @@ impl Sweep {
         while let Some(visit) = visits.next().await {
             self.expect_active()?;
             let Some((subject, entry, outcome)) = visit else { continue };
-            report(subject.as_str(), entry.level, &outcome);
+            report(subject.as_str(), &outcome);
             summary.add(entry.index, subject.as_str(), outcome);
         }
         summary.inherited_settings = self.copies.record(summary.is_complete());
@@ -61,7 +78,7 @@ impl Sweep {
 
     /// Sets the level of one subject, ahead of other background work.
     pub async fn run_for(&self, subject: &Subject) -> Result<Outcome> {
-        let Some(entry) = self.entry_of(subject.as_str()) else { return Ok(Outcome::Absent) };
+        let Some(entry) = self.entry_of(subject) else { return Ok(Outcome::Absent) };
         self.write(subject, &entry, None, Priority::Change).await
     }
 
@@ -69,38 +86,38 @@ impl Sweep {
     async fn prepare(&mut self, recorded: Vec<String>) -> Result<Vec<Subject>> {
         let (session, _) = Session::open(&self.env, self.connection.clone(), Priority::Drift).await?;
         owner::check(&self.connection.resource, &self.env)?;
-        let Some(names) = self.connection.subjects().await? else {
-            let message = format!(
-                "registry {:?} lists only some of its subjects; raise its limit, or expose Apicurio's native API",
-                self.connection.registry.name
-            );
-            return Err(RegistryFailure::permanent(Reason::RegistryError, message));
-        };
-        let matching = names.into_iter().filter(|name| self.entry_of(name).is_some());
+        let names = all_subjects(&self.connection).await?;
+        let matching = names.into_iter().filter(|name| MatchedEntry::find(&self.connection.resource, name).is_some());
         // No request can address a subject with an invalid name.
         let subjects: Vec<_> = matching.filter_map(|name| Subject::parse(&name).ok()).collect();
 
         // All subjects are in one context, and so have the same parent.
         let mut parent = None;
+        let mut planned = Settings::new();
         if let Some(first) = subjects.first() {
-            self.planned_global = level_of(&planned_parent(&session, Scope::Subject(first)));
+            planned = planned_parent(&session, Scope::Subject(first));
+            self.planned_global = level_of(&planned);
             if self.connection.has_settings() {
                 parent = session.parent_config(first).await?;
             }
         }
-        self.copies = Copies::new(parent.as_ref(), recorded);
+        let next_parent = parent.clone().map(|parent| parent.into_iter().chain(planned).collect());
+        self.copies = Copies::new(next_parent.as_ref(), recorded).replacing(parent.as_ref());
         Ok(subjects)
     }
 
-    fn entry_of(&self, subject: &str) -> Option<MatchedEntry> {
-        let mut entry = MatchedEntry::find(&self.connection.resource, subject)?;
-        // A namespace that cannot be listed may have a stricter SubjectConfig.
-        entry.may_loosen &= !self.env.resources.is_incomplete();
-        Some(entry)
+    fn entry_of(&self, subject: &Subject) -> Option<MatchedEntry> {
+        let registry = &self.connection.resource;
+        let entry = MatchedEntry::find(registry, subject.as_str())?;
+        Some(match self.declared.get(subject.as_str()) {
+            _ if !entry.may_loosen => entry,
+            Some(Declaration::Minimum(level)) => entry.beside_schema(Some(*level)),
+            _ => entry.beside_schema(owner::level_of_schema(registry, subject, &self.env)),
+        })
     }
 
     async fn visit(&self, subject: Subject) -> Option<(Subject, MatchedEntry, Outcome)> {
-        let entry = self.entry_of(subject.as_str())?;
+        let entry = self.entry_of(&subject)?;
         let outcome = self.reconcile(&subject, &entry).await.unwrap_or_else(Outcome::Failed);
         Some((subject, entry, outcome))
     }
@@ -151,21 +168,29 @@ impl Sweep {
         if let Some(cause) = self.other_writer(subject) {
             return Ok(Outcome::LeftAlone(cause));
         }
-        let old = match replaceable(entry, level_of(&assessment.found.effective())) {
-            Ok(old) => old,
+        let entry = self.entry_of(subject).unwrap_or_else(|| entry.clone());
+        let from = match replaceable(&entry, level_of(&assessment.found.effective())) {
+            Ok(from) => from,
             Err(cause) => return Ok(Outcome::LeftAlone(cause)),
         };
+        // Without a change of the level, only the copies are written.
+        let change = assessment.level_change.unwrap_or(LevelChange { from, to: from, was_inherited: false });
         let step = match &assessment.decision {
             Decision::Write(step) => step,
-            Decision::Planned => return Ok(Outcome::Planned { old }),
+            Decision::Planned => return Ok(Outcome::Planned(change)),
+            Decision::Wait(_) => return Ok(task.obstacle(&assessment).map_or(Outcome::InSync, Outcome::Waiting)),
             _ => return Ok(task.obstacle(&assessment).map_or(Outcome::InSync, Outcome::Failed)),
         };
 
         let registry = &self.connection.registry.name;
-        tracing::info!(%registry, %subject, %old, new = %entry.level, "applying spec.levels");
-        task.apply(step, &mut writer, &mut tracker).await?;
-        let read_back = task.assess(&mut tracker).await?;
-        Ok(task.obstacle(&read_back).map_or(Outcome::Written { old }, Outcome::Failed))
+        tracing::info!(%registry, %subject, old = %from, new = %entry.level, "applying spec.levels");
+        let is_accepted = task.apply(step, &mut writer, &mut tracker).await?;
+        let read_back = task.assess(&mut tracker).await;
+        // A later sweep would find the level in place, so a write that reads do not show yet is reported now.
+        if is_accepted || tracker.take_level_write().is_some() {
+            lock(&self.written).push((subject.to_string(), change));
+        }
+        Ok(task.obstacle(&read_back?).map_or(Outcome::InSync, Outcome::Failed))
     }
 
     /// Says if another resource controls the subject's level.
@@ -173,8 +198,8 @@ impl Sweep {
         let env = &self.env;
         let registry = &self.connection.resource;
         let config = owner::config_of(registry, subject, env);
-        if self.configured.contains(subject.as_str()) || config.is_some_and(|key| owner::sets_level(&key, subject, env))
-        {
+        let is_given = self.declared.get(subject.as_str()) == Some(&Declaration::SubjectConfig);
+        if is_given || config.is_some_and(|key| owner::sets_level(&key, subject, env)) {
             return Some(Cause::SubjectConfig);
         }
         // An override's NONE hides the real level, which would not be restored over ours.

@@ -25,7 +25,9 @@ pub enum Plan {
     Act(Step),
     /// The step that would run without `management: Observe`.
     Planned(Step),
-    /// Write `spec.compatibility` as the subject's level.
+    /// Record the subject's level in status, before it is replaced.
+    RecordLevel(Level),
+    /// Write `spec.compatibility` as the subject's level, or reset the level once that field is removed.
     SetLevel(Level),
     /// `management: Observe`: that level would be written.
     PlannedLevel(Level),
@@ -233,7 +235,7 @@ impl Plan {
 
     /// Whether the step is a status write, which ends the reconcile.
     pub(crate) fn is_record(&self) -> bool {
-        matches!(self, Plan::RecordOverride | Plan::RecordConsumers)
+        matches!(self, Plan::RecordOverride | Plan::RecordConsumers | Plan::RecordLevel(_))
     }
 }
 

@@ -53,8 +53,10 @@ impl Outcome {
 /// Brings the subject in line with the resource. Releases the subject lock and the connection permit on return.
 pub async fn drive(schema: &Schema, env: &Arc<Env>, state: &mut ObjectState<SchemaState>) -> Outcome {
     let resource_version = schema.metadata.resource_version.as_deref();
-    let before =
+    let mut before =
         newest(schema.status.as_ref(), resource_version, state.own.written.as_ref()).cloned().unwrap_or_default();
+    // The CRDs of earlier releases drop this field.
+    before.applied_settings = before.applied_settings.or_else(|| state.own.written.as_ref()?.status().applied_settings);
     state.own.record_rejection(&before);
 
     let restore_error = overrides::recover(schema, &before, env, &mut state.own).await.err();

@@ -15,8 +15,8 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 use super::contract::{Difference, Entry};
 use super::references::Declared;
 use crate::api::{
-    Acknowledgement, Adoption, AdviceStatus, BrokenDependent, DriftPolicy, EarlierVersion, Follow, Level,
-    LevelVerdicts, Management, Mode, Override, OverrideStatus, ReadyWhen, ReferenceStatus, SchemaType,
+    Acknowledgement, Adoption, AdviceStatus, AppliedSettings, BrokenDependent, DriftPolicy, EarlierVersion, Follow,
+    Level, LevelVerdicts, Management, Mode, Override, OverrideStatus, ReadyWhen, ReferenceStatus, SchemaType,
 };
 use crate::compat::advice::Advice;
 use crate::compat::diff::Changes;
@@ -28,6 +28,8 @@ use crate::reconcile::consumer::impact::{Affected, Pods};
 use crate::reconcile::consumer::rollout::Awaited;
 use crate::reconcile::producer::obstacle::Obstacle;
 use crate::reconcile::settings::Inheritance;
+use crate::reconcile::settings::LevelChange;
+use crate::reconcile::settings::task::RetainedSetting;
 use crate::reconcile::{Claim, Failed, InputError, RegistryFailure, Timings};
 use crate::registry::{LevelInForce, LevelSource, Rejection};
 use crate::schema::{Fingerprint, SchemaId, Subject, SubjectError, TextError, Version};
@@ -283,10 +285,19 @@ pub struct Findability {
 pub struct Levels {
     /// The resource that sets the subject's level.
     pub owner: Option<Declarer>,
+    /// The level in `spec.global` of the Schema's registry resource.
+    pub global: Option<Level>,
     /// Declared levels that the registry does not enforce. The operator does.
     pub required: Vec<(Level, Declarer)>,
-    /// `spec.compatibility`, if it still has to be written.
+    /// The level that still has to be written: `spec.compatibility`, or the one that returns after its removal.
     pub due: Option<Level>,
+    /// What that write does to the level in force.
+    pub change: Option<LevelChange>,
+    /// The next `status.appliedSettings`. None if the level was not read.
+    pub applied: Option<AppliedSettings>,
+    /// Whether status must have that record before the write.
+    pub needs_record: bool,
+    pub retained: Vec<RetainedSetting>,
     /// The request that writes `due`.
     pub step: Option<crate::reconcile::settings::Step>,
     /// Why `due` cannot be written.

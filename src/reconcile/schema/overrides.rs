@@ -15,7 +15,7 @@ use crate::api::{Level, OverrideStatus, Reason, Schema, SchemaStatus};
 use crate::reconcile::bindings::registries::{Access, may_override};
 use crate::reconcile::bindings::request::Request;
 use crate::reconcile::common::deletion;
-use crate::reconcile::settings::{Decision, Goal, Task, Tracker, only_level};
+use crate::reconcile::settings::{Decision, Goal, Task, Tracker};
 use crate::reconcile::{Env, Managed, ObjectKey, RegistryFailure, Result, Session, Writer, key_of, registry_name};
 use crate::schema::Subject;
 
@@ -78,7 +78,7 @@ pub async fn lower(
     if record.restore_level == Some(Level::None) {
         return Ok(false);
     }
-    let task = Task::of(session, subject, Goal::Declared(only_level(Level::None), None));
+    let task = Task::of(session, subject, Goal::Lowered);
     let assessment = task.assess(tracker).await?;
     match &assessment.decision {
         Decision::Write(step) if task.apply(step, writer, tracker).await? => Ok(true),

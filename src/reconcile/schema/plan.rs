@@ -37,8 +37,28 @@ pub fn plan(observed: &Observed) -> Plan {
         // A new resource may be outdated, and so may its level.
         Plan::InSync(InSync::EarlierVersion) if observed.last_applied.is_none() => plan,
         Plan::InSync(_) => first_match(SETTINGS_RULES, observed).unwrap_or(plan),
+        // A later commit may have set the level.
+        Plan::Blocked(Blocked::ChangedSincePlan { .. }) => plan,
+        Plan::Blocked(Blocked::Drifted { .. }) => level_beside_obstacle(observed).unwrap_or(plan),
+        // The spec may be outdated, so its level only tightens.
+        Plan::Blocked(_) | Plan::Refused(_) if is_tightening(observed) => {
+            level_beside_obstacle(observed).unwrap_or(plan)
+        }
         _ => plan,
     }
+}
+
+/// An obstacle to the version must not leave an adopted subject without its level. Status still reports the obstacle.
+fn level_beside_obstacle(observed: &Observed) -> Option<Plan> {
+    if observed.last_applied.is_none() || observed.has_only_earlier_version() {
+        return None;
+    }
+    set_level(observed)
+        .filter(|plan| matches!(plan, Plan::RecordLevel(_) | Plan::SetLevel(_) | Plan::Wait(Wait::Grace { .. })))
+}
+
+fn is_tightening(observed: &Observed) -> bool {
+    observed.settings.levels.change.is_some_and(|change| !change.is_loosening())
 }
 
 type Rule = fn(&Observed) -> Option<Plan>;

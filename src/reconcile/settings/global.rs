@@ -2,13 +2,13 @@
 
 use std::sync::Arc;
 
-use super::{Goal, Task, Tracker, declared};
-use crate::api::{Reason, SchemaRegistry, SchemaRegistrySpec};
+use super::{Assessment, Goal, Record, Removal, Task, Tracker, declared};
+use crate::api::{AppliedSettings, Reason, SchemaRegistry, SchemaRegistrySpec};
 use crate::reconcile::{
     Connection, Env, ObjectKey, RegistryFailure, Result, Session, context_of, key_of, registry_name,
 };
 use crate::registry::Priority;
-use crate::registry::admin::Scope;
+use crate::registry::admin::{LEVEL, Scope};
 
 /// The task that applies a registry resource's `spec.global`.
 pub fn task<'a>(session: &'a Session, spec: &'a SchemaRegistrySpec) -> Result<Task<'a>> {
@@ -19,27 +19,51 @@ pub fn task<'a>(session: &'a Session, spec: &'a SchemaRegistrySpec) -> Result<Ta
         };
         return Err(RegistryFailure::permanent(Reason::NotHeld, message));
     }
-    let scope = context_of(spec).map_or(Scope::Global, Scope::Context);
-    Ok(Task {
-        session,
-        scope,
-        goal: Goal::Declared(declared(&spec.global), None),
-        known_config: None,
-        known_mode: None,
-    })
+    Ok(Task::new(session, scope_of(spec), Goal::Declared(declared(&spec.global), None)))
 }
 
-/// Writes the `spec.global` of a connection's registry resource, and reads it back.
-pub async fn drive(connection: &Arc<Connection>, env: &Arc<Env>, tracker: &mut Tracker) -> Result<()> {
-    check_owner(&connection.resource, env)?;
+pub fn scope_of(spec: &SchemaRegistrySpec) -> Scope<'_> {
+    context_of(spec).map_or(Scope::Global, Scope::Context)
+}
+
+/// Writes the `spec.global` of a connection's registry resource, and reads it back. `applied` is the record in its
+/// status. Nothing is written while the assessment `needs_record`.
+pub async fn drive(
+    connection: &Arc<Connection>,
+    env: &Arc<Env>,
+    applied: AppliedSettings,
+    tracker: &mut Tracker,
+) -> Result<(Assessment, Option<RegistryFailure>)> {
+    let resource = &connection.resource;
+    check_owner(resource, env)?;
     let (session, mut writer) = Session::open(env, connection.clone(), Priority::Change).await?;
-    let task = task(&session, &connection.resource.spec)?;
-    task.converge(task.assess(tracker).await?, &mut writer, tracker).await
+    let mut record = Record {
+        applied,
+        removal: Removal::Global,
+        resets: resource.spec.resets_removed_settings(),
+        ..Record::default()
+    };
+    let all = env.resources.registries();
+    for other in env.bindings(resource, &all).global_sources().iter().filter(|other| other.key != key_of(resource)) {
+        record.others.settings.extend(declared(&other.object.spec.global));
+    }
+    record.others.sets_level = record.others.settings.contains_key(LEVEL);
+
+    let mut task = Task { record: Some(record), ..task(&session, &resource.spec)? };
+    let mut assessment = task.assess(tracker).await?;
+    if !assessment.needs_record {
+        // The reads after a write no longer show the earlier level.
+        task.record.iter_mut().for_each(|record| record.applied = assessment.applied);
+        assessment = task.write_all(assessment, &mut writer, tracker).await?;
+    }
+    let obstacle = task.obstacle(&assessment);
+    Ok((assessment, obstacle))
 }
 
 /// Fails unless this resource may manage the global settings. Only the oldest resource may, and never one that is
 /// subject to a ClusterSchemaRegistry.
 pub fn check_owner(registry: &SchemaRegistry, env: &Env) -> Result<()> {
+    env.expect_cluster_registries()?;
     let all = env.resources.registries();
     // `bindings` has the registry resources whose rules apply to this one.
     let bindings = env.bindings(registry, &all);

@@ -21,6 +21,8 @@ pub enum Goal {
     /// The scope inherits these settings again, unless another client changed them. The list is
     /// `status.inheritedSettings`.
     Reset(Settings, Vec<String>),
+    /// The subject has the level NONE, for the one request of `spec.override`.
+    Lowered,
     /// The scope has the level that it had before `spec.override` lowered it to NONE.
     Restored { level: Level, was_inherited: bool },
 }
@@ -45,7 +47,23 @@ pub struct Changes {
     pub inheritance: Option<Inheritance>,
 }
 
+impl Changes {
+    /// The level in force once the config is written, if that write sets or removes one.
+    pub fn next_level(&self, found: &Found) -> Option<Level> {
+        let inherited = || level_of(&found.next_parent());
+        match self.config.as_ref()? {
+            Step::Set(_, settings) if settings.contains_key(LEVEL) => level_of(settings).or_else(inherited),
+            Step::Set(..) => None,
+            Step::Remove(_) => inherited(),
+        }
+    }
+}
+
 impl Goal {
+    pub fn is_of_override(&self) -> bool {
+        matches!(self, Goal::Lowered | Goal::Restored { .. })
+    }
+
     pub fn has_mode(&self) -> bool {
         matches!(self, Goal::Declared(settings, _) | Goal::Reset(settings, _) if settings.contains_key(MODE))
     }
@@ -54,6 +72,7 @@ impl Goal {
         match self {
             Goal::Declared(settings, copying) => declare(settings, copying.as_ref(), found),
             Goal::Reset(settings, copies) => reset(settings, copies, found),
+            Goal::Lowered => declare(&only_level(Level::None), None, found),
             Goal::Restored { level, was_inherited } => restore(*level, *was_inherited, found),
         }
     }

@@ -96,6 +96,14 @@ impl Inheritance {
         has_level(&self.copies) && !has_level(recorded)
     }
 
+    /// Accounts for a level whose declaration was removed. `copy` is the parent's level, if that replaces it.
+    pub(crate) fn release_level(&mut self, copy: Option<&Value>) {
+        self.pinned = None;
+        if let Some(copies) = &mut self.copies {
+            copies.extend(copy.map(|level| entry(LEVEL, level)));
+        }
+    }
+
     pub(crate) fn advice(&self) -> Vec<AdviceStatus> {
         let remedy = "to inherit again, send DELETE /config/{subject} to the registry, and the operator recreates the \
                       config with copies (save it first: the subject's own settings are deleted too)";

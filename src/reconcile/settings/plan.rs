@@ -4,6 +4,8 @@
 //! operator writes *copies* of the inherited settings into it.
 
 use super::goal::Changes;
+use super::level::Doubt;
+use super::record::is_read_only;
 use super::{Found, Step};
 use crate::api::{Management, Mode};
 use crate::reconcile::Failed;
@@ -31,6 +33,8 @@ pub enum Decision {
     Write(Step),
     /// `management: Observe`: there would be writes.
     Planned,
+    /// The next write would loosen the level, which has to wait.
+    Wait(Doubt),
     /// The effective mode forbids changing the config.
     ReadOnly(Mode),
     /// A write was accepted, and reads do not show it yet.
@@ -93,11 +97,6 @@ fn final_decision(changes: &Changes, ignored: &[&Step]) -> Decision {
     let (mut not_held, copies): (Vec<_>, Vec<_>) = names.partition(|name| changes.requested.contains_key(name));
     not_held.extend(changes.unsupported.iter().cloned());
     if not_held.is_empty() { Decision::InSync(copies) } else { Decision::NotHeld(not_held) }
-}
-
-/// Whether a mode forbids config writes. IMPORT and FORWARD allow them.
-fn is_read_only(mode: Mode) -> bool {
-    matches!(mode, Mode::Readonly | Mode::ReadonlyOverride)
 }
 
 /// Whether a step may make a read-only scope writable.

@@ -5,9 +5,13 @@
 
 use super::global::check_owner;
 use super::goal::Changes;
+use super::level::{Doubt, LevelPlan, plan_level};
 use super::plan::plan;
-use super::{Decision, Found, Goal, Step, Tracker, found};
-use crate::api::{Management, Mode, Reason};
+use super::record::Retained;
+use super::record_plan::RecordPlan;
+use super::tracker::{LevelWrite, WriteCause};
+use super::{Decision, Found, Goal, LevelChange, Record, Removal, Step, Tracker, doubts, found};
+use crate::api::{AdviceStatus, AppliedSettings, Management, Mode, Reason};
 use crate::reconcile::connection::writer::Guard;
 use crate::reconcile::{FAILURE_TRIES, Failed, RegistryFailure, Result, Session, Writer, context_of, one_line};
 use crate::registry::LevelInForce;
@@ -27,6 +31,8 @@ pub struct Task<'a> {
     pub known_config: Option<Settings>,
     /// The effective mode, if the caller has just read it or has planned it.
     pub known_mode: Option<Mode>,
+    /// What the resource has applied before. Without it, removed declarations are not noticed.
+    pub record: Option<Record>,
 }
 
 /// A scope as read, and the decision about it.
@@ -35,36 +41,169 @@ pub struct Assessment {
     pub found: Found,
     pub changes: Changes,
     pub decision: Decision,
+    /// What the pending write of the config does to the level, if that is known.
+    pub level_change: Option<LevelChange>,
+    /// The next value of `status.appliedSettings`.
+    pub applied: AppliedSettings,
+    /// Whether status must have `applied` before the write.
+    pub needs_record: bool,
+    pub retained: Vec<RetainedSetting>,
+}
+
+/// The report on a setting that outlives its declaration.
+#[derive(Clone, Debug, PartialEq)]
+pub struct RetainedSetting {
+    pub advice: AdviceStatus,
+    /// False for a level that is only stricter than the earlier one.
+    pub is_warning: bool,
 }
 
 impl<'a> Task<'a> {
+    pub fn new(session: &'a Session, scope: Scope<'a>, goal: Goal) -> Task<'a> {
+        Task { session, scope, goal, known_config: None, known_mode: None, record: None }
+    }
+
     pub fn of(session: &'a Session, subject: &'a Subject, goal: Goal) -> Task<'a> {
-        Task { session, scope: Scope::Subject(subject), goal, known_config: None, known_mode: None }
+        Task::new(session, Scope::Subject(subject), goal)
+    }
+
+    /// The task for a scope of which the resource declares nothing any more.
+    pub fn of_removal(session: &'a Session, scope: Scope<'a>, record: Record) -> Task<'a> {
+        Task { record: Some(record), ..Task::new(session, scope, Goal::Declared(Settings::new(), None)) }
     }
 
     /// Reads the scope and plans. This is also the read-back of earlier writes.
     pub async fn assess(&self, tracker: &mut Tracker) -> Result<Assessment> {
         let connection = &self.session.connection;
-        let mut found = found::read(self.session, self.scope, self.known_config.clone()).await?;
-        found.planned =
-            planned_parent(self.session, self.scope).into_iter().filter(|(name, _)| found.supports(name)).collect();
-        // A read-only mode would forbid a write of the config.
-        let needs_mode = self.known_mode.is_none() && self.goal.changes(&found).config.is_some();
-        if found.has_modes && (self.goal.has_mode() || needs_mode) {
-            found = found::with_modes(connection, self.scope, found, self.goal.has_mode()).await?;
-        }
-        found.mode = self.known_mode.or(found.mode);
-
-        let mut changes = self.goal.changes(&found);
+        let found = self.read().await?;
+        let (mut changes, of_record) = self.changes(&found);
         tracker.confirm(&changes);
         let attempt = |step: &Step| tracker.attempt(step, connection.timings.readback_timeout);
-        let decision = plan(&changes, &found, connection.management, attempt);
+        let mut decision = plan(&changes, &found, connection.management, attempt);
         if let Decision::InSync(not_copied) = &decision
             && let Some(inheritance) = &mut changes.inheritance
         {
             inheritance.lost.extend(not_copied.iter().cloned());
         }
-        Ok(Assessment { found, changes, decision })
+
+        let in_force = level_of(&found.effective());
+        let next_level = changes.next_level(&found);
+        let is_reset = of_record.resets.config.is_some();
+        let level_plan =
+            next_level.map_or(LevelPlan::Keep, |next| plan_level(in_force, next, || self.doubts(is_reset)));
+        if let LevelPlan::Wait(doubt) = &level_plan
+            && matches!(decision, Decision::Write(_) | Decision::Planned)
+        {
+            decision = Decision::Wait(doubt.clone());
+        }
+        let was_inherited = found.own.as_ref().and_then(level_of).is_none();
+        let level_change = in_force.zip(next_level).map(|(from, to)| LevelChange { from, to, was_inherited });
+        // An override has an event of its own.
+        if !self.goal.is_of_override() {
+            let change = level_change.filter(|change| change.from != change.to);
+            tracker.observe_level(in_force, change.map(|change| self.level_write(change, is_reset)));
+        }
+
+        let mut applied = of_record.applied;
+        let mut needs_record = false;
+        if let Some(record) = &self.record {
+            if connection.management == Management::Observe {
+                applied = record.applied;
+            } else if is_reset && matches!(decision, Decision::InSync(_)) {
+                // The registry shows an unset level like the inherited one.
+                applied = AppliedSettings { mode: applied.mode, ..AppliedSettings::default() };
+            }
+            needs_record = self.session.env.run.stores_statuses
+                && matches!(decision, Decision::Write(_))
+                && (record.resets || level_plan == LevelPlan::Loosen)
+                && applied.pending_level.is_some_and(|level| record.applied.pending_level != Some(level));
+        }
+        let retained =
+            of_record.retained.iter().map(|retained| self.report(*retained, of_record.is_resettable)).collect();
+        Ok(Assessment { found, changes, decision, level_change, applied, needs_record, retained })
+    }
+
+    async fn read(&self) -> Result<Found> {
+        let mut found = found::read(self.session, self.scope, self.known_config.clone()).await?;
+        found.planned =
+            planned_parent(self.session, self.scope).into_iter().filter(|(name, _)| found.supports(name)).collect();
+        let manages_mode =
+            self.goal.has_mode() || self.record.as_ref().is_some_and(|record| record.applied.mode.is_some());
+        // A read-only mode would forbid a write of the config.
+        let needs_mode = self.known_mode.is_none() && self.changes(&found).0.config.is_some();
+        if found.has_modes && (manages_mode || needs_mode) {
+            found = found::with_modes(&self.session.connection, self.scope, found, manages_mode).await?;
+        }
+        found.mode = self.known_mode.or(found.mode);
+        Ok(found)
+    }
+
+    /// The writes for the goal, after those that reset removed declarations.
+    fn changes(&self, found: &Found) -> (Changes, RecordPlan) {
+        let mut changes = self.goal.changes(found);
+        let (Some(record), Goal::Declared(declared, _)) = (&self.record, &self.goal) else {
+            return (changes, RecordPlan::default());
+        };
+        let of_record = record.plan(declared, found);
+        let resets = of_record.resets.clone();
+        if let Some(inheritance) = &mut changes.inheritance
+            && (resets.config.is_some() || !of_record.retained.is_empty())
+        {
+            // A config that has other settings needs a level, so it gets a copy of the parent's.
+            let keeps_config = matches!(resets.config, Some(Step::Set(..)));
+            inheritance.release_level(if of_record.inherits && keeps_config {
+                resets.requested.get(LEVEL)
+            } else {
+                None
+            });
+        }
+        changes.config = resets.config.or(changes.config);
+        changes.mode = resets.mode.or(changes.mode);
+        changes.requested.extend(resets.requested);
+        (changes, of_record)
+    }
+
+    fn doubts(&self, is_reset: bool) -> Vec<Doubt> {
+        // The level that an override has replaced always returns.
+        if matches!(self.goal, Goal::Restored { .. }) {
+            return Vec::new();
+        }
+        let mut doubts = doubts::about(self.scope, self.session);
+        if is_reset && self.record.as_ref().is_some_and(|record| record.is_in_grace) {
+            let message = "its declaration was just removed, and may only be moved".to_owned();
+            doubts.push(Doubt { level: None, message, is_brief: true });
+        }
+        doubts
+    }
+
+    fn level_write(&self, change: LevelChange, is_reset: bool) -> LevelWrite {
+        let applied = self.record.as_ref().map(|record| record.applied).unwrap_or_default();
+        let cause = if is_reset {
+            WriteCause::Reset { earlier: applied.earlier_own_level() }
+        } else if applied.level == Some(change.to) && applied.pending_level.is_none() {
+            WriteCause::PutBack
+        } else {
+            WriteCause::Declared
+        };
+        LevelWrite { change, cause }
+    }
+
+    fn report(&self, retained: Retained, is_level_resettable: bool) -> RetainedSetting {
+        let record = self.record.clone().unwrap_or_default();
+        let mut advice = retained.advice(&self.scope.to_string(), record.removal);
+        // Only a record that stays in status lets the field act afterwards.
+        let keeps_record = self.session.env.run.stores_statuses && record.removal != Removal::Deletion;
+        let has_field = self.session.connection.resource.spec.resets_removed_settings();
+        if matches!(retained, Retained::Level { instead_of, .. } if record.denied_levels.contains(&instead_of)) {
+            advice.message += ", once an access rule allows that level";
+        } else if keeps_record
+            && retained.is_warning()
+            && !has_field
+            && (is_level_resettable || matches!(retained, Retained::Mode(_)))
+        {
+            advice.message += ", or set resetRemovedSettings: true on the registry resource";
+        }
+        RetainedSetting { advice, is_warning: retained.is_warning() }
     }
 
     /// Sends a step that [`Task::assess`] returned. Returns whether the registry accepted it.
@@ -78,6 +217,9 @@ impl<'a> Task<'a> {
         let guard = if matches!(self.goal, Goal::Restored { .. }) { Guard::Waived } else { Guard::Required };
         let registry = &self.session.connection.registry.name;
         let scope = self.scope;
+        if section == Section::Config && !self.goal.is_of_override() {
+            tracker.send_config();
+        }
         match writer.settings((section, scope), settings, guard).await? {
             Written::Absent if settings.is_some() => {
                 let message = format!(
@@ -103,21 +245,30 @@ impl<'a> Task<'a> {
         }
     }
 
-    /// Writes until the goal is reached and read back, or there is an obstacle.
-    pub async fn converge(&self, mut assessment: Assessment, writer: &mut Writer, tracker: &mut Tracker) -> Result<()> {
+    /// Writes until the goal is reached and read back, or there is an obstacle. Returns the last assessment.
+    pub async fn write_all(
+        &self,
+        mut assessment: Assessment,
+        writer: &mut Writer,
+        tracker: &mut Tracker,
+    ) -> Result<Assessment> {
         for _ in 0..MAX_WRITES {
             let Decision::Write(step) = &assessment.decision else { break };
             self.apply(step, writer, tracker).await?;
             assessment = self.assess(tracker).await?;
         }
-        match self.obstacle(&assessment) {
-            Some(failure) => Err(failure),
-            None => Ok(()),
-        }
+        Ok(assessment)
+    }
+
+    /// Like [`write_all`](Self::write_all), but fails at an obstacle.
+    pub async fn converge(&self, assessment: Assessment, writer: &mut Writer, tracker: &mut Tracker) -> Result<()> {
+        let last = self.write_all(assessment, writer, tracker).await?;
+        self.obstacle(&last).map_or(Ok(()), Err)
     }
 
     /// The error to report for any decision except `InSync`.
-    pub fn obstacle(&self, Assessment { found, changes, decision }: &Assessment) -> Option<RegistryFailure> {
+    pub fn obstacle(&self, assessment: &Assessment) -> Option<RegistryFailure> {
+        let Assessment { found, changes, decision, level_change, .. } = assessment;
         let registry = &self.session.connection.registry.name;
         let scope = self.scope;
         let what = describe(&changes.requested);
@@ -127,6 +278,16 @@ impl<'a> Task<'a> {
             Decision::Planned | Decision::ReadOnly(_) if self.session.connection.is_replica() => {
                 let message = format!("waiting for {what} of {scope} to be replicated");
                 RegistryFailure::transient(Reason::AwaitingReplication, message)
+            }
+            Decision::Wait(doubt) => {
+                let levels = level_change.map(|change| format!(" from {} to {}", change.from, change.to));
+                let message = format!(
+                    "the level of {scope} is not loosened{}, because {}",
+                    levels.unwrap_or_default(),
+                    doubt.message
+                );
+                let reason = if doubt.is_brief { Reason::Progressing } else { Reason::WaitingForConfig };
+                RegistryFailure::transient(reason, message)
             }
             Decision::ReadOnly(mode) => self.read_only(&format!("the mode is {mode}")),
             Decision::Planned => {
@@ -220,9 +381,12 @@ pub fn planned_parent(Session { connection, env, .. }: &Session, scope: Scope<'_
     if !is_planned || !inherits {
         return Settings::new();
     }
+    let mut planned = env.repository_levels.resets.get(&None).cloned().unwrap_or_default();
     if spec.global.is_some() && check_owner(&connection.resource, env).is_ok() {
-        return found::declared(&spec.global);
+        planned.extend(found::declared(&spec.global));
+    } else {
+        // Another registry resource in the same dry run may declare them.
+        planned.extend(found::declared(&env.planned_globals.get(&connection.registry)));
     }
-    // Another registry resource in the same dry run may declare them.
-    found::declared(&env.planned_globals.get(&connection.registry))
+    planned
 }

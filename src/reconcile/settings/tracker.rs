@@ -8,9 +8,10 @@ use std::time::Duration;
 
 use tokio::time::Instant;
 
-use super::Step;
 use super::goal::Changes;
 use super::plan::Attempt;
+use super::{LevelChange, Step};
+use crate::api::Level;
 use crate::reconcile::{Connection, Failures};
 use crate::registry::admin::LEVEL;
 
@@ -18,6 +19,29 @@ use crate::registry::admin::LEVEL;
 pub struct Tracker {
     accepted: Vec<AcceptedWrite>,
     failures: Failures<Step>,
+    /// A change of the level that the last read has called for.
+    planned_write: Option<LevelWrite>,
+    /// One that was sent, and has not been read back.
+    sent_write: Option<LevelWrite>,
+    /// One that was read back, and has not been reported.
+    confirmed_write: Option<LevelWrite>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct LevelWrite {
+    pub change: LevelChange,
+    pub cause: WriteCause,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum WriteCause {
+    Declared,
+    /// Another client or resource had changed the declared level.
+    PutBack,
+    /// The level is no longer declared. `earlier` is the recorded one from before its declaration.
+    Reset {
+        earlier: Option<Level>,
+    },
 }
 
 /// A step that the registry has accepted, but that reads do not show yet.
@@ -43,6 +67,26 @@ impl Tracker {
         if pending.config.is_none() && pending.mode.is_none() {
             self.failures.forget();
         }
+    }
+
+    /// Takes in a read of the level, and the change that it calls for.
+    pub fn observe_level(&mut self, in_force: Option<Level>, planned: Option<LevelWrite>) {
+        if let Some(write) = self.sent_write.take_if(|write| Some(write.change.to) == in_force) {
+            self.confirmed_write = Some(write);
+        } else if planned.is_none() {
+            self.sent_write = None;
+        }
+        self.planned_write = planned;
+    }
+
+    /// Notes that the config is being written. Even a request that fails may change the level.
+    pub fn send_config(&mut self) {
+        self.sent_write = self.planned_write.take().or(self.sent_write);
+    }
+
+    /// The change of the level that has been read back since the last call.
+    pub fn take_level_write(&mut self) -> Option<LevelWrite> {
+        self.confirmed_write.take()
     }
 
     pub fn has_unread(&self) -> bool {

@@ -2,13 +2,16 @@
 
 use std::sync::Arc;
 
+use tokio::time::Instant;
+
 use super::audit_history::{self, Audit};
 use super::hidden_versions;
 use super::observe::{self, observed};
 use super::plan::{Observed, Plan, plan};
 use super::state::{ConfigState, LevelSet};
-use crate::api::{SubjectConfig, SubjectConfigStatus};
+use crate::api::{AppliedSettings, SubjectConfig, SubjectConfigStatus};
 use crate::reconcile::connection::session;
+use crate::reconcile::levels::owner::request_level;
 use crate::reconcile::producer::obstacle::Obstacle;
 use crate::reconcile::settings::task::MAX_WRITES;
 use crate::reconcile::settings::{Step, Task};
@@ -27,15 +30,26 @@ pub struct Outcome {
     pub level_set: Option<LevelSet>,
     /// The copies of inherited settings as of the last write.
     pub copies: Option<Vec<String>>,
+    /// The next `status.appliedSettings`.
+    pub applied: Option<AppliedSettings>,
     /// What the settings do to producers. None if that is not known.
     pub(crate) obstacles: Option<Vec<Obstacle>>,
+}
+
+impl Outcome {
+    pub(crate) fn is_for_new_subject(&self) -> bool {
+        let has_versions = self.observed.snapshot().and_then(|snapshot| snapshot.has_versions);
+        has_versions == Some(false) || matches!(self.audit, Audit::NoVersions)
+    }
 }
 
 /// Brings the subject's settings in line with the resource.
 pub async fn drive(config: &SubjectConfig, env: &Arc<Env>, state: &mut ObjectState<ConfigState>) -> Outcome {
     let before =
         newest(config.status.as_ref(), config.metadata.resource_version.as_deref(), state.own.written.as_ref());
-    let before = before.cloned().unwrap_or_default();
+    let mut before = before.cloned().unwrap_or_default();
+    // The CRDs of earlier releases drop this field.
+    before.applied_settings = before.applied_settings.or_else(|| state.own.written.as_ref()?.status().applied_settings);
     // An edit or a requested reconcile resets the count.
     let counts = !state.is_requested && before.observed_generation == config.metadata.generation;
     state.own.put_backs =
@@ -54,6 +68,7 @@ pub async fn drive(config: &SubjectConfig, env: &Arc<Env>, state: &mut ObjectSta
             let observed = Observed { registry: Err(why), ..unread };
             return Outcome {
                 copies: before.inherited_settings.clone(),
+                applied: before.applied_settings,
                 before,
                 plan: plan(&observed),
                 observed,
@@ -64,10 +79,13 @@ pub async fn drive(config: &SubjectConfig, env: &Arc<Env>, state: &mut ObjectSta
         }
     };
     state.own.settings.begin(&session.connection, state.is_requested);
+    let age = state.generation_age(unread.generation, before.observed_generation, Instant::now());
+    let mut record = observe::record_of(config, Some(&before), subject, &session);
+    record.is_in_grace = age.is_some_and(|age| env.run.waited(age) < unread.timings.grace);
     let (state, mut copies, mut writes) = (&mut state.own, before.inherited_settings.clone(), 0);
     let (observed, plan) = loop {
         let goal = observe::goal(config, copies.clone(), before.compatibility.is_none() && writes == 0, env);
-        let task = Task::of(&session, subject, goal);
+        let task = Task { record: Some(record.clone()), ..Task::of(&session, subject, goal) };
         let snapshot = match observe::snapshot(&task, config, subject, &before, &mut state.settings).await {
             Ok(snapshot) => Ok(snapshot),
             Err(failure) => Err(NoSession::Unavailable(session.connection.classify(failure).await)),
@@ -77,6 +95,9 @@ pub async fn drive(config: &SubjectConfig, env: &Arc<Env>, state: &mut ObjectSta
             ..observed(config, &before, env, state, snapshot)
         };
         let plan = plan(&observed);
+        if let Some(snapshot) = observed.snapshot() {
+            record.applied = snapshot.settings.applied;
+        }
         let (Plan::Write(step), true) = (&plan, writes < MAX_WRITES) else { break (observed, plan) };
         if !session.may_write(config, subject) {
             break (observed, Plan::Keep);
@@ -84,8 +105,9 @@ pub async fn drive(config: &SubjectConfig, env: &Arc<Env>, state: &mut ObjectSta
         writes += 1;
         let inheritance = observed.snapshot().and_then(|it| it.settings.changes.inheritance.as_ref());
         copies = inheritance.and_then(|it| it.copies.clone()).or(copies);
-        // Record the copy in status first. The next reconcile writes it.
-        if inheritance.is_some_and(|it| it.has_unrecorded_level(&before.inherited_settings)) {
+        // Status gets the earlier level, or the copy, first. The next reconcile writes.
+        let needs_record = observed.snapshot().is_some_and(|snapshot| snapshot.settings.needs_record);
+        if needs_record || inheritance.is_some_and(|it| it.has_unrecorded_level(&before.inherited_settings)) {
             break (observed, plan);
         }
         if let Err(failure) = apply(&task, step, &observed, &mut writer, state).await {
@@ -94,6 +116,10 @@ pub async fn drive(config: &SubjectConfig, env: &Arc<Env>, state: &mut ObjectSta
     };
     if plan == Plan::InSync {
         state.held_at = Some(observed.generation);
+        let had_level = before.applied_settings.is_some_and(|applied| applied.level.is_some());
+        if had_level && record.applied.level.is_none() && env.run.watches_resources {
+            request_level(&session.connection.resource, subject, env);
+        }
     }
     let level_set = state.level_set.take_if(|_| observed.snapshot().is_some() && observed.replaced_level().is_none());
     let audit = audit_history::audit(&observed, &plan, &before, &session).await;
@@ -101,7 +127,7 @@ pub async fn drive(config: &SubjectConfig, env: &Arc<Env>, state: &mut ObjectSta
         Some(_) => hidden_versions::observe(&observed, subject, &session, state).await.ok(),
         None => None,
     };
-    Outcome { before, observed, plan, audit, level_set, copies, obstacles }
+    Outcome { before, observed, plan, audit, level_set, copies, applied: record.applied.for_status(), obstacles }
 }
 
 async fn apply(

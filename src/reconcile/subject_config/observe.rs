@@ -7,9 +7,10 @@ use crate::api::{Level, ManagedKind, Schema, SubjectConfig, SubjectConfigStatus}
 use crate::reconcile::common::missing_registry;
 use crate::reconcile::common::naming::config_subject;
 use crate::reconcile::levels::owner::entry_for;
+use crate::reconcile::levels::records;
 use crate::reconcile::schema::overrides;
-use crate::reconcile::settings::{Copying, Goal, Task, Tracker, declared, found, only_level};
-use crate::reconcile::{Env, NoSession, Result, Timings, key_of, within_the_hour};
+use crate::reconcile::settings::{Copying, Goal, Record, Task, Tracker, declared, found, only_level};
+use crate::reconcile::{Env, NoSession, Result, Session, Timings, key_of, within_the_hour};
 use crate::registry::admin::Scope;
 use crate::schema::Subject;
 
@@ -56,6 +57,18 @@ pub fn goal(config: &SubjectConfig, recorded: Option<Vec<String>>, is_new: bool,
     Goal::Declared(declared(&config.spec), Some(copying).filter(|_| !is_overriding))
 }
 
+/// What a SubjectConfig has applied according to `status`.
+pub fn record_of(
+    config: &SubjectConfig,
+    status: Option<&SubjectConfigStatus>,
+    subject: &Subject,
+    session: &Session,
+) -> Record {
+    let applied = status.and_then(|status| status.applied_settings);
+    let copies = status.and_then(|status| status.inherited_settings.as_deref());
+    records::of_resource(config, subject, &session.connection.resource, applied, copies, &session.env)
+}
+
 /// The level that `spec.levels` gives the subject of a SubjectConfig that declares none.
 fn level_of_entry(config: &SubjectConfig, env: &Env) -> Option<Level> {
     let subject = subject(config, env).ok()?;
@@ -80,7 +93,10 @@ pub async fn snapshot(
         _ => settings.found.level(),
     };
     let may_be_deleted = settings.found.own.is_none() && before.history.is_some();
-    let needs_versions = may_be_deleted || config.spec.alias.as_ref().is_some_and(|alias| !alias.is_empty());
+    let may_be_new =
+        settings.level_change.is_some_and(|change| change.needs_warning(false) && !change.needs_warning(true));
+    let needs_versions =
+        may_be_deleted || may_be_new || config.spec.alias.as_ref().is_some_and(|alias| !alias.is_empty());
     let has_versions = if needs_versions { Some(connection.has_versions(subject).await?) } else { None };
     Ok(Snapshot { obstacle: task.obstacle(&settings), settings, level, has_versions, has_unread: tracker.has_unread() })
 }

@@ -48,7 +48,7 @@ pub struct Snapshot {
     pub obstacle: Option<RegistryFailure>,
     /// The level that applies to new versions, if it can be read. For an alias, that is its target's.
     pub level: Option<LevelInForce>,
-    /// Whether the subject has versions. Read only for an alias, and if the subject has lost its config.
+    /// Whether the subject has versions. Read only where that matters, as for an alias or a lost config.
     pub has_versions: Option<bool>,
     /// Whether one of the operator's writes has not been read back.
     pub has_unread: bool,

@@ -19,7 +19,9 @@ fn given(declared: Settings, own: Settings) -> Observed {
     let found = Found { own: Some(own), has_settings: true, ..Found::default() };
     let changes = Goal::Declared(declared.clone(), None).changes(&found);
     let (level, decision) = (found.level(), plan::plan(&changes, &found, Management::Full, |_| Attempt::Due));
-    let settings = Assessment { found, changes, decision };
+    let applied = Default::default();
+    let settings =
+        Assessment { found, changes, decision, level_change: None, applied, needs_record: false, retained: Vec::new() };
     Observed {
         timings: Default::default(),
         generation: 1,

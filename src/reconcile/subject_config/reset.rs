@@ -1,14 +1,16 @@
-//! Carries out a SubjectConfig's deletion policy.
+//! Carries out a SubjectConfig's deletion policy, or without one, restores the stricter level that it replaced.
 
 use std::sync::Arc;
 
 use tokio::time::Instant;
 
+use super::observe::record_of;
 use super::state::ConfigState;
-use crate::api::{Reason, SubjectConfig, condition, find_condition};
+use crate::api::{AppliedSettings, Management, Reason, SchemaRegistry, SubjectConfig, condition, find_condition};
 use crate::reconcile::common::deletion::{Obstacle, open_as_owner};
-use crate::reconcile::settings::{Goal, Step, Task, declared};
-use crate::reconcile::{Env, ObjectState, Timings};
+use crate::reconcile::settings::{Goal, Record, Removal, Step, Task, declared};
+use crate::reconcile::{Env, ObjectState, Timings, key_of};
+use crate::registry::admin::Scope;
 use crate::schema::Subject;
 
 /// Restores the inherited value of each setting that still has the declared one. Returns the event message.
@@ -49,4 +51,55 @@ pub async fn drive(
         Err(failure) if failure.reason == Reason::NotHeld => Err(Obstacle::Keep(failure.message)),
         Err(failure) => Err(failure.into()),
     }
+}
+
+/// Whether `resetRemovedSettings` would tighten the level if the resource were deleted. `applied` is from its status.
+pub fn has_level_to_restore(config: &SubjectConfig, applied: Option<AppliedSettings>, env: &Env) -> bool {
+    let Some(applied) = applied else { return false };
+    let would_tighten = |registry: &SchemaRegistry| {
+        let global = registry.status.as_ref().and_then(|status| status.compatibility);
+        let Some(earlier) = applied.earlier_own_level().or(global).or(applied.earlier_level) else { return false };
+        let resets = registry.spec.resets_removed_settings() && registry.spec.management == Management::Full;
+        resets && applied.levels().any(|level| level != earlier && earlier.implies(level))
+    };
+    let registry = key_of(config).registry(&config.spec.registry_ref);
+    // A namespace's resources are deleted in any order.
+    let by_deleted_registry =
+        || env.connections.retired(&registry).map(|(connection, _)| would_tighten(&connection.resource));
+    config.spec.deletion_policy.is_none()
+        && env.with_registry(&registry, would_tighten).or_else(by_deleted_registry) == Some(true)
+}
+
+/// Restores the earlier level of a SubjectConfig that is being deleted. Returns the event message, if it wrote.
+pub async fn restore_level(
+    config: &SubjectConfig,
+    env: &Arc<Env>,
+    state: &mut ObjectState<ConfigState>,
+) -> Result<Option<String>, Obstacle> {
+    let status = config.status.as_ref();
+    let Some(Ok(subject)) = status.and_then(|status| status.subject.as_deref()).map(Subject::parse) else {
+        return Ok(None);
+    };
+    let (session, mut writer, _guard) = match open_as_owner(env, config, &subject, state.deleting_since).await {
+        // Another SubjectConfig takes over, or this one may not write.
+        Err(Obstacle::Keep(_)) => return Ok(None),
+        // Nobody has asked for this finalizer, so it waits for no person.
+        Err(Obstacle::Blocked(why) | Obstacle::Unable(why)) => {
+            return Err(Obstacle::Keep(format!("{why}, so the subject keeps its looser level")));
+        }
+        opened => opened?,
+    };
+    let record = Record { removal: Removal::Deletion, ..record_of(config, status, &subject, &session) };
+    let task = Task::of_removal(&session, Scope::Subject(&subject), record);
+    let tracker = &mut state.own.settings;
+    match task.converge(task.assess(tracker).await?, &mut writer, tracker).await {
+        Ok(()) => {}
+        // Neither ends by waiting.
+        Err(failure) if matches!(failure.reason, Reason::NotHeld | Reason::RegistryReadOnly) => {
+            return Err(Obstacle::Keep(failure.message));
+        }
+        Err(failure) => return Err(failure.into()),
+    }
+    let change = tracker.take_level_write().map(|write| write.change);
+    Ok(change.map(|change| format!("reset the level of {} from {} to {}", task.scope, change.from, change.to)))
 }

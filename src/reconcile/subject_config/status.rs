@@ -12,6 +12,7 @@ use crate::reconcile::common::messages::paused_message;
 use crate::reconcile::common::missing_registry;
 use crate::reconcile::producer::obstacle::{NOT_FINDABLE, Obstacle};
 use crate::reconcile::settings::Inheritance;
+use crate::reconcile::settings::record::is_about_retained;
 use crate::reconcile::{Progress, Truth, Verdict, conditions, frozen, one_line};
 use crate::registry::LevelInForce;
 
@@ -37,6 +38,13 @@ pub fn status(outcome: &Outcome) -> Option<SubjectConfigStatus> {
     };
     let inheritance = observed.snapshot().and_then(|it| it.settings.changes.inheritance.as_ref());
     let mut advice = inheritance.map(Inheritance::advice).unwrap_or_default();
+    match observed.snapshot() {
+        Some(snapshot) => {
+            let warnings = snapshot.settings.retained.iter().filter(|retained| retained.is_warning);
+            advice.extend(warnings.map(|retained| retained.advice.clone()));
+        }
+        None => advice.extend(before.advice.iter().filter(|advice| is_about_retained(advice)).cloned()),
+    }
     match &outcome.obstacles {
         Some(obstacles) => advice.extend(obstacles.iter().map(Obstacle::advice)),
         None => advice.extend(before.advice.iter().filter(|advice| advice.code == NOT_FINDABLE).cloned()),
@@ -63,6 +71,7 @@ pub fn status(outcome: &Outcome) -> Option<SubjectConfigStatus> {
             Some(inheritance) if planned.is_none() && !inheritance.is_first => inheritance.copies.clone(),
             _ => copies.clone(),
         },
+        applied_settings: outcome.applied,
         plan: planned,
         owned_elsewhere: observed.claim.is_owned_elsewhere(),
         advice,

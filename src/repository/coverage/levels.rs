@@ -28,6 +28,22 @@ const UNRELATED_KINDS: &str = "Deployment StatefulSet DaemonSet Pod Job CronJob 
 pub struct UnreadLevel {
     pub level: Level,
     pub location: Location,
+    pub cause: UnreadCause,
+}
+
+/// Why a level was not applied.
+#[derive(Clone, Copy, PartialEq)]
+pub enum UnreadCause {
+    NoEnvironment,
+    OutsideThePaths,
+    /// Only one of the Schema and the registry resource names a namespace.
+    UnknownNamespace,
+}
+
+impl UnreadLevel {
+    pub fn outside_environments(level: Level, location: Location) -> UnreadLevel {
+        UnreadLevel { level, location, cause: UnreadCause::NoEnvironment }
+    }
 }
 
 /// Finds each level once per file. `read` are the files of the known environments and resources, and `followed` the
@@ -59,7 +75,7 @@ pub fn unread_levels<'a>(
                 let name = files.tree.name(file);
                 if !found.iter().any(|known| known.level == level && known.location.file == name) {
                     let position = Lines::of(&text).position_of(document_start + offset);
-                    found.push(UnreadLevel { level, location: Location { file: name, position } });
+                    found.push(UnreadLevel::outside_environments(level, Location { file: name, position }));
                 }
             }
             document_start += document.len();

@@ -2,6 +2,7 @@
 
 pub mod judged;
 pub mod levels;
+pub mod other_rules;
 pub mod policies;
 pub mod revisions;
 pub mod texts;

@@ -22,7 +22,8 @@ use std::rc::Rc;
 use super::formats::pinpoint::Located;
 use super::formats::plain::PlainFile;
 use super::paths;
-use super::resources::resource::Resource;
+use super::project::Project;
+use super::resources::resource::{Object, Resource};
 use super::scope::Projects;
 use super::tree::Omission;
 use crate::repository::error::CommandError;
@@ -104,6 +105,18 @@ impl Inventory {
                 file.state = FileState::AlreadyFailed(why.clone());
             }
         }
+    }
+
+    /// The number of files and resources that could not be read.
+    pub fn count_unreadable(&self) -> usize {
+        let files = self.files.keys().filter(|path| self.has_failed(path)).count();
+        let resources = self.resources.iter().filter(|resource| matches!(resource.object, Object::Invalid(_))).count();
+        files + resources + self.gaps.len() + self.projects.unreadable.len()
+    }
+
+    /// The project that derives a resource, or else the nearest one.
+    pub fn project_of<'a>(&'a self, resource: &'a Resource) -> &'a Rc<Project> {
+        resource.source.project.as_ref().unwrap_or_else(|| self.projects.nearest_project(&resource.source.path))
     }
 
     pub fn plain_files(&self) -> impl Iterator<Item = &PlainFile> {

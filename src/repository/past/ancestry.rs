@@ -18,6 +18,12 @@ use crate::repository::tree::git;
 /// How many merges are searched for a version that only their other parents have.
 const MAX_MERGES: usize = 10;
 
+/// How many commits on each side of the last applied one are searched for settings.
+const MAX_COMMITS_AROUND: usize = 10;
+
+/// How many commits before the last applied one are searched for the level NONE.
+const MAX_COMMITS_FOR_NONE: usize = 100;
+
 /// The usual names of the default branch. Only later commits on these mean that HEAD is outdated.
 const DEFAULT_BRANCHES: [&str; 5] = [
     "refs/remotes/origin/HEAD",
@@ -110,6 +116,48 @@ impl Ancestry {
 
     pub fn revision(&self, hash: &str) -> Result<Revision, CommandError> {
         self.loader.load(&Commit::open(&self.top, Some(hash))?)
+    }
+
+    /// All files of a commit, whatever the paths are, and without rendering.
+    pub fn whole_revision(&self, hash: &str) -> Result<Revision, CommandError> {
+        self.loader.load_all(&Commit::open(&self.top, Some(hash))?, &self.top)
+    }
+
+    /// The further revisions whose settings the registry may have, if `applied` is taken for the last applied commit:
+    /// the later ones that mention a level, and the earlier ones for as long as they are less readable than `head`.
+    pub fn revisions_around(
+        &self,
+        applied: Option<(&str, &Revision)>,
+        head: &Revision,
+    ) -> Result<Vec<Revision>, CommandError> {
+        let Some((applied, revision)) = applied else { return Ok(vec![self.revision(&self.head)?]) };
+        let is_unreadable =
+            |revision: &Revision| revision.inventory.count_unreadable() > head.inventory.count_unreadable();
+        let limit = format!("--max-count={MAX_COMMITS_AROUND}");
+        let later = format!("{applied}..HEAD");
+        let words = "-GNONE|BACKWARD|FORWARD|FULL|READONLY";
+        let later =
+            git::run(&self.top, &["log", "--first-parent", "--format=%H", "--no-patch", &limit, words, &later])?;
+        let mut revisions = later.lines().map(|hash| self.revision(hash)).collect::<Result<Vec<_>, _>>()?;
+        if is_unreadable(revision) {
+            for hash in git::run(&self.top, &["rev-list", "--first-parent", "--skip=1", &limit, applied])?.lines() {
+                revisions.push(self.revision(hash)?);
+                if revisions.last().is_some_and(|revision| !is_unreadable(revision)) {
+                    break;
+                }
+            }
+        }
+        Ok(revisions)
+    }
+
+    /// The recent revisions up to `applied` that have added or removed the level NONE.
+    pub fn revisions_with_none(&self, applied: &str) -> Result<Vec<Revision>, CommandError> {
+        let depth = format!("--max-count={MAX_COMMITS_FOR_NONE}");
+        let recent = git::run(&self.top, &["rev-list", "--first-parent", &depth, applied])?;
+        let mut arguments =
+            vec!["log", "--no-walk=unsorted", "--first-parent", "--format=%H", "--no-patch", "-Gompatibility.*NONE"];
+        arguments.extend(recent.lines().chain(["--", "*.yaml", "*.yml"]));
+        git::run(&self.top, &arguments)?.lines().take(MAX_COMMITS_AROUND).map(|hash| self.revision(hash)).collect()
     }
 
     /// The Schemas whose subject a commit is known not to declare, at any path.

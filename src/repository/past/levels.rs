@@ -9,8 +9,8 @@
 
 use std::rc::Rc;
 
-use super::revision::PlacedSchema;
-use crate::api::{ConfigDeletionPolicy, Level, SubjectConfigSpec};
+use super::revision::{PlacedSchema, Revision};
+use crate::api::{ConfigDeletionPolicy, Level, Mode, SubjectConfigSpec};
 use crate::reconcile::bindings::entries::{MatchedEntry, is_in_context};
 use crate::reconcile::bindings::levels::{ConfigLevel, DeclaredLevels, Standing, declared_levels};
 use crate::reconcile::schema::evaluate::needs_own_comparison;
@@ -61,7 +61,7 @@ fn entries_for(placed: &PlacedSchema) -> Vec<MatchedEntry> {
             // Another namespace's `spec.global` may be older, and then has the right to the settings.
             entry.may_loosen &=
                 bindings.global_sources().iter().all(|other| other.key.namespace == source.key.namespace);
-            entries.push(entry);
+            entries.push(entry.beside_schema(resource.level()));
         }
     }
     if entries.is_empty() || subject_configs_for(placed).iter().any(|config| config.compatibility.is_some()) {
@@ -94,18 +94,86 @@ pub fn declared_level(placed: &PlacedSchema) -> Option<Level> {
     levels_declared_for(placed).written.map(|(level, _)| level)
 }
 
+/// The level that a revision writes for a subject, which may have no Schema, or for the global scope.
+pub fn declared_in(revision: &Revision, subject: Option<&str>) -> Option<Level> {
+    let inventory = &revision.inventory;
+    let mut registries = inventory.resources.iter().filter_map(|resource| resource.registry());
+    let Some(subject) = subject else {
+        let of_projects = || inventory.projects.all().iter().find_map(|project| project.global_compatibility);
+        return registries.find_map(|registry| registry.spec.global.as_ref()?.compatibility).or_else(of_projects);
+    };
+    let mut configs = revision.sets.iter().flat_map(|set| set.catalog.of_subject("SubjectConfig", subject));
+    let with_schema = revision.schemas_of_subject(subject).find_map(declared_level);
+    let of_entries = || registries.find_map(|registry| MatchedEntry::find(registry, subject)).map(|entry| entry.level);
+    with_schema.or_else(|| configs.find_map(|config| config.level())).or_else(of_entries)
+}
+
+/// The resource that makes a Schema's subject read-only, and its mode.
+pub fn read_only_mode(placed: &PlacedSchema) -> Option<(&Rc<Resource>, Mode)> {
+    let mut configs = config_resources(placed).filter(|config| standing_of(config, placed) == Standing::Owner);
+    let of_config = configs.find_map(|config| Some((config, config.config()?.spec.mode?)));
+    let mut registries = placed.catalog.registries_of(&placed.resource).filter(|registry| {
+        registry.certainly_binds(&placed.resource) && registry.as_registry_resource().is_some_and(|own| own.writes())
+    });
+    let of_registry =
+        || registries.find_map(|registry| Some((registry, registry.registry()?.spec.global.as_ref()?.mode?)));
+    of_config.or_else(of_registry).filter(|(_, mode)| !mode.takes_writes())
+}
+
 /// The level that the change no longer declares, and that the registry keeps.
-pub fn undeclared_level(placed: &PlacedSchema, predecessor: &PlacedSchema) -> Option<Level> {
+pub fn undeclared_level(placed: &PlacedSchema, predecessor: &PlacedSchema, level_flag: Option<Level>) -> Option<Level> {
     let is_declared = declared_level(placed).is_some()
         || resource_with_unknown_level(placed).is_some()
         || has_config_become_invalid(placed, predecessor);
     if is_declared || placed.subject != predecessor.subject {
         return None;
     }
-    let of_earlier_entry = || entries_for(predecessor).first().map(|entry| entry.level);
-    let retained = retained_level(predecessor).or_else(of_earlier_entry)?;
+    let of_earlier_entry = || tightening_entries(predecessor).first().map(|entry| entry.level);
+    let retained = level_after_reset(placed, predecessor, level_flag).or_else(of_earlier_entry)?;
     let is_replaced = entries_for(placed).iter().any(|entry| entry.may_replace(retained));
     if is_replaced { None } else { Some(retained) }
+}
+
+/// The warning for an [`undeclared_level`].
+pub fn retained_message(placed: &PlacedSchema, level: Level) -> String {
+    let registry = placed.catalog.registry_of(&placed.resource);
+    let resets = registry.map_or(placed.project_resets, |registry| registry.spec.resets_removed_settings());
+    let remedy = retained_remedy(!resets && level == Level::None, registry.is_some());
+    format!("the level {level} is no longer declared, but the registry keeps it; {remedy}")
+}
+
+/// What to do about a level that outlives its declaration.
+pub fn retained_remedy(would_field_help: bool, has_registry_resource: bool) -> String {
+    let place = if has_registry_resource {
+        "on the registry resource"
+    } else {
+        "on the registry resource, or for apply in registrar.yaml"
+    };
+    let field = if would_field_help { format!(", or set resetRemovedSettings: true {place}") } else { String::new() };
+    format!("declare the level that the subject should have{field}")
+}
+
+fn tightening_entries(placed: &PlacedSchema) -> Vec<MatchedEntry> {
+    let mut entries = entries_for(placed);
+    entries.retain(|entry| !entry.may_loosen);
+    entries
+}
+
+/// The predecessor's level, unless `resetRemovedSettings` makes the subject inherit again.
+fn level_after_reset(placed: &PlacedSchema, old: &PlacedSchema, level_flag: Option<Level>) -> Option<Level> {
+    let retained = retained_level(old)?;
+    let by_resource = placed.catalog.registry_of(&placed.resource).map(|own| own.spec.resets_removed_settings());
+    let old_configs = subject_configs_for(old);
+    let is_deletion = old_configs.len() > subject_configs_for(placed).len();
+    let is_opted_out = is_deletion && old_configs.iter().any(|config| config.deletion_policy.is_some());
+    // The operator does not read registrar.yaml.
+    if !by_resource.unwrap_or(placed.project_resets) || is_opted_out {
+        return Some(retained);
+    }
+    // Only the operator has the record that lets an edit loosen the level.
+    let may_loosen = by_resource.is_some() && !is_deletion && entries_for(old).iter().all(|entry| !entry.may_loosen);
+    let is_reset = may_loosen || inherited_levels(placed, level_flag).iter().all(|level| level.implies(retained));
+    if is_reset { None } else { Some(retained) }
 }
 
 /// An invalid SubjectConfig has no subject, so it is found by the name that it had.
@@ -164,9 +232,17 @@ pub fn levels_to_pass(
         Some((level, _)) => vec![level],
         None => {
             // The entries of the base were written first, and a subject that stops matching keeps its level.
-            let mut entries = predecessor.map(entries_for).unwrap_or_default();
+            let mut entries = predecessor.map(tightening_entries).unwrap_or_default();
             entries.extend(entries_for(placed));
-            let defaults = default_levels(placed, predecessor, level_flag);
+            let retained = predecessor.and_then(|old| level_after_reset(placed, old, level_flag));
+            let inherited = inherited_levels(placed, level_flag);
+            // No reset loosens the global level.
+            let is_stricter =
+                |global: &Level| level_flag.is_none() && !inherited.iter().all(|level| level.implies(*global));
+            let of_removed_global =
+                || predecessor.and_then(declared_global).filter(|_| declared_global(placed).is_none());
+            let retained = retained.or_else(|| of_removed_global().filter(is_stricter));
+            let defaults = retained.map_or(inherited, |level| vec![level]);
             defaults.into_iter().map(|level| entries.iter().fold(level, level_after)).collect()
         }
     };
@@ -175,15 +251,17 @@ pub fn levels_to_pass(
     levels.filter(|level| needs_own_comparison(*level, enforced)).chain([enforced]).collect()
 }
 
+/// The global level in a Schema's own registry resource.
+fn declared_global(placed: &PlacedSchema) -> Option<Level> {
+    placed.catalog.registry_of(&placed.resource)?.spec.global.as_ref()?.compatibility
+}
+
 fn level_after(in_force: Level, entry: &MatchedEntry) -> Level {
     if entry.may_replace(in_force) { entry.level } else { in_force }
 }
 
-/// The levels that a subject without a declared one may have. There are several if its registry is in doubt.
-fn default_levels(placed: &PlacedSchema, predecessor: Option<&PlacedSchema>, level_flag: Option<Level>) -> Vec<Level> {
-    if let Some(retained) = predecessor.and_then(retained_level) {
-        return vec![retained];
-    }
+/// The levels that a subject may inherit. There are several if its registry is in doubt.
+fn inherited_levels(placed: &PlacedSchema, level_flag: Option<Level>) -> Vec<Level> {
     let level_in_status = || placed.resource.schema()?.status.as_ref()?.compatibility.as_ref()?.level;
     let assumed = level_flag.or(placed.project_level).or_else(level_in_status).unwrap_or(Level::Backward);
     let registries: Vec<_> = placed.catalog.registries_of(&placed.resource).collect();

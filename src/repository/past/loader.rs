@@ -57,9 +57,13 @@ impl Loader {
         })
     }
 
-    /// Loads a commit of the history. One that cannot be rendered counts as having deployed nothing.
+    /// Loads a commit of the history. One that cannot be rendered has no resources, and a gap that says why.
     pub fn load(&self, tree: &dyn Tree) -> Result<Revision, CommandError> {
-        Ok(self.revision_of(self.read(tree)?))
+        let rendering = self.read(tree)?;
+        let failure = rendering.failure().map(ToString::to_string);
+        let mut revision = self.revision_of(rendering);
+        revision.inventory.gaps.extend(failure);
+        Ok(revision)
     }
 
     /// Builds a revision from a rendering. Only a complete one contributes resources.

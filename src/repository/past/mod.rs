@@ -13,6 +13,7 @@ pub mod origin;
 pub mod policies;
 mod relatives;
 pub mod removed_schemas;
+pub mod removed_settings;
 pub mod revision;
 pub mod schema_past;
 pub mod search;

@@ -34,6 +34,8 @@ pub struct PlacedSchema {
     pub catalog: Rc<Catalog>,
     /// The default compatibility level, usually from registrar.yaml.
     pub project_level: Option<Level>,
+    /// Whether its registrar.yaml has `resetRemovedSettings`.
+    pub project_resets: bool,
 }
 
 impl PlacedSchema {
@@ -116,6 +118,7 @@ impl Revision {
                     subject,
                     catalog: catalog.clone(),
                     project_level,
+                    project_resets: inventory.project_of(resource).reset_removed_settings,
                 });
             }
         }
@@ -156,10 +159,7 @@ fn project_level(resource: &Resource, subject: &str, catalog: &Catalog, inventor
     {
         return Some(level);
     }
-    let project = match &resource.source.project {
-        Some(project) => project,
-        None => inventory.projects.nearest_project(&resource.source.path),
-    };
+    let project = inventory.project_of(resource);
     project.compatibility.or(project.global_compatibility)
 }
 

@@ -66,6 +66,9 @@ pub struct Project {
     pub compatibility: Option<Level>,
     /// The registry's global level. `check` assumes it where no level is declared, and `apply --global` sets it.
     pub global_compatibility: Option<Level>,
+    /// Whether `apply` resets a level or a read-only mode whose declaration was removed, as by a git revert. The
+    /// operator reads this field from its registry resource instead.
+    pub reset_removed_settings: bool,
     /// Globs of files to skip.
     exclude: Vec<String>,
     /// The namespace of generated resources.

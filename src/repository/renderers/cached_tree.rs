@@ -1,7 +1,7 @@
 //! A tree that reads each file once, because environments share most of their files.
 
 use std::cell::RefCell;
-use std::collections::HashMap;
+use std::collections::{BTreeMap, HashMap};
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
@@ -9,11 +9,14 @@ use std::rc::Rc;
 use super::chart;
 use super::kustomization::Kustomization;
 use crate::repository::formats::document::{self, API_GROUP_PREFIX};
+use crate::repository::formats::source::InputError;
 use crate::repository::tree::{Listing, MAX_MIB, Tree};
 
 pub struct CachedTree<'a> {
     pub tree: &'a dyn Tree,
     only_ours: HashMap<PathBuf, usize>,
+    /// The files and directories that the system refused to read, each with its error.
+    errors: RefCell<BTreeMap<PathBuf, String>>,
     files: Memo<bool>,
     texts: Memo<Rc<str>>,
     listings: Memo<Rc<Listing>>,
@@ -54,6 +57,7 @@ impl<'a> CachedTree<'a> {
         CachedTree {
             tree,
             only_ours: HashMap::new(),
+            errors: RefCell::default(),
             files: Memo::new(),
             texts: Memo::new(),
             listings: Memo::new(),
@@ -77,14 +81,27 @@ impl<'a> CachedTree<'a> {
         self.files.get(path, || self.tree.has_file(path))
     }
 
-    /// Empty if there is no such file, or if it is not text.
+    /// Empty if there is no such file, or if it is not text. See [`errors`](Self::errors).
     pub fn text(&self, path: &Path) -> Rc<str> {
-        self.texts.get(path, || self.tree.text(path, MAX_MIB).and_then(Result::ok).unwrap_or_default().into())
+        let read = || self.tree.text(path, MAX_MIB).map(|result| self.or_empty(path, result)).unwrap_or_default();
+        self.texts.get(path, || read().into())
     }
 
-    /// Empty if the directory cannot be read, which the program that renders it reports.
+    /// Empty if the directory cannot be read. See [`errors`](Self::errors).
     pub fn list(&self, directory: &Path) -> Rc<Listing> {
-        self.listings.get(directory, || Rc::new(self.tree.list(directory).unwrap_or_default()))
+        self.listings.get(directory, || Rc::new(self.or_empty(directory, self.tree.list(directory))))
+    }
+
+    fn or_empty<T: Default>(&self, path: &Path, result: Result<T, InputError>) -> T {
+        if let Err(error @ (InputError::Unreadable { .. } | InputError::TooManyLinks { .. })) = &result {
+            self.errors.borrow_mut().insert(path.to_owned(), error.to_string());
+        }
+        result.unwrap_or_default()
+    }
+
+    /// The paths that were taken for empty although they may not be, each with its error.
+    pub fn errors(&self) -> BTreeMap<PathBuf, String> {
+        self.errors.borrow().clone()
     }
 
     /// The regular files below a directory.

@@ -69,6 +69,15 @@ impl Catalog {
         self.compare_registries(one, other, RegistryId::shares_settings)
     }
 
+    /// Whether the settings that a registry resource writes reach a Schema or a SubjectConfig. None if the catalog lacks
+    /// the registry resource of `user`, and that has another name.
+    pub fn is_reached_by(&self, user: &Resource, registry: &Resource) -> Option<bool> {
+        match self.registry_id(user) {
+            Some(id) => Some(id.shares_settings(&self.bindings(registry)?.id)),
+            None => (user.registry_key()?.name == registry.key.name).then_some(true),
+        }
+    }
+
     fn compare_registries(
         &self,
         one: &Resource,

@@ -12,9 +12,10 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 
 use k8s_openapi::api::core::v1::ConfigMap;
 use serde::Deserialize;
+use serde_json::json;
 
 use super::flux;
-use crate::api::{ManagedKind, RegistryRef, Schema, SchemaConsumer, SchemaRegistry, SubjectConfig};
+use crate::api::{Level, ManagedKind, RegistryRef, Schema, SchemaConsumer, SchemaRegistry, SubjectConfig};
 use crate::reconcile::bindings::registries::RegistryResource;
 use crate::reconcile::common::object::ObjectKey;
 use crate::reconcile::connection::registry_id::Address;
@@ -159,7 +160,7 @@ fn decode(kind: &str, document: &Document) -> Result<Object, serde_json::Error> 
         "Schema" => Deserialize::deserialize(value).map(Object::Schema),
         "SchemaConsumer" => {
             let consumer = Deserialize::deserialize(value)?;
-            let reader = Deserialize::deserialize(serde_json::json!({"metadata": {}, "spec": value["spec"]}))?;
+            let reader = Deserialize::deserialize(json!({"metadata": {}, "spec": value["spec"]}))?;
             Ok(Object::Consumer(consumer, reader))
         }
         "SubjectConfig" => Deserialize::deserialize(value).map(Object::Config),
@@ -182,6 +183,19 @@ impl Resource {
             document,
             Source { has_unknown_level, unfilled_fields, ..Source::new(path, Role::Manifest) },
         ))
+    }
+
+    /// Stands for a registry resource that the files do not have. The command's flags replace its URL.
+    pub fn placeholder_registry(key: &ObjectKey, project: &Project) -> Rc<Resource> {
+        let mut spec = json!({"urls": ["http://registry"]});
+        let kind = if key.is_cluster_scoped() { "ClusterSchemaRegistry" } else { "SchemaRegistry" };
+        if key.is_cluster_scoped() {
+            spec["access"] = json!([{"namespaceSelector": {}}]);
+        }
+        let metadata = json!({"name": key.name, "namespace": Some(&key.namespace).filter(|name| !name.is_empty())});
+        let value = json!({"apiVersion": API_VERSION, "kind": kind, "metadata": metadata, "spec": spec});
+        let name = crate::repository::paths::display(&project.file);
+        Resource::new(Document::without_file(value, name), Source::new(&project.file, Role::Manifest))
     }
 
     pub fn new(mut document: Document, source: Source) -> Rc<Resource> {
@@ -284,6 +298,15 @@ impl Resource {
 
     pub fn config(&self) -> Option<&SubjectConfig> {
         if let Object::Config(config) = &self.object { Some(config) } else { None }
+    }
+
+    /// The `spec.compatibility` of a Schema or a SubjectConfig.
+    pub fn level(&self) -> Option<Level> {
+        match &self.object {
+            Object::Schema(schema) => schema.spec.compatibility,
+            Object::Config(config) => config.spec.compatibility,
+            _ => None,
+        }
     }
 
     pub fn registry(&self) -> Option<&SchemaRegistry> {

@@ -112,7 +112,7 @@ async fn api_resources_lists_each_kind_with_its_short_name() {
 }
 
 #[rstest]
-#[case("rregistry.spec", &["access", "auth", "backup", "context", "disposable", "driftCheckSeconds", "global", "headers", "identity", "implementation", "levels", "limits", "management", "policies", "role", "tls", "transientSubjects", "urls", "verdict"], "urls")]
+#[case("rregistry.spec", &["access", "auth", "backup", "context", "disposable", "driftCheckSeconds", "global", "headers", "identity", "implementation", "levels", "limits", "management", "policies", "resetRemovedSettings", "role", "tls", "transientSubjects", "urls", "verdict"], "urls")]
 #[case("rregistry.spec.limits", &["maxInFlight", "requestsPerSecond", "timeoutSeconds"], "")]
 #[case(
     "rschema.spec",

@@ -91,8 +91,8 @@ async fn only_loosen_loosens_and_a_subject_config_takes_precedence() {
     declare(&stage, for_all("NONE", true)).await;
     until_levels(&stage, "default", "InSync").await;
     assert_eq!(fake.count(SET_LEVEL), 4);
-    let event = stage.until_event("SchemaRegistry", "default", "Normal LevelsLoosened").await;
-    assert!(event.contains(r#"3 subjects, such as "forward" from FORWARD to NONE"#), "{event}");
+    let event = stage.until_event("SchemaRegistry", "default", "Warning LevelsLoosened").await;
+    assert!(event.contains(r#"3 subjects: "forward" from FORWARD to NONE"#), "{event}");
     stage.connect_and_wait(json!({})).await;
     assert_eq!(stage.registry.level("strict").await.as_deref(), Some("NONE"));
     stage.end().await;

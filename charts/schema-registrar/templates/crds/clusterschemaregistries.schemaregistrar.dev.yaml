@@ -527,8 +527,7 @@ spec:
               levels:
                 description: >-
                   Levels for groups of subjects, including those that other clients create. The
-                  first matching entry applies, unless a SubjectConfig sets the subject's level. A
-                  subject that stops matching keeps its level.
+                  first matching entry applies, unless a SubjectConfig sets the subject's level.
                 items:
                   description: One level for a group of subjects.
                   properties:
@@ -891,6 +890,9 @@ spec:
                 x-kubernetes-list-map-keys:
                 - name
                 x-kubernetes-list-type: map
+              resetRemovedSettings:
+                description: "Whether a setting is reset when its declaration is removed. This covers levels and read-only modes, so that a git revert undoes them. Default false: the setting stays, with a warning unless it is a stricter level."
+                type: boolean
               role:
                 description: >-
                   Primary (default) or Replica. A replica is fed by another system and never
@@ -1018,6 +1020,80 @@ spec:
               observedGeneration: -1
             description: The observed state of the registry.
             properties:
+              advice:
+                description: Warnings about the settings that outlive their declaration.
+                items:
+                  description: A warning that blocks nothing.
+                  properties:
+                    code:
+                      description: The advice code, such as RegistryIgnoredChange.
+                      maxLength: 64
+                      type: string
+                    message:
+                      description: The risk and the suggested action.
+                      maxLength: 1024
+                      type: string
+                    path:
+                      description: The location in the schema, such as /fields/1. Absent for the schema as a whole.
+                      maxLength: 512
+                      type: string
+                  required:
+                  - code
+                  - message
+                  type: object
+                maxItems: 32
+                type: array
+              appliedSettings:
+                description: The level and mode that spec.global has applied, and the level before it.
+                properties:
+                  earlierLevel:
+                    description: >-
+                      The level in force before the first write. Absent if the registry had the
+                      declared level already.
+                    enum:
+                    - NONE
+                    - BACKWARD
+                    - BACKWARD_TRANSITIVE
+                    - FORWARD
+                    - FORWARD_TRANSITIVE
+                    - FULL
+                    - FULL_TRANSITIVE
+                    type: string
+                  level:
+                    description: The declared level that the registry was last seen to have.
+                    enum:
+                    - NONE
+                    - BACKWARD
+                    - BACKWARD_TRANSITIVE
+                    - FORWARD
+                    - FORWARD_TRANSITIVE
+                    - FULL
+                    - FULL_TRANSITIVE
+                    type: string
+                  mode:
+                    description: The declared mode, if it is read-only.
+                    enum:
+                    - READWRITE
+                    - READONLY
+                    - READONLY_OVERRIDE
+                    - IMPORT
+                    - FORWARD
+                    type: string
+                  pendingLevel:
+                    description: A declared level that is about to be written.
+                    enum:
+                    - NONE
+                    - BACKWARD
+                    - BACKWARD_TRANSITIVE
+                    - FORWARD
+                    - FORWARD_TRANSITIVE
+                    - FULL
+                    - FULL_TRANSITIVE
+                    type: string
+                  wasInherited:
+                    description: Whether earlierLevel was inherited.
+                    type: boolean
+                type: object
               backup:
                 description: The newest backup. Absent without spec.backup.
                 properties:
@@ -1168,7 +1244,9 @@ spec:
                         description: The subjects that did not get an entry's level, for one cause.
                         properties:
                           cause:
-                            description: SubjectConfig, Stricter, WouldLoosen, Unreadable, Override, Planned or Failed.
+                            description: >-
+                              SubjectConfig, Stricter, WouldLoosen, Unreadable, Override, Waiting, Planned or
+                              Failed.
                             maxLength: 64
                             type: string
                           count:
@@ -1206,6 +1284,44 @@ spec:
                   - subjects
                   type: object
                 maxItems: 64
+                type: array
+              looseningLevels:
+                description: >-
+                  The entries of spec.levels with loosen. A removed one stays here while a
+                  subject keeps its looser level.
+                items:
+                  description: One level for a group of subjects.
+                  properties:
+                    compatibility:
+                      description: The level of those subjects.
+                      enum:
+                      - NONE
+                      - BACKWARD
+                      - BACKWARD_TRANSITIVE
+                      - FORWARD
+                      - FORWARD_TRANSITIVE
+                      - FULL
+                      - FULL_TRANSITIVE
+                      type: string
+                    loosen:
+                      description: "Whether the level may replace one that rejects a change which it accepts. Default false: such subjects keep their level."
+                      type: boolean
+                    subjects:
+                      description: >-
+                        Subject patterns, with an asterisk for any text and ? for one character. They
+                        match only within the registry's context.
+                      items:
+                        maxLength: 1024
+                        minLength: 1
+                        type: string
+                      maxItems: 64
+                      minItems: 1
+                      type: array
+                  required:
+                  - compatibility
+                  - subjects
+                  type: object
+                maxItems: 128
                 type: array
               loss:
                 description: The record of a loss, for as long as it stops writes.

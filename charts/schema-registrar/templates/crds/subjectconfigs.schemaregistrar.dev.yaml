@@ -346,7 +346,7 @@ spec:
                 type: object
                 x-kubernetes-map-type: atomic
               deletionPolicy:
-                description: "The effect of deleting this resource. Retain (default) keeps the settings. Reset restores the inherited value of each setting that still has the declared one. Warning: with force enabled, Flux deletes this resource whenever an edit of it is invalid, so a typo runs this policy."
+                description: "The effect of deleting this resource. Retain keeps the settings. Reset restores the inherited value of each setting that still has the declared one. Unset: like Retain, but resetRemovedSettings of the registry resource restores a stricter earlier level. Warning: with force enabled, Flux deletes this resource whenever an edit of it is invalid, so a typo runs this policy."
                 enum:
                 - Retain
                 - Reset
@@ -684,6 +684,57 @@ spec:
                   type: object
                 maxItems: 32
                 type: array
+              appliedSettings:
+                description: The level and mode that this resource has applied, and the level before it.
+                properties:
+                  earlierLevel:
+                    description: >-
+                      The level in force before the first write. Absent if the registry had the
+                      declared level already.
+                    enum:
+                    - NONE
+                    - BACKWARD
+                    - BACKWARD_TRANSITIVE
+                    - FORWARD
+                    - FORWARD_TRANSITIVE
+                    - FULL
+                    - FULL_TRANSITIVE
+                    type: string
+                  level:
+                    description: The declared level that the registry was last seen to have.
+                    enum:
+                    - NONE
+                    - BACKWARD
+                    - BACKWARD_TRANSITIVE
+                    - FORWARD
+                    - FORWARD_TRANSITIVE
+                    - FULL
+                    - FULL_TRANSITIVE
+                    type: string
+                  mode:
+                    description: The declared mode, if it is read-only.
+                    enum:
+                    - READWRITE
+                    - READONLY
+                    - READONLY_OVERRIDE
+                    - IMPORT
+                    - FORWARD
+                    type: string
+                  pendingLevel:
+                    description: A declared level that is about to be written.
+                    enum:
+                    - NONE
+                    - BACKWARD
+                    - BACKWARD_TRANSITIVE
+                    - FORWARD
+                    - FORWARD_TRANSITIVE
+                    - FULL
+                    - FULL_TRANSITIVE
+                    type: string
+                  wasInherited:
+                    description: Whether earlierLevel was inherited.
+                    type: boolean
+                type: object
               compatibility:
                 description: >-
                   The effective compatibility level when last read; for an alias, its target's.

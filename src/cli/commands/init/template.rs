@@ -74,6 +74,9 @@ output: {output}
 # The level that each Schema sets on its subject. Unset: the registry keeps its levels, and `check` assumes BACKWARD.
 {level}{global_level}
 
+# When a level is no longer declared, as after a git revert, `apply` resets it unless that would loosen it.
+resetRemovedSettings: true
+
 # The formats that are registered normalized. Their producers need normalize.schemas=true.
 {normalize}
 

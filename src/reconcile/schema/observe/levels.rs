@@ -10,14 +10,15 @@ use tokio::time::Instant;
 use crate::api::{Level, Management, Mode, Reason, Schema, SchemaStatus, SubjectConfig};
 use crate::reconcile::bindings::entries::MatchedEntry;
 use crate::reconcile::bindings::levels::{ConfigLevel, Standing, declared_levels};
-use crate::reconcile::levels::owner::entry_for;
+use crate::reconcile::levels::owner::{entry_for, request_level};
+use crate::reconcile::levels::records;
 use crate::reconcile::schema::observed::Levels;
 use crate::reconcile::schema::{ConfigView, Declarer, Observed, SchemaState, Target, Update};
 use crate::reconcile::settings::task::Assessment;
 use crate::reconcile::settings::{Copying, Decision, Goal, Task, declared, only_level};
 use crate::reconcile::subject_config::readiness::{declared_level, is_converged, is_unsettled, sets_its_level};
 use crate::reconcile::{ObjectKey, RegistryFailure, Result, key_of};
-use crate::registry::admin::mode_of;
+use crate::registry::admin::{Scope, mode_of};
 use crate::registry::{LevelInForce, LevelSource};
 use crate::sync::lock;
 
@@ -63,34 +64,51 @@ pub async fn observe(
     if let Some(entry) = &entry {
         entry.add_to(&mut declarations);
     }
-    let mut levels = Levels { required: declarations.required, ..Levels::default() };
-    if let Some((own_level, Declarer::Schema)) = declarations.written {
-        if !observed.settings.is_replica {
+    let global = registry.spec.global.as_ref().and_then(|global| global.compatibility);
+    let mut levels = Levels { required: declarations.required, global, ..Levels::default() };
+    // After a write, the status no longer has the newest record.
+    let applied = observed.settings.levels.applied.or(before.applied_settings);
+    let copies = before.inherited_settings.as_deref();
+    let record = || records::of_resource(schema, &target.subject, registry, applied, copies, env);
+    let own_task = match declarations.written {
+        _ if observed.settings.is_replica => None,
+        Some((own_level, Declarer::Schema)) => {
             let copying = copied_settings(before, observed, config.as_ref());
-            let known_config = lock(&target.own_config).clone();
-            let task = Task {
-                known_config,
-                known_mode: known_mode(observed, target),
-                ..task(target, own_level, Some(copying))
-            };
-            match task.assess(&mut state.settings).await {
-                Ok(assessment) => level = record_assessment(&mut levels, own_level, &task, assessment, observed),
-                // An account that may not read levels can still register.
-                Err(failure) if level.is_none() && failure.reason == Reason::RegistryUnauthorized => {}
-                Err(failure) => return Err(failure),
+            Some(Task { record: Some(record()), ..task(target, own_level, Some(copying)) })
+        }
+        _ if schema.spec.compatibility.is_none() && applied.is_some() => {
+            Some(Task::of_removal(&target.session, Scope::Subject(&target.subject), record()))
+        }
+        _ => None,
+    };
+    let mut is_assessed = false;
+    if let Some(own_task) = own_task {
+        let known_config = lock(&target.own_config).clone();
+        let own_task = Task { known_config, known_mode: known_mode(observed, target), ..own_task };
+        match own_task.assess(&mut state.settings).await {
+            Ok(assessment) => {
+                level = record_assessment(&mut levels, schema.spec.compatibility, &own_task, assessment, observed);
+                is_assessed = true;
+            }
+            // An account that may not read levels can still register.
+            Err(failure) if level.is_none() && failure.reason == Reason::RegistryUnauthorized => {}
+            Err(failure) => return Err(failure),
+        }
+    }
+
+    match (declarations.written, &entry) {
+        (Some((_, Declarer::Schema)), _) if is_assessed => levels.owner = Some(Declarer::Schema),
+        // The operator itself enforces a level that it cannot write.
+        (Some(own @ (_, Declarer::Schema)), _) => levels.required.insert(0, own),
+        // The earlier level returns first, because the entry may be looser than that.
+        (_, Some(_)) if levels.due.is_some() => {}
+        (_, Some(entry)) => {
+            level = observe_entry(entry, observed, level, target);
+            if level.is_some_and(|in_force| in_force.level == entry.level) {
+                levels.owner = Some(entry.declarer());
             }
         }
-        // The operator itself enforces a level that it cannot write.
-        if levels.owner.is_none() {
-            levels.required.insert(0, (own_level, Declarer::Schema));
-        }
-    } else if let Some(entry) = &entry {
-        level = observe_entry(entry, observed, level, target);
-        if level.is_some_and(|in_force| in_force.level == entry.level) {
-            levels.owner = Some(entry.declarer());
-        }
-    } else {
-        levels.owner = declarations.written.map(|(_, config)| config);
+        (written, None) => levels.owner = written.map(|(_, config)| config),
     }
 
     // Start the grace period when the level changes, because the same apply may also change the spec.
@@ -135,24 +153,31 @@ fn copied_settings(before: &SchemaStatus, observed: &Observed, config: Option<&S
     }
 }
 
-/// Records whether the Schema's own level still has to be written. Returns the level to evaluate at.
+/// Records whether a level still has to be written: the `declared` one, or else the one that returns. Returns the level
+/// to evaluate at.
 fn record_assessment(
     levels: &mut Levels,
-    own_level: Level,
+    declared: Option<Level>,
     task: &Task<'_>,
     assessment: Assessment,
     observed: &Observed,
 ) -> Option<LevelInForce> {
     let mut level = assessment.found.level();
-    match &assessment.decision {
-        Decision::Write(step) => levels.step = Some(step.clone()),
-        Decision::Planned => level = planned(own_level, level, observed),
+    let wanted = declared.or_else(|| assessment.changes.next_level(&assessment.found));
+    match (&assessment.decision, wanted) {
+        (Decision::Write(step), _) => levels.step = Some(step.clone()),
+        (Decision::Planned, Some(wanted)) => level = planned(wanted, level, observed),
         _ => levels.error = task.obstacle(&assessment),
     }
     if !matches!(assessment.decision, Decision::InSync(_)) {
-        levels.due = Some(own_level);
+        levels.due = wanted;
+        levels.change = assessment.level_change;
     }
-    levels.owner = Some(Declarer::Schema);
+    // A new subject that inherits has no level to lose, which saves a status write for most new Schemas.
+    let has_nothing_to_lose = observed.latest().is_none() && assessment.found.own.is_none();
+    levels.needs_record = assessment.needs_record && !has_nothing_to_lose;
+    levels.applied = Some(assessment.applied);
+    levels.retained = assessment.retained;
     levels.inheritance = assessment.changes.inheritance;
     level
 }
@@ -181,11 +206,10 @@ fn observe_entry(
         let would_loosen = entry.may_loosen && level.is_some();
         return if would_loosen { planned(entry.level, level, observed) } else { level };
     }
-    let env = &target.session.env;
     // The account of the entry's resource may be able to read a level that this one cannot.
     let is_due = level.is_none_or(|in_force| in_force.own != Some(entry.level) && entry.may_replace(in_force.level));
-    if is_due && let Some(Ok(source)) = env.with_registry(&entry.registry, |registry| env.connect(registry)) {
-        source.levels.request(&target.subject);
+    if is_due {
+        request_level(&target.session.connection.resource, &target.subject, &target.session.env);
     }
     level
 }

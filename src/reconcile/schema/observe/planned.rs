@@ -14,6 +14,7 @@ use crate::reconcile::schema::{Observed, Target};
 use crate::reconcile::settings::found::{Found, only_level, with_modes};
 use crate::reconcile::settings::task::planned_parent;
 use crate::reconcile::settings::{Assessment, Copying, Decision, Goal, Step, Task, Tracker, declared, differing};
+use crate::reconcile::subject_config::observe::record_of;
 use crate::reconcile::subject_config::readiness::is_active;
 use crate::reconcile::{Result, Session};
 use crate::registry::admin::{LEVEL, MODE, Scope, level_of, mode_of};
@@ -85,15 +86,18 @@ async fn predict(session: &Session, subject: &Subject) -> Result<Prediction> {
     // `assumed_owners` has the resources without a status.
     let is_new = config.as_ref().is_some_and(|config| env.assumed_owners.contains(&(kind, key_of(config))));
     let declared = config.as_ref().map(|config| declared(&config.spec)).unwrap_or_default();
-    if declared.is_empty() && planned_parent(session, scope).is_empty() {
+    let resets = env.repository_levels.resets.get(&Some(subject.without_default_context().to_owned()));
+    let has_record = config.as_ref().and_then(|config| config.status.as_ref()?.applied_settings).is_some();
+    if declared.is_empty() && planned_parent(session, scope).is_empty() && resets.is_none() && !has_record {
         return Ok(Prediction::default());
     }
 
     let level_may_be_copy = is_new && !declared.contains_key(LEVEL);
+    let record = config.as_ref().map(|config| record_of(config, config.status.as_ref(), subject, session));
     let recorded = config.and_then(|config| config.status?.inherited_settings);
     let copying = Copying { recorded, is_new, ..Copying::default() };
-    let task = Task::of(session, subject, Goal::Declared(declared, Some(copying)));
-    let Assessment { mut found, changes, decision } = task.assess(&mut Tracker::default()).await?;
+    let task = Task { record, ..Task::of(session, subject, Goal::Declared(declared, Some(copying))) };
+    let Assessment { mut found, changes, decision, .. } = task.assess(&mut Tracker::default()).await?;
     if found.mode.is_none() && found.planned.contains_key(MODE) {
         let manages_mode = false;
         found = with_modes(&session.connection, scope, found, manages_mode).await?;
@@ -103,7 +107,10 @@ async fn predict(session: &Session, subject: &Subject) -> Result<Prediction> {
     if let Some(mode) = found.mode {
         next.insert(MODE.to_owned(), mode.to_string().into());
     }
+    next.extend(resets.cloned().unwrap_or_default());
     if decision == Decision::Planned {
+        // A reset removes settings, and requests the values that follow from that.
+        next.extend(changes.requested);
         for step in changes.config.into_iter().chain(changes.mode) {
             if let Step::Set(_, settings) = step {
                 next.extend(settings);

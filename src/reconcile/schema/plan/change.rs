@@ -95,7 +95,7 @@ pub fn set_level(observed: &Observed) -> Option<Plan> {
     if is_looser && let Some(left) = observed.may_be_tightened {
         return Some(Plan::Wait(Wait::Grace { left }));
     }
-    Some(Plan::SetLevel(level))
+    Some(if observed.settings.levels.needs_record { Plan::RecordLevel(level) } else { Plan::SetLevel(level) })
 }
 
 /// The level is set before a change, but after a first version: some registries accept no level before that.

@@ -18,6 +18,7 @@ use crate::reconcile::producer::obstacle::{NOT_FINDABLE, NOT_NORMALIZED, Obstacl
 use crate::reconcile::schema::references::Declared;
 use crate::reconcile::schema::{Declarer, InSync, Observed, Plan};
 use crate::reconcile::settings::inheritance::SETTINGS_LOST;
+use crate::reconcile::settings::record::{LEVEL_RETAINED, is_about_retained};
 use crate::schema::{Reading, Reference, Version, json};
 
 /// The registry treats the spec as the latest version, although the texts differ.
@@ -42,7 +43,8 @@ pub const BREAKS_DELETED_VERSION: &str = "BreaksDeletedVersion";
 /// The registry cannot compare this JSON Schema draft.
 const UNSUPPORTED_DRAFT: &str = "UnsupportedDraft";
 /// The codes that describe the present state, and not a change.
-const ABOUT_THE_STATE: [&str; 10] = [
+const ABOUT_THE_STATE: [&str; 11] = [
+    LEVEL_RETAINED,
     NOT_FINDABLE,
     LEVEL_NOT_REPLICATED,
     FINALIZER_NEEDS_ROLE,
@@ -86,7 +88,7 @@ pub fn advice(
     all.extend(settings_advice(observed).into_iter().filter(is_unacknowledged));
     all.extend(lookup_advice(observed, still_valid).into_iter().filter(is_unacknowledged).take(MAX_LOOKUP_ADVICE));
     all.extend(unsupported_draft(observed).filter(is_unacknowledged));
-    all.extend(undeclared_none(observed).filter(is_unacknowledged));
+    all.extend(retained_level(observed, before).or_else(|| undeclared_none(observed)).filter(is_unacknowledged));
     all.extend(not_replicated(observed).filter(is_unacknowledged));
     all.extend(reference_advice(observed).filter(is_unacknowledged).take(MAX_REFERENCE_ADVICE));
 
@@ -139,6 +141,15 @@ fn settings_advice(observed: &Observed) -> Vec<AdviceStatus> {
     }
     all.extend(settings.normalize_advice.iter().cloned());
     all
+}
+
+/// Without a new read of the level, the previous advice stays.
+fn retained_level(observed: &Observed, before: &SchemaStatus) -> Option<AdviceStatus> {
+    let levels = &observed.settings.levels;
+    if levels.applied.is_none() {
+        return before.advice.iter().find(|advice| is_about_retained(advice)).cloned();
+    }
+    levels.retained.iter().find(|retained| retained.is_warning).map(|retained| retained.advice.clone())
 }
 
 /// Returns why producers may not find the version. Without a new answer from the registry, the previous advice stays.
@@ -235,7 +246,7 @@ pub fn remote_reference(url: &str) -> AdviceStatus {
 
 fn undeclared_none(observed: &Observed) -> Option<AdviceStatus> {
     let levels = &observed.settings.levels;
-    let is_declared = levels.owner.is_some() || !levels.required.is_empty();
+    let is_declared = levels.owner.is_some() || !levels.required.is_empty() || levels.global == Some(Level::None);
     if is_declared || observed.known_level() != Some(Level::None) {
         return None;
     }

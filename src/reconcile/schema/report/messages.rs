@@ -27,7 +27,9 @@ pub fn message(observed: &Observed, plan: &Plan) -> String {
         Plan::Act(Step::Judge(_) | Step::Check(_)) => format!("checking the change to subject {subject}"),
         Plan::Act(Step::Register(_)) => format!("registering the change to subject {subject}"),
         Plan::Planned(step) => format!("{OBSERVE}: {}", planned(observed, *step)),
-        Plan::SetLevel(level) => format!("setting the level of subject {subject} to {level}"),
+        Plan::RecordLevel(level) | Plan::SetLevel(level) => {
+            format!("setting the level of subject {subject} to {level}")
+        }
         Plan::PlannedLevel(level) => format!("{OBSERVE}: would set the level to {level}"),
         Plan::RecordOverride | Plan::Override(_) => {
             format!("registering an incompatible change to subject {subject} under spec.override")
@@ -127,7 +129,9 @@ fn in_sync(observed: &Observed, names: &Names, why: InSync) -> String {
 fn waiting(observed: &Observed, Names { registry, subject, .. }: &Names, wait: &Wait) -> String {
     match wait {
         Wait::RegistryNotFound => registry_not_found(observed),
-        Wait::Level(failure) if failure.reason == Reason::AwaitingReadback => failure.message.clone(),
+        Wait::Level(failure) if matches!(failure.reason, Reason::AwaitingReadback | Reason::WaitingForConfig) => {
+            failure.message.clone()
+        }
         Wait::Level(failure) => format!("{}; retrying", failure.message),
         Wait::RegistryAway(failure) => format!("{}; nothing was written, retrying", failure.message),
         Wait::Readback if observed.missing.is_some() => {

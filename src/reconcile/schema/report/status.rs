@@ -97,6 +97,11 @@ fn new_status(observed: &Observed, plan: &Plan, before: &SchemaStatus) -> Schema
         observed_uid: observed_uid(observed, plan),
         registry_epoch: registry_epoch(observed, plan, before, last_applied.as_ref()),
         inherited_settings: inherited_settings(observed, plan, before),
+        applied_settings: match observed.settings.levels.applied {
+            // The level of a subject that is not adopted is another client's.
+            Some(settings) if applied.is_some() || matches!(plan, Plan::RecordLevel(_)) => settings.for_status(),
+            _ => before.applied_settings,
+        },
         declared_entries: if is_spec_applied {
             declared_entries(observed, applied.as_ref())
         } else {
@@ -200,7 +205,11 @@ fn inherited_settings(observed: &Observed, plan: &Plan, before: &SchemaStatus) -
     if !is_managed {
         return before.inherited_settings.clone();
     }
-    let inheritance = observed.settings.levels.inheritance.as_ref()?;
+    let levels = &observed.settings.levels;
+    let Some(inheritance) = &levels.inheritance else {
+        // A removed level may yet be reset, and its copies with it.
+        return levels.applied?.for_status().and(before.inherited_settings.clone());
+    };
     // For a subject without a config, the copies are only planned until the request that sets its level is sent.
     let is_sent = matches!(plan, Plan::Wait(Wait::Level(_)));
     if inheritance.is_first && !is_sent { None } else { inheritance.copies.clone() }
@@ -360,6 +369,7 @@ pub fn verdict(observed: &Observed, plan: &Plan) -> Verdict {
         | Plan::RecordConsumers
         | Plan::Override(_)
         | Plan::Act(_)
+        | Plan::RecordLevel(_)
         | Plan::SetLevel(_)
         | Plan::Normalize => (Truth::False, Progress::Reconciling, Reason::Progressing),
         Plan::PlannedLevel(_) | Plan::Planned(_) => (Truth::False, Progress::Settled, Reason::Planned),

@@ -191,7 +191,7 @@ async fn commit_behind_the_default_branch_loosens_no_level() {
     }
     setting.workspace.git("checkout --quiet HEAD~");
 
-    setting.apply_without_writes("", 1, "would loosen the level from FULL").await;
+    setting.apply_without_writes("", 1, "from FULL to NONE").await;
 }
 
 #[tokio::test]

@@ -5,6 +5,7 @@ mod bindings;
 mod history;
 mod input;
 mod level_entries;
+mod levels;
 mod new_registry;
 mod other_versions;
 mod output;

@@ -57,7 +57,8 @@ async fn printed_override_is_complete() {
     setting.workspace.expect(CHECK, 0, "apply would refuse this override").await;
     setting.workspace.expect(&format!("plan {}", flags(&setting.fake.url())), 3, "apply would refuse").await;
 
-    setting.workspace.write("registrar.yaml", format!("{only_override}rules:\n{}\n", line("- {files")));
+    let rule = line("- {files").replace("LEVEL_IN_THE_REGISTRY", "BACKWARD");
+    setting.workspace.write("registrar.yaml", format!("{only_override}rules:\n{rule}\n"));
     assert!(!setting.workspace.expect(CHECK, 0, "1 changed").await.contains("would refuse"));
     setting.apply("", 0, "version 2").await;
 }

@@ -10,6 +10,7 @@ mod flux;
 mod formats;
 mod hidden_breaks;
 mod json_references;
+mod levels;
 mod output;
 mod policies;
 mod producers;

@@ -1,0 +1,51 @@
+//! The events for changed levels, and for settings that outlive their declaration. Pure.
+
+use super::events::Transition;
+use crate::api::AdviceStatus;
+use crate::reconcile::settings::LevelChange;
+use crate::reconcile::settings::record::{LEVEL_RETAINED, MODE_RETAINED};
+use crate::reconcile::settings::task::RetainedSetting;
+use crate::reconcile::settings::tracker::{LevelWrite, WriteCause};
+
+/// The event for a level that was written to `scope`. Setting a stricter, declared level has none.
+pub fn of_write(LevelWrite { change, cause }: LevelWrite, scope: &str, is_new_subject: bool) -> Option<Transition> {
+    let LevelChange { from, to, .. } = change;
+    if change.needs_warning(is_new_subject) {
+        let why = if matches!(cause, WriteCause::Reset { .. }) { ", because it is no longer declared" } else { "" };
+        let note = format!(
+            "loosened the level of {scope} from {from} to {to}{why}; changes that {from} rejects can be registered"
+        );
+        return Some(Transition { warning: true, reason: "LevelLoosened", note });
+    }
+    match cause {
+        WriteCause::Declared => None,
+        WriteCause::PutBack => Some(Transition::normal(
+            "LevelPutBack",
+            format!("the level of {scope} had been changed to {from}; restored the declared level {to}"),
+        )),
+        WriteCause::Reset { earlier } => {
+            let mut note = format!("the level {from} is no longer declared, so {scope} has {to} again");
+            let lost = earlier.filter(|earlier| !to.implies(*earlier));
+            if let Some(lost) = lost {
+                note = format!(
+                    "the level {from} is no longer declared, so {scope} inherits {to}; to get its earlier level back, declare compatibility: {lost}"
+                );
+            }
+            Some(Transition { warning: lost.is_some(), reason: "LevelReset", note })
+        }
+    }
+}
+
+/// The events for the settings that `before`, the advice in the previous status, does not report yet.
+pub fn of_retained<'a>(
+    retained: impl IntoIterator<Item = &'a RetainedSetting>,
+    before: &[AdviceStatus],
+) -> Vec<Transition> {
+    let new = retained.into_iter().filter(|retained| !before.contains(&retained.advice));
+    let event = |retained: &RetainedSetting| Transition {
+        warning: retained.is_warning,
+        reason: if retained.advice.code == MODE_RETAINED { MODE_RETAINED } else { LEVEL_RETAINED },
+        note: retained.advice.message.clone(),
+    };
+    new.map(event).collect()
+}

@@ -1,0 +1,162 @@
+//! Resets the settings that the change no longer declares, or warns that they stay.
+
+use std::rc::Rc;
+use std::sync::Arc;
+
+use super::manifests::add_registry;
+use super::preflight::{CheckedResources, empty_entry};
+use crate::api::AdviceStatus;
+use crate::gate::remote::RegistryConnection;
+use crate::gate::report::{Action, AppliedState};
+use crate::reconcile::dry_run::loaded::connect_only;
+use crate::reconcile::levels::removed::{reset, reset_entries};
+use crate::reconcile::settings::{Removal, only_level};
+use crate::reconcile::{RegistryFailure, RunSettings};
+use crate::registry::settings::Settings;
+use crate::repository::codes;
+use crate::repository::coverage::other_rules::declarations_for;
+use crate::repository::past::removed_settings::{RemovedFrom, RemovedSetting};
+use crate::repository::past::revision::Revision;
+use crate::repository::resources::resource::Resource;
+use crate::schema::Subject;
+
+#[derive(Default)]
+pub struct Resets(Vec<(Effect, RemovedSetting)>);
+
+#[derive(Default)]
+struct Effect {
+    /// The new values, by subject. None stands for the global scope.
+    writes: Vec<(Option<String>, Settings)>,
+    /// The same as lines of a diff.
+    changes: Vec<String>,
+    warnings: Vec<AdviceStatus>,
+    /// Whether the registry was read, so that the warnings replace those that were predicted.
+    is_certain: bool,
+}
+
+impl Resets {
+    /// Predicts the warnings from the files. The level of a subject with a Schema is left to that Schema's verdict.
+    pub fn predict(removed: Vec<RemovedSetting>) -> Resets {
+        let effect = |setting: &RemovedSetting| Effect { warnings: setting.predicted_warnings(), ..Effect::default() };
+        Resets(removed.into_iter().map(|setting| (effect(&setting), setting)).collect())
+    }
+
+    /// Reads the registry, and lets later plans on `remote` assume the result. `is_apply` makes a failed read an error.
+    pub async fn plan(
+        removed: Vec<RemovedSetting>,
+        head: &Revision,
+        remote: &mut RegistryConnection,
+        is_apply: bool,
+    ) -> Result<Resets, RegistryFailure> {
+        let mut resets = Resets::predict(removed);
+        for (effect, setting) in &mut resets.0 {
+            match carry_out(setting, head, remote, RunSettings::DRY_RUN, is_apply).await {
+                Ok(planned) => *effect = planned,
+                Err(failure) if is_apply && setting.record.resets => return Err(failure),
+                // The prediction stands.
+                Err(_) => {}
+            }
+            Arc::make_mut(&mut remote.levels).resets.extend(effect.writes.iter().cloned());
+        }
+        Ok(resets)
+    }
+
+    pub async fn write(&self, head: &Revision, remote: &RegistryConnection) -> Result<(), RegistryFailure> {
+        for (_, setting) in self.0.iter().filter(|(effect, _)| !effect.writes.is_empty()) {
+            let is_apply = true;
+            carry_out(setting, head, remote, RunSettings::APPLY, is_apply).await?;
+        }
+        Ok(())
+    }
+
+    pub fn note_if_not_written(&self) -> Option<String> {
+        let note = "the level or mode that is no longer declared stays in force until a run passes";
+        self.0.iter().any(|(effect, _)| !effect.writes.is_empty()).then(|| note.to_owned())
+    }
+
+    /// Adds the changes and warnings to the entries. A deleted resource that causes a write gets an entry of its own.
+    pub fn report(
+        &self,
+        head: &Revision,
+        checked: &mut CheckedResources,
+        removed: &mut CheckedResources,
+        is_written: bool,
+    ) {
+        for (effect, RemovedSetting { resource, needs_global_flag, .. }) in &self.0 {
+            let is_same =
+                |(other, _): &&mut (Rc<Resource>, _)| other.kind == resource.kind && other.key == resource.key;
+            let mut deleted = removed.iter_mut().filter(|_| effect.changes.is_empty());
+            let entry = match checked.iter_mut().find(is_same).or_else(|| deleted.find(is_same)) {
+                Some((_, entry)) => entry,
+                None if effect.changes.is_empty() && effect.warnings.is_empty() => continue,
+                None => &mut checked.push_mut((resource.clone(), empty_entry(&head.sets[0].catalog, resource))).1,
+            };
+            entry.findings.retain(|finding| !(effect.is_certain && finding.code == codes::LEVEL_RETAINED));
+            for warning in &effect.warnings {
+                let hint = if *needs_global_flag { ", or run apply with --global" } else { "" };
+                entry.warn(&warning.code, warning.message.clone() + hint, resource.document.locate_field("/spec"));
+            }
+            entry.changes.extend(effect.changes.iter().cloned());
+            if !effect.changes.is_empty() && matches!(entry.action, Action::Valid | Action::Unchanged) {
+                entry.action = Action::Update;
+                entry.summary =
+                    format!("{} what is no longer declared", if is_written { "reset" } else { "would reset" });
+                if is_written {
+                    entry.applied.get_or_insert(AppliedState { written: true, version: None, id: None }).written = true;
+                }
+            }
+        }
+    }
+}
+
+async fn carry_out(
+    setting: &RemovedSetting,
+    head: &Revision,
+    remote: &RegistryConnection,
+    run: RunSettings,
+    is_apply: bool,
+) -> Result<Effect, RegistryFailure> {
+    let key = &setting.registry;
+    let declared = head
+        .inventory
+        .resources
+        .iter()
+        .filter(|resource| resource.key == *key)
+        .find_map(|resource| resource.registry());
+    let mut spec = declared.unwrap_or(&remote.session.connection.resource).spec.clone();
+    spec.reset_removed_settings = Some(setting.record.resets);
+    let mut registries = Vec::new();
+    add_registry(&mut registries, key, &spec, remote);
+    let (connection, env) = connect_only(key, &registries, &remote.secrets, &remote.levels, run).await?;
+
+    let mut effect = Effect { is_certain: true, ..Effect::default() };
+    if let RemovedFrom::Entries(entries) = &setting.scope {
+        let declared = declarations_for(&setting.resource, &head.sets[0].catalog);
+        let is_declared = |subject: &str| declared.contains_key(subject) || remote.levels.may_declare_level_of(subject);
+        let result = reset_entries(&connection, &env, entries, is_declared).await?;
+        for (subject, change) in result.resets {
+            effect.changes.push(format!("~ {subject}: {} -> {}", change.from, change.to));
+            effect.writes.push((Some(subject), only_level(change.to)));
+        }
+        effect.warnings = result.advice;
+        return result.failure.map_or(Ok(effect), Err);
+    }
+
+    let subject = setting.subject();
+    let result = reset(&connection, &env, subject.as_ref(), setting.record.clone()).await?;
+    let scope = subject.as_ref().map_or("global", Subject::as_str);
+    effect.changes = result
+        .settings
+        .iter()
+        .map(|(name, value)| format!("~ {scope}: {name} -> {}", value.as_str().unwrap_or("inherited")))
+        .collect();
+    effect
+        .writes
+        .extend((!result.settings.is_empty()).then(|| (subject.map(|subject| subject.to_string()), result.settings)));
+    // With its own record, the operator also resets a stricter level.
+    let is_left_to_operator =
+        setting.registry_resets == Some(true) && !is_apply && setting.record.removal == Removal::Edit;
+    let shown = result.retained.into_iter().filter(|retained| retained.is_warning || !is_left_to_operator);
+    effect.warnings = shown.map(|retained| retained.advice).collect();
+    Ok(effect)
+}

@@ -1,0 +1,63 @@
+//! Builds the [`Record`] of a Schema or a SubjectConfig from its status and the resources around it. No IO.
+
+use super::owner;
+use crate::api::{AppliedSettings, Level, SchemaRegistry};
+use crate::reconcile::bindings::registries::Access;
+use crate::reconcile::bindings::request::Request;
+use crate::reconcile::settings::Record;
+use crate::reconcile::{Env, Managed, key_of};
+use crate::schema::Subject;
+use crate::sync::lock;
+
+/// `applied` and `copies` are from the resource's status.
+pub fn of_resource(
+    object: &impl Managed,
+    subject: &Subject,
+    registry: &SchemaRegistry,
+    applied: Option<AppliedSettings>,
+    copies: Option<&[String]>,
+    env: &Env,
+) -> Record {
+    let request = object.request(subject);
+    let applied = applied.or_else(|| of_predecessor(request.level?, subject, registry, env)).unwrap_or_default();
+    let has_removal = (request.level.is_none() && applied.levels().next().is_some())
+        || (request.mode.is_none() && applied.mode.is_some());
+    if has_removal || object.meta().deletion_timestamp.is_some() {
+        return for_removal(object, subject, registry, applied, copies, env);
+    }
+    Record { applied, resets: registry.spec.resets_removed_settings(), ..Record::default() }
+}
+
+/// A record with everything that a reset depends on.
+pub fn for_removal(
+    object: &impl Managed,
+    subject: &Subject,
+    registry: &SchemaRegistry,
+    applied: AppliedSettings,
+    copies: Option<&[String]>,
+    env: &Env,
+) -> Record {
+    // A reset needs the same access as a declaration of its result.
+    let request = object.request(subject);
+    let namespace = key_of(object).namespace;
+    let is_granted = |request: Request| env.access(registry, &namespace, &request) == Access::Granted;
+    let mut denied_levels = Level::ALL.to_vec();
+    denied_levels.retain(|level| !is_granted(Request { level: Some(*level), ..request.clone() }));
+    Record {
+        applied,
+        resets: registry.spec.resets_removed_settings() && is_granted(Request { mode: applied.mode, ..request }),
+        denied_levels,
+        others: owner::declarations(registry, subject, env),
+        copies: copies.unwrap_or_default().to_vec(),
+        ..Record::default()
+    }
+}
+
+/// The record of a resource with the same level that was just deleted, so that a rename keeps the earlier level.
+fn of_predecessor(level: Level, subject: &Subject, registry: &SchemaRegistry, env: &Env) -> Option<AppliedSettings> {
+    let deleted = lock(&env.deleted_levels).of(subject.without_default_context()).into_iter().next()?;
+    let is_same_registry = env.registry_id_at(&deleted.registry)?.is_same(&env.registry_id(registry));
+    // A looser level may have been reset already, and then the successor records the earlier one itself.
+    let applied = AppliedSettings { level: None, pending_level: Some(level), mode: None, ..deleted.applied };
+    (is_same_registry && deleted.level == level).then_some(applied)
+}

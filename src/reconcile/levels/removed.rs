@@ -1,0 +1,141 @@
+//! Resets or reports the settings that a deleted resource or a removed entry of `spec.levels` has left behind.
+
+use std::sync::Arc;
+
+use super::listing::all_subjects;
+use super::owner;
+use super::state::RemovedEntries;
+use crate::api::{AdviceStatus, AppliedSettings, LevelEntry, Management, SchemaRegistry};
+use crate::reconcile::bindings::entries::MatchedEntry;
+use crate::reconcile::settings::record::LEVEL_RETAINED;
+use crate::reconcile::settings::task::RetainedSetting;
+use crate::reconcile::settings::tracker::LevelWrite;
+use crate::reconcile::settings::{Decision, LevelChange, Record, Removal, Task, Tracker, global};
+use crate::reconcile::{Connection, Env, Result, Session, one_line};
+use crate::registry::Priority;
+use crate::registry::admin::Scope;
+use crate::registry::settings::Settings;
+use crate::schema::Subject;
+
+/// What became of the settings of one scope that are no longer declared.
+#[derive(Default)]
+pub struct Reset {
+    /// The settings that were reset, or that a dry run would reset, with their new values.
+    pub settings: Settings,
+    pub level_change: Option<LevelChange>,
+    /// The change of the level, once it is read back.
+    pub level_write: Option<LevelWrite>,
+    pub retained: Vec<RetainedSetting>,
+}
+
+/// Carries out a record whose resource declares nothing any more. `subject` is None for the connection's global scope.
+pub async fn reset(
+    connection: &Arc<Connection>,
+    env: &Arc<Env>,
+    subject: Option<&Subject>,
+    mut record: Record,
+) -> Result<Reset> {
+    let (session, mut writer) = Session::open(env, connection.clone(), Priority::Change).await?;
+    let mut scope = global::scope_of(&connection.resource.spec);
+    let mut _guard = None;
+    if let Some(subject) = subject {
+        scope = Scope::Subject(subject);
+        _guard = Some(session.lock(subject).await);
+        let given = std::mem::take(&mut record.others.settings);
+        record.others = owner::declarations(&connection.resource, subject, env);
+        record.others.settings.extend(given);
+    }
+    let task = Task::of_removal(&session, scope, record);
+    let mut tracker = Tracker::default();
+    let assessment = task.assess(&mut tracker).await?;
+    let reset = Reset {
+        settings: assessment.changes.requested.clone(),
+        level_change: assessment.level_change,
+        level_write: None,
+        retained: assessment.retained.clone(),
+    };
+    if assessment.decision != Decision::Planned {
+        task.converge(assessment, &mut writer, &mut tracker).await?;
+    }
+    Ok(Reset { level_write: tracker.take_level_write(), ..reset })
+}
+
+/// The entries with `loosen` among `earlier` that a registry resource no longer has.
+pub fn removed_entries(earlier: &[LevelEntry], registry: &SchemaRegistry) -> Vec<LevelEntry> {
+    let is_removed = |entry: &&LevelEntry| entry.loosen == Some(true) && !registry.spec.levels.contains(entry);
+    earlier.iter().filter(is_removed).cloned().collect()
+}
+
+/// Lets the subjects of removed entries inherit again, or reports them. `is_declared` names further subjects to skip.
+pub async fn reset_entries(
+    connection: &Arc<Connection>,
+    env: &Arc<Env>,
+    entries: &[LevelEntry],
+    is_declared: impl Fn(&str) -> bool,
+) -> Result<RemovedEntries> {
+    owner::check(&connection.resource, env)?;
+    let names = all_subjects(connection).await?;
+    let global = connection.server().await?.global.clone();
+    let resets = connection.resource.spec.resets_removed_settings();
+    let mut result = RemovedEntries::default();
+    for entry in entries {
+        let mut former = connection.resource.clone();
+        former.spec.levels = vec![entry.clone()];
+        let matching = names.iter().filter(|name| MatchedEntry::find(&former, name).is_some() && !is_declared(name));
+        let applied = AppliedSettings { level: Some(entry.compatibility), ..AppliedSettings::default() };
+        let record = Record { applied, removal: Removal::Deletion, resets, ..Record::default() };
+
+        let mut keeping = Vec::new();
+        for subject in matching.filter_map(|name| Subject::parse(name).ok()) {
+            // One read rules out most subjects.
+            let in_force = connection.level(&subject, &global).await;
+            if in_force.is_ok_and(|in_force| in_force.and_then(|in_force| in_force.own) != applied.level) {
+                continue;
+            }
+            match reset(connection, env, Some(&subject), record.clone()).await {
+                Ok(reset) => {
+                    // An operator that only observes has to remember the entry.
+                    let is_planned = reset.level_change.is_some()
+                        && connection.management == Management::Observe
+                        && env.run.stores_statuses;
+                    if is_planned || reset.retained.iter().any(|retained| retained.is_warning) {
+                        keeping.push(subject.to_string());
+                    }
+                    result.resets.extend(reset.level_change.map(|change| (subject.to_string(), change)));
+                }
+                Err(failure) => {
+                    keeping.push(subject.to_string());
+                    result.failure.get_or_insert(failure);
+                }
+            }
+        }
+        if !keeping.is_empty() {
+            result.remaining.push(entry.clone());
+            result.advice.push(retained_advice(entry, &keeping, connection, env));
+        }
+    }
+    Ok(result)
+}
+
+fn retained_advice(entry: &LevelEntry, subjects: &[String], connection: &Connection, env: &Env) -> AdviceStatus {
+    let first = one_line(&subjects[0], 200);
+    let keep = match subjects.len() {
+        1 => format!("subject {first:?} keeps"),
+        count => format!("{count} subjects, such as {first:?}, keep"),
+    };
+    let remedy = if !connection.resource.spec.resets_removed_settings() && env.run.stores_statuses {
+        "set resetRemovedSettings: true, or add an entry with a stricter level"
+    } else if connection.resource.spec.resets_removed_settings()
+        && env.run.stores_statuses
+        && connection.management == Management::Observe
+    {
+        "set management: Full, which resets it"
+    } else {
+        "add an entry with the earlier level"
+    };
+    let message = format!(
+        "{keep} the level {} of an entry that was removed from spec.levels; to go back, {remedy}",
+        entry.compatibility
+    );
+    AdviceStatus { code: LEVEL_RETAINED.to_owned(), message, path: None }
+}

@@ -1,0 +1,93 @@
+//! The record of what a resource has applied, and the report on a setting that outlives its declaration.
+
+use crate::api::{AdviceStatus, AppliedSettings, Level, Mode};
+use crate::registry::settings::Settings;
+
+/// The advice code for a level that outlives its declaration.
+pub const LEVEL_RETAINED: &str = "LevelRetained";
+/// The same for a read-only mode.
+pub const MODE_RETAINED: &str = "ModeRetained";
+
+/// What a resource has applied to a scope, and what may be done if that is no longer declared.
+#[derive(Clone, Debug, Default)]
+pub struct Record {
+    pub applied: AppliedSettings,
+    pub removal: Removal,
+    /// Whether `resetRemovedSettings` applies.
+    pub resets: bool,
+    /// The levels that the access rules do not let the resource set.
+    pub denied_levels: Vec<Level>,
+    /// Whether the same apply may still bring another declaration.
+    pub is_in_grace: bool,
+    pub others: OtherDeclarations,
+    /// `status.inheritedSettings`.
+    pub copies: Vec<String>,
+}
+
+/// How a declaration goes.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Removal {
+    /// A Schema or a SubjectConfig is edited.
+    #[default]
+    Edit,
+    /// A resource or an entry of `spec.levels` is deleted.
+    Deletion,
+    /// `spec.global` is edited.
+    Global,
+}
+
+/// What other resources declare for the same scope.
+#[derive(Clone, Debug, Default)]
+pub struct OtherDeclarations {
+    /// Whether one of them writes the level.
+    pub sets_level: bool,
+    /// The level of an entry without `loosen`, which only tightens.
+    pub minimum: Option<Level>,
+    /// The settings of the subject's SubjectConfig.
+    pub settings: Settings,
+}
+
+/// A setting that stays although it is no longer declared.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Retained {
+    Level { level: Level, instead_of: Level },
+    Mode(Mode),
+}
+
+/// Whether a mode forbids config writes. IMPORT and FORWARD allow them.
+pub fn is_read_only(mode: Mode) -> bool {
+    matches!(mode, Mode::Readonly | Mode::ReadonlyOverride)
+}
+
+impl Retained {
+    /// False for a level that is only stricter than the earlier one.
+    pub fn is_warning(self) -> bool {
+        match self {
+            Retained::Level { level, instead_of } => !level.implies(instead_of),
+            Retained::Mode(_) => true,
+        }
+    }
+
+    /// `scope` names what keeps the setting.
+    pub fn advice(self, scope: &str, removal: Removal) -> AdviceStatus {
+        let (code, setting, line) = match self {
+            Retained::Level { level, instead_of } => {
+                (LEVEL_RETAINED, format!("the level {level}"), format!("compatibility: {instead_of}"))
+            }
+            Retained::Mode(mode) => (MODE_RETAINED, format!("the mode {mode}"), "mode: READWRITE".to_owned()),
+        };
+        let place = match removal {
+            Removal::Edit => "",
+            Removal::Deletion => " in a SubjectConfig",
+            Removal::Global => " in spec.global",
+        };
+        let message =
+            format!("{scope} keeps {setting}, which is no longer declared; to go back, declare {line}{place}");
+        AdviceStatus { code: code.to_owned(), message, path: None }
+    }
+}
+
+/// Whether an advice code is that of a [`Retained`] setting.
+pub fn is_about_retained(advice: &AdviceStatus) -> bool {
+    [LEVEL_RETAINED, MODE_RETAINED].contains(&advice.code.as_str())
+}

@@ -1,0 +1,151 @@
+//! Plans the next record of a resource, and what happens to a setting that it no longer declares. Pure.
+
+use super::goal::{Changes, Goal, Step};
+use super::inheritance::entry;
+use super::record::{Record, Removal, Retained, is_read_only};
+use super::{Found, only_level};
+use crate::api::{AppliedSettings, Level, Mode};
+use crate::registry::admin::{LEVEL, MODE, Section, level_of, mode_of};
+use crate::registry::settings::Settings;
+
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct RecordPlan {
+    /// The next record.
+    pub applied: AppliedSettings,
+    /// The writes that reset the removed settings.
+    pub resets: Changes,
+    /// Whether those writes make the scope follow its parent's level.
+    pub inherits: bool,
+    pub retained: Vec<Retained>,
+    /// Whether `resetRemovedSettings` would reset the removed level.
+    pub is_resettable: bool,
+}
+
+impl Record {
+    pub fn plan(&self, declared: &Settings, found: &Found) -> RecordPlan {
+        let mut plan = RecordPlan::default();
+        match level_of(declared) {
+            Some(level) => plan.applied = with_declared_level(self.applied, level, found),
+            None => self.plan_removed_level(declared, found, &mut plan),
+        }
+        plan.applied.mode = None;
+        match mode_of(declared) {
+            Some(mode) if found.has_modes && is_read_only(mode) => plan.applied.mode = Some(mode),
+            Some(_) => {}
+            None => self.plan_removed_mode(found, &mut plan),
+        }
+        plan
+    }
+
+    fn plan_removed_level(&self, declared: &Settings, found: &Found, plan: &mut RecordPlan) {
+        let Some(level) = self.level_in_registry(found) else { return };
+        if self.others.sets_level {
+            return;
+        }
+        let inherited = level_of(&found.next_parent());
+        let earlier = self.own_level_to_restore(inherited, found);
+        // BACKWARD is the usual default, in case the parent's level cannot be read.
+        let target = earlier.or(inherited).unwrap_or(Level::Backward);
+        // An entry would tighten that result.
+        let of_entry = self.others.minimum.filter(|minimum| minimum.implies(target));
+        let (own_level, target) = (of_entry.or(earlier), of_entry.unwrap_or(target));
+
+        // Only an edit asks for a looser level, and only the record shows that the level was not there before.
+        let may_loosen = self.removal == Removal::Edit && self.applied.earlier_level.is_some();
+        plan.is_resettable = (own_level.is_some() || inherited.is_some())
+            && (may_loosen || target.implies(level))
+            && !self.denied_levels.contains(&target);
+        if self.resets && plan.is_resettable {
+            let goal = match own_level {
+                Some(own_level) => Goal::Declared(only_level(own_level), None),
+                None => Goal::Reset(only_level(level), self.removable_settings(declared, found)),
+            };
+            plan.resets = goal.changes(found);
+            plan.inherits = own_level.is_none();
+        } else if self.others.minimum == Some(level) || of_entry.is_some_and(|minimum| minimum.implies(level)) {
+            // The entry declares the level from now on.
+            return;
+        } else if target != level {
+            plan.retained.push(Retained::Level { level, instead_of: target });
+        }
+        // A stricter level that stays is forgotten, so that turning resets on later loosens nothing.
+        let is_looser =
+            !level.implies(target) || self.applied.earlier_level.is_some_and(|earlier| !level.implies(earlier));
+        if plan.resets.config.is_some() || (is_looser && !(self.resets && plan.is_resettable)) {
+            plan.applied = self.applied;
+        }
+    }
+
+    /// The applied level, unless another client has changed it.
+    fn level_in_registry(&self, found: &Found) -> Option<Level> {
+        let own = level_of(found.own.as_ref()?)?;
+        // On Apicurio, a reset of NONE first sets the parent's level, and then removes it.
+        let is_half_reset = self.resets && found.hides_unset && Some(own) == level_of(&found.next_parent());
+        self.applied.levels().find(|level| *level == own || (is_half_reset && *level == Level::None))
+    }
+
+    /// The level to set, or None if the scope is to inherit.
+    fn own_level_to_restore(&self, inherited: Option<Level>, found: &Found) -> Option<Level> {
+        let earlier = self.applied.earlier_own_level();
+        match self.removal {
+            Removal::Edit => earlier.filter(|earlier| inherited.is_none_or(|inherited| earlier.implies(inherited))),
+            Removal::Deletion => earlier,
+            // Apicurio's default is NONE, which would undo nothing.
+            Removal::Global => self.applied.earlier_level.or((!found.hides_unset).then_some(Level::Backward)),
+        }
+    }
+
+    /// The settings that may go with the level: the copies, and those that equal the parent's and are not declared.
+    fn removable_settings(&self, declared: &Settings, found: &Found) -> Vec<String> {
+        let parent = found.next_parent();
+        let mut removable = self.copies.clone();
+        for (name, value) in found.own.iter().flatten() {
+            let is_declared = declared.contains_key(name) || self.others.settings.contains_key(name);
+            if name != LEVEL && !is_declared && parent.get(name) == Some(value) {
+                removable.push(entry(name, value));
+            }
+        }
+        removable
+    }
+
+    fn plan_removed_mode(&self, found: &Found, plan: &mut RecordPlan) {
+        let Some(mode) = self.applied.mode else { return };
+        if found.own_mode != Some(mode) || self.others.settings.contains_key(MODE) {
+            return;
+        }
+        plan.applied.mode = Some(mode);
+        if !self.resets || self.removal == Removal::Deletion {
+            plan.retained.push(Retained::Mode(mode));
+            return;
+        }
+        let writable = Settings::from([(MODE.to_owned(), Mode::Readwrite.to_string().into())]);
+        plan.resets.requested.extend(writable.clone());
+        plan.resets.mode = Some(match self.removal {
+            Removal::Global => Step::Set(Section::Mode, writable),
+            _ => Step::Remove(Section::Mode),
+        });
+    }
+}
+
+/// The record while a resource declares `level`.
+fn with_declared_level(mut applied: AppliedSettings, level: Level, found: &Found) -> AppliedSettings {
+    let own = found.own.as_ref().and_then(level_of);
+    if own == Some(level) || (own.is_some() && own == applied.pending_level) {
+        applied.level = own;
+    }
+    applied.pending_level = None;
+    // Undoing another client's change needs no new record.
+    if applied.level == Some(level) {
+        return applied;
+    }
+    applied.pending_level = Some(level);
+    if applied.level.is_none() || applied.earlier_level.is_none() {
+        applied.earlier_level = found.level().map(|in_force| in_force.level);
+        applied.was_inherited = applied.earlier_level.map(|_| own.is_none());
+    }
+    applied
+}
+
+#[cfg(test)]
+#[path = "record_plan_tests.rs"]
+mod tests;

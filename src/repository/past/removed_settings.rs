@@ -1,0 +1,349 @@
+//! Finds the levels and read-only modes that an earlier revision declared, and the working tree does not. No IO.
+
+use std::collections::BTreeMap;
+use std::rc::Rc;
+
+use super::levels::{declared_in, retained_remedy};
+use super::revision::Revision;
+use crate::api::{AdviceStatus, AppliedSettings, ConfigDeletionPolicy, DeletionPolicy, Level, LevelEntry, Mode};
+use crate::matching::has_word;
+use crate::reconcile::levels::removed::removed_entries;
+use crate::reconcile::settings::record::{LEVEL_RETAINED, Retained, is_read_only};
+use crate::reconcile::settings::{Record, Removal, declared};
+use crate::reconcile::{ObjectKey, is_paused};
+use crate::repository::inventory::FileState;
+use crate::repository::project::FILE_NAME;
+use crate::repository::resources::resource::{Object, Resource, Role};
+use crate::schema::Subject;
+
+pub struct RemovedSetting {
+    pub scope: RemovedFrom,
+    /// The resource on which it is reported: one of the working tree, or else the deleted one.
+    pub resource: Rc<Resource>,
+    pub registry: ObjectKey,
+    pub record: Record,
+    /// Whether the registry resource asks for resets. None if the input does not have it.
+    pub registry_resets: Option<bool>,
+    /// Whether only `--global` is missing for a reset.
+    pub needs_global_flag: bool,
+    /// Whether `resetRemovedSettings` covers this kind of removal.
+    is_resettable: bool,
+    /// Whether the operator deals with it anyway, as by a deletion policy.
+    is_handled_by_operator: bool,
+    /// Whether the working tree has a Schema of the subject.
+    has_schema: bool,
+    /// The level that the files suggest instead.
+    inherited: Level,
+}
+
+#[derive(Clone, PartialEq)]
+pub enum RemovedFrom {
+    Subject(String),
+    Global,
+    /// These entries of `spec.levels` had `loosen`.
+    Entries(Vec<LevelEntry>),
+}
+
+impl RemovedSetting {
+    pub fn subject(&self) -> Option<Subject> {
+        if let RemovedFrom::Subject(name) = &self.scope { Subject::parse(name).ok() } else { None }
+    }
+
+    /// The setting as the operator would treat it, which reads no registrar.yaml and carries out deletion policies.
+    pub fn for_operator(mut self) -> Option<RemovedSetting> {
+        self.record.resets &= self.registry_resets != Some(false);
+        (!self.is_handled_by_operator).then_some(self)
+    }
+
+    /// Leaves the global scope and the entries alone, as `apply` does without `--global`.
+    pub fn withhold_global(&mut self) {
+        self.needs_global_flag = self.record.resets && self.subject().is_none();
+        self.record.resets &= !self.needs_global_flag;
+    }
+
+    fn only_none(mut self) -> Option<RemovedSetting> {
+        self.record.applied.mode = None;
+        let has_none = match &mut self.scope {
+            RemovedFrom::Entries(entries) => {
+                entries.retain(|entry| entry.compatibility == Level::None);
+                !entries.is_empty()
+            }
+            _ => self.record.applied.level == Some(Level::None),
+        };
+        (has_none && self.is_resettable).then_some(self)
+    }
+
+    /// The warnings as far as the files show them. A Schema's verdict has the one about its subject's level.
+    pub fn predicted_warnings(&self) -> Vec<AdviceStatus> {
+        let Record { applied, removal, resets, .. } = self.record;
+        let (scope, levels) = match &self.scope {
+            RemovedFrom::Subject(name) if self.has_schema => (format!("subject {name:?}"), Vec::new()),
+            RemovedFrom::Subject(name) => (format!("subject {name:?}"), Vec::from_iter(applied.level)),
+            RemovedFrom::Global => ("the global scope".to_owned(), Vec::from_iter(applied.level)),
+            RemovedFrom::Entries(entries) => {
+                let uncovered = entries.iter().filter(|entry| !self.has_successor(entry));
+                ("each subject of a removed entry".to_owned(), uncovered.map(|entry| entry.compatibility).collect())
+            }
+        };
+        let mut warnings = Vec::new();
+        // Without the registry, another direction may be what the subject always had.
+        let is_looser = |level: &Level| *level != self.inherited && self.inherited.implies(*level);
+        for level in levels.into_iter().filter(|level| !resets && is_looser(level)) {
+            let remedy = retained_remedy(self.is_resettable, self.registry_resets.is_some());
+            let message = format!("{scope} keeps the level {level}, which is no longer declared; {remedy}");
+            warnings.push(AdviceStatus { code: LEVEL_RETAINED.to_owned(), message, path: None });
+        }
+        if !resets || removal == Removal::Deletion {
+            warnings.extend(applied.mode.map(|mode| Retained::Mode(mode).advice(&scope, removal)));
+        }
+        warnings
+    }
+
+    /// Whether current entries set the level of all patterns of a removed one.
+    fn has_successor(&self, removed: &LevelEntry) -> bool {
+        let current = self.resource.registry().map(|registry| &registry.spec.levels[..]).unwrap_or_default();
+        let may_replace =
+            |entry: &&LevelEntry| entry.loosen == Some(true) || entry.compatibility.implies(removed.compatibility);
+        let patterns: Vec<_> = current.iter().filter(may_replace).flat_map(|entry| &entry.subjects).collect();
+        removed.subjects.iter().all(|pattern| patterns.contains(&pattern))
+    }
+}
+
+/// What one resource declares for a subject, or for the global scope.
+struct Declaration {
+    resource: Rc<Resource>,
+    level: Option<Level>,
+    mode: Option<Mode>,
+}
+
+impl Declaration {
+    fn may_have_level(&self) -> bool {
+        self.level.is_some() || self.resource.source.has_unknown_level
+    }
+}
+
+/// By subject, SubjectConfigs first. None stands for the global scope.
+type Declarations = BTreeMap<Option<String>, Vec<Declaration>>;
+
+fn declarations(revision: &Revision) -> Declarations {
+    let mut all = BTreeMap::<_, Vec<_>>::new();
+    for set in &revision.sets {
+        for resource in set.own.iter().filter(|resource| !matches!(resource.source.role, Role::Incidental)) {
+            let (subject, level, mode) = match &resource.object {
+                Object::Registry(registry) => {
+                    let global = registry.spec.global.clone().unwrap_or_default();
+                    (None, global.compatibility, global.mode)
+                }
+                Object::Schema(_) | Object::Config(_) => {
+                    let Some(Ok(subject)) = set.catalog.subject_of(resource) else { continue };
+                    (Some(subject), resource.level(), resource.config().and_then(|config| config.spec.mode))
+                }
+                _ => continue,
+            };
+            all.entry(subject).or_default().push(Declaration { resource: resource.clone(), level, mode });
+        }
+    }
+    let with_global_level = revision.schemas.iter().find_map(|placed| {
+        let project = revision.inventory.project_of(&placed.resource);
+        Some((project, project.global_compatibility?, placed.resource.registry_key()?))
+    });
+    if let Some((project, level, key)) = with_global_level {
+        let resource = Resource::placeholder_registry(&key, project);
+        all.entry(None).or_default().push(Declaration { resource, level: Some(level), mode: None });
+    }
+    all.values_mut().for_each(|of_scope| of_scope.sort_by_key(|declaration| declaration.resource.kind == "Schema"));
+    all
+}
+
+/// `earlier` has the revisions whose settings the registry may have. A declaration may only have moved.
+///
+/// The removals from `older` revisions should have been dealt with. But a run may have missed one, so their NONE counts.
+pub fn removed_settings(
+    earlier: &[&Revision],
+    older: &[Revision],
+    head: &Revision,
+    is_declared_elsewhere: &dyn Fn(&str) -> bool,
+) -> Vec<RemovedSetting> {
+    if earlier.is_empty() && older.is_empty() {
+        return Vec::new();
+    }
+    let current = declarations(head);
+    let of_revision = |old: &Revision| removed_from_revision(old, head, &current);
+    let mut found: Vec<_> = earlier.iter().flat_map(|old| of_revision(old)).collect();
+    found.extend(older.iter().flat_map(of_revision).filter_map(RemovedSetting::only_none));
+    found.retain(|setting| !matches!(&setting.scope, RemovedFrom::Subject(name) if is_declared_elsewhere(name)));
+
+    let mut removed: Vec<RemovedSetting> = Vec::new();
+    for setting in found {
+        let is_same = |known: &RemovedSetting| {
+            let (one, other) = (known.record.applied, setting.record.applied);
+            (&known.scope, &known.registry, one.level) == (&setting.scope, &setting.registry, other.level)
+                && (one.mode == other.mode || other.mode.is_none())
+        };
+        if !removed.iter().any(is_same) {
+            removed.push(setting);
+        }
+    }
+    removed
+}
+
+fn removed_from_revision(old: &Revision, head: &Revision, current: &Declarations) -> Vec<RemovedSetting> {
+    let mut found = Vec::new();
+    for (subject, before) in declarations(old) {
+        let now: Vec<_> = current.get(&subject).into_iter().flatten().collect();
+        match subject {
+            Some(subject) => found.extend(removed_from_scope(Some(&subject), &before, &now, head)),
+            None => found.extend(before.iter().filter_map(|old| removed_from_global(old, &before, &now, head))),
+        }
+    }
+    found.extend(removed_from_entries(old, head));
+    let new_global = declared_in(head, None).unwrap_or(Level::Backward);
+    if let Some(old_global) = declared_in(old, None).filter(|old_global| !old_global.implies(new_global)) {
+        found.extend(copies_of(old_global, head, current));
+    }
+    found
+}
+
+/// On Confluent, a SubjectConfig without a level has copied the global one. Only the operator keeps a record of that.
+fn copies_of(level: Level, head: &Revision, current: &Declarations) -> Vec<RemovedSetting> {
+    let mut copies = Vec::new();
+    for (subject, now) in current.iter().filter(|(_, now)| !now.iter().any(Declaration::may_have_level)) {
+        let Some((subject, Declaration { resource, .. })) = subject.clone().zip(now.first()) else { continue };
+        let Some(config) = resource.config().filter(|config| !is_paused(*config)) else { continue };
+        let mut setting = setting_of(RemovedFrom::Subject(subject), resource, head);
+        setting.record.applied.level = Some(level);
+        setting.record.others.settings = declared(&config.spec);
+        setting.is_handled_by_operator = true;
+        copies.push(setting);
+    }
+    copies
+}
+
+/// Keeps the job of an old commit from lifting a read-only mode that a `later` revision declares again.
+pub fn keep_later_modes(removed: &mut [RemovedSetting], later: &Revision) {
+    let declared = declarations(later);
+    for setting in removed {
+        let subject = setting.subject().map(|subject| subject.to_string());
+        if declared.get(&subject).into_iter().flatten().any(|declaration| declaration.mode.is_some_and(is_read_only)) {
+            setting.record.applied.mode = None;
+        }
+    }
+}
+
+/// A resource that stood beside `old` before, and has other URLs, is for another registry.
+fn removed_from_global(
+    old: &Declaration,
+    before: &[Declaration],
+    now: &[&Declaration],
+    head: &Revision,
+) -> Option<RemovedSetting> {
+    let urls = |declaration: &Declaration| declaration.resource.registry().map(|registry| registry.spec.urls.clone());
+    let is_for_other_registry = |new: &Declaration| {
+        new.resource.key != old.resource.key
+            && urls(new) != urls(old)
+            && before.iter().any(|other| other.resource.key == new.resource.key)
+    };
+    let now: Vec<_> = now.iter().copied().filter(|new| !is_for_other_registry(new)).collect();
+    removed_from_scope(None, std::slice::from_ref(old), &now, head)
+}
+
+/// Whether the working tree may still declare a level that `old` had, in a place that `declarations` does not see.
+fn may_still_declare(head: &Revision, old: &Resource, subject: Option<&str>) -> bool {
+    let inventory = &head.inventory;
+    let is_unreadable = matches!(
+        inventory.state_of_file(&old.source.path),
+        Some(FileState::AlreadyFailed(_) | FileState::Invalid { .. } | FileState::Incomplete(_) | FileState::Rendered)
+    );
+    // An invalid resource has no subject.
+    let may_concern = |invalid: &Resource| match subject {
+        Some(subject) => invalid.key == old.key || has_word(&invalid.document.value.to_string(), subject),
+        None => invalid.kind.ends_with("SchemaRegistry"),
+    };
+    let mut invalid = inventory.resources.iter().filter(|resource| matches!(resource.object, Object::Invalid(_)));
+    let is_in_project = subject.is_none()
+        && old.source.path.ends_with(FILE_NAME)
+        && inventory.projects.all().iter().any(|project| project.global_compatibility.is_some());
+    is_unreadable || is_in_project || invalid.any(|resource| may_concern(resource))
+}
+
+fn removed_from_scope(
+    subject: Option<&str>,
+    before: &[Declaration],
+    now: &[&Declaration],
+    head: &Revision,
+) -> Option<RemovedSetting> {
+    let has_level = now.iter().any(|new| new.may_have_level());
+    let mut before = before.iter().filter(|declaration| declaration.resource.is_reported());
+    let with_level = before.clone().find(|old| old.level.is_some() && !has_level);
+    let with_mode = before.find(|old| old.mode.is_some_and(is_read_only) && now.iter().all(|new| new.mode.is_none()));
+    let old = &with_level.or(with_mode)?.resource;
+    let is_paused_now = |new: &&Declaration| {
+        new.resource.schema().is_some_and(is_paused) || new.resource.config().is_some_and(is_paused)
+    };
+    if may_still_declare(head, old, subject) || now.iter().any(is_paused_now) {
+        return None;
+    }
+
+    let edited = now.iter().find(|new| new.resource.kind == old.kind);
+    let removal = match (subject, edited) {
+        (None, _) => Removal::Global,
+        (Some(_), Some(_)) => Removal::Edit,
+        (Some(_), None) => Removal::Deletion,
+    };
+    let of_schema = now.iter().find(|new| new.resource.kind == "Schema" && with_level.is_some());
+    let resource =
+        of_schema.or(edited).or(now.first()).filter(|new| new.resource.is_reported()).map_or(old, |new| &new.resource);
+    let scope = subject.map_or(RemovedFrom::Global, |subject| RemovedFrom::Subject(subject.to_owned()));
+    let mut setting = setting_of(scope, resource, head);
+
+    // Deleting a Schema, a registry resource or a SubjectConfig with a policy resets nothing.
+    let config_policy = old.config().map(|config| config.spec.deletion_policy);
+    setting.is_resettable = edited.is_some() || config_policy == Some(None) || old.source.path.ends_with(FILE_NAME);
+    let deletes_subject = old
+        .schema()
+        .is_some_and(|schema| schema.spec.deletion_policy.is_some_and(|policy| policy != DeletionPolicy::Retain));
+    setting.is_handled_by_operator =
+        edited.is_none() && (deletes_subject || config_policy == Some(Some(ConfigDeletionPolicy::Reset)));
+    let applied = AppliedSettings {
+        level: with_level.and_then(|old| old.level),
+        mode: with_mode.and_then(|old| old.mode),
+        ..AppliedSettings::default()
+    };
+    setting.record =
+        Record { applied, removal, resets: setting.is_resettable && setting.record.resets, ..Record::default() };
+    for config in now.iter().filter_map(|new| new.resource.config()) {
+        setting.record.others.settings.extend(declared(&config.spec));
+    }
+    Some(setting)
+}
+
+fn removed_from_entries<'a>(old: &'a Revision, head: &'a Revision) -> impl Iterator<Item = RemovedSetting> + 'a {
+    head.inventory.resources.iter().filter(|resource| resource.is_reported()).filter_map(|resource| {
+        let registry = resource.registry().filter(|_| !resource.source.has_unknown_level)?;
+        let before = old.inventory.resources.iter().find(|old| old.kind == resource.kind && old.key == resource.key)?;
+        let entries = removed_entries(&before.registry()?.spec.levels, registry);
+        (!entries.is_empty()).then(|| setting_of(RemovedFrom::Entries(entries), resource, head))
+    })
+}
+
+fn setting_of(scope: RemovedFrom, resource: &Rc<Resource>, head: &Revision) -> RemovedSetting {
+    let registry = resource.registry_key().unwrap_or_else(|| resource.key.clone());
+    let mut registries =
+        head.inventory.resources.iter().filter(|other| other.key == registry).filter_map(|other| other.registry());
+    let registry_resets = registries.next().map(|registry| registry.spec.resets_removed_settings());
+    let resets = registry_resets == Some(true) || head.inventory.project_of(resource).reset_removed_settings;
+    let has_schema = matches!(&scope, RemovedFrom::Subject(name) if head.schemas_of_subject(name).next().is_some());
+    let global = declared_in(head, None).filter(|_| scope != RemovedFrom::Global);
+    RemovedSetting {
+        has_schema,
+        scope,
+        resource: resource.clone(),
+        registry,
+        record: Record { resets, ..Record::default() },
+        registry_resets,
+        needs_global_flag: false,
+        is_resettable: true,
+        is_handled_by_operator: false,
+        inherited: global.unwrap_or(Level::Backward),
+    }
+}
