@@ -13,6 +13,7 @@ mod idle;
 mod interrupted_restores;
 mod interrupted_writes;
 mod layouts;
+mod level_histories;
 mod many_subjects;
 mod new_policy;
 mod ordinary_histories;

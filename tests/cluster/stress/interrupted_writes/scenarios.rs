@@ -24,8 +24,17 @@ impl Scenario {
 /// The scenarios that `INTERRUPT_ONLY` selects, by default all.
 pub fn selected() -> Vec<Scenario> {
     let only = std::env::var("INTERRUPT_ONLY").unwrap_or_default();
-    let mut all =
-        [overrides(), resets(), inherited_settings(), read_only(), global_settings(), levels(), deletions()].concat();
+    let mut all = [
+        overrides(),
+        resets(),
+        removed_settings(),
+        inherited_settings(),
+        read_only(),
+        global_settings(),
+        levels(),
+        deletions(),
+    ]
+    .concat();
     all.retain(|scenario| only.split(',').any(|part| scenario.name.contains(part)));
     assert!(!all.is_empty(), "INTERRUPT_ONLY={only} selects no scenario");
     all
@@ -93,6 +102,45 @@ fn resets() -> Vec<Scenario> {
             &[PutGlobalMode("READONLY"), config(json!({"compatibility": "NONE", "mode": "READWRITE"}))],
             Value::Null,
         ),
+    ]
+}
+
+/// `resetRemovedSettings`: the earlier level is recorded before it is replaced, and returns once the declaration goes.
+fn removed_settings() -> Vec<Scenario> {
+    let none = || json!({"compatibility": "NONE"});
+    let full = || PutSubjectConfig(json!({"compatibility": "FULL"}));
+    let scenario = |name, kind, steps: &[Step], change, result| Scenario {
+        name,
+        kind,
+        setup: [&[ResetRemovedSettings, Schema(json!({}))], steps].concat(),
+        change,
+        results: vec![result],
+    };
+    let restored = |resource: Value| json!({"ownConfig": {"compatibilityLevel": "FULL"}, "resource": resource});
+    let inherits = || json!({"ownConfig": null, "ownMode": null, "resource": {"ready": true}});
+    let frozen = Config(json!({"compatibility": "NONE", "mode": "READONLY"}));
+    vec![
+        scenario("removed-from-schema", "Schema", &[full(), Schema(none())], Schema(json!({})), restored(ready())),
+        scenario("removed-level-and-mode", "SubjectConfig", &[frozen], Config(json!({"normalize": true})), {
+            json!({"effectiveConfig": {"compatibilityLevel": "BACKWARD", "normalize": true}, "ownMode": null})
+        }),
+        scenario(
+            "removed-config",
+            "SubjectConfig",
+            &[full(), Config(none())],
+            Delete("SubjectConfig"),
+            restored(Value::Null),
+        ),
+        scenario(
+            "removed-entry",
+            "Schema",
+            &[Levels { level: "NONE", loosen: true }],
+            RemoveField("levels"),
+            inherits(),
+        ),
+        scenario("removed-global", "SchemaRegistry", &[Global(none())], RemoveField("global"), {
+            json!({"globalConfig": {"compatibilityLevel": "BACKWARD"}, "resource": {"ready": true, "level": "BACKWARD"}})
+        }),
     ]
 }
 

@@ -22,6 +22,10 @@ pub enum Step {
     Global(Value),
     /// Sets `spec.levels` to one entry for the subject.
     Levels { level: &'static str, loosen: bool },
+    /// Sets `spec.resetRemovedSettings` of the SchemaRegistry.
+    ResetRemovedSettings,
+    /// Removes this field from the SchemaRegistry's spec.
+    RemoveField(&'static str),
     /// Applies an incompatible version, which is rejected.
     Incompatible,
     /// Adds the override that the rejection offers.
@@ -54,6 +58,10 @@ impl Step {
                 let entry = json!({"subjects": [stage.subject("*")], "compatibility": level, "loosen": loosen});
                 stage.patch("SchemaRegistry", "default", json!({"spec": {"levels": [entry]}})).await;
             }
+            Step::ResetRemovedSettings => {
+                stage.patch("SchemaRegistry", "default", json!({"spec": {"resetRemovedSettings": true}})).await;
+            }
+            Step::RemoveField(field) => stage.patch("SchemaRegistry", "default", json!({"spec": {field: null}})).await,
             Step::Incompatible => stage.apply(&stage.schema(NAME, WITH_CURRENCY)).await,
             Step::Override => stage.apply_schema(NAME, WITH_CURRENCY, offered(stage).await).await,
             Step::Delete(kind) => {
@@ -71,7 +79,9 @@ impl Step {
         match self {
             Step::Schema(_) => drop(stage.until("Schema", NAME, "Ready", TIMEOUT, is_ready).await),
             Step::Config(_) => drop(stage.until("SubjectConfig", NAME, "Ready", TIMEOUT, is_ready).await),
-            Step::Global(_) => drop(stage.until("SchemaRegistry", "default", "Ready", TIMEOUT, is_ready).await),
+            Step::Global(_) | Step::ResetRemovedSettings => {
+                drop(stage.until("SchemaRegistry", "default", "Ready", TIMEOUT, is_ready).await)
+            }
             Step::Levels { .. } => {
                 stage.until("SchemaRegistry", "default", "applied", TIMEOUT, |it| it.is("LevelsApplied")).await;
             }
