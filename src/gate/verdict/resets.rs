@@ -83,14 +83,12 @@ impl Resets {
         is_written: bool,
     ) {
         for (effect, RemovedSetting { resource, needs_global_flag, .. }) in &self.0 {
-            let is_same =
-                |(other, _): &&mut (Rc<Resource>, _)| other.kind == resource.kind && other.key == resource.key;
-            let mut deleted = removed.iter_mut().filter(|_| effect.changes.is_empty());
-            let entry = match checked.iter_mut().find(is_same).or_else(|| deleted.find(is_same)) {
-                Some((_, entry)) => entry,
-                None if effect.changes.is_empty() && effect.warnings.is_empty() => continue,
-                None => &mut checked.push_mut((resource.clone(), empty_entry(&head.sets[0].catalog, resource))).1,
-            };
+            let is_same = |(other, _): &(Rc<Resource>, _)| other.kind == resource.kind && other.key == resource.key;
+            let is_listed = checked.iter().any(is_same) || (effect.changes.is_empty() && removed.iter().any(is_same));
+            if !(is_listed || effect.changes.is_empty() && effect.warnings.is_empty()) {
+                checked.push((resource.clone(), empty_entry(&head.sets[0].catalog, resource)));
+            }
+            let Some((_, entry)) = checked.iter_mut().chain(&mut *removed).find(|pair| is_same(pair)) else { continue };
             entry.findings.retain(|finding| !(effect.is_certain && finding.code == codes::LEVEL_RETAINED));
             for warning in &effect.warnings {
                 let hint = if *needs_global_flag { ", or run apply with --global" } else { "" };

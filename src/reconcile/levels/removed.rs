@@ -75,7 +75,7 @@ pub async fn reset_entries(
 ) -> Result<RemovedEntries> {
     owner::check(&connection.resource, env)?;
     let names = all_subjects(connection).await?;
-    let global = connection.server().await?.global.clone();
+    let global = connection.server().await?.global;
     let resets = connection.resource.spec.resets_removed_settings();
     let mut result = RemovedEntries::default();
     for entry in entries {
