@@ -85,6 +85,11 @@ impl Level {
         other == Level::None || other == self || implied.contains(&other)
     }
 
+    /// Whether it accepts every change that `other` accepts, and more.
+    pub(crate) fn is_weaker_than(self, other: Level) -> bool {
+        self != other && other.implies(self)
+    }
+
     fn spelling(self) -> &'static str {
         match self {
             Level::None => "NONE",

@@ -95,8 +95,9 @@ async fn reset_removed_entries(connection: &Arc<Connection>, context: &Context) 
             RemovedEntries { remaining: entries, advice: vec![advice], ..RemovedEntries::default() }
         }
     };
+    let changed: Vec<_> = result.resets.iter().filter(|(_, change)| change.from != change.to).cloned().collect();
     if connection.management == Management::Full
-        && let Some(subjects) = list_changes(&result.resets)
+        && let Some(subjects) = list_changes(&changed)
     {
         context.enqueue_claimants(result.resets.iter().map(|(subject, _)| subject.clone()));
         let note = format!("an entry was removed from spec.levels; reset the level of {subjects}");

@@ -70,9 +70,16 @@ fn follow_up(context: &Context, object: &impl Managed, last: LastStatus<'_>, may
     env.with_registry(&registry, |registry| {
         let Some(connection) = env.connections.existing(registry) else { return };
         let global = connection.cached_server().and_then(|server| server.global.level);
-        let is_as_strict = |earlier: Level| applied.levels().all(|level| level.implies(earlier));
+        // A level of another direction is only worth a look if a reset may follow.
+        let is_looser = |level: Level, earlier: Level| {
+            if may_reset { !level.implies(earlier) } else { level.is_weaker_than(earlier) }
+        };
+        let needs_look = |level: Level| {
+            level == Level::None
+                || applied.earlier_level.into_iter().chain(global).any(|earlier| is_looser(level, earlier))
+        };
         // Most levels are no looser than before, and need no request.
-        if applied.mode.is_none() && applied.earlier_level.into_iter().chain(global).all(is_as_strict) {
+        if applied.mode.is_none() && !applied.levels().any(needs_look) {
             return;
         }
         let record = records::for_removal(object, &subject, registry, applied, last.copies, env);

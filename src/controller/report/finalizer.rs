@@ -152,7 +152,7 @@ async fn clean_up_within<K: Finalized>(
 }
 
 /// Logs and publishes how the cleanup ended.
-async fn report_finished<K: Finalized>(object: &K, mut event: Transition, context: &Context) {
+pub async fn report_finished<K: Finalized>(object: &K, mut event: Transition, context: &Context) {
     tracing::info!("{}", event.note);
     let key = key_of(object);
     let mut target = object.object_ref(&());

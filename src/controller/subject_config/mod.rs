@@ -69,10 +69,12 @@ async fn report_loosening_by_deletion(config: &SubjectConfig, context: &Context,
     let write = LevelWrite { cause: WriteCause::Reset { earlier: None }, ..write };
     let registry = key_of(config).registry(&config.spec.registry_ref);
     let is_new_subject = false;
-    if let Some(event) = level_events::of_write(write, &format!("subject {subject:?}"), is_new_subject)
-        && let Some(target) = context.env.with_registry(&registry, event_target)
-    {
-        context.events.publish(&event, &target).await;
+    let Some(event) = level_events::of_write(write, &format!("subject {subject:?}"), is_new_subject) else { return };
+    match context.env.with_registry(&registry, event_target) {
+        Some(target) if !context.env.is_terminating(&registry.namespace) => {
+            context.events.publish(&event, &target).await
+        }
+        _ => finalizer::report_finished(config, event, context).await,
     }
 }
 

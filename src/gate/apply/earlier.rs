@@ -20,6 +20,7 @@ use crate::reconcile::other_levels::RepositoryLevels;
 use crate::repository::error::CommandError;
 use crate::repository::formats::source::is_standard_input;
 use crate::repository::past::ancestry::Ancestry;
+use crate::repository::past::levels::assumed_global;
 use crate::repository::past::lineage::{HistoryDepth, Version};
 use crate::repository::past::removed_settings::{RemovedSetting, keep_later_modes, removed_settings};
 use crate::repository::past::revision::{PlacedSchema, Revision, RevisionPair};
@@ -202,7 +203,8 @@ impl<'a> Earlier<'a> {
         if let (HistorySource::Git(against_git), Some(ancestry)) = (&self.source, self.git_history()) {
             let commit = self.applied_commit(ancestry, against_git.as_deref())?;
             around = ancestry.revisions_around(commit.as_deref().zip(applied), head)?;
-            older = ancestry.revisions_with_none(commit.as_ref().unwrap_or(&ancestry.head))?;
+            let newest = commit.as_ref().unwrap_or(&ancestry.head);
+            older = ancestry.revisions_with_weaker_levels(newest, assumed_global(head))?;
         }
         let earlier: Vec<_> = around.iter().chain(applied).collect();
         let mut removed = removed_settings(&earlier, &older, head, &|subject| others.may_declare_level_of(subject));

@@ -209,7 +209,8 @@ fn warn_of_loosening_entries(resource: &Resource, in_base: &Resource, entry: &mu
 pub fn add_setting_warnings(resource: &Resource, in_base: &Resource, entry: &mut Entry) {
     warn_of_loosening_entries(resource, in_base, entry);
     let Some((new, field)) = declared_level(resource) else { return };
-    let Some((old, _)) = declared_level(in_base) else { return };
+    let assumed = (new == Level::None && resource.registry().is_some()).then_some(Level::Backward);
+    let Some(old) = declared_level(in_base).map(|(level, _)| level).or(assumed) else { return };
     if !new.implies(old) {
         let message = format!("the level changes from {old} to {new}, so changes that {old} rejects can be registered");
         entry.warn(codes::LEVEL_LOOSENED, message, resource.document.locate_field(field));

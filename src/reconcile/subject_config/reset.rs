@@ -6,7 +6,9 @@ use tokio::time::Instant;
 
 use super::observe::record_of;
 use super::state::ConfigState;
-use crate::api::{AppliedSettings, Management, Reason, SchemaRegistry, SubjectConfig, condition, find_condition};
+use crate::api::{
+    AppliedSettings, Level, Management, Reason, SchemaRegistry, SubjectConfig, condition, find_condition,
+};
 use crate::reconcile::common::deletion::{Obstacle, open_as_owner};
 use crate::reconcile::settings::{Goal, Record, Removal, Step, Task, declared};
 use crate::reconcile::{Env, ObjectState, Timings, key_of};
@@ -59,8 +61,10 @@ pub fn has_level_to_restore(config: &SubjectConfig, applied: Option<AppliedSetti
     let would_tighten = |registry: &SchemaRegistry| {
         let global = registry.status.as_ref().and_then(|status| status.compatibility);
         let Some(earlier) = applied.earlier_own_level().or(global).or(applied.earlier_level) else { return false };
+        let is_inherited = applied.earlier_own_level().is_none();
         let resets = registry.spec.resets_removed_settings() && registry.spec.management == Management::Full;
-        resets && applied.levels().any(|level| level != earlier && earlier.implies(level))
+        // A subject's own NONE would outlast a temporary NONE that it inherits.
+        resets && applied.levels().any(|level| level.is_weaker_than(earlier) || (level == Level::None && is_inherited))
     };
     let registry = key_of(config).registry(&config.spec.registry_ref);
     // A namespace's resources are deleted in any order.

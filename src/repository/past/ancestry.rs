@@ -9,6 +9,7 @@ use std::path::{Path, PathBuf};
 use super::lineage::{HistoryDepth, HistorySearch, Version, follow_git_history};
 use super::loader::Loader;
 use super::revision::{PlacedSchema, Revision, RevisionPair};
+use crate::api::Level;
 use crate::repository::error::CommandError;
 use crate::repository::scope::Scope;
 use crate::repository::tree::Tree;
@@ -21,8 +22,8 @@ const MAX_MERGES: usize = 10;
 /// How many commits on each side of the last applied one are searched for settings.
 const MAX_COMMITS_AROUND: usize = 10;
 
-/// How many commits before the last applied one are searched for the level NONE.
-const MAX_COMMITS_FOR_NONE: usize = 100;
+/// How many commits before the last applied one are searched for a weaker level.
+const MAX_OLDER_COMMITS: usize = 100;
 
 /// The usual names of the default branch. Only later commits on these mean that HEAD is outdated.
 const DEFAULT_BRANCHES: [&str; 5] = [
@@ -150,14 +151,19 @@ impl Ancestry {
         Ok(revisions)
     }
 
-    /// The recent revisions up to `applied` that have added or removed the level NONE.
-    pub fn revisions_with_none(&self, applied: &str) -> Result<Vec<Revision>, CommandError> {
-        let depth = format!("--max-count={MAX_COMMITS_FOR_NONE}");
+    /// The recent revisions up to `applied` that have added or removed a level which is weaker than the `inherited` one.
+    pub fn revisions_with_weaker_levels(&self, applied: &str, inherited: Level) -> Result<Vec<Revision>, CommandError> {
+        let depth = format!("--max-count={MAX_OLDER_COMMITS}");
         let recent = git::run(&self.top, &["rev-list", "--first-parent", &depth, applied])?;
-        let mut arguments =
-            vec!["log", "--no-walk=unsorted", "--first-parent", "--format=%H", "--no-patch", "-Gompatibility.*NONE"];
-        arguments.extend(recent.lines().chain(["--", "*.yaml", "*.yml"]));
-        git::run(&self.top, &arguments)?.lines().take(MAX_COMMITS_AROUND).map(|hash| self.revision(hash)).collect()
+        let mut hashes = BTreeSet::new();
+        for level in Level::ALL.into_iter().filter(|level| *level == Level::None || level.is_weaker_than(inherited)) {
+            let pattern = format!("-Gompatibility.*{level}([^_]|$)");
+            let mut arguments =
+                vec!["log", "--no-walk=unsorted", "--first-parent", "--format=%H", "--no-patch", &pattern];
+            arguments.extend(recent.lines().chain(["--", "*.yaml", "*.yml"]));
+            hashes.extend(git::run(&self.top, &arguments)?.lines().take(MAX_COMMITS_AROUND).map(str::to_owned));
+        }
+        hashes.iter().map(|hash| self.revision(hash)).collect()
     }
 
     /// The Schemas whose subject a commit is known not to declare, at any path.

@@ -108,6 +108,11 @@ pub fn declared_in(revision: &Revision, subject: Option<&str>) -> Option<Level> 
     with_schema.or_else(|| configs.find_map(|config| config.level())).or_else(of_entries)
 }
 
+/// The global level that a revision declares, or else the usual default.
+pub fn assumed_global(revision: &Revision) -> Level {
+    declared_in(revision, None).unwrap_or(Level::Backward)
+}
+
 /// The resource that makes a Schema's subject read-only, and its mode.
 pub fn read_only_mode(placed: &PlacedSchema) -> Option<(&Rc<Resource>, Mode)> {
     let mut configs = config_resources(placed).filter(|config| standing_of(config, placed) == Standing::Owner);

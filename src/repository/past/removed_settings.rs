@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use super::levels::{declared_in, retained_remedy};
+use super::levels::{assumed_global, declared_in, retained_remedy};
 use super::revision::Revision;
 use crate::api::{AdviceStatus, AppliedSettings, ConfigDeletionPolicy, DeletionPolicy, Level, LevelEntry, Mode};
 use crate::matching::has_word;
@@ -61,16 +61,18 @@ impl RemovedSetting {
         self.record.resets &= !self.needs_global_flag;
     }
 
-    fn only_none(mut self) -> Option<RemovedSetting> {
+    /// The part that concerns a level which is weaker than the inherited one.
+    fn only_weaker_level(mut self) -> Option<RemovedSetting> {
         self.record.applied.mode = None;
-        let has_none = match &mut self.scope {
+        let is_weaker = |level: Level| level == Level::None || level.is_weaker_than(self.inherited);
+        let has_weaker = match &mut self.scope {
             RemovedFrom::Entries(entries) => {
-                entries.retain(|entry| entry.compatibility == Level::None);
+                entries.retain(|entry| is_weaker(entry.compatibility));
                 !entries.is_empty()
             }
-            _ => self.record.applied.level == Some(Level::None),
+            _ => self.record.applied.level.is_some_and(is_weaker),
         };
-        (has_none && self.is_resettable).then_some(self)
+        has_weaker.then_some(self)
     }
 
     /// The warnings as far as the files show them. A Schema's verdict has the one about its subject's level.
@@ -87,8 +89,7 @@ impl RemovedSetting {
         };
         let mut warnings = Vec::new();
         // Without the registry, another direction may be what the subject always had.
-        let is_looser = |level: &Level| *level != self.inherited && self.inherited.implies(*level);
-        for level in levels.into_iter().filter(|level| !resets && is_looser(level)) {
+        for level in levels.into_iter().filter(|level| !resets && level.is_weaker_than(self.inherited)) {
             let remedy = retained_remedy(self.is_resettable, self.registry_resets.is_some());
             let message = format!("{scope} keeps the level {level}, which is no longer declared; {remedy}");
             warnings.push(AdviceStatus { code: LEVEL_RETAINED.to_owned(), message, path: None });
@@ -157,7 +158,8 @@ fn declarations(revision: &Revision) -> Declarations {
 
 /// `earlier` has the revisions whose settings the registry may have. A declaration may only have moved.
 ///
-/// The removals from `older` revisions should have been dealt with. But a run may have missed one, so their NONE counts.
+/// The removals from `older` revisions should have been dealt with. But a run may have missed one, so a weaker
+/// level still counts.
 pub fn removed_settings(
     earlier: &[&Revision],
     older: &[Revision],
@@ -170,7 +172,8 @@ pub fn removed_settings(
     let current = declarations(head);
     let of_revision = |old: &Revision| removed_from_revision(old, head, &current);
     let mut found: Vec<_> = earlier.iter().flat_map(|old| of_revision(old)).collect();
-    found.extend(older.iter().flat_map(of_revision).filter_map(RemovedSetting::only_none));
+    let missed = older.iter().flat_map(of_revision).filter(|setting| setting.is_resettable);
+    found.extend(missed.filter_map(RemovedSetting::only_weaker_level));
     found.retain(|setting| !matches!(&setting.scope, RemovedFrom::Subject(name) if is_declared_elsewhere(name)));
 
     let mut removed: Vec<RemovedSetting> = Vec::new();
@@ -197,7 +200,7 @@ fn removed_from_revision(old: &Revision, head: &Revision, current: &Declarations
         }
     }
     found.extend(removed_from_entries(old, head));
-    let new_global = declared_in(head, None).unwrap_or(Level::Backward);
+    let new_global = assumed_global(head);
     if let Some(old_global) = declared_in(old, None).filter(|old_global| !old_global.implies(new_global)) {
         found.extend(copies_of(old_global, head, current));
     }
@@ -314,6 +317,10 @@ fn removed_from_scope(
     for config in now.iter().filter_map(|new| new.resource.config()) {
         setting.record.others.settings.extend(declared(&config.spec));
     }
+    // A deleted Schema leaves its subject as it is, which only a weaker level makes worth a warning.
+    if old.schema().is_some() && edited.is_none() && applied.mode.is_none() {
+        return setting.only_weaker_level();
+    }
     Some(setting)
 }
 
@@ -333,7 +340,7 @@ fn setting_of(scope: RemovedFrom, resource: &Rc<Resource>, head: &Revision) -> R
     let registry_resets = registries.next().map(|registry| registry.spec.resets_removed_settings());
     let resets = registry_resets == Some(true) || head.inventory.project_of(resource).reset_removed_settings;
     let has_schema = matches!(&scope, RemovedFrom::Subject(name) if head.schemas_of_subject(name).next().is_some());
-    let global = declared_in(head, None).filter(|_| scope != RemovedFrom::Global);
+    let inherited = if scope == RemovedFrom::Global { Level::Backward } else { assumed_global(head) };
     RemovedSetting {
         has_schema,
         scope,
@@ -344,6 +351,6 @@ fn setting_of(scope: RemovedFrom, resource: &Rc<Resource>, head: &Revision) -> R
         needs_global_flag: false,
         is_resettable: true,
         is_handled_by_operator: false,
-        inherited: global.unwrap_or(Level::Backward),
+        inherited,
     }
 }

@@ -174,6 +174,21 @@ async fn level_that_another_client_has_changed_is_not_reset() {
 }
 
 #[tokio::test]
+async fn none_of_a_subject_config_does_not_outlast_a_global_none() {
+    let levels = Levels::new(shared().await, "reset-both", Flavour::Confluent, true).await;
+    levels.declare("global", Some("NONE")).await;
+    levels.declare("config", Some("NONE")).await;
+    levels.stage.until_config_is("orders", "True", "InSync").await;
+
+    levels.declare("config", None).await;
+    levels.stage.pass_drift_checks().await;
+    levels.declare("global", None).await;
+
+    levels.until_level("BACKWARD").await;
+    levels.stage.end().await;
+}
+
+#[tokio::test]
 async fn pause_does_not_keep_a_looser_subject_config_from_being_deleted() {
     let levels = Levels::new(shared().await, "reset-paused", Flavour::Confluent, true).await;
     let stage = &levels.stage;
@@ -225,6 +240,9 @@ async fn delete_strict_declarations(world: &World, what: &str) {
         .until("SubjectConfig", "loose", "held", TIMEOUT, |config| config.object["metadata"]["finalizers"].is_array())
         .await;
 
+    stage.apply_config("reset", json!({"compatibility": "FULL_TRANSITIVE", "deletionPolicy": "Reset"})).await;
+    stage.until_config_is("reset", "True", "InSync").await;
+
     if what == "registry" {
         stage.delete("SchemaRegistry", "default").await;
         stage.delete("SubjectConfig", "loose").await;
@@ -237,6 +255,10 @@ async fn delete_strict_declarations(world: &World, what: &str) {
     }
     assert_eq!(stage.registry.get("/config").await["compatibilityLevel"], "FULL");
     assert_eq!(stage.registry.level(&subjects[3]).await, None, "{what}");
+    // Only `deletionPolicy: Reset` loosens, and the Namespace gets its warning.
+    let events =
+        stage.kubectl(&format!("get events -A --field-selector=involvedObject.name={}", stage.namespace)).await;
+    assert!(events.contains("LevelLoosened") && events.contains(&stage.subject("reset")), "{events}");
     levels.stage.end_without_vetting().await;
 }
 

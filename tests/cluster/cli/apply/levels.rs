@@ -310,3 +310,32 @@ async fn declared_global_none_is_not_called_undeclared() {
 
     assert!(!output.contains("UndeclaredLevelNone"), "{output}");
 }
+
+#[tokio::test]
+async fn missed_revert_of_any_weaker_level_is_reset() {
+    let setting = registered("resetRemovedSettings: true, global: {compatibility: FULL}").await;
+    setting.write_schema("compatibility: BACKWARD");
+    setting.workspace.commit();
+    setting.apply("--global", 0, "BACKWARD").await;
+    setting.workspace.git("revert --no-edit HEAD");
+    setting.workspace.commit();
+
+    setting.apply("--global", 0, "").await;
+
+    assert_eq!(setting.level_in_force(), "FULL");
+}
+
+#[rstest]
+#[tokio::test]
+async fn deleted_schema_gets_a_warning_only_for_a_weaker_level(#[values("FULL", "FORWARD", "NONE")] level: &str) {
+    let setting = registered("").await;
+    setting.write_schema(&format!("compatibility: {level}"));
+    setting.workspace.commit();
+    setting.apply("", 0, level).await;
+    setting.workspace.remove("app/orders.yaml");
+    setting.workspace.commit();
+
+    let output = setting.apply_without_writes("", 0, "").await;
+
+    assert_eq!(output.contains("[LevelRetained]"), level == "NONE", "{output}");
+}

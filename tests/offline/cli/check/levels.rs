@@ -136,6 +136,14 @@ async fn only_a_looser_setting_that_stays_gets_a_warning(
 }
 
 #[tokio::test]
+async fn first_global_level_gets_a_warning_if_it_is_none() {
+    let workspace = committed(&[("registry.yaml", &with_global("default", ""))]);
+    workspace.write("registry.yaml", with_global("default", "NONE"));
+
+    workspace.expect(CHECK, 0, "[LevelLoosened]").await;
+}
+
+#[tokio::test]
 async fn removed_global_level_still_judges_a_change() {
     let workspace =
         removing_a_field(&registry(&format!("urls: ['http://a'], {RESETS}, global: {{compatibility: FULL}}")));
