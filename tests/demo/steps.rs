@@ -185,7 +185,13 @@ async fn intended_break(shell: &Shell) -> Result<(), Failure> {
     shell.screen.blank_line();
     shell.check("shipments-value has versions 1 and 2", shell.versions("shipments-value").await?, json!([1, 2]))?;
     let warnings = "kubectl get events --output=json --field-selector=type=Warning,involvedObject.name=shipments-value";
-    shell.check("the change was never rejected", items(&shell.run_silently(warnings).await?)?.len(), 0)
+    let warnings = items(&shell.run_silently(warnings).await?)?;
+    let reasons: Vec<_> = warnings.iter().map(|event| &event["reason"]).collect();
+    shell.check(
+        "the change was never rejected, and the looser level has a warning",
+        json!(reasons),
+        json!(["LevelLoosened"]),
+    )
 }
 
 async fn restored_level(shell: &Shell) -> Result<(), Failure> {
