@@ -5,6 +5,7 @@
 //!
 //! A module imports only those listed before it:
 //!
+//! - `codes`: the table of advice codes and warnings.
 //! - [`api`]: the custom resources, with their CEL rules, columns and conditions.
 //! - `matching`: label selectors and subject patterns.
 //! - [`schema`]: parsers, canonical form, subjects and versions. No IO.
@@ -25,6 +26,7 @@ pub mod api;
 mod backoff;
 mod backup;
 pub mod cli;
+mod codes;
 pub mod compat;
 pub mod controller;
 mod gate;

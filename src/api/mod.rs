@@ -46,7 +46,7 @@ pub use lifecycle::{
     ConfigDeletionPolicy, DeletionPolicy, NamingStrategy, Override, OverrideStatus, RecordRole, SubjectNaming,
 };
 #[cfg(test)]
-pub(crate) use policy::{FAIL_ON_CODES, RULE_FIELDS};
+pub(crate) use policy::RULE_FIELDS;
 pub use policy::{NameStyle, PolicyException, RequiredTag, Requirement, SchemaPolicy};
 pub use reason::Reason;
 pub use recorded::{LossStatus, ViolatedRule};

@@ -6,39 +6,7 @@ use serde::{Deserialize, Serialize};
 use super::access::NamespaceSelector;
 use super::enforcement::Enforcement;
 use super::vocabulary::{Level, SchemaType};
-
-/// The advice codes that `failOn` accepts. The others depend on more than two versions, or on the subject's level.
-pub(crate) const FAIL_ON_CODES: [&str; 29] = [
-    "RenameWithoutAlias",
-    "NeedsAlias",
-    "FullNameChanged",
-    "EnumGrew",
-    "EnumDefaultHides",
-    "DefaultChanged",
-    "DefaultRemoved",
-    "LogicalTypeChanged",
-    "AmbiguousUnion",
-    "AcceptedThoughUnreadable",
-    "PrecisionLost",
-    "NumberNotReserved",
-    "NumberReused",
-    "NumberChanged",
-    "ReservedReused",
-    "ReservationDropped",
-    "CardinalityChanged",
-    "RequiredChanged",
-    "PresenceDropped",
-    "ValuesMayNotFit",
-    "WireTypeChanged",
-    "Renamed",
-    "NotCompared",
-    "IgnoredKeyword",
-    "RequiredWithDefault",
-    "BranchesOverlap",
-    "InvalidElsewhere",
-    "KeySchemaChanged",
-    "FieldsShift",
-];
+use crate::codes;
 
 /// The levels that `minimumLevel` accepts. NONE would make a rule that does nothing.
 const LEVELS: [&str; 6] =
@@ -49,7 +17,7 @@ pub(crate) const RULE_FIELDS: [&str; 7] =
     ["minimumLevel", "schemaTypes", "failOn", "require", "fieldNames", "fields", "tags"];
 
 fn rule_names() -> Vec<&'static str> {
-    RULE_FIELDS.into_iter().chain(Requirement::ALL.map(Requirement::as_str)).chain(FAIL_ON_CODES).collect()
+    RULE_FIELDS.into_iter().chain(Requirement::ALL.map(Requirement::as_str)).chain(codes::for_policies()).collect()
 }
 
 /// The API server may drop a misspelt field, which would leave a policy that does nothing.
@@ -97,7 +65,7 @@ pub struct SchemaPolicy {
     pub schema_types: Vec<SchemaType>,
     /// Advice codes that count as violations, such as RenameWithoutAlias.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    #[schemars(length(min = 1, max = 64), extend("items" = {"type": "string", "enum": FAIL_ON_CODES}))]
+    #[schemars(length(min = 1, max = 64), extend("items" = {"type": "string", "enum": codes::for_policies()}))]
     pub fail_on: Vec<String>,
     /// Documentation: types and fields have a description. EnumDefault: Avro enums have a default. NullableDefault:
     /// nullable Avro fields have a default. ExplicitAdditionalProperties: JSON objects state additionalProperties.

@@ -15,14 +15,13 @@ use super::report::outcome;
 use super::report::state_event::state_event;
 use super::report::status_write::Importance;
 use crate::api::{Reason, SchemaConsumer, SchemaConsumerStatus, condition, find_condition};
+use crate::codes::{BLOCK_NOT_ALLOWED, FIELD_NOT_WRITTEN, PODS_NOT_SELECTED, REGISTRY_NOT_WRITTEN, SUBJECT_TRANSIENT};
 use crate::reconcile::common::deadline::is_waiting;
 use crate::reconcile::consumer::drive::{ConsumerState, drive};
 use crate::reconcile::consumer::fault::Fault;
-use crate::reconcile::consumer::flagger::PODS_NOT_SELECTED;
 use crate::reconcile::consumer::observed::{Checked, Observed, ObservedRollout};
-use crate::reconcile::consumer::readability::FIELD_NOT_WRITTEN;
 use crate::reconcile::consumer::rollout::{Awaited, PodsError};
-use crate::reconcile::consumer::status::{self, BLOCK_NOT_ALLOWED, REGISTRY_NOT_WRITTEN, SUBJECT_TRANSIENT};
+use crate::reconcile::consumer::status::{self};
 use crate::reconcile::{InputError, ObjectState, key_of, one_line};
 
 /// How many times to read the registry again if it shows an older latest version than the Schema's status. After that,

@@ -6,7 +6,6 @@ pub mod apply;
 pub mod check;
 pub mod counterexample;
 pub mod lookup;
-pub mod manual;
 pub mod progress;
 pub mod remote;
 pub mod report;

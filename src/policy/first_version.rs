@@ -5,11 +5,10 @@ use super::rules::{ENUM_DEFAULT_IN_IDL, how_to_close, is_enum_without_default, i
 use super::version::Version;
 use super::violation::{Problem, Rule};
 use crate::api::{Level, Requirement, SchemaType};
+use crate::codes::{ENUM_WITHOUT_DEFAULT, MODEL_LEFT_OPEN};
 use crate::compat::model::direction::Direction;
 use crate::compat::model::levels::directions;
 
-const ENUM_WITHOUT_DEFAULT: &str = "EnumWithoutDefault";
-const MODEL_LEFT_OPEN: &str = "ModelLeftOpen";
 pub const FIRST_VERSION_CODES: [&str; 2] = [ENUM_WITHOUT_DEFAULT, MODEL_LEFT_OPEN];
 
 /// A choice that a level will not let a later version repair.

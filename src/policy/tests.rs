@@ -4,8 +4,7 @@ use rstest::rstest;
 use serde_json::{Value, json};
 
 use super::*;
-use crate::api::{FAIL_ON_CODES, Level, SchemaType};
-use crate::compat::advice::Code;
+use crate::api::{Level, SchemaType};
 
 fn version(text: &str) -> Version {
     let schema_type = match text {
@@ -303,11 +302,6 @@ fn outline_of_long_names_is_refused() {
 fn violation_without_its_previous_version_gets_no_advice_to_rename() {
     let past = Past { gap: Some("the version is gone".into()), ..Past::default() };
     assert_eq!(paths(json!({"fieldNames": "snake_case"}), &named(&["userId"]), &past), ["?"]);
-}
-
-#[test]
-fn fail_on_accepts_only_advice_codes() {
-    assert!(FAIL_ON_CODES.iter().all(|code| code.parse::<Code>().is_ok()));
 }
 
 fn inline_address() -> Version {

@@ -2,9 +2,7 @@
 
 use super::{ObjectKey, RegistryFailure, Result};
 use crate::api::{AdviceStatus, Reason};
-
-/// The advice code for a finalizer that may outlive the operator's Role.
-pub const FINALIZER_NEEDS_ROLE: &str = "FinalizerNeedsRole";
+use crate::codes::FINALIZER_NEEDS_ROLE;
 
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Installation {

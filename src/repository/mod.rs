@@ -4,7 +4,6 @@
 //! working tree and every base go through the same steps. docs/architecture.md has the order of these modules.
 
 pub mod cluster;
-pub mod codes;
 pub mod coverage;
 pub mod deployers;
 pub mod environments;

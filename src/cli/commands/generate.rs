@@ -95,7 +95,7 @@ fn generate_manifests(
     let remote = checked
         .iter()
         .flat_map(|(_, entry)| &entry.findings)
-        .filter(|finding| finding.code == crate::repository::codes::REMOTE_REFERENCE);
+        .filter(|finding| finding.code == crate::codes::REMOTE_REFERENCE);
     remote
         .chain(&unused)
         .for_each(|finding| print_warning(&format!("{}: {}", finding.location, finding.message_with_hint())));

@@ -159,32 +159,12 @@ fn example(code: Code) -> Vec<Advice> {
 }
 
 #[test]
-fn every_code_has_the_expected_path_message_and_remedy() {
-    for (code, path, message, remedy) in EXPECTED {
+fn every_code_gives_the_example_and_the_remedy_of_its_row() {
+    for code in Code::ALL {
+        let row = code.finding();
         let advice = example(code).into_iter().find(|advice| advice.code == code);
-        let expected = Advice { code, path: path.into(), message: message.into(), remedy: Some(remedy.into()) };
-        assert_eq!(advice, Some(expected));
-    }
-    assert_eq!(EXPECTED.map(|(code, ..)| code), Code::ALL);
-}
-
-/// Regenerate with `UPDATE_README=1 cargo test --lib advice`.
-#[test]
-fn the_advice_page_shows_the_example_of_every_code() {
-    const HEADER: &str = "| code | for example | what to do |\n|---|---|---|\n";
-    let path = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/reference/advice.md");
-    let page = std::fs::read_to_string(&path).unwrap();
-    let (head, rest) = page.split_once(HEADER).unwrap();
-    let (_, tail) = rest.split_once("\n\n").unwrap();
-    let rows = EXPECTED.map(|(code, _, message, remedy)| {
-        let note = if code.is_standing() { " (only in `compare`)" } else { "" };
-        format!("| `{code}`{note} | {} | {remedy} |\n", message.replace('|', "\\|"))
-    });
-    let wanted = format!("{head}{HEADER}{}\n{tail}", rows.concat());
-    if std::env::var_os("UPDATE_README").is_some() {
-        std::fs::write(&path, &wanted).unwrap();
-    } else {
-        assert!(page == wanted, "docs/reference/advice.md is outdated; regenerate it with UPDATE_README=1");
+        let (path, message) = (expected_path(code).into(), row.example.unwrap().into());
+        assert_eq!(advice, Some(Advice { code, path, message, remedy: Some(row.remedy.into()) }));
     }
 }
 
@@ -460,258 +440,41 @@ fn protobuf_changes_get_messages_in_protobuf_terms(
     assert_eq!((&*advice.message, advice.remedy.as_deref()), (message, Some(remedy)));
 }
 
-/// Code, path, message, remedy.
-const EXPECTED: [(Code, &str, &str, &str); 42] = [
-    (
-        Code::RenameWithoutAlias,
-        "/fields/0",
-        r#"field "curr" was added and field "currency" was removed; if this is a rename, values of "currency" written with version 3 are lost"#,
-        r#"if it was renamed, add alias "currency" to field "curr"; otherwise acknowledge this advice"#,
-    ),
-    (
-        Code::NeedsAlias,
-        "/fields/0",
-        r#"field "curr" matches "currency" in version 3 only by alias; C++, Rust and some Go libraries ignore aliases"#,
-        r#"keep the name "currency", or test every reader's library first"#,
-    ),
-    (
-        Code::FullNameChanged,
-        "/",
-        r#"record "shop.Order" of version 3 was renamed to "store.Order"; generated classes and record-named subjects depend on the full name"#,
-        r#"keep the name "shop.Order", or migrate those classes and subjects with this schema"#,
-    ),
-    (
-        Code::EnumGrew,
-        "/fields/0/type",
-        r#"enum "Status" gained "PAID", which readers using version 3 cannot read because their enum has no default"#,
-        r#"upgrade all readers before "PAID" is written; a default on enum "Status" only covers later additions"#,
-    ),
-    (
-        Code::EnumDefaultHides,
-        "/fields/0/type",
-        r#"enum "Status" no longer has "PAID"; such values written with version 3 are silently read as the default "NEW""#,
-        r#"keep "PAID" in enum "Status" while such data exists"#,
-    ),
-    (
-        Code::DefaultChanged,
-        "/fields/0",
-        r#"the default of field "total" changed from 0 to 1 since version 3; data without the field is now read differently"#,
-        r#"keep the default 0, unless data without field "total" should change"#,
-    ),
-    (
-        Code::DefaultRemoved,
-        "/fields/0",
-        r#"the default 0 of field "total" was removed since version 3; data that predates the field cannot be read, which BACKWARD does not check"#,
-        r#"add a default to field "total""#,
-    ),
-    (
-        Code::LogicalTypeChanged,
-        "/fields/0/type",
-        r#"field "placed" changed from long timestamp-millis to long timestamp-micros; the registry ignores logical types, but values written with version 3 change meaning"#,
-        r#"keep type long timestamp-millis for field "placed" and add a new field for long timestamp-micros"#,
-    ),
-    (
-        Code::AmbiguousUnion,
-        "/fields/0/type",
-        r#"record "Place" of version 3 matches several branches of field "placed"; decoders may select the wrong one"#,
-        r#"keep only one branch that matches record "Place""#,
-    ),
-    (
-        Code::AcceptedThoughUnreadable,
-        "#/Order/way/2",
-        r#"the registry accepts this schema because its check misses this case, but field "Order.b" changed from string to int32; the wire formats differ, so data written with version 3 cannot be read"#,
-        r#"keep field "Order.b" as it is in version 3"#,
-    ),
-    (
-        Code::PrecisionLost,
-        "/fields/0/type",
-        r#"field "placed" changed from long to double; large integers written with version 3 lose precision"#,
-        r#"keep type long if field "placed" contains large integers"#,
-    ),
-    (
-        Code::NumberNotReserved,
-        "#/Order/2",
-        r#"field "Order.note" was removed since version 3 without reserving number 2; reusing the number would misread old data"#,
-        r#"add reserved 2; and reserved "note"; to message "Order""#,
-    ),
-    (
-        Code::NumberReused,
-        "#/Order/1",
-        r#"number 1 of message "Order" changed from int32 "id" to int64 "total" since version 3; if they are unrelated, data is misread in either upgrade order"#,
-        r#"if they are unrelated, give "total" an unused number and reserve 1 and "id"; otherwise keep the name "id" or update the code with this schema"#,
-    ),
-    (
-        Code::NumberChanged,
-        "#/Order/3",
-        r#"field "Order.a" changed from number 1 to 3; its values written with version 3 are read as "b""#,
-        r#"if "a" means the same as in version 3, keep number 1 for it and give "b" an unused number; otherwise rename it"#,
-    ),
-    (
-        Code::ReservedReused,
-        "#/Order/2",
-        r#"field "Order.note" uses number 2, which version 3 reserved; older data may be misread"#,
-        r#"reserve number 2 again and give "note" an unused number"#,
-    ),
-    (
-        Code::ReservationDropped,
-        "#/Order",
-        r#"version 3 reserves number 2, 5 to 7 and "old" in message "Order", but this schema does not; reuse would misread older data"#,
-        "keep the reservations from version 3",
-    ),
-    (
-        Code::CardinalityChanged,
-        "#/Order/1",
-        r#"field "Order.id" changed from singular to repeated; readers using version 3 see none of its values, because they are packed"#,
-        "upgrade all readers before writing any value",
-    ),
-    (
-        Code::RequiredChanged,
-        "#/Order/1",
-        r#"field "Order.id" became required; new readers reject data written with version 3 that omits it"#,
-        "do not make it required; that cannot be undone safely",
-    ),
-    (
-        Code::PresenceDropped,
-        "#/Order/1",
-        r#"field "Order.id" no longer distinguishes unset from 0, false or empty, as it did in version 3"#,
-        "mark it optional if its absence is meaningful",
-    ),
-    (
-        Code::ValuesMayNotFit,
-        "#/Order/1",
-        r#"field "Order.id" changed from int64 to int32; when reading data written with version 3, values wider than 32 bits are truncated"#,
-        "keep type int64 and add a new field for int32",
-    ),
-    (
-        Code::WireTypeChanged,
-        "#/Order/1",
-        r#"field "Order.id" changed from int32 to int64 since version 3; the wire format is the same, but generated code and possibly JSON differ"#,
-        "update the code with this schema",
-    ),
-    (
-        Code::Renamed,
-        "#/Order/1",
-        r#"field "Order.username" was renamed from "user_name" since version 3; the wire format is unchanged, but JSON, field masks and generated code depend on the name"#,
-        r#"keep the name "user_name", or set json_name = "userName" and update the code with this schema"#,
-    ),
-    (
-        Code::NotCompared,
-        "#/Order/1/1",
-        r#"field "price" of group "Order.Line" changed from int32 to string, which the registry does not check; data written with version 3 is misread"#,
-        "keep type int32 and add a field with an unused number for the new type",
-    ),
-    (
-        Code::LevelRefusesAdditions,
-        "#/Order/Line",
-        r#"FULL rejects all new messages and oneof fields, here message "Order.Line", because readers using version 3 do not know them"#,
-        "set BACKWARD_TRANSITIVE for Protobuf",
-    ),
-    (
-        Code::OpenModel,
-        "#/properties/note",
-        r#"BACKWARD rejects every new typed property, such as property "note", because version 3 allows undeclared properties (an open content model)"#,
-        "set compatibilityPolicy: LENIENT in a SubjectConfig, or declare such properties under patternProperties with an unused prefix; in a new subject, set additionalProperties: false from the start",
-    ),
-    (
-        Code::IgnoredKeyword,
-        "#/properties/mail/format",
-        r#"property "mail" has format email, but had none in version 3; the registry ignores format, but readers of this schema may reject data written with version 3"#,
-        r#"remove format from property "mail", unless all data written with version 3 is still valid"#,
-    ),
-    (
-        Code::RequiredWithDefault,
-        "#/required/total",
-        r#"the registry accepts required property "total" because it has a default, but validators do not fill defaults in: readers of this schema reject data written with version 3 that lacks it"#,
-        "keep it optional, and let readers apply the default",
-    ),
-    (
-        Code::BranchesOverlap,
-        "#/oneOf/1",
-        "data written with version 3 that matches branch 1 of the oneOf in the schema may now also match branch 2, which makes it invalid",
-        "use anyOf; in a new subject, distinguish the branches by a required property with a const",
-    ),
-    (
-        Code::StreamsState,
-        "",
-        "level FORWARD does not guarantee that new code reads old records, which Kafka Streams and ksqlDB keep in state stores and changelogs",
-        "set BACKWARD or FULL, or their transitive forms, if such an application reads the topic",
-    ),
-    (
-        Code::UpgradeOrder,
-        "",
-        "under level FORWARD readers of the old version read data of a new one, not the other way round",
-        "upgrade producers first, and consumers once the old data is read or has expired",
-    ),
-    (
-        Code::NotTransitive,
-        "/fields/1",
-        r#"each version passed BACKWARD against its predecessor, but version 3 violates it against version 1: field "total" was added without a default, so data written with version 1 cannot be read"#,
-        "fix that and set BACKWARD_TRANSITIVE if old data is still read (long retention, compacted topics, replays)",
-    ),
-    (
-        Code::UncheckedHistory,
-        "/fields/0/type",
-        r#"version 2 breaks BACKWARD, so it was accepted under another level or none: field "id" changed from int to string, so data written with version 1 cannot be read"#,
-        "delete versions that are no longer used before you set a transitive level",
-    ),
-    (
-        Code::ReferenceBump,
-        "",
-        "the text is unchanged, but its reference common.proto changed, which creates a new version with a new id",
-        "check that a new version is intended",
-    ),
-    (
-        Code::RegistriesDiffer,
-        "#/Order/c",
-        "confluent-8.3 accepts this change under BACKWARD, and confluent-next would reject it (FIELD_MOVED_TO_EXISTING_ONEOF)",
-        "make only changes that both accept if this schema is registered in confluent-next too",
-    ),
-    (
-        Code::RegistryFails,
-        "",
-        "the registry fails (HTTP 500) when it compares this schema with version 3: its checker fails if exclusiveMaximum changes and there is no maximum",
-        "undo that change, express it differently, or upgrade the registry if a newer release handles it",
-    ),
-    (
-        Code::RegistrySlow,
-        "",
-        "the registry may need seconds, or never finish, to compare this schema's mutually recursive subschemas with version 3",
-        "reference them from fewer branches, or raise the registry's request timeout",
-    ),
-    (
-        Code::InvalidElsewhere,
-        "/fields/0",
-        r#"the default 0 of field "total" does not match the first union branch; clients before Avro 1.12 reject the schema or misread old data"#,
-        "put the branch that matches 0 first",
-    ),
-    (
-        Code::KeySchemaChanged,
-        "",
-        "the schema id is part of each key's bytes, so a key written with this schema differs from the same key written with version 3; it may go to another partition, and compaction does not replace the old record",
-        "keep the key schema, or move to a new topic",
-    ),
-    (
-        Code::LatestClients,
-        "",
-        "producers with use.latest.version switch to this schema as soon as it is registered, and readers with version 3 cannot read all of their data",
-        "upgrade all consumers first if producers use the latest version",
-    ),
-    (
-        Code::SubjectFrozen,
-        "",
-        r#"no schema can pass FULL_TRANSITIVE, because it would have to be compatible with both version 1 and version 2: field "id" is int in version 1 and string in version 2"#,
-        "set FULL, delete a version that is no longer used, or move to a new subject",
-    ),
-    (
-        Code::PinnedReferenceNotPortable,
-        "",
-        r#"reference "common.proto" is pinned to version 2 of subject "common-value", which may be a different schema in another registry or context"#,
-        "use schemaRef or version: latest before you apply this elsewhere",
-    ),
-    (
-        Code::FieldsShift,
-        "/fields/0",
-        r#"field "total" has the position that "id" had in version 3; older Java producers with use.latest.version write "id" into it, or fail"#,
-        "keep the positions, or first replace that setting with use.schema.id and the id of their own version",
-    ),
-];
+/// The path of the advice for a code's example.
+fn expected_path(code: Code) -> &'static str {
+    match code {
+        Code::RenameWithoutAlias
+        | Code::NeedsAlias
+        | Code::DefaultChanged
+        | Code::DefaultRemoved
+        | Code::InvalidElsewhere
+        | Code::FieldsShift => "/fields/0",
+        Code::FullNameChanged => "/",
+        Code::EnumGrew
+        | Code::EnumDefaultHides
+        | Code::LogicalTypeChanged
+        | Code::AmbiguousUnion
+        | Code::PrecisionLost
+        | Code::UncheckedHistory => "/fields/0/type",
+        Code::AcceptedThoughUnreadable => "#/Order/way/2",
+        Code::NumberNotReserved | Code::ReservedReused => "#/Order/2",
+        Code::NumberReused
+        | Code::CardinalityChanged
+        | Code::RequiredChanged
+        | Code::PresenceDropped
+        | Code::ValuesMayNotFit
+        | Code::WireTypeChanged
+        | Code::Renamed => "#/Order/1",
+        Code::NumberChanged => "#/Order/3",
+        Code::ReservationDropped => "#/Order",
+        Code::NotCompared => "#/Order/1/1",
+        Code::LevelRefusesAdditions => "#/Order/Line",
+        Code::OpenModel => "#/properties/note",
+        Code::IgnoredKeyword => "#/properties/mail/format",
+        Code::RequiredWithDefault => "#/required/total",
+        Code::BranchesOverlap => "#/oneOf/1",
+        Code::NotTransitive => "/fields/1",
+        Code::RegistriesDiffer => "#/Order/c",
+        _ => "",
+    }
+}

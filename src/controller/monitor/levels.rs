@@ -8,6 +8,7 @@ use std::time::Duration;
 use tokio::time::{sleep, sleep_until, timeout};
 
 use crate::api::{AdviceStatus, LevelEntry, Management, Reason, SchemaRegistry, condition, find_condition};
+use crate::codes::LEVEL_RETAINED;
 use crate::controller::context::Context;
 use crate::controller::report::events::Transition;
 use crate::controller::report::level_events;
@@ -19,7 +20,6 @@ use crate::reconcile::levels::state::{DeletedResource, RemovedEntries};
 use crate::reconcile::levels::sweep::Sweep;
 use crate::reconcile::settings::LevelChange;
 use crate::reconcile::settings::level::{list_changes, list_loosenings_by_entries};
-use crate::reconcile::settings::record::LEVEL_RETAINED;
 use crate::reconcile::{Connection, FAILURE_TRIES, backoff, one_line};
 use crate::registry::admin::Scope;
 use crate::schema::Subject;

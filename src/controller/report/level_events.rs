@@ -2,8 +2,8 @@
 
 use super::events::Transition;
 use crate::api::AdviceStatus;
+use crate::codes::{LEVEL_RETAINED, MODE_RETAINED};
 use crate::reconcile::settings::LevelChange;
-use crate::reconcile::settings::record::{LEVEL_RETAINED, MODE_RETAINED};
 use crate::reconcile::settings::task::RetainedSetting;
 use crate::reconcile::settings::tracker::{LevelWrite, WriteCause};
 
@@ -15,7 +15,7 @@ pub fn of_write(LevelWrite { change, cause }: LevelWrite, scope: &str, is_new_su
         let note = format!(
             "loosened the level of {scope} from {from} to {to}{why}; changes that {from} rejects can be registered"
         );
-        return Some(Transition { warning: true, reason: "LevelLoosened", note });
+        return Some(Transition { warning: true, reason: crate::codes::LEVEL_LOOSENED, note });
     }
     match cause {
         WriteCause::Declared => None,

@@ -81,7 +81,7 @@ pub async fn report_broken(schema: &Schema, outcome: &Outcome, version: i64, con
     context.metrics.broke_consumers(is_registered);
 
     let note = format!("version {version} is registered, and {first}");
-    let event = Transition { warning: true, reason: "BreaksConsumer", note };
+    let event = Transition { warning: true, reason: crate::codes::BREAKS_CONSUMER, note };
     context.events.publish(&event, &schema.object_ref(&())).await;
 
     let mut events = Vec::new();

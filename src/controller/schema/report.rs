@@ -11,6 +11,7 @@ use kube::{Api, Resource, ResourceExt};
 
 use super::consumers;
 use crate::api::{Reason, Schema, SchemaStatus};
+use crate::codes::BREAKS_DELETED_VERSION;
 use crate::controller::api_failures::log_failure;
 use crate::controller::context::Context;
 use crate::controller::report::events::Transition;
@@ -18,7 +19,6 @@ use crate::controller::report::state_event::state_event;
 use crate::controller::report::status_write::{self, Importance};
 use crate::controller::report::{level_events, outcome};
 use crate::reconcile::schema::drive::Outcome;
-use crate::reconcile::schema::report::advice::BREAKS_DELETED_VERSION;
 use crate::reconcile::schema::report::messages;
 use crate::reconcile::schema::report::status::{self, applied_from};
 use crate::reconcile::schema::{
@@ -205,7 +205,11 @@ fn loosened(Outcome { observed, plan, registered, .. }: &Outcome, state: &mut Sc
     if !is_now_registered || observed.known_level()?.implies(old_level) {
         return None;
     }
-    Some(Transition { warning: true, reason: "LevelLoosened", note: messages::loosened(observed, old_level) })
+    Some(Transition {
+        warning: true,
+        reason: crate::codes::LEVEL_LOOSENED,
+        note: messages::loosened(observed, old_level),
+    })
 }
 
 /// Decides when to reconcile again. Without a delay, the Schema waits for a watch event or the drift check.

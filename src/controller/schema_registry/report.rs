@@ -163,7 +163,7 @@ fn levels_transition(before: &SchemaRegistryStatus, next: &SchemaRegistryStatus)
         return None;
     }
     let warning = new.status == "False" && new.reason != Reason::SubjectMissing.as_str();
-    let reason = if warning { "LevelsNotApplied" } else { condition::LEVELS_APPLIED };
+    let reason = if warning { crate::codes::LEVELS_NOT_APPLIED } else { condition::LEVELS_APPLIED };
     Some(Transition { warning, reason, note: new.message.clone() })
 }
 

@@ -7,10 +7,10 @@
 
 use super::selection::Selection;
 use super::{refusals, unnamed};
+use crate::codes;
 use crate::gate::report::{Action, Edit, Entry};
 use crate::gate::verdict::offer::level_to_declare;
 use crate::gate::verdict::preflight::CheckedResources;
-use crate::repository::codes;
 use crate::repository::inventory::FileState;
 use crate::repository::past::levels;
 use crate::repository::past::revision::Revision;

@@ -11,11 +11,11 @@ use std::path::PathBuf;
 
 use super::selection::Selection;
 use crate::api::{ManagedKind, Management, Role as RegistryRole, SchemaRegistry};
+use crate::codes;
 use crate::gate::check::units::ReviewUnit;
 use crate::gate::report::{Action, Diagnostic, Entry};
 use crate::gate::verdict::preflight::CheckedResources;
 use crate::reconcile::is_paused;
-use crate::repository::codes;
 use crate::repository::environments::discovery::Search;
 use crate::repository::environments::unchecked::transforming_files;
 use crate::repository::error::CommandError;

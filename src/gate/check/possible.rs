@@ -6,8 +6,8 @@
 use std::path::Path;
 
 use super::unrendered::file_skipped;
+use crate::codes;
 use crate::gate::report::{Action, Diagnostic, Entry, Report};
-use crate::repository::codes;
 use crate::repository::resources::resource::Resource;
 
 /// The warnings that count as problems, because the change loses a level or a subject.

@@ -17,6 +17,7 @@ use super::input::CheckInput;
 use super::options::Options;
 use super::units::ReviewUnit;
 use super::unread::withhold_verdicts;
+use crate::codes;
 use crate::gate::apply::earlier::Earlier;
 use crate::gate::apply::predicted;
 use crate::gate::remote::{Connect, RegistryConnection, block_on};
@@ -30,7 +31,6 @@ use crate::gate::verdict::preflight::CheckedResources;
 use crate::gate::verdict::resets::Resets;
 use crate::gate::verdict::{already_invalid, deployment, file_outcomes, undeclared, warnings};
 use crate::policy::Scope;
-use crate::repository::codes;
 use crate::repository::error::CommandError;
 use crate::repository::inventory::Inventory;
 use crate::repository::past::base::Base;
@@ -413,8 +413,6 @@ pub fn without_acknowledged(head: &Revision, resource: &Resource, mut entry: Ent
     let project = head.inventory.project_of(resource);
     let subject = entry.subject.clone().unwrap_or_else(|| entry.name.clone());
     let is_acknowledged = |code: &str| project.acknowledgements_of(&subject).any(|known| known.code == code);
-    entry
-        .findings
-        .retain(|finding| !codes::COMMAND_LINE_WARNINGS.contains(&&*finding.code) || !is_acknowledged(&finding.code));
+    entry.findings.retain(|finding| !codes::is_command_line_warning(&finding.code) || !is_acknowledged(&finding.code));
     entry
 }

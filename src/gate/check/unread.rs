@@ -5,11 +5,11 @@
 
 use std::collections::HashSet;
 
+use crate::codes;
 use crate::gate::report::Action;
 use crate::gate::verdict::preflight::CheckedResources;
 use crate::matching::has_word;
 use crate::reconcile::other_levels::UnreadableFile;
-use crate::repository::codes;
 use crate::repository::formats::validate::Validator;
 use crate::repository::past::levels::config_resources;
 use crate::repository::past::revision::{PlacedSchema, Revision};

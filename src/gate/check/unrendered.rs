@@ -10,9 +10,9 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use super::conditional_warning::{Concern, ConditionalWarning};
+use crate::codes;
 use crate::compat::diff::listed;
 use crate::gate::report::Diagnostic;
-use crate::repository::codes;
 use crate::repository::environments::discovery::FoundEnvironments;
 use crate::repository::environments::relevance::Change;
 use crate::repository::environments::unchecked::{

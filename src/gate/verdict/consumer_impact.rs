@@ -6,13 +6,13 @@
 
 use super::details::{EntryDetails, location_in_text};
 use crate::api::{Enforcement, Reason};
+use crate::codes;
+use crate::codes::CONSUMER_NOT_CHECKED;
 use crate::compat::consumer::problems;
 use crate::gate::report::{Action, Diagnostic};
 use crate::reconcile::consumer::impact::{self, Affected, Change, Consumer, Predecessors};
-use crate::reconcile::consumer::impact_messages::CONSUMER_NOT_CHECKED;
 use crate::reconcile::consumer::source::Source;
 use crate::reconcile::schema::report::advice::acknowledges;
-use crate::repository::codes;
 use crate::repository::past::revision::PlacedSchema;
 use crate::repository::resources::catalog::Snapshot;
 use crate::repository::resources::consumers::NoReader;

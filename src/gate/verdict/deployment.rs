@@ -9,8 +9,8 @@
 use super::offline::{Assumptions, Compatibility, SchemaReview};
 use super::preflight::CheckedResources;
 use crate::api::Level;
+use crate::codes;
 use crate::gate::report::{Action, Diagnostic, Entry};
-use crate::repository::codes;
 use crate::repository::coverage::levels::{UnreadCause, UnreadLevel};
 use crate::repository::past::levels;
 use crate::repository::past::revision::PlacedSchema;

@@ -13,9 +13,8 @@ use std::rc::Rc;
 
 use super::preflight::CheckedResources;
 use crate::api::Reason;
-use crate::gate::manual;
+use crate::codes;
 use crate::gate::report::{Action, Diagnostic, FileEntry, Severity, Status};
-use crate::repository::codes;
 use crate::repository::formats::pinpoint::Location;
 use crate::repository::inventory::{FileState, Inventory};
 use crate::repository::past::revision::Revision;
@@ -341,7 +340,7 @@ pub fn unused_entries(project: &Project, head: &Revision, other_subjects: &[Stri
     for subject in project.unused_subjects(&subjects) {
         all.push(unused(subject, format!("no Schema has the subject {subject:?}")));
     }
-    for code in project.acknowledged_codes().filter(|code| manual::canonical_warning_code(code).ok() != Some(code)) {
+    for code in project.acknowledged_codes().filter(|code| codes::find(code).is_none()) {
         all.push(unused(code, format!("{code:?} is not an advice code")));
     }
     all

@@ -5,6 +5,7 @@
 //! The *base* is the revision that the change is compared with.
 
 use crate::api::{Level, Reason};
+use crate::codes;
 use crate::compat::model::profile::Profile;
 use crate::compat::verdicts::Answer;
 use crate::gate::report::Diagnostic;
@@ -12,7 +13,6 @@ use crate::reconcile::history::History;
 use crate::reconcile::schema::evaluate::Work;
 use crate::reconcile::schema::observed::Explained;
 use crate::registry::Stored;
-use crate::repository::codes;
 use crate::repository::coverage::texts::UnjudgedText;
 use crate::repository::formats::embedded::{EmbeddedText, Owner};
 use crate::repository::formats::outline::{OriginalText, SchemaFile};

@@ -1,6 +1,7 @@
 //! Plans or writes the `spec.levels` of a registry resource, with the operator's sweep.
 
 use crate::api::{Reason, SchemaRegistry};
+use crate::codes;
 use crate::gate::remote::RegistryConnection;
 use crate::gate::report::{Action, Entry};
 use crate::reconcile::dry_run::loaded::connect_only;
@@ -9,7 +10,6 @@ use crate::reconcile::levels::summary::Summary;
 use crate::reconcile::levels::sweep::Sweep;
 use crate::reconcile::settings::LevelChange;
 use crate::reconcile::{RegistryFailure, RunSettings, key_of};
-use crate::repository::codes;
 use crate::repository::coverage::other_rules::declarations_for;
 use crate::repository::error::CommandError;
 use crate::repository::resources::catalog::Catalog;

@@ -16,6 +16,8 @@ use crate::api::{
     AdviceStatus, DriftPolicy, EarlierVersion, LastApplied, ManagedKind, Reason, SchemaRegistrySpec, SchemaStatus,
     ViolationStatus,
 };
+use crate::codes;
+use crate::codes::SUBJECT_NOT_MANAGED;
 use crate::gate::counterexample::SearchBudget;
 use crate::gate::progress::progress_bar;
 use crate::gate::remote::RegistryConnection;
@@ -24,7 +26,6 @@ use crate::reconcile::common::conditions::Verdict;
 use crate::reconcile::common::object::{ObjectKey, key_of};
 use crate::reconcile::connection::registry_id::RegistryId;
 use crate::reconcile::consumer::impact_messages;
-use crate::reconcile::consumer::status::SUBJECT_NOT_MANAGED;
 use crate::reconcile::dry_run::one_shot::{self, Manifests, Planned, Predictions};
 use crate::reconcile::dry_run::prediction::{Expected, Prediction};
 use crate::reconcile::env::GivenPolicies;
@@ -36,7 +37,6 @@ use crate::reconcile::schema::{references_of, with_references};
 use crate::reconcile::settings::global;
 use crate::reconcile::settings::tracker::Tracker;
 use crate::registry::Stored;
-use crate::repository::codes;
 use crate::repository::error::CommandError;
 use crate::repository::resources::catalog::Catalog;
 use crate::repository::resources::resource::{Resource, Role};

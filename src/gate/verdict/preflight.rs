@@ -6,11 +6,11 @@
 use std::rc::Rc;
 
 use crate::api::Reason;
+use crate::codes;
 use crate::gate::report::{Action, Entry};
 use crate::reconcile::ObjectKey;
 use crate::reconcile::bindings::access::denial;
 use crate::reconcile::bindings::registries::{Access, may_override};
-use crate::repository::codes;
 use crate::repository::formats::validate::Validator;
 use crate::repository::resources::catalog::Catalog;
 use crate::repository::resources::resource::{Object, Resource, Role};

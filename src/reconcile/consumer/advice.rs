@@ -2,13 +2,8 @@
 
 use super::readability::advice;
 use crate::api::{AdviceStatus, Follow, ReferenceStatus, SchemaConsumerSpec};
+use crate::codes::{PINNED_VERSION_NOT_PORTABLE, REFERENCE_BEHIND, REFERENCE_NOT_PROTECTED};
 use crate::reconcile::schema::references::{Declared, pinned_version};
-use crate::reconcile::schema::report::advice::REFERENCE_BEHIND;
-
-/// A reference follows its target, so no change of the target can break the consumer.
-const REFERENCE_NOT_PROTECTED: &str = "ReferenceNotProtected";
-/// The spec has a version number, which means another schema in another registry.
-const PINNED_VERSION_NOT_PORTABLE: &str = "PinnedVersionNotPortable";
 
 /// The codes of [`of_spec`].
 pub const OF_SPEC: [&str; 2] = [REFERENCE_NOT_PROTECTED, PINNED_VERSION_NOT_PORTABLE];

@@ -5,9 +5,7 @@
 use super::readability::advice;
 use super::rollout::Pod;
 use crate::api::{AdviceStatus, LabelOperator, LabelRequirement, PodSelector};
-
-/// The application seems to have pods that `spec.pods.selector` omits.
-pub const PODS_NOT_SELECTED: &str = "PodsNotSelected";
+use crate::codes::PODS_NOT_SELECTED;
 
 /// The default of Flagger's `-selector-labels`.
 const LABELS: [&str; 3] = ["app", "name", "app.kubernetes.io/name"];

@@ -3,15 +3,9 @@
 use super::impact::{Affected, Consumer, Harm, Loss, Outdated};
 use super::readability::{advice, field_name};
 use crate::api::{AdviceStatus, BrokenConsumer, Reason, WaitingChange};
+use crate::codes::{BREAKS_CONSUMER, CONSUMER_NOT_CHECKED, MAY_BREAK_CONSUMER};
 use crate::compat::consumer::Problem;
 use crate::reconcile::one_line;
-
-/// The change breaks a consumer.
-pub const BREAKS_CONSUMER: &str = "BreaksConsumer";
-/// The engine cannot tell whether the change breaks a consumer.
-pub const MAY_BREAK_CONSUMER: &str = "MayBreakConsumer";
-/// A consumer is invalid or incomplete, so the change was not checked against it.
-pub const CONSUMER_NOT_CHECKED: &str = "ConsumerNotChecked";
 
 pub const CODES: [&str; 3] = [BREAKS_CONSUMER, MAY_BREAK_CONSUMER, CONSUMER_NOT_CHECKED];
 

@@ -3,16 +3,12 @@
 use super::fault::Fault;
 use super::source::Source;
 use crate::api::{AdviceStatus, Level, ReadProblemStatus, SchemaConsumerSpec};
+use crate::codes::{FIELD_NOT_WRITTEN, MAY_BE_UNREADABLE};
 use crate::compat::consumer::{Effect, Problem, breaks, problems};
 use crate::compat::formats::{Parsed, Unreadable};
 use crate::reconcile::common::messages::versions;
 use crate::reconcile::one_line;
 use crate::schema::{Version, is_plainly_another_type};
-
-/// The latest version does not write a field that the consumer declares.
-pub const FIELD_NOT_WRITTEN: &str = "FieldNotWritten";
-/// The engine cannot tell whether the consumer reads a version.
-pub const MAY_BE_UNREADABLE: &str = "MayBeUnreadable";
 
 /// Bounds the work and the output for a long history.
 const MAX_FINDINGS: usize = 100;

@@ -6,27 +6,19 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::Condition;
 
 use super::advice::{OF_SPEC, reference_behind};
 use super::fault::Fault;
-use super::flagger::PODS_NOT_SELECTED;
 use super::observed::{Checked, Observed, ObservedRollout, Reading};
-use super::readability::{MAY_BE_UNREADABLE, advice, describe_versions};
+use super::readability::{advice, describe_versions};
 use super::rollout::{Assessment, Awaited, PodsError};
 use super::rollout_fields;
 use super::rollout_messages::ROLLED_OUT;
 use crate::api::{AdviceStatus, Enforcement, Reason, SchemaConsumerStatus, condition, find_condition};
+use crate::codes::{
+    BLOCK_NOT_ALLOWED, MAY_BE_UNREADABLE, MORE_ADVICE, PODS_NOT_SELECTED, REGISTRY_NOT_WRITTEN, SUBJECT_NOT_MANAGED,
+    SUBJECT_TRANSIENT,
+};
 use crate::reconcile::common::deadline::Deadline;
 use crate::reconcile::common::messages::{consumer_registry_not_found, paused_message, versions, waiting_for_registry};
-use crate::reconcile::schema::report::advice::MORE;
 use crate::reconcile::{Progress, Truth, Verdict, conditions, frozen, has_reason, one_line};
-
-/// `enforcement: Block` acts as Warn, because no access rule allows it.
-pub const BLOCK_NOT_ALLOWED: &str = "BlockNotAllowed";
-/// `enforcement: Block` has no effect, because no Schema manages the subject.
-pub const SUBJECT_NOT_MANAGED: &str = "SubjectNotManaged";
-/// `enforcement: Block` has no effect, because this cluster does not write to the registry.
-pub const REGISTRY_NOT_WRITTEN: &str = "RegistryNotWritten";
-
-/// A blocking consumer is Ready only because its subject is transient, and has no version.
-pub const SUBJECT_TRANSIENT: &str = "SubjectTransient";
 
 /// The codes of the advice on enforcement.
 const OF_ENFORCEMENT: [&str; 4] = [BLOCK_NOT_ALLOWED, SUBJECT_NOT_MANAGED, REGISTRY_NOT_WRITTEN, SUBJECT_TRANSIENT];
@@ -174,7 +166,7 @@ fn of_reading(reading: &Reading) -> SchemaConsumerStatus {
     let mut all: Vec<_> = reading.readability.advice.iter().cloned().chain(behind).collect();
     if all.len() > MAX_ADVICE {
         let more = all.drain(MAX_ADVICE..).count();
-        all.push(advice(MORE, &format!("and {more} more warnings, which are not listed"), ""));
+        all.push(advice(MORE_ADVICE, &format!("and {more} more warnings, which are not listed"), ""));
     }
     SchemaConsumerStatus {
         latest_version: Some(reading.latest.0.number()),

@@ -1,11 +1,7 @@
 //! The reasons why a producer does not find its schema.
 
 use crate::api::SchemaType;
-
-/// The latest version is not normalized, but should be.
-pub const NOT_NORMALIZED: &str = "NotNormalized";
-/// Any other obstacle.
-pub const NOT_FINDABLE: &str = "NotFindable";
+use crate::codes::{NOT_FINDABLE, NOT_NORMALIZED};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Obstacle {

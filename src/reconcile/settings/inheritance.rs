@@ -11,14 +11,9 @@ use sha2::{Digest, Sha256};
 
 use super::Found;
 use crate::api::{AdviceStatus, Level};
+use crate::codes::{INHERITED_SETTINGS_LOST, LEVEL_PINNED};
 use crate::registry::admin::{LEVEL, level_of};
 use crate::registry::settings::Settings;
-
-/// The advice code for settings that a subject no longer inherits.
-pub const SETTINGS_LOST: &str = "InheritedSettingsLost";
-
-/// The advice code for a level that no resource declares, and that does not follow the parent scope.
-pub const LEVEL_PINNED: &str = "LevelPinned";
 
 /// The CRD's limit on the length of `status.inheritedSettings`.
 const MAX_COPIES: usize = 16;
@@ -118,7 +113,7 @@ impl Inheritance {
         let lost = self.lost.join(", ");
         if !lost.is_empty() {
             let message = format!("the subject has its own config, so it does not inherit {lost}; {remedy}");
-            advice.push(AdviceStatus { code: SETTINGS_LOST.to_owned(), message, path: None });
+            advice.push(AdviceStatus { code: INHERITED_SETTINGS_LOST.to_owned(), message, path: None });
         }
         advice
     }

@@ -1,12 +1,8 @@
 //! The record of what a resource has applied, and the report on a setting that outlives its declaration.
 
 use crate::api::{AdviceStatus, AppliedSettings, Level, Mode};
+use crate::codes::{LEVEL_RETAINED, MODE_RETAINED};
 use crate::registry::settings::Settings;
-
-/// The advice code for a level that outlives its declaration.
-pub const LEVEL_RETAINED: &str = "LevelRetained";
-/// The same for a read-only mode.
-pub const MODE_RETAINED: &str = "ModeRetained";
 
 /// What a resource has applied to a scope, and what may be done if that is no longer declared.
 #[derive(Clone, Debug, Default)]

@@ -6,11 +6,12 @@ use super::audit_history::Audit;
 use super::drive::Outcome;
 use super::plan::{Observed, Plan};
 use crate::api::{AdviceStatus, LevelStatus, Reason, SubjectConfigStatus};
+use crate::codes::{NOT_FINDABLE, WILDCARD_IN_SUBJECT};
 use crate::compat::advice::Code;
 use crate::reconcile::common::deadline::Deadline;
 use crate::reconcile::common::messages::paused_message;
 use crate::reconcile::common::missing_registry;
-use crate::reconcile::producer::obstacle::{NOT_FINDABLE, Obstacle};
+use crate::reconcile::producer::obstacle::Obstacle;
 use crate::reconcile::settings::Inheritance;
 use crate::reconcile::settings::record::is_about_retained;
 use crate::reconcile::{Progress, Truth, Verdict, conditions, frozen, one_line};
@@ -18,9 +19,6 @@ use crate::registry::LevelInForce;
 
 /// The CRD's limit for `status.plan`.
 const MAX_PLAN: usize = 1024;
-
-/// The advice code for a subject name that looks like a pattern.
-pub const WILDCARD_IN_SUBJECT: &str = "WildcardInSubject";
 
 /// The status to write, or None to keep the current one.
 pub fn status(outcome: &Outcome) -> Option<SubjectConfigStatus> {

@@ -10,7 +10,7 @@ use std::rc::Rc;
 use serde_json::{Value, json};
 
 use crate::api::Level;
-use crate::repository::codes;
+use crate::codes;
 use crate::repository::formats::document::Document;
 use crate::repository::formats::outline::SchemaFile;
 use crate::repository::formats::plain::PlainFile;
@@ -72,7 +72,7 @@ impl<'a> DerivedSubject<'a> {
         // Warnings that only the CLI gives mean nothing to the operator, so they stay out of the manifest.
         let acknowledged: Vec<_> = project
             .acknowledgements_of(&self.subject)
-            .filter(|entry| !codes::COMMAND_LINE_WARNINGS.contains(&&*entry.code))
+            .filter(|entry| !codes::is_command_line_warning(&entry.code))
             .collect();
         let value = json!({
             "apiVersion": API_VERSION,

@@ -7,12 +7,12 @@ use std::sync::LazyLock;
 use syn::visit::{self, Visit};
 
 /// A module may import only those before it.
-const LAYERS: &str = "sync signals backoff api matching schema compat::model compat::check compat::source compat::explain compat::formats \
+const LAYERS: &str = "sync signals backoff codes api matching schema compat::model compat::check compat::source compat::explain compat::formats \
     compat::verdicts compat::hint compat::diff compat::decoding compat::consumer compat::advice compat::assess \
     compat::facade compat policy registry ids reconcile backup telemetry controller repository gate cli released";
 
 /// The same within `repository`.
-const REPOSITORY_LAYERS: &str = "codes paths formats tree renderers project references resources scope inventory deployers \
+const REPOSITORY_LAYERS: &str = "paths formats tree renderers project references resources scope inventory deployers \
     environments cluster past coverage";
 
 /// Modules of one folder that import each other, directly or indirectly.

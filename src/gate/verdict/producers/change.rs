@@ -9,6 +9,7 @@ use serde_json::Value;
 
 use super::files::declared_settings;
 use crate::api::{AdviceStatus, Follow, SchemaReference, SchemaSpec, SchemaType};
+use crate::codes::REFERENCE_BEHIND;
 use crate::reconcile::producer::java_strings::{change_of_java_strings, has_java_strings};
 use crate::reconcile::producer::obstacle::Obstacle;
 use crate::reconcile::producer::running_builds::{
@@ -16,7 +17,7 @@ use crate::reconcile::producer::running_builds::{
 };
 use crate::reconcile::schema::contract;
 use crate::reconcile::schema::references::pinned_version;
-use crate::reconcile::schema::report::advice::{BEHIND_EFFECT, REFERENCE_BEHIND, plain};
+use crate::reconcile::schema::report::advice::{BEHIND_EFFECT, plain};
 use crate::registry::contract::normalized;
 use crate::registry::settings::Settings;
 use crate::repository::past::lineage::Version;

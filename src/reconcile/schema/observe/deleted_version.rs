@@ -3,8 +3,9 @@
 //! The registry checks nothing after a soft delete, although the topic may still have records of the deleted version.
 
 use crate::api::{AdviceStatus, Level};
+use crate::codes::BREAKS_DELETED_VERSION;
 use crate::reconcile::history::{History, references};
-use crate::reconcile::schema::report::advice::{BREAKS_DELETED_VERSION, plain};
+use crate::reconcile::schema::report::advice::plain;
 use crate::reconcile::schema::{Observed, Target, evaluate};
 use crate::reconcile::{Result, one_line};
 use crate::schema::Version;

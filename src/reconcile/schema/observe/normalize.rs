@@ -1,10 +1,11 @@
 //! Decides whether `spec.normalize` needs a new version, or has no effect. Confluent only.
 
 use crate::api::SchemaType;
+use crate::codes::NORMALIZE_IGNORED;
 use crate::reconcile::Result;
 use crate::reconcile::producer::running_builds::normalizes;
 use crate::reconcile::schema::observed::Latest;
-use crate::reconcile::schema::report::advice::{NORMALIZE_IGNORED, plain};
+use crate::reconcile::schema::report::advice::plain;
 use crate::reconcile::schema::{Observed, Target, Update};
 use crate::registry::Lookup;
 

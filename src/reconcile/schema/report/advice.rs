@@ -9,55 +9,20 @@ use super::external::ignored_change;
 use super::verdicts::disagreement;
 use super::{consumers, policies};
 use crate::api::{Acknowledgement, AdviceStatus, Follow, Level, ReferenceStatus, SchemaStatus, SchemaType};
+use crate::codes::{self, Reporter};
+use crate::codes::{
+    BREAKS_DELETED_VERSION, LEVEL_NOT_REPLICATED, MORE_ADVICE, NORMALIZE_IGNORED, NOT_FINDABLE, NOT_NORMALIZED,
+    REFERENCE_BEHIND, REGISTRY_IGNORED_CHANGE, REMOTE_REFERENCE, UNDECLARED_LEVEL_NONE, UNKNOWN_CODE,
+    UNSUPPORTED_DRAFT, VERDICTS_DIFFER,
+};
 use crate::compat::advice::{Code, pinned_reference};
 use crate::reconcile::common::messages::advice_status;
-use crate::reconcile::consumer::impact_messages;
-use crate::reconcile::installation::FINALIZER_NEEDS_ROLE;
 use crate::reconcile::one_line;
-use crate::reconcile::producer::obstacle::{NOT_FINDABLE, NOT_NORMALIZED, Obstacle};
+use crate::reconcile::producer::obstacle::Obstacle;
 use crate::reconcile::schema::references::Declared;
 use crate::reconcile::schema::{Declarer, InSync, Observed, Plan};
-use crate::reconcile::settings::inheritance::SETTINGS_LOST;
-use crate::reconcile::settings::record::{LEVEL_RETAINED, is_about_retained};
+use crate::reconcile::settings::record::is_about_retained;
 use crate::schema::{Reading, Reference, Version, json};
-
-/// The registry treats the spec as the latest version, although the texts differ.
-pub const REGISTRY_IGNORED_CHANGE: &str = "RegistryIgnoredChange";
-/// The registry and the engine disagree about the change.
-const VERDICTS_DIFFER: &str = "VerdictsDiffer";
-/// `spec.acknowledge` names an unknown code.
-const UNKNOWN_CODE: &str = "UnknownCode";
-/// A newer version of a referenced schema exists.
-pub const REFERENCE_BEHIND: &str = "ReferenceBehind";
-/// The registry's config overrides `normalize: false`.
-pub const NORMALIZE_IGNORED: &str = "NormalizeIgnored";
-/// The level is NONE, and no resource declares that.
-const UNDECLARED_NONE: &str = "UndeclaredLevelNone";
-/// A replica has another level than `spec.compatibility`.
-const LEVEL_NOT_REPLICATED: &str = "LevelNotReplicated";
-/// A JSON `$ref` is a URL that no reference provides.
-pub const REMOTE_REFERENCE: &str = "RemoteReference";
-
-/// The only live version is incompatible with the soft-deleted one before it.
-pub const BREAKS_DELETED_VERSION: &str = "BreaksDeletedVersion";
-/// The registry cannot compare this JSON Schema draft.
-const UNSUPPORTED_DRAFT: &str = "UnsupportedDraft";
-/// The codes that describe the present state, and not a change.
-const ABOUT_THE_STATE: [&str; 11] = [
-    LEVEL_RETAINED,
-    NOT_FINDABLE,
-    LEVEL_NOT_REPLICATED,
-    FINALIZER_NEEDS_ROLE,
-    REGISTRY_IGNORED_CHANGE,
-    REFERENCE_BEHIND,
-    NOT_NORMALIZED,
-    NORMALIZE_IGNORED,
-    UNDECLARED_NONE,
-    UNSUPPORTED_DRAFT,
-    SETTINGS_LOST,
-];
-/// Marks a truncated list.
-pub const MORE: &str = "MoreAdvice";
 
 /// The end of each message of [`REFERENCE_BEHIND`].
 pub const BEHIND_EFFECT: &str = "producers that use the newer one may not find this schema (40403) until the reference \
@@ -127,7 +92,7 @@ fn truncated(mut all: Vec<AdviceStatus>) -> Vec<AdviceStatus> {
     if more > 0 {
         all.truncate(MAX_CHANGE_ADVICE);
         let pieces = if more == 1 { "piece" } else { "pieces" };
-        all.push(plain(MORE, format!("and {more} {pieces} of advice more; schema-registrar compare lists all")));
+        all.push(plain(MORE_ADVICE, format!("and {more} {pieces} of advice more; schema-registrar compare lists all")));
     }
     all
 }
@@ -176,7 +141,7 @@ pub(crate) fn is_about_lookups(code: &str) -> bool {
 /// Whether the advice code describes a change, and so stays in status until the next change.
 fn is_of_change(code: &str) -> bool {
     code == VERDICTS_DIFFER
-        || code == MORE
+        || code == MORE_ADVICE
         || code == BREAKS_DELETED_VERSION
         || code == REMOTE_REFERENCE
         // The engine's codes, except the one that `reference_advice` derives in every reconcile.
@@ -213,11 +178,7 @@ pub(crate) fn acknowledges(acknowledgement: &Acknowledgement, advice: &AdviceSta
 
 /// Reports a misspelt code, which would otherwise silently have no effect.
 fn unknown(acknowledgement: &Acknowledgement) -> Option<AdviceStatus> {
-    let is_known = ABOUT_THE_STATE.iter().chain(&impact_messages::CODES).any(|code| *code == acknowledgement.code)
-        || acknowledgement.code.parse::<Code>().is_ok()
-        || is_of_change(&acknowledgement.code)
-        || policies::is_own_code(&acknowledgement.code);
-    if is_known {
+    if codes::find(&acknowledgement.code).is_some_and(|row| row.reporter != Reporter::CommandLine) {
         return None;
     }
     let message =
@@ -252,7 +213,7 @@ fn undeclared_none(observed: &Observed) -> Option<AdviceStatus> {
     }
     let message =
         "the level is NONE and no resource declares it, so breaking changes are accepted; set spec.compatibility";
-    Some(plain(UNDECLARED_NONE, message.to_owned()))
+    Some(plain(UNDECLARED_LEVEL_NONE, message.to_owned()))
 }
 
 fn unsupported_draft(observed: &Observed) -> Option<AdviceStatus> {
@@ -302,14 +263,6 @@ mod tests {
         assert!(acknowledges(&one, &at(Some("/fields/1"))));
         assert!(!acknowledges(&one, &at(Some("/fields/2"))), "another path");
         assert!(!acknowledges(&acknowledgement("DefaultChanged", None), &at(None)), "another code");
-    }
-
-    #[test]
-    fn advice_page_documents_the_operator_codes() {
-        let page = include_str!("../../../../docs/reference/advice.md");
-        for code in [REGISTRY_IGNORED_CHANGE, VERDICTS_DIFFER, UNKNOWN_CODE, MORE, REMOTE_REFERENCE] {
-            assert!(page.contains(&format!("| `{code}` |")), "{code}");
-        }
     }
 
     #[test]

@@ -15,7 +15,7 @@ const MAX_MESSAGE: usize = 900;
 
 /// Whether a code is that of a violation, or of advice on a first version.
 pub fn is_own_code(code: &str) -> bool {
-    code == Reason::PolicyViolation.as_str() || FIRST_VERSION_CODES.contains(&code)
+    code == crate::codes::POLICY_VIOLATION || FIRST_VERSION_CODES.contains(&code)
 }
 
 /// The message of Ready for a change that a policy blocks.

@@ -1,0 +1,123 @@
+//! The advice codes and warnings, with their audience and explanation. No IO.
+//!
+//! `explain`, `--fail-on`, the CRDs, the quiet output and docs/reference/advice.md all come from the one [`table`].
+
+mod table;
+
+pub use self::table::*;
+
+/// One row of the table. Its texts are Markdown.
+pub struct Finding {
+    pub code: &'static str,
+    pub reporter: Reporter,
+    pub audience: Audience,
+    pub meaning: &'static str,
+    /// A real message, as plain text.
+    pub example: Option<&'static str>,
+    pub remedy: &'static str,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Reporter {
+    /// A policy's `failOn` accepts the code if it depends on two versions only, and not on the level.
+    Engine {
+        in_policies: bool,
+    },
+    /// The reconcilers, which also run for `plan` and `apply`.
+    Operator,
+    CommandLine,
+    /// The reconcilers and the command line, each by itself.
+    Both,
+}
+
+/// Who should read a warning. The default output prints only those for the author, and counts the rest.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Audience {
+    /// The author of the change should act on it.
+    Author,
+    /// Its cause is in a file that the change does not touch.
+    UntouchedFile,
+    /// It matters only for clients with `use.latest.version`.
+    LatestVersionClients,
+    /// It gives the background of an error.
+    RepeatsError,
+    /// It would appear on nearly every resource, so only `compare` shows it.
+    Informational,
+}
+
+pub fn all() -> impl Iterator<Item = &'static Finding> {
+    ENGINE_ADVICE.iter().chain(OTHER_FINDINGS)
+}
+
+pub fn find(code: &str) -> Option<&'static Finding> {
+    all().find(|finding| finding.code == code)
+}
+
+/// Finds a code as a user may type it.
+pub fn find_in_any_case(code: &str) -> Option<&'static Finding> {
+    all().find(|finding| finding.code.eq_ignore_ascii_case(code))
+}
+
+/// The codes that a policy's `failOn` accepts.
+pub fn for_policies() -> Vec<&'static str> {
+    all().filter(|row| row.reporter == Reporter::Engine { in_policies: true }).map(|row| row.code).collect()
+}
+
+/// Whether the command line applies `acknowledge` to this code itself, so that no manifest needs the entry.
+pub fn is_command_line_warning(code: &str) -> bool {
+    code != NOT_CHECKED && find(code).is_some_and(|row| matches!(row.reporter, Reporter::CommandLine | Reporter::Both))
+}
+
+impl Code {
+    pub(crate) fn finding(self) -> &'static Finding {
+        &ENGINE_ADVICE[self as usize]
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Replaces the table below a heading.
+    fn with_table(page: &str, heading: &str, is_listed: impl Fn(Reporter) -> bool) -> String {
+        let section = page.find(&format!("\n## {heading}\n")).unwrap();
+        let start = section + page[section..].find("\n|").unwrap() + 1;
+        let end = page[start..].find("\n\n").map_or(page.len(), |length| start + length + 1);
+
+        let rows: Vec<_> = all().filter(|row| is_listed(row.reporter)).collect();
+        let mut table = match rows[0].example {
+            Some(_) => "| Code | Meaning | For example | What to do |\n|---|---|---|---|\n".to_owned(),
+            None => "| Code | Meaning | What to do |\n|---|---|---|\n".to_owned(),
+        };
+        for Finding { code, audience, meaning, example, remedy, .. } in rows {
+            let note = if *audience == Audience::Informational { " (only in `compare`)" } else { "" };
+            let example = example.map(|example| format!(" {example} |")).unwrap_or_default();
+            table += &format!("| `{code}`{note} | {meaning} |{example} {remedy} |\n");
+        }
+        [&page[..start], &table, &page[end..]].concat()
+    }
+
+    #[test]
+    fn reference_page_has_every_row() {
+        let path = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/reference/advice.md");
+        let page = std::fs::read_to_string(&path).unwrap();
+
+        let wanted = with_table(&page, "Advice about a schema or a change", |by| matches!(by, Reporter::Engine { .. }));
+        let wanted =
+            with_table(&wanted, "Advice about a resource", |by| matches!(by, Reporter::Operator | Reporter::Both));
+        let wanted = with_table(&wanted, "Warnings of the command line", |by| by == Reporter::CommandLine);
+
+        if std::env::var_os("UPDATE_README").is_some() {
+            std::fs::write(&path, &wanted).unwrap();
+        } else {
+            assert!(page == wanted, "docs/reference/advice.md is outdated; run UPDATE_README=1 cargo test --lib codes");
+        }
+    }
+
+    #[test]
+    fn codes_differ_in_more_than_their_case() {
+        for row in all() {
+            assert_eq!(find_in_any_case(row.code).unwrap().meaning, row.meaning, "{}", row.code);
+        }
+    }
+}

@@ -1,0 +1,598 @@
+//! One row for each advice code and warning.
+//!
+//! The doc comment is the meaning. It and the other texts appear in `explain` and in docs/reference/advice.md, so links
+//! are relative to that page. CONTRIBUTING.md says how to regenerate that page and the CRDs.
+
+use super::{Audience, Finding, Reporter};
+
+/// Defines [`Code`] and its rows. The `example` is the exact message for the code's case in `messages_tests.rs`.
+macro_rules! engine_advice {
+    ($($(#[doc = $meaning:literal])+ $code:ident {
+        audience: $audience:ident, in_policies: $in_policies:literal, example: $example:literal, remedy: $remedy:literal,
+    })+) => {
+        /// The kind of an advice about a schema or a change.
+        #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
+        pub enum Code { $($(#[doc = $meaning])+ $code,)+ }
+
+        impl Code {
+            /// Every code.
+            pub const ALL: [Code; ENGINE_ADVICE.len()] = [$(Code::$code),+];
+        }
+
+        /// In the order of [`Code`].
+        pub(super) const ENGINE_ADVICE: &[Finding] = &[$(Finding {
+            code: stringify!($code),
+            reporter: Reporter::Engine { in_policies: $in_policies },
+            audience: Audience::$audience,
+            meaning: concat!($($meaning),+).trim_ascii(),
+            example: Some($example),
+            remedy: $remedy,
+        }),+];
+    };
+}
+
+/// Defines a constant and a row for each code that does not come from the engine.
+macro_rules! other_findings {
+    ($($(#[doc = $meaning:literal])+ $name:ident = $code:literal {
+        reporter: $reporter:ident, audience: $audience:ident, remedy: $remedy:literal,
+    })+) => {
+        $($(#[doc = $meaning])+ pub const $name: &str = $code;)+
+
+        pub(super) const OTHER_FINDINGS: &[Finding] = &[$(Finding {
+            code: $name,
+            reporter: Reporter::$reporter,
+            audience: Audience::$audience,
+            meaning: concat!($($meaning),+).trim_ascii(),
+            example: None,
+            remedy: $remedy,
+        }),+];
+    };
+}
+
+engine_advice! {
+    /// A field or property appears to be renamed, and readers silently lose its values. An Avro alias helps only new
+    /// readers.
+    RenameWithoutAlias {
+        audience: Author, in_policies: true,
+        example: r#"field "curr" was added and field "currency" was removed; if this is a rename, values of "currency" written with version 3 are lost"#,
+        remedy: r#"if it was renamed, add alias "currency" to field "curr"; otherwise acknowledge this advice"#,
+    }
+    /// Avro: a field or type matches only by alias, which some clients ignore.
+    NeedsAlias {
+        audience: Informational, in_policies: true,
+        example: r#"field "curr" matches "currency" in version 3 only by alias; C++, Rust and some Go libraries ignore aliases"#,
+        remedy: r#"keep the name "currency", or test every reader's library first"#,
+    }
+    /// Avro: a type's full name changed, which affects generated classes and record-named subjects.
+    FullNameChanged {
+        audience: Author, in_policies: true,
+        example: r#"record "shop.Order" of version 3 was renamed to "store.Order"; generated classes and record-named subjects depend on the full name"#,
+        remedy: r#"keep the name "shop.Order", or migrate those classes and subjects with this schema"#,
+    }
+    /// Avro and proto2: an enum gained symbols that old readers cannot read or replace with a default.
+    EnumGrew {
+        audience: Author, in_policies: true,
+        example: r#"enum "Status" gained "PAID", which readers using version 3 cannot read because their enum has no default"#,
+        remedy: r#"upgrade all readers before "PAID" is written; a default on enum "Status" only covers later additions"#,
+    }
+    /// Avro and proto2: an enum lost symbols, which new readers silently replace with a default.
+    EnumDefaultHides {
+        audience: Author, in_policies: true,
+        example: r#"enum "Status" no longer has "PAID"; such values written with version 3 are silently read as the default "NEW""#,
+        remedy: r#"keep "PAID" in enum "Status" while such data exists"#,
+    }
+    /// Avro and Protobuf: data without the field is read with a different default.
+    DefaultChanged {
+        audience: Author, in_policies: true,
+        example: r#"the default of field "total" changed from 0 to 1 since version 3; data without the field is now read differently"#,
+        remedy: r#"keep the default 0, unless data without field "total" should change"#,
+    }
+    /// Avro: a default was removed, so data that predates the field cannot be read.
+    DefaultRemoved {
+        audience: Author, in_policies: true,
+        example: r#"the default 0 of field "total" was removed since version 3; data that predates the field cannot be read, which BACKWARD does not check"#,
+        remedy: r#"add a default to field "total""#,
+    }
+    /// Avro: the logical type, precision or scale changed the meaning of the same bytes.
+    LogicalTypeChanged {
+        audience: Author, in_policies: true,
+        example: r#"field "placed" changed from long timestamp-millis to long timestamp-micros; the registry ignores logical types, but values written with version 3 change meaning"#,
+        remedy: r#"keep type long timestamp-millis for field "placed" and add a new field for long timestamp-micros"#,
+    }
+    /// Avro: several union branches match one branch of the other schema.
+    AmbiguousUnion {
+        audience: Author, in_policies: true,
+        example: r#"record "Place" of version 3 matches several branches of field "placed"; decoders may select the wrong one"#,
+        remedy: r#"keep only one branch that matches record "Place""#,
+    }
+    /// The registry's check misses a change that makes data unreadable.
+    AcceptedThoughUnreadable {
+        audience: Author, in_policies: true,
+        example: r#"the registry accepts this schema because its check misses this case, but field "Order.b" changed from string to int32; the wire formats differ, so data written with version 3 cannot be read"#,
+        remedy: r#"keep field "Order.b" as it is in version 3"#,
+    }
+    /// Avro: large integers lose precision when read as floating point.
+    PrecisionLost {
+        audience: Informational, in_policies: true,
+        example: r#"field "placed" changed from long to double; large integers written with version 3 lose precision"#,
+        remedy: r#"keep type long if field "placed" contains large integers"#,
+    }
+    /// Protobuf: a removed field's number is not reserved.
+    NumberNotReserved {
+        audience: Author, in_policies: true,
+        example: r#"field "Order.note" was removed since version 3 without reserving number 2; reusing the number would misread old data"#,
+        remedy: r#"add reserved 2; and reserved "note"; to message "Order""#,
+    }
+    /// Protobuf: a number has a new name, and possibly a new meaning.
+    NumberReused {
+        audience: Author, in_policies: true,
+        example: r#"number 1 of message "Order" changed from int32 "id" to int64 "total" since version 3; if they are unrelated, data is misread in either upgrade order"#,
+        remedy: r#"if they are unrelated, give "total" an unused number and reserve 1 and "id"; otherwise keep the name "id" or update the code with this schema"#,
+    }
+    /// Protobuf: a field has a new number, so its existing values are lost.
+    NumberChanged {
+        audience: Author, in_policies: true,
+        example: r#"field "Order.a" changed from number 1 to 3; its values written with version 3 are read as "b""#,
+        remedy: r#"if "a" means the same as in version 3, keep number 1 for it and give "b" an unused number; otherwise rename it"#,
+    }
+    /// Protobuf: a reserved number or name is in use again.
+    ReservedReused {
+        audience: Author, in_policies: true,
+        example: r#"field "Order.note" uses number 2, which version 3 reserved; older data may be misread"#,
+        remedy: r#"reserve number 2 again and give "note" an unused number"#,
+    }
+    /// Protobuf: a number or name is no longer reserved.
+    ReservationDropped {
+        audience: Author, in_policies: true,
+        example: r#"version 3 reserves number 2, 5 to 7 and "old" in message "Order", but this schema does not; reuse would misread older data"#,
+        remedy: "keep the reservations from version 3",
+    }
+    /// Protobuf: a field changed between singular and repeated, unnoticed by the registry.
+    CardinalityChanged {
+        audience: Author, in_policies: true,
+        example: r#"field "Order.id" changed from singular to repeated; readers using version 3 see none of its values, because they are packed"#,
+        remedy: "upgrade all readers before writing any value",
+    }
+    /// Protobuf: a field became or stopped being required, unnoticed by the registry.
+    RequiredChanged {
+        audience: Author, in_policies: true,
+        example: r#"field "Order.id" became required; new readers reject data written with version 3 that omits it"#,
+        remedy: "do not make it required; that cannot be undone safely",
+    }
+    /// Protobuf: a field no longer distinguishes unset from zero.
+    PresenceDropped {
+        audience: Author, in_policies: true,
+        example: r#"field "Order.id" no longer distinguishes unset from 0, false or empty, as it did in version 3"#,
+        remedy: "mark it optional if its absence is meaningful",
+    }
+    /// Avro and Protobuf: values of the old type may overflow or change meaning in the new one.
+    ValuesMayNotFit {
+        audience: Author, in_policies: true,
+        example: r#"field "Order.id" changed from int64 to int32; when reading data written with version 3, values wider than 32 bits are truncated"#,
+        remedy: "keep type int64 and add a new field for int32",
+    }
+    /// Protobuf: a type changed to a wire-compatible one. Generated code and JSON differ.
+    WireTypeChanged {
+        audience: Informational, in_policies: true,
+        example: r#"field "Order.id" changed from int32 to int64 since version 3; the wire format is the same, but generated code and possibly JSON differ"#,
+        remedy: "update the code with this schema",
+    }
+    /// Protobuf: a field, enum value or oneof was renamed, which affects JSON, field masks and generated code.
+    Renamed {
+        audience: Author, in_policies: true,
+        example: r#"field "Order.username" was renamed from "user_name" since version 3; the wire format is unchanged, but JSON, field masks and generated code depend on the name"#,
+        remedy: r#"keep the name "user_name", or set json_name = "userName" and update the code with this schema"#,
+    }
+    /// Protobuf: a group or extension changed, which the registry does not compare.
+    NotCompared {
+        audience: Author, in_policies: true,
+        example: r#"field "price" of group "Order.Line" changed from int32 to string, which the registry does not check; data written with version 3 is misread"#,
+        remedy: "keep type int32 and add a field with an unused number for the new type",
+    }
+    /// Protobuf: the level rejects all new messages and oneof fields.
+    LevelRefusesAdditions {
+        audience: Author, in_policies: false,
+        example: r#"FULL rejects all new messages and oneof fields, here message "Order.Line", because readers using version 3 do not know them"#,
+        remedy: "set BACKWARD_TRANSITIVE for Protobuf",
+    }
+    /// JSON Schema: a typed property was added to an open content model.
+    OpenModel {
+        audience: RepeatsError, in_policies: false,
+        example: r#"BACKWARD rejects every new typed property, such as property "note", because version 3 allows undeclared properties (an open content model)"#,
+        remedy: "set compatibilityPolicy: LENIENT in a SubjectConfig, or declare such properties under patternProperties with an unused prefix; in a new subject, set additionalProperties: false from the start",
+    }
+    /// JSON Schema: a keyword that the registry ignores may now reject data.
+    IgnoredKeyword {
+        audience: Author, in_policies: true,
+        example: r#"property "mail" has format email, but had none in version 3; the registry ignores format, but readers of this schema may reject data written with version 3"#,
+        remedy: r#"remove format from property "mail", unless all data written with version 3 is still valid"#,
+    }
+    /// JSON Schema: the registry accepts a required property because of its default, which validators do not fill in.
+    RequiredWithDefault {
+        audience: Author, in_policies: true,
+        example: r#"the registry accepts required property "total" because it has a default, but validators do not fill defaults in: readers of this schema reject data written with version 3 that lacks it"#,
+        remedy: "keep it optional, and let readers apply the default",
+    }
+    /// JSON Schema: data may match two branches of a oneOf, which makes it invalid.
+    BranchesOverlap {
+        audience: Author, in_policies: true,
+        example: "data written with version 3 that matches branch 1 of the oneOf in the schema may now also match branch 2, which makes it invalid",
+        remedy: "use anyOf; in a new subject, distinguish the branches by a required property with a const",
+    }
+    /// The level is unsafe for Kafka Streams and ksqlDB, whose state contains old records.
+    StreamsState {
+        audience: Informational, in_policies: false,
+        example: "level FORWARD does not guarantee that new code reads old records, which Kafka Streams and ksqlDB keep in state stores and changelogs",
+        remedy: "set BACKWARD or FULL, or their transitive forms, if such an application reads the topic",
+    }
+    /// The upgrade order that the level implies.
+    UpgradeOrder {
+        audience: Informational, in_policies: false,
+        example: "under level FORWARD readers of the old version read data of a new one, not the other way round",
+        remedy: "upgrade producers first, and consumers once the old data is read or has expired",
+    }
+    /// Each version passed the level, but the latest is incompatible with an older one.
+    NotTransitive {
+        audience: Author, in_policies: false,
+        example: r#"each version passed BACKWARD against its predecessor, but version 3 violates it against version 1: field "total" was added without a default, so data written with version 1 cannot be read"#,
+        remedy: "fix that and set BACKWARD_TRANSITIVE if old data is still read (long retention, compacted topics, replays)",
+    }
+    /// Two consecutive versions violate the level.
+    UncheckedHistory {
+        audience: Author, in_policies: false,
+        example: r#"version 2 breaks BACKWARD, so it was accepted under another level or none: field "id" changed from int to string, so data written with version 1 cannot be read"#,
+        remedy: "delete versions that are no longer used before you set a transitive level",
+    }
+    /// Only a referenced schema changed.
+    ReferenceBump {
+        audience: Author, in_policies: false,
+        example: "the text is unchanged, but its reference common.proto changed, which creates a new version with a new id",
+        remedy: "check that a new version is intended",
+    }
+    /// Another registry would give a different verdict. Reported on request.
+    RegistriesDiffer {
+        audience: Author, in_policies: false,
+        example: "confluent-8.3 accepts this change under BACKWARD, and confluent-next would reject it (FIELD_MOVED_TO_EXISTING_ONEOF)",
+        remedy: "make only changes that both accept if this schema is registered in confluent-next too",
+    }
+    /// The registry returns an internal error for this change.
+    RegistryFails {
+        audience: Author, in_policies: false,
+        example: "the registry fails (HTTP 500) when it compares this schema with version 3: its checker fails if exclusiveMaximum changes and there is no maximum",
+        remedy: "undo that change, express it differently, or upgrade the registry if a newer release handles it",
+    }
+    /// The registry's check of this change is very slow.
+    RegistrySlow {
+        audience: Author, in_policies: false,
+        example: "the registry may need seconds, or never finish, to compare this schema's mutually recursive subschemas with version 3",
+        remedy: "reference them from fewer branches, or raise the registry's request timeout",
+    }
+    /// The registry accepts the schema, but other clients reject it.
+    InvalidElsewhere {
+        audience: Author, in_policies: true,
+        example: r#"the default 0 of field "total" does not match the first union branch; clients before Avro 1.12 reject the schema or misread old data"#,
+        remedy: "put the branch that matches 0 first",
+    }
+    /// A key schema changed. Its id is part of the key's bytes, which affects partitioning and compaction.
+    KeySchemaChanged {
+        audience: Author, in_policies: true,
+        example: "the schema id is part of each key's bytes, so a key written with this schema differs from the same key written with version 3; it may go to another partition, and compaction does not replace the old record",
+        remedy: "keep the key schema, or move to a new topic",
+    }
+    /// Clients with `use.latest.version` switch immediately, although the change is compatible in only one direction.
+    LatestClients {
+        audience: LatestVersionClients, in_policies: false,
+        example: "producers with use.latest.version switch to this schema as soon as it is registered, and readers with version 3 cannot read all of their data",
+        remedy: "upgrade all consumers first if producers use the latest version",
+    }
+    /// No new version can pass the level.
+    SubjectFrozen {
+        audience: Author, in_policies: false,
+        example: r#"no schema can pass FULL_TRANSITIVE, because it would have to be compatible with both version 1 and version 2: field "id" is int in version 1 and string in version 2"#,
+        remedy: "set FULL, delete a version that is no longer used, or move to a new subject",
+    }
+    /// A reference uses a version number, which may mean another schema in another registry or context.
+    PinnedReferenceNotPortable {
+        audience: Author, in_policies: false,
+        example: r#"reference "common.proto" is pinned to version 2 of subject "common-value", which may be a different schema in another registry or context"#,
+        remedy: "use schemaRef or version: latest before you apply this elsewhere",
+    }
+    /// An Avro field has another position, and Java producers with `use.latest.version` write their classes by position.
+    FieldsShift {
+        audience: LatestVersionClients, in_policies: true,
+        example: r#"field "total" has the position that "id" had in version 3; older Java producers with use.latest.version write "id" into it, or fail"#,
+        remedy: "keep the positions, or first replace that setting with use.schema.id and the id of their own version",
+    }
+}
+
+other_findings! {
+    /// The registry treats this schema as identical to the latest version although the text differs, for example in
+    /// doc, aliases or an enum default; or it dropped the metadata or rules.
+    REGISTRY_IGNORED_CHANGE = "RegistryIgnoredChange" {
+        reporter: Operator, audience: Author,
+        remedy: "combine the edit with another change, such as a new field",
+    }
+    /// The registry and the operator disagree, and the registry's verdict was used.
+    VERDICTS_DIFFER = "VerdictsDiffer" {
+        reporter: Operator, audience: Author,
+        remedy: "review the operator's findings; `verdict` on the SchemaRegistry selects which check must pass",
+    }
+    /// The change violates a [policy](policies.md). With `enforcement: Block`, it is not registered.
+    POLICY_VIOLATION = "PolicyViolation" {
+        reporter: Operator, audience: Author,
+        remedy: "follow the message, or ask the policy's contact for an exception; `schema-registrar explain RULE` describes the rule",
+    }
+    /// Outside `apply`, a first version has an Avro enum without a default, and the level checks old readers. It will
+    /// reject every new symbol, and a later default does not help those readers.
+    ENUM_WITHOUT_DEFAULT = "EnumWithoutDefault" {
+        reporter: Operator, audience: Author,
+        remedy: "before the subject is used, add a symbol such as UNKNOWN, and make it the enum's `default`",
+    }
+    /// Outside `apply`, a first version has a JSON object without `additionalProperties`. The level will reject every
+    /// new typed property, and also the closing of the object.
+    MODEL_LEFT_OPEN = "ModelLeftOpen" {
+        reporter: Operator, audience: Author,
+        remedy: r#"before the subject is used, add `"additionalProperties": false` under BACKWARD, or `true` if the object is meant to stay open"#,
+    }
+    /// A referenced subject has a newer version. A producer that is built with the newer text does not find this
+    /// schema.
+    REFERENCE_BEHIND = "ReferenceBehind" {
+        reporter: Operator, audience: Author,
+        remedy: "set `follow: Always` on a Schema whose producers share that type; a consumer should not",
+    }
+    /// Confluent stores the version without normalization, so producers may not find it.
+    NOT_NORMALIZED = "NotNormalized" {
+        reporter: Operator, audience: Author,
+        remedy: "set `normalize: [PROTOBUF]` or `spec.normalize: true`, and `normalize.schemas=true` in the producers; see [clients](../guides/clients.md#protobuf)",
+    }
+    /// A producer would not find its version. For example, a Protobuf import has another subject than its path, the
+    /// registry has another spelling, or new metadata or a setting hides an earlier version.
+    NOT_FINDABLE = "NotFindable" {
+        reporter: Operator, audience: Author,
+        remedy: "follow the message; see [clients](../guides/clients.md)",
+    }
+    /// The registry's config overrides `normalize: false`.
+    NORMALIZE_IGNORED = "NormalizeIgnored" {
+        reporter: Operator, audience: Author,
+        remedy: "remove one of the two",
+    }
+    /// The level is NONE and no resource declares it.
+    UNDECLARED_LEVEL_NONE = "UndeclaredLevelNone" {
+        reporter: Operator, audience: Author,
+        remedy: "set `spec.compatibility`",
+    }
+    /// A level is no longer declared, but the registry keeps it.
+    LEVEL_RETAINED = "LevelRetained" {
+        reporter: Both, audience: Author,
+        remedy: "declare the level that the subject should have, or set [`resetRemovedSettings: true`](../guides/levels.md#undo-it-with-git-revert)",
+    }
+    /// A read-only mode is no longer declared, but the registry keeps it.
+    MODE_RETAINED = "ModeRetained" {
+        reporter: Both, audience: Author,
+        remedy: "declare `mode: READWRITE`",
+    }
+    /// The subject's only version is incompatible with the soft-deleted one before it, as when a `SoftDelete` Schema is
+    /// renamed and edited at once. The registry does not check that.
+    BREAKS_DELETED_VERSION = "BreaksDeletedVersion" {
+        reporter: Operator, audience: Author,
+        remedy: "if the topic still has the old records, do not deploy this schema: return to the old text, with an override if that is rejected. Otherwise acknowledge it",
+    }
+    /// A JSON Schema `$ref` is a URL that no reference provides. Confluent fetches it, and `check` never does.
+    REMOTE_REFERENCE = "RemoteReference" {
+        reporter: Both, audience: Author,
+        remedy: "add the schema to `spec.references`, or add its file with that URL as its `$id`",
+    }
+    /// Apicurio cannot compare JSON Schema 2019-09 or 2020-12.
+    UNSUPPORTED_DRAFT = "UnsupportedDraft" {
+        reporter: Operator, audience: Author,
+        remedy: "use draft 7",
+    }
+    /// The subject's own config hides global settings.
+    INHERITED_SETTINGS_LOST = "InheritedSettingsLost" {
+        reporter: Operator, audience: Author,
+        remedy: "see [levels](../guides/levels.md#inherited-settings-on-confluent)",
+    }
+    /// A SubjectConfig's subject has `*` or `?`, which are taken literally.
+    WILDCARD_IN_SUBJECT = "WildcardInSubject" {
+        reporter: Operator, audience: Author,
+        remedy: "use [`spec.levels`](../guides/levels.md#set-it-for-many-subjects) of the registry resource",
+    }
+    /// A SubjectConfig declares no level, and its subject has one that differs from the inherited level and does not
+    /// follow it.
+    LEVEL_PINNED = "LevelPinned" {
+        reporter: Operator, audience: Author,
+        remedy: "set `spec.compatibility`, or see [levels](../guides/levels.md#inherited-settings-on-confluent)",
+    }
+    /// A replica has another level than `spec.compatibility`.
+    LEVEL_NOT_REPLICATED = "LevelNotReplicated" {
+        reporter: Operator, audience: Author,
+        remedy: "set the level on the primary, and replicate its config",
+    }
+    /// The operator has only Roles, and loses them when the namespace is deleted.
+    FINALIZER_NEEDS_ROLE = "FinalizerNeedsRole" {
+        reporter: Operator, audience: Author,
+        remedy: "delete this resource before its namespace; see [Run without cluster rights](../guides/production.md#run-without-cluster-rights)",
+    }
+    /// The change breaks a [consumer](../concepts/consumers.md) that does not hold it.
+    BREAKS_CONSUMER = "BreaksConsumer" {
+        reporter: Operator, audience: Author,
+        remedy: "keep the field, or tell the named team",
+    }
+    /// The operator cannot tell whether the change breaks a consumer.
+    MAY_BREAK_CONSUMER = "MayBreakConsumer" {
+        reporter: Operator, audience: Author,
+        remedy: "ask the named team, which can set `whenUnsure: Hold`",
+    }
+    /// A consumer cannot be evaluated, and does not hold the change, because it only warns or the change takes nothing
+    /// away.
+    CONSUMER_NOT_CHECKED = "ConsumerNotChecked" {
+        reporter: Operator, audience: Author,
+        remedy: "ask the named team to correct it",
+    }
+    /// On a consumer: it declares a field that the latest version does not write, so it receives a default or no value.
+    FIELD_NOT_WRITTEN = "FieldNotWritten" {
+        reporter: Operator, audience: Author,
+        remedy: "nothing, if the producer is about to add it; otherwise read its new name, or stop using it",
+    }
+    /// On a consumer: a reference has `follow: Always`, so no change of that type is held or reported.
+    REFERENCE_NOT_PROTECTED = "ReferenceNotProtected" {
+        reporter: Operator, audience: Author,
+        remedy: "remove `follow`",
+    }
+    /// On a consumer: `version`, `oldestVersion` or a reference has a number, which may be a different schema in
+    /// another registry or context.
+    PINNED_VERSION_NOT_PORTABLE = "PinnedVersionNotPortable" {
+        reporter: Operator, audience: Author,
+        remedy: "declare the text, use `schemaRef`, or set the number for each environment",
+    }
+    /// On a consumer: the operator cannot tell whether it reads a version.
+    MAY_BE_UNREADABLE = "MayBeUnreadable" {
+        reporter: Operator, audience: Author,
+        remedy: "test the application with that version",
+    }
+    /// On a consumer: `enforcement: Block` acts as `Warn`, because the subject's Schema is in another namespace.
+    BLOCK_NOT_ALLOWED = "BlockNotAllowed" {
+        reporter: Operator, audience: Author,
+        remedy: "ask for an [access rule](../guides/consumers.md#block-from-another-namespace)",
+    }
+    /// On a consumer: `spec.pods.selector` omits pods whose application label ends in `-primary`, so no change waits
+    /// for them.
+    PODS_NOT_SELECTED = "PodsNotSelected" {
+        reporter: Operator, audience: Author,
+        remedy: "with Flagger, [select both values](../guides/deploy-consumers.md#with-flagger)",
+    }
+    /// On a consumer with `enforcement: Block`: its subject has no version, and `transientSubjects` gives up its ids.
+    SUBJECT_TRANSIENT = "SubjectTransient" {
+        reporter: Operator, audience: Author,
+        remedy: "if the consumer needs old messages, narrow [that pattern](../concepts/ids.md#subjects-that-applications-purge)",
+    }
+    /// On a consumer: this cluster only observes the registry, so `enforcement: Block` can hold nothing.
+    REGISTRY_NOT_WRITTEN = "RegistryNotWritten" {
+        reporter: Operator, audience: Author,
+        remedy: "declare the consumer in the [cluster that writes](../guides/multi-cluster.md)",
+    }
+    /// On a consumer: no Schema manages the subject, so `enforcement: Block` can hold nothing.
+    SUBJECT_NOT_MANAGED = "SubjectNotManaged" {
+        reporter: Operator, audience: Author,
+        remedy: "adopt the subject with a Schema",
+    }
+    /// `spec.acknowledge` names an unknown code.
+    UNKNOWN_CODE = "UnknownCode" {
+        reporter: Operator, audience: Author,
+        remedy: "correct or remove it",
+    }
+    /// There is more advice than status lists.
+    MORE_ADVICE = "MoreAdvice" {
+        reporter: Operator, audience: Author,
+        remedy: "see `schema-registrar compare`",
+    }
+    /// An entry of `spec.levels` matches no subject of the registry, or cannot set its level on some.
+    LEVELS_NOT_APPLIED = "LevelsNotApplied" {
+        reporter: CommandLine, audience: Author,
+        remedy: "correct the patterns or the level, as the message says",
+    }
+    /// The new level accepts changes that the old one rejects. With `--registry`, the old one is the level in force.
+    LEVEL_LOOSENED = "LevelLoosened" {
+        reporter: CommandLine, audience: Author,
+        remedy: "restore the level, and use an override for one intended break",
+    }
+    /// A changed text has `$$` or an unknown `${...}`, and Flux substitutes variables in it.
+    TEXT_SUBSTITUTED = "TextSubstituted" {
+        reporter: CommandLine, audience: Author,
+        remedy: "annotate the Schema, or its ConfigMap, with `kustomize.toolkit.fluxcd.io/substitute: disabled`",
+    }
+    /// A change is rejected at a level that [may belong to another
+    /// cluster](check.md#levels-and-consumers-in-other-environments).
+    LEVEL_ASSUMED = "LevelAssumed" {
+        reporter: CommandLine, audience: Author,
+        remedy: "declare a level for the rejected environment too",
+    }
+    /// A new Schema is in a file that no kustomization lists and no deployer applies.
+    NOT_DEPLOYED = "NotDeployed" {
+        reporter: CommandLine, audience: Author,
+        remedy: "add the file to `resources`, or move it",
+    }
+    /// A moved file, or a changed rule or name, gives the Schema another subject.
+    SUBJECT_CHANGED = "SubjectChanged" {
+        reporter: CommandLine, audience: Author,
+        remedy: "set the old subject in a rule or in `spec.subject`, unless the new one is intended",
+    }
+    /// A Schema with a deletion policy is no longer deployed, so its subject will be deleted.
+    SUBJECT_DELETED = "SubjectDeleted" {
+        reporter: CommandLine, audience: Author,
+        remedy: "set `deletionPolicy: Retain` in an earlier commit, unless that is intended",
+    }
+    /// A resource has a deletion policy, and the input enables Flux's `force` or Argo CD's `Force=true`. An update [can
+    /// then delete the resource](../guides/delete.md#forced-updates).
+    FORCED_DELETION = "ForcedDeletion" {
+        reporter: CommandLine, audience: Author,
+        remedy: "disable force for it, or first set `deletionPolicy: Retain`. Acknowledge the warning if `force` applies only to other resources",
+    }
+    /// With `--registry`: the registry lacks the subject, and the change breaks the version in the base. `check` also
+    /// rejects the change.
+    SUBJECT_NOT_REGISTERED = "SubjectNotRegistered" {
+        reporter: CommandLine, audience: Author,
+        remedy: "correct the subject. If the base was never registered, add the override",
+    }
+    /// A new Schema is incompatible with another file that declares the same subject.
+    SUBJECT_SHARED = "SubjectShared" {
+        reporter: CommandLine, audience: Author,
+        remedy: "choose another subject, unless the two go to different registries",
+    }
+    /// A schema text, a level, a template or a patch is affected by the change, but was not checked.
+    FILE_SKIPPED = "FileSkipped" {
+        reporter: CommandLine, audience: Author,
+        remedy: "follow the message, or list the file under `exclude`",
+    }
+    /// A file is invalid, but it is invalid in the base too, and the change does not touch it.
+    ALREADY_INVALID = "AlreadyInvalid" {
+        reporter: CommandLine, audience: UntouchedFile,
+        remedy: "correct it, or list it under `exclude`",
+    }
+    /// The change is compatible, but [`apply`](apply.md) would not write it, for example because the input declares its
+    /// subject read-only.
+    APPLY_WOULD_REFUSE = "ApplyWouldRefuse" {
+        reporter: CommandLine, audience: Author,
+        remedy: "follow the message. If you do not use `apply`, acknowledge the warning",
+    }
+    /// With [`readyWhen: Registered`](schema.md#earlier-versions), the text is an earlier version that does not become
+    /// the latest. Without a registry, git history must show that it passed its level.
+    EARLIER_VERSION = "EarlierVersion" {
+        reporter: CommandLine, audience: Author,
+        remedy: "keep the next edit compatible with the latest version",
+    }
+    /// With `readyWhen: Registered`, the change passes the base, but breaks a text that was reverted. Its data may
+    /// exist, and it may still be the registry's latest version.
+    BREAKS_REVERTED_VERSION = "BreaksRevertedVersion" {
+        reporter: CommandLine, audience: Author,
+        remedy: "check with `--registry`, or make the change compatible with that text too",
+    }
+    /// The change breaks an earlier text in git, but so does the base, under the same declared level. One of those two
+    /// was never registered.
+    DRAFT_IN_HISTORY = "DraftInHistory" {
+        reporter: CommandLine, audience: Author,
+        remedy: "check once with `--registry`, and then acknowledge the warning",
+    }
+    /// A generated resource is missing, or differs from its source.
+    STALE_OUTPUT = "StaleOutput" {
+        reporter: CommandLine, audience: Author,
+        remedy: "run `schema-registrar generate`",
+    }
+    /// An entry of `registrar.yaml` matches no file, subject or advice code, or an earlier rule keeps it from being
+    /// applied.
+    UNUSED_RULE = "UnusedRule" {
+        reporter: CommandLine, audience: Author,
+        remedy: "correct or remove it",
+    }
+    /// A [consumer](../concepts/consumers.md) that this change does not edit, or that a reported change breaks, would
+    /// not be Ready.
+    CONSUMER_NOT_READY = "ConsumerNotReady" {
+        reporter: CommandLine, audience: UntouchedFile,
+        remedy: "correct the consumer, or tell its team",
+    }
+    /// An error: a change got no verdict.
+    NOT_CHECKED = "NotChecked" {
+        reporter: CommandLine, audience: Author,
+        remedy: "follow the message; `--registry` helps with pinned references",
+    }
+}
