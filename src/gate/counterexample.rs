@@ -155,9 +155,8 @@ fn find_smallest_example(writer: &DecodingSide, reader: &DecodingSide, goal: Goa
         let Ok(written) = Json::try_from(written) else { continue };
 
         let result = match (goal, reader_decoder.read_value(&mut &bytes[..])) {
-            (Goal::DecodingError, Err(error)) => {
-                format!("fails to decode with {}: {}", reader.name, abbreviated_value(&error))
-            }
+            // The decoder's own message shows Rust values, and the finding already gives the reason.
+            (Goal::DecodingError, Err(_)) => format!("fails to decode with {}", reader.name),
             (Goal::LostValue, Ok(read)) => {
                 let Ok(read) = Json::try_from(read) else { continue };
                 let Some(lost) = first_lost_field(&written, &read) else { continue };

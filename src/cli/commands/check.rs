@@ -63,7 +63,7 @@ pub struct CheckArguments {
     /// Either error, advice for all warnings too, or the codes of some warnings.
     #[arg(long, value_name = "WHAT", value_delimiter = ',', value_parser = values::parse_fail_on, default_value = "error")]
     pub fail_on: Vec<String>,
-    /// Lists every candidate file with its outcome.
+    /// Also prints every file, warning, difference and override.
     #[arg(long, short)]
     pub verbose: bool,
     #[command(flatten)]

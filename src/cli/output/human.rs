@@ -8,9 +8,11 @@ use std::path::Path;
 use annotate_snippets::Level;
 use annotate_snippets::renderer::Style;
 
+use super::causes::{Cause, Causes};
 use super::diagnostic::{Shown, diff_line};
 use super::excerpt::SourceFile;
-use super::summary::{entries_to_print, entry_heading, file_lines, folded_warnings, is_folded, notes, summary_line};
+use super::sections::{Block, Sections};
+use super::summary::{file_lines, notes, summary_line};
 use super::{Terminal, message_line};
 use crate::api::Reason;
 use crate::gate::report::{Action, Diagnostic, Entry, OverrideOffer, Report, Severity};
@@ -28,60 +30,86 @@ struct Page<'a> {
     excerpts: usize,
 }
 
+const OVERRIDE_NOTE: &str = "if the break is intended, --verbose prints the override that permits it";
+
 pub fn lines(report: &Report, terminal: Terminal) -> Vec<String> {
+    let causes = Causes::of(report);
+    let sections = Sections::of(report, &causes);
     let mut page = Page { report, terminal, lines: Vec::new(), excerpts: 0 };
-    entries_to_print(report).for_each(|entry| page.add_entry(entry));
-    page.end_section();
-    for finding in report.files.iter().flat_map(|file| &file.findings) {
-        page.add_finding(finding, None);
+    if report.is_verbose {
+        file_lines(report).iter().for_each(|line| page.add_text(line, ""));
         page.end_section();
     }
-    page.add_summary();
+    sections.passed.iter().chain(&sections.warnings).for_each(|block| page.add_block(block));
+    report.warnings.iter().for_each(|warning| page.add_text(&format!("warning: {warning}"), ""));
+    notes(report, &causes).iter().for_each(|note| page.add_note(note));
+    sections.errors.iter().for_each(|block| page.add_block(block));
+    if !report.is_verbose && report.entries.iter().any(|entry| entry.offer.is_some()) {
+        page.add_note(OVERRIDE_NOTE);
+    }
+    report.closing_notes.iter().for_each(|note| page.add_note(note));
+
+    let summary = summary_line(report, &causes);
+    match report.coverage {
+        Some(coverage) if !report.is_verbose => page.add_text(&format!("{coverage} {summary}"), ""),
+        _ => page.add_text(&summary, ""),
+    }
     page.lines
 }
 
 impl Page<'_> {
-    /// Adds a resource: its file and verdict, the causes, what changed, and last the override.
-    fn add_entry(&mut self, entry: &Entry) {
-        let heading = self.terminal.paragraph(&message_line(&entry_heading(entry)), "");
-        self.lines.push(self.terminal.paint(Style::new().bold(), &heading));
+    /// Adds a resource's line and its findings. A block of several lines stands between blank ones.
+    fn add_block(&mut self, block: &Block<'_>) {
+        if !block.causes.is_empty() {
+            self.end_section();
+        }
+        if let Some(heading) = &block.heading {
+            let heading = self.terminal.paragraph(&message_line(heading), "");
+            self.lines.push(self.terminal.paint(Style::new().bold(), &heading));
+        }
         let heading_end = self.lines.len();
 
-        for finding in &entry.findings {
-            if !is_folded(self.report, entry, finding) {
-                self.add_finding(finding, Some(entry));
-            }
+        block.causes.iter().for_each(|cause| self.add_finding(cause, block));
+        block.examples().iter().for_each(|example| self.add_text(&format!("example: {example}"), "  "));
+        match block.entry {
+            Some(entry) if self.report.is_verbose => self.add_details(entry, !block.causes.is_empty()),
+            _ => self.add_changes(block.planned_settings()),
         }
-        for example in &entry.counterexamples {
-            self.add_text(&format!("example: {example}"), "  ");
+        if self.lines.len() > heading_end {
+            self.end_section();
         }
-        if !entry.changes.is_empty() && self.lines.len() > heading_end {
+    }
+
+    /// Adds what changed, and last the override.
+    fn add_details(&mut self, entry: &Entry, follows_findings: bool) {
+        if !entry.changes.is_empty() && follows_findings {
             self.add_text("what changed:", "  ");
         }
-        for change in &entry.changes {
-            self.lines.push(self.terminal.paragraph(&diff_line(change, self.terminal), "  "));
-        }
+        self.add_changes(&entry.changes);
         for edit in entry.offer.iter().flat_map(OverrideOffer::edits) {
             self.add_text(&edit.instruction, "  ");
             // It stays one line, so that it can be pasted.
             self.lines.push(format!("    {}", message_line(&edit.block)));
         }
-        // `apply` lists every subject, so most of its entries are one line.
-        if entry.applied.is_none() || self.lines.len() > heading_end {
-            self.end_section();
+    }
+
+    fn add_changes(&mut self, changes: &[String]) {
+        for change in changes {
+            self.lines.push(self.terminal.paragraph(&diff_line(change, self.terminal), "  "));
         }
     }
 
-    fn add_finding(&mut self, finding: &Diagnostic, entry: Option<&Entry>) {
+    fn add_finding(&mut self, cause: &Cause<'_>, block: &Block<'_>) {
+        let Cause { entry, finding, .. } = *cause;
         let Diagnostic { severity, code, location, .. } = finding;
-        let message = message_line(&finding.message)
-            + &entry.map(|entry| message_line(&finding.own_environments(entry))).unwrap_or_default();
+        let message = message_line(&finding.message) + &message_line(&block.environments_of(cause));
         let source = entry.and_then(|entry| self.source_of(finding, entry));
         let excerpt = source.as_ref().and_then(|source| source.excerpt_at(location.position, self.terminal.width));
         let level = if *severity == Severity::Error { Level::ERROR } else { Level::WARNING };
         let shown = Shown {
             location: Some(location),
             excerpts: Vec::from_iter(excerpt),
+            notes: Vec::from_iter(cause.note_on_others()),
             hint: finding.hint.as_deref(),
             fix: &finding.fix,
             ..Shown::new(level, code, &message)
@@ -93,7 +121,7 @@ impl Page<'_> {
             self.end_section();
             return;
         }
-        let indent = if entry.is_some() { "  " } else { "" };
+        let indent = if block.heading.is_some() { "  " } else { "" };
         self.lines.push(format!("{indent}{location}: {}[{}]: {message}", severity.as_str(), message_line(code)));
         // Empty lines of the gutter only lengthen a log.
         let details =
@@ -116,19 +144,8 @@ impl Page<'_> {
         Some(SourceFile::new(&location.file, &read_text(path, MAX_SOURCE_MIB).ok()?))
     }
 
-    fn add_summary(&mut self) {
-        let report = self.report;
-        for (code, message) in folded_warnings(report) {
-            self.lines.push(Shown::new(Level::WARNING, code, &message).render(self.terminal));
-        }
-        notes(report).for_each(|note| self.add_text(&format!("note: {note}"), ""));
-        if report.is_verbose {
-            file_lines(report).iter().for_each(|line| self.add_text(line, ""));
-        }
-        match report.coverage {
-            Some(coverage) if !report.is_verbose => self.add_text(&format!("{coverage} {}", summary_line(report)), ""),
-            _ => self.add_text(&summary_line(report), ""),
-        }
+    fn add_note(&mut self, note: &str) {
+        self.add_text(&format!("note: {note}"), "");
     }
 
     fn add_text(&mut self, text: &str, indent: &str) {

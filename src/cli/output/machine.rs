@@ -23,7 +23,7 @@ pub fn render_json(report: &Report) -> String {
         "files": report.files,
         "totals": BTreeMap::from(report.action_totals()),
         "coverage": report.coverage,
-        "notes": report.notes,
+        "notes": Vec::from_iter(report.warnings.iter().chain(&report.notes).chain(&report.closing_notes)),
     });
     escape_controls_in_json(&format!("{all:#}"))
 }

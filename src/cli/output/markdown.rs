@@ -1,46 +1,77 @@
 //! The report as a comment on a pull request.
 
+use super::causes::{Cause, Causes};
 use super::message_line;
-use super::summary::{entries_to_print, entry_heading, file_lines, folded_warnings, is_folded, notes, summary_line};
-use crate::gate::report::{Diagnostic, OverrideOffer, Report};
+use super::sections::{Block, Sections};
+use super::summary::{file_lines, notes, summary_line};
+use crate::gate::report::{Diagnostic, Entry, OverrideOffer, Report};
 
+/// The summary is the title, so the errors come first.
 pub fn lines(report: &Report) -> Vec<String> {
-    let mut blocks = vec![format!("### {}", text(&summary_line(report)).replace("\\:", ":"))];
+    let causes = Causes::of(report);
+    let sections = Sections::of(report, &causes);
+    let mut paragraphs = vec![format!("### {}", text(&summary_line(report, &causes)).replace("\\:", ":"))];
     if !report.is_verbose {
-        blocks.extend(report.coverage.map(|coverage| coverage.to_string()));
+        paragraphs.extend(report.coverage.map(|coverage| coverage.to_string()));
     }
-    for entry in entries_to_print(report) {
-        blocks.push(format!("#### {}", text(&entry_heading(entry))));
-        for shown in entry.findings.iter().filter(|finding| !is_folded(report, entry, finding)) {
-            blocks.extend(finding(shown, &shown.own_environments(entry)));
-        }
-        blocks.extend(entry.counterexamples.iter().map(|example| format!("Example: {}", text(example))));
-        blocks.extend(diff(&entry.changes, "").map(|lines| format!("What changed:\n\n{lines}")));
-        for edit in entry.offer.iter().flat_map(OverrideOffer::edits) {
-            // An indented block is shown and copied as it is, and no text in it can end it.
-            blocks.push(format!("Override: {}\n\n    {}", text(&edit.instruction), message_line(&edit.block)));
-        }
+    paragraphs.extend(report.closing_notes.iter().map(|note| format!("Note: {}", text(note))));
+    paragraphs.extend(report.warnings.iter().map(|warning| format!("**Warning:** {}", text(warning))));
+    paragraphs.extend(sections.errors.iter().flat_map(block));
+    paragraphs.extend(folded("To register it anyway", report.entries.iter().flat_map(override_of).collect()));
+    for warnings in &sections.warnings {
+        paragraphs.extend(warnings.heading.is_none().then(|| "#### Warnings".to_owned()));
+        paragraphs.extend(block(warnings));
     }
 
-    let mut rest: Vec<_> =
-        report.files.iter().flat_map(|file| &file.findings).flat_map(|shown| finding(shown, "")).collect();
-    rest.extend(
-        folded_warnings(report).iter().map(|(code, message)| format!("- **warning** {code}: {}", text(message))),
-    );
-    rest.extend(notes(report).map(|note| format!("- Note: {}", text(note))));
+    let mut rest = Vec::new();
+    for passed in &sections.passed {
+        rest.extend(passed.heading.iter().map(|heading| format!("- {}", text(heading))));
+        rest.extend(diff(passed.planned_settings(), "  "));
+    }
+    rest.extend(notes(report, &causes).iter().map(|note| format!("- Note: {}", text(note))));
     if report.is_verbose {
         rest.extend(file_lines(report).iter().map(|line| format!("- {}", text(line))));
     }
     if !rest.is_empty() {
-        blocks.push("#### Files and notes".to_owned());
+        let follows_findings = !sections.errors.is_empty() || !sections.warnings.is_empty();
+        paragraphs.extend(follows_findings.then(|| "#### Other changes and notes".to_owned()));
+        paragraphs.push(rest.join("\n"));
     }
-    vec![[blocks, rest].concat().join("\n\n")]
+    let schemas = report.entries.iter().filter(|entry| entry.kind == "Schema" && !entry.has_same_text);
+    paragraphs.extend(folded("What changed", schemas.flat_map(changes_of).collect()));
+    vec![paragraphs.join("\n\n")]
 }
 
-fn finding(finding: &Diagnostic, environments: &str) -> Vec<String> {
+fn block(block: &Block<'_>) -> Vec<String> {
+    let mut paragraphs = Vec::from_iter(block.heading.iter().map(|heading| format!("#### {}", text(heading))));
+    paragraphs.extend(block.causes.iter().flat_map(|cause| finding(cause, &block.environments_of(cause))));
+    paragraphs.extend(block.examples().iter().map(|example| format!("Example: {}", text(example))));
+    paragraphs.extend(diff(block.planned_settings(), ""));
+    paragraphs
+}
+
+fn override_of(entry: &Entry) -> impl Iterator<Item = String> {
+    // An indented block is shown and copied as it is, and no text in it can end it.
+    entry.offer.iter().flat_map(OverrideOffer::edits).map(|edit| {
+        format!("{}: {}\n\n    {}", text(&entry.title()), text(&edit.instruction), message_line(&edit.block))
+    })
+}
+
+fn changes_of(entry: &Entry) -> Option<String> {
+    diff(&entry.changes, "").map(|lines| format!("{}:\n\n{lines}", text(&entry.title())))
+}
+
+fn folded(title: &str, paragraphs: Vec<String>) -> Option<String> {
+    let body = paragraphs.join("\n\n");
+    (!body.is_empty()).then(|| format!("<details><summary>{title}</summary>\n\n{body}\n\n</details>"))
+}
+
+fn finding(cause: &Cause<'_>, environments: &str) -> Vec<String> {
+    let finding = cause.finding;
     let Diagnostic { severity, code, location, message, .. } = finding;
     let described = text(&format!("{code} at {location}: {message}")) + &text(environments);
     let mut blocks = vec![format!("- **{}** {described}", severity.as_str())];
+    blocks.extend(cause.note_on_others().map(|note| format!("  Note: {}", text(&note))));
     blocks.extend(finding.hint.iter().map(|hint| format!("  **Fix:** {}", text(hint))));
     blocks.extend(diff(&finding.fix, "  "));
     blocks

@@ -1,5 +1,6 @@
 //! Terminal output: colour, width, closed pipes, and sanitizing of control characters.
 
+mod causes;
 pub mod columns;
 pub mod diagnostic;
 pub mod excerpt;
@@ -9,6 +10,7 @@ mod machine;
 mod markdown;
 pub mod render;
 mod root;
+mod sections;
 mod summary;
 
 use std::io::{self, IsTerminal, Write};

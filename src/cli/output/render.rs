@@ -1,9 +1,10 @@
 //! Selects an output format, and renders GitHub's.
 
+use super::causes::Causes;
 use super::root::RepositoryRoot;
-use super::summary::{entry_heading, file_lines, totals_line};
+use super::summary::{file_lines, notes, totals_line};
 use super::{Terminal, human, machine, markdown, message_line};
-use crate::gate::report::{OverrideOffer, Report, finding_with_resource_name};
+use crate::gate::report::{Entry, OverrideOffer, Report, finding_with_resource_name};
 
 #[derive(Clone, Copy, Debug, Default, clap::ValueEnum)]
 pub enum Format {
@@ -33,11 +34,14 @@ pub fn render_report(report: &Report, format: Format) -> std::io::Result<String>
 fn github_annotations(report: &Report, root: &RepositoryRoot) -> Vec<String> {
     let data = |text: &str| message_line(&text.replace('%', "%25").replace('\r', "%0D").replace('\n', "%0A"));
     let property = |text: &str| data(text).replace(':', "%3A").replace(',', "%2C");
-    let annotations = report.findings().map(|(entry, finding)| {
+    let causes = Causes::of(report);
+    let annotations = causes.printed.iter().map(|cause| {
+        let finding = cause.finding;
+        let others = cause.note_on_others().map(|note| format!("; {note}")).unwrap_or_default();
         let (file, at, message) = (
             property(&root.path_from_root(&finding.location.file)),
             &finding.location.position,
-            data(&finding_with_resource_name(entry, finding)),
+            data(&(finding_with_resource_name(cause.entry, finding) + &others)),
         );
         format!(
             "::{} file={file},line={},col={},title={}::{message}",
@@ -47,7 +51,9 @@ fn github_annotations(report: &Report, root: &RepositoryRoot) -> Vec<String> {
             property(&finding.code)
         )
     });
-    let notes = report.notes.iter().map(|note| format!("::notice::{}", data(note)));
+    let warnings = report.warnings.iter().map(|warning| format!("::warning::{}", data(warning)));
+    let notes = [notes(report, &causes), report.closing_notes.clone()].concat();
+    let notes = notes.iter().map(|note| format!("::notice::{}", data(note)));
     let offers = report.entries.iter().flat_map(|entry| {
         entry
             .offer
@@ -55,11 +61,12 @@ fn github_annotations(report: &Report, root: &RepositoryRoot) -> Vec<String> {
             .flat_map(OverrideOffer::edits)
             .map(|offer| format!("{}: {} {}", entry.title(), offer.instruction, offer.block))
     });
-    let applied = report.entries.iter().filter(|entry| entry.applied.is_some()).map(entry_heading);
+    let is_listed = |entry: &&Entry| entry.applied.is_some_and(|applied| applied.written || report.is_verbose);
+    let applied = report.entries.iter().filter(is_listed).map(Entry::heading);
     // A log line that starts with `::` or contains `##[` would be a command.
     let log = applied
         .chain(offers)
         .chain(file_lines(report))
         .map(|line| format!("| {}", message_line(&line).replace("##[", "# #[")));
-    annotations.chain(notes).chain(log).chain([totals_line(report)]).collect()
+    annotations.chain(warnings).chain(notes).chain(log).chain([totals_line(report, &causes)]).collect()
 }

@@ -169,7 +169,7 @@ impl Apply<'_> {
         let mut plan = self.report(&checked, &notes, /* is_written */ false);
         let changes_count_as_failure = false;
         if plan.exit_code(changes_count_as_failure) != 0 {
-            plan.notes.push("nothing was written".to_owned());
+            plan.closing_notes.push("nothing was written".to_owned());
             plan.notes.extend(self.resets.note_if_not_written());
             return Ok(plan);
         }
@@ -187,13 +187,12 @@ impl Apply<'_> {
         let is_unfinished = checked.iter().any(|(resource, entry)| {
             resource.consumer().is_none() && matches!(entry.action, Action::Rejected | Action::Unknown)
         });
-        if is_unfinished {
-            notes.push(UNFINISHED.to_owned());
-        } else if plan.count_with_action(Action::Create) > 0 {
+        if !is_unfinished && plan.count_with_action(Action::Create) > 0 {
             // A subject gets its level only once it has a version.
             levels.write(remote).await?;
         }
-        Ok(self.report(&checked, &notes, /* is_written */ true))
+        let closing_notes = Vec::from_iter(is_unfinished.then(|| UNFINISHED.to_owned()));
+        Ok(Report { closing_notes, ..self.report(&checked, &notes, /* is_written */ true) })
     }
 
     /// Adds the policies of each Schema to `manifests`, and runs the dry run.
@@ -256,7 +255,7 @@ impl Apply<'_> {
             run.read_global_settings().await?;
             levels.write(self.remote).await?;
         }
-        let bar = progress_bar(changes);
+        let bar = progress_bar("writing", changes);
         Ok(run.converge(&|| bar.inc(1), signals::stop_requested()?).await)
     }
 
@@ -287,7 +286,7 @@ impl Apply<'_> {
             is_verbose: options.verbose,
             ..Report::default()
         };
-        report.finish();
+        report.finish(/* is_apply */ true);
         report
     }
 

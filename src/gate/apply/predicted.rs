@@ -5,10 +5,12 @@
 //! `head` is the working tree, and the *base* is the revision that it is compared with. A *project* is a registrar.yaml
 //! with the schema files that it includes.
 
+use std::cell::LazyCell;
+
 use super::selection::Selection;
 use super::{refusals, unnamed};
 use crate::codes;
-use crate::gate::report::{Action, Edit, Entry};
+use crate::gate::report::{Action, Diagnostic, Edit, Entry};
 use crate::gate::verdict::offer::level_to_declare;
 use crate::gate::verdict::preflight::CheckedResources;
 use crate::repository::inventory::FileState;
@@ -33,11 +35,15 @@ pub fn add_warnings(
 
     let selection = Selection::of(head, None);
     let referenced = unnamed::reference_names(&selection);
+    // If `apply` would refuse the base too, the repository does not use it.
+    let is_old = LazyCell::new(|| base.is_some_and(unnamed::has_refused_file));
     // Only for schema files outside any project. In a project, a file without a subject has a warning already.
     for (resource, entry) in checked.iter_mut().filter(|(resource, _)| resource.source.role == Role::Loose) {
         if let Some(why) = unnamed::refusal(&selection, &referenced, resource, entry) {
             let message = format!("apply would refuse this file: {why}");
-            entry.warn(codes::APPLY_WOULD_REFUSE, message, resource.document.locate_field("/spec/subject"));
+            let location = resource.document.locate_field("/spec/subject");
+            let warning = Diagnostic::warning(codes::APPLY_WOULD_REFUSE, message, location);
+            entry.findings.push(Diagnostic { is_old: *is_old, ..warning });
         }
     }
 

@@ -11,8 +11,9 @@ use crate::gate::report::{Action, Entry};
 use crate::gate::verdict::preflight::CheckedResources;
 use crate::reconcile::dry_run::one_shot::Planned;
 use crate::reconcile::key_of;
+use crate::repository::past::revision::{PlacedSchema, Revision};
 use crate::repository::project::names_a_subject;
-use crate::repository::resources::resource::Resource;
+use crate::repository::resources::resource::{Resource, Role};
 
 /// The names under which each Schema is referenced, by the name of its resource.
 type ReferenceNames<'a> = HashMap<&'a String, Vec<&'a str>>;
@@ -58,10 +59,27 @@ pub fn refusal(
     resource: &Resource,
     entry: &Entry,
 ) -> Option<String> {
-    if !resource.source.is_unnamed() || !creates_subject(selection, resource, entry) {
+    if !creates_subject(selection, resource, entry) {
         return None;
     }
-    let subject = entry.subject.as_deref()?;
+    problem_with_subject(referenced, resource, entry.subject.as_deref()?)
+}
+
+/// Whether a revision has a file outside any project whose subject `apply` would not create.
+pub fn has_refused_file(revision: &Revision) -> bool {
+    let selection = Selection::of(revision, None);
+    let referenced = reference_names(&selection);
+    revision.schemas.iter().any(|PlacedSchema { resource, subject, .. }| {
+        resource.source.role == Role::Loose
+            && !resource.source.is_only_inlined
+            && problem_with_subject(&referenced, resource, subject).is_some()
+    })
+}
+
+fn problem_with_subject(referenced: &ReferenceNames<'_>, resource: &Resource, subject: &str) -> Option<String> {
+    if !resource.source.is_unnamed() {
+        return None;
+    }
     let Some(names) = referenced.get(&resource.key.name) else {
         return Some(format!(
             "nothing names its subject, and serializers would not look for {subject:?}; rename the file to \

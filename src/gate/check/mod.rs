@@ -65,7 +65,7 @@ pub fn run(options: &Options, is_plan: bool, connect: &dyn Connect) -> Result<Re
         report.coverage = Some(coverage);
     }
 
-    report.finish();
+    report.finish(/* is_apply */ false);
     // The process is about to end, and freeing a large repository piece by piece takes a tenth of the command's time.
     std::mem::forget(input);
     Ok(report)

@@ -1,8 +1,6 @@
 //! The last step before a report is printed. It changes no verdict.
 
-use std::collections::BTreeMap;
-
-use super::{Diagnostic, Report};
+use super::Report;
 
 /// Replacements for the spec fields in the operator's messages, for a plain schema file such as an `.avsc`, which has
 /// no spec. `spec.schemaType` must come before its prefix `spec.schema`.
@@ -16,49 +14,49 @@ const KEYS_OF_FIELDS: [(&str, &str); 7] = [
     ("spec.schema", "the file"),
 ];
 
+/// Replacements for the words that mean nothing without a cluster.
+const WITHOUT_OPERATOR: [(&str, &str); 7] = [
+    ("the operator's check", "schema-registrar's own check"),
+    ("the operator finds", "schema-registrar finds"),
+    ("the operator cannot check", "schema-registrar cannot check"),
+    ("to become Ready", "to be registered"),
+    ("to stay Ready meanwhile", "to pass meanwhile"),
+    ("not checked; see Ready", "not checked"),
+    ("; retrying", ""),
+];
+
+/// A command has one registry, and this name is only what a Schema gets without `registryRef`.
+const DEFAULT_REGISTRY: &str = r#"registry "default""#;
+
 impl Report {
-    pub fn finish(&mut self) {
-        self.count_old_warnings();
-        for entry in self.entries.iter_mut().filter(|entry| entry.is_plain) {
-            replace_spec_fields(&mut entry.summary);
-            for finding in &mut entry.findings {
-                replace_spec_fields(&mut finding.message);
-                finding.hint.iter_mut().for_each(replace_spec_fields);
+    /// Rewords the operator's messages for the command line.
+    pub fn finish(&mut self, is_apply: bool) {
+        for entry in &mut self.entries {
+            let is_plain = entry.is_plain;
+            let of_findings =
+                entry.findings.iter_mut().flat_map(|finding| finding.hint.iter_mut().chain([&mut finding.message]));
+            for message in of_findings.chain([&mut entry.summary]) {
+                if is_plain {
+                    replace_outside_quotes(message, &KEYS_OF_FIELDS);
+                }
+                if is_plain || is_apply {
+                    replace_outside_quotes(message, &WITHOUT_OPERATOR);
+                    *message = message.replace(DEFAULT_REGISTRY, "the registry");
+                }
             }
         }
     }
-
-    /// Replaces the warnings that the change did not cause with one note, unless a flag asks for them.
-    fn count_old_warnings(&mut self) {
-        if self.is_verbose {
-            return;
-        }
-        let mut counts = BTreeMap::<String, usize>::new();
-        for (_, finding) in self.findings().filter(|(_, finding)| finding.is_old && !self.has_failing_findings(finding))
-        {
-            *counts.entry(finding.code.clone()).or_default() += 1;
-        }
-        if counts.is_empty() {
-            return;
-        }
-
-        let is_shown = |finding: &Diagnostic| !finding.is_old || !counts.contains_key(&finding.code);
-        self.entries.iter_mut().for_each(|entry| entry.findings.retain(is_shown));
-        self.files.iter_mut().for_each(|file| file.findings.retain(is_shown));
-        let counts: Vec<_> = counts.iter().map(|(code, count)| format!("{count} {code}")).collect();
-        self.notes.push(format!("warnings from before this change: {}; --verbose lists them", counts.join(", ")));
-    }
 }
 
-fn replace_spec_fields(message: &mut String) {
-    if !message.contains("spec.") {
+fn replace_outside_quotes(message: &mut String, replacements: &[(&str, &str)]) {
+    if !replacements.iter().any(|(old, _)| message.contains(old)) {
         return;
     }
     let mut parts: Vec<_> = message.split('"').map(str::to_owned).collect();
     // Skip the parts in quotes, which are the user's own text.
     for part in parts.iter_mut().step_by(2) {
-        for (field, key) in KEYS_OF_FIELDS {
-            *part = part.replace(field, key);
+        for (old, new) in replacements {
+            *part = part.replace(old, new);
         }
     }
     *message = parts.join("\"");

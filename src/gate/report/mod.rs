@@ -30,6 +30,10 @@ pub struct Report {
     pub files: Vec<FileEntry>,
     /// Assumptions behind the result.
     pub notes: Vec<String>,
+    /// What became of a run that failed.
+    pub closing_notes: Vec<String>,
+    /// Warnings about the run itself. They have no code, and change no exit code.
+    pub warnings: Vec<String>,
     /// None without a base.
     pub coverage: Option<Coverage>,
     /// The values of `--fail-on`: `error`, `advice`, or codes.
@@ -131,6 +135,12 @@ pub struct Entry {
     /// Whether it stands for a plain file, whose subject says more than its derived name.
     #[serde(skip)]
     pub is_plain: bool,
+    /// Whether its own text is that of the latest version, so that only its references change it.
+    #[serde(skip)]
+    pub has_same_text: bool,
+    /// The subjects that it references, directly or not. Set only if it has findings.
+    #[serde(skip)]
+    pub referenced_subjects: Vec<String>,
     /// Whether a comparison rejected it, as opposed to validation.
     #[serde(skip)]
     pub is_incompatible: bool,
@@ -192,6 +202,9 @@ pub struct Diagnostic {
     /// Whether it is a warning that this change did not cause.
     #[serde(skip)]
     pub is_old: bool,
+    /// Whether it is a violation of the compatibility level.
+    #[serde(skip)]
+    pub is_violation: bool,
 }
 
 impl Severity {
@@ -240,12 +253,13 @@ impl Diagnostic {
             location,
             environments: Vec::new(),
             is_old: false,
+            is_violation: false,
         }
     }
 
-    /// A suffix that names its environments, unless they are those of its resource.
-    pub fn own_environments(&self, entry: &Entry) -> String {
-        if self.environments == entry.environments { String::new() } else { environments_suffix(&self.environments) }
+    /// A suffix that names its environments, unless they are the `known` ones.
+    pub fn environments_unless(&self, known: &[String]) -> String {
+        if self.environments == known { String::new() } else { environments_suffix(&self.environments) }
     }
 
     /// The message with its hint.
@@ -262,14 +276,32 @@ impl Entry {
         self.title_with_environments(&self.environments)
     }
 
+    /// Its file, title and summary. The title is left out if it would only repeat the file's name.
+    pub fn heading(&self) -> String {
+        let is_named_by_file = self.is_plain
+            && self.environments.is_empty()
+            && self.subject.as_ref().is_some_and(|subject| std::path::Path::new(&self.file).ends_with(subject));
+        let title = if is_named_by_file { String::new() } else { self.title() };
+        let parts: Vec<_> = [&*self.file, &title, &self.summary].into_iter().filter(|part| !part.is_empty()).collect();
+        parts.join(": ")
+    }
+
+    pub fn name_with_environments(&self) -> String {
+        self.shown_name() + &environments_suffix(&self.environments)
+    }
+
     fn title_with_environments(&self, environments: &[String]) -> String {
+        format!("{} {}{}", self.kind, self.shown_name(), environments_suffix(environments))
+    }
+
+    fn shown_name(&self) -> String {
         let namespace =
             if matches!(&*self.namespace, "" | "default") { String::new() } else { format!("{}/", self.namespace) };
         let name = match &self.subject {
             Some(subject) if self.is_plain => subject,
             _ => &self.name,
         };
-        format!("{} {namespace}{name}{}", self.kind, environments_suffix(environments))
+        format!("{namespace}{name}")
     }
 
     pub fn reject(&mut self, code: impl ToString, message: impl ToString, location: Location) {

@@ -25,7 +25,7 @@ use crate::reconcile::schema::observed::Explained;
 use crate::repository::formats::pinpoint::Location;
 use crate::repository::resources::catalog::{Catalog, Snapshot};
 use crate::repository::resources::resource::Resource;
-use crate::schema::Version;
+use crate::schema::{CanonicalForm, Version};
 
 /// The limit on violations of one resource.
 const MAX_LISTED: usize = 50;
@@ -71,10 +71,12 @@ impl EntryDetails<'_> {
     /// Sets the structural diff from the latest version to the candidate.
     pub fn add_changes(&mut self) {
         self.entry.changes = self.work.and_then(diff_lines).unwrap_or_default();
+        self.entry.has_same_text = self.work.and_then(changes_only_references) == Some(true);
     }
 
     /// Like [`add_changes`](Self::add_changes), with canonical forms that are already known.
     pub fn add_changes_between(&mut self, old: &Snapshot, new: &Snapshot) {
+        self.entry.has_same_text = old.has_same_text(new) && !old.has_same_references(new);
         let Some(old_form) = old.canonical_form() else { return };
         let Some(new_form) = new.canonical_form() else { return };
         let old = diff::Side { form: &old_form, references: &old.references };
@@ -106,7 +108,12 @@ impl EntryDetails<'_> {
             let code = rule.unwrap_or_else(|| Reason::Incompatible.to_string());
             let location = location_in_text(self.catalog, self.resource, located.and_then(|located| located.offset));
             self.entry.action = Action::Rejected;
-            self.entry.findings.push(Diagnostic { hint, fix, ..Diagnostic::error(code, message, location) });
+            self.entry.findings.push(Diagnostic {
+                hint,
+                fix,
+                is_violation: true,
+                ..Diagnostic::error(code, message, location)
+            });
         }
     }
 
@@ -198,4 +205,15 @@ fn locate_violation(work: &Work, violation: &Explained) -> Option<LocatedViolati
 fn diff_lines(work: &Work) -> Option<Vec<String>> {
     let latest = work.history.numbers().pop()?;
     diff::diff_since_version(&work.history, latest, work.schema_type, &work.text, &work.references)
+}
+
+fn changes_only_references(work: &Work) -> Option<bool> {
+    if work.history.changed_references(&work.references).is_empty() {
+        return Some(false);
+    }
+    let latest = work.history.stored(work.history.numbers().pop()?)?;
+    let form = |text| {
+        CanonicalForm::read(work.schema_type, text).ok().map(|form| form.linked_with(&borrowed(&work.references)))
+    };
+    Some(form(&latest.text)?.has_same_text(&form(&work.text)?))
 }

@@ -176,10 +176,10 @@ fn warning_with_reason(entry: &FileEntry, code: &str, message: &str) -> Diagnost
 pub fn project_warnings(head: &Revision, rendered_subjects: &[String]) -> Vec<Diagnostic> {
     let projects = head.inventory.projects.active.iter();
     let unused = projects.flat_map(|project| unused_entries(project, head, rendered_subjects));
-    stale_output(&head.inventory).into_iter().chain(unused).collect()
+    stale_output(&head.inventory, |_| true).into_iter().chain(unused).collect()
 }
 
-/// Marks the warnings about unused entries that `base` has too.
+/// Marks the warnings that `base` has too. One about a generated file stays new if its Schema was edited again.
 pub fn mark_old_warnings(warnings: &mut [Diagnostic], head: &Revision, base: &Revision, rendered_subjects: &[String]) {
     if warnings.is_empty() {
         return;
@@ -188,11 +188,24 @@ pub fn mark_old_warnings(warnings: &mut [Diagnostic], head: &Revision, base: &Re
     let is_from_base =
         |project: &&Rc<Project>| !head.inventory.projects.active.iter().any(|new| Rc::ptr_eq(project, new));
     let projects = base.inventory.projects.active.iter().filter(is_from_base);
-    let old: Vec<_> = projects.flat_map(|project| unused_entries(project, base, rendered_subjects)).collect();
-    for warning in warnings {
-        warning.is_old =
-            old.iter().any(|known| known.message == warning.message && known.location.file == warning.location.file);
+    let mut old: Vec<_> = projects.flat_map(|project| unused_entries(project, base, rendered_subjects)).collect();
+    if warnings.iter().any(|warning| warning.code == codes::STALE_OUTPUT) {
+        let edited = edited_names(&head.inventory, &base.inventory);
+        old.extend(stale_output(&base.inventory, |resource| !edited.contains(&resource.key.name)));
     }
+    let old: HashSet<_> = old.iter().map(|known| (&known.message, &known.location.file)).collect();
+    for warning in warnings {
+        warning.is_old = old.contains(&(&warning.message, &warning.location.file));
+    }
+}
+
+/// The names of the resources that `base` does not have with the same content in the same file.
+fn edited_names<'a>(head: &'a Inventory, base: &Inventory) -> HashSet<&'a String> {
+    let before: HashMap<_, _> =
+        base.resources.iter().map(|old| ((&old.source.path, &old.kind, &old.key), &old.document.value)).collect();
+    let is_edited =
+        |new: &&Rc<Resource>| before.get(&(&new.source.path, &new.kind, &new.key)) != Some(&&new.document.value);
+    head.resources.iter().filter(is_edited).map(|new| &new.key.name).collect()
 }
 
 /// Warns of each schema file that differs from `base`, and that `apply` leaves out because nothing declares it.
@@ -246,7 +259,7 @@ fn replaces(new: &Diagnostic, known: &Diagnostic) -> bool {
 }
 
 /// Warns of each file that `generate` would change or add, unless the project commits none of its output.
-fn stale_output(head: &Inventory) -> Vec<Diagnostic> {
+fn stale_output(head: &Inventory, is_wanted: impl Fn(&Resource) -> bool) -> Vec<Diagnostic> {
     // A plain file that a nested project owns is `Shadowed` in the outer one, which still generates a manifest for it.
     // That manifest is up to date if it equals the shadowed resource.
     let mut shadowed = HashMap::new();
@@ -261,7 +274,7 @@ fn stale_output(head: &Inventory) -> Vec<Diagnostic> {
     }
 
     let mut warnings = Vec::new();
-    for resource in &head.resources {
+    for resource in head.resources.iter().filter(|resource| is_wanted(resource)) {
         let Some(project) = &resource.source.project else { continue };
         let problem = match resource.source.role {
             Role::Generated => {

@@ -21,8 +21,8 @@ use super::policies::OfflineReview;
 use super::precedents::{UnchangedSchemas, content_of};
 use super::preflight::{self, CheckedResources};
 use super::producers::ProducerAdvice;
-use super::{consumer_entries, live, offer, policies, warnings};
-use crate::api::Reason;
+use super::{consumer_entries, live, offer, old_findings, policies, warnings};
+use crate::api::{Level, Reason};
 use crate::codes;
 use crate::gate::counterexample::SearchBudget;
 use crate::gate::progress::progress_bar;
@@ -182,7 +182,9 @@ impl<'a> Judge<'a> {
         let reviews = thread::scope(|threads| {
             let worker =
                 threads.spawn(|| receiver.into_iter().map(|(index, job)| (index, job.run())).collect::<Vec<_>>());
-            for (index, (resource, entry)) in progress_bar(checked.len()).wrap_iter(checked.iter_mut().enumerate()) {
+            for (index, (resource, entry)) in
+                progress_bar("checking", checked.len()).wrap_iter(checked.iter_mut().enumerate())
+            {
                 if let Some(job) = self.review_schema(resource, entry) {
                     // This fails only if the worker has panicked, which the join passes on.
                     let _ = sender.send((index, job));
@@ -347,8 +349,9 @@ impl<'a> Judge<'a> {
             return;
         }
         let message = format!(
-            "the registry has no subject {:?}, and the change is {} with the base; if the registry has this schema under another subject, use that one",
-            placed.subject, compared.summary
+            "the registry has no subject {:?}, and the change is not {} compatible with the base; if the registry has this schema under another subject, use that one",
+            placed.subject,
+            compared.broken_level.unwrap_or(Level::Backward)
         );
         if !is_plan {
             *entry = compared;
@@ -421,6 +424,13 @@ impl<'a> Judge<'a> {
         self.finish_consumer_entries(&mut all);
         all.sort_by(|(left, _), (right, _)| left.source.path.cmp(&right.source.path));
         self.add_producer_advice(&mut all);
+        for (resource, entry) in all.iter_mut().filter(|(_, entry)| !entry.findings.is_empty()) {
+            let Some(placed) = self.placed_schema(resource) else { continue };
+            entry.referenced_subjects = placed.referenced_subjects();
+            if let Some(old) = self.past_of(resource).and_then(|past| past.predecessors.first()) {
+                old_findings::mark_advice_on_untouched_schema(old, placed, entry);
+            }
+        }
         all
     }
 

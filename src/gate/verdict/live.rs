@@ -178,7 +178,7 @@ pub async fn plan_unsettled(
 ) -> Result<Planned, CommandError> {
     input.hides_statuses = true;
     let total = input.schemas.len() + input.configs.len() + input.consumers.len();
-    let bar = progress_bar(total - settled.schemas.len() - settled.configs.len());
+    let bar = progress_bar("planning", total - settled.schemas.len() - settled.configs.len());
     one_shot::plan_with(input, settled, remote.secrets.clone(), assumes_ownership, &|| bar.inc(1))
         .await
         .map_err(|error| CommandError::Usage(error.to_string()))

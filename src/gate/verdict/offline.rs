@@ -345,6 +345,10 @@ impl<'a> SchemaReview<'a> {
                 (Action::Unknown, format!("not checked at {level}"))
             }
         };
+        let is_at_default = level == Level::Backward && matches!(verdict, Verdict::Compatible | Verdict::Incompatible);
+        if is_at_default && levels::is_level_assumed(self.placed, self.predecessor(), self.assumptions.level) {
+            entry.summary += " (the level is assumed; none is declared)";
+        }
     }
 
     /// The action and summary of a Schema that passed a comparison.

@@ -256,6 +256,17 @@ pub fn levels_to_pass(
     levels.filter(|level| needs_own_comparison(*level, enforced)).chain([enforced]).collect()
 }
 
+/// Whether a change is checked at BACKWARD only because nothing names a level.
+pub fn is_level_assumed(placed: &PlacedSchema, predecessor: Option<&PlacedSchema>, level_flag: Option<Level>) -> bool {
+    let depends_on_default =
+        || levels_to_pass(placed, predecessor, Some(Level::None)) != levels_to_pass(placed, predecessor, None);
+    level_flag.or(placed.project_level).or_else(|| level_in_status(placed)).is_none() && depends_on_default()
+}
+
+fn level_in_status(placed: &PlacedSchema) -> Option<Level> {
+    placed.resource.schema()?.status.as_ref()?.compatibility.as_ref()?.level
+}
+
 /// The global level in a Schema's own registry resource.
 fn declared_global(placed: &PlacedSchema) -> Option<Level> {
     placed.catalog.registry_of(&placed.resource)?.spec.global.as_ref()?.compatibility
@@ -267,8 +278,7 @@ fn level_after(in_force: Level, entry: &MatchedEntry) -> Level {
 
 /// The levels that a subject may inherit. There are several if its registry is in doubt.
 fn inherited_levels(placed: &PlacedSchema, level_flag: Option<Level>) -> Vec<Level> {
-    let level_in_status = || placed.resource.schema()?.status.as_ref()?.compatibility.as_ref()?.level;
-    let assumed = level_flag.or(placed.project_level).or_else(level_in_status).unwrap_or(Level::Backward);
+    let assumed = level_flag.or(placed.project_level).or_else(|| level_in_status(placed)).unwrap_or(Level::Backward);
     let registries: Vec<_> = placed.catalog.registries_of(&placed.resource).collect();
     let mut levels = Vec::new();
     // No registry resource is certain to be deployed with the Schema. That includes having none at all.

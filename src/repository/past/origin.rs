@@ -93,7 +93,9 @@ impl Origin {
 
         let tip = Commit::open(&top, hash.as_deref())?;
         let index = Rc::new(GitIndex::read(&top)?);
-        Ok(Origin::Git(Branch { name: revision.to_owned(), tip, hash, fork, start, index }))
+        let name =
+            if hash.as_deref() == Some(revision) { format!("commit {revision:.8}") } else { revision.to_owned() };
+        Ok(Origin::Git(Branch { name, tip, hash, fork, start, index }))
     }
 
     /// Its name in messages.

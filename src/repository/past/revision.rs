@@ -48,6 +48,13 @@ impl PlacedSchema {
         self.catalog.snapshot(&self.resource, self.resource.schema()?).ok()
     }
 
+    /// The subjects of the Schemas that it references, directly or not.
+    pub fn referenced_subjects(&self) -> Vec<String> {
+        let mut inputs = self.catalog.dependency_closure(&self.resource);
+        inputs.retain(|input| input.id != self.resource.id && input.schema().is_some());
+        inputs.iter().filter_map(|input| self.catalog.subject_of(input)?.ok()).collect()
+    }
+
     /// Whether an earlier version belongs to this subject.
     pub fn has_subject_of(&self, old: &Snapshot) -> bool {
         if old.stored.subject == self.subject {

@@ -28,7 +28,7 @@ pub async fn audit(input: &Input<'_>, patterns: &[String], session: &Session) ->
     let (scopes, other_sets) = (input.scopes()?, input.sets_of_other_subjects()?);
     let declared = input.revision.schemas.iter().zip(&scopes).filter(|(_, scope)| scope.has_policies());
     let declared: HashMap<_, _> = declared.map(|(placed, scope)| (&placed.subject, scope)).collect();
-    let bar = progress_bar(names.len());
+    let bar = progress_bar("reading", names.len());
     let audit_one = async |name: &String| {
         let scope = declared.get(name).copied().cloned().unwrap_or_else(|| Scope {
             sets: other_sets.clone(),

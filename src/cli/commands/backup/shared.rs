@@ -80,7 +80,7 @@ pub struct ProgressCounter(ProgressBar);
 impl ProgressCounter {
     pub fn new() -> ProgressCounter {
         let style = ProgressStyle::with_template("{spinner} {prefix}: {msg}");
-        ProgressCounter(progress_bar(0).with_style(style.unwrap_or_else(|_| ProgressStyle::default_spinner())))
+        ProgressCounter(progress_bar("", 0).with_style(style.unwrap_or_else(|_| ProgressStyle::default_spinner())))
     }
 
     pub fn begin(&self, activity: &'static str) {

@@ -109,7 +109,7 @@ async fn read_all_subjects(
         let apart = if arguments.exclude.is_empty() { "" } else { ", apart from those of --exclude" };
         return Err(CommandError::Usage(format!("none of the registry's {total} subjects matches --subject{apart}")));
     }
-    let (bar, mut all, mut skipped) = (progress_bar(names.len()), Vec::new(), Vec::new());
+    let (bar, mut all, mut skipped) = (progress_bar("reading", names.len()), Vec::new(), Vec::new());
     let mut results = stream::iter(&names).map(async |name| (name, read_subject(session, name).await)).buffered(16);
     while let Some((name, result)) = results.next().await {
         match result {

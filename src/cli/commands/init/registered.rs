@@ -39,7 +39,7 @@ pub async fn read(session: &Session, patterns: &[String], files: &[SchemaFile]) 
     };
     let (of_streams, names): (Vec<_>, Vec<_>) =
         names.into_iter().partition(|name| is_internal_to_streams(name) && !is_asked_for(name));
-    let (index, bar) = (FileIndex::new(files), progress_bar(names.len()));
+    let (index, bar) = (FileIndex::new(files), progress_bar("reading", names.len()));
     let read_one = async |name: &String| {
         let result = read_subject(session, name, &index).await;
         bar.inc(1);

@@ -1,4 +1,7 @@
-//! Turns errors that a change did not cause into warnings, so that one bad file does not fail every pull request. No IO.
+//! Recognises the findings that a change did not cause. No IO.
+//!
+//! Such an error becomes a warning, so that one bad file does not fail every pull request. Such a warning is marked, and
+//! the default output only counts it.
 //!
 //! `head` is the working tree, and the *base* is the revision that it is compared with.
 
@@ -8,11 +11,14 @@ use std::rc::Rc;
 use super::judge::Judge;
 use super::offline::Assumptions;
 use super::preflight::CheckedResources;
+use super::warnings;
 use crate::codes;
 use crate::gate::report::{Action, Entry, Severity};
+use crate::reconcile::schema::report::advice::{is_about_a_gap, is_about_lookups};
+use crate::repository::past::levels::config_resources;
 use crate::repository::past::merge::Counterparts;
-use crate::repository::past::revision::Revision;
-use crate::repository::resources::resource::{Resource, ResourceId};
+use crate::repository::past::revision::{PlacedSchema, Revision};
+use crate::repository::resources::resource::{Object, Resource, ResourceId};
 
 /// Downgrades the errors of each resource that fails validation in the base in the same way, with the same inputs.
 pub fn excuse_unchanged_failures(
@@ -46,6 +52,42 @@ pub fn excuse_unchanged_failures(
     for (old_id, entry) in unchanged {
         if errors_in_base.get(&old_id) == Some(&error_codes(entry)) {
             downgrade_errors_to_warnings(entry);
+        }
+    }
+}
+
+/// Marks the advice on the registry's state, if the change touches neither the Schema nor its references or settings.
+pub fn mark_advice_on_untouched_schema(old: &PlacedSchema, new: &PlacedSchema, entry: &mut Entry) {
+    let inputs = |placed: &PlacedSchema| {
+        let mut inputs = placed.catalog.dependency_closure(&placed.resource);
+        inputs.extend(config_resources(placed).cloned());
+        inputs
+    };
+    if entry.action != Action::Unchanged || !have_same_documents(&inputs(new), &inputs(old)) {
+        return;
+    }
+    for finding in &mut entry.findings {
+        finding.is_old |=
+            is_about_a_gap(&finding.code) || is_about_lookups(&finding.code) || finding.code == codes::EARLIER_VERSION;
+    }
+}
+
+/// Marks each warning of a forced deletion that the base has too, on a resource that is the same there.
+pub fn mark_forced_deletions(checked: &mut CheckedResources, base: &Revision) {
+    let is_forced = |entry: &Entry| entry.findings.iter().any(|finding| finding.code == codes::FORCED_DELETION);
+    if !checked.iter().any(|(_, entry)| is_forced(entry)) {
+        return;
+    }
+    let mut kustomizations = base.inventory.resources.clone();
+    kustomizations.retain(|resource| matches!(resource.object, Object::FluxKustomization));
+    let counterparts = Counterparts::new(&base.inventory.resources);
+    for (resource, entry) in checked.iter_mut().filter(|(_, entry)| is_forced(entry)) {
+        let Some(old) = counterparts.counterpart_of(resource) else { continue };
+        let mut in_base = vec![(old.clone(), Entry::default())];
+        warnings::warn_of_forced_deletions(&kustomizations, &mut in_base);
+        let is_old = old.document.value == resource.document.value && is_forced(&in_base[0].1);
+        for finding in entry.findings.iter_mut().filter(|finding| finding.code == codes::FORCED_DELETION) {
+            finding.is_old = is_old;
         }
     }
 }

@@ -1,0 +1,159 @@
+//! Selects the findings that a person should read, and groups those with one cause. No IO.
+
+use std::collections::{BTreeMap, HashMap};
+
+use crate::api::Reason;
+use crate::codes::{self, Audience};
+use crate::compat::advice::Code;
+use crate::compat::diff::listed;
+use crate::gate::report::{Action, Diagnostic, Entry, Report, Severity};
+
+/// A finding to print, with the other findings that it stands for.
+pub struct Cause<'a> {
+    /// None for a finding about a whole file.
+    pub entry: Option<&'a Entry>,
+    pub finding: &'a Diagnostic,
+    others: Vec<(Option<&'a Entry>, &'a Diagnostic)>,
+}
+
+pub struct Causes<'a> {
+    /// In the order of the report.
+    pub printed: Vec<Cause<'a>>,
+    /// The number of the remaining warnings, by audience and code.
+    counted: BTreeMap<Audience, BTreeMap<&'a str, usize>>,
+}
+
+impl<'a> Causes<'a> {
+    pub fn of(report: &'a Report) -> Causes<'a> {
+        let mut counted = BTreeMap::<_, BTreeMap<_, _>>::new();
+        let mut printed = Vec::new();
+        for (entry, finding) in report.findings() {
+            match audience(report, entry, finding) {
+                Audience::Author | Audience::Informational => {
+                    printed.push(Cause { entry, finding, others: Vec::new() })
+                }
+                other => *counted.entry(other).or_default().entry(&*finding.code).or_default() += 1,
+            }
+        }
+        Causes { printed: if report.is_verbose { printed } else { grouped(printed) }, counted }
+    }
+
+    pub fn warnings(&self) -> impl Iterator<Item = &Diagnostic> {
+        self.printed.iter().map(|cause| cause.finding).filter(|finding| finding.severity == Severity::Warning)
+    }
+
+    /// The one line for all warnings that are not printed.
+    pub fn counting_note(&self) -> Option<String> {
+        let describe = |(audience, counts): (&Audience, &BTreeMap<&str, usize>)| {
+            let counts: Vec<_> = counts.iter().map(|(code, count)| format!("{count} {code}")).collect();
+            let group = match audience {
+                Audience::LatestVersionClients => "for clients with use.latest.version",
+                Audience::RepeatsError => "with the background of an error",
+                _ => "from before this change",
+            };
+            format!("{group}: {}", counts.join(", "))
+        };
+        let groups: Vec<_> = self.counted.iter().map(describe).collect();
+        (!groups.is_empty()).then(|| format!("warnings {}; --verbose lists them", groups.join("; ")))
+    }
+}
+
+fn audience(report: &Report, entry: Option<&Entry>, finding: &Diagnostic) -> Audience {
+    if report.is_verbose || report.has_failing_findings(finding) {
+        return Audience::Author;
+    }
+    if finding.is_old {
+        return Audience::UntouchedFile;
+    }
+    // The producers of an Avro union need use.latest.version.
+    if finding.code == Code::FieldsShift.as_str() && entry.is_some_and(|entry| entry.is_union) {
+        return Audience::Author;
+    }
+    codes::find(&finding.code).map_or(Audience::Author, |row| row.audience)
+}
+
+/// Keeps one finding of each cause, preferably in the file that has to be edited.
+fn grouped(separate: Vec<Cause<'_>>) -> Vec<Cause<'_>> {
+    // Edited Schemas come first, and a referenced one before those that reference it.
+    let mut separate: Vec<_> = separate.into_iter().enumerate().collect();
+    separate.sort_by_key(|(_, cause)| cause.entry.map(|entry| (!is_edited(entry), entry.referenced_subjects.len())));
+
+    let mut causes: Vec<(usize, Cause<'_>)> = Vec::new();
+    let mut by_text = HashMap::new();
+    let mut by_subject = HashMap::<_, Vec<usize>>::new();
+    for (position, next) in separate {
+        let Cause { entry, finding, .. } = next;
+        // An error in an edited text needs a fix of its own, even if another file has the same one.
+        let needs_own_fix = finding.severity == Severity::Error
+            && entry.is_none_or(|entry| is_edited(entry) && entry.action != Action::Unknown);
+        let place = needs_own_fix.then(|| finding.location.to_string());
+        let text = (finding.severity.as_str(), &finding.code, &finding.message, &finding.hint, place);
+
+        let referenced = entry.iter().flat_map(|entry| &entry.referenced_subjects);
+        let mut in_references: Vec<_> =
+            referenced.filter_map(|subject| by_subject.get(subject)).flatten().copied().collect();
+        in_references.retain(|index| next.follows_from(&causes[*index].1));
+        let with_same_message = in_references.iter().find(|index| causes[**index].1.finding.message == finding.message);
+        if let Some(index) = by_text.get(&text).or(with_same_message).or(in_references.first()) {
+            causes[*index].1.others.push((entry, finding));
+            continue;
+        }
+
+        by_text.insert(text, causes.len());
+        if let Some(subject) = entry.and_then(|entry| entry.subject.as_ref()) {
+            by_subject.entry(subject).or_default().push(causes.len());
+        }
+        causes.push((position, next));
+    }
+    causes.sort_by_key(|(position, _)| *position);
+    causes.into_iter().map(|(_, cause)| cause).collect()
+}
+
+fn is_edited(entry: &Entry) -> bool {
+    entry.action != Action::Unchanged && !entry.has_same_text
+}
+
+impl Cause<'_> {
+    /// Whether this finding is only the effect of one in a Schema that it references.
+    fn follows_from(&self, referenced: &Cause<'_>) -> bool {
+        let (Some(entry), Some(other_entry)) = (self.entry, referenced.entry) else { return false };
+        let (finding, other) = (self.finding, referenced.finding);
+        if finding.code == Reason::DependencyNotReady.as_str() {
+            return other.severity == Severity::Error;
+        }
+        // It cannot be parsed until the reference is.
+        if finding.code == Reason::InvalidSchema.as_str() {
+            return other.code == finding.code;
+        }
+        let is_same_break =
+            finding.is_violation && other.is_violation && entry.broken_level == other_entry.broken_level;
+        let is_same_advice = finding.code == other.code && finding.code.parse::<Code>().is_ok();
+        entry.has_same_text && (is_same_break || is_same_advice)
+    }
+
+    /// Counts and names what else has this cause.
+    pub fn note_on_others(&self) -> Option<String> {
+        let own = name_of(self.entry, self.finding);
+        let mut names: Vec<_> = self.others.iter().map(|(entry, finding)| name_of(*entry, finding)).collect();
+        names.retain(|name| *name != own);
+        names.sort();
+        names.dedup();
+
+        let kinds =
+            || self.others.iter().map(|(entry, _)| *entry).chain([self.entry]).flatten().map(|entry| &entry.kind);
+        let noun = match kinds().next() {
+            None => "files",
+            Some(_) if kinds().all(|kind| kind == "Schema") => "Schemas",
+            Some(_) => "resources",
+        };
+        match &names[..] {
+            [] => None,
+            [only] => Some(format!("this affects 2 {noun}; the other is {only}")),
+            _ => Some(format!("this affects {} {noun}; the others are {}", names.len() + 1, listed(&names))),
+        }
+    }
+}
+
+fn name_of(entry: Option<&Entry>, finding: &Diagnostic) -> String {
+    entry.map_or_else(|| finding.location.file.clone(), Entry::name_with_environments)
+}
