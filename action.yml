@@ -12,7 +12,9 @@ inputs:
   applied-ref:
     description: >-
       Writes to the registry instead of checking, and records each success in this ref, such as refs/applied/production.
-      The job needs the permission contents write. A pull request or a merge queue is still only checked.
+      The job needs the permission contents write. Only the default branch, a protected branch or a tag writes.
+  branches:
+    description: With applied-ref, further branches that write, one per line. A * stands for any text.
   render:
     description: Whether to render kustomize overlays and Helm charts. With registry, that also needs environment.
     default: "true"
@@ -52,6 +54,7 @@ runs:
         BASE: ${{ inputs.base }}
         REGISTRY: ${{ inputs.registry }}
         APPLIED_REF: ${{ inputs.applied-ref }}
+        BRANCHES: ${{ inputs.branches }}
         RENDER: ${{ inputs.render }}
         ENVIRONMENT: ${{ inputs.environment }}
         FAIL_ON: ${{ inputs.fail-on }}
@@ -85,7 +88,11 @@ runs:
           render=
         fi
         if [[ -n $APPLIED_REF && $GITHUB_EVENT_NAME != pull_request* && $GITHUB_EVENT_NAME != merge_group ]]; then
-          exec sh "$GITHUB_ACTION_PATH/examples/ci/apply.sh" -o github --fail-on="$FAIL_ON" \
+          flags=(--registry="$REGISTRY" --applied-ref="$APPLIED_REF")
+          while IFS= read -r branch; do
+            [ -z "$branch" ] || flags+=(--branch="$branch")
+          done <<< "$DEFAULT_BRANCH"$'\n'"$BRANCHES"
+          exec schema-registrar apply "${flags[@]}" -o github --fail-on="$FAIL_ON" \
             $render ${ENVIRONMENT:+--environment="$ENVIRONMENT"} -- "${paths[@]}"
         fi
         schema-registrar check -o github --fail-on="$FAIL_ON" ${BASE:+--against-git="$BASE"} ${REGISTRY:+--registry="$REGISTRY"} \

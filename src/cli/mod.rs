@@ -62,6 +62,7 @@ Exit codes: 0 no changes, 1 rejected, 2 error, 3 changes.")]
     #[command(after_help = help::MORE, after_long_help = "Examples:
   schema-registrar apply --registry http://localhost:8081 --new-registry --wait 60
   schema-registrar apply schemas --registry https://registry.example.com
+  schema-registrar apply --registry https://registry.example.com --applied-ref refs/applied/production
   schema-registrar apply --render --environment production --registry https://registry.example.com
 
 Exit codes: 0 all in sync, 1 rejected, 2 error.")]

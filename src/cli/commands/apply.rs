@@ -5,9 +5,11 @@ use std::time::Duration;
 use super::check::CheckArguments;
 use crate::cli::output;
 use crate::cli::output::render::render_report;
-use crate::gate::apply;
+use crate::gate::apply::applied_ref::AppliedRef;
 use crate::gate::apply::permissions::Permissions;
+use crate::gate::apply::trigger::Trigger;
 use crate::gate::report::{Action, Report};
+use crate::gate::{apply, check};
 use crate::repository::error::CommandError;
 
 #[derive(clap::Args, Debug)]
@@ -22,13 +24,24 @@ use crate::repository::error::CommandError;
     mut_arg("profile", |flag| flag.hide(true)),
 )]
 pub struct ApplyArguments {
+    /// For a pipeline: the ref on origin that records the last applied commit.
+    ///
+    /// An example is refs/applied/production. The registry must have that commit's schemas, and the ref moves after
+    /// each success. Until it exists, --against-git stands in for it.
+    #[arg(long, value_name = "REF", conflicts_with = "against")]
+    pub applied_ref: Option<String>,
+    /// With --applied-ref: a further branch that may write; * is any text. Repeatable.
+    ///
+    /// On GitHub and GitLab, a run only checks unless it is for the default branch, a protected branch or a tag.
+    #[arg(long, hide_short_help = true, value_name = "NAME", requires = "applied_ref")]
+    pub branch: Vec<String>,
     /// Confirms that no message carries an id that this registry has lost.
     ///
     /// Needed if it is empty, or lacks an old subject.
     #[arg(long)]
     pub new_registry: bool,
     /// Continues from the newest commit whose subjects the registry has, for a job that cannot record what it applied.
-    /// It cannot see that a registry was rolled back to such a commit.
+    /// It takes a registry that has lost its newer subjects for one that is behind, and only warns.
     #[arg(long, hide_short_help = true)]
     pub catch_up: bool,
     /// Adds to a subject whose latest version is not in git history.
@@ -52,7 +65,7 @@ pub struct ApplyArguments {
 }
 
 pub fn run(arguments: &ApplyArguments) -> Result<u8, CommandError> {
-    let ApplyArguments { new_registry, catch_up, adopt, disposable, global, wait, ref input } = *arguments;
+    let ApplyArguments { new_registry, catch_up, adopt, disposable, global, wait, ref input, .. } = *arguments;
     let permissions = Permissions {
         new_registry: new_registry || disposable,
         catch_up,
@@ -61,9 +74,31 @@ pub fn run(arguments: &ApplyArguments) -> Result<u8, CommandError> {
         global,
     };
     let wait = Duration::from_secs(wait.into());
-    let report = apply::run(input.options(), permissions, &async || input.connection.connect_within(wait).await)?;
+    let connect = async || input.connection.connect_within(wait).await;
+    let mut options = input.options();
+    let first_path = options.paths.first().cloned().unwrap_or_default();
+    let applied_ref = arguments.applied_ref.as_ref().map(|name| AppliedRef::fetch(name, &first_path)).transpose()?;
+
+    let trigger = Trigger::from_variables(|name| std::env::var(name).ok());
+    if let Some(applied_ref) = &applied_ref
+        && let Some(warning) = applied_ref.why_only_checked(&trigger, &arguments.branch)?
+    {
+        options.against_git = applied_ref.default_revision();
+        let is_plan = false;
+        let report = Report { warnings: vec![warning], ..check::run(&options, is_plan, &connect)? };
+        output::print(&render_report(&report, input.output)?)?;
+        return Ok(report.exit_code(is_plan));
+    }
+
+    let mut report = apply::run(options, permissions, applied_ref.as_ref(), &connect)?;
+    let code = exit_code(&report);
+    let advanced = match &applied_ref {
+        Some(applied_ref) if code == 0 => applied_ref.advance(),
+        _ => Ok(None),
+    };
+    report.notes.extend(advanced.iter().flatten().cloned());
     output::print(&render_report(&report, input.output)?)?;
-    Ok(exit_code(&report))
+    advanced.map(|_| code)
 }
 
 /// A resource that was left unwritten is an error only if no rejection explains that.

@@ -12,7 +12,11 @@ use crate::repository::resources::catalog::Snapshot;
 /// Where a registry stands in git history.
 pub enum Position {
     /// It has all subjects of `ancestor`, the newest such commit. None if even the first commit has a missing one.
-    Behind { ancestor: Option<String> },
+    Behind {
+        ancestor: Option<String>,
+        /// The number of commits after it.
+        distance: usize,
+    },
     /// It has a text that was committed after a missing subject, so a run did get that far.
     HasLaterText { subject: String },
     /// There is not enough history.
@@ -57,5 +61,5 @@ pub async fn position(
             return Ok(Position::HasLaterText { subject: placed.subject.clone() });
         }
     }
-    Ok(Position::Behind { ancestor: commits.get(complete).cloned() })
+    Ok(Position::Behind { ancestor: commits.get(complete).cloned(), distance: complete })
 }

@@ -3,6 +3,7 @@
 //! A *unit* is one rendered environment, such as a Kustomize overlay, or the files outside all environments. `apply`
 //! takes exactly one, whose `head` is the working tree. `checked` pairs each resource with its entry in the report.
 
+pub mod applied_ref;
 mod catch_up;
 pub mod earlier;
 mod global;
@@ -14,19 +15,24 @@ mod ownership;
 pub mod permissions;
 mod planning;
 pub mod predicted;
+mod ref_proof;
 mod refusals;
 mod returns;
 mod selection;
+pub mod trigger;
 mod unnamed;
 
 use std::collections::{HashMap, HashSet};
+use std::path::PathBuf;
 
+use self::applied_ref::AppliedRef;
 use self::earlier::Earlier;
 use self::levels::PlannedLevels;
-use self::new_registry::Subjects;
+use self::new_registry::{DataLoss, Subjects};
 use self::ownership::Ownership;
 use self::permissions::Permissions;
 use self::planning::Planner;
+use self::ref_proof::{RefProof, claimed_schemas};
 use self::refusals::refuse;
 use self::selection::Selection;
 use super::check::input::read_input;
@@ -47,7 +53,7 @@ use crate::gate::verdict::policies::Policies;
 use crate::gate::verdict::precedents::content_of;
 use crate::gate::verdict::preflight::{CheckedResources, check_resources};
 use crate::gate::verdict::resets::Resets;
-use crate::gate::verdict::{consumer_entries, file_outcomes, live};
+use crate::gate::verdict::{consumer_entries, file_outcomes, live, moved_files};
 use crate::reconcile::apply::{Applied, Run};
 use crate::reconcile::dry_run::manifests::Manifests;
 use crate::reconcile::dry_run::one_shot::Planned;
@@ -55,8 +61,10 @@ use crate::reconcile::env::GivenPolicies;
 use crate::reconcile::schema::report::advice::is_about_lookups;
 use crate::repository::error::CommandError;
 use crate::repository::formats::validate::Validator;
+use crate::repository::past::lineage::HistoryDepth;
 use crate::repository::past::policies::DeclaredPolicies;
 use crate::repository::past::removed_settings::RemovedSetting;
+use crate::repository::past::revision::is_same_version;
 use crate::repository::paths;
 use crate::repository::resources::resource::Resource;
 use crate::repository::scope::Scope;
@@ -66,21 +74,45 @@ use crate::signals;
 const UNFINISHED: &str = "not everything was applied; correct the cause, and the same command continues";
 
 /// Runs `apply`. An ambiguous or incomplete input is refused before the registry is contacted.
-pub fn run(mut options: Options, permissions: Permissions, connect: &dyn Connect) -> Result<Report, CommandError> {
+pub fn run(
+    mut options: Options,
+    permissions: Permissions,
+    applied_ref: Option<&AppliedRef>,
+    connect: &dyn Connect,
+) -> Result<Report, CommandError> {
     // For `apply`, `--against-git` names the last applied commit. Take it out of the options, because `read_input`
     // would merge the working tree with it, as for a pull request.
     let mut applied_revision = options.against_git.take();
     // CI services pass an empty value or zeros if there is no previous commit.
     applied_revision.take_if(|name| name.chars().all(|character| character == '0'));
+    let record = applied_ref.and_then(|applied| Some((&*applied.name, applied.commit.as_deref()?)));
+    let applied_revision = record.map(|(_, commit)| commit.to_owned()).or(applied_revision);
     let disk = Disk::excluding_path(options.against.as_deref().map(paths::absolute));
     let asks_a_registry = true;
     let input = read_input(&options, &disk, asks_a_registry)?;
     let unit = refusals::only_unit(&input.units)?;
     let argument_paths = Scope::new(&options.paths, None)?.paths;
-    let selection = match unit.environment {
-        Some(_) => Selection::of(&unit.head, None),
-        None => Selection::of(&unit.head, Some(&argument_paths)),
-    };
+    let named_paths = unit.environment.is_none().then_some(&argument_paths[..]);
+    let selection = Selection::of(&unit.head, named_paths);
+    let earlier = Earlier::new(unit, &options, applied_revision);
+    let review = Review { options: &options, is_plan: true, connect, disk: &disk, input: &input };
+
+    if let Some((name, commit)) = record
+        && applied_ref.map_or(Ok(false), AppliedRef::is_ahead)?
+    {
+        let later = earlier.recorded_revision(commit)?;
+        let proof = block_on(async {
+            let remote = review.connect_for(&unit.head).await?;
+            RefProof::search(&claimed_schemas(&later, named_paths), &later, &remote.session.connection).await
+        })?;
+        if proof.missing.is_empty() {
+            let note = format!("a later commit, {commit:.8}, is applied already, so nothing was written");
+            return Ok(Report { closing_notes: vec![note], ..Report::default() });
+        }
+        if !permissions.new_registry {
+            refuse(proof.refusal(name, commit))?;
+        }
+    }
 
     let mut reasons = refusals::of_resources(&selection);
     if unit.environment.is_none() {
@@ -88,9 +120,10 @@ pub fn run(mut options: Options, permissions: Permissions, connect: &dyn Connect
     }
     refuse(reasons)?;
 
-    let earlier = Earlier::new(unit, &options, applied_revision);
     earlier.require_named_revision()?;
-    let review = Review { options: &options, is_plan: true, connect, disk: &disk, input: &input };
+    if applied_ref.is_some() {
+        earlier.require_committed(&selection.schemas(&unit.head))?;
+    }
     block_on(async {
         let mut remote = review.connect_for(&unit.head).await?;
         let mut removed = earlier.removed_settings(&remote.levels)?;
@@ -99,15 +132,29 @@ pub fn run(mut options: Options, permissions: Permissions, connect: &dyn Connect
         removed.iter_mut().filter(|_| !permissions.global).for_each(RemovedSetting::withhold_global);
         let is_apply = true;
         let resets = Resets::plan(removed, &unit.head, &mut remote, is_apply).await?;
-        Apply { permissions, review: &review, unit, selection: &selection, earlier: &earlier, resets, remote: &remote }
-            .run()
-            .await
+        Apply {
+            permissions,
+            record,
+            named_paths,
+            review: &review,
+            unit,
+            selection: &selection,
+            earlier: &earlier,
+            resets,
+            remote: &remote,
+        }
+        .run()
+        .await
     })
 }
 
 /// One run of `apply`, from the moment that the registry is connected.
 struct Apply<'a> {
     permissions: Permissions,
+    /// The name and the commit of `--applied-ref`, once that exists.
+    record: Option<(&'a str, &'a str)>,
+    /// None for a rendered environment, which is applied whole.
+    named_paths: Option<&'a [PathBuf]>,
     review: &'a Review<'a>,
     unit: &'a ReviewUnit,
     selection: &'a Selection,
@@ -147,6 +194,9 @@ impl Apply<'_> {
         withheld.add_rejections(&manifests, &mut planned, remote).await?;
         outcome::reword_adoption_problems(&mut planned.predictions, |reason| self.earlier.remedy(reason));
         live::report_predictions(catalog, &mut checked, &planned.predictions);
+        // This comes first, because lost versions may be the cause of the other problems.
+        let proof = self.prove_record(&checked).await?;
+        self.reject_moved_files(&mut checked)?;
         let is_live = true;
         predicted::ask_for_levels_of_overrides(&self.unit.head, &mut checked, is_live);
         unnamed::leave_out_inlined_records(&mut checked, &mut planned);
@@ -174,8 +224,13 @@ impl Apply<'_> {
             return Ok(plan);
         }
         let mut reasons = refusals::of_unchecked_parts(&unchecked_parts(self.review, &plan)?);
+        let mut warnings = Vec::new();
         if !self.permissions.new_registry {
-            reasons.extend(self.possible_data_loss(&checked, &ownership).await?);
+            match self.data_loss(&checked, &ownership, &proof).await? {
+                DataLoss::NoSign => {}
+                DataLoss::Possible(reason) => reasons.push(reason),
+                DataLoss::AssumedBehind(warning) => warnings.push(warning),
+            }
         }
         refuse(reasons)?;
 
@@ -192,7 +247,7 @@ impl Apply<'_> {
             levels.write(remote).await?;
         }
         let closing_notes = Vec::from_iter(is_unfinished.then(|| UNFINISHED.to_owned()));
-        Ok(Report { closing_notes, ..self.report(&checked, &notes, /* is_written */ true) })
+        Ok(Report { closing_notes, warnings, ..self.report(&checked, &notes, /* is_written */ true) })
     }
 
     /// Adds the policies of each Schema to `manifests`, and runs the dry run.
@@ -210,14 +265,68 @@ impl Apply<'_> {
         planner.plan(manifests).await
     }
 
-    /// Returns a reason to refuse the plan if the subjects that it creates may have been lost instead of being new.
-    async fn possible_data_loss(
+    /// Fails unless the registry has the recorded commit's text of each subject that this run still writes.
+    async fn prove_record(&self, checked: &CheckedResources) -> Result<RefProof, CommandError> {
+        let Some((name, commit)) = self.record.filter(|_| !self.permissions.new_registry) else {
+            return Ok(RefProof::default());
+        };
+        let actions: HashMap<_, _> = checked.iter().map(|(resource, entry)| (resource.id, entry.action)).collect();
+        let written = self.selection.schemas(&self.unit.head);
+        let written: HashMap<_, _> = written.into_iter().map(|placed| (&placed.subject, placed)).collect();
+
+        let recorded = self.earlier.recorded_revision(commit)?;
+        let (mut in_sync, mut to_search) = (Vec::new(), Vec::new());
+        for old in claimed_schemas(&recorded, self.named_paths) {
+            let Some(new) = written.get(&old.subject) else { continue };
+            let is_unedited =
+                || old.snapshot().zip(new.snapshot()).is_some_and(|(old, new)| is_same_version(&old, &new));
+            // The plan has found this text already.
+            if actions.get(&new.resource.id) == Some(&Action::Unchanged) && is_unedited() {
+                in_sync.push(old.subject.clone());
+            } else {
+                to_search.push(old);
+            }
+        }
+        let mut proof = RefProof::search(&to_search, &recorded, &self.remote.session.connection).await?;
+        refuse(proof.refusal(name, commit))?;
+        proof.found.extend(in_sync);
+        Ok(proof)
+    }
+
+    /// Rejects each new subject that only comes from moving a file away from its rule.
+    fn reject_moved_files(&self, checked: &mut CheckedResources) -> Result<(), CommandError> {
+        let head = &self.unit.head;
+        let created = checked.iter_mut().filter(|(_, entry)| entry.action == Action::Create);
+        let mut created: HashMap<_, _> = created.map(|(resource, entry)| (resource.id, entry)).collect();
+        let mut schemas = self.selection.schemas(head);
+        schemas.retain(|placed| created.contains_key(&placed.resource.id) && moved_files::may_have_left_a_rule(placed));
+        if schemas.is_empty() {
+            return Ok(());
+        }
+        for (placed, versions) in schemas.iter().zip(self.earlier.last_applied(&schemas, HistoryDepth::File)?) {
+            let Some(entry) = created.get_mut(&placed.resource.id) else { continue };
+            for old in versions.iter().flat_map(|version| [&version.placed, &version.as_first_committed]) {
+                moved_files::reject_if_it_left_its_rule(old, placed, head, entry);
+            }
+        }
+        Ok(())
+    }
+
+    /// Finds out whether the subjects that the plan creates may have been lost instead of being new.
+    async fn data_loss(
         &self,
         checked: &CheckedResources,
         ownership: &Ownership,
-    ) -> Result<Option<String>, CommandError> {
+        proof: &RefProof,
+    ) -> Result<DataLoss, CommandError> {
         let actions: HashMap<_, _> = checked.iter().map(|(resource, entry)| (resource.id, entry.action)).collect();
-        let mut subjects = Subjects { missing: Vec::new(), present: Vec::new(), registered: Vec::new() };
+        let mut subjects = Subjects {
+            missing: Vec::new(),
+            // These include the soft-deleted subjects, whose ids the registry has kept.
+            present: proof.found.iter().map(String::as_str).collect(),
+            registered: Vec::new(),
+            has_recorded_commit: !proof.found.is_empty(),
+        };
         for (resource, entry) in checked {
             if resource.schema().is_some() && entry.action != Action::Create {
                 subjects.present.extend(entry.subject.as_deref());
@@ -235,7 +344,7 @@ impl Apply<'_> {
                 _ => {}
             }
         }
-        new_registry::possible_data_loss(&subjects, self.permissions.catch_up, self.earlier, self.remote).await
+        new_registry::data_loss(&subjects, self.permissions.catch_up, self.earlier, self.remote).await
     }
 
     async fn write(

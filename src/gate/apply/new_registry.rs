@@ -28,38 +28,52 @@ pub struct Subjects<'a> {
     pub present: Vec<&'a str>,
     /// The Schemas whose subject's latest version is in git, each with that version.
     pub registered: Vec<(&'a PlacedSchema, Snapshot)>,
+    /// Whether the registry is proven to have the commit of `--applied-ref`, so that each missing subject is newer.
+    pub has_recorded_commit: bool,
 }
 
-/// Returns a message if the registry may have lost data. `catches_up` accepts one that only seems to have missed runs.
-pub async fn possible_data_loss(
+pub enum DataLoss {
+    NoSign,
+    /// The message that stops the run.
+    Possible(String),
+    /// The warning that `--catch-up` takes the registry for one that has missed runs.
+    AssumedBehind(String),
+}
+
+/// Looks for signs of lost data. `catches_up` accepts a registry that only seems to have missed runs.
+pub async fn data_loss(
     subjects: &Subjects<'_>,
     catches_up: bool,
     earlier: &Earlier<'_>,
     remote: &RegistryConnection,
-) -> Result<Option<String>, CommandError> {
+) -> Result<DataLoss, CommandError> {
+    use DataLoss::{AssumedBehind, NoSign, Possible};
     let Subjects { missing, present, .. } = subjects;
-    let Some(first) = missing.first() else { return Ok(None) };
+    let Some(first) = missing.first() else { return Ok(NoSign) };
     if let Some(emptiness) = describe_empty_context(missing, present, remote).await? {
-        return Ok(Some(format!("{emptiness}; {IF_WIPED}; if it is new, add --new-registry")));
+        return Ok(Possible(format!("{emptiness}; {IF_WIPED}; if it is new, add --new-registry")));
+    }
+    if subjects.has_recorded_commit {
+        return Ok(NoSign);
     }
     if let Some(placed) = missing.iter().find(|placed| has_last_applied(placed)) {
-        return Ok(Some(format!("{}; {IF_WIPED}; {IF_NEVER_APPLIED}", lacks(&placed.subject, "its status"))));
+        return Ok(Possible(format!("{}; {IF_WIPED}; {IF_NEVER_APPLIED}", lacks(&placed.subject, "its status"))));
     }
     let expected = match earlier.subjects(missing)? {
         EarlierSubjects::Known(expected) => expected,
         EarlierSubjects::Unknown(why) => {
-            return Ok(Some(format!(
+            return Ok(Possible(format!(
                 "the registry lacks subject {:?}, which may not be new: {why}, or add --new-registry if the registry \
                  has lost no data",
                 first.subject
             )));
         }
     };
-    let Some(problem) = first_absent(expected, present, remote).await? else { return Ok(None) };
+    let Some(problem) = first_absent(expected, present, remote).await? else { return Ok(NoSign) };
 
     // A context has only other clients' subjects, so nothing shows which commit was last applied to it.
     if !contexts_without_our_subjects(missing, present, remote).is_empty() {
-        return Ok(Some(if earlier.is_named() {
+        return Ok(Possible(if earlier.is_named() {
             format!("{problem}; {IF_WIPED}; {IF_NEVER_APPLIED}")
         } else {
             format!(
@@ -71,20 +85,24 @@ pub async fn possible_data_loss(
     let position = catch_up::position(missing, &subjects.registered, earlier, has_subjects).await?;
     Ok(match position {
         // A record of the last applied commit outranks a guess.
-        Position::Behind { ancestor: Some(commit) } if earlier.is_named() => Some(format!(
+        Position::Behind { ancestor: Some(commit), .. } if earlier.is_named() => Possible(format!(
             "{problem}; if the revision of --against-git was applied here, the registry has lost data, so restore that \
              first; only if it never was, continue with --against-git {commit:.8}"
         )),
-        Position::Behind { .. } if catches_up && !earlier.is_named() => None,
-        Position::Behind { ancestor: Some(commit) } => Some(format!(
+        Position::Behind { distance, .. } if catches_up && !earlier.is_named() => AssumedBehind(format!(
+            "{problem}, so --catch-up assumed that the last {distance} commits were never applied here; if they were, \
+             the registry has lost data, and old messages may now have the ids of other schemas; compare it with a \
+             backup, using schema-registrar verify"
+        )),
+        Position::Behind { ancestor: Some(commit), .. } => Possible(format!(
             "{problem}; {IF_WIPED}; if the commits after {commit:.8} were never applied here, continue with \
              --against-git {commit:.8}"
         )),
-        Position::HasLaterText { subject } => Some(format!(
+        Position::HasLaterText { subject } => Possible(format!(
             "{problem}, although it has a later commit's text of {subject:?}; {IF_WIPED}; {IF_NEVER_APPLIED}"
         )),
-        Position::Behind { ancestor: None } | Position::Unknown => {
-            Some(format!("{problem}; {IF_WIPED}; {IF_NEVER_APPLIED}"))
+        Position::Behind { ancestor: None, .. } | Position::Unknown => {
+            Possible(format!("{problem}; {IF_WIPED}; {IF_NEVER_APPLIED}"))
         }
     })
 }

@@ -88,7 +88,7 @@ impl<'a> Comparison<'a> {
     }
 
     /// Compares two texts, without the content of their references.
-    async fn compare_text(&mut self, ours: &Stored, theirs: &Stored) -> Result<Match> {
+    pub async fn compare_text(&mut self, ours: &Stored, theirs: &Stored) -> Result<Match> {
         let unrelated = Match::Different(Mismatch::Text(Changes::default()));
         let (Some(our_form), Some(their_form)) = (self.form(ours), self.form(theirs)) else { return Ok(unrelated) };
         if our_form == their_form {

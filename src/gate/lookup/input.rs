@@ -184,7 +184,8 @@ fn is_same_plain_schema(one: &PlacedSchema, other: &PlacedSchema) -> bool {
     }
 }
 
-fn local_schema(
+/// `subject` replaces the Schema's own.
+pub fn local_schema(
     placed: &PlacedSchema,
     subject: Option<&Subject>,
     inventory: &Inventory,

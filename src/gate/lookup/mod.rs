@@ -5,5 +5,5 @@
 mod comparison;
 pub mod input;
 pub mod outcome;
-mod search;
+pub mod search;
 pub mod wait;

@@ -56,3 +56,20 @@ impl Search {
         closest.map(|(&version, (_, mismatch))| Missing::Version { version, mismatch: mismatch.clone() })
     }
 }
+
+/// Whether a soft-deleted version has the schema's text. Its references may be deleted too, and are not compared.
+pub async fn is_soft_deleted(connection: &Connection, local: &LocalSchema) -> Result<bool> {
+    let live = connection.versions(&local.subject).await?;
+    let mut deleted = connection.versions_with_deleted(&local.subject).await?;
+    deleted.retain(|number| live.iter().all(|version| version.number() != *number));
+
+    let mut comparison = Comparison::new(connection, local);
+    for number in deleted.into_iter().rev() {
+        if let Some(stored) = connection.version_even_if_deleted(&local.subject, number).await?
+            && !matches!(comparison.compare_text(&local.own, &stored).await?, Match::Different(_))
+        {
+            return Ok(true);
+        }
+    }
+    Ok(false)
+}

@@ -3,7 +3,7 @@
 //! An *environment* is a set of manifests that are deployed together, such as the overlays dev and prod.
 
 use std::collections::hash_map::Entry as Slot;
-use std::collections::{BTreeMap, HashMap};
+use std::collections::{BTreeMap, HashMap, HashSet};
 
 use super::{Action, Diagnostic, Entry, FileEntry, Report, Status};
 
@@ -160,7 +160,8 @@ fn rank(status: Status) -> u8 {
 
 /// Adds the findings that `file` does not have yet.
 fn with_findings(mut file: FileEntry, mut findings: Vec<Diagnostic>) -> FileEntry {
-    findings.retain(|new| !file.findings.iter().any(|known| known.code == new.code && known.message == new.message));
+    let known: HashSet<_> = file.findings.iter().map(|known| (&known.code, &known.message)).collect();
+    findings.retain(|new| !known.contains(&(&new.code, &new.message)));
     file.findings.extend(findings);
     file
 }

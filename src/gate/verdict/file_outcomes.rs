@@ -7,6 +7,7 @@
 //! `generate` command turns a project's plain files into manifests. An up-to-date one is `Covered` by its source, and
 //! only an outdated one has `Role::Generated`.
 
+use std::cell::LazyCell;
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
@@ -243,15 +244,16 @@ pub fn attach_findings(files: &mut Vec<FileEntry>, findings: Vec<Diagnostic>) {
 
         let entry = &mut files[index];
         entry.is_unrelated = false;
-        entry.findings.retain(|known| !replaces(&finding, known));
+        if finding.code == codes::FILE_SKIPPED || finding.severity == Severity::Error {
+            entry.findings.retain(|known| !replaces(&finding, known));
+        }
         entry.findings.push(finding);
     }
 }
 
 /// Whether `new` makes the `known` finding of the same file redundant.
 fn replaces(new: &Diagnostic, known: &Diagnostic) -> bool {
-    let can_replace = new.code == codes::FILE_SKIPPED || new.severity == Severity::Error;
-    if !can_replace || known.code != codes::FILE_SKIPPED {
+    if known.code != codes::FILE_SKIPPED {
         return false;
     }
     let is_about_whole_file = known.location.position == Location::start_of(&known.location.file).position;
@@ -339,8 +341,8 @@ pub fn unused_entries(project: &Project, head: &Revision, other_subjects: &[Stri
         .chain(other_subjects.iter().cloned())
         .collect();
 
-    let warning =
-        |value: &str, message: String| Diagnostic::warning(codes::UNUSED_RULE, message, project.locate_value(value));
+    let values = LazyCell::new(|| project.values());
+    let warning = |value: &str, message: String| Diagnostic::warning(codes::UNUSED_RULE, message, values.locate(value));
     let unused = |value: &str, why: String| warning(value, format!("{why}; correct or remove the entry"));
     let mut all = Vec::new();
     for glob in project.unused_rules(&files) {

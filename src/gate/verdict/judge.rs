@@ -21,7 +21,7 @@ use super::policies::OfflineReview;
 use super::precedents::{UnchangedSchemas, content_of};
 use super::preflight::{self, CheckedResources};
 use super::producers::ProducerAdvice;
-use super::{consumer_entries, live, offer, old_findings, policies, warnings};
+use super::{consumer_entries, live, moved_files, offer, old_findings, policies, warnings};
 use crate::api::{Level, Reason};
 use crate::codes;
 use crate::gate::counterexample::SearchBudget;
@@ -417,6 +417,9 @@ impl<'a> Judge<'a> {
                 offer::mark_if_denied(placed, entry);
                 if let Some(past) = self.past_of(resource) {
                     warnings::add_schema_warnings(placed, past, self.assumptions, entry);
+                    if let Some(old) = past.predecessors.first() {
+                        moved_files::reject_if_it_left_its_rule(old, placed, self.head, entry);
+                    }
                 }
             }
             warnings::warn_of_loosenings(resource, entry);

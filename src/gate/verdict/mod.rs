@@ -16,6 +16,7 @@ pub mod judge;
 pub mod level_entries;
 pub mod live;
 pub mod manifests;
+pub mod moved_files;
 pub mod offer;
 pub mod offline;
 pub mod old_findings;

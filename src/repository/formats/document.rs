@@ -6,6 +6,7 @@ use std::rc::Rc;
 
 use serde_json::Value;
 use serde_saphyr::DuplicateKeyPolicy;
+use serde_saphyr::budget::BudgetBreach;
 
 use super::manifest;
 use super::outline::OriginalText;
@@ -130,7 +131,28 @@ fn parse_values_with(text: &str, duplicate_keys: DuplicateKeyPolicy) -> Result<V
 }
 
 pub fn invalid_yaml(error: &serde_saphyr::Error) -> String {
+    if let serde_saphyr::Error::Budget { breach, .. } = error.without_snippet() {
+        return describe_limit(breach);
+    }
     format!("invalid YAML: {}", error.to_string().lines().next().unwrap_or_default().trim_start_matches("error: "))
+}
+
+/// Names the parser's limit on one YAML document.
+fn describe_limit(breach: &BudgetBreach) -> String {
+    let limits = serde_saphyr::Budget::default();
+    let limit = match breach {
+        BudgetBreach::Nodes { .. } | BudgetBreach::Events { .. } => format!("{} keys and values", limits.max_nodes),
+        BudgetBreach::Depth { .. } => format!("{} levels of nesting", limits.max_depth),
+        BudgetBreach::Aliases { .. } => format!("{} aliases", limits.max_aliases),
+        BudgetBreach::Anchors { .. } => format!("{} anchors", limits.max_anchors),
+        BudgetBreach::MergeKeys { .. } => format!("{} merge keys", limits.max_merge_keys),
+        BudgetBreach::Documents { .. } => format!("{} documents", limits.max_documents),
+        BudgetBreach::ScalarBytes { .. } => format!("{} MiB of text", limits.max_total_scalar_bytes >> 20),
+        _ => {
+            return "a YAML document repeats too much through its aliases; write the values out, or split it".to_owned();
+        }
+    };
+    format!("a YAML document exceeds the limit of {limit}; split or simplify it")
 }
 
 fn within_limits((containers, values): (usize, usize)) -> Result<(), String> {

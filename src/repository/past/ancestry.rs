@@ -119,6 +119,17 @@ impl Ancestry {
         self.loader.load(&Commit::open(&self.top, Some(hash))?)
     }
 
+    /// A commit as a command in its own checkout would read it, without the project files of the working tree.
+    pub fn revision_by_itself(&self, hash: &str) -> Result<Revision, CommandError> {
+        let scope = Scope { working_tree_projects: Some(Default::default()), ..self.loader.scope.clone() };
+        let loader = Loader { scope, ..self.loader.clone() };
+        let rendering = loader.read(&Commit::open(&self.top, Some(hash))?)?;
+        match rendering.failure() {
+            Some(error) => Err(CommandError::Usage(error.to_string())),
+            None => Ok(loader.revision_of(rendering)),
+        }
+    }
+
     /// All files of a commit, whatever the paths are, and without rendering.
     pub fn whole_revision(&self, hash: &str) -> Result<Revision, CommandError> {
         self.loader.load_all(&Commit::open(&self.top, Some(hash))?, &self.top)

@@ -4,6 +4,7 @@ pub mod consumers;
 mod names;
 mod normalize;
 mod policies;
+mod values;
 
 use std::collections::HashSet;
 use std::path::{Path, PathBuf};
@@ -15,9 +16,8 @@ use wildmatch::WildMatch;
 use self::consumers::ProjectConsumer;
 pub use self::names::resource_name;
 pub use self::normalize::Normalize;
-use super::formats::pinpoint::Location;
+use self::values::ValueIndex;
 use super::formats::plain::PlainFile;
-use super::formats::position::Lines;
 use super::formats::validate::with_suggested_value;
 use super::paths;
 use super::renderers::definition::Environment;
@@ -190,8 +190,12 @@ fn expand_subject_template(template: Option<&str>, file: &PlainFile) -> Option<S
     Some(template.replace("{stem}", stem).replace("{path}", path).replace("{record}", record))
 }
 
+fn is_pattern(glob: &str) -> bool {
+    glob.contains(['*', '?'])
+}
+
 fn glob_matches(glob: &str, name: &str) -> bool {
-    WildMatch::new(glob).matches(name)
+    if is_pattern(glob) { WildMatch::new(glob).matches(name) } else { glob == name }
 }
 
 /// Whether a text has no content, or starts like a mapping in YAML or JSON whose first key is one word.
@@ -336,10 +340,34 @@ impl Project {
 
     /// The `files` for a further rule about only this file. Rules add up only if they spell it alike.
     pub fn name_in_rules<'a>(&'a self, file: &'a PlainFile) -> &'a str {
-        match self.matching_rules(file).find(|rule| rule.subject.is_some()) {
-            Some(rule) if !rule.files.contains(['*', '?']) => &rule.files,
+        match self.subject_rule(file) {
+            Some(rule) if !is_pattern(&rule.files) => &rule.files,
             _ => &file.name,
         }
+    }
+
+    fn subject_rule(&self, file: &PlainFile) -> Option<&FileRule> {
+        self.matching_rules(file).find(|rule| rule.subject.is_some())
+    }
+
+    /// Whether other files get their subjects from rules, while neither this file's name nor a rule of its own has one.
+    pub fn may_lack_its_rule(&self, file: &PlainFile) -> bool {
+        self.rules.iter().any(|rule| rule.subject.is_some())
+            && !names_a_subject(&file.path.file_stem().unwrap_or_default().to_string_lossy())
+            && self.subject_rule(file).is_none_or(|rule| is_pattern(&rule.files))
+    }
+
+    /// The `files` of the rule that gave a file its subject before a move, if this project still has that rule.
+    pub fn rule_left_by(&self, file: &PlainFile, old_project: &Project, old_file: &PlainFile) -> Option<&str> {
+        if file.path == old_file.path || !self.may_lack_its_rule(file) {
+            return None;
+        }
+        let old_rule = old_project.subject_rule(old_file)?;
+        // A move from one folder's rule to another's is taken as a choice.
+        if is_pattern(&old_rule.files) && self.subject_rule(file).is_some() {
+            return None;
+        }
+        self.rules.iter().find(|rule| rule.subject_key() == old_rule.subject_key()).map(|rule| &*rule.files)
     }
 
     /// The subjects of a file, each with its level. There is at least one.
@@ -375,9 +403,9 @@ impl Project {
         let effective: Vec<_> = files.iter().flat_map(|file| self.effective_rules(file)).collect();
         let subjects: HashSet<_> = effective.iter().filter_map(|(rule, _)| rule.map(FileRule::subject_key)).collect();
         let levels: HashSet<_> = effective.iter().filter_map(|(_, rule)| rule.map(|rule| &rule.files)).collect();
-        let unused = self.unused_rules(files);
+        let unused: HashSet<_> = self.unused_rules(files).into_iter().collect();
         let mut shadowed = Vec::new();
-        for rule in self.rules.iter().filter(|rule| !unused.contains(&&*rule.files)) {
+        for rule in self.rules.iter().filter(|rule| !unused.contains(&*rule.files)) {
             // A template or a level for a whole folder may be meant for files that do not exist yet.
             let is_for_one_subject = rule.subject.as_ref().is_some_and(|subject| !subject.contains('{'));
             let is_for_one_name = !paths::file_name(Path::new(&rule.files)).contains('*');
@@ -423,16 +451,8 @@ impl Project {
         overrides.chain(globs).map(|subject| &**subject).collect()
     }
 
-    /// The location of a value's first occurrence in the project file.
-    pub fn locate_value(&self, value: &str) -> Location {
-        // Skip the values that only contain this one, such as `a/b.avsc` for `b.avsc`.
-        let continues = |character: char| character.is_alphanumeric() || "_-./*".contains(character);
-        let is_whole = |start: &usize| {
-            !self.text[..*start].ends_with(continues) && !self.text[start + value.len()..].starts_with(continues)
-        };
-        let start = self.text.match_indices(value).map(|(start, _)| start).find(is_whole);
-        let position = Lines::of(&self.text).position_of(start.unwrap_or_default());
-        Location { file: paths::display(&self.file), position }
+    pub fn values(&self) -> ValueIndex<'_> {
+        ValueIndex::new(paths::display(&self.file), &self.text)
     }
 }
 

@@ -33,7 +33,8 @@ pub fn run(directory: &Path, arguments: &[&str]) -> Result<String, CommandError>
 
 /// The first line of git's message, and its remedy for a repository of another user.
 fn summary_of(message: &str) -> String {
-    let first = message.lines().next().unwrap_or("failed");
+    // A failed push starts with the address.
+    let first = message.lines().find(|line| !line.starts_with("To ")).map_or("failed", str::trim);
     match message.lines().skip(1).find(|line| line.contains("safe.directory")) {
         Some(command) => format!("{first}; if you trust it, run: {}", command.trim()),
         None => first.to_owned(),

@@ -1,0 +1,170 @@
+//! Reads and moves the git ref in which a pipeline records the commit that it last applied.
+
+use std::path::{Path, PathBuf};
+
+use wildmatch::WildMatch;
+
+use super::trigger::Trigger;
+use crate::repository::error::CommandError;
+use crate::repository::formats::source::is_standard_input;
+use crate::repository::paths;
+use crate::repository::tree::git;
+
+/// The value of `--applied-ref`, as the remote `origin` has it.
+pub struct AppliedRef {
+    pub name: String,
+    /// The commit that it records. None before the first run.
+    pub commit: Option<String>,
+    /// The object that it points to, which may be a tag. Empty before the first run.
+    value: String,
+    /// The name of origin's default branch.
+    default_branch: Option<String>,
+    /// The root directory of the repository.
+    top: PathBuf,
+    head: String,
+}
+
+impl AppliedRef {
+    /// Fetches the ref, the branches and the whole history of the repository that holds `path`.
+    pub fn fetch(name: &str, path: &Path) -> Result<AppliedRef, CommandError> {
+        let invalid = |why: String| CommandError::Usage(format!("--applied-ref {name:?}: {why}"));
+        if is_standard_input(path) {
+            return Err(invalid("standard input has no commit to record; name the files".into()));
+        }
+        let top = git::repository_root(&paths::absolute(path))?;
+        if !name.starts_with("refs/") || git::run(&top, &["check-ref-format", name]).is_err() {
+            return Err(invalid("expected the full name of a ref, such as refs/applied/production".into()));
+        }
+        let Some(head) = git::resolve_revision(&top, "HEAD")? else {
+            return Err(invalid("this repository has no commit to record; commit the files".into()));
+        };
+
+        let ask_origin = |arguments: &[&str]| {
+            git::run(&top, arguments).map_err(|error| {
+                invalid(format!(
+                    "cannot read the remote \"origin\" ({error}); give the job access to it; nothing was written"
+                ))
+            })
+        };
+        let listing = ask_origin(&["ls-remote", "--symref", "origin", "HEAD", name])?;
+        let mut fetch_branches = vec!["fetch", "--quiet", "origin", "+refs/heads/*:refs/remotes/origin/*"];
+        fetch_branches.extend(git::is_shallow(&top).then_some("--unshallow"));
+        ask_origin(&fetch_branches)?;
+
+        let default_branch = default_branch(&top, &listing);
+        let mut applied = AppliedRef {
+            name: name.to_owned(),
+            commit: None,
+            value: String::new(),
+            default_branch,
+            top: top.clone(),
+            head,
+        };
+        if applied.default_branch.is_some() && applied.default_branch.as_deref() == name.strip_prefix("refs/heads/") {
+            return Err(invalid("that is the default branch; use a ref such as refs/applied/production".into()));
+        }
+        // `ls-remote` also lists the refs whose names only end with this one.
+        if listing.lines().any(|line| line.split('\t').nth(1) == Some(name)) {
+            ask_origin(&["fetch", "--quiet", "origin", name])?;
+            applied.value = git::run(&top, &["rev-parse", "--verify", "FETCH_HEAD"])?;
+            applied.commit = git::resolve_revision(&top, &applied.value)?;
+        }
+        if let Some(commit) = &applied.commit
+            && git::run(&top, &["merge-base", "HEAD", commit]).is_err()
+        {
+            return Err(invalid(format!(
+                "its commit {commit:.8} shares no history with HEAD; if the history was rewritten, delete the ref with \
+                 git push origin :{name}"
+            )));
+        }
+        Ok(applied)
+    }
+
+    /// The tip of origin's default branch, as a revision.
+    pub fn default_revision(&self) -> Option<String> {
+        self.default_branch.as_ref().map(|branch| format!("origin/{branch}"))
+    }
+
+    /// Whether `commit` is `tip` or one of its ancestors.
+    fn contains(&self, tip: &str, commit: &str) -> Result<bool, CommandError> {
+        Ok(git::run(&self.top, &["rev-list", "--max-count=1", commit, "--not", tip, "--"])?.is_empty())
+    }
+
+    fn is_on_default_branch(&self, commit: &str) -> Result<bool, CommandError> {
+        self.default_revision().map_or(Ok(false), |default| self.contains(&default, commit))
+    }
+
+    /// Whether it records a commit that continues HEAD.
+    pub fn is_ahead(&self) -> Result<bool, CommandError> {
+        match &self.commit {
+            Some(commit) if *commit != self.head => self.contains(commit, &self.head),
+            _ => Ok(false),
+        }
+    }
+
+    /// The warning for a run that may not write. `allowed` has the patterns of `--branch`.
+    pub fn why_only_checked(&self, trigger: &Trigger, allowed: &[String]) -> Result<Option<String>, CommandError> {
+        let branch = match trigger {
+            Trigger::Other => return Ok(None),
+            Trigger::PullRequest => return Ok(Some("this run is for a pull request, so it only checks".to_owned())),
+            Trigger::UnprotectedBranch(branch) => branch,
+        };
+        let is_allowed = allowed.iter().any(|pattern| WildMatch::new(pattern).matches(branch));
+        if is_allowed || self.default_branch.as_ref() == Some(branch) {
+            return Ok(None);
+        }
+        // The registry already follows this branch and not the default one.
+        if let Some(commit) = &self.commit
+            && self.contains(&self.head, commit)?
+            && !self.is_on_default_branch(commit)?
+        {
+            return Ok(None);
+        }
+        Ok(Some(format!(
+            "this run only checks, because {branch:?} is not the default branch, a protected branch or a tag; if the \
+             registry should follow that branch, name it with --branch, or in the Action's input \"branches\""
+        )))
+    }
+
+    /// Moves the ref to HEAD, unless that would move it backwards. Returns a note if it stays on another branch.
+    pub fn advance(&self) -> Result<Option<String>, CommandError> {
+        let AppliedRef { name, head, value, .. } = self;
+        if let Some(commit) = &self.commit {
+            if commit == head || self.is_ahead()? {
+                return Ok(None);
+            }
+            if !self.contains(head, commit)? && !self.may_replace(commit)? {
+                return Ok(Some(format!("{name} stays at commit {commit:.8}, which has newer changes")));
+            }
+        }
+
+        let lease = format!("--force-with-lease={name}:{value}");
+        match git::run(&self.top, &["push", "--quiet", &lease, "origin", &format!("{head}:{name}")]) {
+            Ok(_) => Ok(None),
+            Err(error) => Err(CommandError::Usage(format!(
+                "the schemas were applied, but {name} could not be moved ({error}); let the job push, as with \
+                 \"permissions: {{contents: write}}\" on GitHub, and run one job at a time; the next run continues"
+            ))),
+        }
+    }
+
+    /// Across branches, the ref never drops a commit of the default branch, and never returns to an older hotfix.
+    fn may_replace(&self, commit: &str) -> Result<bool, CommandError> {
+        if let Some(default) = self.default_revision() {
+            let on_default_branch = git::run(&self.top, &["merge-base", commit, &default])?;
+            if !self.contains(&self.head, &on_default_branch)? {
+                return Ok(false);
+            }
+        }
+        let newer = git::run(&self.top, &["rev-list", "--date-order", "--max-count=1", &self.head, commit])?;
+        Ok(newer != commit || self.is_on_default_branch(&self.head)?)
+    }
+}
+
+/// The branch that origin's HEAD names in the output of `git ls-remote --symref`, or else one with a usual name.
+fn default_branch(top: &Path, listing: &str) -> Option<String> {
+    let named = listing.lines().find_map(|line| line.strip_prefix("ref: refs/heads/")?.strip_suffix("\tHEAD"));
+    let exists =
+        |branch: &&str| git::run(top, &["show-ref", "--verify", &format!("refs/remotes/origin/{branch}")]).is_ok();
+    named.into_iter().chain(["main", "master"]).find(exists).map(str::to_owned)
+}
